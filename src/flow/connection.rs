@@ -114,7 +114,11 @@ impl Connection {
         let mut seq = segment.seq;
         let ack = segment.flags.has(Flags::ACK).then_some(segment.ack);
         if let Some(ack) = ack {
-            self.halves.of_mut(from.other()).acknowledge(ack);
+            let peer = self.halves.of_mut(from.other());
+            peer.acknowledge(ack);
+            if segment.flags.has(Flags::SYN) {
+                peer.begin_answered(ack, segment.payload.time);
+            }
         }
         let before = self.n_waiting();
         let ready = self.halves.of(from.other()).has_passed(ack);

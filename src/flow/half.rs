@@ -185,6 +185,15 @@ impl Half {
         }
     }
 
+    /// The other end has answered the SYN of this direction, and said that its first byte ever is
+    /// that with the number `seq`.
+    pub(super) fn begin_answered(&mut self, seq: u32, time: i64) {
+        if self.syn.is_none() && self.precedes(seq) {
+            self.syn = Some(Syn::new(seq.wrapping_sub(1), time));
+            self.begin(seq);
+        }
+    }
+
     /// Offset of the first byte that was delivered or lost.
     pub(super) fn first(&self) -> u64 {
         // A FIN takes a number.

@@ -375,6 +375,26 @@ fn a_syn_behind_the_first_bytes_and_their_acknowledgment_is_theirs() {
 }
 
 #[test]
+fn the_answer_to_a_syn_says_where_a_stream_begins() {
+    // Captured late, or not at all.
+    for is_captured in [true, false] {
+        let mut talk = Talk::new();
+        talk.send(End::A, ISN + 4, Some(501), Flags::PSH, b"again");
+        talk.send(End::B, 500, Some(ISN + 1), Flags::SYN, b"");
+        talk.send(End::A, ISN + 1, Some(501), Flags::PSH, b"ask");
+        if is_captured {
+            talk.send(End::A, ISN, None, Flags::SYN, b"");
+        }
+        talk.send(End::B, 501, Some(ISN + 9), Flags::PSH, b"answer");
+        let log = talk.end();
+        assert_eq!(log.flows.len(), 1);
+        assert_eq!(text(&log.flows[0].a), "askagain");
+        assert_eq!(text(&log.flows[0].b), "answer");
+        assert!(log.flows[0].a.whole && log.flows[0].b.whole);
+    }
+}
+
+#[test]
 fn a_reset_ends_its_direction() {
     let mut talk = Talk::new();
     talk.handshake();
