@@ -1,5 +1,7 @@
 //! Message after message by their sizes, while the boundary is known.
 
+use std::ops::ControlFlow::{self, Break, Continue};
+
 use crate::schema::ApiKey;
 
 use super::conversation::{Conversation, Mode};
@@ -14,6 +16,9 @@ use super::{Answers, Found, Frame, Side, Ticket, Window, answering, candidate, l
 /// Bytes that always hold the header of a request and the acks field of a produce request.
 const REQUEST_HEAD: usize = head::MAX_HEAD + 1024;
 
+/// What there is to say of a frame, if anything: a thing that was found, or that more bytes will tell.
+type Said<T = ()> = ControlFlow<Option<Found>, T>;
+
 /// Finds the next message.
 pub(super) fn step(
     conversation: &mut Conversation,
@@ -21,135 +26,180 @@ pub(super) fn step(
     window: &mut impl Window,
     ticket: Ticket,
 ) -> Option<Found> {
-    let is_client = conversation.client == Some(side);
     loop {
-        let stream = conversation.stream(side);
-        let at = stream.at?;
-        conversation.reached = window.met(at);
-        let stream = conversation.stream(side);
-        if stream.frame_len == 0
-            && !conversation.tokens
+        let at = conversation.stream(side).at?;
+        if let Break(said) = pass(conversation, side, at, window, ticket) {
+            return said;
+        }
+    }
+}
+
+/// Passes the frame at `at`, unless there is something to say of it.
+fn pass(
+    conversation: &mut Conversation,
+    side: Side,
+    at: u64,
+    window: &mut impl Window,
+    ticket: Ticket,
+) -> Said {
+    conversation.reached = window.met(at);
+    if conversation.stream(side).frame_len == 0 {
+        if !conversation.tokens
             && let Some(found) = whole(conversation, side, at, window.segment(at), ticket)
         {
-            return Some(found);
+            return Break(Some(found));
         }
-        let stream = conversation.stream(side);
-        if stream.frame_len == 0 {
-            if let Some(hole) = window.lost(at..at + 4) {
-                if !is_client {
-                    conversation.pending.pass_first();
-                }
-                return Some(lose(conversation, side, at, hole.end));
-            }
-            let Some(size) = array::<4>(window, at).map(u32::from_be_bytes) else {
-                if stream.closed {
-                    conversation.stream_mut(side).mode = Mode::Ignored;
-                }
-                return None;
+        read_size(conversation, side, at, window)?;
+    }
+    let end = at + u64::from(conversation.stream(side).frame_len);
+    let is_malformed = check(conversation, side, at, window)?;
+    match swallowed::next(conversation, side, at..end, window) {
+        Behind::End => take(conversation, side, at, is_malformed, window, ticket),
+        Behind::Open => Break(None),
+        Behind::Next(next) => {
+            let len = (next - at) as u32;
+            let frame = Frame {
+                side,
+                at,
+                len,
+                had: len,
             };
-            let least = match (conversation.tokens, is_client) {
-                (true, _) => 0,
-                (false, true) => 8,
-                (false, false) => 4,
-            };
-            if size < least || size > limits::MAX_FRAME {
-                return Some(lose(conversation, side, at, at));
-            }
-            conversation.stream_mut(side).frame_len = size + 4;
+            let found = answering::response(conversation, frame, window);
+            conversation.stream_mut(side).frame_at(next);
+            found.map_or(Continue(()), |found| Break(Some(found)))
         }
-        let stream = conversation.stream(side);
-        let frame_len = stream.frame_len;
-        let end = at + u64::from(frame_len);
-        let known = window.end();
-        if known < end && !stream.closed {
-            let look = !stream.checked && known >= at + u64::from(head::FIXED_HEAD + 2);
-            if look {
-                if can_be_one(conversation, side, at, frame_len, window) {
-                    conversation.stream_mut(side).checked = true;
-                } else if !may_be_malformed(conversation, side, at, frame_len, window) {
-                    return Some(lose(conversation, side, at, at));
-                }
-            }
-            return None;
+    }
+}
+
+/// Reads the size of the frame at `at`.
+fn read_size(
+    conversation: &mut Conversation,
+    side: Side,
+    at: u64,
+    window: &mut impl Window,
+) -> Said {
+    let is_client = conversation.client == Some(side);
+    if let Some(hole) = window.lost(at..at + 4) {
+        if !is_client {
+            conversation.pending.pass_first();
         }
-        let mut is_malformed = false;
-        if !stream.checked && !can_be_one(conversation, side, at, frame_len, window) {
-            let closed = stream.closed;
-            if !may_be_malformed(conversation, side, at, frame_len, window) {
-                return Some(lose(conversation, side, at, at));
-            }
-            match ends_well(conversation, end, window) {
-                Some(true) => is_malformed = true,
-                None if !closed => return None,
-                _ => return Some(lose(conversation, side, at, at)),
-            }
-        }
-        match swallowed::next(conversation, side, at..end, window) {
-            Behind::End => {}
-            Behind::Open => return None,
-            Behind::Next(next) => {
-                let len = (next - at) as u32;
-                let frame = Frame {
-                    side,
-                    at,
-                    len,
-                    had: len,
-                };
-                let found = answering::response(conversation, frame, window);
-                conversation.stream_mut(side).frame_at(next);
-                if found.is_some() {
-                    return found;
-                }
-                continue;
-            }
-        }
-        // A hole that begins in this frame and goes on behind it takes the boundary with it.
-        let hole = window.lost(at..end.min(known));
-        let last_hole = hole
-            .clone()
-            .and_then(|_| window.lost(end.saturating_sub(1)..end));
-        let behind = last_hole.as_ref().filter(|hole| hole.end > end);
-        let had = match (&last_hole, behind) {
-            (Some(hole), Some(_)) => hole.start - at,
-            _ => known.min(end) - at,
-        };
-        let frame = Frame {
-            side,
-            at,
-            len: frame_len,
-            had: had as u32,
-        };
-        if hole.is_none() && had > 0 {
-            // Who answers has it to its end; a hole is noticed late.
-            conversation.reached = window.met(at + had - 1);
-        }
-        let found = if is_malformed {
-            malformed(conversation, frame, window, ticket)
-        } else if is_client {
-            request(conversation, frame, window, ticket)
-        } else {
-            answering::response(conversation, frame, window)
-        };
-        let next = behind.map_or(end, |hole| hole.end);
+        return Break(Some(lose(conversation, side, at, hole.end)));
+    }
+    let Some(size) = array::<4>(window, at).map(u32::from_be_bytes) else {
         let stream = conversation.stream_mut(side);
-        if known < end {
-            stream.at = Some(known);
+        if stream.closed {
             stream.mode = Mode::Ignored;
-        } else if behind.is_some() {
-            stream.search_at(next);
-            conversation.lose_messages(side, end);
+        }
+        return Break(None);
+    };
+    let least = match (conversation.tokens, is_client) {
+        (true, _) => 0,
+        (false, true) => 8,
+        (false, false) => 4,
+    };
+    if size < least || size > limits::MAX_FRAME {
+        return Break(Some(lose(conversation, side, at, at)));
+    }
+    conversation.stream_mut(side).frame_len = size + 4;
+    Continue(())
+}
+
+/// Looks whether the frame at `at` can be one once all has come that will; whether it can be one only
+/// if it is malformed.
+fn check(
+    conversation: &mut Conversation,
+    side: Side,
+    at: u64,
+    window: &mut impl Window,
+) -> Said<bool> {
+    let stream = conversation.stream(side);
+    let (frame_len, is_checked, is_closed) = (stream.frame_len, stream.checked, stream.closed);
+    let end = at + u64::from(frame_len);
+    let known = window.end();
+    let is_open = known < end && !is_closed;
+    if is_open && (is_checked || known < at + u64::from(head::FIXED_HEAD + 2)) {
+        return Break(None);
+    }
+    if is_checked || can_be_one(conversation, side, at, frame_len, window) {
+        conversation.stream_mut(side).checked |= is_open;
+        return if is_open {
+            Break(None)
         } else {
-            stream.frame_at(next);
-        }
-        if found.is_some() {
-            return found;
-        }
-        // What it was, nobody knows.
-        conversation.stream_mut(side).unbroken = false;
-        conversation.lose_messages(side, at);
-        if !matches!(conversation.stream(side).mode, Mode::Framing) {
-            return None;
-        }
+            Continue(false)
+        };
+    }
+    if !may_be_malformed(conversation, side, at, frame_len, window) {
+        return Break(Some(lose(conversation, side, at, at)));
+    }
+    if is_open {
+        return Break(None);
+    }
+    match ends_well(conversation, end, window) {
+        Some(true) => Continue(true),
+        None if !is_closed => Break(None),
+        _ => Break(Some(lose(conversation, side, at, at))),
+    }
+}
+
+/// Takes the frame at `at`, of which all has come that will, and goes on behind it.
+fn take(
+    conversation: &mut Conversation,
+    side: Side,
+    at: u64,
+    is_malformed: bool,
+    window: &mut impl Window,
+    ticket: Ticket,
+) -> Said {
+    let len = conversation.stream(side).frame_len;
+    let end = at + u64::from(len);
+    let known = window.end();
+    // A hole that begins in this frame and goes on behind it takes the boundary with it.
+    let hole = window.lost(at..end.min(known));
+    let last_hole = hole
+        .clone()
+        .and_then(|_| window.lost(end.saturating_sub(1)..end));
+    let behind = last_hole.as_ref().filter(|hole| hole.end > end);
+    let had = match (&last_hole, behind) {
+        (Some(hole), Some(_)) => hole.start - at,
+        _ => known.min(end) - at,
+    };
+    let frame = Frame {
+        side,
+        at,
+        len,
+        had: had as u32,
+    };
+    if hole.is_none() && had > 0 {
+        // Who answers has it to its end; a hole is noticed late.
+        conversation.reached = window.met(at + had - 1);
+    }
+    let found = if is_malformed {
+        malformed(conversation, frame, window, ticket)
+    } else if conversation.client == Some(side) {
+        request(conversation, frame, window, ticket)
+    } else {
+        answering::response(conversation, frame, window)
+    };
+    let next = behind.map_or(end, |hole| hole.end);
+    let stream = conversation.stream_mut(side);
+    if known < end {
+        stream.at = Some(known);
+        stream.mode = Mode::Ignored;
+    } else if behind.is_some() {
+        stream.search_at(next);
+        conversation.lose_messages(side, end);
+    } else {
+        stream.frame_at(next);
+    }
+    if found.is_some() {
+        return Break(found);
+    }
+    // What it was, nobody knows.
+    conversation.stream_mut(side).unbroken = false;
+    conversation.lose_messages(side, at);
+    match conversation.stream(side).mode {
+        Mode::Framing => Continue(()),
+        _ => Break(None),
     }
 }
 

@@ -1,5 +1,6 @@
 //! The first bytes of a stream whose beginning was captured.
 
+use std::ops::ControlFlow::{self, Break, Continue};
 use std::ops::Range;
 
 use super::conversation::{Conversation, Mode};
@@ -55,34 +56,10 @@ pub(super) fn step<W: Window>(
         Some(Prelude::ProxyCut) if !closed => return None,
         _ => {}
     }
-    if conversation.may_be_client(side) {
-        match guess(conversation, side, at, window) {
-            Guess::Request => return Some(conversation.recognise(side, 90)),
-            Guess::Perhaps {
-                head,
-                trusted,
-                blank,
-            } => {
-                if let Some(protocol) = Protocol::detect(window.bytes(at, ENOUGH)) {
-                    let first = first(window, at);
-                    return Some(conversation.dismiss(side, protocol, first));
-                }
-                let served = conversation.hints.server == Some(side.other());
-                let is_answered = trusted && answers(other, head.correlation_id)
-                    || candidate::is_answered(conversation, head, other);
-                if served || is_answered && !blank {
-                    return Some(conversation.recognise(side, 60));
-                }
-                conversation.suspect(side, Protocol::Unknown, first(window, at));
-                if closed {
-                    conversation.stream_mut(side).mode = Mode::Ignored;
-                }
-                doubt(conversation, side, window, other);
-                return None;
-            }
-            Guess::Wait => return None,
-            Guess::No => {}
-        }
+    if conversation.may_be_client(side)
+        && let Break(found) = as_request(conversation, side, at, window, other)
+    {
+        return found;
     }
     let mut lead = [0; ENOUGH];
     let there = window.bytes(at, ENOUGH);
@@ -97,20 +74,8 @@ pub(super) fn step<W: Window>(
     }
     // A server whose client was not captured.
     if conversation.may_be_client(side.other()) && !conversation.stream(side.other()).heard {
-        let chain = orphan::step(conversation, side, at, Start::OfStream, window);
-        if let Chain::Sure(found) = chain {
-            return Some(found);
-        }
-        // A search follows them further, and finds those behind what are none, as tokens of SASL are.
-        // Behind lost bytes is not where it began.
-        let goes_on = match chain {
-            Chain::Quiet(_) => true,
-            Chain::No => n_there >= ENOUGH && !conversation.may_be_client(side),
-            _ => window.lost(at..window.end()).is_some(),
-        };
-        if goes_on {
-            conversation.stream_mut(side).search_at(at);
-            return None;
+        if let Break(found) = as_responses(conversation, side, at, n_there, window) {
+            return found;
         }
         doubt(conversation, side, window, other);
     }
@@ -125,6 +90,68 @@ pub(super) fn step<W: Window>(
         conversation.stream_mut(side).search_at(window.end());
     }
     None
+}
+
+/// Takes the bytes at `at` for the first request, unless they are none.
+fn as_request<W: Window>(
+    conversation: &mut Conversation,
+    side: Side,
+    at: u64,
+    window: &mut W,
+    other: &mut W,
+) -> ControlFlow<Option<Found>> {
+    let (head, trusted, blank) = match guess(conversation, side, at, window) {
+        Guess::Request => return Break(Some(conversation.recognise(side, 90))),
+        Guess::Perhaps {
+            head,
+            trusted,
+            blank,
+        } => (head, trusted, blank),
+        Guess::Wait => return Break(None),
+        Guess::No => return Continue(()),
+    };
+    if let Some(protocol) = Protocol::detect(window.bytes(at, ENOUGH)) {
+        let first = first(window, at);
+        return Break(Some(conversation.dismiss(side, protocol, first)));
+    }
+    let served = conversation.hints.server == Some(side.other());
+    let is_answered = trusted && answers(other, head.correlation_id)
+        || candidate::is_answered(conversation, head, other);
+    if served || is_answered && !blank {
+        return Break(Some(conversation.recognise(side, 60)));
+    }
+    conversation.suspect(side, Protocol::Unknown, first(window, at));
+    let stream = conversation.stream_mut(side);
+    if stream.closed {
+        stream.mode = Mode::Ignored;
+    }
+    doubt(conversation, side, window, other);
+    Break(None)
+}
+
+/// Takes the bytes at `at`, of which so many of the first are there, for the first response, unless
+/// they are none.
+fn as_responses<W: Window>(
+    conversation: &mut Conversation,
+    side: Side,
+    at: u64,
+    n_there: usize,
+    window: &mut W,
+) -> ControlFlow<Option<Found>> {
+    let chain = orphan::step(conversation, side, at, Start::OfStream, window);
+    // A search follows them further, and finds those behind what are none, as tokens of SASL are.
+    // Behind lost bytes is not where it began.
+    let goes_on = match chain {
+        Chain::Sure(found) => return Break(Some(found)),
+        Chain::Quiet(_) => true,
+        Chain::No => n_there >= ENOUGH && !conversation.may_be_client(side),
+        _ => window.lost(at..window.end()).is_some(),
+    };
+    if goes_on {
+        conversation.stream_mut(side).search_at(at);
+        return Break(None);
+    }
+    Continue(())
 }
 
 /// Whether more has come since the first bytes were [doubted](doubt), or anything else is known.

@@ -174,7 +174,7 @@ fn asks(conversation: &mut Conversation, side: Side, window: &mut impl Window) -
             // A segment may hold less than the front of a request.
             break;
         }
-        match candidate::judge_request(conversation, side, at, window) {
+        match candidate::request::judge(conversation, side, at, window) {
             Opinion::Accept => return true,
             Opinion::Wait | Opinion::WaitFirmly => break,
             Opinion::IfAnswered(_) | Opinion::Reject => {}
