@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use crate::kafka::{Answers, Found, Frame, Protocol, Standing};
+use crate::kafka::{Answers, Found, Frame, Protocol, RequestHead, Side, Standing};
 
 use super::backlog::Held;
 use super::exchange::First;
@@ -10,7 +10,6 @@ use super::extent::Extent;
 use super::index::{Flags, Row};
 use super::looking::Question;
 use super::note::{Note, Subject};
-use super::packed::Packed;
 use super::talk::{Talk, Talks, Writer, end, name};
 
 impl Writer<'_, '_> {
@@ -22,134 +21,176 @@ impl Writer<'_, '_> {
     /// The same of a message in a run that never was in a backlog.
     pub(super) fn found_in(&mut self, talk: &mut Talk, found: &Found, held: Option<&Held<'_>>) {
         match found {
-            &Found::Client { side } => {
-                let confidence = talk.conversation.confidence();
-                if confidence >= 80 {
-                    let server = self.index.end(talk.connection, side.other());
-                    self.talks.servers.extend(server);
-                }
-                if let Some(connection) = self.index.connection_mut(talk.connection) {
-                    connection.turn(side);
-                    connection.confidence = confidence;
-                    // It may have been taken for TLS alone.
-                    connection.protocol = None;
-                    connection.first = None;
-                }
-            }
-            &Found::Other {
-                side,
-                protocol,
-                first,
-            } => {
-                // What is in TLS and has no name is still TLS.
-                let is_named = protocol != Protocol::Unknown;
-                if let Some(connection) = self.index.connection_mut(talk.connection)
-                    && (is_named || connection.tls.is_none())
-                {
-                    connection.protocol = Some(protocol);
-                    let is_clients = side == connection.client_side;
-                    connection.first = first.map(|size| First { size, is_clients });
-                }
-            }
-            &Found::GivenUp { side, len } => {
-                let connection = talk.connection + 1;
-                let from = self.index.end(talk.connection, side);
-                self.index.note(|| Note {
-                    connection: Some(connection),
-                    subject: Subject::GivenUp {
-                        from: name(from),
-                        len,
-                    },
-                });
-            }
-            &Found::LostFraming { side, .. } => {
-                let connection = talk.connection + 1;
-                let from = self.index.end(talk.connection, side);
-                self.index.note(|| Note {
-                    connection: Some(connection),
-                    subject: Subject::LostFraming { from: name(from) },
-                });
-            }
             Found::Request {
                 frame,
                 head,
                 answered,
-            } => {
-                let mut row = Row {
-                    request: self.index.pack(&extent(talk, frame, held)),
-                    connection: talk.connection,
-                    correlation_id: head.correlation_id,
-                    api_key: head.api_key,
-                    version: head.version,
-                    ..Row::default()
-                };
-                row.flags.set(Flags::API);
-                if !*answered {
-                    row.flags.set(Flags::UNANSWERED);
-                }
-                let idx = self.index.push(row);
-                self.ask(talk, frame, held, idx, Question::Request(*head));
-            }
+            } => self.request(talk, frame, held, head, *answered),
             Found::Response {
                 frame,
                 correlation_id,
                 answers,
                 standing,
-            } => {
-                let response = self.index.pack(&extent(talk, frame, held));
-                let is_damaged = held.is_none() && self.is_size_wrong(talk, frame);
-                let confidence = talk.conversation.confidence();
-                if let Some(connection) = self.index.connection_mut(talk.connection) {
-                    connection.confidence = confidence;
-                }
-                match answers {
-                    Some(answers) => {
-                        self.answer(response, answers, *standing);
-                        if let Some(row) = self.index.row_mut(answers.ticket.0) {
-                            row.problems += u16::from(is_damaged);
-                        }
-                        let question = Question::Response {
-                            api_key: answers.api_key,
-                            version: answers.version,
-                        };
-                        self.ask(talk, frame, held, answers.ticket.0, question);
-                    }
-                    None => {
-                        let idx = self.index.push(Row {
-                            response,
-                            connection: talk.connection,
-                            correlation_id: *correlation_id,
-                            flags: Flags::of(*standing),
-                            ..Row::default()
-                        });
-                        self.ask(talk, frame, held, idx, Question::Orphan);
-                    }
-                }
-            }
+            } => match answers {
+                Some(answers) => self.answer(talk, frame, held, answers, *standing),
+                None => self.orphan(talk, frame, held, *correlation_id, *standing),
+            },
             Found::TokenFromClient { frame } => {
-                let mut row = Row {
-                    request: self.index.pack(&extent(talk, frame, held)),
+                let request = self.index.pack(&extent(talk, frame, held));
+                self.push_token(Row {
+                    request,
                     connection: talk.connection,
                     ..Row::default()
-                };
-                row.flags.set(Flags::TOKEN);
-                self.index.push(row);
+                });
             }
             Found::TokenFromServer { frame, answers } => {
                 let response = self.index.pack(&extent(talk, frame, held));
-                let row = answers.and_then(|ticket| self.index.row_mut(ticket.0));
-                if let Some(row) = row {
-                    row.response = response;
-                    return;
+                match answers.and_then(|ticket| self.index.row_mut(ticket.0)) {
+                    Some(row) => row.response = response,
+                    None => self.push_token(Row {
+                        response,
+                        connection: talk.connection,
+                        ..Row::default()
+                    }),
                 }
-                let mut row = Row {
-                    response,
-                    connection: talk.connection,
-                    ..Row::default()
-                };
-                row.flags.set(Flags::TOKEN);
-                self.index.push(row);
             }
+            &Found::Client { side } => self.client(talk, side),
+            &Found::Other {
+                side,
+                protocol,
+                first,
+            } => self.other(talk, side, protocol, first),
+            &Found::GivenUp { side, len } => {
+                self.note(talk, side, |from| Subject::GivenUp { from, len });
+            }
+            &Found::LostFraming { side, .. } => {
+                self.note(talk, side, |from| Subject::LostFraming { from });
+            }
+        }
+    }
+
+    /// The connection is Kafka, and `side` the client.
+    fn client(&mut self, talk: &Talk, side: Side) {
+        let confidence = talk.conversation.confidence();
+        if confidence >= 80 {
+            let server = self.index.end(talk.connection, side.other());
+            self.talks.servers.extend(server);
+        }
+        if let Some(connection) = self.index.connection_mut(talk.connection) {
+            connection.turn(side);
+            connection.confidence = confidence;
+            // It may have been taken for TLS alone.
+            connection.protocol = None;
+            connection.first = None;
+        }
+    }
+
+    /// The connection is none of Kafka.
+    fn other(&mut self, talk: &Talk, side: Side, protocol: Protocol, first: Option<i32>) {
+        // What is in TLS and has no name is still TLS.
+        let is_named = protocol != Protocol::Unknown;
+        if let Some(connection) = self.index.connection_mut(talk.connection)
+            && (is_named || connection.tls.is_none())
+        {
+            connection.protocol = Some(protocol);
+            let is_clients = side == connection.client_side;
+            connection.first = first.map(|size| First { size, is_clients });
+        }
+    }
+
+    /// Notes something about what `side` of a connection sent.
+    fn note(&mut self, talk: &Talk, side: Side, subject: impl FnOnce(String) -> Subject) {
+        let from = self.index.end(talk.connection, side);
+        self.index.note(|| Note {
+            connection: Some(talk.connection + 1),
+            subject: subject(name(from)),
+        });
+    }
+
+    #[inline]
+    fn request(
+        &mut self,
+        talk: &Talk,
+        frame: &Frame,
+        held: Option<&Held<'_>>,
+        head: &RequestHead,
+        is_answered: bool,
+    ) {
+        let mut row = Row {
+            request: self.index.pack(&extent(talk, frame, held)),
+            connection: talk.connection,
+            correlation_id: head.correlation_id,
+            api_key: head.api_key,
+            version: head.version,
+            ..Row::default()
+        };
+        row.flags.set(Flags::API);
+        if !is_answered {
+            row.flags.set(Flags::UNANSWERED);
+        }
+        let idx = self.index.push(row);
+        self.ask(talk, frame, held, idx, Question::Request(*head));
+    }
+
+    /// Adds a response to the row of its request.
+    #[inline]
+    fn answer(
+        &mut self,
+        talk: &Talk,
+        frame: &Frame,
+        held: Option<&Held<'_>>,
+        answers: &Answers,
+        standing: Standing,
+    ) {
+        let response = self.index.pack(&extent(talk, frame, held));
+        let is_damaged = held.is_none() && self.is_size_wrong(talk, frame);
+        self.confirm(talk);
+        if let Some(row) = self.index.row_mut(answers.ticket.0) {
+            row.response = response;
+            row.flags.set(Flags::of(standing));
+            if answers.version != answers.request_version {
+                row.flags.set(Flags::FELL_BACK);
+            }
+            row.problems += u16::from(is_damaged);
+        }
+        let question = Question::Response {
+            api_key: answers.api_key,
+            version: answers.version,
+        };
+        self.ask(talk, frame, held, answers.ticket.0, question);
+    }
+
+    /// Adds a response whose request is not known.
+    fn orphan(
+        &mut self,
+        talk: &Talk,
+        frame: &Frame,
+        held: Option<&Held<'_>>,
+        correlation_id: i32,
+        standing: Standing,
+    ) {
+        let response = self.index.pack(&extent(talk, frame, held));
+        self.confirm(talk);
+        let idx = self.index.push(Row {
+            response,
+            connection: talk.connection,
+            correlation_id,
+            flags: Flags::of(standing),
+            ..Row::default()
+        });
+        self.ask(talk, frame, held, idx, Question::Orphan);
+    }
+
+    fn push_token(&mut self, mut row: Row) {
+        row.flags.set(Flags::TOKEN);
+        self.index.push(row);
+    }
+
+    /// A response may have made it surer that this is Kafka.
+    #[inline]
+    fn confirm(&mut self, talk: &Talk) {
+        if let Some(connection) = self.index.connection_mut(talk.connection) {
+            connection.confidence = talk.conversation.confidence();
         }
     }
 
@@ -160,17 +201,6 @@ impl Writer<'_, '_> {
         let size: Vec<u8> = pieces.flatten().copied().collect();
         let size = size.first_chunk().copied().map(u32::from_be_bytes);
         frame.had == frame.len && size.is_some_and(|size| size != frame.len - 4)
-    }
-
-    #[inline]
-    fn answer(&mut self, response: Packed, answers: &Answers, standing: Standing) {
-        if let Some(row) = self.index.row_mut(answers.ticket.0) {
-            row.response = response;
-            row.flags.set(Flags::of(standing));
-            if answers.version != answers.request_version {
-                row.flags.set(Flags::FELL_BACK);
-            }
-        }
     }
 
     /// Has the bytes of a message looked into, up to the first that is lost.
