@@ -1,14 +1,13 @@
 //! What a walk over a map will come to next, brought in before it is looked at.
 //!
 //! Pages come into the page tables by the window and leave them again, which costs a fraction of the
-//! page faults and keeps the process small. Their bytes come into the processor's cache by the step,
-//! one line after the other: a walk that jumps from header to header would wait for each of them,
-//! while memory that is read in order is fetched in advance by the processor itself.
+//! page faults and keeps the process small. Their bytes come into the processor's cache a little in
+//! front of the walk: one that jumps from header to header would wait for each of them.
 
-use std::hint;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use super::source::Source;
+use crate::wire::prefetch_front;
 
 /// Pages that come in together.
 const WINDOW: usize = 1 << 20;
@@ -19,11 +18,19 @@ const AHEAD: usize = 2 * WINDOW;
 /// Bytes behind what was brought in last that stay: others still look at the packets in them.
 const KEPT: usize = AHEAD + 4 * WINDOW;
 
-/// Bytes that come into the cache together, a fraction of what it holds.
+/// Bytes after which a walk says where it is.
 const STEP: usize = 32 << 10;
 
-/// Bytes of a line of the cache.
-const LINE: usize = 64;
+/// So far in front of a walk bytes are asked for from memory.
+const FETCHED: usize = 4 << 10;
+
+/// Asks for as many bytes in front of a walk as it is about to pass: `len` of the `rest`.
+#[inline(always)]
+pub(super) fn fetch(rest: &[u8], len: usize) {
+    if let Some(later) = rest.get(FETCHED..) {
+        prefetch_front(later, len);
+    }
+}
 
 /// The part of a map that a walk is in. What it says is only used to be in time: another walk over
 /// the same map may disturb it.
@@ -40,16 +47,18 @@ pub(super) struct Front {
 #[derive(Debug, Default)]
 pub(super) struct Ahead {
     is_under_way: bool,
-    cached: usize,
+    next_step: usize,
 }
 
 impl Ahead {
-    /// Brings in what follows `at`, the position of the walk.
+    /// Brings in what follows `at`, the position of the walk; returns whether it was time to.
     #[inline]
-    pub(super) fn slide(&mut self, source: &Source, at: usize) {
-        if at + STEP / 2 >= self.cached {
+    pub(super) fn slide(&mut self, source: &Source, at: usize) -> bool {
+        let is_due = at >= self.next_step;
+        if is_due {
             self.step(source, at);
         }
+        is_due
     }
 
     #[inline(never)]
@@ -62,7 +71,7 @@ impl Ahead {
         }
         front.at.store(at, Ordering::Relaxed);
         front.bring(source, WINDOW / 2);
-        self.cache(source, at);
+        self.next_step = at + STEP;
     }
 
     /// Lets go what is still in the page tables.
@@ -72,18 +81,6 @@ impl Ahead {
         let mapped = front.mapped.load(Ordering::Relaxed);
         let behind = mapped.saturating_sub(KEPT + WINDOW) & !0xfff;
         source.map().release(behind, mapped - behind);
-    }
-
-    fn cache(&mut self, source: &Source, at: usize) {
-        let from = self.cached.max(at);
-        let bytes = source.map().bytes();
-        let mapped = source.front().mapped.load(Ordering::Relaxed);
-        let end = (from + STEP).min(mapped).min(source.filled().0 as usize);
-        if let Some(bytes) = bytes.get(from..end) {
-            let lines = bytes.iter().step_by(LINE);
-            hint::black_box(lines.fold(0_u8, |all, &byte| all.wrapping_add(byte)));
-            self.cached = end;
-        }
     }
 }
 

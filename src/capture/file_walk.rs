@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use super::ahead::Ahead;
+use super::ahead::{self, Ahead};
 use super::format::Format;
 use super::note::{Note, Trouble};
-use super::pcap::{self, Layout};
+use super::pcap::{self, Layout, Record};
 use super::pcapng::Section;
 use super::source::Source;
 use super::walk::Step;
@@ -13,6 +13,8 @@ use super::{Packet, Place};
 
 mod blocks;
 mod run;
+
+pub(super) use run::Stretch;
 
 /// The longest packet that is believed. Interfaces send 64 KiB, segmentation offload of jumbo
 /// payloads half a MiB; a record that claims more is the sign of a damaged file.
@@ -119,7 +121,13 @@ impl FileWalk {
                 ahead.slide(source, self.offset as usize);
             }
             let trouble = match self.look(source, complete) {
-                Found::Packet(packet) => return Step::Packet(packet),
+                Found::Packet(packet) => {
+                    if self.ahead.is_some() {
+                        let from = packet.header.offset();
+                        ahead::fetch(source.bytes_from(from), (self.offset - from) as usize);
+                    }
+                    return Step::Packet(packet);
+                }
                 Found::Other => continue,
                 Found::Needs(_) if !complete => return Step::Pending,
                 Found::Needs(needed) => {
@@ -165,6 +173,11 @@ impl FileWalk {
     /// Number in the file of the packet that comes next.
     pub(super) fn number(&self) -> u64 {
         self.number
+    }
+
+    /// When the packet was captured that was found last.
+    pub(super) fn last_time(&self) -> i64 {
+        self.last_time
     }
 
     /// What was found wrong since this was last asked.
@@ -245,6 +258,30 @@ impl FileWalk {
         let whole = layout.record_header + u64::from(record.captured_len);
         self.record_packet(layout, rest, record)
             .map_or(Found::Needs(whole), Found::Packet)
+    }
+
+    /// The packet of a record at the start of `rest`, if all of it is there.
+    fn record_packet<'a>(
+        &mut self,
+        layout: Layout,
+        rest: &'a [u8],
+        record: Record,
+    ) -> Option<Packet<'a>> {
+        let whole = layout.record_header + u64::from(record.captured_len);
+        let bytes = rest.get(layout.record_header as usize..whole as usize)?;
+        let packet = Packet {
+            number: self.number,
+            number_in_file: self.number,
+            time: record.time,
+            link: layout.link,
+            bytes,
+            original_len: record.original_len,
+            record: Place::new(self.file, self.offset),
+            header: Place::new(self.file, self.offset),
+            place: Place::new(self.file, self.offset + layout.record_header),
+        };
+        self.pass(&packet, whole);
+        Some(packet)
     }
 
     /// Leaves out what is no record.

@@ -13,7 +13,7 @@ use std::cmp::{Ordering, Reverse};
 use std::collections::BinaryHeap;
 use std::time::{Duration, Instant};
 
-use super::file_walk::FileWalk;
+use super::file_walk::{FileWalk, Stretch};
 use super::note::Note;
 use super::trail::{Head, Position, STEP};
 use super::walk::Step;
@@ -152,6 +152,33 @@ impl Merge {
                 continue;
             }
             return Step::Packet(self.take(capture, strand, packet));
+        }
+    }
+
+    /// The file that the last packet came from, and how far it can be walked without a look at the
+    /// others; [`Merge::count_stretch`] has to follow.
+    pub(super) fn stretch(&mut self, capture: &Capture) -> Option<(&mut FileWalk, Stretch)> {
+        // Files that overlap take turns too often for that.
+        if capture.is_following() || !self.others.is_empty() {
+            return None;
+        }
+        let strand = self.current.as_mut()?;
+        let stretch = Stretch {
+            before: capture.first_time(self.next_file).unwrap_or(i64::MAX),
+            n_packets: self.next_position.saturating_sub(self.number + 1),
+            n_others: Some(self.number - strand.counted),
+            done: self.done,
+        };
+        (strand.walk.number() == strand.counted + 1).then_some((&mut strand.walk, stretch))
+    }
+
+    /// Counts the packets that were taken of a stretch.
+    pub(super) fn count_stretch(&mut self) {
+        if let Some(strand) = &mut self.current {
+            let n_taken = strand.walk.number() - 1 - strand.counted;
+            self.number += n_taken;
+            strand.counted += n_taken;
+            strand.time = strand.walk.last_time();
         }
     }
 

@@ -148,6 +148,7 @@ impl Section {
 
     /// Reads the front of a packet block. This is the one block that is read by hand: a capture
     /// has millions of them, and none of their options are needed.
+    #[inline(always)]
     pub(super) fn packet(&self, block_type: u32, block: &[u8]) -> Option<PacketBlock> {
         let word = |at: usize| {
             let bytes = block.get(at..)?.first_chunk::<4>()?;

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use super::file_walk::FileWalk;
+use super::file_walk::{FileWalk, Stretch};
 use super::merge::Merge;
 use super::note::Note;
 use super::{Capture, Packet, Place};
@@ -62,10 +62,18 @@ impl Walk {
     /// find, but no packet is moved, and what kind of file it is is not asked for each.
     #[inline]
     pub fn run<'a>(&mut self, capture: &'a Capture, take: impl FnMut(&Packet<'a>, u64) -> bool) {
-        if let Route::One(walk) = &mut self.route
+        let next = match &mut self.route {
+            Route::Start => None,
+            Route::One(walk) => Some((&mut **walk, Stretch::ALL)),
+            Route::Many(merge) => merge.stretch(capture),
+        };
+        if let Some((walk, stretch)) = next
             && let Some(source) = capture.source(walk.file())
         {
-            walk.run(source, take);
+            walk.run(source, stretch, take);
+            if let Route::Many(merge) = &mut self.route {
+                merge.count_stretch();
+            }
         }
     }
 

@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use crate::capture::{Capture, Note, Packet, Step};
 use crate::net::{Reader, Segment, Unread, usual_segment};
+use crate::wire::prefetch_behind;
 
 use super::note::Disorder;
 use super::order::{Order, Verdict};
@@ -79,6 +80,7 @@ impl<'a> Intake<'a> {
     }
 
     /// Reads some packets; waits a while for a pipe that had no more.
+    #[inline(never)]
     pub(super) fn fill(&mut self, haul: &mut Haul) {
         haul.segments.clear();
         if self.more == More::Later {
@@ -88,15 +90,20 @@ impl<'a> Intake<'a> {
         let (mut n_packets, mut n_bytes) = (0, 0);
         let (capture, ports, reader) = (self.capture, self.ports, &mut self.reader);
         while n_packets < PACKETS && n_bytes < BYTES {
-            self.order.run(capture, |packet| {
-                n_packets += 1;
-                n_bytes += packet.bytes.len();
-                match usual_segment(packet) {
-                    Some(segment) => haul.add(segment, ports),
-                    None => haul.read(packet, reader, ports),
-                }
-                n_packets < PACKETS && n_bytes < BYTES
-            });
+            self.order.run(
+                capture,
+                #[inline(always)]
+                |packet| {
+                    n_packets += 1;
+                    n_bytes += packet.bytes.len();
+                    match usual_segment(packet) {
+                        Some(segment) => haul.add(segment, ports),
+                        // A copy, so that the usual packet need not be written anywhere.
+                        None => haul.read(&{ *packet }, reader, ports),
+                    }
+                    n_packets < PACKETS && n_bytes < BYTES
+                },
+            );
             if n_packets >= PACKETS || n_bytes >= BYTES {
                 break;
             }
@@ -128,6 +135,7 @@ impl<'a> Intake<'a> {
 
 impl Haul {
     /// Adds what a packet brings, however unusual.
+    #[inline(never)]
     fn read(&mut self, packet: &Packet<'_>, reader: &mut Reader, ports: &[u16]) {
         if let Some(segment) = reader.read(packet) {
             self.add(segment, ports);
@@ -141,6 +149,7 @@ impl Haul {
     fn add(&mut self, segment: Segment, ports: &[u16]) {
         let of_ends = [segment.source.port, segment.destination.port];
         if ports.is_empty() || of_ends.iter().any(|port| ports.contains(port)) {
+            prefetch_behind(&self.segments);
             self.segments.push(segment);
         }
     }

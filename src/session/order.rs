@@ -76,11 +76,15 @@ impl Order {
         let Reading::AsWritten(walk) = &mut self.reading else {
             return;
         };
-        walk.run(capture, |packet, done| {
-            self.n_read = packet.number;
-            self.lateness.see(packet, || done);
-            take(packet)
-        });
+        walk.run(
+            capture,
+            #[inline(always)]
+            |packet, done| {
+                self.n_read = packet.number;
+                self.lateness.see(packet, || done);
+                take(packet)
+            },
+        );
     }
 
     /// The next packet.

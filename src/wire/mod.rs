@@ -7,8 +7,10 @@
 
 mod cursor;
 mod pieces;
+mod prefetch;
 mod span;
 
 pub use cursor::{Cursor, Fault};
 pub use pieces::Pieces;
+pub use prefetch::{prefetch, prefetch_behind, prefetch_front};
 pub use span::{BufferId, Span};

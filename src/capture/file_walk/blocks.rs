@@ -12,10 +12,11 @@ use super::{FileWalk, Found, Packet, Place, Reader};
 const MAX_BLOCK: u32 = 1 << 27;
 
 /// Comments that are told; programs that write one on every packet would hide the troubles.
-const MAX_COMMENTS: usize = 3;
+pub(super) const MAX_COMMENTS: usize = 3;
 
 /// What is wrong with the length of a block by itself.
-fn length_trouble(header: BlockHeader) -> Option<Trouble> {
+#[inline(always)]
+pub(super) fn length_trouble(header: BlockHeader) -> Option<Trouble> {
     if header.len < 12 || !header.len.is_multiple_of(4) {
         Some(Trouble::BadBlock {
             block_type: header.block_type,
@@ -194,8 +195,7 @@ impl FileWalk {
             self.offset += u64::from(header.len);
             return Found::Other;
         };
-        let padded = u64::from(front.captured_len.next_multiple_of(4));
-        if block.len() as u64 >= front.data_at + padded + 8 {
+        if has_options(&front, block) {
             self.comments(section, block);
         }
         // A simple packet block has no time: the packet was there when its neighbour was.
@@ -262,7 +262,8 @@ impl FileWalk {
 }
 
 /// The front and the data of a packet block, of which what stands behind the data need not be there.
-fn packet_data<'a>(
+#[inline(always)]
+pub(super) fn packet_data<'a>(
     section: &Section,
     header: BlockHeader,
     block: &'a [u8],
@@ -273,4 +274,10 @@ fn packet_data<'a>(
     // The length stands once more behind the data.
     let last = (header.len as usize).checked_sub(4)?;
     Some((front, block.get(from..to.min(last))?)).filter(|_| to <= last)
+}
+
+/// Whether more stands behind the data of a packet block than its length.
+pub(super) fn has_options(front: &pcapng::PacketBlock, block: &[u8]) -> bool {
+    let padded = u64::from(front.captured_len.next_multiple_of(4));
+    block.len() as u64 >= front.data_at + padded + 8
 }

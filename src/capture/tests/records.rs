@@ -178,36 +178,27 @@ fn compressed_files_in_parts_and_cut_anywhere() {
     }
 }
 
-/// Number, time, bytes and place of a packet.
-type Seen = (u64, i64, Vec<u8>, Place);
+/// Packets, each with the bytes that were done with it, and what was wrong.
+type Walked<'c> = (Vec<(Packet<'c>, u64)>, Vec<Note>);
 
-/// The packets of a file and what was wrong with it, some of them by [`Walk::run`].
-fn walked(file: &[u8], run: usize) -> (Vec<Seen>, Vec<Note>) {
-    let capture = Capture::from_bytes(vec![file.to_vec()]).unwrap();
+/// The packets of a capture and what was wrong with it, some of them by [`Walk::run`]; and how many.
+fn walked(capture: &Capture, run: usize) -> (Walked<'_>, usize) {
     let mut walk = Walk::new();
-    let mut packets = Vec::new();
-    let mut see = |packet: &Packet<'_>| {
-        packets.push((
-            packet.number,
-            packet.time,
-            packet.bytes.to_vec(),
-            packet.place,
-        ));
-    };
+    let (mut packets, mut n_run) = (Vec::new(), 0);
     loop {
         let mut left = run;
         if run > 0 {
-            walk.run(&capture, |packet, done| {
-                see(packet);
-                assert_eq!(done, packet.place.offset() + packet.bytes.len() as u64);
+            walk.run(capture, |packet, done| {
+                packets.push((*packet, done));
+                n_run += 1;
                 left -= 1;
                 left > 0
             });
         }
-        match walk.next(&capture) {
-            Step::Packet(packet) => see(&packet),
+        match walk.next(capture) {
+            Step::Packet(packet) => packets.push((packet, walk.done())),
             Step::Pending => panic!("all is there"),
-            Step::End => return (packets, walk.take_notes()),
+            Step::End => return ((packets, walk.take_notes()), n_run),
         }
     }
 }
@@ -231,10 +222,54 @@ fn many_packets_at_once_are_the_same_as_one_by_one() {
         }
     }
     for file in files {
-        let alone = walked(&file, 0);
-        assert!(alone.0.len() > 3);
-        for run in [1, 2, 1000] {
-            assert_eq!(walked(&file, run), alone);
+        assert_same_at_once(vec![file]);
+    }
+}
+
+fn assert_same_at_once(files: Vec<Vec<u8>>) {
+    let capture = Capture::from_bytes(files.clone()).unwrap();
+    let (alone, _) = walked(&capture, 0);
+    assert!(alone.0.len() > 3);
+    for run in [1, 2, 1000] {
+        let capture = Capture::from_bytes(files.clone()).unwrap();
+        let (at_once, n_run) = walked(&capture, run);
+        assert_eq!(at_once, alone);
+        assert!(n_run > 0);
+        for (packet, _) in at_once.0.iter().step_by(97) {
+            let mut again = Walk::at(&capture, packet.record, packet.number, packet.time);
+            assert!(matches!(again.next(&capture), Step::Packet(found) if found == *packet));
         }
+    }
+}
+
+#[test]
+fn many_blocks_at_once_are_the_same_as_one_by_one() {
+    let whole = std::fs::read(concat!(env!("CARGO_MANIFEST_DIR"), "/samples/tls.pcapng")).unwrap();
+    let capture = Capture::from_bytes(vec![whole.clone()]).unwrap();
+    let ((packets, _), _) = walked(&capture, 0);
+    let block = packets[5].0.header.offset() as usize;
+    // Damage in the length that ends a block, and in the front of the next.
+    for at in block - 4..block + 28 {
+        for value in [0, 1, 0xff] {
+            let mut file = whole.clone();
+            file[at] = value;
+            assert_same_at_once(vec![file]);
+        }
+    }
+}
+
+#[test]
+fn many_packets_of_several_files_at_once_are_the_same_as_one_by_one() {
+    let file = |micros: std::ops::Range<u32>| {
+        let head = [0xa1b2_c3d4, 0x0004_0002, 0, 0, 0xffff, 1];
+        let records = micros.flat_map(|micros| [1_700_000_000, micros, 4, 4, micros]);
+        head.into_iter()
+            .chain(records)
+            .flat_map(u32::to_le_bytes)
+            .collect()
+    };
+    // One after the other, from the same moment on, and side by side.
+    for second in [600, 599, 300] {
+        assert_same_at_once(vec![file(0..600), file(second..1_200), file(1_200..1_300)]);
     }
 }
