@@ -1,8 +1,8 @@
 //! One connection: segments of both directions in, runs and gaps in causal order out.
 
+use super::delivery::Outlet;
 use super::half::{self, Half, Syn, millis};
-use super::waiting::Waiting;
-use super::{Both, Close, Counts, End, FlowId, Lost, Piece, Place, Receiver, Run, limits};
+use super::{Both, Close, Counts, End, Lost, Receiver, limits};
 use crate::net::{Flags, Segment};
 
 /// One connection that segments may still come of.
@@ -18,6 +18,8 @@ pub(super) struct Connection {
     /// When the last segment came that did not lie wholly in front of what was delivered; see
     /// [`millis`].
     pub(super) heard: u32,
+    /// Both directions were [steady](Half::is_steady) behind the last segment.
+    is_steady: bool,
     /// The last segment whose numbers cannot be of this connection.
     pub(super) stranger: Option<Box<Segment>>,
 }
@@ -99,14 +101,56 @@ impl Connection {
         self.halves.b.awaited = false;
     }
 
-    /// Takes a segment in; returns by how many runs more are waiting.
-    pub(super) fn segment(
+    /// Takes a segment in if it only goes on with a connection that lacks nothing, as nearly all do:
+    /// the same as [`Connection::segment`] then, without its questions.
+    #[inline(always)]
+    pub(super) fn follow(
         &mut self,
-        id: FlowId,
         segment: &Segment,
         from: End,
-        to: &mut impl Receiver,
+        to: &mut Outlet<'_, impl Receiver>,
+    ) -> bool {
+        let Both { a, b } = &mut self.halves;
+        let (half, peer) = match from {
+            End::A => (a, b),
+            End::B => (b, a),
+        };
+        let acked = peer.offset(segment.ack);
+        let follows = self.is_steady
+            && segment.flags.has(Flags::ACK)
+            && !segment
+                .flags
+                .has_any(Flags::SYN.with(Flags::FIN).with(Flags::RST))
+            && segment.missing == 0
+            && segment.seq == half.seq(half.next)
+            && acked <= peer.next;
+        if !follows {
+            return false;
+        }
+        self.n_packets = self.n_packets.wrapping_add(1);
+        self.heard = millis(segment.payload.time);
+        peer.acked = peer.acked.max(acked);
+        half.counts.packets += 1;
+        if segment.payload.len > 0 {
+            half.data(from, segment.payload, to);
+        }
+        true
+    }
+
+    /// Takes any segment in; returns by how many runs more are waiting.
+    pub(super) fn segment(
+        &mut self,
+        segment: &Segment,
+        from: End,
+        to: &mut Outlet<'_, impl Receiver>,
     ) -> isize {
+        let grown = self.take(segment, from, to);
+        self.is_steady =
+            self.stalled.is_none() && self.halves.a.is_steady() && self.halves.b.is_steady();
+        grown
+    }
+
+    fn take(&mut self, segment: &Segment, from: End, to: &mut Outlet<'_, impl Receiver>) -> isize {
         self.n_packets = self.n_packets.wrapping_add(1);
         if self.waits() && half::is_long_ago(self.waits_since, segment.payload.time) {
             self.stop_waiting();
@@ -148,7 +192,7 @@ impl Connection {
             }
             if half.close.is_none() {
                 half.close = Some(Close::Reset);
-                to.closed(id, from, Close::Reset);
+                to.receiver.closed(to.flow, from, Close::Reset);
             }
             return 0;
         }
@@ -159,21 +203,21 @@ impl Connection {
         let in_order = at == half.next && half.waiting.len() == 0;
         if in_order && ready && self.stalled.is_none() {
             if segment.payload.len > 0 {
-                half.data(id, from, segment.payload, to);
+                half.data(from, segment.payload, to);
             }
             if segment.missing > 0 {
-                half.gap(id, from, segment.missing.into(), Lost::SnapLength, to);
+                half.gap(from, segment.missing.into(), Lost::SnapLength, to);
             }
-            half.end(id, from, to);
+            half.end(from, to);
             if self.halves.of(from.other()).has_acked_hole() {
-                self.pump(id, segment.payload.time, to);
+                self.pump(segment.payload.time, to);
             }
             return 0;
         }
         if len > 0 {
-            half.wait(id, from, at, segment, ack, to);
+            half.wait(from, at, segment, ack, to);
         }
-        self.pump(id, segment.payload.time, to);
+        self.pump(segment.payload.time, to);
         self.n_waiting() as isize - before as isize
     }
 
@@ -188,11 +232,11 @@ impl Connection {
     }
 
     /// Delivers what can be delivered, and gives up holes that have waited long enough.
-    fn pump(&mut self, id: FlowId, time: i64, to: &mut impl Receiver) {
+    fn pump(&mut self, time: i64, to: &mut Outlet<'_, impl Receiver>) {
         loop {
             let mut moved = false;
             for end in [End::A, End::B] {
-                moved |= self.deliver(id, end, to);
+                moved |= self.deliver(end, to);
             }
             if moved {
                 self.stalled = None;
@@ -219,7 +263,7 @@ impl Connection {
                 .any(|end| self.halves.of(end).has_acked_hole());
             let long_acked =
                 acked && n_packets.wrapping_sub(stalled.n_packets) >= limits::WAITING_RUNS as u32;
-            if !(full || long_acked || late && acked) || !self.give_up(id, to) {
+            if !(full || long_acked || late && acked) || !self.give_up(to) {
                 return;
             }
             self.stalled = None;
@@ -231,12 +275,12 @@ impl Connection {
     }
 
     /// Delivers everything; returns by how many runs fewer wait (as a negative number).
-    pub(super) fn drain(&mut self, id: FlowId, to: &mut impl Receiver) -> isize {
+    pub(super) fn drain(&mut self, to: &mut Outlet<'_, impl Receiver>) -> isize {
         let before = self.n_waiting();
         self.stop_waiting();
         loop {
-            let moved = self.deliver(id, End::A, to) | self.deliver(id, End::B, to);
-            if !moved && !self.give_up(id, to) {
+            let moved = self.deliver(End::A, to) | self.deliver(End::B, to);
+            if !moved && !self.give_up(to) {
                 break;
             }
         }
@@ -246,7 +290,7 @@ impl Connection {
 
     /// Delivers runs of one direction up to its next hole, or up to one that answers bytes of the
     /// other direction which have not been delivered.
-    fn deliver(&mut self, id: FlowId, from: End, to: &mut impl Receiver) -> bool {
+    fn deliver(&mut self, from: End, to: &mut Outlet<'_, impl Receiver>) -> bool {
         let mut moved = false;
         loop {
             let peer = self.halves.of(from.other());
@@ -264,15 +308,15 @@ impl Connection {
                 continue;
             };
             match run.piece {
-                Some(piece) => half.data(id, from, piece, to),
-                None => half.gap(id, from, run.len.into(), Lost::SnapLength, to),
+                Some(piece) => half.data(from, piece, to),
+                None => half.gap(from, run.len.into(), Lost::SnapLength, to),
             }
         }
-        self.halves.of_mut(from).end(id, from, to) || moved
+        self.halves.of_mut(from).end(from, to) || moved
     }
 
     /// Turns the hole that keeps the most from being delivered into a gap.
-    fn give_up(&mut self, id: FlowId, to: &mut impl Receiver) -> bool {
+    fn give_up(&mut self, to: &mut Outlet<'_, impl Receiver>) -> bool {
         // A hole whose bytes were acknowledged is a fact; one that was not may still be filled.
         let hole = |end: End| {
             let half = self.halves.of(end);
@@ -287,146 +331,17 @@ impl Connection {
         {
             let half = self.halves.of_mut(end);
             let len = until - half.next;
-            half.gap(id, end, len, Lost::Segment, to);
+            half.gap(end, len, Lost::Segment, to);
             return true;
         }
         // No hole, and still something waits: for acknowledged bytes that never existed.
         for end in [End::A, End::B] {
             let half = self.halves.of_mut(end);
             if let Some(run) = half.waiting.pop() {
-                half.release(run, id, end, to);
+                half.release(run, end, to);
                 return true;
             }
         }
         false
     }
-}
-
-impl Half {
-    fn data(&mut self, id: FlowId, from: End, piece: Piece, to: &mut impl Receiver) {
-        if !self.started {
-            self.started = true;
-            to.started(id, from, self.starts_whole());
-        }
-        let run = Run {
-            piece,
-            seq: self.seq(self.next),
-        };
-        self.remember(self.next, piece);
-        self.next += u64::from(piece.len);
-        self.counts.bytes += u64::from(piece.len);
-        to.data(id, from, run);
-    }
-
-    fn gap(&mut self, id: FlowId, from: End, len: u64, lost: Lost, to: &mut impl Receiver) {
-        // A FIN that was not captured takes a number but no byte.
-        if !self.started {
-            self.started = true;
-            to.started(id, from, self.starts_whole());
-        }
-        self.next += len;
-        self.counts.lost += len;
-        self.counts.gaps += 1;
-        to.gap(id, from, len, lost);
-    }
-
-    fn starts_whole(&self) -> bool {
-        self.syn
-            .is_some_and(|syn| self.seq(self.next) == syn.seq.wrapping_add(1))
-    }
-
-    /// Passes the FIN if it is next.
-    fn end(&mut self, id: FlowId, from: End, to: &mut impl Receiver) -> bool {
-        if self.close.is_some() || self.fin != Some(self.seq(self.next)) {
-            return false;
-        }
-        self.close = Some(Close::Fin);
-        self.counts.close = Some(Close::Fin);
-        self.next += 1;
-        to.closed(id, from, Close::Fin);
-        true
-    }
-
-    fn release(&mut self, run: Waiting, id: FlowId, from: End, to: &mut impl Receiver) {
-        let Some(run) = run.part(self.next, run.end()) else {
-            return;
-        };
-        match run.piece {
-            Some(piece) => self.data(id, from, piece, to),
-            None => self.gap(id, from, run.len.into(), Lost::SnapLength, to),
-        }
-    }
-
-    /// Puts the payload of a segment among what waits, as far as it is new.
-    fn wait(
-        &mut self,
-        id: FlowId,
-        from: End,
-        at: u64,
-        segment: &Segment,
-        ack: Option<u32>,
-        to: &mut impl Receiver,
-    ) {
-        let payload = segment.payload;
-        let end = at + u64::from(payload.len);
-        if at > self.next + limits::WINDOW {
-            return;
-        }
-        if at < self.next {
-            if !self.started
-                && self.syn.is_none()
-                && self.waiting.first().is_none_or(|run| at < run.at)
-            {
-                // The stream began before what was first seen of it.
-                self.next = at;
-            } else {
-                self.repeat(id, from, at, payload, to);
-            }
-        }
-        let mut conflict = false;
-        let new = |at, len, piece| Waiting {
-            at,
-            len,
-            piece,
-            ack,
-        };
-        let data = new(at, payload.len, Some(payload)).part(self.next, u64::MAX);
-        if let Some(run) = data {
-            let grown = self.waiting.insert(run, |old, new| {
-                if let (Some(old), Some(new)) = (old.piece, new.piece) {
-                    conflict |= differ(old.place, new.place, old.len, to);
-                }
-            });
-            self.counts.retransmits += u32::from(grown == 0);
-        }
-        if let Some(run) = new(end, segment.missing, None).part(self.next, u64::MAX) {
-            self.waiting.insert(run, |_, _| {});
-        }
-        if conflict {
-            self.counts.conflicts += 1;
-            to.conflict(id, from, payload);
-        }
-    }
-
-    /// Looks at bytes that were delivered before.
-    fn repeat(&mut self, id: FlowId, from: End, at: u64, payload: Piece, to: &mut impl Receiver) {
-        // A keep-alive probe repeats the last byte, with any value (RFC 9293 section 3.8.4).
-        if payload.len <= 1 && at + 1 == self.next {
-            return;
-        }
-        if at + u64::from(payload.len) <= self.next {
-            self.counts.retransmits += 1;
-        }
-        let conflict = self
-            .repeated(at, payload)
-            .any(|(old, new, len)| differ(old, new, len, to));
-        if conflict {
-            self.counts.conflicts += 1;
-            to.conflict(id, from, payload);
-        }
-    }
-}
-
-fn differ(old: Place, new: Place, len: u32, to: &impl Receiver) -> bool {
-    old != new && to.bytes(old, len) != to.bytes(new, len)
 }

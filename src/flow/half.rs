@@ -3,6 +3,7 @@
 
 use std::ops::Range;
 
+use super::history::{Delivered, History};
 use super::limits::{LATE_TIME, NEAR, WINDOW};
 use super::waiting::Queue;
 use super::{Close, Piece, Place};
@@ -30,18 +31,6 @@ pub struct Counts {
 /// Stream offsets start here, so that a stream that was joined in the middle can turn out to have
 /// begun earlier.
 const ORIGIN: u64 = 1 << 33;
-
-/// Runs that were delivered last, kept to be compared with retransmissions.
-const N_RECENT: usize = 3;
-
-/// A run as it was delivered, in the least space that finds its bytes again.
-#[derive(Clone, Copy, Debug, Default)]
-struct Delivered {
-    place: Place,
-    /// The low half of the offset of its first byte.
-    at: u32,
-    len: u32,
-}
 
 /// The first word of a direction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -128,7 +117,8 @@ pub(super) struct Half {
     pub(super) fin: Option<u32>,
     pub(super) close: Option<Close>,
     pub(super) waiting: Queue,
-    recent: [Delivered; N_RECENT],
+    /// The run that was delivered last.
+    last: Delivered,
     pub(super) counts: Counts,
 }
 
@@ -145,7 +135,7 @@ impl Default for Half {
             fin: None,
             close: None,
             waiting: Queue::default(),
-            recent: Default::default(),
+            last: Delivered::default(),
             counts: Counts::default(),
         }
     }
@@ -272,6 +262,15 @@ impl Half {
         self.seen && self.acked > self.next
     }
 
+    /// Whether it is captured and open, and nothing of it is known to be missing.
+    pub(super) fn is_steady(&self) -> bool {
+        self.seen
+            && self.close.is_none()
+            && self.fin.is_none()
+            && self.acked <= self.next
+            && self.waiting.len() == 0
+    }
+
     /// Offset at which something is delivered if the hole at `next` is given up.
     pub(super) fn behind_hole(&self) -> Option<u64> {
         let waiting = self.waiting.first().map(|run| run.at);
@@ -283,16 +282,15 @@ impl Half {
         .filter(|&offset| offset > self.next)
     }
 
-    /// Notes what was delivered.
-    pub(super) fn remember(&mut self, at: u64, piece: Piece) {
-        self.recent.rotate_right(1);
-        if let Some(first) = self.recent.first_mut() {
-            *first = Delivered {
-                place: piece.place,
-                at: at as u32,
-                len: piece.len,
-            };
-        }
+    /// Notes that `piece` is delivered next.
+    #[inline(always)]
+    pub(super) fn remember(&mut self, piece: &Piece, history: &mut History) {
+        self.last = Delivered {
+            place: piece.place,
+            at: self.next as u32,
+            len: piece.len,
+            before: history.keep(self.last),
+        };
     }
 
     /// Bytes that `piece`, which starts at `at`, has in common with what was delivered, as far as
@@ -301,10 +299,14 @@ impl Half {
         &self,
         at: u64,
         piece: Piece,
-    ) -> impl Iterator<Item = (Place, Place, u32)> + '_ {
-        self.recent.iter().filter_map(move |old| {
+        history: &History,
+    ) -> impl Iterator<Item = (Place, Place, u32)> {
+        let reaching = history.back_from(self.last).map_while(move |old| {
             // What lies 4 GiB back is not repeated.
             let old_at = self.next - u64::from((self.next as u32).wrapping_sub(old.at));
+            (old_at + u64::from(old.len) > at).then_some((old_at, old))
+        });
+        reaching.filter_map(move |(old_at, old)| {
             let from = at.max(old_at);
             let to = (at + u64::from(piece.len)).min(old_at + u64::from(old.len));
             let len = u32::try_from(to.checked_sub(from)?).ok()?;

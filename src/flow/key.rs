@@ -1,45 +1,69 @@
 //! Finding the connection of a segment.
 
-use std::hash::{BuildHasher, Hasher, RandomState};
 use std::net::IpAddr;
 
-use super::{Both, End, Endpoint};
+use foldhash::HashMap;
 
-/// The two ends of a connection in an order that both directions share.
-#[derive(Clone, Copy, Debug, Eq)]
-pub(super) struct Key([u32; 9]);
+use super::{Both, End, Endpoint, FlowId};
+use crate::net::Segment;
 
-impl PartialEq for Key {
-    fn eq(&self, other: &Key) -> bool {
-        // All words at once, without a call: they are few, and most often equal.
-        let words = self.0.iter().zip(&other.0);
-        words.fold(0, |differ, (a, b)| differ | (a ^ b)) == 0
-    }
+/// The last connection between any two ends. The tables are seeded at random, so that nobody can make
+/// a capture whose connections all collide.
+#[derive(Debug, Default)]
+pub(super) struct Current {
+    /// Apart, since address and port are one word then.
+    v4: HashMap<(u64, u64), FlowId>,
+    v6: HashMap<([u64; 3], [u64; 3]), FlowId>,
 }
 
-impl std::hash::Hash for Key {
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        for pair in self.0.chunks(2) {
-            let word = pair
-                .iter()
-                .fold(0, |word, &half| word << 32 | u64::from(half));
-            state.write_u64(word);
+impl Current {
+    /// The connection between the ends of a segment, and which of them has sent it.
+    #[inline(always)]
+    pub(super) fn of(&self, segment: &Segment) -> (Option<FlowId>, End) {
+        match v4_key(segment) {
+            Some((key, from)) => (self.v4.get(&key).copied(), from),
+            None => {
+                let (key, from) = v6_key(segment);
+                (self.v6.get(&key).copied(), from)
+            }
         }
     }
+
+    /// From now on segments between these ends are of `id`.
+    pub(super) fn set(&mut self, segment: &Segment, id: FlowId) {
+        match v4_key(segment) {
+            Some((key, _)) => self.v4.insert(key, id),
+            None => self.v6.insert(v6_key(segment).0, id),
+        };
+    }
 }
 
-/// The key of two ends, and which of them is `source`.
 #[inline(always)]
-pub(super) fn key(source: Endpoint, destination: Endpoint) -> (Key, End) {
-    let (a, b, from) = if source <= destination {
-        (source, destination, End::A)
-    } else {
-        (destination, source, End::B)
+fn v4_key(segment: &Segment) -> Option<((u64, u64), End)> {
+    let word = |end: &Endpoint| match end.addr {
+        IpAddr::V4(addr) => Some(u64::from(addr.to_bits()) << 16 | u64::from(end.port)),
+        IpAddr::V6(_) => None,
     };
-    let [a0, a1, a2, a3] = words(a.addr);
-    let [b0, b1, b2, b3] = words(b.addr);
-    let ports = u32::from(a.port) << 16 | u32::from(b.port);
-    (Key([a0, a1, a2, a3, b0, b1, b2, b3, ports]), from)
+    Some(ordered(word(&segment.source)?, word(&segment.destination)?))
+}
+
+fn v6_key(segment: &Segment) -> (([u64; 3], [u64; 3]), End) {
+    let words = |end: &Endpoint| {
+        let addr = match end.addr {
+            IpAddr::V4(addr) => addr.to_ipv6_mapped().to_bits(),
+            IpAddr::V6(addr) => addr.to_bits(),
+        };
+        [(addr >> 64) as u64, addr as u64, end.port.into()]
+    };
+    ordered(words(&segment.source), words(&segment.destination))
+}
+
+/// Two ends in an order that both directions share, and which of them is `source`.
+fn ordered<T: Ord>(source: T, destination: T) -> ((T, T), End) {
+    match source <= destination {
+        true => ((source, destination), End::A),
+        false => ((destination, source), End::B),
+    }
 }
 
 /// The ends in the order of the key.
@@ -54,59 +78,5 @@ pub(super) fn ends(source: Endpoint, destination: Endpoint, from: End) -> Both<E
             a: destination,
             b: source,
         },
-    }
-}
-
-fn words(addr: IpAddr) -> [u32; 4] {
-    // An IPv4 address inside IPv6 is the same host.
-    let number = match addr {
-        IpAddr::V4(addr) => addr.to_ipv6_mapped().to_bits(),
-        IpAddr::V6(addr) => addr.to_bits(),
-    };
-    [96, 64, 32, 0].map(|shift| (number >> shift) as u32)
-}
-
-/// Hashes keys of a few words with multiplications, seeded at random so that nobody can make a
-/// capture whose connections all collide.
-#[derive(Clone, Debug)]
-pub(super) struct Seed(u64);
-
-impl Default for Seed {
-    fn default() -> Self {
-        Seed(RandomState::new().build_hasher().finish())
-    }
-}
-
-impl BuildHasher for Seed {
-    type Hasher = WordHasher;
-
-    fn build_hasher(&self) -> WordHasher {
-        WordHasher {
-            state: self.0,
-            seed: self.0 | 1,
-        }
-    }
-}
-
-pub(super) struct WordHasher {
-    state: u64,
-    seed: u64,
-}
-
-impl Hasher for WordHasher {
-    fn finish(&self) -> u64 {
-        self.state
-    }
-
-    fn write(&mut self, bytes: &[u8]) {
-        for &byte in bytes {
-            self.write_u64(byte.into());
-        }
-    }
-
-    fn write_u64(&mut self, word: u64) {
-        // The high half of the product depends on all bits of both factors.
-        let product = u128::from(self.state ^ word) * u128::from(self.seed ^ 0x9e37_79b9_7f4a_7c15);
-        self.state = (product >> 64) as u64 ^ product as u64;
     }
 }

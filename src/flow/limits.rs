@@ -21,3 +21,11 @@ pub(super) const NEAR: u32 = 16 << 20;
 
 /// An acknowledgment or a sequence number further ahead than any window allows is not believed.
 pub(super) const WINDOW: u64 = 1 << 30;
+
+/// Runs of all connections whose bytes can be compared with a retransmission, beside the last of each
+/// direction: what a gigabit carries in a third of a second, in less than a megabyte.
+pub(super) const REMEMBERED_RUNS: u64 = 1 << 15;
+
+/// Those of one direction that are gone through for a retransmission: a window of more than a
+/// megabyte, in a few microseconds.
+pub(super) const COMPARED_RUNS: usize = 1024;

@@ -14,7 +14,9 @@
 //! it repeats.
 
 mod connection;
+mod delivery;
 mod half;
+mod history;
 mod key;
 mod limits;
 mod table;
@@ -124,6 +126,10 @@ pub trait Receiver {
     fn closed(&mut self, flow: FlowId, from: End, close: Close);
     /// Nothing more comes of the connection.
     fn finished(&mut self, flow: FlowId, counts: Both<Counts>);
+    /// A hint: `piece` will soon be delivered, if all goes as usual.
+    fn expect_data(&self, _piece: &Piece) {}
+    /// A hint: something will soon come of a connection that is one of very many.
+    fn expect_flow(&self, _flow: FlowId) {}
     /// Bytes of the capture.
     fn bytes(&self, place: Place, len: u32) -> &[u8];
 }

@@ -1,22 +1,23 @@
 //! All connections of a capture.
 
-use std::collections::{HashMap, VecDeque};
+use std::collections::VecDeque;
 use std::ops::Range;
 
 use super::connection::Connection;
+use super::delivery::Outlet;
 use super::half::{self, Syn};
-use super::key::{self, Key, Seed};
-use super::{Both, Close, End, Endpoint, FlowId, Receiver, limits};
+use super::history::History;
+use super::key::{self, Current};
+use super::{Both, Close, End, FlowId, Receiver, limits};
 use crate::net::{Flags, Segment};
+use crate::wire::prefetch;
 
 /// Puts the segments of all connections in order.
 #[derive(Debug, Default)]
 pub struct Flows {
-    current: HashMap<Key, FlowId, Seed>,
+    current: Current,
     flows: Vec<Slot>,
-    /// Connections of the last segments, each at the place that its ports lead to: most segments
-    /// follow one of the same connection.
-    recent: [Option<Recent>; RECENT],
+    history: History,
     n_waiting: usize,
     /// Connections that were aborted, and when.
     resets: VecDeque<(i64, FlowId)>,
@@ -26,35 +27,12 @@ pub struct Flows {
     began: Option<i64>,
 }
 
-/// A connection by its ends, in the order of its key.
-#[derive(Clone, Copy, Debug)]
-struct Recent {
-    ends: Both<Endpoint>,
-    id: FlowId,
-}
+/// So many segments before its turn is asked for what a segment will need: the time that memory takes
+/// to answer.
+const AHEAD: usize = 6;
 
-/// Connections that are found without their key.
-const RECENT: usize = 32;
-
-impl Recent {
-    /// Where the connection of a segment would be among the recent ones.
-    fn idx(segment: &Segment) -> usize {
-        usize::from(segment.source.port ^ segment.destination.port) % RECENT
-    }
-
-    /// The connection and the sender of a segment, if it is this one.
-    fn of(&self, segment: &Segment) -> Option<(FlowId, End)> {
-        let Both { a, b } = &self.ends;
-        let (from, to) = (&segment.source, &segment.destination);
-        if from == a && to == b {
-            Some((self.id, End::A))
-        } else if from == b && to == a {
-            Some((self.id, End::B))
-        } else {
-            None
-        }
-    }
-}
+/// What is known of fewer connections than this stays in a processor's cache.
+const MANY: usize = 128;
 
 /// Whether a number lies far outside of what a direction had.
 fn is_far(number: u32, range: Option<Range<u32>>) -> bool {
@@ -133,19 +111,50 @@ impl Flows {
         self.n_waiting
     }
 
-    /// Takes a segment in.
-    pub fn push(&mut self, segment: &Segment, to: &mut impl Receiver) {
-        let recent = self.recent.get(Recent::idx(segment));
-        let known = recent.and_then(|recent| recent.as_ref()?.of(segment));
-        let (id, from) = match known {
-            Some((id, from)) => (Some(id), from),
-            None => {
-                let (key, from) = key::key(segment.source, segment.destination);
-                let id = self.current.get(&key).copied();
-                self.remember(id, segment, from);
-                (id, from)
+    /// Takes segments in, in their order.
+    pub fn push_all(&mut self, segments: &[Segment], to: &mut impl Receiver) {
+        let senders = self.senders(segments);
+        let mut coming = segments.iter().zip(&senders).skip(AHEAD);
+        let mut expected = None;
+        for (segment, sender) in segments.iter().zip(&senders) {
+            if let Some((later, &(Some(id), _))) = coming.next() {
+                to.expect_data(&later.payload);
+                if self.flows.len() >= MANY && expected.replace(id) != Some(id) {
+                    self.expect(id, to);
+                }
             }
-        };
+            // A connection whose ports another one has taken meanwhile is not live.
+            if let &(Some(id), from) = sender
+                && let Some(Slot::Live(flow)) = self.flows.get_mut(id.idx())
+                && flow.follow(segment, from, &mut Outlet::new(id, to, &mut self.history))
+            {
+                self.finish_resets(segment.payload.time, to);
+            } else {
+                self.push(segment, to);
+            }
+        }
+    }
+
+    /// The connection and the end that each segment is from, as far as that is known now.
+    #[inline(never)]
+    fn senders(&self, segments: &[Segment]) -> Vec<(Option<FlowId>, End)> {
+        segments
+            .iter()
+            .map(|segment| self.current.of(segment))
+            .collect()
+    }
+
+    fn expect(&self, id: FlowId, to: &impl Receiver) {
+        if let Some(Slot::Live(flow)) = self.flows.get(id.idx()) {
+            prefetch::<Connection>(flow);
+            to.expect_flow(id);
+        }
+    }
+
+    /// Takes a segment in, however unusual.
+    #[inline(never)]
+    pub(super) fn push(&mut self, segment: &Segment, to: &mut impl Receiver) {
+        let (id, from) = self.current.of(segment);
         match id {
             Some(id) if self.is_next(id, segment, from) => self.deliver(id, segment, from, to),
             _ => self.place(id, segment, from, to),
@@ -154,13 +163,12 @@ impl Flows {
 
     /// Takes in a segment that does not bring just what its connection lacks.
     fn place(&mut self, id: Option<FlowId>, segment: &Segment, from: End, to: &mut impl Receiver) {
-        let (key, _) = key::key(segment.source, segment.destination);
         let syn = segment.flags.has(Flags::SYN);
         let id = match id {
             Some(id) if self.is_another(id, segment, from) => {
                 self.finish(id, to);
                 // That may have opened one for a stranger, which is over as well.
-                if let Some(&next) = self.current.get(&key) {
+                if let (Some(next), _) = self.current.of(segment) {
                     self.finish(next, to);
                 }
                 None
@@ -171,7 +179,7 @@ impl Flows {
                 };
                 self.finish(id, to);
                 self.push(&first, to);
-                self.current.get(&key).copied()
+                self.current.of(segment).0
             }
             Some(id) => Some(id),
             None => None,
@@ -181,11 +189,10 @@ impl Flows {
             // Only the first word of a connection or payload makes one known: what else comes are
             // echoes of one that is over.
             None if syn || segment.payload.len > 0 || segment.missing > 0 => {
-                self.open(key, segment, from, to)
+                self.open(segment, from, to)
             }
             None => return,
         };
-        self.remember(Some(id), segment, from);
         self.deliver(id, segment, from, to);
     }
 
@@ -195,20 +202,28 @@ impl Flows {
         let Some(Slot::Live(flow)) = self.flows.get_mut(id.idx()) else {
             return;
         };
-        let grown = flow.segment(id, segment, from, to);
+        let mut outlet = Outlet::new(id, to, &mut self.history);
+        let grown = flow.segment(segment, from, &mut outlet);
         self.is_two_way = self.is_two_way || flow.is_two_way();
         self.n_waiting = self.n_waiting.saturating_add_signed(grown);
         if self.n_waiting > limits::WAITING_RUNS_IN_ALL {
-            self.n_waiting = self.n_waiting.saturating_add_signed(flow.drain(id, to));
+            self.n_waiting = self
+                .n_waiting
+                .saturating_add_signed(flow.drain(&mut outlet));
         }
         if flow.is_over() {
             self.finish(id, to);
         } else if flow.is_reset() && segment.flags.has(Flags::RST) {
             self.resets.push_back((segment.payload.time, id));
         }
-        // What was sent before a reset may be captured behind it, but not for long.
+        self.finish_resets(segment.payload.time, to);
+    }
+
+    /// What was sent before a reset may be captured behind it, but not for long.
+    #[inline(always)]
+    fn finish_resets(&mut self, now: i64, to: &mut impl Receiver) {
         while let Some(&(time, id)) = self.resets.front()
-            && segment.payload.time.saturating_sub(time) >= limits::LATE_TIME
+            && now.saturating_sub(time) >= limits::LATE_TIME
         {
             self.resets.pop_front();
             self.finish(id, to);
@@ -223,19 +238,9 @@ impl Flows {
             self.finish(FlowId(idx as u32), to);
             idx += 1;
         }
-        self.current = HashMap::default();
+        self.current = Current::default();
         self.resets.clear();
-        self.recent = Default::default();
-    }
-
-    /// Notes which connection segments between these ends are of.
-    fn remember(&mut self, id: Option<FlowId>, segment: &Segment, from: End) {
-        if let Some(recent) = self.recent.get_mut(Recent::idx(segment)) {
-            *recent = id.map(|id| Recent {
-                ends: key::ends(segment.source, segment.destination, from),
-                id,
-            });
-        }
+        self.history = History::default();
     }
 
     /// Whether a segment brings just what its connection lacks, as most do.
@@ -321,7 +326,7 @@ impl Flows {
         is_same.then_some(*before)
     }
 
-    fn open(&mut self, key: Key, segment: &Segment, from: End, to: &mut impl Receiver) -> FlowId {
+    fn open(&mut self, segment: &Segment, from: End, to: &mut impl Receiver) -> FlowId {
         let id = FlowId(self.flows.len() as u32);
         let mut flow = Box::<Connection>::default();
         let time = segment.payload.time;
@@ -338,7 +343,7 @@ impl Flows {
             flow.wait_for(from.other(), time);
         }
         self.flows.push(Slot::Live(flow));
-        self.current.insert(key, id);
+        self.current.set(segment, id);
         let ends = key::ends(segment.source, segment.destination, from);
         to.opened(id, ends, initiator);
         id
@@ -351,7 +356,8 @@ impl Flows {
         let Slot::Live(flow) = slot else {
             return;
         };
-        self.n_waiting = self.n_waiting.saturating_add_signed(flow.drain(id, to));
+        let grown = flow.drain(&mut Outlet::new(id, to, &mut self.history));
+        self.n_waiting = self.n_waiting.saturating_add_signed(grown);
         let counts = flow.counts();
         let stranger = flow.stranger.take();
         *slot = Slot::Over(Box::new(Past {

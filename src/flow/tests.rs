@@ -127,7 +127,7 @@ impl Talk {
             },
             missing,
         };
-        self.flows.push(&segment, &mut self.log);
+        self.flows.push_all(&[segment], &mut self.log);
     }
 
     fn data(&mut self, from: End, at: u32, ack: Option<u32>, payload: &[u8]) {

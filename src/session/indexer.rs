@@ -44,10 +44,8 @@ impl<'a> Indexer<'a> {
                 subject: Subject::Disorder(disorder),
             });
         }
-        for segment in &haul.segments {
-            let mut writer = Writer::new(&mut self.talks, index);
-            self.flows.push(segment, &mut writer);
-        }
+        let mut writer = Writer::new(&mut self.talks, index);
+        self.flows.push_all(&haul.segments, &mut writer);
         for note in haul.notes.drain(..) {
             let input = self.capture.name(note.place).to_owned();
             index.note(|| Note {
