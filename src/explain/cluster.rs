@@ -5,8 +5,9 @@
 //! A topic id has one name for ever (KIP-516). A node has an address for each of its listeners and
 //! gets others when it moves, so all that were seen are kept. Nothing here knows a message.
 
-use std::{collections::HashMap, fmt, net::IpAddr};
+use std::{fmt, net::IpAddr};
 
+use foldhash::HashMap;
 use uuid::Uuid;
 
 use super::limits;

@@ -231,10 +231,12 @@ struct Sense {
 }
 
 impl Surveyor for Sense {
-    fn topic(&mut self, name: &str) {
+    fn topic(&mut self, name: &[u8]) -> Option<()> {
+        let name = str::from_utf8(name).ok()?;
         self.n_topics += 1;
         self.n_nameless += usize::from(name.is_empty());
         self.is_strange |= name.contains(char::is_control);
+        Some(())
     }
 
     fn error(&mut self, code: i16) {
@@ -336,6 +338,7 @@ pub(super) fn begins_api_versions(catalogue: &'static Catalogue, front: &[u8], l
 /// Whether a produce request asks for no acknowledgment, so that no response comes.
 ///
 /// The protocol has no other message that is not answered.
+#[inline(always)]
 pub(super) fn wants_no_answer(catalogue: &Catalogue, frame: &[u8], head: RequestHead) -> bool {
     if ApiKey(head.api_key) != ApiKey::PRODUCE {
         return false;

@@ -1,7 +1,15 @@
 //! Checksums of batches (CRC-32C) and messages (CRC-32): whether they are right, and what most
 //! likely went wrong where they are not.
 
+use std::ops::Range;
+
 use crc_fast::{CrcAlgorithm, Digest, crc32_iscsi, crc32_iso_hdlc};
+
+/// Beyond so many bytes the library takes to vector instructions.
+const SHORT: usize = 256;
+
+/// Lengths for which to set those up takes longer than it saves: batches of a few records.
+const MIDDLING: Range<usize> = SHORT + 1..4 * SHORT;
 
 /// Which CRC is due.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,6 +31,9 @@ impl Polynomial {
     /// The checksum of `bytes`.
     pub fn of(self, bytes: &[u8]) -> u32 {
         match self {
+            Polynomial::Crc32c if MIDDLING.contains(&bytes.len()) => {
+                Polynomial::crc32c_of(bytes.chunks(SHORT))
+            }
             Polynomial::Crc32c => crc32_iscsi(bytes),
             Polynomial::Crc32 => crc32_iso_hdlc(bytes),
         }
@@ -135,7 +146,7 @@ mod tests {
     fn checksums_are_those_that_others_compute() {
         assert_eq!(Polynomial::Crc32.of(b"123456789"), 0xcbf4_3926);
         assert_eq!(Polynomial::Crc32c.of(b"123456789"), 0xe306_9283);
-        for len in [0, 1, 7, 8, 9, 255, 4095, 4096, 70_000] {
+        for len in [0, 1, 7, 8, 9, 255, 257, 700, 1023, 4095, 4096, 70_000] {
             let bytes: Vec<u8> = (0..len).map(|n| (n * 7) as u8).collect();
             let mut crc = flate2::Crc::new();
             crc.update(&bytes);

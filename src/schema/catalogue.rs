@@ -93,6 +93,7 @@ impl Entry {
         }
     }
 
+    #[inline(always)]
     fn definition(&self) -> Result<&Definition, &LoadError> {
         self.definition
             .get_or_init(|| load(&format!("{}.json", self.name), &self.text))
@@ -265,6 +266,7 @@ impl Catalogue {
     }
 
     /// The definition of one direction of an API.
+    #[inline(always)]
     pub fn api(&self, api: ApiKey, direction: Direction) -> Option<&Definition> {
         self.api_entry(api, direction)?.definition().ok()
     }

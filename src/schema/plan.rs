@@ -21,6 +21,8 @@ pub struct Plan {
     pub version: i16,
     /// The top-level struct.
     pub body: StructPlan,
+    /// What a survey does with it.
+    pub(super) steps: survey::Steps,
 }
 
 /// The fields of a struct in one version.
@@ -33,8 +35,6 @@ pub struct StructPlan {
     pub tagged: Box<[(u32, FieldPlan)]>,
     /// Whether tagged fields end the struct.
     pub flexible: bool,
-    /// What a survey does with the fields on the wire.
-    pub(super) steps: Box<[survey::Step]>,
 }
 
 impl StructPlan {
@@ -122,12 +122,14 @@ impl Plan {
             version,
             flexible: definition.flexible.contains(version),
         };
+        let body = compiler.structure(&definition.name, &definition.fields, section);
         Plan {
             name: &definition.name,
             kind: definition.kind,
             api_key: definition.api_key,
             version,
-            body: compiler.structure(&definition.name, &definition.fields, section),
+            steps: survey::Steps::of(&body),
+            body,
         }
     }
 
@@ -169,7 +171,6 @@ impl Compiler {
         tagged.sort_by_key(|&(tag, _)| tag);
         StructPlan {
             name,
-            steps: survey::steps(&plain),
             fields: plain.into(),
             tagged: tagged.into(),
             flexible: self.flexible,

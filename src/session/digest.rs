@@ -1,5 +1,7 @@
 //! What `list` shows of a message's content, found while its bytes are at hand for indexing.
 
+mod bodies;
+
 use std::{
     collections::{HashMap, hash_map::Entry},
     hash::BuildHasher,
@@ -15,12 +17,10 @@ use crate::{
     },
     event::{Descend, Node, Problem, Role, Severity, Shape, Sink, Value},
     explain::{Cluster, Fact, Listener},
-    schema::{
-        ApiKey, Catalogue, Direction, Plan, Surveyor, request_header_version,
-        response_header_version,
-    },
+    schema::{ApiKey, Catalogue, Direction, Plan, Surveyor},
     wire::{BufferId, Pieces, Span},
 };
+use bodies::{BEFORE_REST, Bodies, is_size_of, is_whole};
 
 /// Finds topics, error codes, names and problems by decoding each message once into a sink that
 /// keeps nothing else. Messages that name a topic by its id are listed under the name, once any
@@ -28,6 +28,7 @@ use crate::{
 #[derive(Debug)]
 pub struct Digest {
     catalogue: &'static Catalogue,
+    bodies: Bodies,
     cluster: Cluster,
     listener: Listener,
     /// API and version of responses without request, where only one API can have sent them, by a
@@ -45,14 +46,12 @@ const ORPHANS: usize = 2 << 20;
 /// As many bytes as the shortest take time for.
 const LEAST_ORPHAN: usize = 100;
 
-/// Bytes of a response up to the end of its correlation id.
-const BEFORE_REST: usize = 8;
-
 impl Digest {
     /// A digest by the definitions of `catalogue`.
     pub fn new(catalogue: &'static Catalogue) -> Digest {
         Digest {
             catalogue,
+            bodies: Bodies::new(catalogue),
             cluster: Cluster::default(),
             listener: Listener::default(),
             orphans: HashMap::new(),
@@ -71,15 +70,17 @@ impl Digest {
     }
 
     /// Takes the facts from a body that is beyond doubt; `false` if it is not.
+    #[inline(always)]
     fn survey(
         &mut self,
         body: Option<(&'static Plan, &[u8])>,
         direction: Direction,
         facts: &mut Facts,
     ) -> bool {
-        body.is_some_and(|(plan, body)| {
-            self.survey_by(plan, direction, facts, |survey| plan.survey(body, survey))
-        })
+        let Some((plan, body)) = body else {
+            return false;
+        };
+        self.survey_by(plan, direction, facts, |survey| plan.survey(body, survey))
     }
 
     /// The same of one in pieces.
@@ -96,6 +97,7 @@ impl Digest {
         })
     }
 
+    #[inline(always)]
     fn survey_by(
         &mut self,
         plan: &'static Plan,
@@ -115,9 +117,10 @@ impl Digest {
         is_done
     }
 
+    #[inline(always)]
     fn read_response(&mut self, api: ApiKey, version: i16, frame: &[u8], facts: &mut Facts) {
         let catalogue = self.catalogue;
-        let body = response_body(catalogue, api, version, frame);
+        let body = self.bodies.response(api, version, frame);
         if !self.survey(body, Direction::Response, facts) {
             let mut sink = self.picker(facts);
             response(catalogue, framing(frame), frame, api, version, &mut sink);
@@ -135,7 +138,7 @@ impl Digest {
 impl Summariser for Digest {
     fn request(&mut self, head: &RequestHead, frame: &[u8], facts: &mut Facts) {
         let catalogue = self.catalogue;
-        let body = request_body(catalogue, head, frame);
+        let body = self.bodies.request(head, frame);
         if !self.survey(body, Direction::Request, facts) {
             request(catalogue, framing(frame), frame, &mut self.picker(facts));
         }
@@ -153,7 +156,7 @@ impl Summariser for Digest {
         frame: Pieces<'_>,
         facts: &mut Facts,
     ) -> bool {
-        let body = request_plan(self.catalogue, head).and_then(|plan| {
+        let body = self.bodies.request_plan(head).and_then(|plan| {
             let size = { frame }.array()?;
             let mut body = frame;
             body.take(head.body_at as usize)?;
@@ -172,7 +175,9 @@ impl Summariser for Digest {
         facts: &mut Facts,
     ) -> bool {
         let body = { frame }.array::<{ BEFORE_REST + 1 }>().and_then(|front| {
-            let (plan, body_at) = response_plan(self.catalogue, ApiKey(api_key), version, &front)?;
+            let (plan, body_at) = self
+                .bodies
+                .response_plan(ApiKey(api_key), version, &front)?;
             let mut body = frame;
             body.take(body_at)?;
             is_size_of(*front.first_chunk()?, frame.len()).then_some((plan, body))
@@ -202,75 +207,6 @@ impl Summariser for Digest {
             facts.keep_topics_and_errors();
         }
     }
-}
-
-/// The body of a request with the plan for it, if nothing about the frame and its header is
-/// unusual.
-fn request_body<'b>(
-    catalogue: &'static Catalogue,
-    head: &RequestHead,
-    frame: &'b [u8],
-) -> Option<(&'static Plan, &'b [u8])> {
-    let plan = request_plan(catalogue, head)?;
-    let body = frame.get(head.body_at as usize..)?;
-    is_whole(frame).then_some((plan, body))
-}
-
-/// The plan of a request's body, if nothing about its header is unusual.
-fn request_plan(catalogue: &'static Catalogue, head: &RequestHead) -> Option<&'static Plan> {
-    let api = ApiKey(head.api_key);
-    let definition = catalogue.api(api, Direction::Request)?;
-    let client_id_len = head.client_id.map_or(0, |(_, len)| len);
-    let body_at = match request_header_version(definition, head.version) {
-        0 => 12,
-        1 => 14 + client_id_len,
-        // No tagged fields.
-        _ => 15 + client_id_len,
-    };
-    if head.body_at != body_at {
-        return None;
-    }
-    catalogue.api_plan(api, Direction::Request, head.version)
-}
-
-/// The same of a response.
-fn response_body<'b>(
-    catalogue: &'static Catalogue,
-    api: ApiKey,
-    version: i16,
-    frame: &'b [u8],
-) -> Option<(&'static Plan, &'b [u8])> {
-    let (plan, body_at) = response_plan(catalogue, api, version, frame)?;
-    let body = frame.get(body_at..)?;
-    is_whole(frame).then_some((plan, body))
-}
-
-/// The plan of a response's body and where that begins, if nothing about the header is unusual, which
-/// `front` holds.
-fn response_plan(
-    catalogue: &'static Catalogue,
-    api: ApiKey,
-    version: i16,
-    front: &[u8],
-) -> Option<(&'static Plan, usize)> {
-    let definition = catalogue.api(api, Direction::Response)?;
-    let body_at = match response_header_version(definition, version) {
-        0 => BEFORE_REST,
-        _ if front.get(BEFORE_REST) == Some(&0) => BEFORE_REST + 1,
-        _ => return None,
-    };
-    let plan = catalogue.api_plan(api, Direction::Response, version)?;
-    Some((plan, body_at))
-}
-
-fn is_whole(frame: &[u8]) -> bool {
-    let size = frame.first_chunk().copied();
-    size.is_some_and(|size| is_size_of(size, frame.len()))
-}
-
-/// Whether a size prefix is that of a frame of `len` bytes.
-fn is_size_of(size: [u8; 4], len: usize) -> bool {
-    len - size.len() == u32::from_be_bytes(size) as usize
 }
 
 /// A frame that ends early is one that the capture cut; an earlier layer took its size as true.
@@ -315,14 +251,20 @@ struct Survey<'d> {
 }
 
 impl Surveyor for Survey<'_> {
+    #[inline(never)]
     fn boundary(&mut self) {
         self.picker.listener.boundary();
     }
 
-    fn topic(&mut self, name: &str) {
-        self.picker.topic(name);
+    #[inline(always)]
+    fn topic(&mut self, name: &[u8]) -> Option<()> {
+        if self.plan.describes_cluster() {
+            return self.picker.checked_topic(name);
+        }
+        self.picker.list_topic(name)
     }
 
+    #[inline(never)]
     fn topic_id(&mut self, id: Uuid) {
         self.picker.topic_id(id);
     }
@@ -331,10 +273,12 @@ impl Surveyor for Survey<'_> {
         self.picker.listener.node(node);
     }
 
+    #[inline(never)]
     fn host(&mut self, host: &str) {
         self.picker.host(host);
     }
 
+    #[inline(never)]
     fn port(&mut self, port: i64) {
         self.picker.port(port);
     }
@@ -358,6 +302,7 @@ impl Surveyor for Survey<'_> {
         Some(())
     }
 
+    #[inline(never)]
     fn records(&mut self, bytes: &[u8]) {
         let n_records = count_records(self.direction, bytes, &mut self.picker);
         let facts = &mut self.picker.facts;
@@ -378,9 +323,20 @@ impl Surveyor for Survey<'_> {
 
 impl Picker<'_> {
     fn topic(&mut self, name: &str) {
-        self.facts.topic(name);
-        self.is_metadata_log = name == METADATA_LOG;
+        self.list_topic(name.as_bytes());
         note(self.listener.topic(name), self.cluster, self.facts);
+    }
+
+    #[inline(never)]
+    fn checked_topic(&mut self, name: &[u8]) -> Option<()> {
+        str::from_utf8(name).ok().map(|name| self.topic(name))
+    }
+
+    /// Takes a name beside which no id stands; `None` if it is no UTF-8.
+    #[inline(always)]
+    fn list_topic(&mut self, name: &[u8]) -> Option<()> {
+        self.is_metadata_log = name == METADATA_LOG.as_bytes();
+        self.facts.topic(name)
     }
 
     fn topic_id(&mut self, id: Uuid) {
@@ -391,7 +347,7 @@ impl Picker<'_> {
         match self.listener.topic_id(id) {
             None => {
                 if let Some(name) = self.cluster.topic(id) {
-                    self.facts.topic(name);
+                    self.facts.topic(name.as_bytes());
                 }
             }
             fact => note(fact, self.cluster, self.facts),

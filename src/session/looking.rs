@@ -12,7 +12,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use crate::explain::Cluster;
 use crate::kafka::RequestHead;
-use crate::wire::Pieces;
+use crate::wire::{Pieces, prefetch_behind, prefetch_front};
 
 use super::crew::Crew;
 use super::names::{Interner, NameId};
@@ -104,17 +104,19 @@ pub(super) struct Looker<'a> {
     summariser: &'a mut dyn Summariser,
     /// To which goes what messages say of the cluster.
     cluster: &'a Mutex<Arc<Cluster>>,
-    names: Interner<str>,
     topics: Interner<[NameId]>,
     errors: Interner<[i16]>,
     /// The client id that was met last, most likely the next one as well.
-    client_id: u32,
-    /// The set of topics of the last message that had any.
-    last_topics: u32,
+    client_id: NameId,
+    /// One more than the number of the set that has a topic alone, by its id; 0 while there is none.
+    alone: Vec<u32>,
     facts: Facts,
-    ids: Vec<NameId>,
     scratch: Vec<u8>,
 }
+
+/// So many messages before its turn, so many bytes of a message are asked for from memory.
+const AHEAD: usize = 4;
+const FRONT: usize = 512;
 
 /// From this length on a message is not put together where that can be helped.
 const LONG: usize = 8 << 10;
@@ -134,7 +136,7 @@ impl<'a> Desk<'a> {
     }
 
     /// Asks what is in the message of `row`, whose bytes lie in one packet.
-    #[inline]
+    #[inline(always)]
     pub(super) fn ask_whole(
         &mut self,
         row: u32,
@@ -162,7 +164,7 @@ impl<'a> Desk<'a> {
         self.add(row, question, bytes, n_bytes, take);
     }
 
-    #[inline]
+    #[inline(always)]
     fn add(
         &mut self,
         row: u32,
@@ -173,6 +175,7 @@ impl<'a> Desk<'a> {
     ) {
         let batch = &mut self.next;
         batch.n_bytes += n_bytes;
+        prefetch_behind(&batch.tasks);
         batch.tasks.push(Task {
             row,
             question,
@@ -236,23 +239,28 @@ impl<'a> Looker<'a> {
         Looker {
             summariser,
             cluster,
-            names: Interner::default(),
             topics: Interner::default(),
             errors: Interner::default(),
-            client_id: 0,
-            last_topics: 0,
+            client_id: NameId::default(),
+            alone: Vec::new(),
             facts: Facts::default(),
-            ids: Vec::new(),
             scratch: Vec::new(),
         }
     }
 
     /// Answers what the messages of a batch ask, and empties it.
+    #[inline(never)]
     pub(super) fn look(&mut self, batch: &mut Batch<'_>) -> Answers {
-        let (names, topics, errors) = (self.names.len(), self.topics.len(), self.errors.len());
+        let n_names = self.facts.dictionary.names().len();
+        let (topics, errors) = (self.topics.len(), self.errors.len());
         let mut answers = Answers::default();
         let mut pieces = batch.pieces.as_slice();
+        answers.answers.reserve(batch.tasks.len());
+        let mut coming = batch.tasks.iter().skip(AHEAD);
         for task in &batch.tasks {
+            if let Some(Bytes::Whole(bytes)) = coming.next().map(|later| &later.bytes) {
+                prefetch_front(bytes, FRONT);
+            }
             let client_id = match task.bytes {
                 Bytes::Whole(bytes) => self.look_at(&task.question, bytes),
                 Bytes::Pieces(n) => {
@@ -262,6 +270,7 @@ impl<'a> Looker<'a> {
                 }
             };
             learn(self.cluster, &self.facts);
+            prefetch_behind(&answers.answers);
             answers.answers.push(Answer {
                 row: task.row,
                 client_id,
@@ -279,13 +288,15 @@ impl<'a> Looker<'a> {
         batch.tasks.clear();
         batch.pieces.clear();
         batch.n_bytes = 0;
-        answers.names.extend(self.names.since(names));
+        let names = self.facts.dictionary.names().iter();
+        answers.names.extend(names.skip(n_names).cloned());
         answers.topics.extend(self.topics.since(topics));
         answers.errors.extend(self.errors.since(errors));
         answers
     }
 
     /// Finds the facts of a message; returns one more than the number of the client id that it has.
+    #[inline(always)]
     fn look_at(&mut self, question: &Question, bytes: &[u8]) -> u32 {
         self.facts.clear();
         match question {
@@ -306,6 +317,7 @@ impl<'a> Looker<'a> {
     }
 
     /// The same of one in pieces, which is put together if that has to be.
+    #[inline(never)]
     fn look_at_pieces(&mut self, question: &Question, pieces: Pieces<'_>) -> u32 {
         let mut scratch = std::mem::take(&mut self.scratch);
         let client_id = match question {
@@ -340,33 +352,39 @@ impl<'a> Looker<'a> {
     }
 
     /// One more than the number of the client id of a request.
+    #[inline(always)]
     fn client_id(&mut self, head: &RequestHead, bytes: &[u8]) -> u32 {
         let Some(name) = head.client_id(bytes) else {
             return 0;
         };
-        self.client_id = number(&mut self.names, name, self.client_id);
-        self.client_id
+        let (dictionary, likely) = (&mut self.facts.dictionary, self.client_id);
+        let id = match dictionary.id(name, likely) {
+            None => dictionary.id(String::from_utf8_lossy(name).as_bytes(), likely),
+            id => id,
+        };
+        self.client_id = id.unwrap_or(likely);
+        id.map_or(0, |id| id.0 + 1)
     }
 
     /// One more than the number of the set of topics that the facts have.
     fn topics(&mut self) -> u32 {
-        if self.facts.n_topics() == 0 {
-            return 0;
+        let ids = self.facts.topic_ids();
+        let known = match ids {
+            [] => return 0,
+            [only] => {
+                if self.alone.len() <= only.idx() {
+                    self.alone.resize(only.idx() + 1, 0);
+                }
+                self.alone.get_mut(only.idx())
+            }
+            _ => None,
+        };
+        let mut unknown = 0;
+        let set = known.unwrap_or(&mut unknown);
+        if *set == 0 {
+            *set = self.topics.number(ids) + 1;
         }
-        let last = self.last_topics.checked_sub(1);
-        let last = last
-            .and_then(|set| self.topics.value(set))
-            .unwrap_or_default();
-        let names = last.iter().map(|id| self.names.value(id.0));
-        if names.eq(self.facts.topics().map(Some)) {
-            return self.last_topics;
-        }
-        self.ids.clear();
-        for name in self.facts.topics() {
-            self.ids.push(NameId(self.names.number(name)));
-        }
-        self.last_topics = self.topics.number(&self.ids[..]) + 1;
-        self.last_topics
+        *set
     }
 }
 
@@ -378,15 +396,6 @@ fn put_together(scratch: &mut Vec<u8>, pieces: Pieces<'_>) {
     for piece in pieces.slices() {
         scratch.extend_from_slice(piece);
     }
-}
-
-/// One more than the number of a client id.
-fn number(names: &mut Interner<str>, name: &[u8], last: u32) -> u32 {
-    let before = last.checked_sub(1).and_then(|id| names.value(id));
-    if before.is_some_and(|before| before.as_bytes() == name) {
-        return last;
-    }
-    names.number(&*String::from_utf8_lossy(name)) + 1
 }
 
 /// Keeps what a message said of the cluster.

@@ -4,10 +4,10 @@ use std::collections::HashMap;
 use std::hash::Hash;
 use std::sync::Arc;
 
-use foldhash::quality::RandomState;
+use foldhash::fast::RandomState;
 
 /// A client id or topic name of the index.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct NameId(pub(super) u32);
 
 /// A set of names, or of error codes, that goes with an exchange.
@@ -25,6 +25,45 @@ impl ListId {
     /// 0 for the empty set; the same number always stands for the same set.
     pub fn idx(self) -> usize {
         self.0 as usize
+    }
+}
+
+/// Names by the order in which they were first seen. They are looked up as the bytes that messages
+/// have, so that only a new one has to be found to be text.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Dictionary {
+    names: Vec<Arc<str>>,
+    known: HashMap<Arc<[u8]>, NameId, RandomState>,
+}
+
+impl Dictionary {
+    /// The id of a name, which is tried first to be `likely`; `None` if it is no UTF-8.
+    #[inline(always)]
+    pub(super) fn id(&mut self, name: &[u8], likely: NameId) -> Option<NameId> {
+        match self.names.get(likely.idx()) {
+            Some(known) if known.as_bytes() == name => Some(likely),
+            _ => self.find(name).or_else(|| self.add(name)),
+        }
+    }
+
+    /// The id of a name that was seen before.
+    #[inline(never)]
+    pub(super) fn find(&self, name: &[u8]) -> Option<NameId> {
+        self.known.get(name).copied()
+    }
+
+    #[cold]
+    fn add(&mut self, name: &[u8]) -> Option<NameId> {
+        let name: Arc<str> = str::from_utf8(name).ok()?.into();
+        let id = NameId(self.names.len() as u32);
+        self.known.insert(Arc::clone(&name).into(), id);
+        self.names.push(name);
+        Some(id)
+    }
+
+    /// All names, by their ids.
+    pub(super) fn names(&self) -> &[Arc<str>] {
+        &self.names
     }
 }
 

@@ -1,9 +1,8 @@
 //! What an index keeps of the content of messages.
 
-use std::collections::HashSet;
-
 use uuid::Uuid;
 
+use super::names::{Dictionary, NameId};
 use crate::wire::Pieces;
 use crate::{explain::Fact, kafka::RequestHead};
 
@@ -41,10 +40,13 @@ impl Summariser for NoSummary {
 /// What a summariser found in a message.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Facts {
-    topics: Vec<Box<str>>,
-    n_topics: usize,
-    /// The same topics, once there are many.
-    known: HashSet<Box<str>>,
+    /// The names of all messages so far; it outlives each of them.
+    pub(super) dictionary: Dictionary,
+    topics: Vec<NameId>,
+    /// Which names are among the topics, by their ids.
+    is_topic: Vec<bool>,
+    /// The topic that was named last, in whichever message: a response names that of its request.
+    last_topic: NameId,
     topics_cut: bool,
     names: Vec<Name>,
     errors: Vec<i16>,
@@ -67,37 +69,30 @@ enum Name {
 /// garbage, and names cost memory for as long as the index lives. What is cut is said.
 const MAX_TOPICS: usize = 100_000;
 
-/// So many are compared one by one.
-const FEW: usize = 16;
-
 impl Facts {
-    /// The message is about a topic.
-    pub fn topic(&mut self, name: &str) {
-        let is_known = match self.n_topics {
-            0..FEW => self.topics().any(|known| known == name),
-            _ => self.known.contains(name),
-        };
-        if is_known {
-            return;
+    /// The message is about a topic; `None` if the name is no UTF-8.
+    #[inline(always)]
+    pub fn topic(&mut self, name: &[u8]) -> Option<()> {
+        if self.topics.len() >= MAX_TOPICS {
+            return self.topic_too_many(name);
         }
-        if self.n_topics >= MAX_TOPICS {
-            self.topics_cut = true;
-            return;
+        let id = self.dictionary.id(name, self.last_topic)?;
+        self.last_topic = id;
+        if self.is_topic.len() <= id.idx() {
+            self.is_topic.resize(id.idx() + 1, false);
         }
-        if self.n_topics + 1 == FEW {
-            let all = self.topics.iter().take(self.n_topics);
-            self.known.extend(all.cloned());
+        if let Some(is_topic @ false) = self.is_topic.get_mut(id.idx()) {
+            *is_topic = true;
+            self.topics.push(id);
         }
-        if self.n_topics + 1 >= FEW {
-            self.known.insert(name.into());
-        }
-        match self.topics.get_mut(self.n_topics) {
-            // The storage of earlier messages is used again.
-            Some(slot) if **slot == *name => {}
-            Some(slot) => *slot = name.into(),
-            None => self.topics.push(name.into()),
-        }
-        self.n_topics += 1;
+        Some(())
+    }
+
+    #[cold]
+    fn topic_too_many(&mut self, name: &[u8]) -> Option<()> {
+        let id = self.dictionary.find(name);
+        self.topics_cut |= id.and_then(|id| self.is_topic.get(id.idx())) != Some(&true);
+        str::from_utf8(name).ok().map(drop)
     }
 
     /// The message holds an error code other than zero.
@@ -109,7 +104,8 @@ impl Facts {
 
     /// The topics, in the order of the message.
     pub fn topics(&self) -> impl Iterator<Item = &str> {
-        self.topics.iter().take(self.n_topics).map(AsRef::as_ref)
+        let name = |id: &NameId| self.dictionary.names().get(id.idx());
+        self.topics.iter().filter_map(name).map(AsRef::as_ref)
     }
 
     /// Whether there were more topics than are kept.
@@ -135,8 +131,8 @@ impl Facts {
         })
     }
 
-    pub(super) fn n_topics(&self) -> usize {
-        self.n_topics
+    pub(super) fn topic_ids(&self) -> &[NameId] {
+        &self.topics
     }
 
     /// The error codes, in the order of the message.
@@ -145,6 +141,7 @@ impl Facts {
     }
 
     /// Forgets all else that was found.
+    #[inline(always)]
     pub(super) fn keep_topics_and_errors(&mut self) {
         self.names.clear();
         self.records = 0;
@@ -152,10 +149,12 @@ impl Facts {
         self.problems = 0;
     }
 
+    #[inline(always)]
     pub(super) fn clear(&mut self) {
-        self.n_topics = 0;
-        if !self.known.is_empty() {
-            self.known = HashSet::new();
+        while let Some(id) = self.topics.pop() {
+            if let Some(is_topic) = self.is_topic.get_mut(id.idx()) {
+                *is_topic = false;
+            }
         }
         self.topics_cut = false;
         self.errors.clear();
@@ -170,14 +169,14 @@ mod tests {
     #[test]
     fn topics_are_kept_once_each_and_what_is_cut_is_said() {
         let mut facts = Facts::default();
-        for n_topics in [3, FEW, 10_000, MAX_TOPICS, MAX_TOPICS + 1] {
+        for n_topics in [3, 16, 10_000, MAX_TOPICS, MAX_TOPICS + 1] {
             facts.clear();
             for _ in 0..2 {
                 for n in 0..n_topics {
-                    facts.topic(&format!("topic-{n}"));
+                    facts.topic(format!("topic-{n}").as_bytes());
                 }
             }
-            assert_eq!(facts.n_topics(), n_topics.min(MAX_TOPICS));
+            assert_eq!(facts.topics().count(), n_topics.min(MAX_TOPICS));
             assert_eq!(facts.topics().nth(2), Some("topic-2"));
             assert_eq!(facts.topics_cut(), n_topics > MAX_TOPICS);
         }

@@ -4,6 +4,7 @@ use serde_json::json;
 
 use super::*;
 use crate::encode::{body, request_frame, response_frame};
+use crate::schema::request_header_version;
 
 #[test]
 fn topics_given_by_id_are_listed_by_name_once_both_were_seen() {
@@ -63,7 +64,7 @@ fn both(
     let catalogue = digest.catalogue;
     let (mut short, mut long) = (Facts::default(), Facts::default());
     let body = match direction {
-        Direction::Response => response_body(catalogue, api, version, frame),
+        Direction::Response => digest.bodies.response(api, version, frame),
         Direction::Request => {
             let definition = catalogue.api(api, direction).unwrap();
             let head = RequestHead {
@@ -77,7 +78,7 @@ fn both(
                     _ => 15,
                 },
             };
-            request_body(catalogue, &head, frame)
+            digest.bodies.request(&head, frame)
         }
     };
     let is_short = digest.survey(body, direction, &mut short);
@@ -129,6 +130,30 @@ fn the_short_way_finds_what_the_long_one_does() {
         }
     }
     assert!(n_short * 3 > n_all, "{n_short} of {n_all}");
+}
+
+#[test]
+fn the_short_way_finds_the_names_that_the_long_one_does() {
+    let catalogue = Catalogue::current();
+    let mut digest = Digest::new(catalogue);
+    let mut n_names = 0;
+    for api in ApiKey::all() {
+        let definition = catalogue.api(api, Direction::Response).unwrap();
+        for version in definition.ever.iter() {
+            let plan = catalogue
+                .api_plan(api, Direction::Response, version)
+                .unwrap();
+            let frame = crate::encode::example_frame(catalogue, plan).unwrap();
+            let (short, long) = both(&mut digest, &frame, api, Direction::Response, version);
+            // Only the short way looks into the records of the metadata log.
+            if long.records > 0 && long.topics().eq([METADATA_LOG]) {
+                continue;
+            }
+            n_names += long.names().len();
+            assert_eq!(short, Some(long), "{api} {version}");
+        }
+    }
+    assert!(n_names > 20, "{n_names}");
 }
 
 #[test]
