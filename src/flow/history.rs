@@ -4,9 +4,10 @@
 //! thousands of connections, and few of them are busy at a time. So a direction keeps only its last
 //! run, which leads to the one before it in a ring that all connections share.
 
-use std::iter;
+use std::{iter, slice};
 
 use super::{Place, limits};
+use crate::wire::prefetch_behind;
 
 /// A run as it was delivered, in the least space that finds its bytes again.
 #[derive(Clone, Copy, Debug, Default)]
@@ -34,7 +35,10 @@ impl History {
         let number = self.n_runs;
         self.n_runs += 1;
         match self.ring.get_mut(slot(number)) {
-            Some(oldest) => *oldest = run,
+            Some(oldest) => {
+                *oldest = run;
+                prefetch_behind(slice::from_ref(oldest));
+            }
             None => self.ring.push(run),
         }
         number

@@ -129,7 +129,7 @@ pub trait Receiver {
     /// A hint: `piece` will soon be delivered, if all goes as usual.
     fn expect_data(&self, _piece: &Piece) {}
     /// A hint: something will soon come of a connection that is one of very many.
-    fn expect_flow(&self, _flow: FlowId) {}
+    fn expect_flow(&mut self, _flow: FlowId) {}
     /// Bytes of the capture.
     fn bytes(&self, place: Place, len: u32) -> &[u8];
 }

@@ -29,7 +29,7 @@ pub struct Flows {
 
 /// So many segments before its turn is asked for what a segment will need: the time that memory takes
 /// to answer.
-const AHEAD: usize = 6;
+const AHEAD: usize = 8;
 
 /// What is known of fewer connections than this stays in a processor's cache.
 const MANY: usize = 128;
@@ -112,6 +112,7 @@ impl Flows {
     }
 
     /// Takes segments in, in their order.
+    #[inline(never)]
     pub fn push_all(&mut self, segments: &[Segment], to: &mut impl Receiver) {
         let senders = self.senders(segments);
         let mut coming = segments.iter().zip(&senders).skip(AHEAD);
@@ -144,7 +145,7 @@ impl Flows {
             .collect()
     }
 
-    fn expect(&self, id: FlowId, to: &impl Receiver) {
+    fn expect(&self, id: FlowId, to: &mut impl Receiver) {
         if let Some(Slot::Live(flow)) = self.flows.get(id.idx()) {
             prefetch::<Connection>(flow);
             to.expect_flow(id);

@@ -1,9 +1,9 @@
 //! A connection: who is who, and where in each of the two streams we are.
 
-use std::hash::BuildHasher;
+use std::hash::{BuildHasher, Hasher};
 use std::num::NonZeroU64;
 
-use foldhash::quality::FixedState;
+use foldhash::fast::FixedState;
 
 use super::framing;
 use super::fresh;
@@ -212,6 +212,11 @@ impl Conversation {
         self.stream_mut(side).untold = is_untold;
     }
 
+    /// A hint: the requests that wait will soon be looked at.
+    pub fn prefetch_pending(&self) {
+        self.pending.prefetch();
+    }
+
     /// Nothing more comes from `side`.
     pub fn close(&mut self, side: Side) {
         let stream = self.stream_mut(side);
@@ -244,42 +249,51 @@ impl Conversation {
         found.or_else(|| self.step(Side::B, b, a, ticket))
     }
 
-    /// Finds the message that `segment` begins with, if it is next in its stream, all of it is
-    /// there, and nothing else is to be looked at before: the same that [`Conversation::next`]
-    /// would find, without a window. `segment` lies at `at`, and the other stream is known up to
-    /// `other_end`.
-    #[inline]
-    pub fn next_in(
+    /// Hands the messages that `segment` begins with to `take`, as long as they are next in their
+    /// stream, all of them is there, and nothing else is to be looked at before: the same that
+    /// [`Conversation::next`] would find, without a window. Returns whether that was all of it.
+    ///
+    /// `segment` lies at `at`, and the other stream is known up to `other_end`. `take` gets the bytes
+    /// from the message on, and says what the exchange after `ticket` will be called.
+    #[inline(always)]
+    pub fn all_in<'s>(
         &mut self,
         side: Side,
-        at: u64,
-        segment: &[u8],
+        (mut at, mut segment): (u64, &'s [u8]),
         other_end: u64,
-        ticket: Ticket,
-    ) -> Option<Found> {
+        mut ticket: Ticket,
+        mut take: impl FnMut(Found, &'s [u8]) -> Ticket,
+    ) -> bool {
         let stream = self.stream(side);
         let is_next = matches!(stream.mode, Mode::Framing)
             && stream.at == Some(at)
             && stream.frame_len == 0
             && !stream.closed;
-        if !is_next || self.tokens || self.stream(side.other()).settled != other_end {
-            return None;
+        if !is_next || self.stream(side.other()).settled != other_end {
+            return false;
         }
         self.reached = other_end;
-        let found = framing::whole(self, side, at, segment, ticket);
-        if found.is_some() {
-            let end = at + segment.len() as u64;
+        while !self.tokens
+            && let Some(next) = framing::whole(
+                self,
+                side,
+                at,
+                segment,
+                ticket,
+                #[inline(always)]
+                |found| take(found, segment),
+            )
+        {
             let stream = self.stream_mut(side);
-            // All of the segment was looked at if the message ends where it does.
-            let is_all = stream.at == Some(end);
-            stream.settled = if is_all { end } else { NOWHERE };
+            let end = stream.at.unwrap_or(at);
+            segment = segment.get((end - at) as usize..).unwrap_or_default();
+            (at, ticket) = (end, next);
+            if segment.is_empty() {
+                stream.settled = end;
+                return true;
+            }
         }
-        found
-    }
-
-    /// Offset of the next byte of a stream that belongs to no message yet.
-    pub fn boundary(&self, side: Side) -> Option<u64> {
-        self.stream(side).at
+        false
     }
 
     /// What is left to say when nothing more comes, one thing at a time: what was let go, and what
@@ -383,6 +397,7 @@ impl Conversation {
     }
 
     /// The client calls itself so.
+    #[inline(always)]
     pub(super) fn name_client(&mut self, client_id: &[u8]) {
         self.client_id = hash(client_id);
     }
@@ -463,6 +478,9 @@ impl Conversation {
 }
 
 /// `None` for one of 2^64 texts, whose name is then learned anew each time.
+#[inline(always)]
 fn hash(bytes: &[u8]) -> Option<NonZeroU64> {
-    NonZeroU64::new(FixedState::default().hash_one(bytes))
+    let mut hasher = FixedState::default().build_hasher();
+    hasher.write(bytes);
+    NonZeroU64::new(hasher.finish())
 }

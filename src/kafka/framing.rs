@@ -45,7 +45,14 @@ fn pass(
     conversation.reached = window.met(at);
     if conversation.stream(side).frame_len == 0 {
         if !conversation.tokens
-            && let Some(found) = whole(conversation, side, at, window.segment(at), ticket)
+            && let Some(found) = whole(
+                conversation,
+                side,
+                at,
+                window.segment(at),
+                ticket,
+                |found| found,
+            )
         {
             return Break(Some(found));
         }
@@ -203,14 +210,17 @@ fn take(
     }
 }
 
-/// Finds a message that lies in one segment as most do, without asking the window again.
-pub(super) fn whole(
+/// Finds a message that lies in one segment as most do, without asking the window again, and hands
+/// it to `take`: in line, so that what was found is never written anywhere else than where it stays.
+#[inline(always)]
+pub(super) fn whole<T>(
     conversation: &mut Conversation,
     side: Side,
     at: u64,
     segment: &[u8],
     ticket: Ticket,
-) -> Option<Found> {
+    take: impl FnOnce(Found) -> T,
+) -> Option<T> {
     let (size, _) = segment.split_first_chunk::<4>()?;
     let size = u32::from_be_bytes(*size);
     let bytes = segment.get(..usize::try_from(size).ok()?.checked_add(4)?)?;
@@ -220,12 +230,12 @@ pub(super) fn whole(
         len: size + 4,
         had: size + 4,
     };
-    let found = if conversation.client == Some(side) {
+    let taken = if conversation.client == Some(side) {
         let (head, plausible) = RequestHead::read(conversation.catalogue, bytes, frame.len)?;
         if !is_believed(head, plausible) {
             return None;
         }
-        asked(conversation, frame, head, bytes, ticket)
+        take(asked(conversation, frame, head, bytes, ticket))
     } else {
         let correlation_id = i32::from_be_bytes(*bytes.get(4..)?.first_chunk()?);
         // What is not waited for needs a second look.
@@ -246,7 +256,7 @@ pub(super) fn whole(
         };
         conversation.last_answered = Some(correlation_id);
         conversation.answered.push(correlation_id);
-        Found::Response {
+        take(Found::Response {
             frame,
             correlation_id,
             answers: Some(Answers {
@@ -256,10 +266,10 @@ pub(super) fn whole(
                 version,
             }),
             standing: standing::of_answer(&pending),
-        }
+        })
     };
     conversation.stream_mut(side).frame_at(frame.end());
-    Some(found)
+    Some(taken)
 }
 
 fn is_believed(head: RequestHead, plausible: Plausible) -> bool {

@@ -123,19 +123,34 @@ impl RequestHead {
 
 /// Whether somebody may have chosen this as a client id.
 fn is_name(text: &[u8]) -> bool {
-    // Without an early end, so that many bytes are looked at in one step.
-    let is_ascii = |text: &[u8]| {
+    // Without an early end, so that eight bytes are looked at in one step.
+    let is_printable = |bytes: &[u8]| {
         let is_printable = |byte: &u8| matches!(byte, b' '..=b'~');
-        text.iter().fold(true, |all, byte| all & is_printable(byte))
+        bytes
+            .iter()
+            .fold(true, |all, byte| all & is_printable(byte))
     };
-    text.len() <= limits::MAX_CLIENT_ID && (is_ascii(text) || is_other_script(text))
+    let is_ascii = match text.last_chunk::<8>() {
+        Some(last) => {
+            is_printable(last)
+                && text
+                    .as_chunks::<8>()
+                    .0
+                    .iter()
+                    .all(|word| is_printable(word))
+        }
+        None => is_printable(text),
+    };
+    text.len() <= limits::MAX_CLIENT_ID && (is_ascii || is_other_script(text))
 }
 
+#[cold]
 fn is_other_script(text: &[u8]) -> bool {
     std::str::from_utf8(text).is_ok_and(|text| !text.contains(char::is_control))
 }
 
 /// Moves behind the tagged fields of a header.
+#[inline(always)]
 pub(super) fn skip_tagged_fields(cursor: &mut Cursor<'_>) -> Option<()> {
     for _ in 0..cursor.uvarint().ok()? {
         cursor.uvarint().ok()?;

@@ -15,6 +15,7 @@ use std::ops::RangeInclusive;
 
 use super::turns::{Lost, Turns};
 use super::{Ticket, limits};
+use crate::wire::prefetch;
 
 /// A request, or a SASL token, that waits for its answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -55,6 +56,9 @@ impl Pending {
     }
 }
 
+/// Room for more than this is given back when nothing waits.
+const KEPT: usize = 64;
+
 /// What waits, oldest first.
 #[derive(Debug, Default)]
 pub(super) struct Queue {
@@ -74,6 +78,7 @@ pub(super) struct Queue {
 impl Queue {
     /// Adds what was asked last, at `at` of its stream; `in_step` unless responses are being
     /// searched for.
+    #[inline(always)]
     pub(super) fn push(&mut self, mut pending: Pending, at: u64, in_step: bool) {
         let last_id = self.last_id;
         if pending.asked.is_some() {
@@ -144,6 +149,12 @@ impl Queue {
         self.waiting.iter()
     }
 
+    /// Asks for the memory of the oldest, or of the room for it.
+    pub(super) fn prefetch(&self) {
+        let (front, _) = self.waiting.as_slices();
+        prefetch(front.get(..1).unwrap_or(front));
+    }
+
     /// Requests are lost.
     pub(super) fn lose_requests(&mut self, lost: Lost) {
         self.turns.get_or_insert_default().lose(lost);
@@ -194,7 +205,14 @@ impl Queue {
     }
 
     /// Takes out the request that a response with this correlation id at `at` answers.
+    #[inline(always)]
     pub(super) fn take(&mut self, correlation_id: i32, at: u64) -> Option<Pending> {
+        let is_its_turn = |first: &Pending| {
+            first.is_awaited() && first.correlation_id == correlation_id && first.since <= at
+        };
+        if self.waiting.front().is_some_and(is_its_turn) && self.waiting.capacity() <= KEPT {
+            return self.waiting.pop_front();
+        }
         let idx = self.position(correlation_id, at)?;
         self.take_at(idx)
     }
@@ -222,7 +240,7 @@ impl Queue {
                 None => {}
             }
         }
-        if self.waiting.is_empty() && self.waiting.capacity() > 64 {
+        if self.waiting.is_empty() && self.waiting.capacity() > KEPT {
             self.waiting = VecDeque::new();
         }
         taken

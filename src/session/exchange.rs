@@ -129,6 +129,7 @@ impl Exchange {
     }
 
     /// Nanoseconds from the last byte of the request to the first of the response.
+    #[inline(always)]
     pub fn latency(&self) -> Option<i64> {
         Some(self.response?.time - self.request?.last_time)
     }
@@ -139,8 +140,9 @@ impl Exchange {
     }
 
     /// The time of its first byte, nanoseconds since 1970-01-01 UTC.
+    #[inline(always)]
     pub fn time(&self) -> i64 {
-        let message = self.request.or(self.response);
+        let message = self.request.as_ref().or(self.response.as_ref());
         message.map_or(0, |message| message.time)
     }
 }
@@ -170,7 +172,7 @@ pub struct Message {
 
 impl Message {
     /// The message of `extent`, which the client or the server of a connection sent.
-    #[inline]
+    #[inline(always)]
     pub(super) fn new(
         extent: Extent,
         connection: &Connection,

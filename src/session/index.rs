@@ -161,6 +161,12 @@ impl Index {
 
     /// Exchange `n`, counting from 1.
     pub fn exchange(&self, n: usize) -> Option<Exchange> {
+        self.exchange_in_line(n)
+    }
+
+    /// The same, inlined: for who wants a few members of millions.
+    #[inline(always)]
+    pub fn exchange_in_line(&self, n: usize) -> Option<Exchange> {
         let row = self.rows.get(n.checked_sub(1)?)?;
         let connection = self.connections.get(row.connection as usize)?;
         let has = |flag| row.flags.has(flag);
@@ -293,12 +299,13 @@ impl Index {
     }
 
     /// Where a message lies, as rows have it.
+    #[inline(always)]
     pub(super) fn pack(&mut self, extent: &Extent) -> Packed {
         self.tails.pack(extent)
     }
 
     /// Adds a row; returns its index.
-    #[inline]
+    #[inline(always)]
     pub(super) fn push(&mut self, row: Row) -> u32 {
         if let Some(connection) = self.connections.get_mut(row.connection as usize) {
             connection.n_exchanges += 1;
@@ -311,6 +318,7 @@ impl Index {
         self.rows.len() as u32 - 1
     }
 
+    #[inline(always)]
     pub(super) fn row_mut(&mut self, idx: u32) -> Option<&mut Row> {
         self.rows.get_mut(idx as usize)
     }
@@ -422,6 +430,7 @@ impl Index {
     }
 }
 
+#[inline(always)]
 fn status(row: &Row, connection: &Connection) -> Status {
     let has = |flag| row.flags.has(flag);
     // Counts are known when nothing more comes.

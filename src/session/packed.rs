@@ -65,7 +65,7 @@ impl Packed {
 
 impl Tails {
     /// An extent in little space.
-    #[inline]
+    #[inline(always)]
     pub(super) fn pack(&mut self, extent: &Extent) -> Packed {
         Packed {
             place: extent.place,
@@ -73,12 +73,12 @@ impl Tails {
             size: extent.size,
             packet: extent.packet,
             seq: extent.seq,
-            end: in_one_packet(extent).unwrap_or_else(|| self.add(extent)),
+            end: in_one_packet(extent).unwrap_or_else(|| self.add(*extent)),
         }
     }
 
     #[inline(never)]
-    fn add(&mut self, extent: &Extent) -> End {
+    fn add(&mut self, extent: Extent) -> End {
         // There is no memory for a billion of them.
         let idx = self.0.len() as u32 & (End::FAR - 1);
         let distance = distance(extent.place, extent.last);
@@ -96,7 +96,7 @@ impl Tails {
     }
 
     /// The extent that was packed.
-    #[inline]
+    #[inline(always)]
     pub(super) fn unpack(&self, packed: &Packed) -> Extent {
         let Ends {
             last,

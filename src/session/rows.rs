@@ -7,36 +7,35 @@ use crate::kafka::{Answers, Found, Frame, Protocol, RequestHead, Side, Standing}
 use super::backlog::Held;
 use super::exchange::First;
 use super::extent::Extent;
-use super::index::{Flags, Row};
-use super::looking::Question;
+use super::index::{Flags, Index, Row};
+use super::looking::{Desk, Question};
 use super::note::{Note, Subject};
 use super::talk::{Talk, Talks, Writer, end, name};
 
 impl Writer<'_, '_> {
     /// Takes in what a conversation found in the backlogs.
     pub(super) fn found(&mut self, talk: &mut Talk, found: &Found) {
-        self.found_in(talk, found, None);
-    }
-
-    /// The same of a message in a run that never was in a backlog.
-    pub(super) fn found_in(&mut self, talk: &mut Talk, found: &Found, held: Option<&Held<'_>>) {
         match found {
             Found::Request {
                 frame,
                 head,
                 answered,
-            } => self.request(talk, frame, held, head, *answered),
+            } => {
+                let extent = extent(talk, frame);
+                let row = add_request(self.index, talk.connection, &extent, head, *answered);
+                self.ask(talk, frame, row, Question::Request(*head));
+            }
             Found::Response {
                 frame,
                 correlation_id,
                 answers,
                 standing,
             } => match answers {
-                Some(answers) => self.answer(talk, frame, held, answers, *standing),
-                None => self.orphan(talk, frame, held, *correlation_id, *standing),
+                Some(answers) => self.answer(talk, frame, answers, *standing),
+                None => self.orphan(talk, frame, *correlation_id, *standing),
             },
             Found::TokenFromClient { frame } => {
-                let request = self.index.pack(&extent(talk, frame, held));
+                let request = self.index.pack(&extent(talk, frame));
                 self.push_token(Row {
                     request,
                     connection: talk.connection,
@@ -44,7 +43,7 @@ impl Writer<'_, '_> {
                 });
             }
             Found::TokenFromServer { frame, answers } => {
-                let response = self.index.pack(&extent(talk, frame, held));
+                let response = self.index.pack(&extent(talk, frame));
                 match answers.and_then(|ticket| self.index.row_mut(ticket.0)) {
                     Some(row) => row.response = response,
                     None => self.push_token(Row {
@@ -107,91 +106,37 @@ impl Writer<'_, '_> {
         });
     }
 
-    #[inline]
-    fn request(
-        &mut self,
-        talk: &Talk,
-        frame: &Frame,
-        held: Option<&Held<'_>>,
-        head: &RequestHead,
-        is_answered: bool,
-    ) {
-        let mut row = Row {
-            request: self.index.pack(&extent(talk, frame, held)),
-            connection: talk.connection,
-            correlation_id: head.correlation_id,
-            api_key: head.api_key,
-            version: head.version,
-            ..Row::default()
-        };
-        row.flags.set(Flags::API);
-        if !is_answered {
-            row.flags.set(Flags::UNANSWERED);
-        }
-        let idx = self.index.push(row);
-        self.ask(talk, frame, held, idx, Question::Request(*head));
-    }
-
     /// Adds a response to the row of its request.
-    #[inline]
-    fn answer(
-        &mut self,
-        talk: &Talk,
-        frame: &Frame,
-        held: Option<&Held<'_>>,
-        answers: &Answers,
-        standing: Standing,
-    ) {
-        let response = self.index.pack(&extent(talk, frame, held));
-        let is_damaged = held.is_none() && self.is_size_wrong(talk, frame);
-        self.confirm(talk);
-        if let Some(row) = self.index.row_mut(answers.ticket.0) {
-            row.response = response;
-            row.flags.set(Flags::of(standing));
-            if answers.version != answers.request_version {
-                row.flags.set(Flags::FELL_BACK);
-            }
-            row.problems += u16::from(is_damaged);
+    fn answer(&mut self, talk: &Talk, frame: &Frame, answers: &Answers, standing: Standing) {
+        let question = add_response(self.index, &extent(talk, frame), answers, standing);
+        confirm(self.index, talk);
+        if self.is_size_wrong(talk, frame)
+            && let Some(row) = self.index.row_mut(answers.ticket.0)
+        {
+            row.problems += 1;
         }
-        let question = Question::Response {
-            api_key: answers.api_key,
-            version: answers.version,
-        };
-        self.ask(talk, frame, held, answers.ticket.0, question);
+        self.ask(talk, frame, answers.ticket.0, question);
     }
 
     /// Adds a response whose request is not known.
-    fn orphan(
-        &mut self,
-        talk: &Talk,
-        frame: &Frame,
-        held: Option<&Held<'_>>,
-        correlation_id: i32,
-        standing: Standing,
-    ) {
-        let response = self.index.pack(&extent(talk, frame, held));
-        self.confirm(talk);
+    fn orphan(&mut self, talk: &Talk, frame: &Frame, correlation_id: i32, standing: Standing) {
+        let response = self.index.pack(&extent(talk, frame));
+        confirm(self.index, talk);
+        let mut flags = Flags::of(standing);
+        flags.ask();
         let idx = self.index.push(Row {
             response,
             connection: talk.connection,
             correlation_id,
-            flags: Flags::of(standing),
+            flags,
             ..Row::default()
         });
-        self.ask(talk, frame, held, idx, Question::Orphan);
+        self.ask(talk, frame, idx, Question::Orphan);
     }
 
     fn push_token(&mut self, mut row: Row) {
         row.flags.set(Flags::TOKEN);
         self.index.push(row);
-    }
-
-    /// A response may have made it surer that this is Kafka.
-    #[inline]
-    fn confirm(&mut self, talk: &Talk) {
-        if let Some(connection) = self.index.connection_mut(talk.connection) {
-            connection.confidence = talk.conversation.confidence();
-        }
     }
 
     /// Whether a message that is all there has another size than it says.
@@ -204,23 +149,12 @@ impl Writer<'_, '_> {
     }
 
     /// Has the bytes of a message looked into, up to the first that is lost.
-    #[inline]
-    fn ask(
-        &mut self,
-        talk: &Talk,
-        frame: &Frame,
-        held: Option<&Held<'_>>,
-        row: u32,
-        question: Question,
-    ) {
-        if let Some(row) = self.index.row_mut(row) {
-            row.flags.ask();
-        }
+    fn ask(&mut self, talk: &Talk, frame: &Frame, row: u32, question: Question) {
         let Talks { desk, capture, .. } = &mut *self.talks;
         let backlog = talk.backlogs.of(end(frame.side));
         let range = range(frame);
         let take = |answers| self.index.apply(answers);
-        match held.copied().or_else(|| backlog.whole(&range)) {
+        match backlog.whole(&range) {
             Some(held) => {
                 let bytes = capture.bytes(held.place(frame.at), frame.had as usize);
                 desk.ask_whole(row, question, bytes, take);
@@ -230,10 +164,101 @@ impl Writer<'_, '_> {
     }
 }
 
+/// Takes in a message that `bytes` begin with, in a run that never was in a backlog.
 #[inline(always)]
-fn extent(talk: &Talk, frame: &Frame, held: Option<&Held<'_>>) -> Extent {
+pub(super) fn found_whole<'a>(
+    index: &mut Index,
+    desk: &mut Desk<'a>,
+    connection: u32,
+    found: Found,
+    held: &Held<'_>,
+    bytes: &'a [u8],
+) {
+    let extent = |frame: Frame| Extent::within(held, range(&frame), frame.len);
+    let (frame, row, question) = match found {
+        Found::Request {
+            frame,
+            head,
+            answered,
+        } => {
+            let row = add_request(index, connection, &extent(frame), &head, answered);
+            (frame, row, Question::Request(head))
+        }
+        Found::Response {
+            frame,
+            answers: Some(answers),
+            standing,
+            ..
+        } => {
+            let question = add_response(index, &extent(frame), &answers, standing);
+            (frame, answers.ticket.0, question)
+        }
+        // Nothing else is found without a backlog.
+        _ => return,
+    };
+    let bytes = bytes.get(..frame.len as usize).unwrap_or(bytes);
+    desk.ask_whole(row, question, bytes, |answers| index.apply(answers));
+}
+
+/// Adds the row of a request that is about to be looked into; returns its index.
+#[inline(always)]
+fn add_request(
+    index: &mut Index,
+    connection: u32,
+    extent: &Extent,
+    head: &RequestHead,
+    is_answered: bool,
+) -> u32 {
+    let mut flags = Flags::API;
+    flags.ask();
+    if !is_answered {
+        flags.set(Flags::UNANSWERED);
+    }
+    let request = index.pack(extent);
+    index.push(Row {
+        request,
+        connection,
+        correlation_id: head.correlation_id,
+        api_key: head.api_key,
+        version: head.version,
+        flags,
+        ..Row::default()
+    })
+}
+
+/// Adds a response to the row of its request; returns as what it is to be looked into.
+#[inline(always)]
+fn add_response(
+    index: &mut Index,
+    extent: &Extent,
+    answers: &Answers,
+    standing: Standing,
+) -> Question {
+    let response = index.pack(extent);
+    if let Some(row) = index.row_mut(answers.ticket.0) {
+        row.response = response;
+        row.flags.ask();
+        row.flags.set(Flags::of(standing));
+        if answers.version != answers.request_version {
+            row.flags.set(Flags::FELL_BACK);
+        }
+    }
+    Question::Response {
+        api_key: answers.api_key,
+        version: answers.version,
+    }
+}
+
+/// A response may have made it surer that this is Kafka.
+pub(super) fn confirm(index: &mut Index, talk: &Talk) {
+    if let Some(connection) = index.connection_mut(talk.connection) {
+        connection.confidence = talk.conversation.confidence();
+    }
+}
+
+fn extent(talk: &Talk, frame: &Frame) -> Extent {
     let backlog = talk.backlogs.of(end(frame.side));
-    match held.copied().or_else(|| backlog.whole(&range(frame))) {
+    match backlog.whole(&range(frame)) {
         Some(held) => Extent::within(&held, range(frame), frame.len),
         None => Extent::of(backlog, range(frame), frame.len),
     }

@@ -6,31 +6,27 @@
 //!
 //! Invariant: an entry has one index as long as the list lives.
 
+use std::alloc::{Layout, handle_alloc_error};
 use std::fmt;
 use std::marker::PhantomData;
+use std::slice;
 
 use bytemuck::Pod;
 use memmap2::MmapMut;
 
+use crate::wire::prefetch_behind;
+
 /// Entries of a block: some megabytes, so that most of it can lie in large pages.
 const ENTRIES: usize = 1 << 18;
 
-/// So much of a block stays in small pages: few entries shall not take a large one.
-#[cfg(target_os = "linux")]
+/// So much of the first block stays in small pages: few entries shall not take a large one.
 const SMALL: usize = 2 << 20;
 
 /// A list that only grows.
 pub(super) struct Table<T> {
-    blocks: Vec<Block>,
+    blocks: Vec<MmapMut>,
     len: usize,
     entries: PhantomData<T>,
-}
-
-/// Room for entries, filled with zeros.
-enum Block {
-    Map(MmapMut),
-    /// Where no memory can be mapped.
-    Heap(Vec<u64>),
 }
 
 impl<T> Default for Table<T> {
@@ -62,62 +58,58 @@ impl<T: Pod> Table<T> {
     const FITS: () = assert!(align_of::<T>() <= 8 && size_of::<T>() > 0);
 
     /// Adds an entry behind the others.
+    #[inline(always)]
     pub(super) fn push(&mut self, entry: T) {
         let () = Self::FITS;
         if self.len / ENTRIES == self.blocks.len() {
-            self.blocks.push(Block::new(ENTRIES * size_of::<T>()));
+            self.blocks.push(block::<T>(self.blocks.len()));
         }
         self.len += 1;
         if let Some(last) = self.get_mut(self.len - 1) {
             *last = entry;
+            prefetch_behind(slice::from_ref(last));
         }
     }
 
+    #[inline(always)]
     pub(super) fn get(&self, idx: usize) -> Option<&T> {
         if idx >= self.len {
             return None;
         }
-        let block = self.blocks.get(idx / ENTRIES)?.bytes();
+        let block = self.blocks.get(idx / ENTRIES)?;
         let at = idx % ENTRIES * size_of::<T>();
         bytemuck::try_from_bytes(block.get(at..at + size_of::<T>())?).ok()
     }
 
+    #[inline(always)]
     pub(super) fn get_mut(&mut self, idx: usize) -> Option<&mut T> {
         if idx >= self.len {
             return None;
         }
-        let block = self.blocks.get_mut(idx / ENTRIES)?.bytes_mut();
+        let block = self.blocks.get_mut(idx / ENTRIES)?;
         let at = idx % ENTRIES * size_of::<T>();
         bytemuck::try_from_bytes_mut(block.get_mut(at..at + size_of::<T>())?).ok()
     }
 }
 
-impl Block {
-    fn new(n_bytes: usize) -> Block {
-        let Ok(map) = MmapMut::map_anon(n_bytes) else {
-            return Block::Heap(vec![0; n_bytes.div_ceil(size_of::<u64>())]);
-        };
-        // Only a wish: without large pages all is the same, and takes longer.
-        #[cfg(target_os = "linux")]
-        if let Some(large) = n_bytes.checked_sub(SMALL) {
-            let _ = map.advise_range(memmap2::Advice::HugePage, SMALL, large);
-        }
-        Block::Map(map)
-    }
+/// Room for entries behind `n_before` other blocks, filled with zeros. Where there is no memory the
+/// program ends, as it does for any list.
+#[cold]
+fn block<T>(n_before: usize) -> MmapMut {
+    let layout = Layout::new::<[T; ENTRIES]>();
+    let map = MmapMut::map_anon(layout.size()).unwrap_or_else(|_| handle_alloc_error(layout));
+    wish_large_pages(&map, if n_before == 0 { SMALL } else { 0 });
+    map
+}
 
-    fn bytes(&self) -> &[u8] {
-        match self {
-            Block::Map(map) => map,
-            Block::Heap(words) => bytemuck::cast_slice(words),
-        }
+/// Without large pages behind `from` all is the same, and takes longer.
+fn wish_large_pages(map: &MmapMut, from: usize) {
+    #[cfg(target_os = "linux")]
+    if let Some(len) = map.len().checked_sub(from) {
+        let _ = map.advise_range(memmap2::Advice::HugePage, from, len);
     }
-
-    fn bytes_mut(&mut self) -> &mut [u8] {
-        match self {
-            Block::Map(map) => map,
-            Block::Heap(words) => bytemuck::cast_slice_mut(words),
-        }
-    }
+    #[cfg(not(target_os = "linux"))]
+    let _ = (map, from);
 }
 
 #[cfg(test)]
@@ -140,27 +132,5 @@ mod tests {
         }
         assert_eq!(table.get(ENTRIES), Some(&[7; 6]));
         assert!(table.get(n_entries).is_none() && table.get_mut(n_entries).is_none());
-    }
-
-    #[test]
-    fn memory_that_is_not_mapped_holds_the_same() {
-        let mut table = Table::<[u32; 6]>::default();
-        for _ in 0..2 {
-            let n_words = ENTRIES * size_of::<[u32; 6]>() / size_of::<u64>();
-            table.blocks.push(Block::Heap(vec![0; n_words]));
-        }
-        let entry = |idx: usize| [idx as u32; 6];
-        let n_entries = ENTRIES + 3;
-        for idx in 0..n_entries {
-            table.push(entry(idx));
-        }
-        assert_eq!(table.blocks.len(), 2);
-        for idx in [0, ENTRIES - 1, ENTRIES, n_entries - 1] {
-            assert_eq!(table.get(idx), Some(&entry(idx)));
-        }
-        *table.get_mut(ENTRIES).unwrap() = [7; 6];
-        assert_eq!(table.get(ENTRIES - 1), Some(&entry(ENTRIES - 1)));
-        assert_eq!(table.get(ENTRIES), Some(&[7; 6]));
-        assert!(table.get(n_entries).is_none());
     }
 }

@@ -1,12 +1,13 @@
 //! The connections that are being read: what flows deliver goes to their conversations.
 
-use std::collections::HashSet;
+use foldhash::HashSet;
 
 use crate::capture::{Capture, Piece, Place};
 use crate::flow::{Both, Close, Counts, End, Endpoint, FlowId, Lost, Receiver, Run};
 use crate::kafka::{Conversation, Hints, Side, Ticket};
 use crate::schema::Catalogue;
 use crate::tls::Output;
+use crate::wire::prefetch;
 
 use super::Options;
 use super::backlog::{Backlog, Held, Scratch, View};
@@ -17,6 +18,7 @@ use super::index::{Flags, Index};
 use super::keyring::Keyring;
 use super::looking::Desk;
 use super::note::{Note, Subject};
+use super::rows;
 
 /// The connections that may still bring messages.
 pub(super) struct Talks<'a> {
@@ -68,6 +70,37 @@ impl Talk {
 pub(super) struct Writer<'t, 'a> {
     pub(super) talks: &'t mut Talks<'a>,
     pub(super) index: &'t mut Index,
+    near: Near<'a>,
+    /// The connection that was announced last.
+    expected: Option<FlowId>,
+}
+
+/// An input from some place on: the next packets lie in it, and are found without asking the capture.
+#[derive(Default)]
+struct Near<'a> {
+    from: Place,
+    bytes: &'a [u8],
+}
+
+impl<'a> Near<'a> {
+    /// The bytes from `place` on, if that is in it.
+    #[inline(always)]
+    fn rest(&self, place: Place) -> Option<&'a [u8]> {
+        let at = place.to_bits().wrapping_sub(self.from.to_bits());
+        self.bytes.get(usize::try_from(at).ok()?..)
+    }
+
+    /// The bytes of a piece; `None` if somebody has shortened the file.
+    #[inline(always)]
+    fn piece(&mut self, piece: &Piece, capture: &'a Capture) -> Option<&'a [u8]> {
+        let len = piece.len as usize;
+        if let Some(bytes) = self.rest(piece.place).and_then(|rest| rest.get(..len)) {
+            return Some(bytes);
+        }
+        self.from = piece.place;
+        self.bytes = capture.bytes(piece.place, usize::MAX);
+        self.bytes.get(..len)
+    }
 }
 
 pub(super) fn side(end: End) -> Side {
@@ -144,18 +177,10 @@ impl Receiver for Writer<'_, '_> {
         self.deliver(flow, Delivery::Started { from, whole });
     }
 
+    #[inline(always)]
     fn data(&mut self, flow: FlowId, from: End, run: Run) {
-        let Some(mut talk) = self.talks.take(flow) else {
-            return;
-        };
-        let is_clear = matches!(talk.cover, Cover::None);
-        if is_clear && !self.pass(&mut talk, from, &run) {
-            talk.push(from, run);
-            self.drive_on(flow, &mut talk);
-        }
-        self.talks.put_back(flow, talk);
-        if !is_clear {
-            self.deliver(flow, Delivery::Data { from, run });
+        if !self.pass(flow, from, &run) {
+            self.queue(flow, from, run);
         }
     }
 
@@ -237,6 +262,34 @@ impl Receiver for Writer<'_, '_> {
         }
     }
 
+    #[inline(always)]
+    fn expect_data(&self, piece: &Piece) {
+        // Enough for the header of a message.
+        if let Some(front) = self
+            .near
+            .rest(piece.place)
+            .and_then(<[u8]>::first_chunk::<48>)
+        {
+            prefetch(front);
+        }
+    }
+
+    #[inline(always)]
+    fn expect_flow(&mut self, flow: FlowId) {
+        // The one before has come from memory by now, and says where the rest of it is.
+        if let Some(before) = self.expected.replace(flow)
+            && let Some(talk) = self.talks.talk(before)
+        {
+            talk.conversation.prefetch_pending();
+        }
+        if let Some(Some(talk)) = self.talks.talks.get(flow.idx()) {
+            prefetch::<Talk>(talk);
+        }
+        if let Some(connection) = self.index.connections().get(flow.idx()) {
+            prefetch(&connection.n_exchanges);
+        }
+    }
+
     fn bytes(&self, place: Place, len: u32) -> &[u8] {
         self.talks.capture.bytes(place, len as usize)
     }
@@ -255,7 +308,7 @@ impl<'a> Talks<'a> {
             catalogue: options.catalogue,
             desk,
             talks: Vec::new(),
-            servers: HashSet::new(),
+            servers: HashSet::default(),
             scratch: Both::default(),
             scratch_of: None,
             keyring: Keyring::new(options.keylog.as_ref(), capture),
@@ -286,7 +339,12 @@ impl<'a> Talks<'a> {
 
 impl<'t, 'a> Writer<'t, 'a> {
     pub(super) fn new(talks: &'t mut Talks<'a>, index: &'t mut Index) -> Writer<'t, 'a> {
-        Writer { talks, index }
+        Writer {
+            talks,
+            index,
+            near: Near::default(),
+            expected: None,
+        }
     }
 }
 
@@ -301,9 +359,19 @@ impl Writer<'_, '_> {
 
     /// Takes the messages that a run begins with, which most have nothing else than; `false` if
     /// anything is left to look at behind them.
-    fn pass(&mut self, talk: &mut Talk, from: End, run: &Run) -> bool {
+    #[inline(never)]
+    fn pass(&mut self, flow: FlowId, from: End, run: &Run) -> bool {
+        let Talks {
+            talks,
+            desk,
+            capture,
+            ..
+        } = &mut *self.talks;
+        let Some(Some(talk)) = talks.get_mut(flow.idx()) else {
+            return true;
+        };
         let backlog = talk.backlogs.of(from);
-        if !backlog.is_empty() {
+        if !matches!(talk.cover, Cover::None) || !backlog.is_empty() {
             return false;
         }
         let held = Held {
@@ -311,26 +379,42 @@ impl Writer<'_, '_> {
             seq: run.seq,
             piece: &run.piece,
         };
-        let other_end = talk.backlogs.of(from.other()).end();
-        let (mut at, len) = (held.at, run.piece.len);
-        let mut rest = self.talks.capture.bytes(run.piece.place, len as usize);
-        if rest.len() != len as usize {
-            // Somebody has shortened the file.
+        let Some(bytes) = self.near.piece(&run.piece, capture) else {
             return false;
+        };
+        let other_end = talk.backlogs.of(from.other()).end();
+        let (index, connection) = (&mut *self.index, talk.connection);
+        let confidence = talk.conversation.confidence();
+        let is_all = talk.conversation.all_in(
+            side(from),
+            (held.at, bytes),
+            other_end,
+            Ticket(index.len() as u32),
+            #[inline(always)]
+            |found, bytes| {
+                rows::found_whole(index, desk, connection, found, &held, bytes);
+                Ticket(index.len() as u32)
+            },
+        );
+        if talk.conversation.confidence() != confidence {
+            rows::confirm(index, talk);
         }
-        while !rest.is_empty() {
-            let ticket = Ticket(self.index.len() as u32);
-            let conversation = &mut talk.conversation;
-            let found = conversation.next_in(side(from), at, rest, other_end, ticket);
-            let (Some(found), Some(next)) = (&found, conversation.boundary(side(from))) else {
-                return false;
-            };
-            rest = rest.get((next - at) as usize..).unwrap_or_default();
-            at = next;
-            self.found_in(talk, found, Some(&held));
+        if is_all {
+            talk.backlogs.of_mut(from).pass(run.piece.len.into());
         }
-        talk.backlogs.of_mut(from).pass(len.into());
-        true
+        is_all
+    }
+
+    /// Puts a run behind what waits, and looks at all of it.
+    #[inline(never)]
+    fn queue(&mut self, flow: FlowId, from: End, run: Run) {
+        match self.talks.talk(flow) {
+            Some(talk) if matches!(talk.cover, Cover::None) => {
+                talk.push(from, run);
+                self.drive(flow);
+            }
+            _ => self.deliver(flow, Delivery::Data { from, run }),
+        }
     }
 
     pub(super) fn drive_on(&mut self, flow: FlowId, talk: &mut Talk) {

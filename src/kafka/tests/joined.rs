@@ -203,3 +203,17 @@ fn names_of_clients_need_be_no_text() {
     let found = talk.end();
     assert_eq!(count(&found, " to "), 3, "{found:?}");
 }
+
+#[test]
+fn only_the_message_that_a_search_has_found_is_believed_without_a_look() {
+    let mut talk = Talk::joined();
+    talk.ask(&heartbeat(1));
+    talk.ask(&[b"\0\x10\0\0".as_slice(), &[0xee; 40]].concat());
+    talk.ask(&heartbeat(2));
+    let found = talk.end();
+    assert_eq!(
+        (count(&found, "request"), count(&found, "request 12:0")),
+        (2, 2),
+        "{found:?}"
+    );
+}
