@@ -107,26 +107,60 @@ impl Form {
         Form::ColumnTable(Box::new(table))
     }
 
-    /// Appends the line of an exchange.
-    fn line(&mut self, session: &Session, index: &Index, exchange: &Exchange, text: &mut Vec<u8>) {
+    /// Appends the line of exchange `n`.
+    fn line(
+        &mut self,
+        session: &Session,
+        index: &Index,
+        n: usize,
+        text: &mut Vec<u8>,
+    ) -> Option<()> {
         match self {
-            Form::Table(table) => table.row(text, index, exchange),
-            Form::ColumnTable(table) => table.row(text, session, index, exchange),
-            Form::Json(json) => json.line(text, session, index, exchange),
-            Form::ColumnJson(json) => json.line(text, session, index, exchange),
+            Form::Table(table) => table.row(text, index, n),
+            Form::ColumnTable(table) => table.row(text, session, index, &index.exchange(n)?),
+            Form::Json(json) => json.line(text, session, index, &index.exchange(n)?),
+            Form::ColumnJson(json) => json.line(text, session, index, &index.exchange(n)?),
         }
+        Some(())
+    }
+}
+
+/// The numbers of the exchanges that have lines, in the order of those.
+enum Numbers {
+    /// From 1 to this one: no list of millions is made to say so.
+    UpTo(usize),
+    These(Vec<usize>),
+}
+
+impl Numbers {
+    fn len(&self) -> usize {
+        match self {
+            Numbers::UpTo(last) => *last,
+            Numbers::These(numbers) => numbers.len(),
+        }
+    }
+
+    fn get(&self, idx: usize) -> Option<usize> {
+        match self {
+            Numbers::UpTo(last) => (idx < *last).then_some(idx + 1),
+            Numbers::These(numbers) => numbers.get(idx).copied(),
+        }
+    }
+
+    fn starting_at(&self, idx: usize) -> impl Iterator<Item = usize> {
+        (idx..).map_while(|idx| self.get(idx))
     }
 }
 
 /// The first and the last day that rows are of, if there are several.
-fn days(index: &Index, numbers: &[usize]) -> Option<(String, String)> {
+fn days(index: &Index, numbers: &Numbers) -> Option<(String, String)> {
     let (first, last) = index.times()?;
     if date(first) == date(last) {
         return None;
     }
     let times = numbers
-        .iter()
-        .filter_map(|&n| Some(index.exchange(n)?.time()));
+        .starting_at(0)
+        .filter_map(|n| Some(index.exchange(n)?.time()));
     let ends = times.fold(None, |ends: Option<(i64, i64)>, time| match ends {
         Some((first, last)) => Some((first.min(time), last.max(time))),
         None => Some((time, time)),
@@ -188,8 +222,11 @@ impl<'a> Lines<'a> {
     fn all(&mut self, session: &Session, output: &mut Output) -> anyhow::Result<()> {
         let index = session.index();
         let index = &*index;
-        let numbers = self.selection.numbers(session, index);
-        if numbers.is_empty() {
+        let numbers = match self.selection.is_all() {
+            true => Numbers::UpTo(index.len()),
+            false => Numbers::These(self.selection.numbers(session, index)),
+        };
+        if numbers.len() == 0 {
             return Ok(());
         }
         let is_table = matches!(self.form, Form::Table(_) | Form::ColumnTable(_));
@@ -210,16 +247,14 @@ impl<'a> Lines<'a> {
             ));
         }
         let form = &self.form;
-        let parts: Vec<&[usize]> = numbers.chunks(PART).collect();
         let make = |form: &mut Form, part: usize, text: &mut Vec<u8>| {
             text.clear();
-            let numbers = parts.get(part).copied().unwrap_or_default();
-            for exchange in numbers.iter().filter_map(|&n| index.exchange(n)) {
-                form.line(session, index, &exchange, text);
+            for n in numbers.starting_at(part * PART).take(PART) {
+                form.line(session, index, n, text);
             }
         };
         spread(
-            parts.len(),
+            numbers.len().div_ceil(PART),
             || form.clone(),
             Vec::new,
             make,
@@ -244,12 +279,12 @@ impl<'a> Lines<'a> {
             .collect();
         if self.n_written == 0 && !wanted.is_empty() {
             let numbers: Vec<usize> = wanted.iter().map(|exchange| exchange.n as usize).collect();
-            self.head(session, index, &numbers, out)?;
+            self.head(session, index, &Numbers::These(numbers), out)?;
         }
         self.begun |= !exchanges.is_empty();
         self.n_written += wanted.len();
         for exchange in wanted {
-            self.form.line(session, index, exchange, out);
+            self.form.line(session, index, exchange.n as usize, out);
         }
         Ok(())
     }
@@ -263,7 +298,7 @@ impl<'a> Lines<'a> {
         out: &mut Vec<u8>,
     ) {
         for exchange in exchanges {
-            self.form.line(session, index, exchange, out);
+            self.form.line(session, index, exchange.n as usize, out);
         }
     }
 
@@ -278,7 +313,7 @@ impl<'a> Lines<'a> {
         &mut self,
         session: &Session,
         index: &Index,
-        numbers: &[usize],
+        numbers: &Numbers,
         out: &mut impl Write,
     ) -> anyhow::Result<()> {
         match &mut self.form {
@@ -286,13 +321,13 @@ impl<'a> Lines<'a> {
                 if self.selection.is_all() {
                     table.measure(index);
                 } else {
-                    let nth = |idx| numbers.get(idx).and_then(|&n| index.exchange(n));
+                    let nth = |idx| numbers.get(idx).and_then(|n| index.exchange(n));
                     table.measure_these(index, numbers.len(), nth);
                 }
                 table.head(out)?;
             }
             Form::ColumnTable(table) => {
-                table.measure(session, index, numbers);
+                table.measure(session, index, &Vec::from_iter(numbers.starting_at(0)));
                 table.head(out)?;
             }
             Form::Json(_) | Form::ColumnJson(_) => {}

@@ -9,32 +9,35 @@
 #[derive(Debug)]
 pub(super) struct Backward<'r> {
     room: &'r mut [u8],
-    /// Offset of the first byte; what is in front of it is spaces.
-    at: usize,
-    /// Bytes that found no room.
-    n_lacking: usize,
+    /// Offset of the first byte, below zero by as many as found no room; in front of it are spaces.
+    at: isize,
 }
 
 /// Appends what `write` writes, with spaces in front that make `width` bytes of it. Where there are
 /// more it is written once more, so whoever knows how many they will be says so.
+#[inline(always)]
 pub(super) fn push(out: &mut Vec<u8>, width: usize, write: impl Fn(&mut Backward<'_>)) {
     let from = out.len();
-    let mut width = width;
-    loop {
-        push_spaces(out, width);
-        let room = out.get_mut(from..).unwrap_or_default();
-        let mut text = Backward {
-            at: room.len(),
-            room,
-            n_lacking: 0,
-        };
-        write(&mut text);
-        if text.n_lacking == 0 {
-            return;
-        }
-        width += text.n_lacking;
+    // No loop, in front of which the compiler would find the digits of every case.
+    let n_lacking = attempt(out, width, &write);
+    if n_lacking > 0 {
         out.truncate(from);
+        attempt(out, width + n_lacking, &write);
     }
+}
+
+/// Appends `width` bytes; returns how many more the text needs.
+#[inline(always)]
+fn attempt(out: &mut Vec<u8>, width: usize, write: &impl Fn(&mut Backward<'_>)) -> usize {
+    let from = out.len();
+    push_spaces(out, width);
+    let room = out.get_mut(from..).unwrap_or_default();
+    let mut text = Backward {
+        at: room.len().cast_signed(),
+        room,
+    };
+    write(&mut text);
+    text.at.min(0).unsigned_abs()
 }
 
 /// Appends a number.
@@ -47,35 +50,62 @@ pub(super) fn n_digits(number: u64) -> usize {
     number.checked_ilog10().unwrap_or(0) as usize + 1
 }
 
+#[inline(always)]
 pub(super) fn push_spaces(out: &mut Vec<u8>, n: usize) {
-    match SPACES.get(..n) {
-        Some(spaces) => out.extend_from_slice(spaces),
-        None => out.resize(out.len() + n, b' '),
+    let end = out.len() + n;
+    if n <= SPACES.len() {
+        // To write a fixed number takes one instruction, any other a call.
+        out.extend_from_slice(&SPACES);
+        out.truncate(end);
+    } else {
+        out.resize(end, b' ');
     }
 }
 
 /// Most columns want no more.
-const SPACES: &[u8] = &[b' '; 32];
+const SPACES: [u8; 16] = [b' '; 16];
+
+/// The digits of the numbers below 100.
+const PAIRS: &[u8; 200] = b"\
+    00010203040506070809101112131415161718192021222324\
+    25262728293031323334353637383940414243444546474849\
+    50515253545556575859606162636465666768697071727374\
+    75767778798081828384858687888990919293949596979899";
 
 impl Backward<'_> {
     /// Puts a byte in front.
+    #[inline(always)]
     pub(super) fn byte(&mut self, byte: u8) {
-        let at = self.at.wrapping_sub(1);
-        match self.room.get_mut(at) {
-            Some(slot) => {
-                *slot = byte;
-                self.at = at;
-            }
-            None => self.n_lacking += 1,
-        }
+        self.text(&[byte]);
     }
 
     /// Puts text in front.
+    #[inline(always)]
     pub(super) fn text(&mut self, text: &[u8]) {
-        text.iter().rev().for_each(|&byte| self.byte(byte));
+        let end = self.at.cast_unsigned();
+        self.spaces(text.len());
+        // Below zero they are larger than any room.
+        if let Some(slot) = self.room.get_mut(self.at.cast_unsigned()..end) {
+            slot.copy_from_slice(text);
+        }
+    }
+
+    /// Puts spaces in front.
+    #[inline(always)]
+    pub(super) fn spaces(&mut self, n: usize) {
+        self.at -= n.cast_signed();
+    }
+
+    /// Puts what `write` writes in front, and spaces that make `width` bytes of it.
+    #[inline(always)]
+    pub(super) fn cell(&mut self, width: usize, write: impl FnOnce(&mut Self)) {
+        let start = self.at - width.cast_signed();
+        write(self);
+        self.at = self.at.min(start);
     }
 
     /// Puts a number in front.
+    #[inline(always)]
     pub(super) fn number(&mut self, number: u64) {
         let mut left = number;
         while left >= 100 {
@@ -89,15 +119,10 @@ impl Backward<'_> {
     }
 
     /// Puts the two digits of a number below 100 in front: one division less to wait for.
+    #[inline(always)]
     fn pair(&mut self, number: u64) {
-        let two = [digit(number / 10), digit(number % 10)];
-        let at = self.at.wrapping_sub(2);
-        match self.room.get_mut(at..self.at) {
-            Some(slot) => {
-                slot.copy_from_slice(&two);
-                self.at = at;
-            }
-            None => self.text(&two),
+        if let Some(two) = PAIRS.as_chunks::<2>().0.get(number as usize) {
+            self.text(two);
         }
     }
 
@@ -110,6 +135,7 @@ impl Backward<'_> {
     }
 
     /// Puts the last `n` digits of a number in front.
+    #[inline(always)]
     pub(super) fn digits(&mut self, number: u64, n: usize) {
         let mut left = number;
         for _ in 0..n / 2 {

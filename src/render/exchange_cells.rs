@@ -84,30 +84,58 @@ pub(super) fn push_time_of_day(out: &mut Vec<u8>, nanos: i64) {
 }
 
 /// Writes times of day. Most rows are of the same second as the one before, so its text is kept with
-/// its number.
+/// its first microsecond.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Clock(Option<(i64, [u8; SECOND])>);
 
 /// Bytes of `10:00:00.`.
 const SECOND: usize = 9;
 
-const NANOS: i64 = 1_000_000_000;
+/// Microseconds of a second.
+const MICROS: i64 = 1_000_000;
 
 impl Clock {
     /// Appends the time of day, in UTC, of nanoseconds since 1970.
     pub(super) fn push(&mut self, out: &mut Vec<u8>, nanos: i64) {
-        let second = nanos.div_euclid(NANOS);
-        let (_, text) = match self.0 {
-            Some(kept) if kept.0 == second => kept,
-            _ => *self.0.insert((second, text_of(second))),
-        };
-        out.extend_from_slice(&text);
-        let fraction = nanos.wrapping_sub(second.wrapping_mul(NANOS)) as u32 / 1_000;
-        backward::push(out, 6, |text| text.digits(fraction.into(), 6));
+        let time = self.read(nanos);
+        backward::push(out, TimeOfDay::WIDTH, |cell| time.write(cell));
+    }
+
+    /// The time of day, in UTC, of nanoseconds since 1970.
+    #[inline(always)]
+    pub(super) fn read(&mut self, nanos: i64) -> TimeOfDay<'_> {
+        let micros = nanos.div_euclid(1_000);
+        self.0
+            .take_if(|(start, _)| !(0..MICROS).contains(&(micros - *start)));
+        let (start, text) = self.0.get_or_insert_with(|| {
+            let second = micros.div_euclid(MICROS);
+            (second * MICROS, text_of(second))
+        });
+        TimeOfDay {
+            second: text,
+            micros: (micros - *start) as u32,
+        }
+    }
+}
+
+/// What a clock shows.
+pub(super) struct TimeOfDay<'c> {
+    second: &'c [u8; SECOND],
+    micros: u32,
+}
+
+impl TimeOfDay<'_> {
+    pub(super) const WIDTH: usize = SECOND + 6;
+
+    #[inline(always)]
+    pub(super) fn write(&self, cell: &mut Backward<'_>) {
+        cell.digits(self.micros.into(), 6);
+        cell.text(self.second);
     }
 }
 
 /// The text of a second.
+#[cold]
 fn text_of(second: i64) -> [u8; SECOND] {
     let of_day = second.rem_euclid(86_400);
     let two = |number: i64| [b'0' + (number / 10) as u8, b'0' + (number % 10) as u8];
@@ -158,16 +186,22 @@ pub(super) fn push_topics(out: &mut Vec<u8>, index: &Index, exchange: &Exchange)
 }
 
 /// Sizes of request and response, as `53/503`.
+#[inline(always)]
 pub(super) fn sizes_cell(cell: &mut Backward<'_>, exchange: &Exchange) {
-    let size = |cell: &mut Backward<'_>, message: &Option<Message>| match message {
-        Some(message) => cell.number(message.size.into()),
-        None => cell.byte(b'-'),
-    };
-    size(cell, &exchange.response);
+    size_cell(cell, exchange.response.as_ref());
     cell.byte(b'/');
-    size(cell, &exchange.request);
+    size_cell(cell, exchange.request.as_ref());
 }
 
+#[inline(always)]
+fn size_cell(cell: &mut Backward<'_>, message: Option<&Message>) {
+    match message {
+        Some(message) => cell.number(message.size.into()),
+        None => cell.byte(b'-'),
+    }
+}
+
+#[inline(always)]
 pub(super) fn latency_of_cell(cell: &mut Backward<'_>, exchange: &Exchange) {
     if let Some(nanos) = exchange.latency() {
         latency_cell(cell, nanos);
@@ -175,20 +209,27 @@ pub(super) fn latency_of_cell(cell: &mut Backward<'_>, exchange: &Exchange) {
 }
 
 /// Nanoseconds as milliseconds, with what matters behind the point.
+#[inline(always)]
 pub(super) fn latency_cell(cell: &mut Backward<'_>, nanos: i64) {
-    let (unit, n_digits, name) = match nanos.unsigned_abs() {
-        0..10_000_000 => (1_000, 3, b" ms".as_slice()),
-        10_000_000..1_000_000_000 => (100_000, 1, b" ms".as_slice()),
-        _ => (10_000_000, 2, b" s".as_slice()),
-    };
-    let rounded = nanos.unsigned_abs().saturating_add(unit / 2) / unit;
-    cell.text(name);
-    cell.digits(rounded, n_digits);
-    cell.byte(b'.');
-    cell.number(rounded / 10_u64.pow(n_digits as u32));
+    match nanos.unsigned_abs() {
+        size @ 0..10_000_000 => rounded(cell, size, 1_000, 3, b" ms"),
+        size @ 10_000_000..1_000_000_000 => rounded(cell, size, 100_000, 1, b" ms"),
+        size => rounded(cell, size, 10_000_000, 2, b" s"),
+    }
     if nanos < 0 {
         cell.byte(b'-');
     }
+}
+
+/// A number of `unit`s, of which the last `n_digits` stand behind the point.
+// Inlined, so that it divides by constants.
+#[inline(always)]
+fn rounded(cell: &mut Backward<'_>, nanos: u64, unit: u64, n_digits: usize, name: &[u8]) {
+    let units = (nanos + unit / 2) / unit;
+    cell.text(name);
+    cell.digits(units, n_digits);
+    cell.byte(b'.');
+    cell.number(units / 10_u64.pow(n_digits as u32));
 }
 
 /// Names of error codes, and what is wrong with the messages.
@@ -226,6 +267,19 @@ pub(super) fn push_error(out: &mut Vec<u8>, index: &Index, exchange: &Exchange) 
         push_part(out, from, b", ");
         out.extend_from_slice(text.as_bytes());
     }
+}
+
+/// Whether [`push_error`] has nothing to append but the names of error codes.
+#[inline(always)]
+pub(super) fn is_sound(exchange: &Exchange) -> bool {
+    let is_whole = |message: &Option<Message>| message.as_ref().is_none_or(Message::is_whole);
+    exchange.problems == 0
+        && matches!(
+            exchange.status,
+            Status::Answered | Status::NoResponseExpected
+        )
+        && is_whole(&exchange.request)
+        && is_whole(&exchange.response)
 }
 
 /// What the column `error` says beside the names of errors.
@@ -298,6 +352,8 @@ pub(super) fn is_plain(text: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    const NANOS: i64 = 1_000 * MICROS;
 
     fn text(push: impl FnOnce(&mut Vec<u8>)) -> String {
         let mut out = Vec::new();

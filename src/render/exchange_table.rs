@@ -1,19 +1,16 @@
 //! Exchanges of a capture as the lines of a table.
 
-use std::io;
+use std::{io, ops::Range};
 
 use unicode_width::UnicodeWidthStr;
 
 use super::{
-    backward::{self, Backward, push_spaces},
-    exchange_cells::{
-        Clock, ends, latency_of_cell, push_api, push_cell, push_client_id, push_endpoint,
-        push_error, push_topics, sizes_cell, version_cell,
-    },
-    exchange_field::USUAL_COLUMNS,
+    backward::{self, push_spaces},
+    exchange_cells::{Clock, TimeOfDay, is_sound, latency_of_cell, push_cell, sizes_cell},
+    exchange_field::{ExchangeField, USUAL_COLUMNS},
     kept::Kept,
 };
-use crate::session::{Exchange, Index, Side};
+use crate::session::{Exchange, Index, Kind, Side};
 
 /// Rows that decide how wide the columns are; a later one that is wider pushes its line apart.
 const MEASURED: usize = 4_000;
@@ -25,15 +22,28 @@ const WIDEST: usize = 60;
 /// Cells between two columns.
 const GAP: usize = 2;
 
+/// The usual columns that are kept together.
+const ENDS: Range<usize> = 2..5;
+const API: Range<usize> = 5..7;
+const CLIENT_ID: Range<usize> = 7..8;
+const TOPICS: Range<usize> = 8..9;
+const ERROR: Range<usize> = 11..12;
+
+/// The number of cells that are written anew each time.
+const NOT_KEPT: usize = usize::MAX;
+
 /// A table of exchanges, in columns as wide as what was measured.
 #[derive(Clone, Debug)]
 pub struct ExchangeTable {
     widths: [usize; USUAL_COLUMNS.len()],
     clock: Clock,
-    /// Both ends of connections, by their numbers.
+    /// Connections with both of their ends.
     ends: Kept,
+    /// APIs with their versions.
+    apis: Kept,
     client_ids: Kept,
     topics: Kept,
+    errors: Kept,
 }
 
 impl Default for ExchangeTable {
@@ -49,8 +59,10 @@ impl ExchangeTable {
             widths: USUAL_COLUMNS.map(|field| field.head().len()),
             clock: Clock::default(),
             ends: Kept::default(),
+            apis: Kept::default(),
             client_ids: Kept::default(),
             topics: Kept::default(),
+            errors: Kept::default(),
         }
     }
 
@@ -85,81 +97,126 @@ impl ExchangeTable {
     pub fn head(&self, out: &mut impl io::Write) -> io::Result<()> {
         let mut line = Vec::new();
         for (&width, field) in self.widths.iter().zip(USUAL_COLUMNS) {
-            let head = field.head().as_bytes();
-            match field.is_number() {
-                false => push_left(&mut line, width, |line| line.extend_from_slice(head)),
-                true => push_right(&mut line, width, |cell| cell.text(head)),
-            }
+            let from = line.len();
+            line.extend_from_slice(field.head().as_bytes());
+            align(&mut line, from, field, width);
         }
         end_line(&mut line, 0);
         out.write_all(&line)
     }
 
-    /// Appends the row of `exchange`.
-    pub fn row(&mut self, out: &mut Vec<u8>, index: &Index, exchange: &Exchange) {
-        let [n, time, connection, client, server, api, ..] = self.widths;
-        let [.., version, client_id, topics, bytes, latency, _] = self.widths;
-        let start = out.len();
-        push_right(out, n, |cell| cell.number(exchange.n.into()));
-        push_ascii(out, time, |out| self.clock.push(out, exchange.time()));
-        push_right(out, connection, |cell| {
-            cell.number(exchange.connection.into())
-        });
-        let number = 2 * exchange.connection as usize + usize::from(is_turned(index, exchange));
-        self.ends.push(out, number, |out| {
-            let ends = ends(index, exchange);
-            push_left(out, client, |out| push_endpoint(out, ends.0));
-            push_left(out, server, |out| push_endpoint(out, ends.1));
-        });
-        push_ascii(out, api, |out| push_api(out, exchange));
-        push_right(out, version, |cell| version_cell(cell, exchange));
-        let number = exchange.client_id.map_or(0, |id| id.idx() + 1);
-        self.client_ids.push(out, number, |out| {
-            push_left(out, client_id, |out| push_client_id(out, index, exchange));
-        });
+    /// Appends the row of exchange `n`.
+    pub fn row(&mut self, out: &mut Vec<u8>, index: &Index, n: usize) {
+        // Not handed to anything that is called, so that only what is used of it is ever made.
+        let Some(exchange) = &index.exchange_in_line(n) else {
+            return;
+        };
+        let widths = &self.widths;
+        let cells = |columns| move |out: &mut Vec<u8>| push_cells(out, widths, columns, index, n);
+        let ends = 2 * exchange.connection as usize + usize::from(is_turned(index, exchange));
+        let client_id = exchange.client_id.map_or(0, |id| id.idx() + 1);
         // Whether there are more is not a matter of the topics alone.
-        let number = match exchange.topics_cut {
-            true => usize::MAX,
+        let topics = match exchange.topics_cut {
+            true => NOT_KEPT,
             false => exchange.topics.idx(),
         };
-        self.topics.push(out, number, |out| {
-            push_left(out, topics, |out| push_topics(out, index, exchange));
-        });
-        push_right(out, bytes, |cell| sizes_cell(cell, exchange));
-        push_right(out, latency, |cell| latency_of_cell(cell, exchange));
-        push_error(out, index, exchange);
+        let errors = match is_sound(exchange) {
+            true => exchange.errors.idx(),
+            false => NOT_KEPT,
+        };
+        let ends = self.ends.text(ends, cells(ENDS));
+        let api = self.apis.text(api_number(exchange), cells(API));
+        let client_id = self.client_ids.text(client_id, cells(CLIENT_ID));
+        let topics = self.topics.text(topics, cells(TOPICS));
+        let time = self.clock.read(exchange.time());
+        let [number, .., bytes, latency, _] = *widths;
+        let n_kept = ends.len() + api.len() + client_id.len() + topics.len();
+        let width = number + TimeOfDay::WIDTH + n_kept + bytes + latency + 3 * GAP;
+        let start = out.len();
+        backward::push(
+            out,
+            width,
+            #[inline(always)]
+            |line| {
+                line.cell(
+                    latency,
+                    #[inline(always)]
+                    |cell| latency_of_cell(cell, exchange),
+                );
+                line.spaces(GAP);
+                line.cell(
+                    bytes,
+                    #[inline(always)]
+                    |cell| sizes_cell(cell, exchange),
+                );
+                line.text(topics);
+                line.text(client_id);
+                line.text(api);
+                line.text(ends);
+                line.spaces(GAP);
+                time.write(line);
+                line.spaces(GAP);
+                line.cell(number, |cell| cell.number(exchange.n.into()));
+            },
+        );
+        if errors > 0 {
+            push_spaces(out, GAP);
+            self.errors.push(out, errors, cells(ERROR));
+        }
         end_line(out, start);
     }
 }
 
+/// Appends some of the usual columns of exchange `n`, each with the gap behind it.
+fn push_cells(out: &mut Vec<u8>, widths: &[usize], columns: Range<usize>, index: &Index, n: usize) {
+    let Some(exchange) = index.exchange(n) else {
+        return;
+    };
+    for (&width, field) in widths
+        .iter()
+        .zip(USUAL_COLUMNS)
+        .take(columns.end)
+        .skip(columns.start)
+    {
+        let from = out.len();
+        push_cell(out, field, index, &exchange);
+        align(out, from, field, width);
+    }
+}
+
+/// Makes what was appended since `from` a cell of its column, with the gap behind it.
+fn align(out: &mut Vec<u8>, from: usize, field: ExchangeField, width: usize) {
+    if USUAL_COLUMNS.last() == Some(&field) {
+        return;
+    }
+    let n_spaces = width.saturating_sub(width_of(out.get(from..).unwrap_or_default()));
+    push_spaces(out, n_spaces + GAP);
+    if field.is_number()
+        && let Some(cell) = out.get_mut(from..)
+    {
+        cell.rotate_right(n_spaces);
+    }
+}
+
+/// The number by which API and version are kept.
+#[inline(always)]
+fn api_number(exchange: &Exchange) -> usize {
+    match (exchange.kind, exchange.api) {
+        (Kind::Api, None) => 0,
+        (Kind::Api, Some((key @ 0..128, version @ 0..32))) => 1 + (key * 32 + version) as usize,
+        _ => NOT_KEPT,
+    }
+}
+
 /// Whether the ends of the connection are not in the order of its sides.
+#[inline(always)]
 fn is_turned(index: &Index, exchange: &Exchange) -> bool {
     let connection = index.connection(exchange.connection);
     connection.is_some_and(|ends| ends.client_side() == Side::B)
 }
 
-/// Appends a cell that stands to the left in its column, with the gap behind it.
-fn push_left(out: &mut Vec<u8>, width: usize, write: impl FnOnce(&mut Vec<u8>)) {
-    let from = out.len();
-    write(out);
-    let used = width_of(out.get(from..).unwrap_or_default());
-    push_spaces(out, width.saturating_sub(used) + GAP);
-}
-
-/// Appends one whose bytes are its cells, which need not be looked at.
-fn push_ascii(out: &mut Vec<u8>, width: usize, write: impl FnOnce(&mut Vec<u8>)) {
-    let from = out.len();
-    write(out);
-    push_spaces(out, width.saturating_sub(out.len() - from) + GAP);
-}
-
-/// Appends one that stands to the right.
-fn push_right(out: &mut Vec<u8>, width: usize, write: impl Fn(&mut Backward<'_>)) {
-    backward::push(out, width, write);
-    push_spaces(out, GAP);
-}
-
 /// Ends the line that began at `start`.
+#[inline(always)]
 fn end_line(out: &mut Vec<u8>, start: usize) {
     let line = out.get(start..).unwrap_or_default();
     let end = line.iter().rposition(|&byte| byte != b' ');
@@ -211,7 +268,7 @@ mod tests {
             for mut table in [narrow, wide] {
                 for exchange in index.exchanges() {
                     let mut row = Vec::new();
-                    table.row(&mut row, &index, &exchange);
+                    table.row(&mut row, &index, exchange.n as usize);
                     let row = String::from_utf8(row).unwrap();
                     assert_eq!(row, plain(&table, &index, &exchange));
                 }

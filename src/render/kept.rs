@@ -8,12 +8,17 @@ use std::ops::Range;
 /// Numbers whose text is kept; that of further ones is written anew.
 const MAX_KEPT: usize = 1 << 16;
 
+/// Bytes of all texts that are kept: one may name thousands of topics.
+const MAX_BYTES: usize = 8 << 20;
+
 /// Texts by the numbers of what they are about.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Kept {
-    /// Where the text of a number is; empty before it was written.
-    ranges: Vec<Range<usize>>,
+    /// Where the text of a number is; `None` before it was written.
+    ranges: Vec<Option<Range<u32>>>,
     texts: Vec<u8>,
+    /// The text that was written last.
+    last: Vec<u8>,
 }
 
 impl Kept {
@@ -24,27 +29,36 @@ impl Kept {
         number: usize,
         write: impl FnOnce(&mut Vec<u8>),
     ) {
-        if let Some(range) = self.ranges.get(number)
-            && let Some(text) = self.texts.get(range.clone())
-            && !text.is_empty()
-        {
-            out.extend_from_slice(text);
-            return;
+        out.extend_from_slice(self.text(number, write));
+    }
+
+    /// The text of `number`, which `write` writes the first time.
+    #[inline(always)]
+    pub(super) fn text(&mut self, number: usize, write: impl FnOnce(&mut Vec<u8>)) -> &[u8] {
+        match self.ranges.get(number) {
+            Some(Some(range)) => self
+                .texts
+                .get(range.start as usize..range.end as usize)
+                .unwrap_or_default(),
+            _ => self.new_text(number, write),
         }
-        let start = out.len();
-        write(out);
-        if number >= MAX_KEPT {
-            return;
+    }
+
+    #[cold]
+    fn new_text(&mut self, number: usize, write: impl FnOnce(&mut Vec<u8>)) -> &[u8] {
+        self.last.clear();
+        write(&mut self.last);
+        let (start, end) = (self.texts.len(), self.texts.len() + self.last.len());
+        if number < MAX_KEPT && end <= MAX_BYTES {
+            self.texts.extend_from_slice(&self.last);
+            if self.ranges.len() <= number {
+                self.ranges.resize(number + 1, None);
+            }
+            if let Some(range) = self.ranges.get_mut(number) {
+                *range = Some(start as u32..end as u32);
+            }
         }
-        if self.ranges.len() <= number {
-            self.ranges.resize(number + 1, 0..0);
-        }
-        let from = self.texts.len();
-        self.texts
-            .extend_from_slice(out.get(start..).unwrap_or_default());
-        if let Some(range) = self.ranges.get_mut(number) {
-            *range = from..self.texts.len();
-        }
+        &self.last
     }
 }
 
