@@ -33,6 +33,9 @@ const PPPOE_SESSION: EtherType = EtherType(0x8864);
 /// An Ethernet frame inside another protocol (GRE, Geneve).
 const BRIDGED: EtherType = EtherType(0x6558);
 const QINQ_OLD: EtherType = EtherType(0x9200);
+/// Tags between a switch and its port extenders: Cisco's, and that of IEEE 802.1BR.
+const VN_TAG: EtherType = EtherType(0x8926);
+const E_TAG: EtherType = EtherType(0x893f);
 
 /// Below this it is the length of an IEEE 802.3 frame.
 const FIRST_ETHER_TYPE: u16 = 0x0600;
@@ -113,6 +116,11 @@ pub(super) fn payload(
             | QINQ_OLD => {
                 ether_type = be16(frame, 2)?;
                 frame = frame.skip(4);
+            }
+            VN_TAG | E_TAG => {
+                let len = if ether_type == VN_TAG { 4 } else { 6 };
+                ether_type = be16(frame, len)?;
+                frame = frame.skip(len + 2);
             }
             MPLS | MPLS_MULTICAST => return mpls(reader, frame),
             EtherType(len) if len < FIRST_ETHER_TYPE => {

@@ -56,3 +56,12 @@ fn the_byte_order_of_nflog_is_told_by_all_of_it() {
         assert_eq!(read(239, &nflog(&[(10, b"kafka\0")], is_big)), None);
     }
 }
+
+#[test]
+fn tags_of_port_extenders_are_passed_over() {
+    let ip = build(tcp_v4(), b"kafka");
+    for tag in [&b"\x89\x26\x80\x07\0\x03"[..], b"\x89\x3f\0\0\0\x07\0\0"] {
+        let frame = [&[2; 12], tag, b"\x81\0\0\x05\x08\0", &ip].concat();
+        assert_payload(1, &frame, b"kafka");
+    }
+}
