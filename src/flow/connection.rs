@@ -122,6 +122,7 @@ impl Connection {
                 .flags
                 .has_any(Flags::SYN.with(Flags::FIN).with(Flags::RST))
             && segment.missing == 0
+            && (half.started || segment.payload.len == 0)
             && segment.seq == half.seq(half.next)
             && acked <= peer.next;
         if !follows {
@@ -161,7 +162,7 @@ impl Connection {
             let peer = self.halves.of_mut(from.other());
             peer.acknowledge(ack);
             if segment.flags.has(Flags::SYN) {
-                peer.begin_answered(ack, segment.payload.time);
+                peer.begin_answered(ack, segment);
             }
         }
         let before = self.n_waiting();
@@ -173,10 +174,7 @@ impl Connection {
         half.seen = true;
         half.counts.packets += 1;
         if segment.flags.has(Flags::SYN) {
-            half.syn = match half.syn {
-                Some(syn) => Some(Syn { seq, ..syn }),
-                None => Some(Syn::new(seq, segment.payload.time)),
-            };
+            half.syn.get_or_insert(Syn::new(seq, segment)).seq = seq;
             seq = seq.wrapping_add(1);
             half.begin(seq);
         }

@@ -4,7 +4,7 @@
 use std::ops::Range;
 
 use super::history::{Delivered, History};
-use super::limits::{LATE_TIME, NEAR, WINDOW};
+use super::limits::{LATE_TIME, NEAR, SKEW, WINDOW};
 use super::waiting::Queue;
 use super::{Close, Piece, Place};
 use crate::net::{Flags, Segment};
@@ -37,22 +37,38 @@ const ORIGIN: u64 = 1 << 33;
 pub(super) struct Syn {
     pub(super) seq: u32,
     /// When it was captured first, see [`millis`].
-    pub(super) millis: u32,
+    millis: u32,
+    /// In which input.
+    file: u16,
 }
 
 impl Syn {
-    /// One that was captured first at `time`.
-    pub(super) fn new(seq: u32, time: i64) -> Syn {
+    /// One that is known since `segment`.
+    pub(super) fn new(seq: u32, segment: &Segment) -> Syn {
         Syn {
             seq,
-            millis: millis(time),
+            millis: millis(segment.payload.time),
+            file: segment.payload.place.file() as u16,
         }
     }
 
     /// Whether a segment is another copy of it, once what follows it has come. What repeats it
     /// much later is a connection that somebody plays again.
     pub(super) fn is_copied(self, segment: &Segment) -> bool {
-        self.seq == segment.seq && !is_long_ago(self.millis, segment.payload.time)
+        self.seq == segment.seq && self.is_recent(segment)
+    }
+
+    /// Whether a SYN of the other end answers it.
+    pub(super) fn is_answered(self, segment: &Segment) -> bool {
+        segment.flags.has(Flags::ACK)
+            && segment.ack == self.seq.wrapping_add(1)
+            && self.is_recent(segment)
+    }
+
+    fn is_recent(self, segment: &Segment) -> bool {
+        let is_same_clock = usize::from(self.file) == segment.payload.place.file();
+        let longest = if is_same_clock { LATE_TIME } else { SKEW };
+        !is_ago(self.millis, segment.payload.time, longest)
     }
 }
 
@@ -62,14 +78,19 @@ pub(super) fn millis(nanoseconds: i64) -> u32 {
 }
 
 /// An hour: clocks of other interfaces are behind by less. One that is ahead cannot be told from time
-/// that has passed, so [`LATE_TIME`] is the bound for those.
+/// that has passed, so [`LATE_TIME`] and [`SKEW`] are the bounds for those.
 const CLOCKS: u32 = 3_600_000;
 
 /// Whether what was to follow then does not come late any more. Where `now` lies before it, it is the
 /// time of a clock that is behind.
 pub(super) fn is_long_ago(then: u32, now: i64) -> bool {
+    is_ago(then, now, LATE_TIME)
+}
+
+/// Whether `then` is at least so many nanoseconds ago.
+fn is_ago(then: u32, now: i64, least: i64) -> bool {
     let later = millis(now).wrapping_sub(then);
-    (millis(LATE_TIME)..u32::MAX - CLOCKS).contains(&later)
+    (millis(least)..u32::MAX - CLOCKS).contains(&later)
 }
 
 /// Whether the number `a` comes before `b`.
@@ -95,7 +116,7 @@ pub(super) fn is_replayed(
         && !segment.flags.has_any(Flags::SYN.with(Flags::RST))
         && from_start(segment.seq) + len <= from_start(range.end)
         && is_behind(segment.ack, acked)
-        && is_long_ago(heard, segment.payload.time)
+        && is_ago(heard, segment.payload.time, SKEW)
 }
 
 #[derive(Debug)]
@@ -177,9 +198,9 @@ impl Half {
 
     /// The other end has answered the SYN of this direction, and said that its first byte ever is
     /// that with the number `seq`.
-    pub(super) fn begin_answered(&mut self, seq: u32, time: i64) {
+    pub(super) fn begin_answered(&mut self, seq: u32, answer: &Segment) {
         if self.syn.is_none() && self.precedes(seq) {
-            self.syn = Some(Syn::new(seq.wrapping_sub(1), time));
+            self.syn = Some(Syn::new(seq.wrapping_sub(1), answer));
             self.begin(seq);
         }
     }
@@ -221,6 +242,16 @@ impl Half {
         let high = self.next.max(self.acked).max(self.waiting.end());
         let margin = u64::from(NEAR);
         self.is_known() && (offset + margin < low || offset > high + margin)
+    }
+
+    /// Whether the number `seq` lies before all that is known.
+    pub(super) fn is_before(&self, seq: u32) -> bool {
+        self.is_known() && self.offset(seq) < self.first()
+    }
+
+    /// Whether nothing says yet where it begins.
+    pub(super) fn is_unbegun(&self) -> bool {
+        !self.started && self.syn.is_none() && self.waiting.len() == 0
     }
 
     /// Whether the number `seq` is that of no byte which its sender may still send, or which would be

@@ -15,6 +15,14 @@ pub(super) const WAITING_RUNS_IN_ALL: usize = 1 << 18;
 pub(super) const LATE_PACKETS: u32 = 16;
 pub(super) const LATE_TIME: i64 = 2_000_000_000;
 
+/// Nanoseconds by which the clocks of two taps may differ. What comes again later than this is a
+/// connection that somebody plays again.
+pub(super) const SKEW: i64 = 60_000_000_000;
+
+/// Segments behind the first one of a direction among which earlier bytes of it are looked for: fewer
+/// than are read at a time on an Ethernet.
+pub(super) const OVERTAKEN: usize = 128;
+
 /// Bytes this near to those of a connection that is over are late copies of it; others belong to a
 /// new one on the same ports. Windows are rarely larger, and a new connection starts at random.
 pub(super) const NEAR: u32 = 16 << 20;

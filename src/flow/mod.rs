@@ -19,6 +19,7 @@ mod half;
 mod history;
 mod key;
 mod limits;
+mod overtaken;
 mod table;
 mod waiting;
 
@@ -27,7 +28,7 @@ mod tests;
 
 pub use crate::net::{Endpoint, Piece, Place};
 pub use half::Counts;
-pub use table::Flows;
+pub use table::{Flows, Next};
 
 /// A connection; they are numbered from 0 in the order in which they were first seen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -1,6 +1,7 @@
 //! All connections of a capture.
 
 use std::collections::VecDeque;
+use std::mem;
 use std::ops::Range;
 
 use super::connection::Connection;
@@ -8,7 +9,7 @@ use super::delivery::Outlet;
 use super::half::{self, Syn};
 use super::history::History;
 use super::key::{self, Current};
-use super::{Both, Close, End, FlowId, Receiver, limits};
+use super::{Both, Close, End, FlowId, Receiver, limits, overtaken};
 use crate::net::{Flags, Segment};
 use crate::wire::prefetch;
 
@@ -18,6 +19,8 @@ pub struct Flows {
     current: Current,
     flows: Vec<Slot>,
     history: History,
+    /// Segments from one on that begins a direction, until those that it may have overtaken are there.
+    put_off: Vec<Segment>,
     n_waiting: usize,
     /// Connections that were aborted, and when.
     resets: VecDeque<(i64, FlowId)>,
@@ -25,6 +28,15 @@ pub struct Flows {
     is_two_way: bool,
     /// When the first connection was seen.
     began: Option<i64>,
+}
+
+/// When more segments come.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Next {
+    /// The last ones may wait for them.
+    AtOnce,
+    /// Later or never.
+    Unknown,
 }
 
 /// So many segments before its turn is asked for what a segment will need: the time that memory takes
@@ -112,26 +124,48 @@ impl Flows {
     }
 
     /// Takes segments in, in their order.
+    pub fn push_all(&mut self, segments: &[Segment], next: Next, to: &mut impl Receiver) {
+        let mut all = mem::take(&mut self.put_off);
+        // None is put off twice.
+        let n_due = match next {
+            Next::AtOnce => all.len() + segments.len().saturating_sub(limits::OVERTAKEN),
+            Next::Unknown => usize::MAX,
+        };
+        if all.is_empty() {
+            return self.push_due(segments, n_due, to);
+        }
+        all.extend_from_slice(segments);
+        self.push_due(&all, n_due, to);
+    }
+
+    /// Takes the first `n_due` segments in, and the others up to one that begins a direction.
     #[inline(never)]
-    pub fn push_all(&mut self, segments: &[Segment], to: &mut impl Receiver) {
+    fn push_due(&mut self, segments: &[Segment], n_due: usize, to: &mut impl Receiver) {
         let senders = self.senders(segments);
         let mut coming = segments.iter().zip(&senders).skip(AHEAD);
         let mut expected = None;
-        for (segment, sender) in segments.iter().zip(&senders) {
+        for (idx, (segment, sender)) in segments.iter().zip(&senders).enumerate() {
             if let Some((later, &(Some(id), _))) = coming.next() {
                 to.expect_data(&later.payload);
                 if self.flows.len() >= MANY && expected.replace(id) != Some(id) {
                     self.expect(id, to);
                 }
             }
+            let (id, from) = match *sender {
+                (None, _) => self.current.of(segment),
+                known => known,
+            };
             // A connection whose ports another one has taken meanwhile is not live.
-            if let &(Some(id), from) = sender
+            if let Some(id) = id
                 && let Some(Slot::Live(flow)) = self.flows.get_mut(id.idx())
                 && flow.follow(segment, from, &mut Outlet::new(id, to, &mut self.history))
             {
                 self.finish_resets(segment.payload.time, to);
+            } else if idx >= n_due && self.may_begin(id, segment, from) {
+                self.put_off.extend(segments.iter().skip(idx));
+                return;
             } else {
-                self.push(segment, to);
+                self.push(segment, segments.get(idx + 1..).unwrap_or_default(), to);
             }
         }
     }
@@ -145,6 +179,15 @@ impl Flows {
             .collect()
     }
 
+    /// Whether a segment may bring the first bytes of a direction whose SYN was not captured.
+    fn may_begin(&self, id: Option<FlowId>, segment: &Segment, from: End) -> bool {
+        segment.payload.len > 0
+            && match id.and_then(|id| self.flows.get(id.idx())) {
+                Some(Slot::Live(flow)) => flow.halves.of(from).is_unbegun(),
+                _ => true,
+            }
+    }
+
     fn expect(&self, id: FlowId, to: &mut impl Receiver) {
         if let Some(Slot::Live(flow)) = self.flows.get(id.idx()) {
             prefetch::<Connection>(flow);
@@ -152,18 +195,30 @@ impl Flows {
         }
     }
 
-    /// Takes a segment in, however unusual.
+    /// Takes a segment in, however unusual; `later` ones follow it.
     #[inline(never)]
-    pub(super) fn push(&mut self, segment: &Segment, to: &mut impl Receiver) {
+    pub(super) fn push(&mut self, segment: &Segment, later: &[Segment], to: &mut impl Receiver) {
         let (id, from) = self.current.of(segment);
-        match id {
-            Some(id) if self.is_next(id, segment, from) => self.deliver(id, segment, from, to),
+        let id = match id {
+            Some(id) if self.is_next(id, segment, from) => Some(id),
             _ => self.place(id, segment, from, to),
+        };
+        if let Some(id) = id
+            && let Some(Slot::Live(flow)) = self.flows.get_mut(id.idx())
+        {
+            overtaken::look_ahead(&mut flow.halves, segment, from, later);
+            self.deliver(id, segment, from, to);
         }
     }
 
-    /// Takes in a segment that does not bring just what its connection lacks.
-    fn place(&mut self, id: Option<FlowId>, segment: &Segment, from: End, to: &mut impl Receiver) {
+    /// The connection of a segment that does not bring just what that of its ends lacks.
+    fn place(
+        &mut self,
+        id: Option<FlowId>,
+        segment: &Segment,
+        from: End,
+        to: &mut impl Receiver,
+    ) -> Option<FlowId> {
         let syn = segment.flags.has(Flags::SYN);
         let id = match id {
             Some(id) if self.is_another(id, segment, from) => {
@@ -175,26 +230,18 @@ impl Flows {
                 None
             }
             Some(id) if self.is_strange(id, segment, from) => {
-                let Some(first) = self.meet_stranger(id, segment) else {
-                    return;
-                };
+                let first = self.meet_stranger(id, segment)?;
                 self.finish(id, to);
-                self.push(&first, to);
+                self.push(&first, &[], to);
                 self.current.of(segment).0
             }
             Some(id) => Some(id),
             None => None,
         };
-        let id = match id {
-            Some(id) => id,
-            // Only the first word of a connection or payload makes one known: what else comes are
-            // echoes of one that is over.
-            None if syn || segment.payload.len > 0 || segment.missing > 0 => {
-                self.open(segment, from, to)
-            }
-            None => return,
-        };
-        self.deliver(id, segment, from, to);
+        // Only the first word of a connection or payload makes one known: what else comes are echoes
+        // of one that is over.
+        let opens = syn || segment.payload.len > 0 || segment.missing > 0;
+        id.or_else(|| opens.then(|| self.open(segment, from, to)))
     }
 
     /// Takes in a segment of a connection.
@@ -233,6 +280,7 @@ impl Flows {
 
     /// Delivers all that waits, as the capture has come to its end.
     pub fn finish_all(&mut self, to: &mut impl Receiver) {
+        self.push_all(&[], Next::Unknown, to);
         let mut idx = 0;
         // What was strange to one connection is one of its own.
         while idx < self.flows.len() {
@@ -256,6 +304,7 @@ impl Flows {
     /// reused.
     fn is_another(&self, id: FlowId, segment: &Segment, from: End) -> bool {
         let syn = segment.flags.has(Flags::SYN);
+        let answers = |asked: Option<Syn>| asked.is_some_and(|asked| asked.is_answered(segment));
         let flow = match self.flows.get(id.idx()) {
             Some(Slot::Live(flow)) if syn => flow,
             Some(Slot::Live(flow)) => {
@@ -267,7 +316,10 @@ impl Flows {
                     || flow.is_replayed(segment, from);
             }
             Some(Slot::Over(past)) if syn => {
-                return past.syns.of(from).is_none_or(|syn| !syn.is_copied(segment));
+                return match past.syns.of(from) {
+                    Some(syn) => !syn.is_copied(segment),
+                    None => !answers(*past.syns.of(from.other())),
+                };
             }
             Some(Slot::Over(past)) => return past.is_foreign(segment, from),
             None => return true,
@@ -276,6 +328,7 @@ impl Flows {
         match half.syn {
             // As long as nothing has come the end that was not heard repeats it.
             Some(syn) => syn.seq != segment.seq || half.counts.bytes > 0 && !syn.is_copied(segment),
+            None if answers(flow.halves.of(from.other()).syn) => false,
             None if !half.is_known() => half.close.is_some(),
             // Nothing was delivered yet, and what waits lies right behind it.
             None if half.precedes(segment.seq.wrapping_add(1)) => false,
@@ -289,8 +342,8 @@ impl Flows {
 
     /// Whether the numbers of a segment cannot be of the connection that is open: another one has
     /// taken its ports, and how that began was not captured. Bytes that were lost make one number
-    /// far. Behind a silence, one that a sender never comes to says enough: what has it would be
-    /// nowhere in the stream.
+    /// far, but do not take the other one back before its stream. Behind a silence, one that a sender
+    /// never comes to says enough: what has it would be nowhere in the stream.
     fn is_strange(&self, id: FlowId, segment: &Segment, from: End) -> bool {
         let Some(Slot::Live(flow)) = self.flows.get(id.idx()) else {
             return false;
@@ -299,7 +352,16 @@ impl Flows {
             return false;
         }
         let (half, peer) = (flow.halves.of(from), flow.halves.of(from.other()));
-        half.is_far(segment.seq) && peer.is_far(segment.ack)
+        let (is_seq_far, is_ack_far) = (half.is_far(segment.seq), peer.is_far(segment.ack));
+        // A keep-alive probe lies one byte back.
+        let is_seq_before = half.is_before(segment.seq.wrapping_add(1));
+        let goes_both_ways = match (is_seq_before, peer.is_before(segment.ack)) {
+            (true, false) => is_ack_far,
+            (false, true) => is_seq_far,
+            _ => false,
+        };
+        is_seq_far && is_ack_far
+            || goes_both_ways
             || (half.is_beyond(segment.seq) || peer.is_beyond(segment.ack))
                 && !segment.flags.has(Flags::RST)
                 && half::is_long_ago(flow.heard, segment.payload.time)
@@ -386,7 +448,7 @@ impl Flows {
         }));
         to.finished(id, counts);
         if let Some(segment) = stranger {
-            self.push(&segment, to);
+            self.push(&segment, &[], to);
         }
     }
 }

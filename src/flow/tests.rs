@@ -7,10 +7,11 @@ use proptest::prelude::*;
 use super::*;
 use crate::net::{Flags, Segment};
 
+mod repeated;
 mod replayed;
 
 /// What came out of one direction: the stream as delivered, `None` for a lost byte.
-#[derive(Debug, Default)]
+#[derive(Debug, Default, PartialEq)]
 struct Out {
     whole: bool,
     bytes: Vec<Option<u8>>,
@@ -18,7 +19,7 @@ struct Out {
 }
 
 /// A receiver whose capture is one buffer.
-#[derive(Debug, Default)]
+#[derive(Debug, Default, PartialEq)]
 struct Log {
     capture: Vec<u8>,
     flows: Vec<Both<Out>>,
@@ -75,6 +76,10 @@ struct Talk {
     flows: Flows,
     log: Log,
     packet: u64,
+    /// The input that packets are in.
+    file: usize,
+    /// All that was sent.
+    segments: Vec<Segment>,
 }
 
 const ISN: u32 = u32::MAX - 10;
@@ -85,6 +90,8 @@ impl Talk {
             flows: Flows::new(),
             log: Log::default(),
             packet: 0,
+            file: 0,
+            segments: Vec::new(),
         }
     }
 
@@ -110,7 +117,7 @@ impl Talk {
             End::B => (end(2), end(1)),
         };
         self.packet += 1;
-        let place = Place::new(0, self.log.capture.len() as u64);
+        let place = Place::new(self.file, self.log.capture.len() as u64);
         self.log.capture.extend_from_slice(payload);
         let segment = Segment {
             source,
@@ -127,7 +134,9 @@ impl Talk {
             },
             missing,
         };
-        self.flows.push_all(&[segment], &mut self.log);
+        self.segments.push(segment);
+        self.flows
+            .push_all(&[segment], Next::Unknown, &mut self.log);
     }
 
     fn data(&mut self, from: End, at: u32, ack: Option<u32>, payload: &[u8]) {
@@ -395,6 +404,26 @@ fn the_answer_to_a_syn_says_where_a_stream_begins() {
 }
 
 #[test]
+fn overtaken_first_bytes_are_found_however_segments_are_handed_in() {
+    let mut talk = Talk::new();
+    talk.data(End::A, 0, Some(6), b"ask");
+    talk.data(End::B, 6, Some(3), b"");
+    for _ in 0..limits::OVERTAKEN {
+        talk.data(End::A, 3, Some(6), b"");
+    }
+    talk.data(End::B, 6, Some(3), b"second");
+    talk.data(End::B, 0, Some(0), b"first ");
+    for at in 0..=talk.segments.len() {
+        let mut again = Talk::new();
+        again.log.capture = talk.log.capture.clone();
+        for part in [&talk.segments[..at], &talk.segments[at..]] {
+            again.flows.push_all(part, Next::AtOnce, &mut again.log);
+        }
+        assert_eq!(text(&again.end().flows[0].b), "first second", "{at}");
+    }
+}
+
+#[test]
 fn a_reset_ends_its_direction() {
     let mut talk = Talk::new();
     talk.handshake();
@@ -428,6 +457,35 @@ fn segments(len: usize) -> impl Strategy<Value = Vec<(usize, usize)>> {
 }
 
 proptest! {
+    /// Most segments of a conversation go the short way; the long one delivers and counts the same.
+    #[test]
+    fn the_short_way_is_the_long_one(turns in prop::collection::vec((any::<bool>(), 0..4_u32, 0..60_u8), 1..60)) {
+        let mut talk = Talk::new();
+        talk.handshake();
+        let mut sent = Both { a: ISN.wrapping_add(1), b: ISN.wrapping_add(1) };
+        for (is_a, len, fate) in turns {
+            let from = if is_a { End::A } else { End::B };
+            let (seq, ack) = (*sent.of(from), Some(*sent.of(from.other())));
+            let bytes = &[fate; 4][..len as usize];
+            match fate {
+                0 => {}
+                1 => talk.send(from, seq, ack, Flags::FIN, bytes),
+                2 => talk.send(from, seq, ack, Flags::RST, bytes),
+                3 => talk.send(from, seq.wrapping_sub(2), ack, Flags::PSH, &[bytes, b"ab"].concat()),
+                4 => talk.send_cut(from, seq, ack, Flags::PSH, b"", len),
+                _ => talk.send(from, seq, ack, Flags::PSH, bytes),
+            }
+            *sent.of_mut(from) = seq.wrapping_add(len);
+            talk.packet += u64::from(fate) * 10;
+        }
+        let mut long = Talk::new();
+        long.log.capture = talk.log.capture.clone();
+        for segment in &talk.segments {
+            long.flows.push(segment, &[], &mut long.log);
+        }
+        prop_assert_eq!(talk.end(), long.end());
+    }
+
     /// Whatever arrives in whatever order: all bytes that were captured come out at their places,
     /// the others as gaps, against a bitmap.
     #[test]

@@ -1,7 +1,7 @@
 //! The pipeline: segment → stream → message → row.
 
 use crate::capture::Capture;
-use crate::flow::Flows;
+use crate::flow::{Flows, Next};
 
 use super::Options;
 use super::decrypted::Decrypted;
@@ -45,7 +45,11 @@ impl<'a> Indexer<'a> {
             });
         }
         let mut writer = Writer::new(&mut self.talks, index);
-        self.flows.push_all(&haul.segments, &mut writer);
+        let next = match haul.more {
+            More::Yes => Next::AtOnce,
+            More::Later | More::No => Next::Unknown,
+        };
+        self.flows.push_all(&haul.segments, next, &mut writer);
         for note in haul.notes.drain(..) {
             let input = self.capture.name(note.place).to_owned();
             index.note(|| Note {

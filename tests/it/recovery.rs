@@ -559,3 +559,26 @@ fn other_protocols_with_sizes_and_ids_are_not_taken_for_kafka() {
     let session = session(capture(&talk.packets, 65535));
     assert!(session.absence().contains("ZooKeeper"));
 }
+
+#[test]
+fn what_the_first_packets_have_overtaken_is_found_and_paired() {
+    let mut talk = Talk::new(Some("a-client"), [u32::MAX - 30, 77]);
+    for id in 0..4 {
+        talk.ask(&[talk.metadata(id)]);
+        talk.packet(true, ACK, &[]);
+        talk.answer(&[metadata(id)]);
+    }
+    for late in 0..3 {
+        for by in 1..8 {
+            let mut kept: Vec<&Packet> = talk.packets.iter().collect();
+            kept[late..=late + by].rotate_left(1);
+            let exchanges = exchanges(capture(kept, 65535));
+            let statuses: Vec<Status> = exchanges.iter().map(|exchange| exchange.status).collect();
+            assert_eq!(
+                statuses,
+                [Status::Answered; 4],
+                "packet {late} late by {by}"
+            );
+        }
+    }
+}

@@ -95,7 +95,7 @@ fn only_what_is_known_is_played_again_behind_the_end() {
         talk.packet += 10_000;
         talk.data(End::A, 9, Some(18), b"");
         assert_eq!(talk.log.counts.len(), 1);
-        talk.packet += 10_000;
+        talk.packet += 100_000;
     };
     for (at, bytes, n_flows) in [
         (6, b"ask".as_slice(), 2),
@@ -119,7 +119,7 @@ fn only_what_is_known_is_played_again_behind_the_end() {
     talk.packet += 10_000;
     talk.data(End::A, 9, None, b"");
     assert_eq!(talk.log.counts.len(), 1);
-    talk.packet += 10_000;
+    talk.packet += 100_000;
     let ack = Some(ISN.wrapping_sub(20));
     talk.send(End::A, ISN.wrapping_add(1), ack, Flags::PSH, b"ask");
     assert_eq!(talk.end().flows.len(), 1);
@@ -201,4 +201,17 @@ fn what_was_lost_in_a_silence_is_of_the_same_connection() {
     talk.data(End::B, 18, Some(9), b"more");
     talk.data(End::A, 9, Some(22), b"more");
     assert_eq!(text(&talk.end().flows[0].b), "answeransweranswermore");
+}
+
+#[test]
+fn one_number_far_ahead_and_the_other_before_its_stream_are_of_a_new_connection() {
+    let (ahead, before) = (ISN.wrapping_add(29 << 20), ISN.wrapping_sub(4 << 20));
+    for (a, b) in [(ahead, before), (before, ahead)] {
+        let mut talk = Talk::new();
+        exchanges(&mut talk);
+        anew(&mut talk, Both { a, b });
+        let log = talk.end();
+        assert_eq!(text(&log.flows[0].b), "answeransweranswer");
+        assert_eq!(text(&log.flows[1].a), "ASKASKASK");
+    }
 }
