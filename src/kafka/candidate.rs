@@ -117,5 +117,10 @@ pub(super) fn answer(
 /// Whether a message that ends at `end` ends where a segment does, or where all that has come
 /// ends: its size said so far ahead what the sender did.
 pub(super) fn ends_segment(end: u64, window: &impl Window) -> bool {
-    window.end() == end || window.end() > end && window.starts_segment(end)
+    let starts_hole = || {
+        window
+            .lost(end.saturating_sub(1)..end + 1)
+            .is_some_and(|hole| hole.start == end)
+    };
+    window.end() == end || window.end() > end && (window.starts_segment(end) || starts_hole())
 }

@@ -407,6 +407,11 @@ impl Conversation {
         self.client_id.is_some() && self.client_id == hash(client_id)
     }
 
+    /// Whether the last request that had a client id had one that is not empty.
+    pub(super) fn has_client_name(&self) -> bool {
+        self.client_id.is_some() && !self.is_client_named(b"")
+    }
+
     /// More speaks for it.
     pub(super) fn confirm(&mut self, confidence: u8) {
         self.confidence = self.confidence.max(confidence);

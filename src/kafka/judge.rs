@@ -1,17 +1,15 @@
 //! The definitions as judges: does a frame hold exactly what it claims to?
 
-use std::ops::RangeInclusive;
-
 use crc_fast::{CrcAlgorithm, checksum};
-use uuid::Uuid;
 
 use crate::schema::{
-    ApiKey, Catalogue, Direction, Plan, ResponseShape, Surveyor, fallback_version,
+    ApiKey, Catalogue, Direction, ResponseShape, fallback_version,
     produce_starts_with_transactional_id, response_header_version,
 };
-use crate::wire::{BufferId, Cursor, Pieces};
+use crate::wire::{BufferId, Cursor};
 
 use super::head::{self, Plausible, RequestHead};
+use super::sense::Sense;
 
 /// Whether the request in `frame` is consumed exactly by its definition.
 pub(super) fn request_fits(catalogue: &'static Catalogue, frame: &[u8], head: RequestHead) -> bool {
@@ -178,7 +176,7 @@ pub(super) fn content(catalogue: &'static Catalogue, frame: &[u8]) -> Content {
     }
     let mut content = Content::Strange;
     for (shape, body) in fitting(catalogue, frame) {
-        if !makes_sense(shape.plan, body) {
+        if !Sense::of(shape.plan, body).is_sane() {
             continue;
         }
         if !shape.apis.iter().all(|api| OPAQUE.contains(api)) {
@@ -189,6 +187,10 @@ pub(super) fn content(catalogue: &'static Catalogue, frame: &[u8]) -> Content {
     content
 }
 
+/// Bytes in front of the body of a response that nobody waits for. No release has a tag for the header,
+/// and a long one that is not known consumes any record.
+const MAX_RESPONSE_HEAD: usize = 16;
+
 /// The shapes of responses that consume a frame exactly, and its body for each.
 fn fitting<'f>(
     catalogue: &'static Catalogue,
@@ -196,7 +198,9 @@ fn fitting<'f>(
 ) -> impl Iterator<Item = (&'static ResponseShape, &'f [u8])> {
     let bodies = [0, 1].map(|version| {
         let body = head::response_body(frame, version)?;
-        frame.get(body)
+        frame
+            .get(body.clone())
+            .filter(|_| body.start <= MAX_RESPONSE_HEAD)
     });
     catalogue.response_shapes().iter().filter_map(move |shape| {
         let version = usize::try_from(shape.header_version).ok()?;
@@ -208,56 +212,14 @@ fn fitting<'f>(
 /// APIs whose responses may be nothing but a length with bytes of no structure.
 const OPAQUE: [ApiKey; 2] = [ApiKey::SASL_AUTHENTICATE, ApiKey::SYNC_GROUP];
 
-/// Whether a broker may have said what a body says: where nothing is known but that some definition
-/// consumes it, its values count as well.
-fn makes_sense(plan: &Plan, body: &[u8]) -> bool {
-    let mut sense = Sense::default();
-    // What is unusual may be so; what was told before it counts.
-    let _ = plan.survey(body, &mut sense);
-    !sense.is_strange && (sense.n_nameless < 2 || sense.n_nameless < sense.n_topics)
-}
-
-/// Errors of brokers have numbers from -1 on, without holes; this leaves room for those to come.
-const ERRORS: RangeInclusive<i16> = -1..=160;
-
-/// What the values of a body tell of it.
-#[derive(Debug, Default)]
-struct Sense {
-    n_topics: usize,
-    /// Topics without a name.
-    n_nameless: usize,
-    /// There is something that no broker says.
-    is_strange: bool,
-}
-
-impl Surveyor for Sense {
-    fn topic(&mut self, name: &[u8]) -> Option<()> {
-        let name = str::from_utf8(name).ok()?;
-        self.n_topics += 1;
-        self.n_nameless += usize::from(name.is_empty());
-        self.is_strange |= name.contains(char::is_control);
-        Some(())
-    }
-
-    fn error(&mut self, code: i16) {
-        self.is_strange |= !ERRORS.contains(&code);
-    }
-
-    fn boundary(&mut self) {}
-    fn topic_id(&mut self, _: Uuid) {}
-    fn node(&mut self, _: i32) {}
-    fn host(&mut self, _: &str) {}
-    fn port(&mut self, _: i64) {}
-    fn throttle(&mut self, _: i32) {}
-    fn records(&mut self, _: &[u8]) {}
-    fn records_in_pieces(&mut self, _: Pieces<'_>) -> Option<()> {
-        Some(())
-    }
-}
-
 /// Whether any definition consumes the response exactly.
 pub(super) fn any_response_fits(catalogue: &'static Catalogue, frame: &[u8]) -> bool {
     fitting(catalogue, frame).next().is_some()
+}
+
+/// Whether any definition consumes the response exactly and finds in it what numbers do not look like.
+pub(super) fn any_response_tells(catalogue: &'static Catalogue, frame: &[u8]) -> bool {
+    fitting(catalogue, frame).any(|(shape, body)| Sense::of(shape.plan, body).is_telling())
 }
 
 /// Errors that brokers answer a heartbeat with.
@@ -276,6 +238,19 @@ pub(super) fn outcome(frame: &[u8]) -> Option<i16> {
     let error = i16::from_be_bytes(error);
     let is_known = error == 0 || HEARTBEAT_ERRORS.contains(&error);
     (before == [0; 4] && is_known).then_some(error)
+}
+
+/// The id of the fetch session (KIP-227) in a response which says that nothing is new in it; `None` if
+/// the frame is none.
+pub(super) fn idle_session(frame: &[u8]) -> Option<i32> {
+    match *frame.get(8..)? {
+        // No throttle time, no error, the session, no topics; without and with tagged fields.
+        [0, 0, 0, 0, 0, 0, a, b, c, d, 0, 0, 0, 0] | [0, 0, 0, 0, 0, 0, 0, a, b, c, d, 1, 0] => {
+            // Brokers choose it at random, so it is hardly ever a small number.
+            Some(i32::from_be_bytes([a, b, c, d])).filter(|&id| id > 0xffff)
+        }
+        _ => None,
+    }
 }
 
 /// Whether the response is one to any version of an API.

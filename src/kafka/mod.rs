@@ -30,6 +30,7 @@ mod prelude;
 mod protocol;
 mod quiet;
 mod search;
+mod sense;
 mod standing;
 mod suspect;
 mod swallowed;

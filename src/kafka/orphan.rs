@@ -9,7 +9,7 @@ use super::conversation::Conversation;
 use super::judge::Content;
 use super::quiet::{self, Quiet};
 use super::window::array;
-use super::{Found, Side, Window, chain, earlier, judge, limits};
+use super::{Found, Side, Window, chain, earlier, judge, limits, sense};
 
 /// Frames in a row that are looked at, and as many where they are too small to say much.
 const MAX_CHAIN: usize = 8;
@@ -104,6 +104,9 @@ struct Tally {
     n_longer: usize,
     /// Those that are requests as well.
     n_requests: usize,
+    /// The fetch session that the first says has nothing new, and those that say so.
+    idle_session: Option<i32>,
+    n_idle: usize,
     /// Not all ids count up.
     jumps: bool,
 }
@@ -159,6 +162,9 @@ impl Tally {
         self.n_equal += usize::from(self.last.is_some_and(|last| last.id == frame.id));
         self.jumps |= frame.id < 0 || self.last.is_some_and(|last| !last.counts(frame));
         self.last = Some(frame);
+        if let Some(session) = judge::idle_session(bytes) {
+            self.n_idle += usize::from(*self.idle_session.get_or_insert(session) == session);
+        }
         self.n_frames += 1;
         self.n_fitting += usize::from(content != Content::Strange);
         self.n_telling += usize::from(speaks && says(bytes, limits::TELLING.into(), MIN_SAID));
@@ -213,7 +219,7 @@ pub(super) struct Walk {
 enum Step {
     /// To a frame that was counted.
     Counted,
-    /// To a list of APIs, which needs nothing beside it.
+    /// To a list of APIs or to fetched records, which need nothing beside them.
     Lead,
     /// To what is no frame.
     Nothing,
@@ -302,6 +308,12 @@ impl Walk {
         };
         if !frame.may_be_one() {
             return Step::Nothing;
+        }
+        if self.tally.n_frames == 0
+            && window.starts_segment(self.at)
+            && sense::begins_fetched(conversation.catalogue, window.segment(self.at))
+        {
+            return Step::Lead;
         }
         if window.end() < end {
             return Step::Until(end);
@@ -418,6 +430,8 @@ fn is_sure(tally: &Tally, start: Start, is_served: bool, is_closed: bool) -> boo
     let (n_frames, n_telling) = (tally.n_frames, tally.n_telling);
     match n_frames {
         0 => false,
+        // A consumer that waits for records.
+        _ if tally.n_idle >= MAX_CHAIN && all_fit && tally.n_equal == 0 && !tally.jumps => true,
         // The other end may be the one that answers, unless this one is known to.
         _ if start == Start::Unasked && !(is_served && n_telling > 0) => {
             n_frames >= 4 && n_telling >= 2 && all_fit && !tally.jumps && tally.n_equal == 0

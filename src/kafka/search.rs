@@ -240,7 +240,10 @@ fn find(
             return Some(at);
         }
         if search.candidates.len() >= limits::MAX_CANDIDATES {
-            search.candidates.remove(0);
+            // The oldest may be a long message, and all others lie in it.
+            let is_inside = |suspect: &Suspect| !window.starts_segment(suspect.at);
+            let idx = search.candidates.iter().position(is_inside);
+            search.candidates.remove(idx.unwrap_or(0));
         }
         search.candidates.push(suspect);
         if opinion == Opinion::WaitFirmly {

@@ -18,7 +18,7 @@ pub(super) use step::Steps;
 
 /// Takes what a survey finds, in the order of the bytes.
 pub trait Surveyor {
-    /// A struct or an array begins or ends; only told in a body that
+    /// A struct or an array begins or ends; only sure to be told in a body that
     /// [describes the cluster](Plan::describes_cluster).
     fn boundary(&mut self);
     /// The name of a topic; `None` if it is no UTF-8, which who knows the name need not find out.
@@ -39,6 +39,12 @@ pub trait Surveyor {
     fn records(&mut self, bytes: &[u8]);
     /// The same where they lie in several pieces; `None` if they have to be put together.
     fn records_in_pieces(&mut self, pieces: Pieces<'_>) -> Option<()>;
+    /// What there is of a field of `len` bytes of records in which the bytes end, and the survey.
+    fn cut_records(&mut self, _front: &[u8], _len: usize) {}
+    /// Any other string that is not empty, text or not.
+    fn string(&mut self, _bytes: &[u8]) {}
+    /// A tagged field of so many bytes that the plan does not know.
+    fn unknown_tag(&mut self, _len: usize) {}
 }
 
 impl Plan {
@@ -87,12 +93,14 @@ fn walk<'b, S: Source<'b>>(steps: &[Step], mut source: S, to: &mut impl Surveyor
             }
             Action::Text(length) => {
                 if let Some(len @ 1..) = length.read(&mut source)? {
-                    is_text(&source.take(len)?.bytes()).then_some(())?;
+                    let bytes = source.take(len)?.bytes();
+                    to.string(&bytes);
+                    is_text(&bytes).then_some(())?;
                 }
             }
             Action::Records(length) => {
                 if let Some(len) = length.read(&mut source)? {
-                    source.take(len)?.tell_records(to)?;
+                    source.take_records(len, to)?;
                 }
             }
             Action::Row(length, size) => {
@@ -139,10 +147,9 @@ fn tagged<'b, S: Source<'b>>(
         let size = source.uvarint()?;
         let content = source.take(size as usize)?;
         to.boundary();
-        if let Some((_, steps)) = known.iter().find(|&&(known, _)| known == tag)
-            && walk(steps, content, to)?.left() > 0
-        {
-            return None;
+        match known.iter().find(|&&(known, _)| known == tag) {
+            Some((_, steps)) => (walk(steps, content, to)?.left() == 0).then_some(())?,
+            None => to.unknown_tag(content.left()),
         }
     }
     Some(source)

@@ -1,6 +1,6 @@
 //! Why a capture shows nothing: what its connections are instead of Kafka.
 
-use super::Session;
+use super::{Connection, Protocol, Session};
 
 impl Session {
     /// One sentence on a capture without exchanges.
@@ -35,7 +35,19 @@ impl Session {
             (_, Some(_)) => found,
         };
         let ports: Vec<String> = self.options.ports.iter().map(u16::to_string).collect();
-        if ports.is_empty() {
+        let is_undecided = |connection: &Connection| {
+            let counts = &connection.counts;
+            let is_one_sided = (counts.a.packets == 0) != (counts.b.packets == 0);
+            is_one_sided
+                && connection
+                    .protocol
+                    .is_none_or(|protocol| protocol == Protocol::Unknown)
+        };
+        if ports.is_empty() && index.connections().iter().any(is_undecided) {
+            format!(
+                "no Kafka messages in {found}; short responses without their requests are read if --port names the broker's"
+            )
+        } else if ports.is_empty() {
             format!("no Kafka messages in {found}")
         } else {
             format!(

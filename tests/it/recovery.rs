@@ -1,6 +1,8 @@
 //! Captures that are not whole: what can be recovered is, and nothing is invented. The traffic is
 //! made here, so that every message's place in its stream is known.
 
+mod inside_records;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use kafscope::session::{Capture, Direction, Exchange, NoSummary, Options, Session, Status};

@@ -3,9 +3,14 @@
 use super::super::conversation::Conversation;
 use super::super::head::{self, Plausible, RequestHead};
 use super::super::judge;
+use super::super::sense::{MIN_NAME, Sense};
 use super::super::window::array;
 use super::super::{Side, Window, limits, orphan};
 use super::{Opinion, ends_segment, follows};
+use crate::schema::ApiKey;
+
+/// Bytes of a produce request that hold its first topic, whose name has up to 249.
+const FRONT: usize = 512;
 
 /// What is thought of a request of `side` at `at`.
 pub(in crate::kafka) fn judge(
@@ -18,7 +23,9 @@ pub(in crate::kafka) fn judge(
         return Opinion::Reject;
     };
     match request.lacks {
+        _ if request.is_accident(conversation, window) => Opinion::Reject,
         Lacks::Nothing => request.judge_whole(conversation, window),
+        _ if request.is_proved_by_front(conversation) => Opinion::Accept,
         Lacks::Later if request.is_same && request.starts_segment => Opinion::WaitFirmly,
         Lacks::Later => Opinion::Wait,
         Lacks::Lost => request.judge_part(conversation, window),
@@ -34,6 +41,12 @@ struct Request {
     is_named: bool,
     /// It has the name that the client had before.
     is_same: bool,
+    /// Its name is seen to be too short to say anything.
+    is_obscure: bool,
+    /// What the front of its body says.
+    sense: Sense,
+    /// So much of it is there that its first topic would be.
+    has_front: bool,
     /// It is known that this is Kafka, and who is the client.
     known: bool,
     starts_segment: bool,
@@ -85,12 +98,20 @@ impl Request {
         }
         let client_id = head.client_id(bytes).unwrap_or_default();
         let is_named = !client_id.is_empty() && !is_odd;
+        let is_same = is_named && conversation.is_client_named(client_id);
+        let is_short = head
+            .client_id
+            .is_none_or(|(_, len)| (len as usize) < MIN_NAME);
         Some(Request {
             at,
             end,
             head,
             is_named,
-            is_same: is_named && conversation.is_client_named(client_id),
+            is_same,
+            has_front: there == end || len >= FRONT,
+            is_obscure: is_odd
+                || is_short && !is_same && (head.body_at > head::FIXED_HEAD || there == end),
+            sense: Sense::of_request(conversation.catalogue, bytes, head),
             known: conversation.client.is_some(),
             starts_segment: window.starts_segment(at),
             closed,
@@ -100,6 +121,30 @@ impl Request {
                 false => Lacks::Lost,
             },
         })
+    }
+
+    /// Whether it is rather some numbers inside of a message: neither its header nor its body has a
+    /// name, and it is not what its client would send.
+    fn is_accident(&self, conversation: &Conversation, window: &impl Window) -> bool {
+        if !self.is_obscure || self.sense.is_telling() || self.is_segment(window) {
+            return false;
+        }
+        let produces_nothing = self.has_front
+            && ApiKey(self.head.api_key) == ApiKey::PRODUCE
+            && !self.sense.names_topic();
+        conversation.has_client_name() || produces_nothing || !self.sense.is_sane()
+    }
+
+    /// Whether its end need not be waited for. Inside of a segment it may be a piece of other traffic
+    /// that a record holds, unless it is what this client sends next.
+    fn is_proved_by_front(&self, conversation: &Conversation) -> bool {
+        let is_next = self.is_same && follows(conversation.last_asked, self.head.correlation_id);
+        self.sense.leads_to_batch() && (self.starts_segment || is_next)
+    }
+
+    /// Whether it was sent by itself.
+    fn is_segment(&self, window: &impl Window) -> bool {
+        self.starts_segment && ends_segment(self.end, window)
     }
 
     /// What is thought of one that is there in part.
@@ -135,7 +180,12 @@ impl Request {
             ..
         } = self;
         let fits = self.fits(conversation, window);
-        if fits && (is_named || known && starts_segment) && !self.is_double(conversation, window) {
+        let is_mute = self.is_obscure && !self.sense.is_telling() && !self.is_segment(window);
+        if fits
+            && !is_mute
+            && (is_named || known && starts_segment)
+            && !self.is_double(conversation, window)
+        {
             return Opinion::Accept;
         }
         if !fits && !known && is_named && starts_segment && ends_segment(end, window) {
@@ -151,7 +201,7 @@ impl Request {
         };
         let next = match next_request(conversation, head.correlation_id, end, window) {
             // Where nothing is known and no client has a name, a header alone may be an accident.
-            Some(true) if !known && !is_named => next_fits(conversation, end, window),
+            Some(true) if !known && !is_named || is_mute => next_fits(conversation, end, window),
             next => next,
         };
         match next {

@@ -5,7 +5,7 @@ use super::super::conversation::Conversation;
 use super::super::judge::{self, Content, Verdict};
 use super::super::pairing::Pending;
 use super::super::window::array;
-use super::super::{Side, Window, limits, orphan};
+use super::super::{Side, Window, limits, orphan, sense};
 use super::{Opinion, ends_segment, follows};
 
 /// What is thought of a response of `side` at `at`.
@@ -27,6 +27,9 @@ pub(super) fn judge(
     }
     let end = at + 4 + u64::from(size);
     let starts_segment = window.starts_segment(at);
+    if starts_segment && sense::begins_fetched(conversation.catalogue, window.segment(at)) {
+        return Opinion::Accept;
+    }
     let hole = window.lost(at..end);
     let response = Response {
         at,
@@ -142,8 +145,10 @@ impl Response {
             return Opinion::Accept;
         }
         match next_response(conversation, correlation_id, at, end, window) {
-            Some(true) => Opinion::Accept,
-            Some(false) => Opinion::Reject,
+            Some(true) if fits || self.is_more_than_numbers(conversation, window) => {
+                Opinion::Accept
+            }
+            Some(_) => Opinion::Reject,
             // Nothing will ever tell what follows; so much that fits is no accident.
             None if fits && size >= limits::TELLING && is_lost_at(end, window) => Opinion::Accept,
             None if closed => Opinion::Accept,
@@ -201,9 +206,28 @@ impl Response {
             }
         }
         match next_response(conversation, correlation_id, at, end, window) {
-            Some(true) => Opinion::Accept,
+            Some(true) if self.is_more_than_numbers(conversation, window) => Opinion::Accept,
             None if !closed => Opinion::Wait,
             _ => Opinion::Reject,
+        }
+    }
+
+    /// Whether more speaks for a whole one than that a size and a higher id follow it, as they do in
+    /// any row of small numbers. One that is malformed has to be sent by itself, or be awaited like the
+    /// one behind it.
+    fn is_more_than_numbers(&self, conversation: &Conversation, window: &mut impl Window) -> bool {
+        let next = orphan::frame_at(self.end, window).map(|(next, _)| next.id);
+        let is_awaited =
+            |id| id != self.correlation_id && conversation.pending.find(id, self.end).is_some();
+        if ends_segment(self.end, window)
+            || conversation.pending.has(self.correlation_id) && next.is_some_and(is_awaited)
+        {
+            return true;
+        }
+        let bytes = window.bytes(self.at, self.size as usize + 4);
+        match next == self.correlation_id.checked_add(1) {
+            true => judge::content(conversation.catalogue, bytes) != Content::Strange,
+            false => judge::any_response_tells(conversation.catalogue, bytes),
         }
     }
 }

@@ -21,8 +21,8 @@ pub(super) trait Source<'b>: Copy {
     /// All bytes, together.
     fn bytes(self) -> Cow<'b, [u8]>;
 
-    /// Tells of all bytes as records.
-    fn tell_records(self, to: &mut impl Surveyor) -> Option<()>;
+    /// Takes `len` bytes off, and tells of them as records.
+    fn take_records(&mut self, len: usize, to: &mut impl Surveyor) -> Option<()>;
 }
 
 impl<'b> Source<'b> for &'b [u8] {
@@ -52,8 +52,12 @@ impl<'b> Source<'b> for &'b [u8] {
         Cow::Borrowed(self)
     }
 
-    fn tell_records(self, to: &mut impl Surveyor) -> Option<()> {
-        to.records(self);
+    fn take_records(&mut self, len: usize, to: &mut impl Surveyor) -> Option<()> {
+        let Some(records) = self.split_off(..len) else {
+            to.cut_records(self, len);
+            return None;
+        };
+        to.records(records);
         Some(())
     }
 }
@@ -89,10 +93,11 @@ impl<'b> Source<'b> for Pieces<'b> {
         }
     }
 
-    fn tell_records(self, to: &mut impl Surveyor) -> Option<()> {
-        match self.together() {
-            Some(bytes) => bytes.tell_records(to),
-            None => to.records_in_pieces(self),
+    fn take_records(&mut self, len: usize, to: &mut impl Surveyor) -> Option<()> {
+        let records = self.take(len)?;
+        match records.together() {
+            Some(mut bytes) => bytes.take_records(len, to),
+            None => to.records_in_pieces(records),
         }
     }
 }
