@@ -208,6 +208,21 @@ impl Index {
         (1..=self.rows.len()).filter_map(|n| self.exchange(n))
     }
 
+    /// All exchanges as they happened: by time, and those of one connection in their order. Numbers
+    /// are given late to what has waited behind a lost segment.
+    pub fn exchanges_by_time(&self) -> impl Iterator<Item = Exchange> {
+        let mut latest = vec![i64::MIN; self.connections.len()];
+        let timed = (0..self.rows.len()).filter_map(|idx| {
+            let row = self.rows.get(idx)?;
+            let time = latest.get_mut(row.connection as usize)?;
+            *time = row.time().max(*time);
+            Some((*time, idx + 1))
+        });
+        let mut order: Vec<(i64, usize)> = timed.collect();
+        order.sort_unstable();
+        order.into_iter().filter_map(|(_, n)| self.exchange(n))
+    }
+
     /// When the earliest and the latest exchange began, nanoseconds since 1970-01-01 UTC.
     pub fn times(&self) -> Option<(i64, i64)> {
         self.times

@@ -1,5 +1,6 @@
 //! `stats --groups` and `stats --transactions` on traffic made for them.
 
+use kafscope::schema::Direction;
 use serde_json::{Value as Json, json};
 
 use crate::{
@@ -352,6 +353,28 @@ fn initialises(traffic: &mut Traffic, epoch: i16) {
     let request = json!({"TransactionalId": "t", "TransactionTimeoutMs": 5000});
     let response = json!({"ProducerId": 9, "ProducerEpoch": epoch});
     traffic.exchange(1, "p", ("InitProducerId", 4), &request, &response);
+}
+
+#[test]
+fn what_has_waited_behind_a_loss_is_of_the_transaction_of_its_time() {
+    let mut traffic = Traffic::new();
+    initialises(&mut traffic, 0);
+    adds(&mut traffic, 0, 0);
+    traffic.lose(1, Direction::Request, 40);
+    writes(&mut traffic, Some("t"), (9, 0), 0, 2, 0);
+    let end =
+        json!({"TransactionalId": "t", "ProducerId": 9, "ProducerEpoch": 0, "Committed": true});
+    traffic.exchange(2, "p", ("EndTxn", 3), &end, &json!({}));
+
+    assert_eq!(traffic.json(&["list"])[3]["api"], "Produce");
+    let lines = traffic.json(&["stats", "--transactions"]);
+    let [only] = &lines[0]["transactions"].as_array().unwrap()[..] else {
+        panic!("{lines:?}");
+    };
+    assert_eq!(
+        (&only["outcome"], &only["records"]),
+        (&json!("committed"), &json!(2))
+    );
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Timelines of groups: who joined, who left and why, what was assigned to whom, what went wrong.
 //!
-//! What comes in are the exchanges of group APIs, in the order of the index; what goes out is a
+//! What comes in are the exchanges of group APIs, in the order of their times; what goes out is a
 //! [`Group`] for each group id with its members, its epochs and its [`Event`]s in order of time.
 //! Classic groups count generations, the groups of KIP-848 (consumer), KIP-932 (share) and KIP-1071
 //! (streams) epochs; both are an [`Epoch`] here. What the capture does not hold is not made up: a
@@ -206,7 +206,7 @@ impl Group {
 /// The groups of a capture, those first that were first seen.
 pub fn groups(session: &Session, index: &Index, keep: Keep<'_>) -> Vec<Group> {
     let mut record = record::Record::new(session, index);
-    for exchange in index.exchanges().filter(|exchange| keep(exchange)) {
+    for exchange in index.exchanges_by_time().filter(|exchange| keep(exchange)) {
         let Some((key, _)) = exchange.api else {
             continue;
         };

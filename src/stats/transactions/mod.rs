@@ -1,7 +1,7 @@
 //! Timelines of transactions, and the producers behind them (KIP-98, KIP-890).
 //!
 //! What comes in are the exchanges of producers, transaction coordinators and fetches, in the order
-//! of the index; what goes out are the transactional ids with their [`Transaction`]s and events, and
+//! of their times; what goes out are the transactional ids with their [`Transaction`]s and events, and
 //! every producer id with the sequence numbers that it used. Which transactional id a producer id
 //! belongs to is known where any captured request names both.
 //!
@@ -176,7 +176,7 @@ pub struct Producer {
 /// The transactions of a capture.
 pub fn transactions(session: &Session, index: &Index, keep: Keep<'_>) -> Transactions {
     let mut record = record::Record::new(session, index);
-    for exchange in index.exchanges().filter(|exchange| keep(exchange)) {
+    for exchange in index.exchanges_by_time().filter(|exchange| keep(exchange)) {
         let Some((key, _)) = exchange.api else {
             continue;
         };
