@@ -16,6 +16,9 @@ use super::{Answers, Found, Frame, Side, Ticket, Window, answering, candidate, l
 /// Bytes that always hold the header of a request and the acks field of a produce request.
 const REQUEST_HEAD: usize = head::MAX_HEAD + 1024;
 
+/// How the token begins with which a client ends GSSAPI (RFC 4752 section 3.1, RFC 4121 section 4.2.6.2).
+const GSS_WRAP: [u8; 2] = [5, 4];
+
 /// What there is to say of a frame, if anything: a thing that was found, or that more bytes will tell.
 type Said<T = ()> = ControlFlow<Option<Found>, T>;
 
@@ -425,9 +428,13 @@ fn request(
                 && judge::request_fits(conversation.catalogue, bytes, head)
         });
         if !is_request {
-            let token = Pending::token(ticket);
+            let answered = bytes.get(4..6) != Some(&GSS_WRAP);
+            let token = Pending {
+                unasked: !answered,
+                ..Pending::token(ticket)
+            };
             conversation.pending.push(token, at, true);
-            return Some(Found::TokenFromClient { frame });
+            return Some(Found::TokenFromClient { frame, answered });
         }
         conversation.tokens = false;
     }

@@ -112,7 +112,11 @@ pub enum Found {
         standing: Standing,
     },
     /// A token of SASL as it was before Kafka framed it in requests, from the client.
-    TokenFromClient { frame: Frame },
+    TokenFromClient {
+        frame: Frame,
+        /// Whether an answer is to be expected; the last token of Kerberos gets none.
+        answered: bool,
+    },
     /// A token from the broker, and the one that it answers.
     TokenFromServer {
         frame: Frame,

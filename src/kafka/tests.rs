@@ -216,7 +216,7 @@ fn name(found: Found) -> String {
                 standing => format!(" {standing:?}"),
             }
         ),
-        Found::TokenFromClient { frame } => format!("token {}", frame.len),
+        Found::TokenFromClient { frame, .. } => format!("token {}", frame.len),
         Found::TokenFromServer { frame, answers } => {
             format!(
                 "token {} to {:?}",

@@ -34,10 +34,14 @@ impl Writer<'_, '_> {
                 Some(answers) => self.answer(talk, frame, answers, *standing),
                 None => self.orphan(talk, frame, *correlation_id, *standing),
             },
-            Found::TokenFromClient { frame } => {
+            Found::TokenFromClient { frame, answered } => {
                 let request = self.index.pack(&extent(talk, frame));
                 self.push_token(Row {
                     request,
+                    flags: match answered {
+                        true => Flags::default(),
+                        false => Flags::UNANSWERED,
+                    },
                     connection: talk.connection,
                     ..Row::default()
                 });

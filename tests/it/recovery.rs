@@ -584,3 +584,24 @@ fn what_the_first_packets_have_overtaken_is_found_and_paired() {
         }
     }
 }
+
+#[test]
+fn the_last_token_of_kerberos_expects_no_answer() {
+    let mut talk = Talk::opened(Some("a-client"), [1, 2]);
+    talk.ask(&[talk.request(17, 0, 1, b"\0\x06GSSAPI")]);
+    talk.answer(&[frame(&[b"\0\0\0\x01\0\0\0\0\0\x01\0\x06GSSAPI"])]);
+    talk.packet(true, ACK, &frame(&[b"\x60\x20", &[0x9c; 32]]));
+    talk.packet(false, ACK, &frame(&[b"\x05\x04\x01\xff", &[0x9c; 28]]));
+    talk.packet(true, ACK, &frame(&[b"\x05\x04\0\xff", &[0x9c; 28]]));
+    talk.ask(&[talk.metadata(2)]);
+    talk.answer(&[metadata(2)]);
+    let exchanges = exchanges(capture(&talk.packets, 65535));
+    let statuses: Vec<&str> = exchanges
+        .iter()
+        .map(|exchange| exchange.status.name())
+        .collect();
+    assert_eq!(
+        statuses,
+        ["answered", "answered", "no-response-expected", "answered"]
+    );
+}
