@@ -4,7 +4,7 @@ use super::conversation::Conversation;
 use super::head::RequestHead;
 use super::judge::{self, Verdict};
 use super::window::array;
-use super::{Side, Window, limits};
+use super::{Side, Window, limits, sense};
 
 pub(super) mod request;
 mod response;
@@ -33,6 +33,25 @@ pub(super) fn judge(
         request::judge(conversation, side, at, window)
     } else {
         response::judge(conversation, side, at, window)
+    }
+}
+
+/// Whether more speaks for a message whose end has not come than for the numbers inside of it.
+pub(super) fn is_likely(
+    conversation: &Conversation,
+    side: Side,
+    at: u64,
+    window: &mut impl Window,
+) -> bool {
+    match conversation.may_be_client(side) {
+        true => request::is_likely(conversation, side, at, window),
+        false => {
+            window.starts_segment(at)
+                || sense::begins_fetched(
+                    conversation.catalogue,
+                    window.bytes(at, limits::MAX_FRONT),
+                )
+        }
     }
 }
 

@@ -12,7 +12,7 @@ use super::conversation::Conversation;
 use super::judge::{self, Content, Verdict};
 use super::orphan::{self, Chain, Numbered, Start};
 use super::window::array;
-use super::{Found, Side, Window, limits};
+use super::{Found, Side, Window, limits, sense};
 
 /// Frames that prove the first of them, where nobody is known to wait for any.
 const PROOF: usize = 4;
@@ -59,7 +59,9 @@ pub(super) fn proves(conversation: &Conversation, at: u64, window: &mut impl Win
         };
         let is_awaited = conversation.pending.find(frame.id, from).is_some();
         frames.push((from, frame));
-        is_enough = frames.len() == PROOF || frames.len() > 1 && is_awaited;
+        is_enough = frames.len() == PROOF
+            || frames.len() > 1 && is_awaited
+            || frames.len() == 1 && is_fetched(conversation, at, window);
         from = end;
     }
     let mut last = None;
@@ -180,6 +182,11 @@ fn numbered(bytes: &[u8]) -> Option<Numbered> {
         id: i32::from_be_bytes([e, f, g, h]),
         size: u32::from_be_bytes([a, b, c, d]),
     })
+}
+
+/// Whether fetched records follow the front of the frame at `at` in its segment.
+pub(super) fn is_fetched(conversation: &Conversation, at: u64, window: &impl Window) -> bool {
+    sense::begins_fetched(conversation.catalogue, window.segment(at))
 }
 
 /// Whether two frames at `at` count up.

@@ -9,7 +9,7 @@ use super::conversation::Conversation;
 use super::judge::Content;
 use super::quiet::{self, Quiet};
 use super::window::array;
-use super::{Found, Side, Window, chain, earlier, judge, limits, sense};
+use super::{Found, Side, Window, chain, earlier, judge, limits};
 
 /// Frames in a row that are looked at, and as many where they are too small to say much.
 const MAX_CHAIN: usize = 8;
@@ -309,10 +309,8 @@ impl Walk {
         if !frame.may_be_one() {
             return Step::Nothing;
         }
-        if self.tally.n_frames == 0
-            && window.starts_segment(self.at)
-            && sense::begins_fetched(conversation.catalogue, window.segment(self.at))
-        {
+        // Inside of a segment no walk begins but where a whole frame was found to fit.
+        if self.tally.n_frames == 0 && chain::is_fetched(conversation, self.at, window) {
             return Step::Lead;
         }
         if window.end() < end {

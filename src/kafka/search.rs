@@ -240,10 +240,7 @@ fn find(
             return Some(at);
         }
         if search.candidates.len() >= limits::MAX_CANDIDATES {
-            // The oldest may be a long message, and all others lie in it.
-            let is_inside = |suspect: &Suspect| !window.starts_segment(suspect.at);
-            let idx = search.candidates.iter().position(is_inside);
-            search.candidates.remove(idx.unwrap_or(0));
+            make_room(conversation, side, &mut search.candidates, window);
         }
         search.candidates.push(suspect);
         if opinion == Opinion::WaitFirmly {
@@ -251,6 +248,28 @@ fn find(
         }
     }
     None
+}
+
+/// Gives one candidate up: the oldest that is not likely. One that is may be a long message, in which
+/// all others lie.
+fn make_room(
+    conversation: &Conversation,
+    side: Side,
+    candidates: &mut Vec<Suspect>,
+    window: &mut impl Window,
+) {
+    let idx = candidates.iter_mut().position(|suspect| {
+        suspect.is_likely =
+            suspect.is_likely || candidate::is_likely(conversation, side, suspect.at, window);
+        !suspect.is_likely
+    });
+    // Numbers that are no sizes are mostly large.
+    let longest = || {
+        (0..candidates.len()).max_by_key(|&idx| candidates.get(idx).map(|suspect| suspect.until))
+    };
+    if let Some(idx) = idx.or_else(longest) {
+        candidates.remove(idx);
+    }
 }
 
 /// The next offset whose first bytes may be a header; `scanned` moves behind it.
@@ -303,10 +322,12 @@ fn next_candidate(
         let n_seen = found.map_or(n_bytes - front, |idx| idx) as u64 + 1;
         search.n_searched += n_seen;
         search.scanned = from + n_seen;
-        if let Some(idx) = found
-            && (!is_counted || chain::may_start(from + idx as u64, window))
+        if let Some(at) = found.map(|idx| from + idx as u64)
+            && (!is_counted
+                || chain::may_start(at, window)
+                || chain::is_fetched(conversation, at, window))
         {
-            return Some(from + idx as u64);
+            return Some(at);
         }
     }
 }

@@ -19,10 +19,12 @@ const NEXT: u64 = FIXED_HEAD as u64 + 2;
 #[derive(Debug)]
 pub(super) struct Suspect {
     pub(super) at: u64,
+    /// It was found to be [likely](candidate::is_likely).
+    pub(super) is_likely: bool,
     /// What was thought of it.
     opinion: Opinion,
     /// That stays so until the stream has come so far.
-    until: u64,
+    pub(super) until: u64,
     answers: Answers,
 }
 
@@ -46,6 +48,7 @@ impl Suspect {
         let mut suspect = Suspect {
             at,
             opinion,
+            is_likely: false,
             until: 0,
             answers: Answers::default(),
         };

@@ -24,12 +24,26 @@ pub(in crate::kafka) fn judge(
     };
     match request.lacks {
         _ if request.is_accident(conversation, window) => Opinion::Reject,
+        _ if request.is_of_response(conversation, window) => Opinion::Reject,
         Lacks::Nothing => request.judge_whole(conversation, window),
         _ if request.is_proved_by_front(conversation) => Opinion::Accept,
         Lacks::Later if request.is_same && request.starts_segment => Opinion::WaitFirmly,
         Lacks::Later => Opinion::Wait,
         Lacks::Lost => request.judge_part(conversation, window),
     }
+}
+
+/// Whether a request of `side` at `at` is of the same client as before, about a topic, or begins a
+/// segment with a name.
+pub(super) fn is_likely(
+    conversation: &Conversation,
+    side: Side,
+    at: u64,
+    window: &mut impl Window,
+) -> bool {
+    Request::read(conversation, side, at, window).is_some_and(|request| {
+        request.is_same || request.has_topic() || request.starts_segment && !request.is_obscure
+    })
 }
 
 /// What may be a request by its header.
@@ -129,10 +143,27 @@ impl Request {
         if !self.is_obscure || self.sense.is_telling() || self.is_segment(window) {
             return false;
         }
-        let produces_nothing = self.has_front
-            && ApiKey(self.head.api_key) == ApiKey::PRODUCE
-            && !self.sense.names_topic();
-        conversation.has_client_name() || produces_nothing || !self.sense.is_sane()
+        conversation.has_client_name() || self.produces_nothing() || !self.sense.is_sane()
+    }
+
+    /// Whether its client is rather the first topic of a response, see [`may_be_response`].
+    fn is_of_response(&self, conversation: &Conversation, window: &mut impl Window) -> bool {
+        if self.known || !self.is_named || !self.produces_nothing() {
+            return false;
+        }
+        !self.starts_segment
+            || !matches!(self.lacks, Lacks::Nothing)
+            || !self.fits(conversation, window)
+                && judge::any_response_fits(conversation.catalogue, self.bytes(window))
+    }
+
+    fn has_topic(&self) -> bool {
+        self.sense.is_sane() && self.sense.names_topic()
+    }
+
+    /// Whether it is a request to produce that is seen to have no topic.
+    fn produces_nothing(&self) -> bool {
+        self.has_front && ApiKey(self.head.api_key) == ApiKey::PRODUCE && !self.sense.names_topic()
     }
 
     /// Whether its end need not be waited for. Inside of a segment it may be a piece of other traffic
@@ -181,11 +212,10 @@ impl Request {
         } = self;
         let fits = self.fits(conversation, window);
         let is_mute = self.is_obscure && !self.sense.is_telling() && !self.is_segment(window);
-        if fits
-            && !is_mute
-            && (is_named || known && starts_segment)
-            && !self.is_double(conversation, window)
-        {
+        let is_next = follows(conversation.last_asked, head.correlation_id);
+        let is_evident = self.has_topic() && (self.sense.is_telling() || is_next)
+            || !is_mute && (is_named || known && starts_segment);
+        if fits && is_evident && !self.is_double(conversation, window) {
             return Opinion::Accept;
         }
         if !fits && !known && is_named && starts_segment && ends_segment(end, window) {

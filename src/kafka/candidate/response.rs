@@ -5,7 +5,7 @@ use super::super::conversation::Conversation;
 use super::super::judge::{self, Content, Verdict};
 use super::super::pairing::Pending;
 use super::super::window::array;
-use super::super::{Side, Window, limits, orphan, sense};
+use super::super::{Side, Window, limits, orphan};
 use super::{Opinion, ends_segment, follows};
 
 /// What is thought of a response of `side` at `at`.
@@ -27,7 +27,7 @@ pub(super) fn judge(
     }
     let end = at + 4 + u64::from(size);
     let starts_segment = window.starts_segment(at);
-    if starts_segment && sense::begins_fetched(conversation.catalogue, window.segment(at)) {
+    if starts_segment && chain::is_fetched(conversation, at, window) {
         return Opinion::Accept;
     }
     let hole = window.lost(at..end);
@@ -138,7 +138,8 @@ impl Response {
         if fits && starts_segment {
             return Opinion::Accept;
         }
-        if !fits && !starts_segment {
+        // Behind a lost size, an id and a count look like the size and the id of an old request.
+        if !fits && (!starts_segment || pending.overtaken) {
             return Opinion::Reject;
         }
         if ends_segment(end, window) && (starts_segment || size >= limits::TELLING) {
@@ -274,7 +275,10 @@ fn is_between(conversation: &Conversation, correlation_id: i32) -> bool {
             let step = correlation_id.wrapping_sub(last);
             step > 0 && near(step) || step == 0 && conversation.answered.repeats()
         }
-        (None, Some(asked)) => near(asked.wrapping_sub(correlation_id)),
+        // Nobody counts up from -1, which many fields are.
+        (None, Some(asked)) => {
+            (correlation_id >= 0 || asked < 0) && near(asked.wrapping_sub(correlation_id))
+        }
         // Before the first request has been read there is nothing to compare with.
         (None, None) => true,
     }

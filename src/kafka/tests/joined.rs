@@ -217,3 +217,28 @@ fn only_the_message_that_a_search_has_found_is_believed_without_a_look() {
         "{found:?}"
     );
 }
+
+#[test]
+fn the_first_topic_of_a_response_is_no_client() {
+    // Fetch version 1. From its id on it is a whole request of `orders` to produce nothing.
+    let fetched = |id| {
+        response(
+            id,
+            &[
+                b"\0\0\0\0\0\0\0\x01\0\x06orders\0\0\0\x01".as_slice(),
+                &[0; 18],
+            ]
+            .concat(),
+        )
+    };
+    let mut talk = Talk::joined();
+    for id in 26..31 {
+        talk.answer(&fetched(id));
+    }
+    let found = talk.end();
+    assert_eq!(
+        (count(&found, "request"), count(&found, "orphan")),
+        (0, 5),
+        "{found:?}"
+    );
+}

@@ -146,6 +146,26 @@ fn the_front_of_a_request_in_a_record_swallows_nothing() {
 }
 
 #[test]
+fn messages_that_begin_no_segment_are_not_crowded_out_by_their_records() {
+    for (name, values) in VALUES {
+        let records = batch(values, 100);
+        for (apart, direction) in [
+            (producing(Some("a-client"), &records), Direction::Request),
+            (producing(None, &records), Direction::Request),
+            (fetching(None, &records), Direction::Response),
+        ] {
+            let packets = one_side(&Vec::from_iter(&apart.packets), direction).into_iter();
+            let stream: Vec<u8> = packets.flat_map(|packet| packet.payload.clone()).collect();
+            let frames: Vec<Vec<u8>> = stream.chunks(stream.len() / 4).map(Vec::from).collect();
+            let mut talk = Talk::new(None, [1, 2]);
+            talk.write(direction == Direction::Request, &frames, 1400);
+            let kept = beheaded(&talk, direction, 0);
+            assert_eq!(found(&talk, &kept, 65535).len(), 3, "{name} {direction:?}");
+        }
+    }
+}
+
+#[test]
 fn messages_of_megabytes_are_known_by_their_fronts() {
     let records = json!([{"records": [{"value": "6b".repeat(5 << 20)}]}]);
     for (talk, direction) in [
