@@ -28,6 +28,9 @@ use traffic::Workload;
 /// Sizes in megabytes.
 const SIZES: [u64; 4] = [10, 100, 1_000, 10_000];
 
+/// Runs of each command; the first brings the file into the page cache.
+const RUNS: usize = 5;
+
 /// What is kept for the next run.
 const KEPT: u64 = 1_000;
 
@@ -53,11 +56,9 @@ fn main() {
         );
         for megabytes in SIZES.into_iter().filter(|&size| size <= largest) {
             let file = workload.file(megabytes, megabytes * 1_000_000);
-            // The first run brings the file into the page cache.
-            let runs = if megabytes > KEPT { 2 } else { 5 };
-            let list = measure(runs, kafscope, &["list", &file]);
-            let show = measure(runs, kafscope, &["show", &file, "1"]);
-            let walk = walk::bare_walk(runs, &file);
+            let list = measure(RUNS, kafscope, &["list", &file]);
+            let show = measure(RUNS, kafscope, &["show", &file, "1"]);
+            let walk = walk::bare_walk(RUNS, &file);
             println!(
                 "{megabytes:>9} {:>12.0} {:>9.2} {:>12} {:>12.1} {:>12.0}",
                 list.ms(),

@@ -26,7 +26,7 @@ use command::{Taken, measure};
 use traffic::Workload;
 
 /// Runs of each command; the fastest counts, as the one least disturbed.
-const RUNS: usize = 5;
+const RUNS: usize = 25;
 
 /// Runs of the commands that take minutes.
 const SLOW_RUNS: usize = 1;

@@ -2,7 +2,7 @@
 
 use std::{
     fs,
-    process::{Command, Stdio},
+    process::{Child, Command, Stdio},
     thread,
     time::{Duration, Instant},
 };
@@ -20,23 +20,31 @@ impl Taken {
     }
 }
 
-/// The fastest of some runs.
+/// The fastest of some runs, and the memory of the first: to watch that takes processor time from a
+/// command that uses all there is.
 pub fn measure(runs: usize, program: &str, args: &[&str]) -> Taken {
-    (0..runs)
-        .map(|_| run(program, args))
-        .min_by_key(|taken| taken.time)
-        .unwrap()
+    let mut taken = watch(program, args);
+    for _ in 1..runs {
+        let start = Instant::now();
+        spawn(program, args).wait().unwrap();
+        taken.time = taken.time.min(start.elapsed());
+    }
+    taken
 }
 
-fn run(program: &str, args: &[&str]) -> Taken {
-    let start = Instant::now();
-    let mut child = Command::new(program)
+fn spawn(program: &str, args: &[&str]) -> Child {
+    Command::new(program)
         .args(args)
         .stdin(Stdio::null())
         .stdout(Stdio::null())
         .stderr(Stdio::null())
         .spawn()
-        .unwrap_or_else(|error| panic!("{program}: {error}"));
+        .unwrap_or_else(|error| panic!("{program}: {error}"))
+}
+
+fn watch(program: &str, args: &[&str]) -> Taken {
+    let start = Instant::now();
+    let mut child = spawn(program, args);
     let status = format!("/proc/{}/status", child.id());
     let mut memory = 0;
     // The kernel keeps the peak for as long as the process lives.
