@@ -6,6 +6,8 @@ use std::sync::Arc;
 
 use foldhash::fast::RandomState;
 
+use crate::wire::is_same_name;
+
 /// A client id or topic name of the index.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct NameId(pub(super) u32);
@@ -41,7 +43,7 @@ impl Dictionary {
     #[inline(always)]
     pub(super) fn id(&mut self, name: &[u8], likely: NameId) -> Option<NameId> {
         match self.names.get(likely.idx()) {
-            Some(known) if known.as_bytes() == name => Some(likely),
+            Some(known) if is_same_name(known.as_bytes(), name) => Some(likely),
             _ => self.find(name).or_else(|| self.add(name)),
         }
     }

@@ -6,11 +6,13 @@
 //! believed, so nothing here reserves memory or panics because of the bytes it is given.
 
 mod cursor;
+mod name;
 mod pieces;
 mod prefetch;
 mod span;
 
 pub use cursor::{Cursor, Fault};
+pub use name::{all_bytes, is_same_name};
 pub use pieces::Pieces;
 pub use prefetch::{prefetch, prefetch_behind, prefetch_front};
 pub use span::{BufferId, Span};
