@@ -7,14 +7,18 @@
 mod source;
 mod step;
 
+use branches::likely;
 use uuid::Uuid;
 
 use super::Plan;
-use crate::wire::Pieces;
+use crate::wire::{Pieces, all_bytes};
 use source::Source;
-use step::{Action, Length, Prefix, Step};
+use step::{Action, Length, Prefix, Step, Tags};
 
 pub(super) use step::Steps;
+
+/// Arrays in arrays that are surveyed; no definition has half as many.
+const MAX_DEPTH: usize = 16;
 
 /// Takes what a survey finds, in the order of the bytes.
 pub trait Surveyor {
@@ -25,7 +29,7 @@ pub trait Surveyor {
     fn topic(&mut self, name: &[u8]) -> Option<()>;
     /// The id of a topic.
     fn topic_id(&mut self, id: Uuid);
-    /// The id of a node.
+    /// The id of a node, in a body that describes the cluster.
     fn node(&mut self, node: i32);
     /// The host that the node named last listens on.
     fn host(&mut self, host: &str);
@@ -69,7 +73,11 @@ impl Plan {
 
 /// Takes the steps; returns what is left behind them.
 fn walk<'b, S: Source<'b>>(steps: &[Step], mut source: S, to: &mut impl Surveyor) -> Option<S> {
-    for step in steps {
+    // Elements that are left of the arrays around a step.
+    let mut counts = [0_u32; MAX_DEPTH];
+    let mut next = 0;
+    while let Some(step) = steps.get(next) {
+        next += 1;
         source.take(step.skip)?;
         match &step.action {
             Action::Nothing => {}
@@ -107,13 +115,23 @@ fn walk<'b, S: Source<'b>>(steps: &[Step], mut source: S, to: &mut impl Surveyor
                 let count = length.read(&mut source)?.unwrap_or(0);
                 source.take(count.checked_mul(*size)?)?;
             }
-            Action::Repeat(length, element) => {
-                let count = length.read(&mut source)?.unwrap_or(0);
-                if count > source.left() {
-                    return None;
+            Action::Array(length, element) => {
+                to.boundary();
+                match length.read(&mut source)?.unwrap_or(0) {
+                    0 => next += usize::from(element.n_steps),
+                    count if count > source.left() => return None,
+                    count => *counts.get_mut(usize::from(element.depth))? = count as u32,
                 }
-                for _ in 0..count {
-                    source = walk(element, source, to)?;
+            }
+            Action::Next(element, tags) => {
+                if let Some(tags) = tags {
+                    source = tagged(tags, source, to)?;
+                }
+                to.boundary();
+                let count = counts.get_mut(usize::from(element.depth))?;
+                *count -= 1;
+                if *count > 0 {
+                    next -= usize::from(element.n_steps);
                 }
             }
             Action::Optional(content) => match source.array()? {
@@ -122,26 +140,26 @@ fn walk<'b, S: Source<'b>>(steps: &[Step], mut source: S, to: &mut impl Surveyor
                 _ => return None,
             },
             Action::Refuse => return None,
-            Action::Tagged(known) => {
-                if let count @ 1.. = source.uvarint()? {
-                    source = tagged(known, count, source, to)?;
-                }
-            }
+            Action::Tagged(tags) => source = tagged(tags, source, to)?,
         }
     }
     Some(source)
 }
 
-/// Walks over `count` tagged fields.
+/// Walks over tagged fields, of which there are mostly none.
+#[inline(always)]
+fn tagged<'b, S: Source<'b>>(known: &Tags, source: S, to: &mut impl Surveyor) -> Option<S> {
+    let mut behind = source;
+    match likely(behind.array()? == [0]) {
+        true => Some(behind),
+        false => any_tagged(known, source, to),
+    }
+}
+
 #[inline(never)]
-fn tagged<'b, S: Source<'b>>(
-    known: &[(u32, Box<[Step]>)],
-    count: u32,
-    mut source: S,
-    to: &mut impl Surveyor,
-) -> Option<S> {
+fn any_tagged<'b, S: Source<'b>>(known: &Tags, mut source: S, to: &mut impl Surveyor) -> Option<S> {
     let mut lowest = 0;
-    for _ in 0..count {
+    for _ in 0..source.uvarint()? {
         let tag = source.uvarint().filter(|&tag| tag >= lowest)?;
         lowest = tag.saturating_add(1);
         let size = source.uvarint()?;
@@ -157,13 +175,20 @@ fn tagged<'b, S: Source<'b>>(
 
 fn is_text(bytes: &[u8]) -> bool {
     // What most names are takes a fraction of the time to tell.
-    bytes.is_ascii() || str::from_utf8(bytes).is_ok()
+    all_bytes(bytes, |byte| byte.is_ascii()) || str::from_utf8(bytes).is_ok()
 }
 
 impl Length {
     /// The length, or that it is null where it may be.
     #[inline(always)]
     fn read<'b>(self, source: &mut impl Source<'b>) -> Option<Option<usize>> {
+        let mut behind = *source;
+        if likely(matches!(self.prefix, Prefix::Compact))
+            && let [short @ 1..0x80] = behind.array()?
+        {
+            *source = behind;
+            return Some(Some(usize::from(short) - 1));
+        }
         let length = match self.prefix {
             Prefix::Compact => i64::from(source.uvarint()?) - 1,
             Prefix::Int16 => i16::from_be_bytes(source.array()?).into(),

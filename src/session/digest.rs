@@ -251,9 +251,11 @@ struct Survey<'d> {
 }
 
 impl Surveyor for Survey<'_> {
-    #[inline(never)]
+    #[inline(always)]
     fn boundary(&mut self) {
-        self.picker.listener.boundary();
+        if self.plan.describes_cluster() {
+            self.picker.listener.boundary();
+        }
     }
 
     #[inline(always)]

@@ -1,7 +1,8 @@
 //! A plan boiled down to what a survey does.
 //!
 //! Most fields are numbers that nobody wants: they become a count of bytes in front of the next step.
-//! Structs become the steps of their fields. So a step asks nothing about types or roles.
+//! Structs become the steps of their fields, arrays those of an element between two jumps. So a step
+//! asks nothing about types or roles.
 
 use std::mem;
 
@@ -43,14 +44,27 @@ pub(super) enum Action {
     Records(Length),
     /// Elements of so many bytes that may be any.
     Row(Length, usize),
-    /// Elements that take steps.
-    Repeat(Length, Box<[Step]>),
+    /// An array whose elements take the steps that follow.
+    Array(Length, Element),
+    /// The last of them, with the tagged fields in which a struct ends.
+    Next(Element, Option<Tags>),
     /// A struct that may be null.
     Optional(Box<[Step]>),
     /// What only the decoder can judge.
     Refuse,
-    /// Tagged fields, with the steps for the tags that are known.
-    Tagged(Box<[(u32, Box<[Step]>)]>),
+    /// Tagged fields.
+    Tagged(Tags),
+}
+
+/// The steps for the tags that are known.
+pub(super) type Tags = Box<[(u32, Box<[Step]>)]>;
+
+/// The steps over an element of an array.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Element {
+    pub(super) n_steps: u16,
+    /// Arrays around its own.
+    pub(super) depth: u8,
 }
 
 /// What stands in front of a string, bytes or an array.
@@ -97,6 +111,8 @@ struct Builder {
     steps: Vec<Step>,
     /// Bytes behind the last step.
     skip: usize,
+    /// Arrays around the next step.
+    depth: u8,
     has_boundaries: bool,
 }
 
@@ -116,11 +132,15 @@ impl Builder {
 
     fn fields(&mut self, structure: &StructPlan) {
         structure.fields.iter().for_each(|field| self.field(field));
-        if structure.flexible {
-            let known = structure.tagged.iter();
-            let known = known.map(|(tag, field)| (*tag, self.inner(|inner| inner.field(field))));
-            self.push(Action::Tagged(known.collect()));
+        if let Some(tags) = self.tags(structure) {
+            self.push(Action::Tagged(tags));
         }
+    }
+
+    fn tags(&self, structure: &StructPlan) -> Option<Tags> {
+        let known = structure.tagged.iter();
+        let known = known.map(|(tag, field)| (*tag, self.inner(|inner| inner.field(field))));
+        structure.flexible.then(|| known.collect())
     }
 
     fn field(&mut self, field: &FieldPlan) {
@@ -136,7 +156,7 @@ impl Builder {
             (TypePlan::Bool, _) => self.push(Action::Bool),
             (TypePlan::Int16, Role::ErrorCode) => self.push(Action::Error),
             (TypePlan::Int32, Role::Throttle) => self.push(Action::Throttle),
-            (TypePlan::Int32, Role::BrokerId) => self.push(Action::Node),
+            (TypePlan::Int32, Role::BrokerId) if self.has_boundaries => self.push(Action::Node),
             (TypePlan::Int32, Role::Port) => self.push(Action::Port),
             (TypePlan::Uint16, Role::Port) => self.push(Action::ShortPort),
             (TypePlan::Uuid, Role::TopicId) => self.push(Action::TopicId),
@@ -163,17 +183,37 @@ impl Builder {
     }
 
     fn array(&mut self, length: Length, element: &FieldPlan) {
-        self.boundary();
         if let Some(size) = fixed_size(&element.ty) {
             // Numbers and ids in rows have no role that matters.
+            self.boundary();
             return self.push(Action::Row(length, size));
         }
-        let steps = self.inner(|inner| match element.takes_nothing() {
-            true => inner.push(Action::Refuse),
-            false => inner.field(element),
-        });
-        self.push(Action::Repeat(length, steps));
-        self.boundary();
+        let mut inner = Builder {
+            depth: self.depth.saturating_add(1),
+            has_boundaries: self.has_boundaries,
+            ..Builder::default()
+        };
+        let tags = inner.element(element);
+        let Ok(n_steps) = u16::try_from(inner.steps.len() + 1) else {
+            return self.push(Action::Refuse);
+        };
+        let depth = self.depth;
+        inner.push(Action::Next(Element { n_steps, depth }, tags));
+        self.push(Action::Array(length, Element { n_steps, depth }));
+        self.steps.extend(inner.steps);
+    }
+
+    /// Adds the steps of an element up to its tagged fields, which are returned.
+    fn element(&mut self, element: &FieldPlan) -> Option<Tags> {
+        match &element.ty {
+            _ if element.takes_nothing() => self.push(Action::Refuse),
+            TypePlan::Struct(structure) if !element.nullable => {
+                structure.fields.iter().for_each(|field| self.field(field));
+                return self.tags(structure);
+            }
+            _ => self.field(element),
+        }
+        None
     }
 
     fn boundary(&mut self) {
