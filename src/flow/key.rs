@@ -29,6 +29,23 @@ impl Current {
         }
     }
 
+    /// The same of some segments. A connection mostly has several in a row, and is looked up once for
+    /// those.
+    #[inline(never)]
+    pub(super) fn of_all(&self, segments: &[Segment]) -> Vec<(Option<FlowId>, End)> {
+        let (mut last_key, mut id) = (None, None);
+        let of = move |segment| {
+            let Some((key, from)) = v4_key(segment) else {
+                return self.of(segment);
+            };
+            if last_key.replace(key) != Some(key) {
+                id = self.v4.get(&key).copied();
+            }
+            (id, from)
+        };
+        segments.iter().map(of).collect()
+    }
+
     /// From now on segments between these ends are of `id`.
     pub(super) fn set(&mut self, segment: &Segment, id: FlowId) {
         match v4_key(segment) {

@@ -141,11 +141,12 @@ impl Flows {
     /// Takes the first `n_due` segments in, and the others up to one that begins a direction.
     #[inline(never)]
     fn push_due(&mut self, segments: &[Segment], n_due: usize, to: &mut impl Receiver) {
-        let senders = self.senders(segments);
-        let mut coming = segments.iter().zip(&senders).skip(AHEAD);
+        let senders = self.current.of_all(segments);
         let mut expected = None;
         for (idx, (segment, sender)) in segments.iter().zip(&senders).enumerate() {
-            if let Some((later, &(Some(id), _))) = coming.next() {
+            if let Some(later) = segments.get(idx + AHEAD)
+                && let Some(&(Some(id), _)) = senders.get(idx + AHEAD)
+            {
                 to.expect_data(&later.payload);
                 if self.flows.len() >= MANY && expected.replace(id) != Some(id) {
                     self.expect(id, to);
@@ -168,15 +169,6 @@ impl Flows {
                 self.push(segment, segments.get(idx + 1..).unwrap_or_default(), to);
             }
         }
-    }
-
-    /// The connection and the end that each segment is from, as far as that is known now.
-    #[inline(never)]
-    fn senders(&self, segments: &[Segment]) -> Vec<(Option<FlowId>, End)> {
-        segments
-            .iter()
-            .map(|segment| self.current.of(segment))
-            .collect()
     }
 
     /// Whether a segment may bring the first bytes of a direction whose SYN was not captured.
