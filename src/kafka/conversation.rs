@@ -249,51 +249,33 @@ impl Conversation {
         found.or_else(|| self.step(Side::B, b, a, ticket))
     }
 
-    /// Hands the messages that `segment` begins with to `take`, as long as they are next in their
-    /// stream, all of them is there, and nothing else is to be looked at before: the same that
-    /// [`Conversation::next`] would find, without a window. Returns whether that was all of it.
+    /// Hands the message that `segment` begins with to `take`, if it is next in its stream, all of it
+    /// is there, and nothing else is to be looked at before: the same that [`Conversation::next`]
+    /// would find, without a window. Returns its length.
     ///
-    /// `segment` lies at `at`, and the other stream is known up to `other_end`. `take` gets the bytes
-    /// from the message on, and says what the exchange after `ticket` will be called.
+    /// `segment` lies at `at`, and the other stream is known up to `other_end`.
     #[inline(always)]
-    pub fn all_in<'s>(
+    pub fn first_in(
         &mut self,
         side: Side,
-        (mut at, mut segment): (u64, &'s [u8]),
+        (at, segment): (u64, &[u8]),
         other_end: u64,
-        mut ticket: Ticket,
-        mut take: impl FnMut(Found, &'s [u8]) -> Ticket,
-    ) -> bool {
+        ticket: Ticket,
+        take: impl FnOnce(Found),
+    ) -> Option<u32> {
         let stream = self.stream(side);
         let is_next = matches!(stream.mode, Mode::Framing)
             && stream.at == Some(at)
             && stream.frame_len == 0
             && !stream.closed;
-        if !is_next || self.stream(side.other()).settled != other_end {
-            return false;
+        if !is_next || self.tokens || self.stream(side.other()).settled != other_end {
+            return None;
         }
         self.reached = other_end;
-        while !self.tokens
-            && let Some(next) = framing::whole(
-                self,
-                side,
-                at,
-                segment,
-                ticket,
-                #[inline(always)]
-                |found| take(found, segment),
-            )
-        {
-            let stream = self.stream_mut(side);
-            let end = stream.at.unwrap_or(at);
-            segment = segment.get((end - at) as usize..).unwrap_or_default();
-            (at, ticket) = (end, next);
-            if segment.is_empty() {
-                stream.settled = end;
-                return true;
-            }
-        }
-        false
+        framing::whole(self, side, at, segment, ticket, take)?;
+        let stream = self.stream_mut(side);
+        stream.settled = stream.at?;
+        Some((stream.settled - at) as u32)
     }
 
     /// What is left to say when nothing more comes, one thing at a time: what was let go, and what

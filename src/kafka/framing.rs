@@ -2,6 +2,8 @@
 
 use std::ops::ControlFlow::{self, Break, Continue};
 
+use branches::likely;
+
 use crate::schema::ApiKey;
 
 use super::conversation::{Conversation, Mode};
@@ -252,7 +254,7 @@ pub(super) fn whole<T>(
         let (api_key, asked) = pending.asked?;
         let falls_back = ApiKey(api_key) == ApiKey::API_VERSIONS;
         let certain = conversation.confidence() == 100;
-        let version = if certain && !falls_back {
+        let version = if likely(certain && !falls_back) {
             asked
         } else {
             answering::judged_version(conversation, bytes, api_key, asked)
@@ -271,7 +273,8 @@ pub(super) fn whole<T>(
             standing: standing::of_answer(&pending),
         })
     };
-    conversation.stream_mut(side).frame_at(frame.end());
+    let stream = conversation.stream_mut(side);
+    (stream.at, stream.checked) = (Some(frame.end()), false);
     Some(taken)
 }
 

@@ -2,8 +2,10 @@
 
 use std::ops::{Range, RangeInclusive};
 
+use branches::likely;
+
 use crate::schema::{ApiKey, Catalogue, Direction};
-use crate::wire::{BufferId, Cursor};
+use crate::wire::{BufferId, Cursor, all_bytes};
 
 use super::limits;
 
@@ -48,11 +50,10 @@ impl RequestHead {
         bytes: &[u8],
         frame_len: u32,
     ) -> Option<(RequestHead, Plausible)> {
-        let mut cursor = Cursor::new(bytes, BufferId::FRAME);
-        cursor.i32().ok()?;
-        let api_key = cursor.i16().ok()?;
-        let version = cursor.i16().ok()?;
-        let correlation_id = cursor.i32().ok()?;
+        let (fixed, rest) = bytes.split_first_chunk::<{ FIXED_HEAD as usize }>()?;
+        let api_key = i16::from_be_bytes([fixed[4], fixed[5]]);
+        let version = i16::from_be_bytes([fixed[6], fixed[7]]);
+        let correlation_id = i32::from_be_bytes(*fixed.last_chunk()?);
         let mut head = RequestHead {
             api_key,
             version,
@@ -78,11 +79,11 @@ impl RequestHead {
             return Some((head, shape));
         }
         let room = i64::from(frame_len) - i64::from(FIXED_HEAD) - 2;
-        let Ok(length) = cursor.i16() else {
+        let Some((length, mut rest)) = rest.split_first_chunk() else {
             // Cut in front of the client id; what is there speaks for itself.
-            let enough = room >= 0 && bytes.len() < FIXED_HEAD as usize + 2;
-            return Some((head, if enough { shape } else { Plausible::No }));
+            return Some((head, if room >= 0 { shape } else { Plausible::No }));
         };
+        let length = i16::from_be_bytes(*length);
         if i64::from(length) > room || length < -1 {
             return Some((head, Plausible::No));
         }
@@ -91,16 +92,19 @@ impl RequestHead {
             let from = head.body_at;
             head.body_at += len as u32;
             head.client_id = Some((from, len as u32));
-            let Ok(text) = cursor.take(len) else {
+            let Some(text) = rest.split_off(..len) else {
                 return Some((head, shape));
             };
             if !is_name(text) {
                 shape = Plausible::No;
             }
         }
-        if header_version == 2 {
+        if header_version == 2 && likely(rest.first() == Some(&0)) {
+            head.body_at += 1;
+        } else if header_version == 2 {
+            let mut cursor = Cursor::new(rest, BufferId::FRAME);
             match skip_tagged_fields(&mut cursor) {
-                Some(()) => head.body_at = cursor.at() as u32,
+                Some(()) => head.body_at += cursor.at() as u32,
                 None if cursor.left() == 0 => {}
                 None => return Some((head, Plausible::No)),
             }
@@ -122,25 +126,9 @@ impl RequestHead {
 }
 
 /// Whether somebody may have chosen this as a client id.
+#[inline(always)]
 fn is_name(text: &[u8]) -> bool {
-    // Without an early end, so that eight bytes are looked at in one step.
-    let is_printable = |bytes: &[u8]| {
-        let is_printable = |byte: &u8| matches!(byte, b' '..=b'~');
-        bytes
-            .iter()
-            .fold(true, |all, byte| all & is_printable(byte))
-    };
-    let is_ascii = match text.last_chunk::<8>() {
-        Some(last) => {
-            is_printable(last)
-                && text
-                    .as_chunks::<8>()
-                    .0
-                    .iter()
-                    .all(|word| is_printable(word))
-        }
-        None => is_printable(text),
-    };
+    let is_ascii = all_bytes(text, |byte| matches!(byte, b' '..=b'~'));
     text.len() <= limits::MAX_CLIENT_ID && (is_ascii || is_other_script(text))
 }
 
@@ -150,8 +138,8 @@ fn is_other_script(text: &[u8]) -> bool {
 }
 
 /// Moves behind the tagged fields of a header.
-#[inline(always)]
-pub(super) fn skip_tagged_fields(cursor: &mut Cursor<'_>) -> Option<()> {
+#[inline(never)]
+fn skip_tagged_fields(cursor: &mut Cursor<'_>) -> Option<()> {
     for _ in 0..cursor.uvarint().ok()? {
         cursor.uvarint().ok()?;
         let size = cursor.uvarint().ok()?;

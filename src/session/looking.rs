@@ -186,7 +186,7 @@ impl<'a> Desk<'a> {
         }
     }
 
-    #[inline(never)]
+    #[cold]
     fn send(&mut self, mut take: impl FnMut(Answers)) {
         while self.n_under_way >= UNDER_WAY {
             let Some(answers) = self.crew.wait_looked() else {

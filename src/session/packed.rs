@@ -73,26 +73,30 @@ impl Tails {
             size: extent.size,
             packet: extent.packet,
             seq: extent.seq,
-            end: in_one_packet(extent).unwrap_or_else(|| self.add(*extent)),
+            end: in_one_packet(extent).unwrap_or_else(|| self.add(extent)),
         }
     }
 
-    #[inline(never)]
-    fn add(&mut self, extent: Extent) -> End {
+    #[inline(always)]
+    fn add(&mut self, extent: &Extent) -> End {
         // There is no memory for a billion of them.
         let idx = self.0.len() as u32 & (End::FAR - 1);
         let distance = distance(extent.place, extent.last);
         let [low, high] = halves(extent.last_time.wrapping_sub(extent.time) as u64);
-        self.0
-            .push([distance.unwrap_or_default(), low, high, extent.captured]);
+        self.push([distance.unwrap_or_default(), low, high, extent.captured]);
         match distance {
             Some(_) => End(End::ELSEWHERE | idx),
             None => {
                 let [low, high] = halves(extent.last.to_bits());
-                self.0.push([low, high, 0, 0]);
+                self.push([low, high, 0, 0]);
                 End(End::ELSEWHERE | End::FAR | idx)
             }
         }
+    }
+
+    #[cold]
+    fn push(&mut self, tail: Tail) {
+        self.0.push(tail);
     }
 
     /// The extent that was packed.

@@ -97,9 +97,14 @@ impl<'a> Near<'a> {
         if let Some(bytes) = self.rest(piece.place).and_then(|rest| rest.get(..len)) {
             return Some(bytes);
         }
-        self.from = piece.place;
-        self.bytes = capture.bytes(piece.place, usize::MAX);
+        self.move_to(piece.place, capture);
         self.bytes.get(..len)
+    }
+
+    #[cold]
+    fn move_to(&mut self, place: Place, capture: &'a Capture) {
+        self.from = place;
+        self.bytes = capture.bytes(place, usize::MAX);
     }
 }
 
@@ -179,8 +184,10 @@ impl Receiver for Writer<'_, '_> {
 
     #[inline(always)]
     fn data(&mut self, flow: FlowId, from: End, run: Run) {
-        if !self.pass(flow, from, &run) {
-            self.queue(flow, from, run);
+        match self.pass_first(flow, from, &run) {
+            Some(len) if len == run.piece.len => {}
+            Some(len) => self.pass_rest(flow, from, &run, len),
+            None => self.queue(flow, from, run),
         }
     }
 
@@ -357,52 +364,63 @@ impl Writer<'_, '_> {
         }
     }
 
-    /// Takes the messages that a run begins with, which most have nothing else than; `false` if
-    /// anything is left to look at behind them.
-    #[inline(never)]
-    fn pass(&mut self, flow: FlowId, from: End, run: &Run) -> bool {
+    /// Takes the message that lies `skip` bytes into a run, if all of it does and nothing waits in front
+    /// of the run; returns its length.
+    #[inline(always)]
+    fn pass(&mut self, flow: FlowId, from: End, run: &Run, skip: u32) -> Option<u32> {
         let Talks {
             talks,
             desk,
             capture,
             ..
         } = &mut *self.talks;
-        let Some(Some(talk)) = talks.get_mut(flow.idx()) else {
-            return true;
-        };
+        let talk = talks.get_mut(flow.idx())?.as_deref_mut()?;
         let backlog = talk.backlogs.of(from);
         if !matches!(talk.cover, Cover::None) || !backlog.is_empty() {
-            return false;
+            return None;
         }
         let held = Held {
             at: backlog.end(),
             seq: run.seq,
             piece: &run.piece,
         };
-        let Some(bytes) = self.near.piece(&run.piece, capture) else {
-            return false;
-        };
+        let bytes = self.near.piece(&run.piece, capture)?.get(skip as usize..)?;
         let other_end = talk.backlogs.of(from.other()).end();
         let (index, connection) = (&mut *self.index, talk.connection);
         let confidence = talk.conversation.confidence();
-        let is_all = talk.conversation.all_in(
+        let len = talk.conversation.first_in(
             side(from),
-            (held.at, bytes),
+            (held.at + u64::from(skip), bytes),
             other_end,
             Ticket(index.len() as u32),
             #[inline(always)]
-            |found, bytes| {
-                rows::found_whole(index, desk, connection, found, &held, bytes);
-                Ticket(index.len() as u32)
-            },
-        );
+            |found| rows::found_whole(index, desk, connection, found, &held, bytes),
+        )?;
         if talk.conversation.confidence() != confidence {
             rows::confirm(index, talk);
         }
-        if is_all {
+        if skip + len == run.piece.len {
             talk.backlogs.of_mut(from).pass(run.piece.len.into());
         }
-        is_all
+        Some(len)
+    }
+
+    /// The same of the first message of a run, which most have nothing else than: apart, so that
+    /// nothing is made ready for a loop.
+    #[inline(never)]
+    fn pass_first(&mut self, flow: FlowId, from: End, run: &Run) -> Option<u32> {
+        self.pass(flow, from, run, 0)
+    }
+
+    /// Takes what a run has behind its first `skip` bytes.
+    #[inline(never)]
+    fn pass_rest(&mut self, flow: FlowId, from: End, run: &Run, mut skip: u32) {
+        while skip < run.piece.len {
+            match self.pass(flow, from, run, skip) {
+                Some(len) => skip += len,
+                None => return self.queue(flow, from, *run),
+            }
+        }
     }
 
     /// Puts a run behind what waits, and looks at all of it.
