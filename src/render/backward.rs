@@ -5,12 +5,15 @@
 //! wants. They are written in their place: to write digits elsewhere and move them would mean to wait
 //! until the processor has put them together, which takes longer than finding them.
 
+use branches::unlikely;
+
 /// A short text, and the room for it.
 #[derive(Debug)]
 pub(super) struct Backward<'r> {
+    /// The spaces in front of what was written.
     room: &'r mut [u8],
-    /// Offset of the first byte, below zero by as many as found no room; in front of it are spaces.
-    at: isize,
+    /// Bytes that found no room.
+    n_lacking: usize,
 }
 
 /// Appends what `write` writes, with spaces in front that make `width` bytes of it. Where there are
@@ -20,7 +23,7 @@ pub(super) fn push(out: &mut Vec<u8>, width: usize, write: impl Fn(&mut Backward
     let from = out.len();
     // No loop, in front of which the compiler would find the digits of every case.
     let n_lacking = attempt(out, width, &write);
-    if n_lacking > 0 {
+    if unlikely(n_lacking > 0) {
         out.truncate(from);
         attempt(out, width + n_lacking, &write);
     }
@@ -32,12 +35,9 @@ fn attempt(out: &mut Vec<u8>, width: usize, write: &impl Fn(&mut Backward<'_>)) 
     let from = out.len();
     push_spaces(out, width);
     let room = out.get_mut(from..).unwrap_or_default();
-    let mut text = Backward {
-        at: room.len().cast_signed(),
-        room,
-    };
+    let mut text = Backward { n_lacking: 0, room };
     write(&mut text);
-    text.at.min(0).unsigned_abs()
+    text.n_lacking
 }
 
 /// Appends a number.
@@ -65,12 +65,17 @@ pub(super) fn push_spaces(out: &mut Vec<u8>, n: usize) {
 /// Most columns want no more.
 const SPACES: [u8; 16] = [b' '; 16];
 
-/// The digits of the numbers below 100.
-const PAIRS: &[u8; 200] = b"\
-    00010203040506070809101112131415161718192021222324\
-    25262728293031323334353637383940414243444546474849\
-    50515253545556575859606162636465666768697071727374\
-    75767778798081828384858687888990919293949596979899";
+/// The digits of the numbers below 1,000.
+static TRIPLES: [[u8; 3]; 1000] = {
+    let mut all = [[0; 3]; 1000];
+    let mut rest = all.as_mut_slice();
+    while let [before @ .., last] = rest {
+        let number = before.len() as u64;
+        *last = [digit(number / 100), digit(number / 10), digit(number)];
+        rest = before;
+    }
+    all
+};
 
 impl Backward<'_> {
     /// Puts a byte in front.
@@ -82,10 +87,7 @@ impl Backward<'_> {
     /// Puts text in front.
     #[inline(always)]
     pub(super) fn text(&mut self, text: &[u8]) {
-        let end = self.at.cast_unsigned();
-        self.spaces(text.len());
-        // Below zero they are larger than any room.
-        if let Some(slot) = self.room.get_mut(self.at.cast_unsigned()..end) {
+        if let Some(slot) = self.take(text.len()) {
             slot.copy_from_slice(text);
         }
     }
@@ -93,36 +95,52 @@ impl Backward<'_> {
     /// Puts spaces in front.
     #[inline(always)]
     pub(super) fn spaces(&mut self, n: usize) {
-        self.at -= n.cast_signed();
+        self.take(n);
+    }
+
+    /// Takes `n` bytes off the end of the room.
+    #[inline(always)]
+    fn take(&mut self, n: usize) -> Option<&mut [u8]> {
+        let room = std::mem::take(&mut self.room);
+        let Some(at) = room.len().checked_sub(n) else {
+            self.n_lacking += n - room.len();
+            return None;
+        };
+        let (front, slot) = room.split_at_mut_checked(at)?;
+        self.room = front;
+        Some(slot)
     }
 
     /// Puts what `write` writes in front, and spaces that make `width` bytes of it.
     #[inline(always)]
     pub(super) fn cell(&mut self, width: usize, write: impl FnOnce(&mut Self)) {
-        let start = self.at - width.cast_signed();
+        let (n_free, n_lacking) = (self.room.len(), self.n_lacking);
         write(self);
-        self.at = self.at.min(start);
+        let n_written = n_free - self.room.len() + self.n_lacking - n_lacking;
+        self.spaces(width.saturating_sub(n_written));
     }
 
     /// Puts a number in front.
     #[inline(always)]
     pub(super) fn number(&mut self, number: u64) {
         let mut left = number;
-        while left >= 100 {
-            self.pair(left % 100);
-            left /= 100;
+        while left >= 1000 {
+            self.triple(left % 1000, 3);
+            left /= 1000;
         }
         match left {
-            0..10 => self.byte(digit(left)),
-            _ => self.pair(left),
+            0..10 => self.triple(left, 1),
+            10..100 => self.triple(left, 2),
+            _ => self.triple(left, 3),
         }
     }
 
-    /// Puts the two digits of a number below 100 in front: one division less to wait for.
+    /// Puts the last `n` of the three digits of a number below 1,000 in front: two divisions less to
+    /// wait for.
     #[inline(always)]
-    fn pair(&mut self, number: u64) {
-        if let Some(two) = PAIRS.as_chunks::<2>().0.get(number as usize) {
-            self.text(two);
+    fn triple(&mut self, number: u64, n: usize) {
+        if let Some(three) = TRIPLES.get(number as usize) {
+            self.text(three.get(3 - n..).unwrap_or_default());
         }
     }
 
@@ -138,19 +156,17 @@ impl Backward<'_> {
     #[inline(always)]
     pub(super) fn digits(&mut self, number: u64, n: usize) {
         let mut left = number;
-        for _ in 0..n / 2 {
-            self.pair(left % 100);
-            left /= 100;
+        for _ in 0..n / 3 {
+            self.triple(left % 1000, 3);
+            left /= 1000;
         }
-        if n % 2 == 1 {
-            self.byte(digit(left % 10));
-        }
+        self.triple(left % 1000, n % 3);
     }
 }
 
-/// The digit of a number below 10.
-fn digit(number: u64) -> u8 {
-    b'0' + number as u8
+/// The last digit of a number.
+const fn digit(number: u64) -> u8 {
+    b'0' + (number % 10) as u8
 }
 
 #[cfg(test)]
@@ -180,7 +196,7 @@ mod tests {
 
     #[test]
     fn a_number_takes_as_many_bytes_as_it_has_digits() {
-        for number in [0, 9, 10, 99, 100, u64::MAX] {
+        for number in (0..2_100).chain([999_999, 1_000_000, u64::MAX]) {
             let mut out = Vec::new();
             push_number(&mut out, number);
             assert_eq!(String::from_utf8(out).unwrap(), number.to_string());

@@ -218,9 +218,9 @@ fn is_turned(index: &Index, exchange: &Exchange) -> bool {
 /// Ends the line that began at `start`.
 #[inline(always)]
 fn end_line(out: &mut Vec<u8>, start: usize) {
-    let line = out.get(start..).unwrap_or_default();
-    let end = line.iter().rposition(|&byte| byte != b' ');
-    out.truncate(start + end.map_or(0, |last| last + 1));
+    while out.len() > start && out.last() == Some(&b' ') {
+        out.pop();
+    }
     out.push(b'\n');
 }
 

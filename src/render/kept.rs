@@ -3,8 +3,6 @@
 //! What comes in is the number of what a cell is about; what goes out is its text, appended. The
 //! same number must always mean the same text.
 
-use std::ops::Range;
-
 /// Numbers whose text is kept; that of further ones is written anew.
 const MAX_KEPT: usize = 1 << 16;
 
@@ -14,9 +12,9 @@ const MAX_BYTES: usize = 8 << 20;
 /// Texts by the numbers of what they are about.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Kept {
-    /// Where the text of a number is; `None` before it was written.
-    ranges: Vec<Option<Range<u32>>>,
-    texts: Vec<u8>,
+    /// `None` before it was written.
+    texts: Vec<Option<Box<[u8]>>>,
+    n_bytes: usize,
     /// The text that was written last.
     last: Vec<u8>,
 }
@@ -35,27 +33,27 @@ impl Kept {
     /// The text of `number`, which `write` writes the first time.
     #[inline(always)]
     pub(super) fn text(&mut self, number: usize, write: impl FnOnce(&mut Vec<u8>)) -> &[u8] {
-        match self.ranges.get(number) {
-            Some(Some(range)) => self
-                .texts
-                .get(range.start as usize..range.end as usize)
-                .unwrap_or_default(),
-            _ => self.new_text(number, write),
+        if self.kept(number).is_none() {
+            return self.new_text(number, write);
         }
+        self.kept(number).unwrap_or_default()
+    }
+
+    fn kept(&self, number: usize) -> Option<&[u8]> {
+        self.texts.get(number)?.as_deref()
     }
 
     #[cold]
     fn new_text(&mut self, number: usize, write: impl FnOnce(&mut Vec<u8>)) -> &[u8] {
         self.last.clear();
         write(&mut self.last);
-        let (start, end) = (self.texts.len(), self.texts.len() + self.last.len());
-        if number < MAX_KEPT && end <= MAX_BYTES {
-            self.texts.extend_from_slice(&self.last);
-            if self.ranges.len() <= number {
-                self.ranges.resize(number + 1, None);
+        if number < MAX_KEPT && self.n_bytes + self.last.len() <= MAX_BYTES {
+            self.n_bytes += self.last.len();
+            if self.texts.len() <= number {
+                self.texts.resize(number + 1, None);
             }
-            if let Some(range) = self.ranges.get_mut(number) {
-                *range = Some(start as u32..end as u32);
+            if let Some(text) = self.texts.get_mut(number) {
+                *text = Some(self.last.as_slice().into());
             }
         }
         &self.last
