@@ -20,6 +20,9 @@ impl<S: Sink> Walker<'_, S> {
         plan: &StructPlan,
         cursor: &mut Cursor<'_>,
     ) -> Result<(), Stop> {
+        if self.hole(cursor).is_some() {
+            return self.structure_with_holes(plan, cursor);
+        }
         if self.is_quiet() {
             // Nobody listens: find the end, and go field by field only to say what is wrong.
             let mut ahead = *cursor;

@@ -241,8 +241,8 @@ fn message<S: Sink>(
     let claimed = claimed_end(framing, bytes, decoded);
     // A stop below has said what it stops for; what is left is emitted here, inside the root.
     let _ = walker.compound(&root, &mut cursor, |walker, cursor| {
-        walker.around_holes(framing, section, cursor, |walker, readable| {
-            content(framing, walker, readable, claimed, decoded)
+        walker.around_holes(framing, section, cursor, |walker, cursor| {
+            content(framing, walker, cursor, claimed, decoded)
         })
     });
 }
@@ -259,11 +259,13 @@ fn content<S: Sink>(
         Direction::Request => Section::Request,
         Direction::Response => Section::Response,
     };
-    let header = parts(framing, walker, cursor, decoded);
+    let header = walker.up_to_hole(cursor, |walker, front| {
+        parts(framing, walker, front, decoded)
+    });
     // Where the bytes end before key and version, they are not the ones that are unknown.
     let is_cut = decoded.direction == Direction::Request && decoded.version < 0;
     if decoded.plan.is_none() && !(header.is_err() && is_cut) {
-        return Err(walker.unknown(decoded, cursor));
+        return Err(walker.unknown(decoded, &walker.captured(cursor)));
     }
     header?;
     let len = claimed.saturating_sub(cursor.at()).min(cursor.left());
@@ -312,40 +314,6 @@ fn parts<S: Sink>(
 }
 
 impl<S: Sink> Walker<'_, S> {
-    /// Reads what comes before the first hole by `content`; what it leaves, the holes and what
-    /// was captured between and behind them, where no field can be told any more, are leaves.
-    pub(super) fn around_holes<'a>(
-        &mut self,
-        framing: Framing<'_>,
-        section: Section,
-        cursor: &mut Cursor<'a>,
-        content: impl FnOnce(&mut Self, &mut Cursor<'a>) -> Result<(), Stop>,
-    ) -> Result<(), Stop> {
-        let holes = match framing {
-            Framing::Cut { holes } => {
-                self.cut();
-                holes
-            }
-            Framing::Sized | Framing::Bare => &[],
-        };
-        let readable = holes.first().map_or(cursor.end(), |hole| hole.start);
-        let len = readable.saturating_sub(cursor.at()).min(cursor.left());
-        let Ok(mut readable) = cursor.window(len) else {
-            return Err(Stop);
-        };
-        let read = content(self, &mut readable);
-        self.undecoded(&mut readable, section);
-        for hole in holes {
-            let between = hole.start.saturating_sub(cursor.at()).min(cursor.left());
-            if let Ok(mut between) = cursor.window(between) {
-                self.undecoded(&mut between, section);
-            }
-            self.not_captured(cursor, hole.len(), section);
-        }
-        self.undecoded(cursor, section);
-        read
-    }
-
     /// Says that bytes are left over, unless the reading stopped and has said why, and emits them.
     fn end(&mut self, read: bool, section: Section, cursor: &mut Cursor<'_>) {
         if read && cursor.left() > 0 {

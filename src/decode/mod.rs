@@ -10,6 +10,7 @@ mod diagnosis;
 mod embedded;
 mod field;
 mod header;
+mod holes;
 mod limits;
 mod message;
 mod recognise;

@@ -109,7 +109,7 @@ impl<S: Sink> Walker<'_, S> {
         if self.is_quiet() {
             return Ok(());
         }
-        if !bytes.is_empty() && !are_records(bytes) {
+        if !bytes.is_empty() && self.hole(&content).is_none() && !are_records(bytes) {
             let span = cursor.since(from);
             self.value(node, Value::Bytes(bytes, prefix), span);
             if node.section == Section::Response && may_start_a_batch(bytes) {
@@ -140,7 +140,7 @@ impl<S: Sink> Walker<'_, S> {
         };
         self.compound_from(&compound, from, &mut content, |walker, content| {
             walker.content_length(node.section, prefix, length, length_span);
-            walker.other_format(content);
+            walker.other_format(&walker.captured(content));
             Reader::new(source, &Contents { topic }).read(walker, content);
             Ok(())
         })

@@ -25,14 +25,14 @@ pub fn sasl_token<S: Sink>(framing: Framing<'_>, bytes: &[u8], sink: &mut S) {
     // A frame that stops short has said so, and what is left is emitted here.
     let _ = walker.compound(&root, &mut cursor, |walker, cursor| {
         walker.around_holes(framing, Section::Request, cursor, |walker, cursor| {
-            walker.frame(cursor)?;
+            walker.up_to_hole(cursor, Walker::frame)?;
             let node = Node {
                 name: "token",
                 shape: Shape::Leaf { ty: "bytes" },
                 about: "what the SASL mechanism says; may hold a password",
                 ..root
             };
-            raw_token(walker, node, cursor);
+            walker.up_to_hole(cursor, |walker, front| raw_token(walker, node, front));
             Ok(())
         })
     });

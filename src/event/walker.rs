@@ -1,6 +1,6 @@
 //! Carries a sink through a decode: keeps skipped compounds quiet and turns faults into problems.
 
-use std::sync::Arc;
+use std::{ops::Range, sync::Arc};
 
 use uuid::Uuid;
 
@@ -20,6 +20,8 @@ pub struct Walker<'s, S> {
     sink: &'s mut S,
     /// Whether the bytes end where a capture lost the rest, which is not the sender's fault.
     is_cut: bool,
+    /// What the capture lacks of the message, in order. Zeros stand there, and are never read.
+    holes: Vec<Range<usize>>,
     /// Number of open compounds below one that the sink skips, that one included.
     quiet: u32,
     /// The section of all nodes, whatever they say of themselves.
@@ -49,6 +51,7 @@ impl<'s, S: Sink> Walker<'s, S> {
         Walker {
             sink,
             is_cut: false,
+            holes: Vec::new(),
             quiet: 0,
             section: None,
             is_plain: true,
@@ -248,9 +251,43 @@ impl<'s, S: Sink> Walker<'s, S> {
         });
     }
 
-    /// From here on, bytes that are missing at the end are the capture's loss: not reported.
-    pub fn cut(&mut self) {
+    /// From here on, bytes that are missing at the end or in `holes` are the capture's loss: not
+    /// reported.
+    pub fn cut(&mut self, holes: &[Range<usize>]) {
         self.is_cut = true;
+        self.holes = holes.to_vec();
+    }
+
+    /// The first bytes of what is left of the window that the capture does not hold.
+    #[inline]
+    pub fn hole(&self, cursor: &Cursor<'_>) -> Option<Range<usize>> {
+        if self.holes.is_empty() || cursor.buffer() != BufferId::FRAME {
+            return None;
+        }
+        let idx = self.holes.partition_point(|hole| hole.end <= cursor.at());
+        let hole = self.holes.get(idx)?;
+        let inside = hole.start.max(cursor.at())..hole.end.min(cursor.end());
+        (!inside.is_empty()).then_some(inside)
+    }
+
+    /// What is left of the window up to its first hole.
+    #[inline]
+    pub fn captured<'a>(&self, cursor: &Cursor<'a>) -> Cursor<'a> {
+        let front = |hole: Range<usize>| { *cursor }.window(hole.start - cursor.at()).ok();
+        self.hole(cursor).and_then(front).unwrap_or(*cursor)
+    }
+
+    /// Has `read` read from what is [captured](Walker::captured); the cursor moves as far.
+    #[inline]
+    pub fn up_to_hole<'a, T>(
+        &mut self,
+        cursor: &mut Cursor<'a>,
+        read: impl FnOnce(&mut Self, &mut Cursor<'a>) -> T,
+    ) -> T {
+        let mut front = self.captured(cursor);
+        let read = read(self, &mut front);
+        let _ = cursor.take(front.at().saturating_sub(cursor.at()));
+        read
     }
 
     /// Whether bytes that are missing at the end are the capture's loss.
@@ -305,14 +342,11 @@ impl<'s, S: Sink> Walker<'s, S> {
     }
 
     /// Emits the next `len` bytes, which the capture does not hold.
-    pub fn not_captured(&mut self, cursor: &mut Cursor<'_>, len: usize, section: Section) {
+    fn not_captured(&mut self, cursor: &mut Cursor<'_>, len: usize, section: Section) {
         let from = cursor.at();
-        let Ok(bytes) = cursor.take(len.min(cursor.left())) else {
+        let Ok(bytes) = cursor.take(len) else {
             return;
         };
-        if bytes.is_empty() {
-            return;
-        }
         let node = Node {
             name: "not_captured",
             index: None,
@@ -325,8 +359,17 @@ impl<'s, S: Sink> Walker<'s, S> {
         self.value(&node, Value::Bytes(bytes, Prefix::None), cursor.since(from));
     }
 
-    /// Emits what is left of the window as a leaf that nothing could read.
+    /// Emits what is left of the window as leaves: holes, and bytes that nothing could read.
     pub fn undecoded(&mut self, cursor: &mut Cursor<'_>, section: Section) {
+        while cursor.left() > 0 {
+            self.up_to_hole(cursor, |walker, front| walker.unclaimed(front, section));
+            if let Some(hole) = self.hole(cursor) {
+                self.not_captured(cursor, hole.len(), section);
+            }
+        }
+    }
+
+    fn unclaimed(&mut self, cursor: &mut Cursor<'_>, section: Section) {
         if cursor.left() == 0 {
             return;
         }

@@ -5,6 +5,7 @@ use super::{
     checksum::{Polynomial, complaint},
     compressed::Packed,
     header::Field,
+    holes::pass_cut_record,
     limits,
     record::Record,
     set::Set,
@@ -126,15 +127,17 @@ struct Tally {
 }
 
 impl<S: Sink> Set<'_, S> {
-    /// A batch that fills the window; its header only when it `is_whole` not.
+    /// A batch that fills the window; when it `is_whole` not, its header and, around holes, the
+    /// records that need not be decompressed.
     pub(super) fn batch(
         &self,
         walker: &mut Walker<'_, S>,
         is_whole: bool,
         window: &mut Cursor<'_>,
     ) -> Result<(), Stop> {
-        let batch = self.header(walker, is_whole, window)?;
-        if !is_whole {
+        let batch =
+            walker.up_to_hole(window, |walker, front| self.header(walker, is_whole, front))?;
+        if !is_whole && (walker.hole(window).is_none() || batch.attributes.codec_number() != 0) {
             return Ok(());
         }
         let array = Node {
@@ -262,6 +265,9 @@ impl<S: Sink> Set<'_, S> {
         tally.is_in_order = true;
         let mut broken = 0;
         for index in 0.. {
+            while pass_cut_record(walker, cursor) {
+                tally.is_whole = false;
+            }
             if cursor.left() == 0 {
                 break;
             }

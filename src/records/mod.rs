@@ -16,6 +16,7 @@ mod control;
 mod decompress;
 mod header;
 mod headers;
+mod holes;
 mod limits;
 mod message;
 mod overview;

@@ -63,10 +63,15 @@ pub fn are_records(bytes: &[u8]) -> bool {
         return true;
     }
     // Only the checksum is left to speak for it.
-    let (polynomial, at) = match magic {
-        2 => (Polynomial::Crc32c, 17),
-        _ => (Polynomial::Crc32, 12),
+    is_checksum_right(bytes)
+}
+
+/// Whether an entry has the checksum of all that follows that.
+pub(super) fn is_checksum_right(entry: &[u8]) -> bool {
+    let (polynomial, at) = match entry.get(MAGIC_AT) {
+        Some(2) => (Polynomial::Crc32c, MAGIC_AT + 1),
+        _ => (Polynomial::Crc32, LOG_OVERHEAD),
     };
-    let stored = bytes.get(at..).and_then(|rest| rest.split_first_chunk());
+    let stored = entry.get(at..).and_then(|rest| rest.split_first_chunk());
     stored.is_some_and(|(stored, covered)| polynomial.of(covered) == u32::from_be_bytes(*stored))
 }

@@ -4,6 +4,7 @@ use super::{
     Interpreter,
     checksum::Polynomial,
     header::{Field, compound},
+    holes::pass_to_entry,
     limits,
     message::Wrapper,
     plausible::{BATCH, LOG_OVERHEAD, MAGIC_AT, MESSAGE_V0, smallest},
@@ -115,7 +116,10 @@ impl<S: Sink> Set<'_, S> {
         cursor: &mut Cursor<'_>,
     ) {
         let mut magic = wrapper.map_or(2, |wrapper| wrapper.magic);
+        let mut offset = 0;
         for index in 0.. {
+            pass_to_entry(walker, cursor, offset);
+            offset = { *cursor }.i64().unwrap_or(offset);
             if cursor.left() == 0 || self.is_full(walker, "entries", index, cursor) {
                 break;
             }
@@ -185,9 +189,12 @@ impl<S: Sink> Set<'_, S> {
                 window.finish();
                 return Ok(());
             }
-            let is_whole = self.check_extent(walker, magic, extent, window);
+            let is_whole =
+                self.check_extent(walker, magic, extent, window) && walker.hole(window).is_none();
             let result = match magic {
-                0 | 1 => self.message(walker, magic, wrapper, is_whole, window),
+                0 | 1 => walker.up_to_hole(window, |walker, front| {
+                    self.message(walker, magic, wrapper, is_whole, front)
+                }),
                 2 => self.batch(walker, is_whole, window),
                 _ => unknown(walker, magic, window),
             };
@@ -230,7 +237,9 @@ impl<S: Sink> Set<'_, S> {
                 );
                 false
             }
-            Extent::Cut(Some(whole)) if magic == 2 && fits_checksum(window.rest()) => {
+            Extent::Cut(Some(whole))
+                if magic == 2 && walker.hole(window).is_none() && fits_checksum(window.rest()) =>
+            {
                 let message = format!(
                     "{field} is {}, {} there, and the checksum says that they are all",
                     whole - LOG_OVERHEAD,

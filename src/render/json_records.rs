@@ -20,19 +20,21 @@ pub(super) struct Batches<'a>(pub(super) &'a Tree, pub(super) NodeId);
 impl Serialize for Batches<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let &Batches(tree, id) = self;
-        serializer.collect_seq(
-            tree.children(id)
-                .filter_map(|child| match role(tree, child) {
-                    Role::Batch => Some(batch(tree, child)),
-                    Role::Message => Some(message(tree, child)),
-                    Role::Undecoded => {
-                        let mut rest = Members::new(tree);
-                        rest.undecoded(child);
-                        Some(rest)
-                    }
-                    _ => None,
-                }),
-        )
+        let is_unread =
+            |&child: &NodeId| matches!(role(tree, child), Role::Undecoded | Role::NotCaptured);
+        // In one object at the end, so that batches have the indexes of their paths.
+        let mut rest = None;
+        for child in tree.children(id).filter(is_unread) {
+            rest.get_or_insert_with(|| Members::new(tree)).unread(child);
+        }
+        let batches = tree
+            .children(id)
+            .filter_map(|child| match role(tree, child) {
+                Role::Batch => Some(batch(tree, child)),
+                Role::Message => Some(message(tree, child)),
+                _ => None,
+            });
+        serializer.collect_seq(batches.chain(rest))
     }
 }
 
@@ -44,8 +46,8 @@ fn batch(tree: &Tree, id: NodeId) -> Members<'_> {
             continue;
         };
         let array = match (node.role, node.shape) {
-            (Role::Undecoded, _) => {
-                members.undecoded(child);
+            (Role::Undecoded | Role::NotCaptured, _) => {
+                members.unread(child);
                 continue;
             }
             (Role::Compressed, _) => content(tree, child),
@@ -67,7 +69,7 @@ fn batch(tree: &Tree, id: NodeId) -> Members<'_> {
                     id: child,
                     base_timestamp,
                 }),
-                Role::Undecoded => members.undecoded(child),
+                Role::Undecoded | Role::NotCaptured => members.unread(child),
                 _ => {}
             }
         }
@@ -276,7 +278,7 @@ fn message(tree: &Tree, id: NodeId) -> Members<'_> {
             continue;
         };
         match (node.role, node.name) {
-            (Role::Undecoded, _) => members.undecoded(child),
+            (Role::Undecoded | Role::NotCaptured, _) => members.unread(child),
             (_, "key" | "value") => {}
             _ => field(tree, child, &mut members),
         }

@@ -21,6 +21,9 @@ pub(super) const HIDDEN: &str = "***";
 /// The name of bytes that no field claims.
 pub(super) const UNDECODED: &str = "_undecoded";
 
+/// The name of the number of bytes that the capture does not hold.
+const NOT_CAPTURED: &str = "_not_captured";
+
 /// The members of an object in their order; each is written only when its turn comes.
 pub(super) struct Members<'t> {
     tree: &'t Tree,
@@ -112,6 +115,26 @@ impl<'t> Members<'t> {
             Some(Member::Bytes(known)) => known.push(id),
             _ => self.set(UNDECODED, Member::Bytes(vec![id])),
         }
+    }
+
+    /// Adds bytes of records that are not read: unclaimed ones, or a hole, which is counted.
+    pub(super) fn unread(&mut self, id: NodeId) {
+        if self
+            .tree
+            .node(id)
+            .is_none_or(|node| node.role != Role::NotCaptured)
+        {
+            return self.undecoded(id);
+        }
+        if self.get(UNDECODED).is_none() {
+            self.set(UNDECODED, Member::Bytes(Vec::new()));
+        }
+        let before = match self.get(NOT_CAPTURED) {
+            Some(Member::Json(count)) => count.as_u64(),
+            _ => None,
+        };
+        let count = before.unwrap_or(0) + self.tree.span(id).len as u64;
+        self.set(NOT_CAPTURED, Member::Json(count.into()));
     }
 
     fn tagged(&mut self, id: NodeId) {

@@ -24,6 +24,13 @@ impl Part {
     pub(super) fn end(&self) -> u64 {
         self.at + self.len
     }
+
+    /// What it has of `range`; `None` if it is lost.
+    fn bytes<'a>(&self, capture: &'a Capture, range: &Range<u64>) -> Option<&'a [u8]> {
+        let from = range.start.max(self.at);
+        let len = range.end.min(self.end()) - from;
+        Some(capture.bytes(self.piece?.place.plus(from - self.at), len as usize))
+    }
 }
 
 /// A run of captured bytes and its offset in the stream.
@@ -152,11 +159,19 @@ impl Backlog {
         capture: &'a Capture,
         range: Range<u64>,
     ) -> impl Iterator<Item = &'a [u8]> {
-        self.parts(range.clone()).map_while(move |part| {
-            let from = range.start.max(part.at);
-            let len = range.end.min(part.end()) - from;
-            let place = part.piece?.place.plus(from - part.at);
-            Some(capture.bytes(place, len as usize))
+        self.parts(range.clone())
+            .map_while(move |part| part.bytes(capture, &range))
+    }
+
+    /// All captured bytes of `range`, each run with its distance from the start of that.
+    pub(super) fn runs<'a>(
+        &self,
+        capture: &'a Capture,
+        range: Range<u64>,
+    ) -> impl Iterator<Item = (usize, &'a [u8])> {
+        self.parts(range.clone()).filter_map(move |part| {
+            let at = part.at.saturating_sub(range.start);
+            Some((at as usize, part.bytes(capture, &range)?))
         })
     }
 

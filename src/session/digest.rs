@@ -5,6 +5,7 @@ mod bodies;
 use std::{
     collections::{HashMap, hash_map::Entry},
     hash::BuildHasher,
+    ops::Range,
 };
 
 use uuid::Uuid;
@@ -147,6 +148,23 @@ impl Summariser for Digest {
 
     fn response(&mut self, api_key: i16, version: i16, frame: &[u8], facts: &mut Facts) {
         self.read_response(ApiKey(api_key), version, frame, facts);
+        self.learn(facts);
+    }
+
+    fn with_holes(
+        &mut self,
+        direction: Direction,
+        (api_key, version): (i16, i16),
+        frame: &[u8],
+        holes: &[Range<usize>],
+        facts: &mut Facts,
+    ) {
+        let (catalogue, cut) = (self.catalogue, Framing::Cut { holes });
+        let sink = &mut self.picker(facts);
+        match direction {
+            Direction::Request => request(catalogue, cut, frame, sink),
+            Direction::Response => response(catalogue, cut, frame, ApiKey(api_key), version, sink),
+        };
         self.learn(facts);
     }
 

@@ -41,7 +41,7 @@ pub struct Origin {
 const BEHIND: usize = 256;
 
 /// A message that claims more than it has is not given the memory that it claims.
-const MAX_MISSING: usize = 64 << 20;
+pub(super) const MAX_MISSING: usize = 64 << 20;
 
 /// Puts a message together.
 pub(super) fn gather(capture: &Capture, decrypted: &Decrypted, message: &Message) -> Gathered {

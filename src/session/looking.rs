@@ -12,10 +12,12 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use crate::explain::Cluster;
 use crate::kafka::RequestHead;
+use crate::schema::Direction;
 use crate::wire::{Pieces, prefetch_behind, prefetch_front};
 
 use super::crew::Crew;
 use super::names::{Interner, NameId};
+use super::sparse::Sparse;
 use super::summary::{Facts, Summariser};
 
 /// What a message is.
@@ -35,7 +37,6 @@ pub(super) enum Question {
 struct Task<'a> {
     row: u32,
     question: Question,
-    /// Its bytes up to the first that is lost.
     bytes: Bytes<'a>,
 }
 
@@ -44,7 +45,9 @@ enum Bytes<'a> {
     /// In one packet.
     Whole(&'a [u8]),
     /// The next so many pieces of the batch.
-    Pieces(usize),
+    Pieces(u32),
+    /// The next of the batch's messages with holes.
+    Sparse,
 }
 
 /// Messages that go to the other thread together.
@@ -52,6 +55,7 @@ enum Bytes<'a> {
 pub(super) struct Batch<'a> {
     tasks: Vec<Task<'a>>,
     pieces: Vec<&'a [u8]>,
+    sparse: Vec<Sparse<'a>>,
     n_bytes: usize,
 }
 
@@ -112,6 +116,8 @@ pub(super) struct Looker<'a> {
     alone: Vec<u32>,
     facts: Facts,
     scratch: Vec<u8>,
+    /// Room for messages with holes.
+    zeros: Vec<u8>,
 }
 
 /// So many messages before its turn, so many bytes of a message are asked for from memory.
@@ -160,8 +166,21 @@ impl<'a> Desk<'a> {
         all.extend(pieces);
         let new = all.get(before..).unwrap_or_default();
         let n_bytes = new.iter().map(|piece| piece.len()).sum();
-        let bytes = Bytes::Pieces(new.len());
+        let bytes = Bytes::Pieces(new.len() as u32);
         self.add(row, question, bytes, n_bytes, take);
+    }
+
+    /// Asks what is in the message of `row`, of which bytes are lost.
+    pub(super) fn ask_sparse(
+        &mut self,
+        row: u32,
+        question: Question,
+        sparse: Sparse<'a>,
+        take: impl FnMut(Answers),
+    ) {
+        let n_bytes = sparse.n_captured();
+        self.next.sparse.push(sparse);
+        self.add(row, question, Bytes::Sparse, n_bytes, take);
     }
 
     #[inline(always)]
@@ -245,6 +264,7 @@ impl<'a> Looker<'a> {
             alone: Vec::new(),
             facts: Facts::default(),
             scratch: Vec::new(),
+            zeros: Vec::new(),
         }
     }
 
@@ -255,6 +275,7 @@ impl<'a> Looker<'a> {
         let (topics, errors) = (self.topics.len(), self.errors.len());
         let mut answers = Answers::default();
         let mut pieces = batch.pieces.as_slice();
+        let mut sparse = batch.sparse.iter();
         answers.answers.reserve(batch.tasks.len());
         let mut coming = batch.tasks.iter().skip(AHEAD);
         for task in &batch.tasks {
@@ -263,8 +284,12 @@ impl<'a> Looker<'a> {
             }
             let client_id = match task.bytes {
                 Bytes::Whole(bytes) => self.look_at(&task.question, bytes),
+                Bytes::Sparse => sparse
+                    .next()
+                    .map_or(0, |sparse| self.look_at_sparse(&task.question, sparse)),
                 Bytes::Pieces(n) => {
-                    let (these, rest) = pieces.split_at_checked(n).unwrap_or((pieces, &[]));
+                    let (these, rest) =
+                        pieces.split_at_checked(n as usize).unwrap_or((pieces, &[]));
                     pieces = rest;
                     self.look_at_pieces(&task.question, Pieces::new(these))
                 }
@@ -287,6 +312,7 @@ impl<'a> Looker<'a> {
         }
         batch.tasks.clear();
         batch.pieces.clear();
+        batch.sparse.clear();
         batch.n_bytes = 0;
         let names = self.facts.dictionary.names().iter();
         answers.names.extend(names.skip(n_names).cloned());
@@ -333,6 +359,28 @@ impl<'a> Looker<'a> {
             }
         };
         self.scratch = scratch;
+        client_id
+    }
+
+    /// The same of one with holes.
+    #[cold]
+    fn look_at_sparse(&mut self, question: &Question, sparse: &Sparse<'_>) -> u32 {
+        self.facts.clear();
+        let (direction, api) = match *question {
+            Question::Request(head) => (Direction::Request, (head.api_key, head.version)),
+            Question::Response { api_key, version } => (Direction::Response, (api_key, version)),
+            Question::Orphan => return 0,
+        };
+        let mut zeros = std::mem::take(&mut self.zeros);
+        let client_id = sparse.show(&mut zeros, |frame, holes| {
+            self.summariser
+                .with_holes(direction, api, frame, holes, &mut self.facts);
+            match question {
+                Question::Request(head) => self.client_id(head, frame),
+                _ => 0,
+            }
+        });
+        self.zeros = zeros;
         client_id
     }
 

@@ -41,6 +41,7 @@ mod reread;
 mod rows;
 mod segment;
 mod sought;
+mod sparse;
 mod summary;
 mod table;
 mod talk;

@@ -10,6 +10,7 @@ use super::extent::Extent;
 use super::index::{Flags, Index, Row};
 use super::looking::{Desk, Question};
 use super::note::{Note, Subject};
+use super::sparse::Sparse;
 use super::talk::{Talk, Talks, Writer, end, name};
 
 impl Writer<'_, '_> {
@@ -152,12 +153,23 @@ impl Writer<'_, '_> {
         frame.had == frame.len && size.is_some_and(|size| size != frame.len - 4)
     }
 
-    /// Has the bytes of a message looked into, up to the first that is lost.
+    /// Has the bytes of a message looked into.
     fn ask(&mut self, talk: &Talk, frame: &Frame, row: u32, question: Question) {
         let Talks { desk, capture, .. } = &mut *self.talks;
         let backlog = talk.backlogs.of(end(frame.side));
         let range = range(frame);
         let take = |answers| self.index.apply(answers);
+        if frame.had < frame.len
+            || backlog
+                .parts(range.clone())
+                .any(|part| part.piece.is_none())
+        {
+            let sparse = Sparse {
+                runs: backlog.runs(capture, range).collect(),
+                len: frame.len as usize,
+            };
+            return desk.ask_sparse(row, question, sparse, take);
+        }
         match backlog.whole(&range) {
             Some(held) => {
                 let bytes = capture.bytes(held.place(frame.at), frame.had as usize);

@@ -1,20 +1,32 @@
 //! What an index keeps of the content of messages.
 
+use std::ops::Range;
+
 use uuid::Uuid;
 
 use super::names::{Dictionary, NameId};
 use crate::wire::Pieces;
-use crate::{explain::Fact, kafka::RequestHead};
+use crate::{explain::Fact, kafka::RequestHead, schema::Direction};
 
 /// Looks into each message once, while its bytes are at hand.
 pub trait Summariser: Send {
-    /// A request. `frame` starts with the size prefix; it is shorter than that says where bytes
-    /// were lost.
+    /// A request. `frame` starts with the size prefix.
     fn request(&mut self, head: &RequestHead, frame: &[u8], facts: &mut Facts);
     /// A response to a request of this API, whose body is of `version`.
     fn response(&mut self, api_key: i16, version: i16, frame: &[u8], facts: &mut Facts);
     /// A response whose request is not in the capture.
     fn orphan(&mut self, frame: &[u8], facts: &mut Facts);
+
+    /// A request or response of an API and version, with the ranges of it that were not captured.
+    fn with_holes(
+        &mut self,
+        _: Direction,
+        _: (i16, i16),
+        _: &[u8],
+        _: &[Range<usize>],
+        _: &mut Facts,
+    ) {
+    }
 
     /// A request of which all bytes are there, in pieces; `false` if they have to be put together.
     fn request_in_pieces(&mut self, _: &RequestHead, _: Pieces<'_>, _: &mut Facts) -> bool {

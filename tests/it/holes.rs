@@ -5,15 +5,16 @@ use std::ops::Range;
 
 use kafscope::{
     decode::{Framing, request, response, sasl_token},
+    encode::{body, response_frame},
     event::Role,
     render::{Palette, grid},
-    schema::{ApiKey, Catalogue},
+    schema::{ApiKey, Catalogue, Direction},
     tree::{Builder, Tree},
     wire::BufferId,
 };
 use serde_json::{Value as Json, json};
 
-use crate::{audit::Audit, program::kafscope, vectors::unhex};
+use crate::{audit::Audit, program::kafscope, traffic::Traffic, vectors::unhex};
 
 /// DeleteGroups 2 with three groups, and two holes in the names.
 fn message() -> (Vec<u8>, [Range<usize>; 2]) {
@@ -145,4 +146,124 @@ fn a_cut_response_without_its_request_is_not_guessed() {
         .map(|problem| &problem["code"])
         .collect();
     assert_eq!(codes, [&json!("orphan"), &json!("gap")]);
+}
+
+/// A response to Fetch: three batches of four records, or three messages, and behind them a partition that fails.
+fn fetched(version: i16, magic: i8) -> Vec<u8> {
+    let batch = |base: i64| {
+        let n_records = if magic == 2 { 4 } else { 1 };
+        let records = vec![json!({"value": "61".repeat(20)}); n_records];
+        json!({"magic": magic, "base_offset": base, "records": records})
+    };
+    fetch_response(version, &json!([batch(0), batch(4), batch(8)]))
+}
+
+fn fetch_response(version: i16, batches: &Json) -> Vec<u8> {
+    let values = json!({"Responses": [
+        {"Topic": "orders", "Partitions": [{"Records": batches}]},
+        {"Topic": "payments", "Partitions": [{"PartitionIndex": 1, "ErrorCode": 6}]}]});
+    let catalogue = Catalogue::current();
+    let plan = catalogue.api_plan(ApiKey::FETCH, Direction::Response, version);
+    let values = body(plan.unwrap(), &values).unwrap();
+    response_frame(catalogue, ApiKey::FETCH, version, 1, &values)
+}
+
+/// Its tree, where other bytes than its own stand in the holes.
+fn with_holes(frame: &[u8], version: i16, holes: &[Range<usize>]) -> Tree {
+    let mut bytes = frame.to_vec();
+    holes.iter().for_each(|hole| bytes[hole.clone()].fill(0xff));
+    let (catalogue, cut) = (Catalogue::current(), Framing::Cut { holes });
+    let mut audit = Audit::new(bytes.len());
+    response(catalogue, cut, &bytes, ApiKey::FETCH, version, &mut audit);
+    assert_eq!(audit.finish(), [], "{holes:?}");
+    let (tree, _) = Builder::build(bytes, |bytes, sink| {
+        response(catalogue, cut, bytes, ApiKey::FETCH, version, sink)
+    });
+    tree
+}
+
+/// Names and places of the nodes of some roles.
+fn places(tree: &Tree, is_wanted: impl Fn(Role) -> bool) -> Vec<(&'static str, Range<usize>)> {
+    let nodes = tree
+        .nodes()
+        .map(|id| (tree.node(id).unwrap(), tree.span(id)));
+    nodes
+        .filter(|(node, _)| is_wanted(node.role))
+        .map(|(node, span)| (node.name, span.at..span.end()))
+        .collect()
+}
+
+#[test]
+fn wherever_a_hole_is_in_records_all_else_is_read_and_nothing_more() {
+    let is_entry = |role| matches!(role, Role::Batch | Role::Message | Role::ErrorCode);
+    for (version, magic) in [(0, 0), (3, 1), (11, 2), (12, 2)] {
+        let frame = fetched(version, magic);
+        let whole = with_holes(&frame, version, &[]);
+        let all = places(&whole, |_| true);
+        let entries = places(&whole, |role| matches!(role, Role::Batch | Role::Message));
+        for (at, len) in (0..frame.len()).flat_map(|at| [(at, 1), (at, 40)]) {
+            let hole = at..frame.len().min(at + len);
+            let tree = with_holes(&frame, version, std::slice::from_ref(&hole));
+            assert!(
+                lost(&tree).into_iter().flatten().eq(hole.clone()),
+                "{hole:?}"
+            );
+            let read = places(&tree, |role| {
+                !matches!(role, Role::NotCaptured | Role::Undecoded)
+            });
+            for (name, span) in &read {
+                let mut all = all.iter();
+                let is_real = all.any(|(real, at)| real == name && at.start == span.start);
+                assert!(is_real, "{name} at {span:?}, without {hole:?}");
+            }
+            if entries[0].1.start <= hole.start && hole.end <= entries[2].1.end {
+                for place in places(&whole, is_entry) {
+                    let is_hit = place.1.start < hole.end && hole.start < place.1.end;
+                    assert!(
+                        is_hit || read.contains(&place),
+                        "{place:?}, without {hole:?}"
+                    );
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn a_batch_in_the_value_of_a_record_is_not_the_next_one() {
+    let is_batch = |role| role == Role::Batch;
+    let inner = fetched(12, 2);
+    let (_, place) = &places(&with_holes(&inner, 12, &[]), is_batch)[2];
+    let holder = json!({"records": [{"value": crate::payload::hex(&inner[place.clone()])}]});
+    let plain = json!({"base_offset": 9, "records": [{"value": "61"}]});
+    for batches in [json!([holder]), json!([holder, plain])] {
+        let frame = fetch_response(12, &batches);
+        let real = places(&with_holes(&frame, 12, &[]), is_batch);
+        let at = real[0].1.start;
+        let tree = with_holes(&frame, 12, &[at + 4..at + 14, at + 20..at + 30]);
+        assert_eq!(places(&tree, is_batch), real[1..]);
+    }
+}
+
+#[test]
+fn a_lost_segment_hides_neither_other_records_nor_the_errors_behind_it() {
+    let frame = fetched(12, 2);
+    let records = places(&with_holes(&frame, 12, &[]), |role| role == Role::Record);
+    let at = records[5].1.start + 10;
+    let mut traffic = Traffic::new();
+    traffic.ask(1, "app", ("Fetch", 12), &json!({"MaxWaitMs": 500}));
+    traffic.send(1, Direction::Response, &frame[..at]);
+    traffic.lose(1, Direction::Response, 9);
+    traffic.send(1, Direction::Response, &frame[at + 9..]);
+    let row = &traffic.json(&["list"])[0];
+    assert_eq!(row["records"], 12);
+    assert_eq!(row["topics"], json!(["orders", "payments"]));
+    assert_eq!(row["errors"], json!(["NOT_LEADER_OR_FOLLOWER"]));
+    let run = kafscope(&["show", "--json", "-", "1"], traffic.file());
+    let shown: Json = serde_json::from_str(run.stdout.lines().nth(1).unwrap()).unwrap();
+    let batch = &shown["value"]["Responses"][0]["Partitions"][0]["Records"][1];
+    assert_eq!(batch["_not_captured"], 9);
+    let records = batch["records"].as_array().unwrap().iter();
+    let offsets: Vec<&Json> = records.map(|record| &record["offset"]).collect();
+    assert_eq!(offsets, [4, 6, 7]);
 }
