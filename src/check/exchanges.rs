@@ -143,6 +143,9 @@ fn unanswered(index: &Index, spans: &Spans, exchange: &Exchange, found: &mut Fin
             Severity::Note,
             "no answer; the capture holds no response at all",
         )
+    } else if may_want_none(index, exchange) {
+        let what = "no answer, and too little of the request was captured to be sure of its acks";
+        (Severity::Note, what)
     } else if is_lost {
         let what = "no answer in the capture, which lacks bytes from that broker";
         (Severity::Note, what)
@@ -169,6 +172,17 @@ fn unanswered(index: &Index, spans: &Spans, exchange: &Exchange, found: &mut Fin
     };
     let subject = api(exchange);
     found.add_one_of(severity, Kind::Unanswered, subject, place(exchange), what);
+}
+
+/// Whether it is a request to produce that is cut before its first topic, in front of which acks are.
+fn may_want_none(index: &Index, exchange: &Exchange) -> bool {
+    exchange
+        .api
+        .is_some_and(|(key, _)| ApiKey(key) == ApiKey::PRODUCE)
+        && exchange
+            .request
+            .is_some_and(|request| !request.is_whole() && request.ended.is_none())
+        && index.topics(exchange).next().is_none()
 }
 
 fn unexpected(index: &Index, spans: &Spans, exchange: &Exchange, found: &mut Findings) {

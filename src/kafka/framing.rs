@@ -12,7 +12,7 @@ use super::judge;
 use super::pairing::Pending;
 use super::standing;
 use super::swallowed::{self, Behind};
-use super::window::array;
+use super::window::{array, intact};
 use super::{Answers, Found, Frame, Side, Ticket, Window, answering, candidate, limits};
 
 /// Bytes that always hold the header of a request and the acks field of a produce request.
@@ -186,7 +186,7 @@ fn take(
         conversation.reached = window.met(at + had - 1);
     }
     let found = if is_malformed {
-        malformed(conversation, frame, window, ticket)
+        any_request(conversation, frame, window, ticket)
     } else if conversation.client == Some(side) {
         request(conversation, frame, window, ticket)
     } else {
@@ -318,11 +318,7 @@ fn can_be_one(
         return true;
     }
     let len = (frame_len as usize).min(head::MAX_HEAD);
-    let intact = match window.lost(at..at + len as u64) {
-        Some(hole) => (hole.start - at) as usize,
-        None => len,
-    };
-    match RequestHead::read(conversation.catalogue, window.bytes(at, intact), frame_len) {
+    match RequestHead::read(conversation.catalogue, intact(window, at, len), frame_len) {
         Some((head, plausible)) => is_believed(head, plausible),
         None => true,
     }
@@ -382,36 +378,20 @@ pub(super) fn ends_well(
     )
 }
 
-/// Notes a request whose header is wrong somewhere behind the correlation id, or in its numbers.
-fn malformed(
+/// Notes a request by what is there of its front, right or wrong; without a client id of which bytes
+/// are lost.
+fn any_request(
     conversation: &mut Conversation,
     frame: Frame,
     window: &mut impl Window,
     ticket: Ticket,
 ) -> Option<Found> {
-    let head = head_of(conversation, frame, window)?;
-    let bytes = window.bytes(frame.at, (frame.had as usize).min(REQUEST_HEAD));
-    Some(asked(conversation, frame, head, bytes, ticket))
-}
-
-/// The header of the request in a frame, without a client id of which bytes are lost.
-fn head_of(
-    conversation: &Conversation,
-    frame: Frame,
-    window: &mut impl Window,
-) -> Option<RequestHead> {
-    let at = frame.at;
-    let len = (frame.had as usize).min(head::MAX_HEAD);
-    let (mut head, _) =
-        RequestHead::read(conversation.catalogue, window.bytes(at, len), frame.len)?;
-    if let Some((from, len)) = head.client_id {
-        let end = u64::from(from) + u64::from(len);
-        let is_there = end <= u64::from(frame.had) && end <= u64::from(frame.len);
-        if !is_there || window.lost(at + u64::from(from)..at + end).is_some() {
-            head.client_id = None;
-        }
+    let bytes = intact(window, frame.at, (frame.had as usize).min(REQUEST_HEAD));
+    let (mut head, _) = RequestHead::read(conversation.catalogue, bytes, frame.len)?;
+    if head.client_id(bytes).is_none() {
+        head.client_id = None;
     }
-    Some(head)
+    Some(asked(conversation, frame, head, bytes, ticket))
 }
 
 fn request(
@@ -423,12 +403,11 @@ fn request(
     let at = frame.at;
     let whole = window.lost(at..frame.end()).is_none() && frame.had == frame.len;
     if conversation.tokens {
-        let bytes = window.bytes(at, frame.had as usize);
+        let bytes = intact(window, at, frame.had as usize);
         let head = RequestHead::read(conversation.catalogue, bytes, frame.len);
         let is_request = head.is_some_and(|(head, plausible)| {
             plausible == Plausible::Known
-                && whole
-                && judge::request_fits(conversation.catalogue, bytes, head)
+                && (!whole || judge::request_fits(conversation.catalogue, bytes, head))
         });
         if !is_request {
             let answered = bytes.get(4..6) != Some(&GSS_WRAP);
@@ -441,13 +420,7 @@ fn request(
         }
         conversation.tokens = false;
     }
-    let front = u64::from(head::FIXED_HEAD.min(frame.len));
-    if window.lost(at..at + front).is_some() || u64::from(frame.had) < front {
-        return None;
-    }
-    let head = head_of(conversation, frame, window)?;
-    let bytes = window.bytes(at, (frame.had as usize).min(REQUEST_HEAD));
-    Some(asked(conversation, frame, head, bytes, ticket))
+    any_request(conversation, frame, window, ticket)
 }
 
 /// Notes a request, of which `bytes` hold the front.

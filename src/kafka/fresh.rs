@@ -209,6 +209,7 @@ fn guess(conversation: &Conversation, side: Side, at: u64, window: &mut impl Win
         trusted: head.is_named() || plausible == Plausible::No && !is_blank,
         blank: is_blank,
     };
+    let is_initiator = conversation.hints.initiator == Some(side);
     let ended = closed || hole.is_some();
     match plausible {
         // A client that gets its header wrong does so from the first request on.
@@ -232,6 +233,7 @@ fn guess(conversation: &Conversation, side: Side, at: u64, window: &mut impl Win
         // Cut short: a client id that reads as a name is what is left to go by.
         Plausible::Known => match head.client_id {
             Some((_, len)) if len > 1 && there > at + u64::from(head.body_at) => Guess::Request,
+            _ if is_initiator && head.shows_name(window.bytes(at, len)) => Guess::Request,
             _ => perhaps,
         },
     }

@@ -40,6 +40,9 @@ pub(super) const MAX_HEAD: usize = 4 + 2 + 2 + 4 + 2 + limits::MAX_CLIENT_ID + 1
 /// Bytes in front of the client id.
 pub(super) const FIXED_HEAD: u32 = 4 + 2 + 2 + 4;
 
+/// Characters that make a name of which the end is not seen.
+const MIN_CUT_NAME: usize = 6;
+
 impl RequestHead {
     /// Reads the header at the start of a frame of which `bytes` are there; `None` if its fixed
     /// part is not.
@@ -115,6 +118,16 @@ impl RequestHead {
     /// Whether it gives the client a name, which may not have been captured.
     pub(super) fn is_named(self) -> bool {
         self.client_id.is_some_and(|(_, len)| len > 0)
+    }
+
+    /// Whether `front` has enough of the client id, which may be cut, for it to read as a name.
+    pub(super) fn shows_name(self, front: &[u8]) -> bool {
+        let there = self.client_id.and_then(|(from, len)| {
+            let there = front.get(from as usize..)?;
+            let there = there.get(..len as usize).unwrap_or(there);
+            (len as usize <= limits::MAX_CLIENT_ID).then_some(there)
+        });
+        there.is_some_and(|there| there.len() >= MIN_CUT_NAME && is_name(there))
     }
 
     /// The client id in the bytes of the frame.

@@ -33,3 +33,12 @@ pub(super) fn array<const N: usize>(window: &mut impl Window, at: u64) -> Option
     }
     window.bytes(at, N).first_chunk::<N>().copied()
 }
+
+/// The bytes from `at` on up to the first that is lost, at most `len`.
+pub(super) fn intact(window: &mut impl Window, at: u64, len: usize) -> &[u8] {
+    let hole = window.lost(at..at + len as u64);
+    window.bytes(
+        at,
+        hole.map_or(len, |hole| hole.start.saturating_sub(at) as usize),
+    )
+}

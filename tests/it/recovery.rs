@@ -2,6 +2,7 @@
 //! made here, so that every message's place in its stream is known.
 
 mod inside_records;
+mod snapped;
 
 use std::collections::{BTreeMap, BTreeSet};
 

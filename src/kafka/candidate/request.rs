@@ -53,6 +53,8 @@ struct Request {
     head: RequestHead,
     /// Its client has a name that can be one.
     is_named: bool,
+    /// It [shows a name](RequestHead::shows_name), though perhaps not to its end.
+    shows_name: bool,
     /// It has the name that the client had before.
     is_same: bool,
     /// Its name is seen to be too short to say anything.
@@ -121,6 +123,7 @@ impl Request {
             end,
             head,
             is_named,
+            shows_name: head.shows_name(bytes),
             is_same,
             has_front: there == end || len >= FRONT,
             is_obscure: is_odd
@@ -188,7 +191,13 @@ impl Request {
                 next_request(conversation, head.correlation_id, end, window) == Some(true)
             });
         let is_next = known && follows(conversation.last_asked, head.correlation_id);
-        let is_believed = known && self.is_same || self.is_named && ends_well || is_next;
+        let has_name = self.is_named || self.shows_name;
+        // Where responses have said who the client is, there is no name to compare it with yet.
+        let is_first = known && conversation.last_asked.is_none() && self.sense.is_sane();
+        let is_telling = self.has_topic() && self.sense.is_telling();
+        let is_believed = known && self.is_same
+            || has_name && (ends_well || !self.is_obscure && (is_first || is_telling))
+            || is_next;
         if self.starts_segment && is_believed {
             Opinion::Accept
         } else if self.starts_segment && !known && head.is_named() {

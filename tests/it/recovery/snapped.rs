@@ -1,0 +1,61 @@
+//! Packets that a snap length has cut in or near the headers of their messages.
+
+use super::*;
+
+const CLIENT: Option<&str> = Some("producer-of-orders-1");
+
+/// Bytes of IP and TCP in front of the payload.
+const HEADERS: usize = 40;
+
+#[test]
+fn what_is_cut_off_is_not_read_as_zeros() {
+    let mut talk = Talk::opened(CLIENT, [1, 2]);
+    for id in 1..4 {
+        talk.ask(&[talk.produce(id, -1)]);
+        talk.answer(&[produce(id)]);
+    }
+    for len in 20..46 {
+        let all = exchanges(capture(&talk.packets, HEADERS + len));
+        let statuses: Vec<Status> = all.iter().map(|exchange| exchange.status).collect();
+        assert_eq!(statuses, [Status::Answered; 3], "{len}");
+    }
+}
+
+#[test]
+fn the_front_of_a_name_tells_requests_that_nobody_answers() {
+    for mut talk in [Talk::opened(CLIENT, [1, 2]), Talk::new(CLIENT, [1, 2])] {
+        for id in 1..6 {
+            talk.ask(&[talk.produce(id, 0)]);
+        }
+        let all: Vec<&Packet> = talk.packets.iter().collect();
+        for len in 20..46 {
+            assert_eq!(found(&talk, &all, HEADERS + len).len(), 5, "{len}");
+        }
+    }
+}
+
+#[test]
+fn requests_are_found_where_responses_came_first() {
+    let mut talk = Talk::new(CLIENT, [1, 2]);
+    (1..8).for_each(|id| talk.answer(&[metadata(id)]));
+    talk.ask(&[talk.heartbeat(8), talk.heartbeat(9)]);
+    talk.answer(&[heartbeat(8)]);
+    let all = exchanges(capture(&talk.packets, HEADERS + metadata(1).len()));
+    assert_eq!((all.len(), all[7].status), (8, Status::Answered));
+}
+
+#[test]
+fn a_cut_request_behind_a_login_is_no_token() {
+    let mut talk = Talk::opened(CLIENT, [1, 2]);
+    talk.ask(&[talk.request(17, 0, 1, b"\0\x05PLAIN")]);
+    talk.answer(&[frame(&[b"\0\0\0\x01\0\0\0\0\0\x01\0\x05PLAIN"])]);
+    talk.packet(true, ACK, &frame(&[b"\0alice\0secret"]));
+    talk.packet(false, ACK, &frame(&[]));
+    talk.ask(&[talk.heartbeat(2)]);
+    talk.answer(&[heartbeat(2)]);
+    let all = exchanges(capture(&talk.packets, HEADERS + 44));
+    assert_eq!(
+        (all[2].api, all[2].status),
+        (Some((12, 0)), Status::Answered)
+    );
+}
