@@ -131,6 +131,27 @@ fn begins_batch(front: &[u8], len: usize) -> Option<bool> {
     )
 }
 
+/// The same of the first message of a set of magic 0 or 1: its size is that of its key and value.
+fn begins_message(front: &[u8], len: usize) -> Option<bool> {
+    let mut cursor = Cursor::new(front, BufferId::FRAME);
+    let offset = cursor.i64().ok()?;
+    let end = cursor.u32().ok()? as usize + cursor.at();
+    let crc = cursor.u32().ok()?;
+    let magic = cursor.u8().ok().filter(|&magic| magic < 2)?;
+    let attributes = cursor.u8().ok()?;
+    let _timestamp = cursor.take(8 * usize::from(magic)).ok()?;
+    let key_len = cursor.i32().ok()?.max(0) as usize;
+    let _key = cursor.take(key_len).ok()?;
+    let value_len = cursor.i32().ok()?.max(0) as usize;
+    Some(
+        (-1..1 << 48).contains(&offset)
+            && crc != 0
+            && attributes < 0x10
+            && cursor.at() + value_len == end
+            && end <= len,
+    )
+}
+
 impl Surveyor for Sense {
     fn topic(&mut self, name: &[u8]) -> Option<()> {
         self.string(name);
@@ -164,7 +185,8 @@ impl Surveyor for Sense {
     }
 
     fn cut_records(&mut self, front: &[u8], len: usize) {
-        self.has_batch |= begins_batch(front, len) == Some(true);
+        self.has_batch |=
+            begins_batch(front, len) == Some(true) || begins_message(front, len) == Some(true);
     }
 
     fn unknown_tag(&mut self, len: usize) {

@@ -59,3 +59,13 @@ fn a_cut_request_behind_a_login_is_no_token() {
         (Some((12, 0)), Status::Answered)
     );
 }
+
+#[test]
+fn responses_alone_are_known_by_the_front_of_a_message_set() {
+    let message = b"\0\0\0\0\0\0\0\x07\0\0\x01\x0e\xc1\xc2\xc3\xc4\0\0\xff\xff\xff\xff\0\0\x01\0";
+    let mut response = fetch(5, message.len() + 256);
+    response[42..][..message.len()].copy_from_slice(message);
+    let mut talk = Talk::new(CLIENT, [1, 2]);
+    talk.answer(&[response]);
+    assert_eq!(found(&talk, &[&talk.packets[0]], HEADERS + 100).len(), 1);
+}
