@@ -87,7 +87,11 @@ impl Queue {
     ) -> usize {
         let Runs { runs, bytes } = &mut **self.0.get_or_insert_default();
         let before = runs.len();
-        let mut idx = runs.partition_point(|other| other.end() <= run.at);
+        let mut idx = match runs.back() {
+            // Most go behind all others.
+            Some(last) if last.end() <= run.at => runs.len(),
+            _ => runs.partition_point(|other| other.end() <= run.at),
+        };
         let mut from = run.at;
         while from < run.end() {
             let next = runs.get(idx).copied();

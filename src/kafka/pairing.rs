@@ -51,6 +51,12 @@ impl Pending {
         }
     }
 
+    /// Whether a response with this correlation id at `at` is what it waits for.
+    #[inline(always)]
+    fn awaits(&self, correlation_id: i32, at: u64) -> bool {
+        self.is_awaited() && self.correlation_id == correlation_id && self.since <= at
+    }
+
     fn is_awaited(&self) -> bool {
         self.asked.is_some() && !self.unasked && !self.passed
     }
@@ -207,9 +213,7 @@ impl Queue {
     /// Takes out the request that a response with this correlation id at `at` answers.
     #[inline(always)]
     pub(super) fn take(&mut self, correlation_id: i32, at: u64) -> Option<Pending> {
-        let is_its_turn = |first: &Pending| {
-            first.is_awaited() && first.correlation_id == correlation_id && first.since <= at
-        };
+        let is_its_turn = |first: &Pending| first.awaits(correlation_id, at);
         if self.waiting.front().is_some_and(is_its_turn) && self.waiting.capacity() <= KEPT {
             return self.waiting.pop_front();
         }
@@ -271,6 +275,16 @@ impl Queue {
     }
 
     fn position(&self, correlation_id: i32, at: u64) -> Option<usize> {
+        // Those whose responses were lost gather in front, by the thousand.
+        let next = self.waiting.partition_point(|pending| pending.overtaken);
+        if !self.repeats
+            && self
+                .waiting
+                .get(next)
+                .is_some_and(|next| next.awaits(correlation_id, at))
+        {
+            return Some(next);
+        }
         let (mut passed, mut unasked) = (None, None);
         for (idx, pending) in self.waiting.iter().enumerate() {
             let is_it = pending.asked.is_some() && pending.correlation_id == correlation_id;
