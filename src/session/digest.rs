@@ -125,6 +125,7 @@ impl Digest {
         if !self.survey(body, Direction::Response, facts) {
             let mut sink = self.picker(facts);
             response(catalogue, framing(frame), frame, api, version, &mut sink);
+            doubt_throttle(facts);
         }
     }
 
@@ -165,6 +166,7 @@ impl Summariser for Digest {
             Direction::Request => request(catalogue, cut, frame, sink),
             Direction::Response => response(catalogue, cut, frame, ApiKey(api_key), version, sink),
         };
+        doubt_throttle(facts);
         self.learn(facts);
     }
 
@@ -224,6 +226,13 @@ impl Summariser for Digest {
             // What may be is not told as what is.
             facts.keep_topics_and_errors();
         }
+    }
+}
+
+/// In a response that does not fit its definition the time may have been read from any other field.
+fn doubt_throttle(facts: &mut Facts) {
+    if facts.problems > 0 {
+        facts.throttle_ms = 0;
     }
 }
 

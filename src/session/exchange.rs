@@ -155,7 +155,7 @@ pub struct Message {
     pub destination: Endpoint,
     /// When its first byte was captured, nanoseconds since 1970-01-01 UTC.
     pub time: i64,
-    /// When its last byte was captured.
+    /// When the last of its bytes to come was captured, which a retransmission may have brought.
     pub last_time: i64,
     /// The packet with its first byte; counts from 1.
     pub packet: u64,

@@ -67,7 +67,7 @@ impl Extent {
                 let seq = part.seq.wrapping_add((from - part.at) as u32);
                 extent.seq = seq.wrapping_sub(back as u32);
                 extent.packet = u32::try_from(piece.packet).unwrap_or(u32::MAX);
-                extent.time = piece.time;
+                (extent.time, extent.last_time) = (piece.time, piece.time);
                 is_single = back == 0;
                 extent.place = if back == 0 { place } else { piece.record };
                 extent.last = if back == 0 { piece.record } else { end };
@@ -82,7 +82,8 @@ impl Extent {
                 extent.place = extent.place.min(piece.record);
                 extent.last = extent.last.max(end);
             }
-            extent.last_time = piece.time;
+            // What fills a hole completes the message, wherever in it that is.
+            extent.last_time = piece.time.max(extent.last_time);
             extent.captured += (to - from) as u32;
             n_pieces += 1;
         }

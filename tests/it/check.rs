@@ -465,3 +465,19 @@ fn real_captures_have_the_findings_that_they_were_made_for() {
         ["warning unexpected-response", "note error-response"]
     );
 }
+
+#[test]
+fn a_malformed_response_states_no_throttle_time() {
+    let mut traffic = Traffic::new();
+    traffic.ask(1, "app", ("Heartbeat", 1), &json!({"GroupId": "group"}));
+    traffic.send(
+        1,
+        Direction::Response,
+        b"\0\0\0\x0c\0\0\0\x01\0\x1b\0\0\0\0\0\0",
+    );
+    let row = &traffic.json(&["list"])[0];
+    assert!(
+        row["status"] == "answered" && row["throttle_ms"].is_null(),
+        "{row}"
+    );
+}

@@ -606,3 +606,16 @@ fn the_last_token_of_kerberos_expects_no_answer() {
         ["answered", "answered", "no-response-expected", "answered"]
     );
 }
+
+#[test]
+fn a_message_is_complete_when_its_last_hole_is_filled() {
+    let mut talk = Talk::opened(Some("app"), [1, 2]);
+    talk.write(true, &[talk.heartbeat(1)], 12);
+    talk.write(false, &[heartbeat(1)], 4);
+    // Three segments each, a millisecond apart; those in the middle come last.
+    talk.packets.swap(3, 4);
+    talk.packets.swap(6, 7);
+    let exchange = exchanges(capture(&talk.packets, 2000))[0];
+    assert_eq!(exchange.latency(), Some(1_000_000));
+    assert_eq!(exchange.latency_to_last(), Some(3_000_000));
+}
