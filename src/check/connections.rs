@@ -33,6 +33,13 @@ pub(super) fn check(index: &Index, found: &mut Findings) {
         let Some((server, client)) = ends.into_iter().find(|(end, _)| speaks(*end)) else {
             continue;
         };
+        let is_all_there = connection.from_start
+            && connection.counts.a.lost == 0
+            && connection.counts.a.packets > 0;
+        if protocol == Protocol::Unknown && !is_all_there {
+            undetermined(client, n, found);
+            continue;
+        }
         let what = match protocol {
             Protocol::Unknown => "something else than Kafka".to_owned(),
             protocol => protocol.to_string(),
@@ -66,6 +73,23 @@ pub(super) fn check(index: &Index, found: &mut Findings) {
             });
         }
     }
+}
+
+/// The middle of a long message looks like no protocol at all.
+fn undetermined(client: Endpoint, n: u32, found: &mut Findings) {
+    let occurrence = Occurrence {
+        connection: Some(n),
+        detail: format!("no message was found between {client} and a broker"),
+        ..Occurrence::default()
+    };
+    let what = "no message was found in what was captured of a connection to a broker";
+    found.add_one_of(
+        Severity::Note,
+        Kind::GivenUp,
+        client.addr.to_string(),
+        occurrence,
+        what,
+    );
 }
 
 /// Connections of which the same is to be said.

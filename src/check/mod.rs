@@ -38,11 +38,11 @@ pub struct Options {
     pub slow: Option<i64>,
 }
 
-/// Everything that is wrong with the exchanges that `keep` lets through, and with the capture that
-/// they are from; the worst first.
+/// Everything that is wrong with the exchanges that `keep` lets through, with their connections, and
+/// with the capture that they are from; the worst first.
 pub fn check(session: &Session, index: &Index, keep: Keep<'_>, options: Options) -> Vec<Finding> {
     let mut found = findings::Findings::new(options.extent);
-    notes::check(index, &mut found);
+    notes::check(index, keep, &mut found);
     connections::check(index, &mut found);
     proxied::check(index, &mut found);
     messages::check(session, index, keep, &mut found);

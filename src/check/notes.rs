@@ -1,15 +1,20 @@
 //! What indexing noted: damaged inputs, lost bytes, retransmissions that contradict each other.
 
-use std::borrow::Cow;
+use std::{borrow::Cow, collections::HashSet};
 
 use super::{
     Severity,
     findings::{Findings, Kind, Occurrence},
 };
-use crate::session::{Index, Lost, Note, Subject, Trouble};
+use crate::{
+    session::{Index, Lost, Note, Subject, Trouble},
+    stats::Keep,
+};
 
-pub(super) fn check(index: &Index, found: &mut Findings) {
-    for note in index.notes() {
+pub(super) fn check(index: &Index, keep: Keep<'_>, found: &mut Findings) {
+    let left_out = left_out(index, keep);
+    let is_wanted = |note: &&Note| note.connection.is_none_or(|n| !left_out.contains(&n));
+    for note in index.notes().iter().filter(is_wanted) {
         let text = words(note);
         let What {
             severity,
@@ -35,6 +40,26 @@ pub(super) fn check(index: &Index, found: &mut Findings) {
             detail,
         );
     }
+}
+
+/// Connections with notes that have exchanges, of which `keep` lets none through.
+fn left_out(index: &Index, keep: Keep<'_>) -> HashSet<u32> {
+    let noted = index.notes().iter().filter_map(|note| note.connection);
+    let has_exchanges = |&n: &u32| {
+        index
+            .connection(n)
+            .is_some_and(|found| found.n_exchanges > 0)
+    };
+    let mut left_out: HashSet<u32> = noted.filter(has_exchanges).collect();
+    let mut exchanges = index.exchanges();
+    while !left_out.is_empty()
+        && let Some(exchange) = exchanges.next()
+    {
+        if left_out.contains(&exchange.connection) && keep(&exchange) {
+            left_out.remove(&exchange.connection);
+        }
+    }
+    left_out
 }
 
 /// What a note says, without what stands beside it in a finding: its connection, its input.

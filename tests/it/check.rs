@@ -481,3 +481,40 @@ fn a_malformed_response_states_no_throttle_time() {
         "{row}"
     );
 }
+
+/// Two connections with two heartbeats each, between which the second has lost bytes.
+fn with_a_loss() -> Traffic {
+    let mut traffic = Traffic::new();
+    let beat = |traffic: &mut Traffic, connection| {
+        let request = json!({"GroupId": "group"});
+        traffic.exchange(connection, "app", ("Heartbeat", 4), &request, &json!({}));
+    };
+    for connection in [1, 1, 2] {
+        beat(&mut traffic, connection);
+    }
+    traffic.lose(2, Direction::Request, 40);
+    beat(&mut traffic, 2);
+    traffic
+}
+
+#[test]
+fn a_filter_leaves_out_the_gaps_of_other_connections() {
+    let status = |filter| with_a_loss().run(&["check", "--filter", filter]).status;
+    assert_eq!(
+        (status("connection == 1"), status("connection == 2")),
+        (0, 1)
+    );
+}
+
+#[test]
+fn the_end_of_a_message_is_no_other_protocol() {
+    let mut traffic = with_a_loss();
+    traffic.send(3, Direction::Request, b"");
+    traffic.lose(3, Direction::Request, 1400);
+    traffic.send(3, Direction::Request, &[b'x'; 500]);
+    let said = traffic.run(&["check"]).stdout;
+    assert!(
+        said.contains("no message was found") && !said.contains("not-kafka"),
+        "{said}"
+    );
+}
