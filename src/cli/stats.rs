@@ -17,7 +17,8 @@ use crate::{
     },
     session::{Exchange, Index, Session},
     stats::{
-        By, Encrypted, Group, Keep, Sort, Transactions, encrypted, groups, stats, transactions,
+        By, Encrypted, Group, Keep, Sort, Transactions, encrypted, groups, stats, timeline_caveat,
+        transactions,
     },
 };
 
@@ -70,6 +71,11 @@ pub(super) fn run(args: &StatsArgs, output: &mut Output) -> anyhow::Result<Outco
         ));
         return Ok(Outcome::Nothing);
     }
+    if (args.groups || args.transactions)
+        && let Some(caveat) = timeline_caveat(&index, &keep)
+    {
+        output.remark(&caveat);
+    }
     if args.groups {
         return group_timelines(args, &groups(&session, &index, &keep), output);
     }
@@ -107,7 +113,7 @@ fn group_timelines(
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
     if groups.is_empty() {
-        output.remark("no request about a group in the capture");
+        output.remark("no request about a group in the capture that can be read");
         return Ok(Outcome::Nothing);
     }
     let (palette, marks) = (output.palette(), screen::marks());

@@ -205,6 +205,11 @@ impl Message {
         self.place.number().is_none() && (self.last.number().is_some() || self.last < self.place)
     }
 
+    /// Whether it begins where an earlier message of the same stream ends.
+    pub fn follows(&self, before: &Message) -> bool {
+        self.seq == before.seq.wrapping_add(before.size)
+    }
+
     /// Whether the capture holds all of it.
     pub fn is_whole(&self) -> bool {
         self.captured == self.size

@@ -50,6 +50,11 @@ impl Fields {
         found.map(|(_, field)| field)
     }
 
+    /// Whether the bytes reach to a field.
+    pub(super) fn has(&self, name: &str) -> bool {
+        self.get(name).is_some()
+    }
+
     /// An integer of any width.
     pub(super) fn int(&self, name: &str) -> Option<i64> {
         match self.get(name)? {

@@ -14,6 +14,7 @@ mod failure;
 mod fields;
 mod groups;
 mod latency;
+mod legible;
 mod partitions;
 mod rate;
 mod segment;
@@ -28,6 +29,7 @@ pub use groups::{
     Assigned, Coordinator, Epoch, Event, Group, GroupKind, Member, Share, Task, What, groups,
 };
 pub use latency::{EXACT, Latencies, Quantiles};
+pub use legible::timeline_caveat;
 pub use segment::{CodecShare, SegmentStats, segment_stats};
 pub use software::{Software, software};
 pub use table::{By, Key, Row, Sort, Stats, Table, stats};

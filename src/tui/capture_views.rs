@@ -17,7 +17,7 @@ use crate::{
         findings_text, group_text, stats_lines, transactions_text,
     },
     session::{Error, Exchange, Index, Session},
-    stats::{By, Keep, Sort, encrypted, groups, stats, transactions},
+    stats::{By, Keep, Sort, encrypted, groups, stats, timeline_caveat, transactions},
 };
 
 /// Remarks on the capture that are shown.
@@ -143,8 +143,14 @@ fn written(write: impl FnOnce(&mut String) -> fmt::Result) -> String {
     text
 }
 
+/// What a timeline lacks, above it.
+fn caveat(out: &mut impl fmt::Write, index: &Index, keep: Keep<'_>) -> fmt::Result {
+    timeline_caveat(index, keep).map_or(Ok(()), |caveat| writeln!(out, "{caveat}\n"))
+}
+
 fn all_groups(session: &Session, index: &Index, keep: Keep<'_>, of: &str) -> Text {
     let text = written(|out| {
+        caveat(out, index, keep)?;
         for group in groups(session, index, keep) {
             // The view scrolls sideways.
             let (marks, extent) = (Marks::Unicode, Extent::All);
@@ -158,8 +164,10 @@ fn all_groups(session: &Session, index: &Index, keep: Keep<'_>, of: &str) -> Tex
 
 fn all_transactions(session: &Session, index: &Index, keep: Keep<'_>, of: &str) -> Text {
     let found = transactions(session, index, keep);
-    let text =
-        written(|out| transactions_text(out, &found, Palette::Ansi, Marks::Unicode, Extent::All));
+    let text = written(|out| {
+        caveat(out, index, keep)?;
+        transactions_text(out, &found, Palette::Ansi, Marks::Unicode, Extent::All)
+    });
     Text::new(format!("transactions and producers{of}"), &text)
 }
 

@@ -524,3 +524,57 @@ fn sequences_of_an_idempotent_producer_are_followed() {
     let run = Traffic::new();
     assert_eq!(run.run(&["stats", "--groups"]).status, 1);
 }
+
+#[test]
+fn records_whose_commit_is_not_captured_are_not_aborted_with_the_next() {
+    let commits: [fn(&mut Traffic) -> i16; 4] = [
+        |traffic| {
+            traffic.n_cut = 2;
+            ends(traffic, 0, true, 0);
+            traffic.n_cut = 0;
+            0
+        },
+        |traffic| {
+            traffic.lose(1, Direction::Request, 30);
+            traffic.answer_unheard(1, ("EndTxn", 3), &json!({}));
+            0
+        },
+        |traffic| {
+            traffic.lose(1, Direction::Request, 30);
+            traffic.lose(1, Direction::Response, 16);
+            0
+        },
+        // Only the next epoch tells of it.
+        |_| 1,
+    ];
+    for (nth, commit) in commits.into_iter().enumerate() {
+        let mut traffic = Traffic::new();
+        adds(&mut traffic, 0, 0);
+        writes(&mut traffic, Some("t"), (9, 0), 0, 2, 0);
+        let epoch = commit(&mut traffic);
+        adds(&mut traffic, epoch, 0);
+        writes(&mut traffic, Some("t"), (9, epoch), 2, 3, 0);
+        ends(&mut traffic, epoch, false, 0);
+        let lines = traffic.json(&["stats", "--transactions"]);
+        let all = lines[0]["transactions"].as_array().unwrap().iter();
+        let told: Json = all
+            .map(|one| json!([one["outcome"], one["records"]]))
+            .collect();
+        assert_eq!(told, json!([["unknown", 2], ["aborted", 3]]), "{nth}");
+    }
+}
+
+#[test]
+fn cut_requests_make_no_groups_and_generations() {
+    for n_cut in 1..18 {
+        let mut traffic = classic();
+        let whole = traffic.run(&["stats", "--groups"]);
+        traffic.n_cut = n_cut;
+        beats(&mut traffic, 1, 2, "a-member", 0);
+        traffic.n_cut = n_cut.max(7);
+        syncs(&mut traffic, 1, 2, "a-member", &[0]);
+        let cut = traffic.run(&["stats", "--groups"]);
+        assert_eq!(cut.stdout, whole.stdout);
+        assert!(cut.stderr.contains("missing in 2 of"), "{}", cut.stderr);
+    }
+}

@@ -19,6 +19,8 @@ pub(crate) struct Traffic {
     /// The next sequence numbers of client and server, by connection.
     next: HashMap<u8, [u32; 2]>,
     n_requests: i32,
+    /// Bytes that are cut off the payload of each request.
+    pub(crate) n_cut: usize,
 }
 
 /// What a packet is for.
@@ -49,6 +51,7 @@ impl Traffic {
             now: START,
             next: HashMap::new(),
             n_requests: 0,
+            n_cut: 0,
         }
     }
 
@@ -185,8 +188,11 @@ impl Traffic {
         let mut packet = Vec::new();
         tcp.write(&mut packet, payload).unwrap();
         let len = packet.len() as u32;
+        if direction == Direction::Request {
+            packet.truncate(packet.len() - self.n_cut.min(payload.len()));
+        }
         let time = [self.now / 1_000_000, self.now % 1_000_000];
-        for word in [time[0] as u32, time[1] as u32, len, len] {
+        for word in [time[0] as u32, time[1] as u32, packet.len() as u32, len] {
             self.file.extend(word.to_le_bytes());
         }
         self.file.extend(packet);

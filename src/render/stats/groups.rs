@@ -61,7 +61,7 @@ pub fn group_text(
 
 fn summary(group: &Group) -> String {
     let kind = match (group.kind, &group.protocol_type) {
-        (None, _) => "nobody joins it in the capture".to_owned(),
+        (None, _) => "nobody is seen to join it".to_owned(),
         (Some(GroupKind::Classic), Some(ty)) => format!("classic ({})", escape_str(ty)),
         (Some(kind), _) => format!("{} group", kind.name()),
     };

@@ -73,7 +73,9 @@ fn timeline(
     for (at, transaction) in id.transactions.iter().enumerate() {
         let style = match transaction.outcome {
             Outcome::Fenced => palette.severity(Severity::Error),
-            Outcome::Replaced | Outcome::Ending => palette.severity(Severity::Warning),
+            Outcome::Replaced | Outcome::Ending | Outcome::Unknown => {
+                palette.severity(Severity::Warning)
+            }
             _ => Palette::Plain.dim(),
         };
         writeln!(
@@ -130,6 +132,9 @@ fn cut(out: &mut impl Write, marks: Marks, more: usize) -> fmt::Result {
 
 fn about(transaction: &Transaction) -> String {
     let mut text = String::new();
+    if transaction.outcome == Outcome::Unknown {
+        text.push_str(" (its end may be in what was not captured)");
+    }
     match (transaction.duration(), transaction.begun) {
         (Some(nanos), _) => {
             let _ = write!(text, " after {}", duration(nanos));
@@ -137,7 +142,7 @@ fn about(transaction: &Transaction) -> String {
         (None, Some(begun)) => {
             let _ = write!(text, ", begun at {}", time_of_day(begun));
         }
-        (None, None) => text.push_str(", begun before the capture, or without anything in it"),
+        (None, None) => text.push_str(", its beginning not known, or without anything in it"),
     }
     let _ = write!(
         text,

@@ -79,7 +79,7 @@ pub(super) fn join(record: &mut Record<'_>, exchange: &Exchange) {
         epoch.leader = leader.or(epoch.leader);
         epoch.protocol = owned(response.text("ProtocolName")).or(epoch.protocol.take());
         epoch.asked = epoch.asked.into_iter().chain(asked).min();
-        epoch.is_complete |= !listed.is_empty();
+        epoch.is_complete |= !listed.is_empty() && message.is_whole();
         for member in listed.into_iter().chain(member) {
             if !epoch.members.contains(&member) {
                 epoch.members.push(member);

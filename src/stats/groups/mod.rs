@@ -14,7 +14,7 @@ mod silence;
 
 use std::net::IpAddr;
 
-use super::{Failure, Keep};
+use super::{Failure, Keep, legible::legible};
 use crate::{
     schema::ApiKey,
     session::{Endpoint, Index, Session},
@@ -92,6 +92,8 @@ pub struct Member {
     pub last: i64,
     /// When it left.
     pub left: Option<i64>,
+    /// The capture lacks bytes of its last connection, so that its silence proves nothing.
+    pub(super) has_gaps: bool,
     /// The epoch that it last got.
     pub(super) epoch: Option<i64>,
     /// Its last event, to which a repeated error is added.
@@ -206,7 +208,8 @@ impl Group {
 /// The groups of a capture, those first that were first seen.
 pub fn groups(session: &Session, index: &Index, keep: Keep<'_>) -> Vec<Group> {
     let mut record = record::Record::new(session, index);
-    for exchange in index.exchanges_by_time().filter(|exchange| keep(exchange)) {
+    let kept = index.exchanges_by_time().filter(|exchange| keep(exchange));
+    for exchange in kept.filter_map(|exchange| legible(session, &exchange)) {
         let Some((key, _)) = exchange.api else {
             continue;
         };

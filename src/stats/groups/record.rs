@@ -102,6 +102,8 @@ impl<'s> Record<'s> {
             member.client_id = Some(index.name(client_id).into());
         }
         member.host = connection.map(|connection| connection.client.addr);
+        member.has_gaps =
+            connection.is_some_and(|ends| ends.counts.a.lost + ends.counts.b.lost > 0);
         let time = exchange
             .request
             .map_or(exchange.time(), |request| request.time);

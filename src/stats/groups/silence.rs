@@ -17,7 +17,11 @@ pub(super) fn note(group: &mut Group) {
         Some(_) => by_heartbeats(group),
         None => Vec::new(),
     };
-    group.events.extend(found);
+    let is_proved = |event: &Event| {
+        let member = event.member.and_then(|at| group.members.get(at));
+        member.is_some_and(|member| !member.has_gaps)
+    };
+    group.events.extend(found.into_iter().filter(is_proved));
 }
 
 /// A member that is in a generation and not in the next one, as the leader was told, and did not

@@ -9,6 +9,7 @@
 //! producer keeps its epoch. The first one of the capture is taken as it is, and one that the broker
 //! refused is not counted.
 
+mod losses;
 mod markers;
 mod produce;
 mod record;
@@ -17,7 +18,7 @@ mod sequences;
 
 use std::collections::BTreeSet;
 
-use super::{Failure, Keep};
+use super::{Failure, Keep, legible::legible};
 use crate::{
     schema::ApiKey,
     session::{Index, Session},
@@ -46,6 +47,8 @@ pub struct Transactional {
     pub events: Vec<Event>,
     /// Index of the one that is open.
     pub(super) open: Option<usize>,
+    /// The connection on which its coordinator was asked last.
+    pub(super) coordinator: Option<u32>,
 }
 
 /// A transaction.
@@ -83,6 +86,8 @@ pub enum Outcome {
     Fenced,
     /// The same transactional id was initialised again, which aborts what was open.
     Replaced,
+    /// Its end may be among what was not captured. What follows counts as another one.
+    Unknown,
 }
 
 impl Outcome {
@@ -95,6 +100,28 @@ impl Outcome {
             Outcome::Aborted => "aborted",
             Outcome::Fenced => "fenced",
             Outcome::Replaced => "replaced",
+            Outcome::Unknown => "unknown",
+        }
+    }
+}
+
+impl Transactional {
+    /// Leaves the open transaction, whose end is not in the capture.
+    fn lose_end(&mut self) {
+        let open = self
+            .open
+            .take()
+            .and_then(|open| self.transactions.get_mut(open));
+        if let Some(transaction) = open.filter(|open| open.outcome == Outcome::Open) {
+            transaction.outcome = Outcome::Unknown;
+        }
+    }
+
+    /// Does so if that is of an earlier epoch: with KIP-890 each transaction has its own.
+    fn reach_epoch(&mut self, (producer_id, epoch): record::Whose) {
+        let open = self.open.and_then(|open| self.transactions.get(open));
+        if open.is_some_and(|open| open.producer_id == producer_id && open.epoch < epoch) {
+            self.lose_end();
         }
     }
 }
@@ -176,11 +203,19 @@ pub struct Producer {
 /// The transactions of a capture.
 pub fn transactions(session: &Session, index: &Index, keep: Keep<'_>) -> Transactions {
     let mut record = record::Record::new(session, index);
-    for exchange in index.exchanges_by_time().filter(|exchange| keep(exchange)) {
-        let Some((key, _)) = exchange.api else {
+    let mut losses = losses::Losses::default();
+    for exchange in index.exchanges_by_time() {
+        let api = exchange.api.and_then(|(key, _)| ApiKey(key).name());
+        let legible = legible(session, &exchange);
+        if losses.may_hide_end(&exchange)
+            || legible.is_none() && matches!(api, Some("EndTxn" | "InitProducerId"))
+        {
+            record.lose_ends(exchange.connection);
+        }
+        let Some(exchange) = legible.filter(|_| keep(&exchange)) else {
             continue;
         };
-        match ApiKey(key).name().unwrap_or_default() {
+        match api.unwrap_or_default() {
             "Produce" => produce::produce(&mut record, &exchange),
             "InitProducerId" => requests::init_producer_id(&mut record, &exchange),
             "AddPartitionsToTxn" => requests::add_partitions(&mut record, &exchange),

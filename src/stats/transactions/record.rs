@@ -8,6 +8,7 @@ use std::{
 use super::{Event, Outcome, Producer, Transaction, Transactional, Transactions, What};
 use crate::{
     explain::Cluster,
+    schema::ApiKey,
     session::{Exchange, Index, Session},
     stats::{Failure, fields::Fields, partitions::topic_name},
 };
@@ -26,6 +27,8 @@ pub(super) struct Record<'s> {
     found: Transactions,
     by_id: HashMap<Box<str>, usize>,
     by_producer: HashMap<i64, usize>,
+    /// The ids whose coordinator is asked on a connection, and that were named since its last loss.
+    by_coordinator: HashMap<u32, BTreeSet<usize>>,
     /// Topic, partition and offset of markers that were fetched, as often as it was.
     pub(super) markers: HashSet<(Box<str>, i32, i64)>,
     /// Where in `sequences` of a producer those of a partition in an epoch are.
@@ -41,6 +44,7 @@ impl<'s> Record<'s> {
             found: Transactions::default(),
             by_id: HashMap::new(),
             by_producer: HashMap::new(),
+            by_coordinator: HashMap::new(),
             markers: HashSet::new(),
             sequences: HashMap::new(),
         }
@@ -73,7 +77,36 @@ impl<'s> Record<'s> {
         if let (Some(found), Some(client)) = (self.found.ids.get_mut(at), exchange.client_id) {
             found.clients.insert(index.name(client).into());
         }
+        let api = exchange.api.and_then(|(key, _)| ApiKey(key).name());
+        // These go to other brokers, and AddPartitionsToTxn comes from them from version 4 on.
+        let is_elsewhere = match (api, exchange.api) {
+            (Some("AddPartitionsToTxn"), Some((_, version))) => version >= 4,
+            _ => matches!(api, Some("Produce" | "TxnOffsetCommit")),
+        };
+        if let Some(found) = self.found.ids.get_mut(at) {
+            if !is_elsewhere {
+                found.coordinator = Some(exchange.connection);
+            }
+            if let Some(connection) = found.coordinator {
+                self.by_coordinator
+                    .entry(connection)
+                    .or_default()
+                    .insert(at);
+            }
+        }
         at
+    }
+
+    /// A request on this connection that is not known may have ended transactions.
+    pub(super) fn lose_ends(&mut self, connection: u32) {
+        for at in self.by_coordinator.remove(&connection).unwrap_or_default() {
+            if let Some(found) = self
+                .of(at)
+                .filter(|found| found.coordinator == Some(connection))
+            {
+                found.lose_end();
+            }
+        }
     }
 
     pub(super) fn of(&mut self, id: usize) -> Option<&mut Transactional> {
@@ -141,6 +174,7 @@ impl<'s> Record<'s> {
         exchange: &Exchange,
     ) -> Option<usize> {
         let found = self.found.ids.get_mut(id)?;
+        found.reach_epoch((producer_id, epoch));
         // What somebody asked to end is over, though the capture lacks the answer.
         let open = found.open.filter(|&open| {
             let transaction = found.transactions.get(open);

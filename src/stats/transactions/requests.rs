@@ -176,7 +176,9 @@ pub(super) fn end(record: &mut Record<'_>, exchange: &Exchange) {
     let Some((request, response, id, whose)) = granted(record, exchange) else {
         return;
     };
-    let commits = request.flag("Committed") == Some(true);
+    let Some(commits) = request.flag("Committed") else {
+        return record.lose_ends(exchange.connection);
+    };
     let outcome = match (&response, commits) {
         (None, _) => Outcome::Ending,
         (Some(_), true) => Outcome::Committed,
@@ -214,6 +216,7 @@ fn ending(
     outcome: Outcome,
 ) -> Option<usize> {
     let found = record.of(id)?;
+    found.reach_epoch(whose);
     if found.open.is_some() {
         return found.open;
     }
