@@ -44,6 +44,11 @@ pub enum Error {
     /// Files beside captures.
     #[error("{name}: {}", left_out(*n_others))]
     Others { name: String, n_others: usize },
+    /// It was taken for an earlier file of a rotation, and is none.
+    #[error(
+        "{name} has grown by {n_unread} bytes after another file seemed to succeed it; files that are named one by one are followed side by side"
+    )]
+    Outgrown { name: String, n_unread: u64 },
     /// It is a directory.
     #[error("{name} is a directory, expected a capture file")]
     Directory { name: String },

@@ -119,6 +119,17 @@ impl Finder {
         Ok(found)
     }
 
+    /// Whether a directory or pattern has a file that nothing was written to yet, and that is named like
+    /// a capture or has only its like beside it.
+    pub(super) fn has_empty_file(&self) -> bool {
+        let found = self.names.iter().filter_map(|name| name.files().ok());
+        let (empty, others): (Vec<_>, Vec<_>) = found
+            .flat_map(|(paths, _)| paths)
+            .partition(|path| path.metadata().is_ok_and(|file| file.len() == 0));
+        let mut names = empty.iter().filter_map(|path| path.file_name());
+        names.any(|name| others.is_empty() || name.to_string_lossy().contains("cap"))
+    }
+
     /// Captures that are new since this was last asked, those that were written last at the end.
     /// What cannot be read now may be the next time.
     pub(super) fn fresh(&mut self) -> Vec<PathBuf> {

@@ -5,9 +5,9 @@
 
 use std::fs::{File, Metadata};
 use std::io::{self, Read};
-use std::path::PathBuf;
-use std::sync::Arc;
+use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, OnceLock};
 use std::thread;
 use std::time::Duration;
 
@@ -24,6 +24,8 @@ pub(super) struct Followed {
     path: PathBuf,
     /// Nothing more is written to it.
     is_over: AtomicBool,
+    /// Its length when reading ended for that reason.
+    last_len: OnceLock<u64>,
 }
 
 impl Followed {
@@ -31,7 +33,12 @@ impl Followed {
         Arc::new(Followed {
             path,
             is_over: AtomicBool::new(false),
+            last_len: OnceLock::new(),
         })
+    }
+
+    pub(super) fn path(&self) -> &Path {
+        &self.path
     }
 
     pub(super) fn name(&self) -> String {
@@ -41,6 +48,14 @@ impl Followed {
     /// Makes the reader end with what is there.
     pub(super) fn end(&self) {
         self.is_over.store(true, Ordering::Relaxed);
+    }
+
+    /// Bytes that were added although it was taken to be over.
+    pub(super) fn n_unread(&self) -> u64 {
+        let now = self.path.metadata().map_or(0, |file| file.len());
+        self.last_len
+            .get()
+            .map_or(0, |&then| now.saturating_sub(then))
     }
 
     /// Reads it, and waits at its end for more.
@@ -89,7 +104,10 @@ impl Read for Reader {
             if self.n_looks > LAST_LOOKS {
                 return match is_replaced {
                     true => Err(io::Error::other("another file has taken its name")),
-                    false => Ok(0),
+                    false => {
+                        self.followed.last_len.get_or_init(|| self.at);
+                        Ok(0)
+                    }
                 };
             }
             thread::sleep(STEP);

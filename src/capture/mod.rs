@@ -232,6 +232,14 @@ impl Capture {
         &self.left_out
     }
 
+    /// What was added to files after they had been followed to their supposed end.
+    pub fn outgrown(&self) -> Vec<Error> {
+        self.following
+            .iter()
+            .flat_map(|following| following.outgrown())
+            .collect()
+    }
+
     /// File format and compression of an input.
     pub fn format(&self, file: usize) -> Option<(Format, Option<Compression>)> {
         self.source(file)

@@ -309,7 +309,11 @@ impl Drop for Bar<'_> {
 /// Says what is wrong with the capture.
 pub(super) fn notes(session: &Session, output: &mut Output) {
     let left_out = session.capture().left_out();
-    for error in left_out.iter().take(NOTES) {
+    for error in left_out
+        .iter()
+        .take(NOTES)
+        .chain(&session.capture().outgrown())
+    {
         output.remark(&error.as_left_out());
     }
     if left_out.len() > NOTES {

@@ -163,6 +163,13 @@ mod following {
             }
         }
 
+        /// The same where rows may come before their responses.
+        fn until(&mut self, n: u64) {
+            let lines = self.stdout.by_ref().lines();
+            let mut rows = lines.map(|line| line.unwrap().parse::<serde_json::Value>().unwrap());
+            assert!(rows.any(|row| row["n"] == n), "ended before {n}");
+        }
+
         /// Ends it, and returns what was said on standard error.
         fn interrupt(mut self) -> String {
             let interrupted = Command::new("kill")
@@ -219,6 +226,41 @@ mod following {
         list.expect(24);
         assert!(begin.elapsed() < Duration::from_secs(30));
         list.interrupt();
+    }
+
+    #[test]
+    fn files_of_a_directory_may_begin_empty_and_grow_side_by_side() {
+        let folder = tempfile::tempdir().unwrap();
+        let files = rotated(3);
+        let [first, second] = ["eth0.pcap", "eth1.pcap"].map(|name| folder.path().join(name));
+        File::create(&first).unwrap();
+        let mut list = List::of(folder.path());
+        std::thread::sleep(Duration::from_millis(300));
+        append(&first, &files[0]);
+        list.until(3);
+        fs::write(&second, &files[1]).unwrap();
+        list.until(10);
+        std::thread::sleep(Duration::from_millis(500));
+        append(&first, &files[2][24..]);
+        list.until(24);
+        assert_eq!(list.interrupt(), "");
+    }
+
+    #[test]
+    fn a_file_that_grows_behind_its_successor_is_told() {
+        let folder = tempfile::tempdir().unwrap();
+        let paths = ["broker01.pcap", "broker02.pcap"].map(|name| folder.path().join(name));
+        for (path, file) in paths.iter().zip(rotated(2)) {
+            fs::write(path, file).unwrap();
+        }
+        let mut list = List::of(folder.path());
+        list.until(24);
+        append(&paths[0], &[0; 7]);
+        let said = list.interrupt();
+        assert!(
+            said.contains("broker01.pcap has grown by 7 bytes"),
+            "{said}"
+        );
     }
 
     #[test]
