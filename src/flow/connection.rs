@@ -1,5 +1,7 @@
 //! One connection: segments of both directions in, runs and gaps in causal order out.
 
+use std::mem;
+
 use super::delivery::Outlet;
 use super::half::{self, Half, Syn, millis};
 use super::{Both, Close, Counts, End, Lost, Receiver, limits};
@@ -29,6 +31,8 @@ pub(super) struct Connection {
 struct Stalled {
     n_packets: u32,
     since: i64,
+    /// The capture has paused since.
+    has_paused: bool,
 }
 
 impl Connection {
@@ -249,6 +253,7 @@ impl Connection {
                 Box::new(Stalled {
                     n_packets,
                     since: time,
+                    has_paused: false,
                 })
             });
             let late = self.is_late(stalled, time);
@@ -266,6 +271,24 @@ impl Connection {
             }
             self.stalled = None;
         }
+    }
+
+    /// A running capture has paused. The second time for the same hole that is given up, if its bytes
+    /// were acknowledged and later ones were captured. Returns by how many runs more are waiting.
+    pub(super) fn pause(&mut self, to: &mut Outlet<'_, impl Receiver>) -> isize {
+        let Some(stalled) = &mut self.stalled else {
+            return 0;
+        };
+        let (since, is_due) = (stalled.since, mem::replace(&mut stalled.has_paused, true));
+        let before = self.n_waiting();
+        let is_passed = |half: &Half| {
+            half.has_acked_hole() && half.waiting.first().is_some_and(|run| run.at > half.next)
+        };
+        while is_due && (is_passed(&self.halves.a) || is_passed(&self.halves.b)) && self.give_up(to)
+        {
+            self.pump(since, to);
+        }
+        self.n_waiting() as isize - before as isize
     }
 
     fn is_stalled(&self) -> bool {

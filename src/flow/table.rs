@@ -270,6 +270,17 @@ impl Flows {
         }
     }
 
+    /// A running capture has brought nothing for a second or more. Holes are not left open until
+    /// their connections have enough packets again, which may be never.
+    pub fn pause(&mut self, to: &mut impl Receiver) {
+        for (slot, id) in self.flows.iter_mut().zip((0..).map(FlowId)) {
+            if let Slot::Live(flow) = slot {
+                let grown = flow.pause(&mut Outlet::new(id, to, &mut self.history));
+                self.n_waiting = self.n_waiting.saturating_add_signed(grown);
+            }
+        }
+    }
+
     /// Delivers all that waits, as the capture has come to its end.
     pub fn finish_all(&mut self, to: &mut impl Receiver) {
         self.push_all(&[], Next::Unknown, to);

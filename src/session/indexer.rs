@@ -1,5 +1,8 @@
 //! The pipeline: segment → stream → message → row.
 
+use std::mem;
+use std::time::{Duration, Instant};
+
 use crate::capture::Capture;
 use crate::flow::{Flows, Next};
 
@@ -11,6 +14,9 @@ use super::looking::Desk;
 use super::note::{Note, Subject};
 use super::talk::{Talks, Writer};
 
+/// So much time without packets, added up, is a pause of a running capture.
+const PAUSE: Duration = Duration::from_millis(1500);
+
 /// Indexes a capture.
 pub(super) struct Indexer<'a> {
     capture: &'a Capture,
@@ -18,6 +24,9 @@ pub(super) struct Indexer<'a> {
     talks: Talks<'a>,
     /// Packets that were read.
     n_read: u64,
+    /// When the last haul came, and for how long none had packets since the last pause.
+    hauled: Instant,
+    idle: Duration,
 }
 
 impl<'a> Indexer<'a> {
@@ -32,6 +41,8 @@ impl<'a> Indexer<'a> {
             flows: Flows::new(),
             talks: Talks::new(capture, options, decrypted, desk),
             n_read: 0,
+            hauled: Instant::now(),
+            idle: Duration::ZERO,
         }
     }
 
@@ -50,6 +61,14 @@ impl<'a> Indexer<'a> {
             More::Later | More::No => Next::Unknown,
         };
         self.flows.push_all(&haul.segments, next, &mut writer);
+        let before = mem::replace(&mut self.hauled, Instant::now());
+        if haul.n_read == self.n_read && self.capture.is_live() {
+            self.idle += self.hauled - before;
+        }
+        if self.idle >= PAUSE {
+            self.idle = Duration::ZERO;
+            self.flows.pause(&mut writer);
+        }
         for note in haul.notes.drain(..) {
             let input = self.capture.name(note.place).to_owned();
             index.note(|| Note {
