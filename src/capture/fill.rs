@@ -146,7 +146,7 @@ impl Fill {
                 Some(Compression::Gzip) => {
                     filling.copy(flate2::read::MultiGzDecoder::new(from), Failure::Decompress)
                 }
-                Some(Compression::Zstd) => match zstd::Decoder::new(from) {
+                Some(Compression::Zstd) => match super::format::unzstd(from) {
                     Ok(decoder) => filling.copy(decoder, Failure::Decompress),
                     Err(error) => End::Failed(Failure::Decompress(error)),
                 },

@@ -1,6 +1,7 @@
 //! Telling formats apart by their first bytes.
 
 use std::fmt;
+use std::io::{self, Read};
 
 /// Capture file formats.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -87,6 +88,14 @@ impl Format {
             _ => return None,
         })
     }
+}
+
+/// What `from` holds in zstd, with windows as large as `zstd --long=31` makes them: captures repeat
+/// themselves over long distances.
+pub(super) fn unzstd(from: impl Read) -> io::Result<impl Read> {
+    let mut decoder = zstd::Decoder::new(from)?;
+    decoder.window_log_max(if usize::BITS > 32 { 31 } else { 30 })?;
+    Ok(decoder)
 }
 
 /// Whether an input that starts with `lead` is a capture, or compressed and perhaps one.

@@ -42,7 +42,7 @@ impl Plain {
             Some(Compression::Gzip) => flate2::read::MultiGzDecoder::new(all)
                 .take(len)
                 .read_to_end(&mut lead),
-            Some(Compression::Zstd) => zstd::Decoder::new(all)?.take(len).read_to_end(&mut lead),
+            Some(Compression::Zstd) => super::format::unzstd(all)?.take(len).read_to_end(&mut lead),
         }?;
         Ok(lead)
     }

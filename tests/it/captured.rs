@@ -158,3 +158,12 @@ fn what_a_key_log_of_one_end_leaves_closed_is_not_said_to_be_unsaid() {
     assert_eq!(statuses("SERVER_"), ["request-not-captured"]);
     assert!(statuses("_").contains(&"answered".to_owned()));
 }
+
+#[test]
+fn zstd_may_have_a_long_window() {
+    let mut encoder = zstd::Encoder::new(Vec::new(), 1).unwrap();
+    encoder.window_log(28).unwrap();
+    std::io::copy(&mut topics().as_slice(), &mut encoder).unwrap();
+    let packed = encoder.finish().unwrap();
+    assert_eq!(list(&packed, &[]).stdout, list(&topics(), &[]).stdout);
+}
