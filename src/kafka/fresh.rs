@@ -209,6 +209,7 @@ fn guess(conversation: &Conversation, side: Side, at: u64, window: &mut impl Win
         trusted: head.is_named() || plausible == Plausible::No && !is_blank,
         blank: is_blank,
     };
+    let is_served = conversation.hints.server == Some(side.other());
     let is_initiator = conversation.hints.initiator == Some(side);
     let ended = closed || hole.is_some();
     match plausible {
@@ -229,6 +230,17 @@ fn guess(conversation: &Conversation, side: Side, at: u64, window: &mut impl Win
             } else {
                 perhaps
             }
+        }
+        Plausible::Known
+            if !is_served
+                && !judge::request_begins(
+                    conversation.catalogue,
+                    window.bytes(at, len),
+                    frame_len,
+                    head,
+                ) =>
+        {
+            Guess::No
         }
         // Cut short: a client id that reads as a name is what is left to go by.
         Plausible::Known => match head.client_id {

@@ -127,7 +127,13 @@ impl RequestHead {
             let there = there.get(..len as usize).unwrap_or(there);
             (len as usize <= limits::MAX_CLIENT_ID).then_some(there)
         });
-        there.is_some_and(|there| there.len() >= MIN_CUT_NAME && is_name(there))
+        !self.is_commonplace()
+            && there.is_some_and(|there| there.len() >= MIN_CUT_NAME && is_name(there))
+    }
+
+    /// Whether API and version are the number 0, 1 or 2, with which any protocol may begin.
+    pub(super) fn is_commonplace(self) -> bool {
+        (self.api_key, self.version) <= (0, 2)
     }
 
     /// The client id in the bytes of the frame.

@@ -22,6 +22,25 @@ pub(super) fn request_fits(catalogue: &'static Catalogue, frame: &[u8], head: Re
         .is_some_and(|body| plan.fits(body))
 }
 
+/// Whether nothing in `front` speaks against a request of `frame_len` bytes. Many protocols begin with
+/// small numbers, and so with the header of Produce.
+pub(super) fn request_begins(
+    catalogue: &'static Catalogue,
+    front: &[u8],
+    frame_len: u32,
+    head: RequestHead,
+) -> bool {
+    let Some(body @ [_, ..]) = front.get(head.body_at as usize..) else {
+        return !head.is_commonplace() || front.len() > head::FIXED_HEAD as usize + 2;
+    };
+    let api = ApiKey(head.api_key);
+    let n_missing = (frame_len as usize).saturating_sub(front.len());
+    let plan = catalogue.api_plan(api, Direction::Request, head.version);
+    plan.is_some_and(|plan| plan.begins(body, n_missing))
+        && (api != ApiKey::PRODUCE
+            || matches!(acks(catalogue, body, head.version), None | Some(-1..=1)))
+}
+
 /// Whether a whole frame is a request of a client that has a name.
 pub(super) fn is_request(catalogue: &'static Catalogue, frame: &[u8]) -> bool {
     let head = RequestHead::read(catalogue, frame, frame.len() as u32);

@@ -4,7 +4,7 @@ use super::super::conversation::Conversation;
 use super::super::head::{self, Plausible, RequestHead};
 use super::super::judge;
 use super::super::sense::{MIN_NAME, Sense};
-use super::super::window::array;
+use super::super::window::{array, intact};
 use super::super::{Side, Window, limits, orphan};
 use super::{Opinion, ends_segment, follows};
 use crate::schema::ApiKey;
@@ -29,6 +29,7 @@ pub(in crate::kafka) fn judge(
         _ if request.is_proved_by_front(conversation) => Opinion::Accept,
         Lacks::Later if request.is_same && request.starts_segment => Opinion::WaitFirmly,
         Lacks::Later => Opinion::Wait,
+        Lacks::Lost if !request.known && !request.begins(conversation, window) => Opinion::Reject,
         Lacks::Lost => request.judge_part(conversation, window),
     }
 }
@@ -254,6 +255,13 @@ impl Request {
 
     fn bytes<'w>(&self, window: &'w mut impl Window) -> &'w [u8] {
         window.bytes(self.at, (self.end - self.at) as usize)
+    }
+
+    /// Whether its definition agrees with the front of it.
+    fn begins(&self, conversation: &Conversation, window: &mut impl Window) -> bool {
+        let len = (self.end - self.at) as u32;
+        let front = intact(window, self.at, limits::MAX_FRONT.min(len as usize));
+        judge::request_begins(conversation.catalogue, front, len, self.head)
     }
 
     /// Whether its definition consumes it exactly.

@@ -208,7 +208,8 @@ fn cut_fetch_responses_are_no_produce_requests() {
     // Produce requests that are cut as well count their ids elsewhere.
     let mut talk = Talk::joined();
     for id in 1..6 {
-        let frame = request(0, 2, id, "app", &[&b"\0\x01"[..], &[7; 400][..]].concat());
+        let front = b"\0\x01\0\0\x75\x30\0\0\0\x01\0\x01t\0\0\0\x01\0\0\0\0\0\0\x01\x90";
+        let frame = request(0, 2, id, "app", &[&front[..], &[7; 400][..]].concat());
         talk.ask(&frame[..100]);
         talk.a.lose(frame.len() - 100);
         talk.drive();

@@ -69,3 +69,30 @@ fn responses_alone_are_known_by_the_front_of_a_message_set() {
     talk.answer(&[response]);
     assert_eq!(found(&talk, &[&talk.packets[0]], HEADERS + 100).len(), 1);
 }
+
+#[test]
+fn other_protocols_do_not_become_kafka_by_being_cut() {
+    let text = b"{\"a\":1}".repeat(30);
+    // A call with an id of 64 bits and a name, and setData of ZooKeeper.
+    let calls: [(&[u8], &[u8]); 2] = [
+        (&[0; 4], b"\0\x14com.acme.UserService"),
+        (&[], b"\0\0\0\x05\0\0\0\x0f/brokers/topics\0\0\0\xd2"),
+    ];
+    for (before, behind) in calls {
+        let mut talk = Talk::opened(None, [1, 2]);
+        for id in (1..30_i32).map(i32::to_be_bytes) {
+            talk.packet(true, ACK, &frame(&[before, &id, behind, &text]));
+            talk.packet(false, ACK, &frame(&[before, &id, &text]));
+        }
+        for (skip, len) in [14, 30, 62, 134]
+            .into_iter()
+            .flat_map(|len| [(0, len), (6, len)])
+        {
+            assert_eq!(
+                exchanges(capture(&talk.packets[skip..], HEADERS + len)),
+                [],
+                "{skip} {len}"
+            );
+        }
+    }
+}
