@@ -259,6 +259,9 @@ fn content<S: Sink>(
         Direction::Request => Section::Request,
         Direction::Response => Section::Response,
     };
+    if walker.is_cut() && decoded.api.name() == Some("SaslAuthenticate") {
+        walker.keep_remains_secret();
+    }
     let header = walker.up_to_hole(cursor, |walker, front| {
         parts(framing, walker, front, decoded)
     });

@@ -25,6 +25,7 @@ pub fn sasl_token<S: Sink>(framing: Framing<'_>, bytes: &[u8], sink: &mut S) {
     // A frame that stops short has said so, and what is left is emitted here.
     let _ = walker.compound(&root, &mut cursor, |walker, cursor| {
         walker.around_holes(framing, Section::Request, cursor, |walker, cursor| {
+            walker.keep_remains_secret();
             walker.up_to_hole(cursor, Walker::frame)?;
             let node = Node {
                 name: "token",
@@ -32,7 +33,9 @@ pub fn sasl_token<S: Sink>(framing: Framing<'_>, bytes: &[u8], sink: &mut S) {
                 about: "what the SASL mechanism says; may hold a password",
                 ..root
             };
-            walker.up_to_hole(cursor, |walker, front| raw_token(walker, node, front));
+            if walker.hole(cursor).is_none() {
+                raw_token(walker, node, cursor);
+            }
             Ok(())
         })
     });

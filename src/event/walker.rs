@@ -22,6 +22,8 @@ pub struct Walker<'s, S> {
     is_cut: bool,
     /// What the capture lacks of the message, in order. Zeros stand there, and are never read.
     holes: Vec<Range<usize>>,
+    /// What bytes are that no field claims.
+    unclaimed: Role,
     /// Number of open compounds below one that the sink skips, that one included.
     quiet: u32,
     /// The section of all nodes, whatever they say of themselves.
@@ -52,6 +54,7 @@ impl<'s, S: Sink> Walker<'s, S> {
             sink,
             is_cut: false,
             holes: Vec::new(),
+            unclaimed: Role::Undecoded,
             quiet: 0,
             section: None,
             is_plain: true,
@@ -258,6 +261,13 @@ impl<'s, S: Sink> Walker<'s, S> {
         self.holes = holes.to_vec();
     }
 
+    /// Where there are holes, bytes that no field claims are a secret: nothing tells which of them is.
+    pub fn keep_remains_secret(&mut self) {
+        if !self.holes.is_empty() {
+            self.unclaimed = Role::Secret;
+        }
+    }
+
     /// The first bytes of what is left of the window that the capture does not hold.
     #[inline]
     pub fn hole(&self, cursor: &Cursor<'_>) -> Option<Range<usize>> {
@@ -381,7 +391,7 @@ impl<'s, S: Sink> Walker<'s, S> {
                 name: "undecoded",
                 index: None,
                 shape: Shape::Leaf { ty: "bytes" },
-                role: Role::Undecoded,
+                role: self.unclaimed,
                 meaning: Meaning::Plain,
                 section,
                 about: "bytes that no field claims",

@@ -203,11 +203,12 @@ fn value<'t>(tree: &'t Tree, head: &Head<'_>) -> Content<'t> {
     members.map_or(Content::Nothing, Content::Object)
 }
 
-/// The first bytes directly in a node that no field claims.
+/// The first bytes directly in a node that no field claims, unless they are hidden.
 fn undecoded(tree: &Tree, id: NodeId) -> Option<NodeId> {
     tree.children(id).find(|&child| {
         tree.node(child)
-            .is_some_and(|node| node.role == Role::Undecoded)
+            .is_some_and(|node| node.role == Role::Undecoded || node.name == "undecoded")
+            && !tree.is_hidden(child)
     })
 }
 

@@ -267,3 +267,26 @@ fn a_lost_segment_hides_neither_other_records_nor_the_errors_behind_it() {
     let offsets: Vec<&Json> = records.map(|record| &record["offset"]).collect();
     assert_eq!(offsets, [4, 6, 7]);
 }
+
+#[test]
+fn what_is_left_of_a_password_is_hidden() {
+    let authenticate = b"\0\0\0\x1b\0\x24\0\x01\0\0\0\x02\0\0\0\0\0\x0d\0alice\0ZZZZZZ";
+    let token = &authenticate[14..];
+    for frame in [authenticate, token] {
+        for at in frame.len() - token.len()..frame.len() {
+            let hole = at..at + 1;
+            let holes = std::slice::from_ref(&hole);
+            let (tree, ()) = Builder::build(frame.to_vec(), |bytes, sink| match frame == token {
+                true => sasl_token(Framing::Cut { holes }, bytes, sink),
+                false => drop(request(
+                    Catalogue::current(),
+                    Framing::Cut { holes },
+                    bytes,
+                    sink,
+                )),
+            });
+            let text = crate::program::text(&tree);
+            assert!(!text.contains('Z') && !text.contains("5a"), "{text}");
+        }
+    }
+}
