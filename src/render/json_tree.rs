@@ -26,7 +26,9 @@ impl Serialize for Node<'_> {
         node.serialize_entry("type", &columns.ty)?;
         match tree.value(id) {
             _ if tree.is_hidden(id) => node.serialize_entry("value", HIDDEN)?,
-            value => node.serialize_entry("value", &value.map(Leaf))?,
+            value => {
+                node.serialize_entry("value", &value.filter(|_| !tree.lacks(span)).map(Leaf))?
+            }
         }
         node.serialize_entry("text", &columns.value)?;
         node.serialize_entry("offset", &span.at)?;

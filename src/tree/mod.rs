@@ -264,6 +264,14 @@ impl Tree {
         hole.filter(|hole| hole.contains(buffer, at))
     }
 
+    /// Whether the capture lacks any byte of `span`.
+    pub fn lacks(&self, span: Span) -> bool {
+        let idx = self.holes.partition_point(|hole| hole.end() <= span.at);
+        self.holes
+            .get(idx)
+            .is_some_and(|hole| hole.buffer == span.buffer && hole.at < span.end())
+    }
+
     /// Whether the capture lacks bytes of the message.
     pub fn has_holes(&self) -> bool {
         !self.holes.is_empty()

@@ -158,6 +158,9 @@ fn literal(open: &OpenMessage, notation: Notation) -> Result<String, &'static st
     if open.tree.hidden().iter().any(is_secret) {
         return Err(HIDDEN);
     }
+    if open.tree.lacks(span) {
+        return Err("bytes of this were not captured; what lies beside them can be copied");
+    }
     Ok(in_notation(open.tree.bytes(span), notation))
 }
 

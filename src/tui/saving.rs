@@ -186,6 +186,9 @@ impl Saving {
     fn new(message: &OpenMessage, name: &str) -> Result<Saving, &'static str> {
         let form = match Form::of(name) {
             Some(Form::Bytes) if !message.tree.hidden().is_empty() => return Err(HIDDEN),
+            Some(Form::Bytes) if message.has_holes() => {
+                return Err("bytes of this were not captured; .txt and .html show which");
+            }
             Some(Form::Page) if message.head().is_none() => return Err("this message has no page"),
             Some(form) => form,
             None => {

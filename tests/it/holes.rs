@@ -266,6 +266,11 @@ fn a_lost_segment_hides_neither_other_records_nor_the_errors_behind_it() {
     let records = batch["records"].as_array().unwrap().iter();
     let offsets: Vec<&Json> = records.map(|record| &record["offset"]).collect();
     assert_eq!(offsets, [4, 6, 7]);
+    let run = kafscope(&["show", "--json", "--tree", "-", "1"], traffic.file());
+    assert!(
+        run.stdout
+            .contains(r#""name":"not_captured","type":"bytes","value":null"#)
+    );
 }
 
 #[test]

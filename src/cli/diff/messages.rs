@@ -115,6 +115,12 @@ fn compare(args: &DiffArgs, pair: [Option<Named>; 2], output: &mut Output) -> an
         }
         [None, None] => return Ok(false),
     };
+    for cut in [&from, &to].into_iter().filter(|one| one.tree.has_holes()) {
+        output.remark(&format!(
+            "{}: bytes were not captured; what differs from there on may be due to that",
+            cut.name
+        ));
+    }
     let mut list = differences(&from.tree, &to.tree);
     list.retain(|difference| {
         let path = |tree: &Tree, id: Option<NodeId>| id.map(|id| tree.path(id));

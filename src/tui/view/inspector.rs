@@ -33,9 +33,12 @@ pub(super) fn draw(app: &App, area: Rect, buffer: &mut Buffer) {
     let from = message.byte;
     let bytes = message.bytes();
     let end = bytes.len().min(from.saturating_add(BYTES));
-    // A secret is hidden here as well, and with it all that would be read across it.
+    // A secret is hidden here as well, and with it all that would be read across it, or a hole.
     let end = (from..end)
-        .find(|&at| message.tree.hides(message.buffer(), at))
+        .find(|&at| {
+            message.tree.hides(message.buffer(), at)
+                || message.tree.hole_at(message.buffer(), at).is_some()
+        })
         .unwrap_or(end);
     let shown = bytes.get(from..end).unwrap_or_default();
     for (y, reading) in (1..area.height).zip(readings(shown)) {

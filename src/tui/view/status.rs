@@ -103,7 +103,7 @@ fn field(app: &App, message: &OpenMessage, parts: &mut Vec<(String, Style)>) {
     if found.is_none() {
         parts.push((columns.range, app.theme.dim()));
     }
-    if message.tree.value(id).is_some() {
+    if message.tree.value(id).is_some() && !message.tree.lacks(span) {
         let bytes = message.tree.bytes(span);
         let text = match message.tree.is_hidden(id) {
             true => "**".to_owned(),
