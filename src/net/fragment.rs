@@ -92,7 +92,7 @@ impl Fragments {
         released: &mut Vec<Segment>,
     ) -> Option<Segment> {
         let mut packet = self.take(key);
-        if part.at == 0 {
+        if part.at == 0 && !packet.begins_with(bytes) {
             // Another packet may have the same number.
             packet.first = None;
             packet.waiting.retain(|waiting| waiting.part.at > 0);
@@ -130,6 +130,14 @@ impl Fragments {
 }
 
 impl Fragmented {
+    /// Whether a first fragment is a copy of its own, by the sequence number.
+    fn begins_with(&self, bytes: Option<(IpNumber, &[u8])>) -> bool {
+        let (Some((first, _)), Some((ip_number::TCP, bytes))) = (self.first, bytes) else {
+            return false;
+        };
+        bytes.get(4..8) == Some(&first.seq.to_be_bytes())
+    }
+
     fn wait(&mut self, part: Part, bytes: &[u8]) {
         if self.waiting.len() >= MAX_WAITING && part.at > 0 {
             return;

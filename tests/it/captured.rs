@@ -160,6 +160,20 @@ fn what_a_key_log_of_one_end_leaves_closed_is_not_said_to_be_unsaid() {
 }
 
 #[test]
+fn a_first_fragment_may_come_again_before_the_last() {
+    let whole = topics();
+    let mut file = whole[..24].to_vec();
+    for record in records(&whole) {
+        let halves = [&whole[..24], &fragmented(record, 24)].concat();
+        let short = [&whole[..24], &fragmented(record, 8)].concat();
+        let (halves, short) = (records(&halves), records(&short));
+        file.extend([halves[0], short[0], halves[halves.len() - 1]].concat());
+    }
+    let rows = |file: &[u8]| list(file, &["--columns", COLUMNS]).stdout;
+    assert_eq!(rows(&file), rows(&whole));
+}
+
+#[test]
 fn zstd_may_have_a_long_window() {
     let mut encoder = zstd::Encoder::new(Vec::new(), 1).unwrap();
     encoder.window_log(28).unwrap();
