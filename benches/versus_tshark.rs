@@ -22,7 +22,7 @@ mod walk;
 
 use std::fs;
 
-use command::{Taken, measure};
+use command::{Taken, least_and_median, measure, time};
 use traffic::Workload;
 
 /// Runs of each command; the fastest counts, as the one least disturbed.
@@ -50,13 +50,7 @@ fn main() {
             fs::metadata(&file).unwrap().len() >> 20
         );
         let list = measure(RUNS, kafscope, &["list", &file]);
-        let walk = walk::bare_walk(RUNS, &file);
-        println!(
-            "  {:<45} {:>9.0} ms\n  list takes {:.1} times as long",
-            "bare walk",
-            walk.ms(),
-            list.ms() / walk.ms()
-        );
+        beside_walk(kafscope, &file);
         let tshark = |more: &[&str], runs| {
             let args = ["-r", &file, "-d", "tcp.port==9092,kafka", "-Y", "kafka"];
             measure(runs, "tshark", &[&args, more].concat())
@@ -66,6 +60,24 @@ fn main() {
         let list = measure(RUNS, kafscope, &["list", "--json", &file]);
         let json = tshark(&["-T", "json"], SLOW_RUNS);
         report("list --json", "tshark -T json", &list, &json);
+    }
+}
+
+/// In turns, so that both meet the same states of a machine that others share.
+fn beside_walk(kafscope: &str, file: &str) {
+    let turn = |_| [time(kafscope, &["list", file]), walk::bare_walk(file)];
+    let turns: Vec<_> = (0..RUNS).map(turn).collect();
+    let [list, walk] = [0, 1].map(|idx| least_and_median(turns.iter().map(|turn| turn[idx])));
+    for (idx, name) in ["fastest", "median"].into_iter().enumerate() {
+        let (list, walk) = (list[idx], walk[idx]);
+        let ratio = list / walk;
+        println!("  {name}: list {list:.0} ms, bare walk {walk:.0} ms, {ratio:.1} times as long");
+    }
+}
+
+impl Taken {
+    fn ms(&self) -> f64 {
+        1000.0 * self.time.as_secs_f64()
     }
 }
 

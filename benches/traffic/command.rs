@@ -14,22 +14,29 @@ pub struct Taken {
     pub memory: u64,
 }
 
-impl Taken {
-    pub fn ms(&self) -> f64 {
-        1000.0 * self.time.as_secs_f64()
-    }
-}
-
 /// The fastest of some runs, and the memory of the first: to watch that takes processor time from a
 /// command that uses all there is.
 pub fn measure(runs: usize, program: &str, args: &[&str]) -> Taken {
     let mut taken = watch(program, args);
     for _ in 1..runs {
-        let start = Instant::now();
-        spawn(program, args).wait().unwrap();
-        taken.time = taken.time.min(start.elapsed());
+        taken.time = taken.time.min(time(program, args));
     }
     taken
+}
+
+/// The time of one run.
+pub fn time(program: &str, args: &[&str]) -> Duration {
+    let start = Instant::now();
+    let status = spawn(program, args).wait().unwrap();
+    assert!(status.success(), "{program} {args:?}: {status}");
+    start.elapsed()
+}
+
+/// The least and the median of some times, in milliseconds.
+pub fn least_and_median(times: impl Iterator<Item = Duration>) -> [f64; 2] {
+    let mut times: Vec<Duration> = times.collect();
+    times.sort();
+    [0, times.len() / 2].map(|idx| 1000.0 * times[idx].as_secs_f64())
 }
 
 fn spawn(program: &str, args: &[&str]) -> Child {

@@ -1,12 +1,12 @@
 //! The least that a reader of captures can do: finding the packets with pcap-parser and the TCP
 //! payload in each of them with etherparse. Measured in a process of its own.
 
-use std::fs::File;
+use std::{fs::File, time::Duration};
 
 use etherparse::{SlicedPacket, TransportSlice};
 use pcap_parser::{LegacyPcapReader, PcapBlockOwned, PcapError, traits::PcapReaderIterator};
 
-use crate::command::{Taken, measure};
+use crate::command::time;
 
 /// The argument with which this program walks a file and ends.
 const WALK: &str = "walk";
@@ -22,9 +22,9 @@ pub fn is_walker() -> bool {
 }
 
 /// What a bare walk over a file takes.
-pub fn bare_walk(runs: usize, file: &str) -> Taken {
+pub fn bare_walk(file: &str) -> Duration {
     let program = std::env::current_exe().unwrap();
-    measure(runs, program.to_str().unwrap(), &[WALK, file])
+    time(program.to_str().unwrap(), &[WALK, file])
 }
 
 /// Finds the TCP payload of each packet; returns how much it is.
