@@ -1,8 +1,10 @@
 //! The first bytes of a stream whose beginning was captured.
 
+use std::iter;
 use std::ops::ControlFlow::{self, Break, Continue};
 use std::ops::Range;
 
+use super::candidate::Opinion;
 use super::conversation::{Conversation, Mode};
 use super::head::{self, Plausible, RequestHead};
 use super::orphan::{Chain, Start};
@@ -24,6 +26,8 @@ enum Guess {
         trusted: bool,
         /// Nothing but zeros.
         blank: bool,
+        /// So little speaks for it that only the very first response counts as its answer.
+        weak: bool,
     },
     /// It cannot be told yet.
     Wait,
@@ -100,13 +104,14 @@ fn as_request<W: Window>(
     window: &mut W,
     other: &mut W,
 ) -> ControlFlow<Option<Found>> {
-    let (head, trusted, blank) = match guess(conversation, side, at, window) {
+    let (head, trusted, blank, weak) = match guess(conversation, side, at, window) {
         Guess::Request => return Break(Some(conversation.recognise(side, 90))),
         Guess::Perhaps {
             head,
             trusted,
             blank,
-        } => (head, trusted, blank),
+            weak,
+        } => (head, trusted, blank, weak),
         Guess::Wait => return Break(None),
         Guess::No => return Continue(()),
     };
@@ -115,10 +120,14 @@ fn as_request<W: Window>(
         return Break(Some(conversation.dismiss(side, protocol, first)));
     }
     let served = conversation.hints.server == Some(side.other());
-    let is_answered = trusted && answers(other, head.correlation_id)
-        || candidate::is_answered(conversation, head, other);
+    let is_first = answers(other, head.correlation_id);
+    let is_answered = trusted && is_first
+        || (is_first || !weak) && candidate::is_answered(conversation, head, other);
     if served || is_answered && !blank {
         return Break(Some(conversation.recognise(side, 60)));
+    }
+    if !blank && is_followed(conversation, side, at, window) {
+        return Break(Some(conversation.recognise(side, 80)));
     }
     conversation.suspect(side, Protocol::Unknown, first(window, at));
     let stream = conversation.stream_mut(side);
@@ -127,6 +136,21 @@ fn as_request<W: Window>(
     }
     doubt(conversation, side, window, other);
     Break(None)
+}
+
+/// Whether a request that would be believed in the middle of a stream comes soon behind the frame at
+/// `at`, or is that frame, if it has holes: to have seen the handshake must not make it harder.
+fn is_followed(conversation: &Conversation, side: Side, at: u64, window: &mut impl Window) -> bool {
+    let end = orphan::frame_at(at, window).map_or(at, |(_, end)| end);
+    let segments = iter::successors(Some(end), |at| window.next_segment(at + 1));
+    let itself = window.lost(at..end).map(|_| at);
+    let starts: Vec<u64> = itself
+        .into_iter()
+        .chain(segments)
+        .take(limits::MAX_ASKED)
+        .collect();
+    let is_one = |at| candidate::request::judge(conversation, side, at, window) == Opinion::Accept;
+    starts.into_iter().any(is_one)
 }
 
 /// Takes the bytes at `at`, of which so many of the first are there, for the first response, unless
@@ -203,13 +227,20 @@ fn guess(conversation: &Conversation, side: Side, at: u64, window: &mut impl Win
     };
     let whole = there == end;
     let is_blank = whole && judge::is_blank(window.bytes(at, frame_len as usize));
+    let is_refuted = !whole
+        && !judge::request_begins(
+            conversation.catalogue,
+            window.bytes(at, len),
+            frame_len,
+            head,
+        );
     // Other protocols have numbers for ids that come back as well; few have a name beside them.
     let perhaps = Guess::Perhaps {
         head,
         trusted: head.is_named() || plausible == Plausible::No && !is_blank,
         blank: is_blank,
+        weak: is_refuted || head.is_commonplace() && !head.is_named(),
     };
-    let is_served = conversation.hints.server == Some(side.other());
     let is_initiator = conversation.hints.initiator == Some(side);
     let ended = closed || hole.is_some();
     match plausible {
@@ -231,17 +262,7 @@ fn guess(conversation: &Conversation, side: Side, at: u64, window: &mut impl Win
                 perhaps
             }
         }
-        Plausible::Known
-            if !is_served
-                && !judge::request_begins(
-                    conversation.catalogue,
-                    window.bytes(at, len),
-                    frame_len,
-                    head,
-                ) =>
-        {
-            Guess::No
-        }
+        Plausible::Known if is_refuted => perhaps,
         // Cut short: a client id that reads as a name is what is left to go by.
         Plausible::Known => match head.client_id {
             Some((_, len)) if len > 1 && there > at + u64::from(head.body_at) => Guess::Request,

@@ -6,6 +6,7 @@
 //! by accident.
 
 use super::conversation::Conversation;
+use super::head::RequestHead;
 use super::judge::Content;
 use super::quiet::{self, Quiet};
 use super::window::array;
@@ -369,7 +370,9 @@ impl Walk {
         let is_list = may_be_short || is_first && frame.size >= MIN_LIST;
         if bytes.len() < len {
             // Its end may not have been captured.
-            return is_list && judge::begins_api_versions(catalogue, bytes, len);
+            let head = RequestHead::read(catalogue, bytes, len as u32);
+            let asks = head.is_some_and(|(head, _)| head.shows_name(bytes));
+            return is_list && !asks && judge::begins_api_versions(catalogue, bytes, len);
         }
         is_list && judge::is_api_versions(catalogue, bytes)
             || is_first && judge::is_refusal_with_list(catalogue, bytes)

@@ -29,7 +29,12 @@ pub(in crate::kafka) fn judge(
         _ if request.is_proved_by_front(conversation) => Opinion::Accept,
         Lacks::Later if request.is_same && request.starts_segment => Opinion::WaitFirmly,
         Lacks::Later => Opinion::Wait,
-        Lacks::Lost if !request.known && !request.begins(conversation, window) => Opinion::Reject,
+        Lacks::Lost if !request.known && !request.begins(conversation, window) => {
+            match request.shows_name && request.starts_segment {
+                true => Opinion::IfAnswered(request.head),
+                false => Opinion::Reject,
+            }
+        }
         Lacks::Lost => request.judge_part(conversation, window),
     }
 }
@@ -224,6 +229,7 @@ impl Request {
         let is_mute = self.is_obscure && !self.sense.is_telling() && !self.is_segment(window);
         let is_next = follows(conversation.last_asked, head.correlation_id);
         let is_evident = self.has_topic() && (self.sense.is_telling() || is_next)
+            || known && starts_segment && is_next
             || !is_mute && (is_named || known && starts_segment);
         if fits && is_evident && !self.is_double(conversation, window) {
             return Opinion::Accept;
@@ -261,7 +267,7 @@ impl Request {
     fn begins(&self, conversation: &Conversation, window: &mut impl Window) -> bool {
         let len = (self.end - self.at) as u32;
         let front = intact(window, self.at, limits::MAX_FRONT.min(len as usize));
-        judge::request_begins(conversation.catalogue, front, len, self.head)
+        self.sense.is_sane() && judge::request_begins(conversation.catalogue, front, len, self.head)
     }
 
     /// Whether its definition consumes it exactly.

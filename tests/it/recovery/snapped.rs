@@ -96,3 +96,28 @@ fn other_protocols_do_not_become_kafka_by_being_cut() {
         }
     }
 }
+
+#[test]
+fn a_first_request_that_says_too_little_is_proved_by_the_next() {
+    let mut talk = Talk::opened(None, [1, 2]);
+    talk.ask(&[talk.heartbeat(0)]);
+    (1..5).for_each(|id| talk.ask(&[talk.metadata(id)]));
+    let all: Vec<&Packet> = talk.packets.iter().collect();
+    assert_eq!(
+        found(&talk, &all, HEADERS + talk.metadata(1).len()).len(),
+        5
+    );
+}
+
+#[test]
+fn the_next_id_tells_a_nameless_request_in_front_of_a_cut_one() {
+    let mut talk = Talk::opened(None, [1, 2]);
+    for id in [1, 4, 7] {
+        talk.ask(&[id, id + 1, id + 2].map(|id| talk.fetch(id)));
+    }
+    let all: Vec<&Packet> = talk.packets.iter().collect();
+    assert_eq!(
+        found(&talk, &all, HEADERS + talk.fetch(1).len() + 16).len(),
+        6
+    );
+}
