@@ -1,64 +1,102 @@
 //! Text, or rows, that several threads make and one writes, in order.
 
-use std::{io, num::NonZero, sync::mpsc, thread};
+use std::{
+    collections::VecDeque,
+    io,
+    num::NonZero,
+    sync::{Mutex, mpsc},
+    thread,
+};
 
 /// Parts that a thread may be ahead of the writer, which bounds the memory.
-const AHEAD: usize = 2;
+const AHEAD: usize = 3;
 
 /// More threads than this would only wait for the one that writes.
 const MAX_THREADS: usize = 4;
 
 /// Has the parts of something made by several threads, each with a state of its own, and written one
 /// after the other. A part is made in what an earlier one was made in, or in a new one: `make`
-/// leaves nothing of that.
+/// leaves nothing of that. Whoever is free makes the next part, the writer too: so no thread waits for
+/// a slower one, and none has to be woken for each part.
 ///
 /// # Errors
-/// What `write` returns; then no further parts are made.
+/// What `write` returns; then no further parts are asked for.
 pub(super) fn spread<S, P: Send>(
     n_parts: usize,
     state: impl Fn() -> S + Sync,
-    empty: impl Fn() -> P + Sync,
+    empty: impl Fn() -> P,
     make: impl Fn(&mut S, usize, &mut P) + Sync,
     mut write: impl FnMut(&mut P) -> io::Result<()>,
 ) -> io::Result<()> {
     let n_threads = thread::available_parallelism().map_or(1, NonZero::get);
     let n_threads = n_threads.min(MAX_THREADS).min(n_parts);
-    let (state, empty, make) = (&state, &empty, &make);
+    let (orders, open) = mpsc::channel::<Order<P>>();
+    let open = Mutex::new(open);
+    let fill = |state: &mut S, mut order: Order<P>| {
+        make(state, order.part, &mut order.room);
+        // Behind a failed write nobody wants it.
+        let _ = order.done.send(order.room);
+    };
     thread::scope(|scope| {
-        let lanes: Vec<_> = (0..n_threads)
-            .map(|lane| {
-                let (sender, receiver) = mpsc::sync_channel(AHEAD);
-                let (used, spare) = mpsc::channel::<P>();
-                scope.spawn(move || {
-                    let mut state = state();
-                    for part in (lane..n_parts).step_by(n_threads) {
-                        // Memory that is new costs more than the text that is written to it.
-                        let mut made = spare.try_recv().unwrap_or_else(|_| empty());
-                        make(&mut state, part, &mut made);
-                        if sender.send(made).is_err() {
-                            return;
-                        }
-                    }
-                });
-                (receiver, used)
-            })
-            .collect();
-        for (parts, used) in lanes.iter().cycle().take(n_parts) {
-            // A thread that ends early has panicked, which the scope passes on.
-            let Ok(mut part) = parts.recv() else {
+        // The others end when this is dropped.
+        let orders = orders;
+        for _ in 1..n_threads {
+            scope.spawn(|| {
+                let mut state = state();
+                let next = || open.lock().ok()?.recv().ok();
+                while let Some(order) = next() {
+                    fill(&mut state, order);
+                }
+            });
+        }
+        let order = |part, room| {
+            let (done, made) = mpsc::sync_channel(1);
+            let _ = orders.send(Order { part, room, done });
+            made
+        };
+        let mut parts = 0..n_parts;
+        let first = parts.by_ref().take(AHEAD * n_threads);
+        let mut awaited: VecDeque<_> = first.map(|part| order(part, empty())).collect();
+        let mut state = state();
+        // Who holds the lock may be waiting for an order, which only this thread gives.
+        let untaken = || open.try_lock().ok()?.try_recv().ok();
+        while let Some(next) = awaited.pop_front() {
+            let mut made = next.try_recv();
+            while made.is_err()
+                && let Some(order) = untaken()
+            {
+                fill(&mut state, order);
+                made = next.try_recv();
+            }
+            // A thread that drops an order has panicked, which the scope passes on.
+            let Ok(mut made) = made.or_else(|_| next.recv()) else {
                 break;
             };
-            write(&mut part)?;
-            // A thread that has made its last part wants none.
-            let _ = used.send(part);
+            write(&mut made)?;
+            // Memory that is new costs more than the text that is written to it.
+            awaited.extend(parts.next().map(|part| order(part, made)));
         }
         Ok(())
     })
 }
 
+/// A part to be made, what it is made in, and where it goes then.
+struct Order<P> {
+    part: usize,
+    room: P,
+    done: mpsc::SyncSender<P>,
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    #[should_panic]
+    fn nobody_waits_for_a_part_that_panicked() {
+        let make = |(): &mut (), part, (): &mut ()| assert_ne!(part, 7);
+        let _ = spread(100, || (), || (), make, |()| Ok(()));
+    }
 
     #[test]
     fn parts_are_written_in_order_and_a_failed_write_ends_it() {
