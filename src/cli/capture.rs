@@ -110,13 +110,12 @@ pub(super) fn index_quietly(
     keylog: &KeylogArg,
 ) -> anyhow::Result<Session> {
     let session = open(paths, ports, keylog, Until::End)?;
-    run(&session, |end| match session.capture().is_live() {
-        true => live::until_end(&session, end, &mut Bar::new(&session)),
-        false => {
-            progress(&session, end);
-            Ok(())
-        }
-    })?;
+    match session.capture().is_live() {
+        true => run(&session, |end| {
+            live::until_end(&session, end, &mut Bar::new(&session))
+        })?,
+        false => run_to_end(&session),
+    }
     Ok(session)
 }
 
@@ -153,7 +152,7 @@ fn run_small(session: &Session) -> bool {
     let size = capture.settled_size();
     let is_small = size.is_some_and(|size| size <= SMALL);
     if is_small {
-        run(session, |end| progress(session, end));
+        run_to_end(session);
     }
     is_small
 }
@@ -261,12 +260,20 @@ pub(super) fn run<T>(session: &Session, meanwhile: impl FnOnce(&End) -> T) -> T 
     })
 }
 
-/// Shows on a terminal how far indexing has come, to whoever has to wait, until the end.
-pub(super) fn progress(session: &Session, end: &End) {
-    let mut bar = Bar::new(session);
-    while !end.within(STEP) {
-        bar.tick();
-    }
+/// Indexes all of `session`, and shows on a terminal how far that has come. On this thread: glibc
+/// grows the heap of any other one page by page, with a system call for every few connections.
+pub(super) fn run_to_end(session: &Session) {
+    let (sender, receiver) = mpsc::channel();
+    thread::scope(|scope| {
+        scope.spawn(|| {
+            let (end, mut bar) = (End(receiver), Bar::new(session));
+            while !end.within(STEP) {
+                bar.tick();
+            }
+        });
+        session.run(&mut Digest::new(Catalogue::current()));
+        drop(sender);
+    });
 }
 
 /// A bar on standard error, if that is a terminal and there is something to wait for.

@@ -49,7 +49,7 @@ pub(super) fn run(args: &ListArgs, output: &mut Output) -> anyhow::Result<Outcom
     } else if let (Some(limit), None) = (selection.limit, &selection.sort) {
         capture::run_up_to_limit(&session, selection.filter.as_ref(), limit);
     } else {
-        capture::run(&session, |end| capture::progress(&session, end));
+        capture::run_to_end(&session);
     }
     capture::notes(&session, output);
     if !lines.begun {
