@@ -115,10 +115,10 @@ impl Front {
         {
             return false;
         }
-        source.map().prefetch(from, end - from);
         if let Some(behind) = from.checked_sub(KEPT) {
             source.map().release(behind, WINDOW);
         }
+        source.map().prefetch(from, end - from);
         true
     }
 }
