@@ -11,6 +11,7 @@ use bytemuck::{Pod, Zeroable};
 use crate::flow::Endpoint;
 use crate::kafka::{Side, Standing};
 use crate::schema::Direction;
+use crate::wire::prefetch_later;
 
 use super::exchange::{Connection, Exchange, Kind, Message, Status};
 use super::extent::Extent;
@@ -168,6 +169,7 @@ impl Index {
     #[inline(always)]
     pub fn exchange_in_line(&self, n: usize) -> Option<Exchange> {
         let row = self.rows.get(n.checked_sub(1)?)?;
+        prefetch_later(row);
         let connection = self.connections.get(row.connection as usize)?;
         let has = |flag| row.flags.has(flag);
         Some(Exchange {
@@ -399,6 +401,8 @@ impl Index {
         let Some(row) = self.rows.get_mut(answer.row as usize) else {
             return;
         };
+        prefetch_later(answer);
+        prefetch_later(row);
         row.flags.know();
         if answer.client_id > 0 {
             row.client_id = answer.client_id;

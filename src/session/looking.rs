@@ -13,7 +13,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use crate::explain::Cluster;
 use crate::kafka::RequestHead;
 use crate::schema::Direction;
-use crate::wire::{Pieces, prefetch_behind, prefetch_front};
+use crate::wire::{Pieces, prefetch_behind, prefetch_front, prefetch_later};
 
 use super::crew::Crew;
 use super::names::{Interner, NameId};
@@ -279,6 +279,7 @@ impl<'a> Looker<'a> {
         answers.answers.reserve(batch.tasks.len());
         let mut coming = batch.tasks.iter().skip(AHEAD);
         for task in &batch.tasks {
+            prefetch_later(task);
             if let Some(Bytes::Whole(bytes)) = coming.next().map(|later| &later.bytes) {
                 prefetch_front(bytes, FRONT);
             }

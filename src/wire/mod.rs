@@ -14,5 +14,5 @@ mod span;
 pub use cursor::{Cursor, Fault};
 pub use name::{all_bytes, is_same_name};
 pub use pieces::Pieces;
-pub use prefetch::{prefetch, prefetch_behind, prefetch_front};
+pub use prefetch::{prefetch, prefetch_behind, prefetch_front, prefetch_later};
 pub use span::{BufferId, Span};

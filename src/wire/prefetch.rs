@@ -32,6 +32,16 @@ pub fn prefetch_front(bytes: &[u8], len: usize) {
     prefetch(bytes.get(..len).unwrap_or(bytes));
 }
 
+/// Asks for an entry of a list that comes well behind this one. The processor does not do so by itself
+/// across the end of a page.
+#[inline(always)]
+pub fn prefetch_later<T>(entry: &T) {
+    let later = ptr::from_ref(entry).wrapping_add(24).cast::<u8>();
+    for line in 0..size_of::<T>().div_ceil(LINE) {
+        branches::prefetch_read_data::<u8, NEAREST>(later.wrapping_add(line * LINE));
+    }
+}
+
 /// Asks for the room that a list will grow into a few entries from now, to write to it: where another
 /// processor has read what was there, that has to give it up first.
 #[inline(always)]
