@@ -4,7 +4,7 @@ use std::mem;
 
 use super::delivery::Outlet;
 use super::half::{self, Half, Syn, millis};
-use super::{Both, Close, Counts, End, Lost, Receiver, limits};
+use super::{Both, Close, Counts, End, Lost, Receiver, Sender, limits};
 use crate::net::{Flags, Segment};
 
 /// One connection that segments may still come of.
@@ -23,7 +23,7 @@ pub(super) struct Connection {
     /// Both directions were [steady](Half::is_steady) behind the last segment.
     is_steady: bool,
     /// The last segment whose numbers cannot be of this connection.
-    pub(super) stranger: Option<Box<Segment>>,
+    pub(super) stranger: Option<Box<(Segment, Sender)>>,
 }
 
 /// When it was first seen that bytes are missing.

@@ -1,58 +1,98 @@
-//! Finding the connection of a segment.
+//! Finding the pair of ends that a segment is sent between.
+//!
+//! That needs nothing of what is known of connections, so it can be done by whoever reads the packets,
+//! while they are in the cache of that processor.
 
+use std::hash::Hash;
 use std::net::IpAddr;
 
 use foldhash::HashMap;
 
-use super::{Both, End, Endpoint, FlowId};
-use crate::net::Segment;
+use super::{Both, End, Endpoint};
+use crate::net::{Flags, Segment};
 
-/// The last connection between any two ends. The tables are seeded at random, so that nobody can make
-/// a capture whose connections all collide.
+/// The numbers of pairs of ends. The tables are seeded at random, so that nobody can make a capture
+/// whose connections all collide.
 #[derive(Debug, Default)]
-pub(super) struct Current {
+pub struct Pairs {
     /// Apart, since address and port are one word then.
-    v4: HashMap<(u64, u64), FlowId>,
-    v6: HashMap<([u64; 3], [u64; 3]), FlowId>,
+    v4: HashMap<(u64, u64), u32>,
+    v6: HashMap<([u64; 3], [u64; 3]), u32>,
 }
 
-impl Current {
-    /// The connection between the ends of a segment, and which of them has sent it.
-    #[inline(always)]
-    pub(super) fn of(&self, segment: &Segment) -> (Option<FlowId>, End) {
-        match v4_key(segment) {
-            Some((key, from)) => (self.v4.get(&key).copied(), from),
-            None => {
-                let (key, from) = v6_key(segment);
-                (self.v6.get(&key).copied(), from)
+/// One end of a pair.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Sender {
+    /// Counts from 0; [`UNNUMBERED`] before a segment has opened a connection.
+    pub(super) pair: u32,
+    pub(super) from: End,
+}
+
+/// No list of pairs is so long.
+const UNNUMBERED: u32 = u32::MAX;
+
+impl Pairs {
+    /// Who has sent each of the next segments of a capture.
+    #[inline(never)]
+    pub fn senders(&mut self, segments: &[Segment]) -> Vec<Sender> {
+        // A connection mostly has several in a row, and is looked up once for those. Until then a
+        // sender has the index of its key.
+        let mut keys = Vec::with_capacity(segments.len());
+        let keyed = |segment| {
+            let Some((key, from)) = v4_key(segment) else {
+                return Sender {
+                    pair: UNNUMBERED,
+                    from: End::A,
+                };
+            };
+            if keys.last() != Some(&key) {
+                keys.push(key);
+            }
+            let pair = keys.len() as u32 - 1;
+            Sender { pair, from }
+        };
+        let mut senders: Vec<Sender> = segments.iter().map(keyed).collect();
+        // In a loop that does nothing else the processor waits for many entries at once.
+        let pairs = Vec::from_iter(keys.iter().map(|key| self.v4.get(key).copied()));
+        for (sender, segment) in senders.iter_mut().zip(segments) {
+            match pairs.get(sender.pair as usize) {
+                Some(&Some(pair)) => sender.pair = pair,
+                _ => *sender = self.sender(segment),
             }
         }
+        senders
     }
 
-    /// The same of some segments. A connection mostly has several in a row, and is looked up once for
-    /// those.
+    /// Who has sent any segment.
     #[inline(never)]
-    pub(super) fn of_all(&self, segments: &[Segment]) -> Vec<(Option<FlowId>, End)> {
-        let (mut last_key, mut id) = (None, None);
-        let of = move |segment| {
-            let Some((key, from)) = v4_key(segment) else {
-                return self.of(segment);
-            };
-            if last_key.replace(key) != Some(key) {
-                id = self.v4.get(&key).copied();
-            }
-            (id, from)
-        };
-        segments.iter().map(of).collect()
-    }
-
-    /// From now on segments between these ends are of `id`.
-    pub(super) fn set(&mut self, segment: &Segment, id: FlowId) {
+    fn sender(&mut self, segment: &Segment) -> Sender {
+        let next = (self.v4.len() + self.v6.len()) as u32;
+        let next = may_open(segment).then_some(next);
         match v4_key(segment) {
-            Some((key, _)) => self.v4.insert(key, id),
-            None => self.v6.insert(v6_key(segment).0, id),
-        };
+            Some(key) => sender_in(&mut self.v4, key, next),
+            None => sender_in(&mut self.v6, v6_key(segment), next),
+        }
     }
+}
+
+/// A pair that is new gets the `next` number, if there is one.
+fn sender_in<K: Eq + Hash>(
+    pairs: &mut HashMap<K, u32>,
+    (key, from): (K, End),
+    next: Option<u32>,
+) -> Sender {
+    let pair = match (pairs.get(&key), next) {
+        (Some(&known), _) => known,
+        (None, Some(next)) => *pairs.entry(key).or_insert(next),
+        (None, None) => UNNUMBERED,
+    };
+    Sender { pair, from }
+}
+
+/// Only the first word of a connection or payload makes one known: what else comes are echoes of one
+/// that is over.
+pub(super) fn may_open(segment: &Segment) -> bool {
+    segment.flags.has(Flags::SYN) || segment.payload.len > 0 || segment.missing > 0
 }
 
 #[inline(always)]

@@ -28,6 +28,7 @@ mod tests;
 
 pub use crate::net::{Endpoint, Piece, Place};
 pub use half::Counts;
+pub use key::{Pairs, Sender};
 pub use table::{Flows, Next};
 
 /// A connection; they are numbered from 0 in the order in which they were first seen.

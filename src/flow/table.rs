@@ -8,19 +8,20 @@ use super::connection::Connection;
 use super::delivery::Outlet;
 use super::half::{self, Syn};
 use super::history::History;
-use super::key::{self, Current};
+use super::key::{self, Sender};
 use super::{Both, Close, End, FlowId, Receiver, limits, overtaken};
 use crate::net::{Flags, Segment};
-use crate::wire::prefetch;
+use crate::wire::{prefetch, prefetch_later};
 
 /// Puts the segments of all connections in order.
 #[derive(Debug, Default)]
 pub struct Flows {
-    current: Current,
+    /// The last connection of each pair of ends.
+    current: Vec<FlowId>,
     flows: Vec<Slot>,
     history: History,
     /// Segments from one on that begins a direction, until those that it may have overtaken are there.
-    put_off: Vec<Segment>,
+    put_off: (Vec<Segment>, Vec<Sender>),
     n_waiting: usize,
     /// Connections that were aborted, and when.
     resets: VecDeque<(i64, FlowId)>,
@@ -123,50 +124,62 @@ impl Flows {
         self.n_waiting
     }
 
-    /// Takes segments in, in their order.
-    pub fn push_all(&mut self, segments: &[Segment], next: Next, to: &mut impl Receiver) {
-        let mut all = mem::take(&mut self.put_off);
+    /// Takes segments in, in their order, with the senders that one [`Pairs`](key::Pairs) has found for
+    /// all of them.
+    pub fn push_all(
+        &mut self,
+        segments: &[Segment],
+        senders: &[Sender],
+        next: Next,
+        to: &mut impl Receiver,
+    ) {
+        let (mut all, mut of_all) = mem::take(&mut self.put_off);
         // None is put off twice.
         let n_due = match next {
             Next::AtOnce => all.len() + segments.len().saturating_sub(limits::OVERTAKEN),
             Next::Unknown => usize::MAX,
         };
         if all.is_empty() {
-            return self.push_due(segments, n_due, to);
+            return self.push_due(segments, senders, n_due, to);
         }
         all.extend_from_slice(segments);
-        self.push_due(&all, n_due, to);
+        of_all.extend_from_slice(senders);
+        self.push_due(&all, &of_all, n_due, to);
     }
 
     /// Takes the first `n_due` segments in, and the others up to one that begins a direction.
     #[inline(never)]
-    fn push_due(&mut self, segments: &[Segment], n_due: usize, to: &mut impl Receiver) {
-        let senders = self.current.of_all(segments);
+    fn push_due(
+        &mut self,
+        segments: &[Segment],
+        senders: &[Sender],
+        n_due: usize,
+        to: &mut impl Receiver,
+    ) {
         let mut expected = None;
-        for (idx, (segment, sender)) in segments.iter().zip(&senders).enumerate() {
+        for (idx, (segment, &sender)) in segments.iter().zip(senders).enumerate() {
+            prefetch_later(segment);
             if let Some(later) = segments.get(idx + AHEAD)
-                && let Some(&(Some(id), _)) = senders.get(idx + AHEAD)
+                && let Some(&coming) = senders.get(idx + AHEAD)
             {
                 to.expect_data(&later.payload);
-                if self.flows.len() >= MANY && expected.replace(id) != Some(id) {
-                    self.expect(id, to);
+                if self.flows.len() >= MANY && expected.replace(coming.pair) != Some(coming.pair) {
+                    self.expect(coming, to);
                 }
             }
-            let (id, from) = match *sender {
-                (None, _) => self.current.of(segment),
-                known => known,
-            };
-            // A connection whose ports another one has taken meanwhile is not live.
+            let (id, from) = (self.current(sender), sender.from);
             if let Some(id) = id
                 && let Some(Slot::Live(flow)) = self.flows.get_mut(id.idx())
                 && flow.follow(segment, from, &mut Outlet::new(id, to, &mut self.history))
             {
                 self.finish_resets(segment.payload.time, to);
             } else if idx >= n_due && self.may_begin(id, segment, from) {
-                self.put_off.extend(segments.iter().skip(idx));
+                let rest = segments.iter().copied().zip(senders.iter().copied());
+                self.put_off = rest.skip(idx).collect();
                 return;
             } else {
-                self.push(segment, segments.get(idx + 1..).unwrap_or_default(), to);
+                let later = segments.get(idx + 1..).unwrap_or_default();
+                self.push(segment, sender, later, to);
             }
         }
     }
@@ -180,8 +193,14 @@ impl Flows {
             }
     }
 
-    fn expect(&self, id: FlowId, to: &mut impl Receiver) {
-        if let Some(Slot::Live(flow)) = self.flows.get(id.idx()) {
+    fn current(&self, sender: Sender) -> Option<FlowId> {
+        self.current.get(sender.pair as usize).copied()
+    }
+
+    fn expect(&self, sender: Sender, to: &mut impl Receiver) {
+        if let Some(id) = self.current(sender)
+            && let Some(Slot::Live(flow)) = self.flows.get(id.idx())
+        {
             prefetch::<Connection>(flow);
             to.expect_flow(id);
         }
@@ -189,11 +208,17 @@ impl Flows {
 
     /// Takes a segment in, however unusual; `later` ones follow it.
     #[inline(never)]
-    pub(super) fn push(&mut self, segment: &Segment, later: &[Segment], to: &mut impl Receiver) {
-        let (id, from) = self.current.of(segment);
+    pub(super) fn push(
+        &mut self,
+        segment: &Segment,
+        sender: Sender,
+        later: &[Segment],
+        to: &mut impl Receiver,
+    ) {
+        let (id, from) = (self.current(sender), sender.from);
         let id = match id {
             Some(id) if self.is_next(id, segment, from) => Some(id),
-            _ => self.place(id, segment, from, to),
+            _ => self.place(segment, sender, to),
         };
         if let Some(id) = id
             && let Some(Slot::Live(flow)) = self.flows.get_mut(id.idx())
@@ -206,34 +231,30 @@ impl Flows {
     /// The connection of a segment that does not bring just what that of its ends lacks.
     fn place(
         &mut self,
-        id: Option<FlowId>,
         segment: &Segment,
-        from: End,
+        sender: Sender,
         to: &mut impl Receiver,
     ) -> Option<FlowId> {
-        let syn = segment.flags.has(Flags::SYN);
-        let id = match id {
+        let from = sender.from;
+        let id = match self.current(sender) {
             Some(id) if self.is_another(id, segment, from) => {
                 self.finish(id, to);
                 // That may have opened one for a stranger, which is over as well.
-                if let (Some(next), _) = self.current.of(segment) {
+                if let Some(next) = self.current(sender) {
                     self.finish(next, to);
                 }
                 None
             }
             Some(id) if self.is_strange(id, segment, from) => {
-                let first = self.meet_stranger(id, segment)?;
+                let (first, of_first) = self.meet_stranger(id, segment, sender)?;
                 self.finish(id, to);
-                self.push(&first, &[], to);
-                self.current.of(segment).0
+                self.push(&first, of_first, &[], to);
+                self.current(sender)
             }
             Some(id) => Some(id),
             None => None,
         };
-        // Only the first word of a connection or payload makes one known: what else comes are echoes
-        // of one that is over.
-        let opens = syn || segment.payload.len > 0 || segment.missing > 0;
-        id.or_else(|| opens.then(|| self.open(segment, from, to)))
+        id.or_else(|| key::may_open(segment).then(|| self.open(segment, sender, to)))
     }
 
     /// Takes in a segment of a connection.
@@ -283,14 +304,13 @@ impl Flows {
 
     /// Delivers all that waits, as the capture has come to its end.
     pub fn finish_all(&mut self, to: &mut impl Receiver) {
-        self.push_all(&[], Next::Unknown, to);
+        self.push_all(&[], &[], Next::Unknown, to);
         let mut idx = 0;
         // What was strange to one connection is one of its own.
         while idx < self.flows.len() {
             self.finish(FlowId(idx as u32), to);
             idx += 1;
         }
-        self.current = Current::default();
         self.resets.clear();
         self.history = History::default();
     }
@@ -372,14 +392,19 @@ impl Flows {
 
     /// Keeps a segment that is strange to its connection, since one alone may be damaged; gives
     /// the one that was kept before if both are of the same conversation.
-    fn meet_stranger(&mut self, id: FlowId, segment: &Segment) -> Option<Segment> {
+    fn meet_stranger(
+        &mut self,
+        id: FlowId,
+        segment: &Segment,
+        sender: Sender,
+    ) -> Option<(Segment, Sender)> {
         if segment.payload.len == 0 && segment.missing == 0 {
             return None;
         }
         let Some(Slot::Live(flow)) = self.flows.get_mut(id.idx()) else {
             return None;
         };
-        let before = flow.stranger.replace(Box::new(*segment))?;
+        let (before, of_before) = *flow.stranger.replace(Box::new((*segment, sender)))?;
         let (seq, ack) = match before.source == segment.source {
             true => (before.seq, before.ack),
             false => (before.ack, before.seq),
@@ -389,10 +414,11 @@ impl Flows {
         if is_same {
             flow.stranger = None;
         }
-        is_same.then_some(*before)
+        is_same.then_some((before, of_before))
     }
 
-    fn open(&mut self, segment: &Segment, from: End, to: &mut impl Receiver) -> FlowId {
+    fn open(&mut self, segment: &Segment, sender: Sender, to: &mut impl Receiver) -> FlowId {
+        let from = sender.from;
         let id = FlowId(self.flows.len() as u32);
         let mut flow = Box::<Connection>::default();
         let time = segment.payload.time;
@@ -409,7 +435,11 @@ impl Flows {
             flow.wait_for(from.other(), time);
         }
         self.flows.push(Slot::Live(flow));
-        self.current.set(segment, id);
+        match self.current.get_mut(sender.pair as usize) {
+            Some(current) => *current = id,
+            // Pairs are numbered as their first connections are opened.
+            None => self.current.push(id),
+        }
         let ends = key::ends(segment.source, segment.destination, from);
         to.opened(id, ends, initiator);
         id
@@ -450,8 +480,8 @@ impl Flows {
             heard: flow.heard,
         }));
         to.finished(id, counts);
-        if let Some(segment) = stranger {
-            self.push(&segment, &[], to);
+        if let Some((segment, sender)) = stranger.as_deref() {
+            self.push(segment, *sender, &[], to);
         }
     }
 }

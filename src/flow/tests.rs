@@ -75,6 +75,7 @@ impl Receiver for Log {
 
 /// Both ends of one connection, talking.
 struct Talk {
+    pairs: Pairs,
     flows: Flows,
     log: Log,
     packet: u64,
@@ -89,6 +90,7 @@ const ISN: u32 = u32::MAX - 10;
 impl Talk {
     fn new() -> Talk {
         Talk {
+            pairs: Pairs::default(),
             flows: Flows::new(),
             log: Log::default(),
             packet: 0,
@@ -137,8 +139,12 @@ impl Talk {
             missing,
         };
         self.segments.push(segment);
-        self.flows
-            .push_all(&[segment], Next::Unknown, &mut self.log);
+        self.push_all(&[segment], Next::Unknown);
+    }
+
+    fn push_all(&mut self, segments: &[Segment], next: Next) {
+        let senders = self.pairs.senders(segments);
+        self.flows.push_all(segments, &senders, next, &mut self.log);
     }
 
     fn data(&mut self, from: End, at: u32, ack: Option<u32>, payload: &[u8]) {
@@ -419,7 +425,7 @@ fn overtaken_first_bytes_are_found_however_segments_are_handed_in() {
         let mut again = Talk::new();
         again.log.capture = talk.log.capture.clone();
         for part in [&talk.segments[..at], &talk.segments[at..]] {
-            again.flows.push_all(part, Next::AtOnce, &mut again.log);
+            again.push_all(part, Next::AtOnce);
         }
         assert_eq!(text(&again.end().flows[0].b), "first second", "{at}");
     }

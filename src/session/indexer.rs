@@ -60,7 +60,8 @@ impl<'a> Indexer<'a> {
             More::Yes => Next::AtOnce,
             More::Later | More::No => Next::Unknown,
         };
-        self.flows.push_all(&haul.segments, next, &mut writer);
+        self.flows
+            .push_all(&haul.segments, &haul.senders, next, &mut writer);
         let before = mem::replace(&mut self.hauled, Instant::now());
         if haul.n_read == self.n_read && self.capture.is_live() {
             self.idle += self.hauled - before;

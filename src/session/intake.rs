@@ -3,11 +3,12 @@
 //! What comes in is the order in which packets are read; what goes out are [`Haul`]s: the segments
 //! of some packets with what was found wrong on the way. They are references into the capture.
 //!
-//! Not here: which segments belong together.
+//! Not here: the order of segments, and where connections begin and end.
 
 use std::time::Duration;
 
 use crate::capture::{Capture, Note, Packet, Step};
+use crate::flow::{Pairs, Sender};
 use crate::net::{Reader, Segment, Unread, usual_segment};
 use crate::wire::prefetch_behind;
 
@@ -18,6 +19,8 @@ use super::order::{Order, Verdict};
 #[derive(Debug, Default)]
 pub(super) struct Haul {
     pub(super) segments: Vec<Segment>,
+    /// Who has sent each.
+    pub(super) senders: Vec<Sender>,
     /// What was found wrong with the inputs.
     pub(super) notes: Vec<Note>,
     /// Packets that nobody can read.
@@ -59,6 +62,7 @@ pub(super) struct Intake<'a> {
     ports: &'a [u16],
     order: Order,
     reader: Reader,
+    pairs: Pairs,
     /// Whether there were more when packets were last read.
     more: More,
 }
@@ -71,6 +75,7 @@ impl<'a> Intake<'a> {
             ports,
             order,
             reader: Reader::new(),
+            pairs: Pairs::default(),
             more: More::Yes,
         }
     }
@@ -124,6 +129,7 @@ impl<'a> Intake<'a> {
             }
         }
         self.more = haul.more;
+        haul.senders = self.pairs.senders(&haul.segments);
         haul.notes = self.order.take_notes();
         haul.unread = self.reader.take_unread();
         haul.disorder = self.order.take_disorder();

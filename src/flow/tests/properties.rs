@@ -26,8 +26,8 @@ proptest! {
         }
         let mut long = Talk::new();
         long.log.capture = talk.log.capture.clone();
-        for segment in &talk.segments {
-            long.flows.push(segment, &[], &mut long.log);
+        for (segment, sender) in talk.segments.iter().zip(long.pairs.senders(&talk.segments)) {
+            long.flows.push(segment, sender, &[], &mut long.log);
         }
         prop_assert_eq!(talk.end(), long.end());
     }
