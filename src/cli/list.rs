@@ -158,6 +158,9 @@ fn days(index: &Index, numbers: &Numbers) -> Option<(String, String)> {
     if date(first) == date(last) {
         return None;
     }
+    if numbers.len() == index.len() {
+        return Some((date(first), date(last)));
+    }
     let times = numbers
         .starting_at(0)
         .filter_map(|n| Some(index.exchange(n)?.time()));
@@ -316,18 +319,18 @@ impl<'a> Lines<'a> {
         numbers: &Numbers,
         out: &mut impl Write,
     ) -> anyhow::Result<()> {
+        let nth = |idx| numbers.get(idx).and_then(|n| index.exchange(n));
         match &mut self.form {
             Form::Table(table) => {
                 if self.selection.is_all() {
                     table.measure(index);
                 } else {
-                    let nth = |idx| numbers.get(idx).and_then(|n| index.exchange(n));
                     table.measure_these(index, numbers.len(), nth);
                 }
                 table.head(out)?;
             }
             Form::ColumnTable(table) => {
-                table.measure(session, index, &Vec::from_iter(numbers.starting_at(0)));
+                table.measure(session, index, numbers.len(), nth);
                 table.head(out)?;
             }
             Form::Json(_) | Form::ColumnJson(_) => {}

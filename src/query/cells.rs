@@ -5,7 +5,7 @@ use super::{
     path::Bodies,
 };
 use crate::{
-    render::{ExchangeRow, Fields},
+    render::Fields,
     session::{Exchange, Index, Session},
 };
 
@@ -13,7 +13,6 @@ use crate::{
 #[derive(Clone, Debug)]
 pub struct ColumnCells {
     pub(super) columns: Vec<Column>,
-    row: ExchangeRow,
 }
 
 impl ColumnCells {
@@ -21,7 +20,6 @@ impl ColumnCells {
     pub fn new(columns: Option<Vec<Column>>) -> ColumnCells {
         ColumnCells {
             columns: columns.unwrap_or_else(default_columns),
-            row: ExchangeRow::default(),
         }
     }
 
@@ -34,8 +32,7 @@ impl ColumnCells {
     }
 
     /// The texts of `exchange`, safe to show.
-    pub fn cells(&mut self, session: &Session, index: &Index, exchange: &Exchange) -> Vec<String> {
-        self.row.fill(index, exchange);
+    pub fn cells(&self, session: &Session, index: &Index, exchange: &Exchange) -> Vec<String> {
         let mut bodies = Bodies::new(session, index, exchange);
         let columns = self.columns.iter();
         let fields = Fields {
@@ -44,7 +41,12 @@ impl ColumnCells {
             exchange,
         };
         columns
-            .map(|column| column.text(&self.row, fields, &mut bodies))
+            .map(|column| {
+                let mut text = Vec::new();
+                column.push_text(&mut text, fields, &mut bodies);
+                // Whatever was not text when it was captured has been escaped.
+                String::from_utf8(text).unwrap_or_default()
+            })
             .collect()
     }
 }

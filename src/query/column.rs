@@ -11,8 +11,8 @@ use super::{
     path::{Bodies, Path},
 };
 use crate::render::{
-    ExchangeField as F, ExchangeRow, FieldType, FieldValue, Fields, USUAL_COLUMNS, escape_sentence,
-    escape_str, latency_text, time_of_day,
+    ExchangeField as F, FieldType, FieldValue, Fields, USUAL_COLUMNS, escape_sentence, escape_str,
+    latency_text, push_cell, time_of_day,
 };
 
 /// A column of a list.
@@ -182,22 +182,17 @@ impl Column {
         matches!(self.source, Source::Path(_))
     }
 
-    /// The text of an exchange in this column, safe to show. `row` has its usual texts.
-    pub(super) fn text(
-        &self,
-        row: &ExchangeRow,
-        fields: Fields<'_>,
-        bodies: &mut Bodies<'_>,
-    ) -> String {
+    /// Appends the text of an exchange in this column, safe to show.
+    pub(super) fn push_text(&self, out: &mut Vec<u8>, fields: Fields<'_>, bodies: &mut Bodies<'_>) {
         match &self.source {
-            Source::Field(field) => match row.cell(*field) {
-                Some(text) => text.to_owned(),
-                None => cell(fields, *field),
-            },
+            Source::Field(field) if USUAL_COLUMNS.contains(field) => {
+                push_cell(out, *field, fields.index, fields.exchange)
+            }
+            Source::Field(field) => out.extend_from_slice(cell(fields, *field).as_bytes()),
             Source::Path(path) => {
                 let values = path.values(bodies);
                 let texts: Vec<String> = values.iter().map(shown).collect();
-                texts.join(",")
+                out.extend_from_slice(texts.join(",").as_bytes());
             }
         }
     }

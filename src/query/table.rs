@@ -10,9 +10,10 @@ use unicode_width::UnicodeWidthStr;
 use super::{
     cells::ColumnCells,
     column::{Column, dated_columns},
+    path::Bodies,
 };
 use crate::{
-    render::cut_to_width,
+    render::{Fields, Kept, cell_number, cut_to_width, indent, push_spaces, width_of},
     session::{Exchange, Index, Session},
 };
 
@@ -45,9 +46,9 @@ const SPARED: &[&str] = &[
     "time",
 ];
 
-/// What stands between columns; where there is little room, half of it.
-const GAP: &str = "  ";
-const NARROW_GAP: &str = " ";
+/// Spaces between columns; where there is little room, half as many.
+const GAP: usize = 2;
+const NARROW_GAP: usize = 1;
 
 /// A table of exchanges.
 #[derive(Clone, Debug)]
@@ -58,9 +59,17 @@ pub struct ColumnTable {
     /// The names of the usual ones for which there was no room.
     left_out: Vec<String>,
     widths: Vec<usize>,
+    /// The cells of each column that were written before, as they stand in a line.
+    kept: Vec<Kept>,
+    frame: Frame,
+}
+
+/// What is around the cells.
+#[derive(Clone, Copy, Debug)]
+struct Frame {
     /// Cells of a line of the terminal.
     room: Option<usize>,
-    gap: &'static str,
+    gap: usize,
 }
 
 impl ColumnTable {
@@ -72,9 +81,9 @@ impl ColumnTable {
             is_chosen,
             left_out: Vec::new(),
             widths: cells.heads().iter().map(|head| head.width()).collect(),
+            kept: vec![Kept::default(); cells.columns.len()],
             cells,
-            room,
-            gap: GAP,
+            frame: Frame { room, gap: GAP },
         }
     }
 
@@ -97,26 +106,30 @@ impl ColumnTable {
         columns.any(|column| column.member == "date")
     }
 
-    /// Makes room for the exchanges of these numbers.
-    pub fn measure(&mut self, session: &Session, index: &Index, numbers: &[usize]) {
+    /// Makes room for some exchanges: `len`, of which `nth` knows each.
+    pub fn measure(
+        &mut self,
+        session: &Session,
+        index: &Index,
+        len: usize,
+        nth: impl Fn(usize) -> Option<Exchange>,
+    ) {
         let most = match self.cells.columns.iter().any(Column::is_decoded) {
             true => MEASURED_DECODED,
             false => MEASURED,
         };
-        let widest = self.room.map_or(WIDEST, |_| usize::MAX);
-        for &n in numbers.iter().step_by(numbers.len() / most + 1) {
-            let Some(exchange) = index.exchange(n) else {
-                continue;
-            };
+        let widest = self.frame.room.map_or(WIDEST, |_| usize::MAX);
+        for exchange in (0..len).step_by(len / most + 1).filter_map(nth) {
             let cells = self.cells.cells(session, index, &exchange);
             for (width, cell) in self.widths.iter_mut().zip(&cells) {
                 *width = cell.width().min(widest).max(*width);
             }
         }
-        if let Some(room) = self.room {
+        if let Some(room) = self.frame.room {
             self.spare(room);
-            self.gap = fit(&mut self.widths, &self.cells.columns, room);
+            self.frame.gap = fit(&mut self.widths, &self.cells.columns, room);
         }
+        self.kept.fill(Kept::default());
     }
 
     /// Leaves columns out that nobody asked for, as long as others would be cut beyond use.
@@ -132,7 +145,7 @@ impl ColumnTable {
                 true => *width,
                 false => (*width).min(LEGIBLE),
             };
-            let gaps = self.widths.len().saturating_sub(1) * GAP.len();
+            let gaps = self.widths.len().saturating_sub(1) * GAP;
             if columns.map(least).sum::<usize>() + gaps <= room {
                 break;
             }
@@ -150,7 +163,14 @@ impl ColumnTable {
 
     /// Writes the names of the columns.
     pub fn head(&mut self, out: &mut impl io::Write) -> io::Result<()> {
-        self.write(out, &self.cells.heads())
+        let (mut line, frame) = (Vec::new(), self.frame);
+        for (column, &width) in self.cells.columns.iter().zip(&self.widths) {
+            let from = line.len();
+            line.extend_from_slice(column.head.as_bytes());
+            frame.end_cell(&mut line, from, column, width);
+        }
+        frame.end_line(&mut line, 0);
+        out.write_all(&line)
     }
 
     /// Appends the row of `exchange`.
@@ -161,36 +181,67 @@ impl ColumnTable {
         index: &Index,
         exchange: &Exchange,
     ) {
-        let cells = self.cells.cells(session, index, exchange);
-        // Writing into memory cannot fail.
-        let _ = self.write(out, &cells);
-    }
-
-    fn write(&self, out: &mut impl io::Write, cells: &[String]) -> io::Result<()> {
-        let mut line = String::new();
-        for ((column, &width), cell) in self.cells.columns.iter().zip(&self.widths).zip(cells) {
-            let cell = match self.room {
-                Some(_) if !column.is_number => cut_to_width(cell, width),
-                _ => cell.clone(),
+        let (start, frame) = (out.len(), self.frame);
+        let fields = Fields {
+            session,
+            index,
+            exchange,
+        };
+        let mut bodies = Bodies::new(session, index, exchange);
+        let columns = self.cells.columns.iter().zip(&self.widths);
+        for ((column, &width), kept) in columns.zip(&mut self.kept) {
+            let mut write = |out: &mut Vec<u8>| {
+                let from = out.len();
+                column.push_text(out, fields, &mut bodies);
+                frame.end_cell(out, from, column, width);
             };
-            let pad = " ".repeat(width.saturating_sub(cell.width()));
-            match column.is_number {
-                true => line.extend([&*pad, &cell, self.gap]),
-                false => line.extend([&*cell, &pad, self.gap]),
+            match column.field() {
+                Some(field) => kept.push(out, cell_number(field, index, exchange), write),
+                None => write(out),
             }
         }
-        let line = line.trim_end();
-        match self.room {
-            // Numbers are not cut, so that a line of many may still be too long.
-            Some(room) => writeln!(out, "{}", cut_to_width(line, room)),
-            None => writeln!(out, "{line}"),
-        }
+        frame.end_line(out, start);
     }
 }
 
-/// Makes columns narrower until all of them fit, and says what is to stand between them. Texts give
+impl Frame {
+    /// Makes what was appended since `from` a cell of its column, with the gap behind it.
+    fn end_cell(self, out: &mut Vec<u8>, from: usize, column: &Column, width: usize) {
+        if self.room.is_some() && !column.is_number {
+            cut(out, from, width);
+        }
+        let n_spaces = width.saturating_sub(width_of(out.get(from..).unwrap_or_default()));
+        match column.is_number {
+            true => indent(out, from, n_spaces),
+            false => push_spaces(out, n_spaces),
+        }
+        push_spaces(out, self.gap);
+    }
+
+    /// Ends the line that began at `start`.
+    fn end_line(self, out: &mut Vec<u8>, start: usize) {
+        out.truncate(start + out.get(start..).unwrap_or_default().trim_ascii_end().len());
+        // Numbers are not cut, so that a line of many may still be too long.
+        if let Some(room) = self.room {
+            cut(out, start, room);
+        }
+        out.push(b'\n');
+    }
+}
+
+/// Cuts what was appended since `from` to `width` cells.
+fn cut(out: &mut Vec<u8>, from: usize, width: usize) {
+    let text = out.get(from..).unwrap_or_default();
+    if width_of(text) > width {
+        let short = cut_to_width(&String::from_utf8_lossy(text), width);
+        out.truncate(from);
+        out.extend_from_slice(short.as_bytes());
+    }
+}
+
+/// Makes columns narrower until all of them fit, and says how many spaces part them. Texts give
 /// way before times, and what is between columns before these.
-fn fit(widths: &mut [usize], columns: &[Column], room: usize) -> &'static str {
+fn fit(widths: &mut [usize], columns: &[Column], room: usize) -> usize {
     if shrink(widths, columns, room, GAP, |column| !column.is_time()) {
         return GAP;
     }
@@ -209,10 +260,10 @@ fn shrink(
     widths: &mut [usize],
     columns: &[Column],
     room: usize,
-    gap: &str,
+    gap: usize,
     may_be_cut: impl Fn(&Column) -> bool,
 ) -> bool {
-    let gaps = widths.len().saturating_sub(1) * gap.len();
+    let gaps = widths.len().saturating_sub(1) * gap;
     while widths.iter().sum::<usize>() + gaps > room {
         let texts = widths
             .iter_mut()

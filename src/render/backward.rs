@@ -50,8 +50,9 @@ pub(super) fn n_digits(number: u64) -> usize {
     number.checked_ilog10().unwrap_or(0) as usize + 1
 }
 
+/// Appends `n` spaces.
 #[inline(always)]
-pub(super) fn push_spaces(out: &mut Vec<u8>, n: usize) {
+pub fn push_spaces(out: &mut Vec<u8>, n: usize) {
     let end = out.len() + n;
     if n <= SPACES.len() {
         // To write a fixed number takes one instruction, any other a call.

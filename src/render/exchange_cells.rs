@@ -24,12 +24,7 @@ use ExchangeField as F;
 const TOPICS: usize = 3;
 
 /// Appends the cell of one of the usual columns.
-pub(super) fn push_cell(
-    out: &mut Vec<u8>,
-    field: ExchangeField,
-    index: &Index,
-    exchange: &Exchange,
-) {
+pub fn push_cell(out: &mut Vec<u8>, field: ExchangeField, index: &Index, exchange: &Exchange) {
     match field {
         F::N => push_number(out, exchange.n.into()),
         F::Time => push_time_of_day(out, exchange.time()),

@@ -6,11 +6,13 @@ use unicode_width::UnicodeWidthStr;
 
 use super::{
     backward::{self, push_spaces},
-    exchange_cells::{Clock, TimeOfDay, is_sound, latency_of_cell, push_cell, sizes_cell},
+    exchange_cells::{Clock, TimeOfDay, latency_of_cell, push_cell, sizes_cell},
     exchange_field::{ExchangeField, USUAL_COLUMNS},
-    kept::Kept,
+    kept::{Kept, cell_number},
 };
-use crate::session::{Exchange, Index, Kind, Side};
+use crate::session::{Exchange, Index};
+
+use ExchangeField as F;
 
 /// Rows that decide how wide the columns are; a later one that is wider pushes its line apart.
 const MEASURED: usize = 4_000;
@@ -28,9 +30,6 @@ const API: Range<usize> = 5..7;
 const CLIENT_ID: Range<usize> = 7..8;
 const TOPICS: Range<usize> = 8..9;
 const ERROR: Range<usize> = 11..12;
-
-/// The number of cells that are written anew each time.
-const NOT_KEPT: usize = usize::MAX;
 
 /// A table of exchanges, in columns as wide as what was measured.
 #[derive(Clone, Debug)]
@@ -113,21 +112,19 @@ impl ExchangeTable {
         };
         let widths = &self.widths;
         let cells = |columns| move |out: &mut Vec<u8>| push_cells(out, widths, columns, index, n);
-        let ends = 2 * exchange.connection as usize + usize::from(is_turned(index, exchange));
-        let client_id = exchange.client_id.map_or(0, |id| id.idx() + 1);
-        // Whether there are more is not a matter of the topics alone.
-        let topics = match exchange.topics_cut {
-            true => NOT_KEPT,
-            false => exchange.topics.idx(),
-        };
-        let errors = match is_sound(exchange) {
-            true => exchange.errors.idx(),
-            false => NOT_KEPT,
-        };
-        let ends = self.ends.text(ends, cells(ENDS));
-        let api = self.apis.text(api_number(exchange), cells(API));
-        let client_id = self.client_ids.text(client_id, cells(CLIENT_ID));
-        let topics = self.topics.text(topics, cells(TOPICS));
+        let ends = self
+            .ends
+            .text(cell_number(F::Connection, index, exchange), cells(ENDS));
+        let api = self
+            .apis
+            .text(cell_number(F::Api, index, exchange), cells(API));
+        let client_id = self
+            .client_ids
+            .text(cell_number(F::ClientId, index, exchange), cells(CLIENT_ID));
+        let topics = self
+            .topics
+            .text(cell_number(F::Topics, index, exchange), cells(TOPICS));
+        let errors = cell_number(F::Errors, index, exchange);
         let time = self.clock.read(exchange.time());
         let [number, .., bytes, latency, _] = *widths;
         let n_kept = ends.len() + api.len() + client_id.len() + topics.len();
@@ -190,29 +187,20 @@ fn align(out: &mut Vec<u8>, from: usize, field: ExchangeField, width: usize) {
         return;
     }
     let n_spaces = width.saturating_sub(width_of(out.get(from..).unwrap_or_default()));
-    push_spaces(out, n_spaces + GAP);
-    if field.is_number()
-        && let Some(cell) = out.get_mut(from..)
-    {
+    if field.is_number() {
+        indent(out, from, n_spaces);
+    } else {
+        push_spaces(out, n_spaces);
+    }
+    push_spaces(out, GAP);
+}
+
+/// Puts spaces in front of what was appended since `from`.
+pub fn indent(out: &mut Vec<u8>, from: usize, n_spaces: usize) {
+    push_spaces(out, n_spaces);
+    if let Some(cell) = out.get_mut(from..) {
         cell.rotate_right(n_spaces);
     }
-}
-
-/// The number by which API and version are kept.
-#[inline(always)]
-fn api_number(exchange: &Exchange) -> usize {
-    match (exchange.kind, exchange.api) {
-        (Kind::Api, None) => 0,
-        (Kind::Api, Some((key @ 0..128, version @ 0..32))) => 1 + (key * 32 + version) as usize,
-        _ => NOT_KEPT,
-    }
-}
-
-/// Whether the ends of the connection are not in the order of its sides.
-#[inline(always)]
-fn is_turned(index: &Index, exchange: &Exchange) -> bool {
-    let connection = index.connection(exchange.connection);
-    connection.is_some_and(|ends| ends.client_side() == Side::B)
 }
 
 /// Ends the line that began at `start`.
@@ -225,7 +213,7 @@ fn end_line(out: &mut Vec<u8>, start: usize) {
 }
 
 /// Cells of a terminal that UTF-8 takes.
-fn width_of(text: &[u8]) -> usize {
+pub fn width_of(text: &[u8]) -> usize {
     match text.is_ascii() {
         true => text.len(),
         false => std::str::from_utf8(text).map_or(text.len(), UnicodeWidthStr::width),

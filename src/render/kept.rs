@@ -3,6 +3,15 @@
 //! What comes in is the number of what a cell is about; what goes out is its text, appended. The
 //! same number must always mean the same text.
 
+use super::{exchange_cells::is_sound, exchange_field::ExchangeField as F};
+use crate::session::{Exchange, Index, Kind, Side};
+
+/// The number of cells that are written anew each time.
+const NOT_KEPT: usize = usize::MAX;
+
+/// Nanoseconds of a day.
+const DAY: i64 = 86_400_000_000_000;
+
 /// Numbers whose text is kept; that of further ones is written anew.
 const MAX_KEPT: usize = 1 << 16;
 
@@ -11,7 +20,7 @@ const MAX_BYTES: usize = 8 << 20;
 
 /// Texts by the numbers of what they are about.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Kept {
+pub struct Kept {
     /// `None` before it was written.
     texts: Vec<Option<Box<[u8]>>>,
     n_bytes: usize,
@@ -21,13 +30,12 @@ pub(super) struct Kept {
 
 impl Kept {
     /// Appends the text of `number`, which `write` writes the first time.
-    pub(super) fn push(
-        &mut self,
-        out: &mut Vec<u8>,
-        number: usize,
-        write: impl FnOnce(&mut Vec<u8>),
-    ) {
-        out.extend_from_slice(self.text(number, write));
+    #[inline]
+    pub fn push(&mut self, out: &mut Vec<u8>, number: usize, write: impl FnOnce(&mut Vec<u8>)) {
+        match number {
+            NOT_KEPT => write(out),
+            _ => out.extend_from_slice(self.text(number, write)),
+        }
     }
 
     /// The text of `number`, which `write` writes the first time.
@@ -58,6 +66,41 @@ impl Kept {
         }
         &self.last
     }
+}
+
+/// The number by which the cell of an exchange in a column of a table is kept, also while the index
+/// grows.
+#[inline(always)]
+pub fn cell_number(field: F, index: &Index, exchange: &Exchange) -> usize {
+    match field {
+        F::Connection | F::Client | F::Server => {
+            2 * exchange.connection as usize + usize::from(is_turned(index, exchange))
+        }
+        F::Api | F::Version => api_number(exchange),
+        F::ClientId => exchange.client_id.map_or(0, |id| id.idx() + 1),
+        F::Topics if !exchange.topics_cut => exchange.topics.idx(),
+        F::Errors if is_sound(exchange) => exchange.errors.idx(),
+        F::Status => exchange.status as usize,
+        F::Date => usize::try_from(exchange.time().div_euclid(DAY)).unwrap_or(NOT_KEPT),
+        _ => NOT_KEPT,
+    }
+}
+
+/// The number by which API and version are kept.
+#[inline(always)]
+fn api_number(exchange: &Exchange) -> usize {
+    match (exchange.kind, exchange.api) {
+        (Kind::Api, None) => 0,
+        (Kind::Api, Some((key @ 0..128, version @ 0..32))) => 1 + (key * 32 + version) as usize,
+        _ => NOT_KEPT,
+    }
+}
+
+/// Whether the ends of the connection are not in the order of its sides.
+#[inline(always)]
+fn is_turned(index: &Index, exchange: &Exchange) -> bool {
+    let connection = index.connection(exchange.connection);
+    connection.is_some_and(|ends| ends.client_side() == Side::B)
 }
 
 #[cfg(test)]

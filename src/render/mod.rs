@@ -50,6 +50,7 @@ mod wire_diagram;
 mod wrap;
 
 pub use api_facts::{api_purpose, related_errors, version_fact, version_history};
+pub use backward::push_spaces;
 pub use batches::{batch_head, batch_json, batch_row};
 pub use check::{finding_json, findings_summary, findings_text};
 pub use columns::{Columns, Cut, Wording, columns, range};
@@ -60,16 +61,17 @@ pub use definition_text::definition_text;
 pub use escape::{escape, escape_sentence, escape_str, escape_typed};
 pub use escape_json::write_json;
 pub use exchange::{ExchangeRow, date, error_text, latency_text, time_of_day};
-pub use exchange_cells::ERROR_WORDS;
+pub use exchange_cells::{ERROR_WORDS, push_cell};
 pub use exchange_field::{
     DecidedBy, ExchangeField, FieldType, FieldValue, Fields, PROBLEM, Standing, USUAL_COLUMNS,
 };
 pub use exchange_json::{ExchangeJson, push_json, push_name};
 pub use exchange_problems::exchange_problems;
-pub use exchange_table::ExchangeTable;
+pub use exchange_table::{ExchangeTable, indent, width_of};
 pub use grid::{BYTES_PER_ROW, LOST, ascii, grid, label_width, sections};
 pub use json::{Head, JsonLine, json_message, json_problems, place};
 pub use json_value::hex;
+pub use kept::{Kept, cell_number};
 pub use message::{Parts, message};
 pub use notation::{notations, schema_notation, value_notation};
 pub use notes::{ErrorNote, error_notes, notes};

@@ -398,7 +398,7 @@ impl Exchanges for Live<'_> {
         let Ok(columns) = columns else {
             return;
         };
-        let mut cells = ColumnCells::new(Some(columns));
+        let cells = ColumnCells::new(Some(columns));
         for &idx in exchanges {
             if stop() {
                 return;

@@ -272,7 +272,7 @@ impl Chosen<'_> {
             false => ROWS,
         };
         let is_here: HashSet<usize> = here.iter().copied().collect();
-        let mut cells = ColumnCells::new(self.columns.clone());
+        let cells = ColumnCells::new(self.columns.clone());
         let heads = cells.heads();
         let listed = self.numbers.iter().take(most);
         let mut rows = listed.filter_map(|&n| {
