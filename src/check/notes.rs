@@ -126,6 +126,7 @@ fn what(index: &Index, note: &Note) -> What {
             (Severity::Warning, Kind::Capture, subject, detail)
         }
         Subject::Unread(_) => (Severity::Warning, Kind::Capture, "capture".to_owned(), None),
+        Subject::Translated(_) => (Severity::Note, Kind::Capture, "NAT".to_owned(), None),
         Subject::GivenUp { from, .. } => {
             let detail = "bytes were given up before it could be told what they are";
             let detail = Some(detail.into());

@@ -29,7 +29,7 @@ pub struct Sender {
 }
 
 /// No list of pairs is so long.
-const UNNUMBERED: u32 = u32::MAX;
+pub(super) const UNNUMBERED: u32 = u32::MAX;
 
 impl Pairs {
     /// Who has sent each of the next segments of a capture.
@@ -65,7 +65,7 @@ impl Pairs {
 
     /// Who has sent any segment.
     #[inline(never)]
-    fn sender(&mut self, segment: &Segment) -> Sender {
+    pub fn sender(&mut self, segment: &Segment) -> Sender {
         let next = (self.v4.len() + self.v6.len()) as u32;
         let next = may_open(segment).then_some(next);
         match v4_key(segment) {

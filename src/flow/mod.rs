@@ -19,6 +19,7 @@ mod half;
 mod history;
 mod key;
 mod limits;
+mod nat;
 mod overtaken;
 mod table;
 mod waiting;
@@ -29,6 +30,7 @@ mod tests;
 pub use crate::net::{Endpoint, Piece, Place};
 pub use half::Counts;
 pub use key::{Pairs, Sender};
+pub use nat::{Nat, Translation};
 pub use table::{Flows, Next};
 
 /// A connection; they are numbered from 0 in the order in which they were first seen.

@@ -17,7 +17,7 @@ use crate::wire::{prefetch, prefetch_later};
 #[derive(Debug, Default)]
 pub struct Flows {
     /// The last connection of each pair of ends.
-    current: Vec<FlowId>,
+    current: Vec<Option<FlowId>>,
     flows: Vec<Slot>,
     history: History,
     /// Segments from one on that begins a direction, until those that it may have overtaken are there.
@@ -194,7 +194,7 @@ impl Flows {
     }
 
     fn current(&self, sender: Sender) -> Option<FlowId> {
-        self.current.get(sender.pair as usize).copied()
+        *self.current.get(sender.pair as usize)?
     }
 
     fn expect(&self, sender: Sender, to: &mut impl Receiver) {
@@ -435,10 +435,10 @@ impl Flows {
             flow.wait_for(from.other(), time);
         }
         self.flows.push(Slot::Live(flow));
-        match self.current.get_mut(sender.pair as usize) {
-            Some(current) => *current = id,
-            // Pairs are numbered as their first connections are opened.
-            None => self.current.push(id),
+        let pair = sender.pair as usize;
+        self.current.resize(self.current.len().max(pair + 1), None);
+        if let Some(current) = self.current.get_mut(pair) {
+            *current = Some(id);
         }
         let ends = key::ends(segment.source, segment.destination, from);
         to.opened(id, ends, initiator);

@@ -21,11 +21,11 @@ const RAW_BSD: LinkType = LinkType(12);
 const RAW_OPENBSD: LinkType = LinkType(14);
 const RAW: LinkType = LinkType(101);
 const LOOP: LinkType = LinkType(108);
-const LINUX_SLL: LinkType = LinkType(113);
+pub(super) const LINUX_SLL: LinkType = LinkType(113);
 const IPV4: LinkType = LinkType(228);
 const NFLOG: LinkType = LinkType(239);
 const IPV6: LinkType = LinkType(229);
-const LINUX_SLL2: LinkType = LinkType(276);
+pub(super) const LINUX_SLL2: LinkType = LinkType(276);
 
 const MPLS: EtherType = EtherType(0x8847);
 const MPLS_MULTICAST: EtherType = EtherType(0x8848);

@@ -13,6 +13,7 @@
 
 mod fragment;
 mod head;
+mod hop;
 mod ip;
 mod link;
 mod segment;
@@ -23,7 +24,8 @@ mod usual;
 mod tests;
 
 pub use crate::capture::{Piece, Place};
-pub use segment::{Endpoint, Flags, Segment};
+pub use hop::{Hop, Marks, Stage};
+pub use segment::{Endpoint, Ends, Flags, Segment};
 
 use crate::capture::{LinkType, Packet};
 

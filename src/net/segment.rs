@@ -5,6 +5,9 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use super::Piece;
 
+/// Source and destination.
+pub type Ends = (Endpoint, Endpoint);
+
 /// One end of a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Endpoint {
@@ -78,4 +81,18 @@ pub struct Segment {
     pub payload: Piece,
     /// Payload bytes behind it that the snap length cut off.
     pub missing: u32,
+}
+
+impl Segment {
+    /// Source and destination.
+    pub fn ends(&self) -> Ends {
+        (self.source, self.destination)
+    }
+
+    /// Whether an end has one of these ports; none stand for all.
+    #[inline(always)]
+    pub fn is_at(&self, ports: &[u16]) -> bool {
+        let of_ends = [self.source.port, self.destination.port];
+        ports.is_empty() || of_ends.iter().any(|port| ports.contains(port))
+    }
 }

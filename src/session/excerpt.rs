@@ -5,6 +5,7 @@
 //! that explain others, and of TLS all of the connection, since its records can only be decrypted one
 //! after the other. What opens or ends a connection comes along where the first or the last bytes
 //! do: elsewhere it would say that bytes are missing, and what is missing is not of the exchanges.
+//! Of a packet whose addresses were translated all copies come, which show that they are one.
 //! Packets without data are left out otherwise.
 
 use std::{
@@ -14,7 +15,8 @@ use std::{
 
 use crate::{
     capture::{Capture, Packet, Step, Survey, Walk, Writer},
-    net::{Endpoint, Flags, Reader, Segment},
+    flow::{Nat, Pairs},
+    net::{Endpoint, Flags, Hop, Reader, Segment},
 };
 
 use super::{Direction, Exchange, Kind, Session, keyring::TLS_KEY_LOG};
@@ -78,7 +80,7 @@ impl<'s> Excerpt<'s> {
             is_decrypted,
             key_log: key_log.map_or_else(Vec::new, |log| log.lines_of(&randoms)),
         };
-        excerpt.choose(&wanted);
+        excerpt.choose(&wanted, &session.options.ports);
         excerpt
     }
 
@@ -132,7 +134,8 @@ impl<'s> Excerpt<'s> {
     }
 
     /// Goes through the packets once, to see which are wanted.
-    fn choose(&mut self, wanted: &Wanted) {
+    fn choose(&mut self, wanted: &Wanted, ports: &[u16]) {
+        let (mut pairs, mut nat, mut copies) = (Pairs::default(), Nat::default(), Vec::new());
         let mut reader = Reader::new();
         let mut recent: VecDeque<Packet<'_>> = VecDeque::new();
         let mut streams: HashMap<(Endpoint, Endpoint), Stream<'_>> = HashMap::new();
@@ -142,12 +145,21 @@ impl<'s> Excerpt<'s> {
             }
             recent.push_back(packet);
             let mut next = reader.read(&packet);
-            while let Some(segment) = next {
+            while let Some(mut segment) = next {
+                if segment.is_at(ports) {
+                    let mut sender = pairs.sender(&segment);
+                    let first = nat.undo(&mut segment, &mut sender, Hop::of(&packet));
+                    copies.extend(first.map(|first| [first, packet.number]));
+                }
                 let stream = streams
                     .entry((segment.source, segment.destination))
                     .or_default();
-                if segment.flags.has(Flags::SYN) {
-                    stream.opening = Some((packet, segment.seq.wrapping_add(1)));
+                let first = segment.seq.wrapping_add(1);
+                // The first copy has the addresses that the connection is listed with.
+                let is_copy =
+                    !stream.has_data && stream.opening.is_some_and(|(_, seq)| seq == first);
+                if segment.flags.has(Flags::SYN) && !is_copy {
+                    stream.opening = Some((packet, first));
                 }
                 if wanted.takes(&segment) {
                     self.keep(&packet);
@@ -174,6 +186,23 @@ impl<'s> Excerpt<'s> {
                 packets.for_each(|packet| self.keep(&packet));
             }
         }
+        self.keep_copies(copies);
+    }
+
+    /// Keeps all copies of each packet of which one is kept; `copies` has each behind the first.
+    fn keep_copies(&mut self, mut copies: Vec<[u64; 2]>) {
+        let is_kept = |both: &&[u64; 2]| both.iter().any(|number| self.numbers.contains(number));
+        let firsts: HashSet<u64> = copies
+            .iter()
+            .filter(is_kept)
+            .map(|&[first, _]| first)
+            .collect();
+        copies.retain(|[first, _]| firsts.contains(first));
+        let wanted: HashSet<u64> = copies.into_iter().flatten().collect();
+        let found = packets(self.capture).filter(|packet| wanted.contains(&packet.number));
+        found
+            .take(wanted.len())
+            .for_each(|packet| self.keep(&packet));
     }
 
     /// A fragment is explained by another, and may have come before it.

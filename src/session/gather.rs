@@ -5,6 +5,7 @@ use std::ops::Range;
 use crate::capture::{Capture, Packet, Place, Step, Walk};
 use crate::net::{Flags, Reader, Segment};
 
+use super::aliases::Aliases;
 use super::decrypted::Decrypted;
 use super::exchange::Message;
 
@@ -44,7 +45,12 @@ const BEHIND: usize = 256;
 pub(super) const MAX_MISSING: usize = 64 << 20;
 
 /// Puts a message together.
-pub(super) fn gather(capture: &Capture, decrypted: &Decrypted, message: &Message) -> Gathered {
+pub(super) fn gather(
+    capture: &Capture,
+    decrypted: &Decrypted,
+    aliases: &Aliases,
+    message: &Message,
+) -> Gathered {
     let captured = message.captured as usize;
     let size = (message.size as usize).min(captured + MAX_MISSING);
     if message.place.is_derived() {
@@ -98,7 +104,9 @@ pub(super) fn gather(capture: &Capture, decrypted: &Decrypted, message: &Message
         seen.push(&packet);
         let mut next = reader.read(&packet);
         while let Some(segment) = next {
-            n_filled += gathered.fill(capture, message, &segment);
+            if aliases.count_as(segment.ends(), (message.source, message.destination)) {
+                n_filled += gathered.fill(capture, message, &segment);
+            }
             next = reader.released();
         }
     }
@@ -210,10 +218,7 @@ impl Seen {
 impl Gathered {
     /// Takes what a segment has of the message and no earlier one had; returns how much.
     fn fill(&mut self, capture: &Capture, message: &Message, segment: &Segment) -> usize {
-        if segment.source != message.source
-            || segment.destination != message.destination
-            || segment.flags.has(Flags::RST)
-        {
+        if segment.flags.has(Flags::RST) {
             return 0;
         }
         let seq = match segment.flags.has(Flags::SYN) {

@@ -27,6 +27,8 @@ pub(super) struct Indexer<'a> {
     /// When the last haul came, and for how long none had packets since the last pause.
     hauled: Instant,
     idle: Duration,
+    /// It was said that addresses are translated.
+    is_nat_told: bool,
 }
 
 impl<'a> Indexer<'a> {
@@ -43,6 +45,7 @@ impl<'a> Indexer<'a> {
             n_read: 0,
             hauled: Instant::now(),
             idle: Duration::ZERO,
+            is_nat_told: false,
         }
     }
 
@@ -53,6 +56,14 @@ impl<'a> Indexer<'a> {
             index.note(|| Note {
                 connection: None,
                 subject: Subject::Disorder(disorder),
+            });
+        }
+        if let Some(&first) = haul.translations.first()
+            && !mem::replace(&mut self.is_nat_told, true)
+        {
+            index.note(|| Note {
+                connection: None,
+                subject: Subject::Translated(Box::new(first)),
             });
         }
         let mut writer = Writer::new(&mut self.talks, index);

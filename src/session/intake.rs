@@ -8,8 +8,8 @@
 use std::time::Duration;
 
 use crate::capture::{Capture, Note, Packet, Step};
-use crate::flow::{Pairs, Sender};
-use crate::net::{Reader, Segment, Unread, usual_segment};
+use crate::flow::{Nat, Pairs, Sender, Translation};
+use crate::net::{Hop, Reader, Segment, Unread, usual_segment};
 use crate::wire::prefetch_behind;
 
 use super::note::Disorder;
@@ -21,6 +21,10 @@ pub(super) struct Haul {
     pub(super) segments: Vec<Segment>,
     /// Who has sent each.
     pub(super) senders: Vec<Sender>,
+    /// What their packets say of their way, up to the last that says anything.
+    hops: Vec<Option<Hop>>,
+    /// Translations of addresses that were not known before.
+    pub(super) translations: Vec<Translation>,
     /// What was found wrong with the inputs.
     pub(super) notes: Vec<Note>,
     /// Packets that nobody can read.
@@ -63,6 +67,7 @@ pub(super) struct Intake<'a> {
     order: Order,
     reader: Reader,
     pairs: Pairs,
+    nat: Nat,
     /// Whether there were more when packets were last read.
     more: More,
 }
@@ -76,6 +81,7 @@ impl<'a> Intake<'a> {
             order,
             reader: Reader::new(),
             pairs: Pairs::default(),
+            nat: Nat::default(),
             more: More::Yes,
         }
     }
@@ -102,7 +108,7 @@ impl<'a> Intake<'a> {
                     n_packets += 1;
                     n_bytes += packet.bytes.len();
                     match usual_segment(packet) {
-                        Some(segment) => haul.add(segment, ports),
+                        Some(segment) => haul.add(packet, segment, ports),
                         // A copy, so that the usual packet need not be written anywhere.
                         None => haul.read(&{ *packet }, reader, ports),
                     }
@@ -130,6 +136,7 @@ impl<'a> Intake<'a> {
         }
         self.more = haul.more;
         haul.senders = self.pairs.senders(&haul.segments);
+        haul.undo_translation(&mut self.nat);
         haul.notes = self.order.take_notes();
         haul.unread = self.reader.take_unread();
         haul.disorder = self.order.take_disorder();
@@ -144,19 +151,34 @@ impl Haul {
     #[inline(never)]
     fn read(&mut self, packet: &Packet<'_>, reader: &mut Reader, ports: &[u16]) {
         if let Some(segment) = reader.read(packet) {
-            self.add(segment, ports);
+            self.add(packet, segment, ports);
             while let Some(segment) = reader.released() {
-                self.add(segment, ports);
+                self.add(packet, segment, ports);
             }
         }
     }
 
     #[inline(always)]
-    fn add(&mut self, segment: Segment, ports: &[u16]) {
-        let of_ends = [segment.source.port, segment.destination.port];
-        if ports.is_empty() || of_ends.iter().any(|port| ports.contains(port)) {
-            prefetch_behind(&self.segments);
-            self.segments.push(segment);
+    fn add(&mut self, packet: &Packet<'_>, segment: Segment, ports: &[u16]) {
+        if !segment.is_at(ports) {
+            return;
         }
+        prefetch_behind(&self.segments);
+        self.segments.push(segment);
+        if let Some(hop) = Hop::of(packet) {
+            self.hops.resize(self.segments.len() - 1, None);
+            self.hops.push(Some(hop));
+        }
+    }
+
+    #[inline(never)]
+    fn undo_translation(&mut self, nat: &mut Nat) {
+        if !self.hops.is_empty() || !nat.is_idle() {
+            let mut hops = self.hops.drain(..);
+            for (segment, sender) in self.segments.iter_mut().zip(&mut self.senders) {
+                nat.undo(segment, sender, hops.next().flatten());
+            }
+        }
+        self.translations = nat.take_translations();
     }
 }

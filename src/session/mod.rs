@@ -11,6 +11,7 @@
 //! [`Summariser`], which sees each of them once.
 
 mod absence;
+mod aliases;
 mod awaited;
 mod backlog;
 mod cover;
@@ -80,6 +81,7 @@ use std::time::Duration;
 
 use crate::explain::Cluster;
 use crate::schema::Catalogue;
+use aliases::Aliases;
 use crew::{Ahead, Crew};
 use decrypted::Decrypted;
 use indexer::Indexer;
@@ -126,6 +128,7 @@ pub struct Session {
     options: Options,
     index: RwLock<Index>,
     decrypted: Decrypted,
+    aliases: Aliases,
     /// Its own lock, which nobody holds for long: messages are opened by holders of the index.
     cluster: Mutex<Arc<Cluster>>,
     /// Readers that want the index; the indexing thread lets them go first.
@@ -158,6 +161,7 @@ impl Session {
             options,
             index: RwLock::default(),
             decrypted: Decrypted::default(),
+            aliases: Aliases::default(),
             cluster: Mutex::default(),
             n_wanting: AtomicUsize::new(0),
             done: AtomicU64::new(0),
@@ -233,6 +237,9 @@ impl Session {
 
     fn index_all(&self, mut indexer: Indexer<'_>, crew: &Crew<'_>) -> Verdict {
         while let Some(mut haul) = crew.next_haul() {
+            if !haul.translations.is_empty() {
+                self.aliases.add(&haul.translations);
+            }
             let mut index = self.write();
             indexer.take(&mut haul, &mut index);
             drop(index);
@@ -311,7 +318,7 @@ impl Session {
     /// The bytes of a message, its size prefix included, and where each of them comes from.
     pub fn bytes(&self, message: &Message) -> Gathered {
         self.capture.check_lengths();
-        gather::gather(&self.capture, &self.decrypted, message)
+        gather::gather(&self.capture, &self.decrypted, &self.aliases, message)
     }
 
     /// The inputs.

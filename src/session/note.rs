@@ -3,7 +3,7 @@
 use std::fmt;
 
 use crate::capture;
-use crate::flow::Lost;
+use crate::flow::{Lost, Translation};
 use crate::net::Unread;
 use crate::tls::{Alert, BadLine, Refusal};
 
@@ -53,6 +53,8 @@ pub enum Subject {
     Disorder(Disorder),
     /// Packets have a link type that is not known.
     Unread(Unread),
+    /// Packets were captured before and behind address translation: the first of them.
+    Translated(Box<Translation>),
 }
 
 /// The name of what has none.
@@ -120,6 +122,18 @@ impl fmt::Display for Note {
                 f,
                 "from packet {packet} on packets are not in the order of their times, and only complete inputs of up to 1 GiB, compressed ones of up to 64 MiB, are sorted if that shows in their first 128 MiB: messages may be missed; reordercap of Wireshark writes a sorted file"
             ),
+            Subject::Translated(first) => {
+                let Translation {
+                    packet,
+                    alias,
+                    original,
+                } = **first;
+                write!(
+                    f,
+                    "addresses are translated, and copies of a packet count once: first in packet {packet}, {} -> {} as {} -> {}",
+                    alias.0, alias.1, original.0, original.1
+                )
+            }
             Subject::Unread(Unread { link, packet }) => write!(
                 f,
                 "packet {packet} has link type {link}, which is not known; packets of it are passed over"

@@ -11,6 +11,7 @@ mod merged;
 mod ports;
 mod proxied;
 mod taps;
+mod translated;
 mod wrapped;
 
 fn sample(name: &str) -> Vec<u8> {
