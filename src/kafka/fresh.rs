@@ -131,7 +131,12 @@ fn as_request<W: Window>(
     }
     conversation.suspect(side, Protocol::Unknown, first(window, at));
     let stream = conversation.stream_mut(side);
-    if stream.closed {
+    let end = orphan::frame_at(at, window).map_or(at, |(_, end)| end);
+    // The size of a cut frame may be noise; and what waits behind any is bounded.
+    if stream.closed && window.lost(at..end).is_some() || window.end() > end + limits::MAX_UNDECIDED
+    {
+        stream.search_at(at);
+    } else if stream.closed {
         stream.mode = Mode::Ignored;
     }
     doubt(conversation, side, window, other);

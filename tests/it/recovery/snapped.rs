@@ -121,3 +121,20 @@ fn the_next_id_tells_a_nameless_request_in_front_of_a_cut_one() {
         6
     );
 }
+
+#[test]
+fn cut_noise_with_the_size_of_all_that_follows_does_not_lose_the_connection() {
+    let mut talk = Talk::opened(None, [1, 2]);
+    let noise = talk.request(3, 0, 0, &[0x7f; 50_000]);
+    talk.ask(&[noise[..300].to_vec()]);
+    talk.client_id = CLIENT;
+    for id in 1..9 {
+        talk.ask(&[talk.metadata(id)]);
+        talk.answer(&[metadata(id)]);
+    }
+    let all = exchanges(capture(&talk.packets, HEADERS + 200));
+    let answered = all
+        .iter()
+        .filter(|exchange| exchange.status == Status::Answered);
+    assert_eq!(answered.count(), 8);
+}
