@@ -9,12 +9,14 @@ use kafscope::{
     event::Role,
     render::{Palette, grid},
     schema::{ApiKey, Catalogue, Direction},
+    session::{Capture, Digest, Options, Session},
     tree::{Builder, Tree},
+    tui::{Effect, Live},
     wire::BufferId,
 };
 use serde_json::{Value as Json, json};
 
-use crate::{audit::Audit, program::kafscope, traffic::Traffic, vectors::unhex};
+use crate::{audit::Audit, program::kafscope, screens, traffic::Traffic, vectors::unhex};
 
 /// DeleteGroups 2 with three groups, and two holes in the names.
 fn message() -> (Vec<u8>, [Range<usize>; 2]) {
@@ -293,5 +295,51 @@ fn what_is_left_of_a_password_is_hidden() {
             let text = crate::program::text(&tree);
             assert!(!text.contains('Z') && !text.contains("5a"), "{text}");
         }
+    }
+}
+
+/// A whole request, and one whose last eight bytes are lost.
+fn whole_and_cut() -> Vec<u8> {
+    let mut traffic = Traffic::new();
+    traffic.exchange(1, "me", ("DeleteGroups", 2), &json!({}), &json!({}));
+    traffic.send(1, Direction::Request, &message().0[..25]);
+    traffic.lose(1, Direction::Request, 8);
+    traffic.exchange(1, "me", ("DeleteGroups", 2), &json!({}), &json!({}));
+    traffic.file()
+}
+
+#[test]
+fn the_browser_neither_shows_nor_copies_nor_saves_a_hole_as_zeros() {
+    let capture = Capture::from_bytes(vec![whole_and_cut()]).unwrap();
+    let session = Session::new(capture, Options::default());
+    session.run(&mut Digest::new(Catalogue::current()));
+    let mut browser = screens::Session::on(Live::new(&session, Catalogue::current()), 140, 40);
+    browser.press("j <enter> G i");
+    let screen = browser.screen(140, 40);
+    assert!(screen.contains("int32     -"), "{screen}");
+    let mut status = screen.lines().rev().take(3);
+    assert!(!status.any(|line| line.contains("00 00")), "{screen}");
+    assert_eq!(browser.press("y g"), Effect::None);
+    assert!(
+        browser
+            .screen(140, 40)
+            .contains("what lies beside them can be copied")
+    );
+    browser.enter("w <ctrl-u>", "cut.bin");
+    assert!(
+        browser
+            .screen(140, 40)
+            .contains(".txt and .html show which")
+    );
+}
+
+#[test]
+fn diff_says_that_a_hole_may_be_the_difference() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("cut.pcap");
+    std::fs::write(&path, whole_and_cut()).unwrap();
+    for (other, is_said) in [("2", true), ("3", false)] {
+        let said = kafscope(&["diff", path.to_str().unwrap(), "1", other], "").stderr;
+        assert_eq!(said.contains("may be due to that"), is_said, "{said}");
     }
 }
