@@ -46,15 +46,11 @@ impl ExchangeRow {
         }
     }
 
-    /// Its text in one of the usual columns, `None` in another.
-    pub fn cell(&self, field: ExchangeField) -> Option<&str> {
-        let idx = USUAL_COLUMNS.iter().position(|usual| *usual == field)?;
-        self.cells.get(idx).map(String::as_str)
-    }
-
-    /// The same, empty in another.
+    /// Its text in one of the usual columns, empty in another.
     pub fn text(&self, field: ExchangeField) -> &str {
-        self.cell(field).unwrap_or_default()
+        let idx = USUAL_COLUMNS.iter().position(|usual| *usual == field);
+        idx.and_then(|idx| self.cells.get(idx))
+            .map_or("", String::as_str)
     }
 
     /// The same row with another text in one of the usual columns.
