@@ -57,6 +57,8 @@ fn main() {
         };
         let fields = tshark(&["-T", "fields", "-e", "kafka.api_key"], SLOW_RUNS);
         report("list", "tshark -T fields -e kafka.api_key", &list, &fields);
+        let chosen = measure(RUNS, kafscope, &["list", "--columns", "+date", &file]);
+        report("list --columns +date", "the same", &chosen, &fields);
         let list = measure(RUNS, kafscope, &["list", "--json", &file]);
         let json = tshark(&["-T", "json"], SLOW_RUNS);
         report("list --json", "tshark -T json", &list, &json);
