@@ -95,8 +95,9 @@ impl fmt::Display for TlsFacts {
     }
 }
 
-/// Deliveries of a connection that wait for enough bytes to tell what it is.
-const MAX_UNDECIDED: usize = 16;
+/// Deliveries of a connection that wait for enough bytes to tell what it is: also the line of a proxy
+/// that comes byte by byte.
+const MAX_UNDECIDED: usize = 128;
 
 /// Bytes of lost data whose number is not known, which is more than any message has, so that none
 /// is thought to go on behind them.
@@ -164,12 +165,12 @@ impl Writer<'_, '_> {
             prelude,
             proxied,
         } = opening(capture, &waiting);
+        if let Some(header) = proxied {
+            self.index.note_proxied(talk.connection + 1, header);
+        }
         if start == Start::Cut && waiting.len() < MAX_UNDECIDED {
             talk.cover = Cover::Undecided(waiting);
             return;
-        }
-        if let Some(client) = proxied {
-            self.index.note_proxied(talk.connection + 1, client);
         }
         match start {
             Start::Cut | Start::Other => {

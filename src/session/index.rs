@@ -18,6 +18,7 @@ use super::extent::Extent;
 use super::looking::{Answer, Answers};
 use super::names::{Interner, ListId, NameId};
 use super::note::Note;
+use super::opening::ProxyHeader;
 use super::packed::{Packed, Tails};
 use super::table::Table;
 use super::throttle::Throttles;
@@ -130,8 +131,8 @@ pub struct Index {
     connections: Vec<Connection>,
     /// The hosts that clients of connections in TLS name, by the number of the connection.
     server_names: HashMap<u32, Box<str>>,
-    /// The clients that the headers of proxies name, in the same way.
-    proxied: HashMap<u32, SocketAddr>,
+    /// The headers of proxies, in the same way.
+    proxied: HashMap<u32, ProxyHeader>,
     /// The randoms of their hellos, by which a key log knows the sessions.
     client_randoms: HashMap<u32, [u8; 32]>,
     names: Vec<Arc<str>>,
@@ -248,6 +249,11 @@ impl Index {
     /// The client that the header of a proxy names in front of connection `n`: its own client is the
     /// proxy then.
     pub fn proxied_client(&self, n: u32) -> Option<SocketAddr> {
+        self.proxy_header(n)?.client
+    }
+
+    /// The header that a proxy has put in front of connection `n`.
+    pub fn proxy_header(&self, n: u32) -> Option<ProxyHeader> {
         self.proxied.get(&n).copied()
     }
 
@@ -365,9 +371,9 @@ impl Index {
         self.server_names.entry(n).or_insert_with(|| name.into());
     }
 
-    /// Notes the client that the header of a proxy names.
-    pub(super) fn note_proxied(&mut self, n: u32, client: SocketAddr) {
-        self.proxied.insert(n, client);
+    /// Notes the header of a proxy.
+    pub(super) fn note_proxied(&mut self, n: u32, header: ProxyHeader) {
+        self.proxied.insert(n, header);
     }
 
     pub(super) fn connection_mut(&mut self, idx: u32) -> Option<&mut Connection> {

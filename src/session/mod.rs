@@ -62,6 +62,7 @@ pub use keyring::{KeyLogError, KeyLogFile};
 pub use names::{ListId, NameId};
 pub use note::{Disorder, Note, Subject};
 pub use opened::Opened;
+pub use opening::ProxyHeader;
 pub use packets::{Unpacked, unpack};
 pub use paste::{capture_in, owed, pieces, prepare, split};
 pub use reread::{Reading, Reread, reread};

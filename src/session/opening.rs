@@ -19,8 +19,17 @@ pub(super) struct Opening {
     pub(super) lead: Vec<u8>,
     /// Bytes of the header that a proxy has put in front.
     pub(super) prelude: Both<u64>,
-    /// The client that it names.
-    pub(super) proxied: Option<SocketAddr>,
+    /// What it says.
+    pub(super) proxied: Option<ProxyHeader>,
+}
+
+/// The header of the PROXY protocol in front of a connection.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ProxyHeader {
+    /// `None` where the proxy speaks for itself, as in a health check, or does not know for whom.
+    pub client: Option<SocketAddr>,
+    /// The size that a broker takes its first four bytes for.
+    pub size: i32,
 }
 
 /// What the first bytes of the two ends say: a hello of one of them is enough. An end whose first
@@ -50,7 +59,10 @@ pub(super) fn opening(capture: &Capture, deliveries: &[Delivery]) -> Opening {
             Some(Prelude::Proxy(len)) => {
                 *said.prelude.of_mut(end) = len as u64;
                 let rest = lead.split_off(len.min(lead.len()));
-                said.proxied = Prelude::client(&lead).or(said.proxied);
+                said.proxied = lead.first_chunk().map(|&first| ProxyHeader {
+                    client: Prelude::client(&lead),
+                    size: i32::from_be_bytes(first),
+                });
                 lead = rest;
                 Start::of(&lead)
             }

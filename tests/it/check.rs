@@ -294,6 +294,25 @@ fn the_header_of_a_proxy_names_the_client() {
 }
 
 #[test]
+fn the_header_of_a_proxy_alone_is_named_with_its_size() {
+    let line: &[u8] = b"PROXY TCP4 192.0.2.1 10.0.1.1 50000 9092\r\n";
+    let local = b"\r\n\r\n\0\r\nQUIT\n\x20\0\0\0";
+    for (header, size) in [(line, "1347571544"), (local, "218762506")] {
+        for step in [1, header.len()] {
+            let mut traffic = sound();
+            for piece in header.chunks(step) {
+                traffic.send(4, Direction::Request, piece);
+            }
+            let said = traffic.run(&["check"]).stdout;
+            assert!(
+                said.contains("PROXY header") && said.contains(size),
+                "{said}"
+            );
+        }
+    }
+}
+
+#[test]
 fn a_link_type_that_is_not_known_is_told() {
     let mut file = sound().file();
     file[20..24].copy_from_slice(&147u32.to_le_bytes());
