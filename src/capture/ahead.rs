@@ -13,7 +13,7 @@ use crate::wire::prefetch_front;
 const WINDOW: usize = 1 << 20;
 
 /// Bytes in front of a walk that somebody who has nothing better to do brings in.
-const AHEAD: usize = 2 * WINDOW;
+const AHEAD: usize = WINDOW;
 
 /// Bytes behind what was brought in last that stay: others still look at the packets in them.
 const KEPT: usize = AHEAD + 4 * WINDOW;
