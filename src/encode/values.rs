@@ -5,11 +5,13 @@
 //! named, unknown ones stand under `_unknown` as on the way out. Records are hex or an array of
 //! batches. Nothing is written for an error.
 
+use std::borrow::Cow;
+
 use serde_json::{Map, Value as Json};
 use uuid::Uuid;
 
 use super::{EncodeError, Writer, batches, trail::Trail};
-use crate::schema::{FieldPlan, Plan, StructPlan, TypePlan, nearest};
+use crate::schema::{FieldPlan, Plan, Rename, StructPlan, TypePlan, nearest};
 
 /// The body of `plan` with the values of `json`, an object by field names.
 pub fn body(plan: &'static Plan, json: &Json) -> Result<Vec<u8>, EncodeError> {
@@ -22,8 +24,27 @@ pub fn body(plan: &'static Plan, json: &Json) -> Result<Vec<u8>, EncodeError> {
         let expected = "an object with the fields of the message";
         return Err(encoder.trail.wrong(expected, json));
     }
-    encoder.structure(&plan.body, json)?;
+    encoder.structure(&plan.body, &resolve_aliases(plan, json))?;
     Ok(encoder.writer.into_bytes())
+}
+
+/// `json` with each renamed field under the definition's name only.
+///
+/// Decoded JSON has both names. The former one takes precedence, so that a script that knows only
+/// that name can still edit the value.
+fn resolve_aliases<'j>(plan: &Plan, json: &'j Json) -> Cow<'j, Json> {
+    let mut json = Cow::Borrowed(json);
+    for rename in Rename::in_version(plan.name, plan.version) {
+        if let Some(name) = plan.field_name(rename.current)
+            && let Json::Object(object) = json.to_mut()
+        {
+            let current = object.shift_remove(rename.current);
+            if let Some(value) = object.shift_remove(rename.former).or(current) {
+                object.insert(name.to_owned(), value);
+            }
+        }
+    }
+    json
 }
 
 struct Encoder {

@@ -569,4 +569,16 @@ errors! {
         "The broker keeps as many share sessions as it may."
         "Wait and retry, use fewer share consumers, or raise group.share.max.share.sessions."
         "KIP-932"
+    134 GROUP_DELETION_FAILED false
+        "The group was not deleted, for example because the topology description plugin failed to remove its data."
+        "Read the group's ErrorMessage and the coordinator's log, fix the cause and delete the group again."
+        "KIP-1331"
+    135 STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED false
+        "The coordinator did not store the topology description that a Streams member sent."
+        "Read ErrorMessage and check the broker's topology description plugin."
+        "KIP-1331"
+    136 CONTROLLER_ID_NOT_REGISTERED false
+        "The cluster metadata has no registration for this controller id."
+        "Check the id; the controller may have been unregistered already."
+        "KIP-1312"
 }

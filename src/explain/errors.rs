@@ -207,7 +207,7 @@ mod tests {
         }
         assert_eq!(ErrorCode::parse("73"), Some(ErrorCode(73)));
         assert_eq!(ErrorCode::parse("-1"), Some(ErrorCode(-1)));
-        assert_eq!(ErrorCode::parse("134"), None);
+        assert_eq!(ErrorCode::parse("137"), None);
         assert_eq!(ErrorCode(-2).name(), None);
         assert_eq!(ErrorCode(i16::MAX).to_string(), "UNKNOWN_ERROR_CODE_32767");
     }

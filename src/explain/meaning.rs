@@ -8,7 +8,11 @@ use std::borrow::Cow;
 
 use uuid::Uuid;
 
-use super::{ErrorCode, Known, base64, names::names, time};
+use super::{
+    ErrorCode, Known, base64,
+    names::{by_field, names},
+    time,
+};
 use crate::{
     event::{Attributes, Meaning, Names, Node, Role, Value},
     schema::ApiKey,
@@ -44,6 +48,11 @@ pub fn meaning(node: &Node, value: &Value<'_>, known: Known<'_>) -> Option<Cow<'
             return Some(name.unwrap_or(UNKNOWN).into());
         }
         _ => {}
+    }
+    if let Meaning::Choice(Names::Nothing) | Meaning::Number(Names::Nothing) = node.meaning
+        && let Some(name) = lookup(by_field(node.name), number)
+    {
+        return Some(name.into());
     }
     let meaning = of_number(node.meaning, number);
     if meaning.is_some() || node.role != Role::BrokerId {
@@ -91,7 +100,11 @@ fn of_number(meaning: Meaning, number: i64) -> Option<Cow<'static, str>> {
 }
 
 fn name(list: Names, number: i64) -> Option<&'static str> {
-    names(list)
+    lookup(names(list), number)
+}
+
+fn lookup(names: &[(i64, &'static str)], number: i64) -> Option<&'static str> {
+    names
         .iter()
         .find(|&&(value, _)| value == number)
         .map(|&(_, name)| name)

@@ -110,6 +110,7 @@ pub(super) fn names(names: Names) -> &'static [(i64, &'static str)] {
             (0, "available"),
             (1, "acquired"),
             (2, "acknowledged"),
+            (3, "archiving"),
             (4, "archived"),
         ],
         Names::Election => &[(0, "preferred"), (1, "unclean")],
@@ -157,9 +158,9 @@ pub(super) fn names(names: Names) -> &'static [(i64, &'static str)] {
         ],
         Names::ShutdownChange => &[(0, "unchanged"), (1, "shutting down")],
         Names::StreamsMemberState => &[
-            (0, "stable"),
-            (1, "unrevoked tasks"),
-            (2, "unreleased tasks"),
+            (1, "stable"),
+            (2, "unrevoked tasks"),
+            (3, "unreleased tasks"),
             (127, "unknown"),
         ],
         Names::StreamsStatus => &[
@@ -168,6 +169,8 @@ pub(super) fn names(names: Names) -> &'static [(i64, &'static str)] {
             (2, "incorrectly partitioned topics"),
             (3, "missing internal topics"),
             (4, "shutdown application"),
+            (5, "assignment delayed"),
+            (6, "missing client tags"),
         ],
         Names::TransactionResult => &[(0, "abort"), (1, "commit")],
         Names::TransactionState => &[
@@ -265,5 +268,20 @@ pub(super) fn names(names: Names) -> &'static [(i64, &'static str)] {
         Names::ZeroDefault => &[(0, "broker default")],
         Names::ZeroFeature => &[(0, "off")],
         Names::ZeroPartitions => &[(0, "as needed")],
+    }
+}
+
+/// Named values of fields that have no list in [`Names`], a public enum that cannot grow.
+pub(super) fn by_field(field: &str) -> &'static [(i64, &'static str)] {
+    match field {
+        "NodeType" => &[(1, "source"), (2, "processor"), (3, "sink")],
+        "StoredDescriptionTopologyEpoch" => &[(-1, "none"), (-2, "uncertain")],
+        "TopologyDescriptionStatus" => &[
+            (0, "not requested"),
+            (1, "not stored"),
+            (2, "error"),
+            (3, "available"),
+        ],
+        _ => &[],
     }
 }

@@ -62,10 +62,8 @@ pub(super) fn may_have(plan: Option<&Plan>, name: &str) -> bool {
     let Some(plan) = plan else {
         return true;
     };
-    let tagged = plan.body.tagged.iter().map(|(_, field)| field);
-    let mut fields = plan.body.fields.iter().chain(tagged);
     // Members that no field has start like this.
-    name.starts_with('_') || fields.any(|field| field.node.name == name)
+    name.starts_with('_') || plan.field_name(name).is_some()
 }
 
 impl Content {

@@ -5,7 +5,7 @@
 
 use crate::{
     render::{ExchangeField as F, FieldType, PROBLEM, Standing},
-    schema::{ApiKey, Catalogue, Definition, Direction, Field, Type},
+    schema::{ApiKey, Catalogue, Definition, Direction, Field, Rename, Type},
 };
 
 /// A type of values, as far as it is known before anything is read. Any value may be null.
@@ -35,6 +35,16 @@ pub(super) enum Ty {
 pub(super) struct Struct {
     definition: &'static Definition,
     fields: &'static [Field],
+}
+
+impl Struct {
+    /// The other name of a renamed field. Only top-level fields have one.
+    fn alias(&self, field: &Field) -> Option<&'static str> {
+        let is_body = std::ptr::eq(self.fields, self.definition.fields.as_slice());
+        Rename::of(&self.definition.name)
+            .find_map(|rename| rename.alias(&field.name))
+            .filter(|_| is_body)
+    }
 }
 
 /// Objects whose members do not come from definitions.
@@ -274,12 +284,12 @@ fn select_field(structs: &[Struct], name: &str) -> Result<Ty, Vec<&'static str>>
     }
     let fields = structs.iter().flat_map(|known| {
         let fields = known.fields.iter();
-        fields.map(move |field| (known.definition, field))
+        fields.map(move |field| (known, field))
     });
     fields
         .clone()
-        .filter(|(_, field)| field.name == name)
-        .map(|(definition, field)| value(definition, &field.ty))
+        .filter(|(known, field)| field.name == name || known.alias(field) == Some(name))
+        .map(|(known, field)| value(known.definition, &field.ty))
         .reduce(Ty::or)
         .ok_or_else(|| fields.map(|(_, field)| field.name.as_str()).collect())
 }

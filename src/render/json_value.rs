@@ -11,6 +11,7 @@ use serde_json::Value as Json;
 use super::json_records::{Batches, Record, headers};
 use crate::{
     event::{Role, Shape, Value},
+    schema::Rename,
     tree::{NodeId, Tree},
     wire::Span,
 };
@@ -84,7 +85,29 @@ impl<'t> Members<'t> {
                 _ => members.set(node.name, Member::Node(child)),
             }
         }
+        if let Some(node) = tree.node(id)
+            && let Shape::Body { version } = node.shape
+        {
+            Rename::in_version(node.name, version).for_each(|rename| members.alias(rename));
+        }
         members
+    }
+
+    /// Repeats a renamed field under its other name, directly after it.
+    fn alias(&mut self, rename: &Rename) {
+        let found = self
+            .list
+            .iter()
+            .enumerate()
+            .find_map(|(idx, (name, member))| match member {
+                Member::Node(id) => Some((idx, rename.alias(name)?, *id)),
+                _ => None,
+            });
+        if let Some((idx, alias, id)) = found
+            && self.get(alias).is_none()
+        {
+            self.list.insert(idx + 1, (alias.into(), Member::Node(id)));
+        }
     }
 
     /// The member of that name. Structures have few; what bytes can make more of is a list in one.

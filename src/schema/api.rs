@@ -215,7 +215,8 @@ impl ApiKey {
         "DescribeShareGroupOffsets",
         "AlterShareGroupOffsets",
         "DeleteShareGroupOffsets",
-        "GetReplicaLogInfo",
+        "StreamsGroupTopologyDescriptionUpdate",
+        "UnregisterController",
     ];
 }
 

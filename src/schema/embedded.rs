@@ -1,4 +1,4 @@
-//! The definitions that the program carries: every message of Kafka 0.8 to 4.3.
+//! The definitions that the program carries: every message of Kafka 0.8 to 4.4.
 
 macro_rules! messages {
     ($($name:literal)*) => {
@@ -11,6 +11,7 @@ macro_rules! messages {
 
 messages! {
     "AbortTransactionRecord"
+    "AbortedTxn"
     "AccessControlEntryRecord"
     "AddOffsetsToTxnRequest"
     "AddOffsetsToTxnResponse"
@@ -145,8 +146,6 @@ messages! {
     "FetchSnapshotResponse"
     "FindCoordinatorRequest"
     "FindCoordinatorResponse"
-    "GetReplicaLogInfoRequest"
-    "GetReplicaLogInfoResponse"
     "GetTelemetrySubscriptionsRequest"
     "GetTelemetrySubscriptionsResponse"
     "GroupMetadataKey"
@@ -272,6 +271,8 @@ messages! {
     "StreamsGroupTargetAssignmentMemberValue"
     "StreamsGroupTargetAssignmentMetadataKey"
     "StreamsGroupTargetAssignmentMetadataValue"
+    "StreamsGroupTopologyDescriptionUpdateRequest"
+    "StreamsGroupTopologyDescriptionUpdateResponse"
     "StreamsGroupTopologyKey"
     "StreamsGroupTopologyValue"
     "SubscriptionInfoData"
@@ -286,6 +287,9 @@ messages! {
     "UnregisterBrokerRecord"
     "UnregisterBrokerRequest"
     "UnregisterBrokerResponse"
+    "UnregisterControllerRecord"
+    "UnregisterControllerRequest"
+    "UnregisterControllerResponse"
     "UpdateFeaturesRequest"
     "UpdateFeaturesResponse"
     "UpdateMetadataRequest"

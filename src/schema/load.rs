@@ -101,6 +101,12 @@ impl Loader<'_> {
         let ty = self.text(object, "type", place)?;
         let kind = Kind::from_name(ty)
             .ok_or_else(|| self.broken(place, format!("type \"{ty}\" is no kind of message")))?;
+        // Kafka declares tiered storage records as "metadata" too, but they belong to another topic
+        // and their type numbers overlap those of the metadata log.
+        let kind = match kind {
+            Kind::Metadata if name.starts_with("Remote") => Kind::Data,
+            kind => kind,
+        };
         let valid = self.versions(object, "validVersions", place)?;
         let valid =
             valid.ok_or_else(|| self.broken(place, "needs \"validVersions\"".to_owned()))?;

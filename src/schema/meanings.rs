@@ -128,6 +128,10 @@ bindings! {
     "*" "UpgradeType" => Choice(Names::Upgrade);
     "*" "ZkMigrationState" => Choice(Names::ZkMigration);
     "SubscriptionInfoData" "errorCode" => Choice(Names::AssignorError);
+    // The values of these are named by field, in `explain::names::by_field`.
+    "StreamsGroup*" "NodeType" => Choice(Names::Nothing);
+    "StreamsGroup*" "TopologyDescriptionStatus" => Choice(Names::Nothing);
+    "StreamsGroup*" "StoredDescriptionTopologyEpoch" => Number(Names::Nothing);
     // Times.
     "ListOffsetsRequest" "Timestamp" => Time(Names::ListedTime);
     "ListOffsetsResponse" "Timestamp" => Time(Names::Absent);
@@ -210,6 +214,7 @@ bindings! {
     "FetchResponse" "EndOffset" => Number(Names::Absent);
     "OffsetForLeaderEpochResponse" "EndOffset" => Number(Names::Unknown);
     "SubscriptionInfoData" "offsetSum" => Number(Names::StreamsOffsetSum);
+    "*" "AcceptableRecoveryLag" => Number(Names::Unset);
     "*" "Lag" => Number(Names::Unknown);
     "*" "DeliveryCompleteCount" => Number(Names::Unknown);
     "*" "LastSequence" => Number(Names::Absent);
@@ -217,7 +222,7 @@ bindings! {
     "*GroupHeartbeatRequest" "MemberEpoch" => Number(Names::MemberEpoch);
     "OffsetFetchRequest" "MemberEpoch" => Number(Names::NotMember);
     "OffsetCommitRequest" "GenerationIdOrMemberEpoch" => Number(Names::NotInGroup);
-    "TxnOffsetCommitRequest" "GenerationId" => Number(Names::NotInGroup);
+    "TxnOffsetCommitRequest" "GenerationId*" => Number(Names::NotInGroup);
     "ConsumerProtocolSubscription" "GenerationId" => Number(Names::Absent);
     "JoinGroupResponse" "GenerationId" => Number(Names::OnError);
     "FetchRequest" "SessionEpoch" => Number(Names::FetchSessionEpoch);
@@ -241,6 +246,7 @@ bindings! {
     "*" "CoordinatorEpoch" => Number(Names::Absent);
     "*" "PartitionEpoch" => Number(Names::Unset);
     "*" "ValidatedTopologyEpoch" => Number(Names::Absent);
+    "*" "FailedDescriptionTopologyEpoch" => Number(Names::Absent);
     "*" "FinalizedFeaturesEpoch" => Number(Names::Unknown);
     "InitProducerIdRequest" "ProducerId" => Number(Names::NewProducer);
     "InitProducerIdRequest" "ProducerEpoch" => Number(Names::NewProducer);

@@ -1,7 +1,7 @@
 //! Message definitions: what Kafka's messages are made of, as data.
 //!
 //! What comes in is the JSON format in which Apache Kafka keeps its message definitions, embedded
-//! for every message from 0.8 to 4.3 or read from files; what goes out is a [`Plan`] per message
+//! for every message from 0.8 to 4.4 or read from files; what goes out is a [`Plan`] per message
 //! and version, in which nothing is left to decide by version. Definitions are parsed on first
 //! use. Nothing here reads wire bytes except [`Plan::measure`], which only finds where they end.
 
@@ -17,6 +17,7 @@ mod narrowed;
 mod nearest;
 mod plan;
 mod release;
+mod renames;
 mod shapes;
 mod survey;
 mod versions;
@@ -33,6 +34,7 @@ pub use narrowed::narrowed;
 pub use nearest::nearest;
 pub use plan::{FieldPlan, Plan, StructPlan, TypePlan};
 pub use release::{ReleaseError, Released, release};
+pub(crate) use renames::Rename;
 pub use shapes::ResponseShape;
 pub use survey::Surveyor;
 pub use versions::Versions;
