@@ -25,8 +25,8 @@ const API_ERRORS: &[(&str, &[i16])] = &[
     (
         "Produce",
         &[
-            2, 3, 6, 10, 17, 18, 19, 20, 21, 29, 31, 32, 43, 45, 46, 47, 48, 49, 53, 56, 59, 76,
-            87, 100, 120,
+            2, 3, 6, 7, 10, 13, 17, 18, 19, 20, 21, 29, 31, 32, 43, 45, 46, 47, 48, 49, 51, 53, 56,
+            59, 76, 87, 100, 120,
         ],
     ),
     (
@@ -44,10 +44,13 @@ const API_ERRORS: &[(&str, &[i16])] = &[
     (
         "OffsetCommit",
         &[
-            3, 7, 12, 14, 15, 16, 22, 25, 27, 28, 29, 30, 48, 49, 69, 82, 100, 113,
+            3, 7, 12, 14, 15, 16, 22, 25, 27, 28, 29, 30, 48, 49, 69, 82, 100, 110, 113,
         ],
     ),
-    ("OffsetFetch", &[3, 14, 15, 16, 25, 29, 30, 88, 100, 113]),
+    (
+        "OffsetFetch",
+        &[3, 14, 15, 16, 25, 29, 30, 69, 88, 100, 113],
+    ),
     ("FindCoordinator", &[14, 15, 30, 42, 53, 120]),
     (
         "JoinGroup",
@@ -56,16 +59,16 @@ const API_ERRORS: &[(&str, &[i16])] = &[
     ("Heartbeat", &[14, 15, 16, 22, 25, 27, 30, 82]),
     ("LeaveGroup", &[14, 15, 16, 25, 30, 82]),
     ("SyncGroup", &[14, 15, 16, 22, 23, 24, 25, 27, 30, 82]),
-    ("DescribeGroups", &[14, 15, 16, 69]),
+    ("DescribeGroups", &[14, 15, 16, 30, 69]),
     ("ListGroups", &[14, 15]),
     ("SaslHandshake", &[33, 34]),
-    ("ApiVersions", &[35, 42]),
+    ("ApiVersions", &[35, 42, 129]),
     (
         "CreateTopics",
         &[7, 17, 29, 36, 37, 38, 39, 40, 41, 42, 44, 89],
     ),
     ("DeleteTopics", &[3, 7, 17, 29, 35, 41, 42, 73, 89, 100]),
-    ("DeleteRecords", &[1, 3, 6, 7]),
+    ("DeleteRecords", &[1, 3, 6, 7, 29]),
     (
         "InitProducerId",
         &[14, 15, 16, 31, 42, 47, 50, 51, 53, 90, 120],
@@ -87,7 +90,7 @@ const API_ERRORS: &[(&str, &[i16])] = &[
     (
         "TxnOffsetCommit",
         &[
-            3, 7, 12, 14, 15, 16, 22, 25, 28, 29, 30, 43, 47, 53, 82, 120,
+            3, 7, 12, 14, 15, 16, 22, 25, 28, 29, 30, 43, 47, 48, 49, 53, 69, 82, 90, 100, 113, 120,
         ],
     ),
     ("DescribeAcls", &[31, 54]),
@@ -106,7 +109,7 @@ const API_ERRORS: &[(&str, &[i16])] = &[
     ("RenewDelegationToken", &[61, 62, 63, 64, 66]),
     ("ExpireDelegationToken", &[61, 62, 63, 64, 66]),
     ("DescribeDelegationToken", &[61, 64, 65]),
-    ("DeleteGroups", &[14, 15, 16, 24, 30, 68, 69]),
+    ("DeleteGroups", &[-1, 14, 15, 16, 24, 30, 68, 69, 134]),
     ("ElectLeaders", &[31, 41, 80, 83, 84]),
     ("IncrementalAlterConfigs", &[3, 29, 31, 40, 42, 44]),
     ("AlterPartitionReassignments", &[31, 39, 41, 85]),
@@ -137,17 +140,17 @@ const API_ERRORS: &[(&str, &[i16])] = &[
     ("AllocateProducerIds", &[31, 41, 77]),
     (
         "ConsumerGroupHeartbeat",
-        &[14, 15, 16, 25, 30, 42, 81, 110, 111, 112, 128],
+        &[14, 15, 16, 25, 29, 30, 42, 69, 81, 110, 111, 112, 128],
     ),
-    ("ConsumerGroupDescribe", &[14, 15, 16, 24, 30, 42, 69]),
+    ("ConsumerGroupDescribe", &[14, 15, 16, 24, 29, 30, 42, 69]),
     ("ControllerRegistration", &[31, 41]),
     ("GetTelemetrySubscriptions", &[35, 42, 89]),
     ("PushTelemetry", &[42, 76, 89, 117, 118]),
     ("AssignReplicasToDirs", &[31, 77]),
     ("ListConfigResources", &[31, 35]),
     ("DescribeTopicPartitions", &[3, 17, 29]),
-    ("ShareGroupHeartbeat", &[14, 15, 16, 25, 30, 42, 81]),
-    ("ShareGroupDescribe", &[14, 15, 16, 24, 30, 42, 69]),
+    ("ShareGroupHeartbeat", &[14, 15, 16, 25, 29, 30, 42, 69, 81]),
+    ("ShareGroupDescribe", &[14, 15, 16, 24, 29, 30, 42, 69]),
     (
         "ShareFetch",
         &[-1, 2, 3, 6, 29, 30, 42, 56, 100, 121, 122, 123, 133],
@@ -159,19 +162,35 @@ const API_ERRORS: &[(&str, &[i16])] = &[
     ("AddRaftVoter", &[31, 35, 126]),
     ("RemoveRaftVoter", &[31, 35, 127]),
     ("UpdateRaftVoter", &[31, 35, 42, 127]),
-    ("InitializeShareGroupState", &[14, 15, 16, 124]),
-    ("ReadShareGroupState", &[14, 15, 16, 74]),
-    ("WriteShareGroupState", &[14, 15, 16, 74, 124]),
-    ("DeleteShareGroupState", &[14, 15, 16]),
-    ("ReadShareGroupStateSummary", &[14, 15, 16]),
+    ("InitializeShareGroupState", &[14, 15, 16, 42, 124]),
+    ("ReadShareGroupState", &[3, 14, 15, 16, 42, 69, 74]),
+    ("WriteShareGroupState", &[3, 14, 15, 16, 42, 69, 74, 124]),
+    ("DeleteShareGroupState", &[3, 14, 15, 16, 42, 69, 124]),
+    ("ReadShareGroupStateSummary", &[3, 14, 15, 16, 42, 69, 74]),
     (
         "StreamsGroupHeartbeat",
-        &[14, 15, 16, 25, 30, 42, 81, 110, 130, 131, 132],
+        &[
+            14, 15, 16, 25, 29, 30, 31, 42, 69, 81, 110, 111, 130, 131, 132,
+        ],
     ),
-    ("StreamsGroupDescribe", &[14, 15, 16, 24, 30, 69]),
-    ("DescribeShareGroupOffsets", &[14, 15, 16, 24, 30, 69]),
-    ("AlterShareGroupOffsets", &[14, 15, 16, 24, 30, 68, 69]),
-    ("DeleteShareGroupOffsets", &[14, 15, 16, 24, 30, 68, 69]),
+    ("StreamsGroupDescribe", &[14, 15, 16, 24, 29, 30, 42, 69]),
+    (
+        "DescribeShareGroupOffsets",
+        &[-1, 14, 15, 16, 24, 29, 30, 42, 69],
+    ),
+    (
+        "AlterShareGroupOffsets",
+        &[-1, 14, 15, 16, 24, 29, 30, 42, 56, 68, 69],
+    ),
+    (
+        "DeleteShareGroupOffsets",
+        &[-1, 3, 14, 15, 16, 24, 29, 30, 42, 56, 68, 69],
+    ),
+    (
+        "StreamsGroupTopologyDescriptionUpdate",
+        &[14, 15, 16, 25, 30, 35, 42, 69, 135],
+    ),
+    ("UnregisterController", &[31, 35, 41, 42, 136]),
 ];
 
 #[cfg(test)]

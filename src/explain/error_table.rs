@@ -86,7 +86,7 @@ errors! {
         "Commit less metadata, or raise offset.metadata.max.bytes."
         ""
     13 NETWORK_EXCEPTION true
-        "The connection broke before an answer came: clients make this code up. Only brokers of 0.8 send it, to a controller, as StaleLeaderEpochCode: its leader epoch is out of date."
+        "A connection broke; usually set by the client. Kafka 3.6.0 and 3.7.0 return it to producers if transaction verification loses its connection, 0.8 as StaleLeaderEpochCode."
         "Check the network and the broker, then retry."
         ""
     14 COORDINATOR_LOAD_IN_PROGRESS true
@@ -110,8 +110,8 @@ errors! {
         "Send smaller batches, or raise segment.bytes."
         ""
     19 NOT_ENOUGH_REPLICAS true
-        "Fewer replicas are in sync than min.insync.replicas demands, so nothing was written."
-        "Bring the missing replicas back; the producer may retry meanwhile."
+        "Nothing was written: fewer replicas are in sync than min.insync.replicas or, in a transaction, the coordinator is loading, has moved or is unreachable."
+        "Bring the missing replicas back; in a transaction, read ErrorMessage for the coordinator's error. The producer may retry meanwhile."
         ""
     20 NOT_ENOUGH_REPLICAS_AFTER_APPEND true
         "The records were written, but replicas fell out of sync before enough of them had confirmed."
@@ -222,8 +222,8 @@ errors! {
         "Nothing: the first write counts."
         "KIP-98"
     47 INVALID_PRODUCER_EPOCH false
-        "The producer's epoch is older than the one the broker knows."
-        "Close this producer if another took its place; otherwise let it get a new epoch with InitProducerId."
+        "The producer's epoch is out of date: the coordinator aborted its transaction after a timeout, or another producer took over the transactional id."
+        "After Produce, abort the transaction and retry, and check transaction.timeout.ms. Close the producer if the abort is fenced too."
         "KIP-98"
     48 INVALID_TXN_STATE false
         "The transaction is in a state that does not allow this step."
@@ -324,7 +324,7 @@ errors! {
     72 LISTENER_NOT_FOUND true
         "The leader has no listener of the name that this client connects through."
         "Give all brokers the same listeners, or wait until a rolling change of them is done."
-        "Kafka 1.1"
+        "Kafka 2.0"
     73 TOPIC_DELETION_DISABLED false
         "The brokers have the deletion of topics switched off."
         "Set delete.topic.enable=true on the brokers, or leave the topic alone."

@@ -268,6 +268,9 @@ mod tests {
             |code| -> Vec<&str> { ErrorCode(code).apis().filter_map(ApiKey::name).collect() };
         assert_eq!(names(73), ["DeleteTopics"]);
         assert!(names(3).contains(&"Fetch"));
+        assert!(names(7).contains(&"Produce"));
+        assert!(names(30).contains(&"DescribeGroups"));
+        assert_eq!(names(136), ["UnregisterController"]);
         assert_eq!(names(0), Vec::<&str>::new());
     }
 }

@@ -173,6 +173,38 @@ mod tests {
     }
 
     #[test]
+    fn an_empty_fetch_is_attributed_to_throttling_first() {
+        let empty = |throttle| {
+            let around = [
+                ("ThrottleTimeMs", throttle),
+                ("SessionId", 7),
+                ("ErrorCode", 0),
+            ];
+            let around = around.map(|(name, value)| (name, Seen::Number(value)));
+            note("FetchResponse", 12, "Responses", Seen::Number(0), &around).unwrap()
+        };
+        assert!(empty(900).starts_with("throttled"));
+        assert!(empty(0).starts_with("no partition"));
+    }
+
+    #[test]
+    fn the_log_start_offset_matters_to_an_unknown_producer() {
+        let with = |code| {
+            let around = [("ErrorCode", Seen::Number(code))];
+            note(
+                "ProduceResponse",
+                9,
+                "LogStartOffset",
+                Seen::Number(5),
+                &around,
+            )
+            .unwrap()
+        };
+        assert!(with(59).contains("retention"));
+        assert_eq!(with(6), VOID);
+    }
+
+    #[test]
     fn states_and_versions_decide() {
         let (ok, failed) = (
             [("ErrorCode", Seen::Number(0))],

@@ -11,7 +11,8 @@ const ALL: i16 = i16::MAX;
 pub(super) const VOID: &str = "means nothing beside an error";
 
 /// Brokers held responses back in versions that did not ask the client to wait.
-pub(super) const HELD_BACK: &str = "the broker has waited this long before it answered (KIP-219)";
+pub(super) const HELD_BACK: &str =
+    "brokers before 2.0 delay the response this long; newer ones answer at once (KIP-219)";
 
 const ANY_BROKER: &str = "in a KRaft cluster any live broker, not the controller";
 
@@ -36,6 +37,7 @@ rules! {
         "ThrottleTimeMs" 0..=5, [OwnAbove(0)], HELD_BACK;
         "BaseOffset" 0..=ALL, [Not("ErrorCode", 0)], VOID;
         "LogAppendTimeMs" 2..=ALL, [Not("ErrorCode", 0)], VOID;
+        "LogStartOffset" 5..=ALL, [Is("ErrorCode", 59)], "tells the producer whether retention deleted its last records";
         "LogStartOffset" 5..=ALL, [Not("ErrorCode", 0)], VOID;
 
     FetchRequest =>
@@ -47,6 +49,7 @@ rules! {
 
     FetchResponse =>
         "ThrottleTimeMs" 0..=7, [OwnAbove(0)], HELD_BACK;
+        "Responses" 1..=ALL, [OwnEmpty, Above("ThrottleTimeMs", 0)], "throttled: the response is empty even if records are available";
         "Responses" 7..=ALL, [OwnEmpty, Not("SessionId", 0), Is("ErrorCode", 0)], "no partition of the session has news";
         "HighWatermark" 0..=ALL, [Not("ErrorCode", 0)], VOID;
         "LastStableOffset" 4..=ALL, [Not("ErrorCode", 0)], VOID;

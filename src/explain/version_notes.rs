@@ -141,6 +141,14 @@ const NOTES: &[VersionNote] = &[
         "KIP-110",
         "means that the batch is compressed with zstd, which needs version 7",
     ),
+    stands_in(
+        "Produce",
+        19,
+        12,
+        "KIP-890",
+        "may also mean, in a transaction, that the previous one is still completing, which newer \
+         versions call CONCURRENT_TRANSACTIONS",
+    ),
     legal("Produce", 53, 3, "KIP-98"),
     legal("Produce", 100, 13, "KIP-516"),
     legal("Produce", 120, 11, "KIP-890"),
@@ -179,12 +187,12 @@ const NOTES: &[VersionNote] = &[
         "may mean that the new leader cannot yet vouch for its offsets, which newer versions call \
          OFFSET_NOT_AVAILABLE",
     ),
-    legal("Metadata", 72, 6, "Kafka 1.1"),
+    legal("Metadata", 72, 6, "Kafka 2.0"),
     stands_in(
         "Metadata",
         5,
         6,
-        "Kafka 1.1",
+        "Kafka 2.0",
         "may mean that the leader lacks the listener that the client uses, which newer versions \
          call LISTENER_NOT_FOUND",
     ),
@@ -197,6 +205,13 @@ const NOTES: &[VersionNote] = &[
     legal("SyncGroup", 82, 3, "KIP-345"),
     legal("Heartbeat", 82, 3, "KIP-345"),
     legal("LeaveGroup", 82, 3, "KIP-345"),
+    stands_in(
+        "OffsetCommit",
+        22,
+        9,
+        "KIP-848",
+        "may also mean that the group does not exist, which newer versions call GROUP_ID_NOT_FOUND",
+    ),
     legal("OffsetCommit", 69, 9, "KIP-848"),
     legal("OffsetCommit", 82, 7, "KIP-345"),
     legal("OffsetCommit", 100, 10, "KIP-848"),
@@ -206,12 +221,33 @@ const NOTES: &[VersionNote] = &[
     legal("OffsetFetch", 100, 10, "KIP-848"),
     legal("OffsetFetch", 113, 9, "KIP-848"),
     legal("TxnOffsetCommit", 22, 3, "KIP-447"),
+    stands_in(
+        "TxnOffsetCommit",
+        22,
+        6,
+        "KIP-1319",
+        "may also mean that the group does not exist or the member epoch is stale, which newer \
+         versions call GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH",
+    ),
     legal("TxnOffsetCommit", 25, 3, "KIP-447"),
     legal("TxnOffsetCommit", 82, 3, "KIP-447"),
+    legal("TxnOffsetCommit", 69, 6, "KIP-1319"),
+    legal("TxnOffsetCommit", 100, 6, "KIP-1319"),
+    legal("TxnOffsetCommit", 113, 6, "KIP-1319"),
     legal("TxnOffsetCommit", 120, 4, "KIP-890"),
+    legal("DeleteGroups", 134, 3, "KIP-1331"),
+    stands_in(
+        "DeleteGroups",
+        -1,
+        3,
+        "KIP-1331",
+        "may mean that the topology description plugin failed, which newer versions call \
+         GROUP_DELETION_FAILED",
+    ),
     legal("FindCoordinator", 53, 1, "KIP-98"),
     legal("FindCoordinator", 120, 5, "KIP-890"),
     legal("ApiVersions", 42, 3, "KIP-511"),
+    legal("ApiVersions", 129, 5, "KIP-1242"),
     stands_in(
         "InitProducerId",
         47,
@@ -298,6 +334,20 @@ mod tests {
              which newer versions call TOPIC_DELETION_DISABLED (KIP-322)"
         );
         assert_eq!([note(3, 73), note(3, 42), note(2, 3)], [None, None, None]);
+    }
+
+    #[test]
+    fn substituted_errors_are_noted_until_the_version_that_distinguishes_them() {
+        for (message, code, since, actual) in [
+            ("ProduceResponse", 19, 12, "CONCURRENT_TRANSACTIONS"),
+            ("OffsetCommitResponse", 22, 9, "GROUP_ID_NOT_FOUND"),
+            ("TxnOffsetCommitResponse", 22, 6, "GROUP_ID_NOT_FOUND"),
+            ("DeleteGroupsResponse", -1, 3, "GROUP_DELETION_FAILED"),
+        ] {
+            let note = |version| version_note(message, version, ErrorCode(code));
+            assert!(note(since - 1).unwrap().contains(actual), "{message}");
+            assert_eq!(note(since), None, "{message}");
+        }
     }
 
     /// An error that an API is not known to return at all has no version to be legal from.
