@@ -187,13 +187,28 @@ impl<S: Sink> Walker<'_, S> {
                 walker.structure(structure, cursor)
             });
         }
-        let presence = cursor
-            .i8()
-            .map_err(|fault| self.fault(fault, node, "presence byte", cursor))?;
+        let (ty, read) = if plan.compact {
+            (
+                "uvarint",
+                cursor
+                    .uvarint()
+                    .map(|marker| (Value::Uvarint(marker), i64::from(marker))),
+            )
+        } else {
+            (
+                "int8",
+                cursor
+                    .i8()
+                    .map(|marker| (Value::Int8(marker), i64::from(marker))),
+            )
+        };
+        let (value, marker) =
+            read.map_err(|fault| self.fault(fault, node, "presence byte", cursor))?;
         let span = cursor.since(from);
-        let present = presence >= 0;
-        if presence != 1 && presence != -1 {
-            let message = format!("presence byte is {presence}; 1 or -1 is expected");
+        let null = i64::from(plan.null_marker());
+        let present = marker > null;
+        if marker != 1 && marker != null {
+            let message = format!("presence byte is {marker}; 1 or {null} is expected");
             self.problem(Severity::Warning, Code::InvalidByte, node, span, message);
         }
         let shape = Shape::Struct {
@@ -201,8 +216,7 @@ impl<S: Sink> Walker<'_, S> {
             present,
         };
         self.compound_from(&Node { shape, ..*node }, from, cursor, |walker, cursor| {
-            let value = Value::Int8(presence);
-            walker.encoding("present", "int8", Role::Encoding, node.section, value, span);
+            walker.encoding("present", ty, Role::Encoding, node.section, value, span);
             if present {
                 walker.structure(structure, cursor)
             } else {

@@ -1,4 +1,4 @@
-//! The smallest legal instance: numbers are zero, strings and bytes empty, nullable structs null,
+//! The smallest legal instance: numbers are zero, strings and bytes empty, nothing is null,
 //! every array has one element, records are one empty batch. It shows a layout, not a default.
 
 use super::Writer;
@@ -36,8 +36,12 @@ fn field(writer: &mut Writer, plan: &FieldPlan) {
             length(writer, plan, batch.len());
             writer.raw(&batch);
         }
-        TypePlan::Struct(_) if plan.nullable => writer.i8(-1),
-        TypePlan::Struct(plan) => structure(writer, plan),
+        TypePlan::Struct(inner) => {
+            if plan.nullable {
+                writer.i8(1);
+            }
+            structure(writer, inner);
+        }
         TypePlan::Array(element) => {
             length(writer, plan, 1);
             field(writer, element);

@@ -205,7 +205,9 @@ impl Encoder {
                 };
                 self.bytes(plan, &bytes);
             }
-            TypePlan::Struct(_) if plan.nullable && json.is_null() => self.writer.i8(-1),
+            TypePlan::Struct(_) if plan.nullable && json.is_null() => {
+                self.writer.i8(plan.null_marker());
+            }
             TypePlan::Struct(structure) => {
                 if plan.nullable {
                     self.writer.i8(1);

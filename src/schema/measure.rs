@@ -122,7 +122,7 @@ impl FieldPlan {
             TypePlan::Struct(structure) => {
                 if self.nullable {
                     match cursor.i8()? {
-                        -1 => return Ok(()),
+                        marker if marker == self.null_marker() => return Ok(()),
                         1 => {}
                         _ => return Err(Stop::Wrong),
                     }

@@ -55,7 +55,8 @@ pub struct FieldPlan {
     /// How outputs are told of it; arrays and structs complete the shape when they are read.
     pub node: Node,
     pub ty: TypePlan,
-    /// Whether the length is an unsigned varint of n+1.
+    /// Whether the length is an unsigned varint of n+1. For a nullable struct: whether its presence
+    /// marker is an unsigned varint (0 is null) instead of an int8 (-1 is null).
     pub compact: bool,
     /// Whether null is legal.
     pub nullable: bool,
@@ -65,6 +66,13 @@ pub struct FieldPlan {
     pub tells: Option<Tells>,
     /// The definition that it was compiled from.
     pub field: &'static Field,
+}
+
+impl FieldPlan {
+    /// The byte that Kafka writes for a null struct. A present one starts with 1.
+    pub(crate) fn null_marker(&self) -> i8 {
+        if self.compact { 0 } else { -1 }
+    }
 }
 
 /// A type with what its content needs.
@@ -243,6 +251,12 @@ impl Compiler {
     }
 
     fn compact(&self, field: &Field) -> bool {
+        if matches!(field.ty, Type::Struct(_)) && field.nullable.contains(self.version) {
+            // Only a struct that is itself a tagged field has a varint marker.
+            return field
+                .tagged
+                .is_some_and(|(versions, _)| versions.contains(self.version));
+        }
         match field.flexible {
             Some(versions) => versions.contains(self.version),
             None => self.flexible,

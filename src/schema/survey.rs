@@ -134,8 +134,8 @@ fn walk<'b, S: Source<'b>>(steps: &[Step], mut source: S, to: &mut impl Surveyor
                     next -= usize::from(element.n_steps);
                 }
             }
-            Action::Optional(content) => match source.array()? {
-                [0xff] => {}
+            Action::Optional(null, content) => match source.array()? {
+                [marker] if marker == null.cast_unsigned() => {}
                 [1] => source = walk(content, source, to)?,
                 _ => return None,
             },

@@ -48,8 +48,8 @@ pub(super) enum Action {
     Array(Length, Element),
     /// The last of them, with the tagged fields in which a struct ends.
     Next(Element, Option<Tags>),
-    /// A struct that may be null.
-    Optional(Box<[Step]>),
+    /// A struct that may be null, with the marker that says so.
+    Optional(i8, Box<[Step]>),
     /// What only the decoder can judge.
     Refuse,
     /// Tagged fields.
@@ -167,6 +167,7 @@ impl Builder {
             (TypePlan::Records, _) => self.push(Action::Records(length)),
             (TypePlan::Struct(structure), _) if field.nullable => {
                 self.push(Action::Optional(
+                    field.null_marker(),
                     self.inner(|inner| inner.structure(structure)),
                 ));
             }

@@ -418,7 +418,7 @@ impl Walk<'_> {
                             self.grant(idx, span, || wording::presence_missing(plan));
                         }
                         _ => match self.int(1)? {
-                            -1 => return Ok(()),
+                            marker if marker == i64::from(plan.null_marker()) => return Ok(()),
                             1 => {}
                             _ => return Err(Stop::Stuck),
                         },
