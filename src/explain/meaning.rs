@@ -49,7 +49,9 @@ pub fn meaning(node: &Node, value: &Value<'_>, known: Known<'_>) -> Option<Cow<'
         }
         _ => {}
     }
-    if let Meaning::Choice(Names::Nothing) | Meaning::Number(Names::Nothing) = node.meaning
+    if let Meaning::Choice(Names::Nothing)
+    | Meaning::Number(Names::Nothing)
+    | Meaning::Time(Names::Nothing) = node.meaning
         && let Some(name) = lookup(by_field(node.name), number)
     {
         return Some(name.into());

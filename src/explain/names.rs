@@ -274,6 +274,7 @@ pub(super) fn names(names: Names) -> &'static [(i64, &'static str)] {
 /// Named values of fields that have no list in [`Names`], a public enum that cannot grow.
 pub(super) fn by_field(field: &str) -> &'static [(i64, &'static str)] {
     match field {
+        "NextRebalanceMs" => &[(0, "immediately"), (i64::MAX, "never")],
         "NodeType" => &[(1, "source"), (2, "processor"), (3, "sink")],
         "StoredDescriptionTopologyEpoch" => &[(-1, "none"), (-2, "uncertain")],
         "TopologyDescriptionStatus" => &[

@@ -133,9 +133,11 @@ pub(super) fn user_data(context: Context, bytes: &[u8]) -> Reading {
         Assignor::Sticky => sticky(),
         // Without a name only content that cannot be anything else is believed.
         Assignor::Unknown if bytes.len() > 12 => sticky(),
+        // Java writes only the generation; librdkafka writes the layout of the sticky assignor.
+        Assignor::CooperativeSticky if bytes.len() > size_of::<i32>() => sticky(),
         Assignor::CooperativeSticky => plan("CooperativeStickyAssignorUserData", 0)
             .map(|plan| exactly(plan, Lead::None, bytes)),
-        Assignor::Streams => streams(bytes),
+        Assignor::Streams => streams("SubscriptionInfoData", bytes),
         Assignor::Unknown | Assignor::Other => return Reading::Opaque,
     };
     match (read, context.assignor) {
@@ -159,8 +161,9 @@ pub(super) fn assignment_user_data(context: Context) -> Reading {
     }
 }
 
-fn streams(bytes: &[u8]) -> Option<Reading> {
+/// A structure of Kafka Streams, whose first field is its version as an int32.
+fn streams(name: &str, bytes: &[u8]) -> Option<Reading> {
     let version = i32::from_be_bytes(*bytes.first_chunk()?);
-    let plan = catalogue().plan("SubscriptionInfoData", i16::try_from(version).ok()?)?;
+    let plan = catalogue().plan(name, i16::try_from(version).ok()?)?;
     Some(exactly(plan, Lead::None, bytes))
 }

@@ -36,8 +36,7 @@ pub fn value(topic: Topic, key: Option<&[u8]>, bytes: &[u8]) -> Reading {
     }
     match topic {
         Topic::Ordinary => Reading::Opaque,
-        Topic::ClusterMetadata => framed(topic, Lead::Framed, bytes),
-        Topic::RemoteLogMetadata => framed(topic, Lead::TypeAndVersion, bytes),
+        Topic::ClusterMetadata | Topic::RemoteLogMetadata => framed(topic, bytes),
         _ => coordinator_value(topic, key, bytes),
     }
 }
@@ -70,18 +69,16 @@ fn coordinator_value(topic: Topic, key: Option<&[u8]>, bytes: &[u8]) -> Reading 
     }
 }
 
-/// A value behind its type and version as varints.
-fn framed(topic: Topic, lead: Lead, bytes: &[u8]) -> Reading {
+/// A value prefixed by three varints: frame version, record type and record version.
+fn framed(topic: Topic, bytes: &[u8]) -> Reading {
     let mut cursor = Cursor::new(bytes, BufferId::FRAME);
-    if lead == Lead::Framed {
-        match cursor.uvarint() {
-            // Version 0 was in previews of KRaft only.
-            Ok(0 | 1) => {}
-            _ => {
-                return Reading::Doubtful(
-                    "left as bytes: it does not start with frame version 1".to_owned(),
-                );
-            }
+    match (cursor.uvarint(), topic) {
+        // Version 0 was in previews of KRaft only.
+        (Ok(1), _) | (Ok(0), Topic::ClusterMetadata) => {}
+        _ => {
+            return Reading::Doubtful(
+                "left as bytes: it does not start with frame version 1".to_owned(),
+            );
         }
     }
     let (Ok(ty), Ok(version)) = (cursor.uvarint(), cursor.uvarint()) else {
@@ -97,7 +94,7 @@ fn framed(topic: Topic, lead: Lead, bytes: &[u8]) -> Reading {
         .ok()
         .and_then(|version| catalogue().plan(&found.name, version));
     match plan {
-        Some(plan) => exactly(plan, lead, cursor.rest()),
+        Some(plan) => exactly(plan, Lead::Framed, cursor.rest()),
         None => Reading::Doubtful(format!(
             "left as bytes: {} has no version {version}",
             found.name

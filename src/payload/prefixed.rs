@@ -16,7 +16,7 @@ pub enum Lead {
     },
     /// Unsigned varints: the version of the frame, the record type, the version (KIP-631).
     Framed,
-    /// The same without the first: records of tiered storage.
+    /// The same without the frame version. No Kafka topic uses this layout.
     TypeAndVersion,
 }
 

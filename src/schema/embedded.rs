@@ -255,6 +255,7 @@ messages! {
     "StickyAssignorUserData"
     "StopReplicaRequest"
     "StopReplicaResponse"
+    "StreamsAssignmentInfo"
     "StreamsGroupCurrentMemberAssignmentKey"
     "StreamsGroupCurrentMemberAssignmentValue"
     "StreamsGroupDescribeRequest"

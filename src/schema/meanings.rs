@@ -128,10 +128,12 @@ bindings! {
     "*" "UpgradeType" => Choice(Names::Upgrade);
     "*" "ZkMigrationState" => Choice(Names::ZkMigration);
     "SubscriptionInfoData" "errorCode" => Choice(Names::AssignorError);
+    "StreamsAssignmentInfo" "AssignorError" => Choice(Names::AssignorError);
     // The values of these are named by field, in `explain::names::by_field`.
     "StreamsGroup*" "NodeType" => Choice(Names::Nothing);
     "StreamsGroup*" "TopologyDescriptionStatus" => Choice(Names::Nothing);
     "StreamsGroup*" "StoredDescriptionTopologyEpoch" => Number(Names::Nothing);
+    "StreamsAssignmentInfo" "NextRebalanceMs" => Time(Names::Nothing);
     // Times.
     "ListOffsetsRequest" "Timestamp" => Time(Names::ListedTime);
     "ListOffsetsResponse" "Timestamp" => Time(Names::Absent);

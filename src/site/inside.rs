@@ -93,7 +93,7 @@ fn told(kind: Inside) -> (&'static str, &'static [&'static str]) {
                 "SubscriptionInfoData",
             ],
         ),
-        Inside::AssignmentUserData => ("what the assignor adds", &[]),
+        Inside::AssignmentUserData => ("what the assignor adds", &["StreamsAssignmentInfo"]),
         Inside::Allocation => (
             "what the worker has been assigned before, behind its version",
             &["ConnectProtocolAssignment"],

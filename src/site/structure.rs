@@ -81,7 +81,7 @@ fn lead(definition: &Definition) -> Option<String> {
             "An int16 stands in front of it, its version. What follows here is without it."
                 .to_owned()
         }
-        Kind::Metadata => format!(
+        Kind::Metadata | Kind::Data if key.is_some() => format!(
             "Three unsigned varints stand in front of it: the version of the frame, 1, its type{}, and \
              its version. What follows here is without them.",
             key.map_or(String::new(), |key| format!(" {key}"))
