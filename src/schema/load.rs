@@ -1,7 +1,8 @@
 //! JSON text in Kafka's definition format → [`Definition`], or a complaint that names the file,
 //! the field and the rule it breaks.
 
-use serde_json::{Map, Value};
+use serde::Deserialize;
+use serde_json::{Deserializer, Map, Value};
 use thiserror::Error;
 
 use super::{Definition, Field, Kind, StructDefinition, Type, Versions};
@@ -40,9 +41,11 @@ pub fn load(file: &str, text: &str) -> Result<Definition, LoadError> {
     loader.definition(object)
 }
 
-/// The JSON of a definition, comments aside.
+/// The JSON of a definition. Comments are skipped, and so is any text after the top-level value:
+/// Kafka 2.8 shipped a file with a surplus brace.
 pub(super) fn parse(file: &str, text: &str) -> Result<Value, LoadError> {
-    serde_json::from_str(&without_comments(text)).map_err(|error| LoadError::Syntax {
+    let text = without_comments(text);
+    Value::deserialize(&mut Deserializer::from_str(&text)).map_err(|error| LoadError::Syntax {
         file: file.to_owned(),
         line: error.line(),
         column: error.column(),
@@ -50,32 +53,60 @@ pub(super) fn parse(file: &str, text: &str) -> Result<Value, LoadError> {
     })
 }
 
-/// Blanks `//` comments, so that lines and columns stay what they are in the file.
+/// Blanks `//` and `/* */` comments, preserving lines and columns. An unterminated comment is left
+/// for the JSON parser to report.
 fn without_comments(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
-    let mut chars = text.chars().peekable();
+    let mut chars = text.trim_start_matches('\u{feff}').chars();
     let mut in_string = false;
     while let Some(c) = chars.next() {
         match c {
-            '"' => in_string = !in_string,
             '\\' if in_string => {
                 out.push(c);
                 out.extend(chars.next());
-                continue;
             }
-            '/' if !in_string && chars.peek() == Some(&'/') => {
-                while chars.peek().is_some_and(|&c| c != '\n') {
-                    chars.next();
-                    out.push(' ');
-                }
+            '/' if !in_string => {
+                let Some((comment, rest)) = split_comment(chars.as_str()) else {
+                    out.push(c);
+                    break;
+                };
+                out.push(' ');
+                out.extend(comment.chars().map(|c| if c == '\n' { c } else { ' ' }));
+                chars = rest.chars();
             }
-            _ => {}
+            _ => {
+                in_string ^= c == '"';
+                out.push(c);
+            }
         }
-        // The slash that opened a comment is a blank as well.
-        let comment = c == '/' && !in_string;
-        out.push(if comment { ' ' } else { c });
     }
     out
+}
+
+/// Splits the text after a slash at the end of the comment that the slash opens.
+fn split_comment(text: &str) -> Option<(&str, &str)> {
+    let end = match text.split_at_checked(1)? {
+        ("/", _) => text.find('\n').unwrap_or(text.len()),
+        ("*", body) => body.find("*/")? + "**/".len(),
+        _ => return None,
+    };
+    text.split_at_checked(end)
+}
+
+/// A scalar as text. Kafka's reader coerces between strings, numbers and booleans.
+pub(super) fn scalar(value: &Value) -> String {
+    value
+        .as_str()
+        .map_or_else(|| value.to_string(), |text| text.trim().to_owned())
+}
+
+/// The elements of a list. Kafka's reader takes a single value as a list of one.
+fn list(value: Option<&Value>) -> &[Value] {
+    match value {
+        None | Some(Value::Null) => &[],
+        Some(Value::Array(list)) => list,
+        Some(single) => std::slice::from_ref(single),
+    }
 }
 
 /// Versions of one message at most: a table has a slot for each, the reference a page, and in fifteen
@@ -118,9 +149,9 @@ impl Loader<'_> {
         let api_key = match object.get("apiKey") {
             None => None,
             Some(key) => Some(
-                key.as_i64()
-                    .and_then(|key| i16::try_from(key).ok())
-                    .ok_or_else(|| self.broken(place, "\"apiKey\" must be an int16".into()))?,
+                scalar(key)
+                    .parse()
+                    .map_err(|_| self.broken(place, "\"apiKey\" must be an int16".into()))?,
             ),
         };
         let mut structs = Vec::new();
@@ -138,20 +169,15 @@ impl Loader<'_> {
             name: name.to_owned(),
             kind,
             api_key,
-            listeners: match object.get("listeners").and_then(Value::as_array) {
-                Some(list) => list
-                    .iter()
-                    .filter_map(|listener| listener.as_str().map(str::to_owned))
-                    .collect(),
-                None => Vec::new(),
-            },
+            listeners: list(object.get("listeners")).iter().map(scalar).collect(),
             valid,
             ever: self
                 .versions(object, "allVersions", place)?
                 .unwrap_or(valid),
             flexible: flexible.unwrap_or(Versions::NONE),
-            latest_version_unstable: object.get("latestVersionUnstable")
-                == Some(&Value::Bool(true)),
+            latest_version_unstable: object
+                .get("latestVersionUnstable")
+                .is_some_and(|flag| scalar(flag) == "true"),
             fields: self.fields(object, "")?,
             structs,
         };
@@ -222,8 +248,7 @@ impl Loader<'_> {
         };
         let tag = object
             .get("tag")
-            .and_then(Value::as_u64)
-            .and_then(|tag| u32::try_from(tag).ok())
+            .and_then(|tag| scalar(tag).parse().ok())
             .ok_or_else(|| self.broken(place, "\"taggedVersions\" needs a \"tag\"".to_owned()))?;
         Ok(Some((versions, tag)))
     }
@@ -267,15 +292,10 @@ impl Loader<'_> {
         let Some(value) = object.get(key) else {
             return Ok(None);
         };
-        value
-            .as_str()
-            .and_then(Versions::parse)
-            .map(Some)
-            .ok_or_else(|| {
-                let rule =
-                    format!("\"{key}\" must be versions like \"0-3\" or \"2+\", not {value}");
-                self.broken(place, rule)
-            })
+        Versions::parse(&scalar(value)).map(Some).ok_or_else(|| {
+            let rule = format!("\"{key}\" must be versions like \"0-3\" or \"2+\", not {value}");
+            self.broken(place, rule)
+        })
     }
 
     fn objects<'v>(
@@ -284,12 +304,10 @@ impl Loader<'_> {
         key: &str,
         place: &str,
     ) -> Result<Vec<&'v Map<String, Value>>, LoadError> {
-        let Some(value) = object.get(key) else {
-            return Ok(Vec::new());
-        };
-        value
-            .as_array()
-            .and_then(|list| list.iter().map(Value::as_object).collect())
+        list(object.get(key))
+            .iter()
+            .map(Value::as_object)
+            .collect::<Option<_>>()
             .ok_or_else(|| self.broken(place, format!("\"{key}\" must be a list of objects")))
     }
 }
@@ -318,6 +336,22 @@ mod tests {
           "fields": [ { "name": "Url", "type": "string", "versions": "0+", "about": "http://x" } ] }"#;
         let definition = load("X.json", text).unwrap();
         assert_eq!(definition.fields[0].about, "http://x");
+    }
+
+    #[test]
+    fn what_kafkas_reader_accepts_is_accepted() {
+        let text = r#"/*/ a "licence
+          // header **/ { "name": "X", "type": "request", "apiKey": "7", "listeners": "broker",
+          "validVersions": 0, "flexibleVersions": "0+", "latestVersionUnstable": "true", /**/
+          "fields": [ { "name": "A", "type": "int8", "taggedVersions": "0+", "tag": "3",
+            "about": "/* kept */" } ] } }"#;
+        let definition = load("X.json", text).unwrap();
+        assert_eq!(definition.api_key, Some(7));
+        assert_eq!(definition.listeners, ["broker"]);
+        assert!(definition.latest_version_unstable);
+        assert_eq!(definition.fields[0].tagged.unwrap().1, 3);
+        assert_eq!(definition.fields[0].about, "/* kept */");
+        assert!(complaint("/*\n*/ { /* open").starts_with("X.json: line 2, column 6: "));
     }
 
     #[test]

@@ -2,7 +2,10 @@
 
 use serde_json::{Map, Value as Json};
 
-use super::{Versions, load::parse};
+use super::{
+    Versions,
+    load::{parse, scalar},
+};
 
 /// The definition in `text`, which was found in `file`, narrowed to `version`: fields of other
 /// versions are gone, and all versions that are left are this one. `None` if it is no JSON object.
@@ -70,8 +73,7 @@ fn narrow(object: &mut Map<String, Json>, version: i16) -> bool {
 fn holds(object: &Map<String, Json>, key: &str, version: i16) -> bool {
     object
         .get(key)
-        .and_then(Json::as_str)
-        .and_then(Versions::parse)
+        .and_then(|value| Versions::parse(&scalar(value)))
         .is_some_and(|versions| versions.contains(version))
 }
 
