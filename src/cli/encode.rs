@@ -14,8 +14,18 @@ use serde_json::{Deserializer, Value as Json};
 use super::{Outcome, args::EncodeArgs, input, output::Output, sample::api, structure_spec};
 use crate::{
     encode::{body, records, request_frame, response_frame},
-    schema::{ApiKey, Catalogue, Direction, Plan},
+    schema::{ApiKey, Catalogue, Direction, Plan, Rename},
 };
+
+/// Prints a remark about the current input.
+type Remark<'a> = &'a mut dyn FnMut(&str);
+
+/// Versions that used to be the default and have fields that the newest lacks. Stored values that
+/// name no version still encode in them.
+const FORMER_DEFAULTS: [(&str, i16); 2] = [
+    ("TxnOffsetCommitRequest", 5),
+    ("TxnOffsetCommitResponse", 5),
+];
 
 pub(super) fn run(args: &EncodeArgs, output: &mut Output) -> anyhow::Result<Outcome> {
     let (api, values) = positional(args)?;
@@ -24,7 +34,8 @@ pub(super) fn run(args: &EncodeArgs, output: &mut Output) -> anyhow::Result<Outc
     let mut any = false;
     for line in Deserializer::from_slice(&text).into_iter::<Json>() {
         let json = line.with_context(|| format!("{name}: no JSON"))?;
-        let bytes = encoded(args, api, &json).with_context(|| name.clone())?;
+        let mut remark = |text: &str| output.remark(&format!("{name}: {text}"));
+        let bytes = encoded(args, api, &json, &mut remark).with_context(|| name.clone())?;
         if was_cut(&json) {
             output.remark(&format!(
                 "{name}: the message was cut when it was decoded; fields that it did not have \
@@ -117,7 +128,12 @@ impl<'a> Message<'a> {
     }
 }
 
-fn encoded(args: &EncodeArgs, named: Option<ApiKey>, json: &Json) -> anyhow::Result<Vec<u8>> {
+fn encoded(
+    args: &EncodeArgs,
+    named: Option<ApiKey>,
+    json: &Json,
+    remark: Remark<'_>,
+) -> anyhow::Result<Vec<u8>> {
     let catalogue = Catalogue::current();
     let message = Message::of(json);
     if json.get("secrets_hidden") == Some(&Json::Bool(true)) {
@@ -126,7 +142,7 @@ fn encoded(args: &EncodeArgs, named: Option<ApiKey>, json: &Json) -> anyhow::Res
         ));
     }
     if let Some(spec) = &args.structure {
-        return structure_as(spec, message.as_ref(), json);
+        return structure_as(spec, message.as_ref(), json, remark);
     }
     let asked = match (args.request, args.response) {
         (true, _) => Some(Direction::Request),
@@ -148,7 +164,7 @@ fn encoded(args: &EncodeArgs, named: Option<ApiKey>, json: &Json) -> anyhow::Res
         let plan = structure(catalogue, message, args.version)?;
         return Ok(behind(message.lead, body(plan, message.value)?));
     }
-    api_message(args, (named, asked), message.as_ref(), json)
+    api_message(args, (named, asked), message.as_ref(), json, remark)
 }
 
 /// The request or response of the API that the arguments ask for, or the message says.
@@ -157,6 +173,7 @@ fn api_message(
     (named, asked): (Option<ApiKey>, Option<Direction>),
     said: Option<&Message<'_>>,
     json: &Json,
+    remark: Remark<'_>,
 ) -> anyhow::Result<Vec<u8>> {
     let catalogue = Catalogue::current();
     let api = one(named, said.and_then(|message| message.api))?
@@ -171,12 +188,18 @@ fn api_message(
         .api(api, direction)
         .ok_or_else(|| anyhow!("{api} has no {}", direction.name()))?;
     let said_version = said.and_then(|message| message.version);
-    let version = one(args.version.map(Version), said_version.map(Version))?
-        .map_or(definition.newest(), |version| version.0);
-    let plan = catalogue
+    let given = one(args.version.map(Version), said_version.map(Version))?;
+    let version = given.map_or(definition.newest(), |version| version.0);
+    let mut plan = catalogue
         .api_plan(api, direction, version)
         .ok_or_else(|| anyhow!("{api} has versions {}, not {version}", definition.ever))?;
-    let body = body(plan, said.map_or(json, |message| message.value))?;
+    let value = said.map_or(json, |message| message.value);
+    if given.is_none() {
+        plan = default_plan(plan, value, remark);
+    }
+    let version = plan.version;
+    remark_on_aliases(plan, value, remark);
+    let body = body(plan, value)?;
     let has_header = said.is_none_or(|message| message.name.is_none());
     if args.body || !has_header {
         return Ok(body);
@@ -198,7 +221,12 @@ fn api_message(
 }
 
 /// What `--as` names, from its value alone or a message of the same name and version.
-fn structure_as(spec: &str, message: Option<&Message<'_>>, json: &Json) -> anyhow::Result<Vec<u8>> {
+fn structure_as(
+    spec: &str,
+    message: Option<&Message<'_>>,
+    json: &Json,
+    remark: Remark<'_>,
+) -> anyhow::Result<Vec<u8>> {
     let (name, asked) = structure_spec::split(spec)?;
     let value = message.map_or(json, |message| message.value);
     if structure_spec::is_records(name) {
@@ -208,13 +236,51 @@ fn structure_as(spec: &str, message: Option<&Message<'_>>, json: &Json) -> anyho
     let version = one(asked.map(Version), said.map(Version))?.map(|version| version.0);
     // Whether there is a number in front does not hang on a version that the message says.
     let (_, lead) = structure_spec::plan(name, asked, &[])?;
-    let (plan, _) = structure_spec::plan(name, version, &[])?;
+    let (mut plan, _) = structure_spec::plan(name, version, &[])?;
+    if version.is_none() {
+        plan = default_plan(plan, value, remark);
+    }
+    remark_on_aliases(plan, value, remark);
     one(Some(plan.name), message.and_then(|message| message.name))?;
     let lead = structure_spec::leading_number(plan, lead);
     Ok(behind(
         message.map_or(lead, |message| message.lead),
         body(plan, value)?,
     ))
+}
+
+/// The newest version, unless `value` fits only the former default.
+fn default_plan(newest: &'static Plan, value: &Json, remark: Remark<'_>) -> &'static Plan {
+    let former = FORMER_DEFAULTS
+        .iter()
+        .find(|&&(name, _)| name == newest.name)
+        .and_then(|&(name, version)| Catalogue::current().plan(name, version))
+        .filter(|former| body(newest, value).is_err() && body(former, value).is_ok());
+    let Some(former) = former else {
+        return newest;
+    };
+    remark(&format!(
+        "the fields do not match version {}; encoding version {}",
+        newest.version, former.version
+    ));
+    former
+}
+
+/// Reports a renamed field whose two names have different values.
+fn remark_on_aliases(plan: &Plan, value: &Json, remark: Remark<'_>) {
+    for &Rename {
+        former, current, ..
+    } in Rename::in_version(plan.name, plan.version)
+    {
+        if let (Some(used), Some(ignored)) = (value.get(former), value.get(current))
+            && used != ignored
+        {
+            remark(&format!(
+                "{former} ({used}) and {current} ({ignored}) are the same field; using {used} \
+                 (remove {former} to use {ignored})"
+            ));
+        }
+    }
 }
 
 /// A structure with the number that it is stored behind.

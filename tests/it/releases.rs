@@ -1,5 +1,7 @@
 //! `--schemas`: the definitions of another release, from a jar that is made here and from folders.
 
+mod kafka44;
+
 use std::{
     fs,
     io::Write,

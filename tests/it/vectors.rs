@@ -29,12 +29,13 @@ impl Vector {
     }
 }
 
-/// All vectors, read once.
+/// All vectors, read once. Kafka 4.4.0's own classes encoded those of the second file.
 pub(crate) fn vectors() -> &'static [Vector] {
     static VECTORS: OnceLock<Vec<Vector>> = OnceLock::new();
     VECTORS.get_or_init(|| {
         include_str!("../data/vectors.jsonl")
             .lines()
+            .chain(include_str!("../data/vectors-kafka-4.4.jsonl").lines())
             .map(|line| {
                 let json: Json = serde_json::from_str(line).unwrap();
                 Vector {

@@ -58,6 +58,7 @@ pub(super) fn section(out: &mut String, _: &SiteMap) -> fmt::Result {
         out,
         "Records are written like bytes. A struct is its fields, and has no length; one that can be null \
          starts with an int8, 1 if it is there and -1 if it is not, in flexible versions and in others. \
+         As a tagged field it starts with an unsigned varint instead: 1 if present, 0 if null. \
          The client id in request headers stays classic in all versions, so that every broker can \
          read it.",
     )
