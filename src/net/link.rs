@@ -2,7 +2,7 @@
 //!
 //! Ethernet with any number of VLAN tags, LLC/SNAP, MPLS labels (with IP or another Ethernet frame
 //! below them) and PPPoE; Linux cooked captures v1 and v2, NFLOG; BSD null and loopback in both byte
-//! orders; PPP, Cisco HDLC; raw IP.
+//! orders; PPP, Cisco HDLC; raw IP; macOS PKTAP around any of them.
 
 use etherparse::EtherType;
 
@@ -26,6 +26,12 @@ const IPV4: LinkType = LinkType(228);
 const NFLOG: LinkType = LinkType(239);
 const IPV6: LinkType = LinkType(229);
 pub(super) const LINUX_SLL2: LinkType = LinkType(276);
+const PKTAP: LinkType = LinkType(258);
+/// macOS writes PKTAP as DLT_USER2.
+const PKTAP_DARWIN: LinkType = LinkType(149);
+
+/// Length of the oldest PKTAP header; newer ones append fields.
+const PKTAP_MIN_HEADER: usize = 108;
 
 const MPLS: EtherType = EtherType(0x8847);
 const MPLS_MULTICAST: EtherType = EtherType(0x8848);
@@ -71,8 +77,30 @@ pub(super) fn read(reader: &mut Reader, link: LinkType, frame: Frame<'_>) -> Opt
         CISCO_HDLC => payload(reader, be16(frame, 2)?, frame.skip(4)),
         NFLOG => ip::read(reader, nflog(frame)?),
         RAW | RAW_BSD | RAW_OPENBSD | IPV4 | IPV6 => ip::read(reader, frame),
+        PKTAP | PKTAP_DARWIN => pktap(reader, link, frame),
         _ => {
-            reader.pass_over(frame.packet);
+            reader.pass_over(link, frame.packet);
+            None
+        }
+    }
+}
+
+/// Reads a PKTAP header, which starts with its length, the record type and the inner link type,
+/// all little-endian.
+fn pktap(reader: &mut Reader, link: LinkType, frame: Frame<'_>) -> Option<Segment> {
+    let &[a, b, c, d, ref rest @ ..] = frame.rest().first_chunk::<12>()?;
+    let len = u32::from_le_bytes([a, b, c, d]) as usize;
+    let fits = (PKTAP_MIN_HEADER..=frame.packet.original_len as usize).contains(&len);
+    match *rest {
+        [1, 0, 0, 0, low, high, 0, 0] if fits => {
+            let inner = LinkType(u16::from_le_bytes([low, high]));
+            read(reader, inner, frame.tunnel(len)?)
+        }
+        // A record without a packet.
+        [0, 0, 0, 0, ..] if fits => None,
+        // Other systems use link type 149 for private formats.
+        _ => {
+            reader.pass_over(link, frame.packet);
             None
         }
     }

@@ -78,8 +78,7 @@ impl Reader {
         std::mem::take(&mut self.unread)
     }
 
-    fn pass_over(&mut self, packet: &Packet<'_>) {
-        let link = packet.link;
+    fn pass_over(&mut self, link: LinkType, packet: &Packet<'_>) {
         if !self.foreign.contains(&link) {
             self.foreign.push(link);
             let packet = packet.number;

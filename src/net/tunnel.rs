@@ -1,7 +1,7 @@
 //! Tunnels: from the payload of an IP packet to the packet inside.
 //!
 //! IP in IP, GRE with ERSPAN and NVGRE, EtherIP, MPLS in IP; over UDP VXLAN, VXLAN-GPE, Geneve,
-//! GTP-U and MPLS. What is over UDP is known by its port alone, so it has to look right as well.
+//! GTP-U, MPLS and TZSP. UDP tunnels are recognised by port and must have a valid header.
 
 use etherparse::{EtherType, IpNumber, UdpSlice, ip_number};
 
@@ -17,10 +17,14 @@ const VXLAN_GPE: u16 = 4790;
 const GENEVE: u16 = 6081;
 const GTP_U: u16 = 2152;
 const MPLS_OVER_UDP: u16 = 6635;
+const TZSP: u16 = 37008;
 
 const ERSPAN_1_2: EtherType = EtherType(0x88be);
 const ERSPAN_3: EtherType = EtherType(0x22eb);
 const PPP: EtherType = EtherType(0x880b);
+
+/// The ERSPAN III frame type of a packet mirrored without its Ethernet header.
+const ERSPAN_FRAME_IP: u8 = 2;
 
 const UDP_HEADER: usize = 8;
 
@@ -79,7 +83,12 @@ fn gre(reader: &mut Reader, frame: Frame<'_>, bytes: &[u8]) -> Option<Segment> {
             // The last bit says that eight more bytes follow.
             let more = bytes.get(header_len + 11)? & 1 == 1;
             let own = if more { 20 } else { 12 };
-            link::ethernet(reader, frame.tunnel(header_len + own)?)
+            let inner = frame.tunnel(header_len + own)?;
+            let frame_type = (bytes.get(header_len + 10)? >> 2) & 0x1f;
+            match frame_type {
+                ERSPAN_FRAME_IP => ip::read(reader, inner),
+                _ => link::ethernet(reader, inner),
+            }
         }
         _ => link::payload(reader, ether_type, frame.tunnel(header_len)?),
     }
@@ -108,8 +117,27 @@ fn udp(reader: &mut Reader, frame: Frame<'_>, bytes: &[u8]) -> Option<Segment> {
             let header_len = gtp_u(payload)?;
             ip::read(reader, frame.tunnel(UDP_HEADER + header_len)?)
         }
+        (TZSP, payload) => link::ethernet(reader, frame.tunnel(UDP_HEADER + tzsp(payload)?)?),
         (MPLS_OVER_UDP, _) => link::mpls(reader, frame.tunnel(UDP_HEADER)?),
         _ => None,
+    }
+}
+
+/// Length of a TZSP header, tags included, that precedes an Ethernet frame.
+fn tzsp(bytes: &[u8]) -> Option<usize> {
+    const PADDING: u8 = 0;
+    const END: u8 = 1;
+    // Version 1, a received or transmitted packet, Ethernet encapsulation.
+    let [1, 0 | 1, 0, 1, ..] = bytes else {
+        return None;
+    };
+    let mut len = 4;
+    loop {
+        len += match *bytes.get(len)? {
+            PADDING => 1,
+            END => return Some(len + 1),
+            _ => 2 + usize::from(*bytes.get(len + 1)?),
+        };
     }
 }
 

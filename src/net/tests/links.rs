@@ -65,3 +65,55 @@ fn tags_of_port_extenders_are_passed_over() {
         assert_payload(1, &frame, b"kafka");
     }
 }
+
+fn pktap(len: u32, link: u32, inner: &[u8]) -> Vec<u8> {
+    let mut bytes = [len, 1, link].map(u32::to_le_bytes).concat();
+    bytes.resize(len as usize, 0);
+    [&bytes, inner].concat()
+}
+
+#[test]
+fn pktap_wraps_any_link_type() {
+    let ip = build(tcp_v4(), b"kafka");
+    for link in [149, 258] {
+        assert_payload(link, &pktap(108, 1, &ethernet(&[8, 0], &ip)), b"kafka");
+        assert_payload(
+            link,
+            &pktap(156, 0, &[&[2, 0, 0, 0], &ip[..]].concat()),
+            b"kafka",
+        );
+        assert_payload(link, &pktap(156, 12, &ip), b"kafka");
+    }
+    for (bytes, unknown) in [(pktap(108, 105, &ip), 105), (ip, 149)] {
+        let mut reader = Reader::new();
+        assert_eq!(reader.read(&packet(149, &bytes)), None);
+        assert_eq!(reader.take_unread()[0].link, LinkType(unknown));
+    }
+}
+
+#[test]
+fn tzsp_tags_are_skipped() {
+    let frame = ethernet(&[8, 0], &build(tcp_v4(), b"kafka"));
+    let mirrored = |header: &[u8]| {
+        let mut bytes = Vec::new();
+        let udp = PacketBuilder::ipv4([1; 4], [2; 4], 64).udp(50_000, 37_008);
+        udp.write(&mut bytes, &[header, &frame].concat()).unwrap();
+        bytes
+    };
+    assert_payload(101, &mirrored(&[1, 0, 0, 1, 1]), b"kafka");
+    assert_payload(101, &mirrored(&[1, 1, 0, 1, 0, 41, 2, 1, 1, 1]), b"kafka");
+    // A keepalive, and a tag that overruns the datagram.
+    assert_eq!(read(101, &mirrored(&[1, 4, 0, 1, 1])), None);
+    assert_eq!(read(101, &mirrored(&[1, 0, 0, 1, 41, 255])), None);
+}
+
+#[test]
+fn erspan_3_carries_bare_ip() {
+    let gre = [0x10, 0, 0x22, 0xeb, 0, 0, 0, 1];
+    let erspan = [0x20, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0x08, 0];
+    let inner = [&gre[..], &erspan, &build(tcp_v4(), b"kafka")].concat();
+    let mut bytes = Vec::new();
+    let outer = PacketBuilder::ipv4([1; 4], [2; 4], 64);
+    outer.write(&mut bytes, 47.into(), &inner).unwrap();
+    assert_payload(101, &bytes, b"kafka");
+}
