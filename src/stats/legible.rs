@@ -1,18 +1,20 @@
 //! Which exchanges say enough for a timeline.
 //!
 //! A field that was not captured is not 0 or false: an EndTxn without its last byte is no abort. So a
-//! message counts if it is whole, or reaches to the field behind which nothing is needed.
+//! message counts if its version is known and it decodes at least up to the last field needed.
 
 use super::{Keep, fields::fields};
 use crate::{
-    schema::{ApiKey, Direction},
+    event::{Code, Descend, Node, Problem, Severity, Sink, Value},
+    schema::{ApiKey, Catalogue, Direction},
     session::{Exchange, Index, Kind, Message, Session},
+    wire::{BufferId, Span},
 };
 
 /// The exchange, without a response that says too little; `None` if its request does.
 pub(super) fn legible(session: &Session, exchange: &Exchange) -> Option<Exchange> {
     let is_legible = |direction| is_legible(session, exchange, direction);
-    is_legible(Direction::Request).then(|| Exchange {
+    (!is_unknown_version(exchange) && is_legible(Direction::Request)).then(|| Exchange {
         response: exchange
             .response
             .filter(|_| is_legible(Direction::Response)),
@@ -20,9 +22,18 @@ pub(super) fn legible(session: &Session, exchange: &Exchange) -> Option<Exchange
     })
 }
 
+fn is_unknown_version(exchange: &Exchange) -> bool {
+    exchange.api.is_some_and(|(key, version)| {
+        let definition = Catalogue::current().api(ApiKey(key), Direction::Request);
+        exchange.kind == Kind::Api && definition.is_some_and(|known| !known.ever.contains(version))
+    })
+}
+
 /// Whether all is there of a message that timelines read, but for batches.
 fn is_legible(session: &Session, exchange: &Exchange, direction: Direction) -> bool {
-    if exchange.message(direction).is_none_or(Message::is_whole) {
+    if exchange.message(direction).is_none_or(Message::is_whole)
+        && !stops_early(session, exchange, direction)
+    {
         return true;
     }
     let api = exchange.api.and_then(|(key, _)| ApiKey(key).name());
@@ -38,7 +49,40 @@ fn is_legible(session: &Session, exchange: &Exchange, direction: Direction) -> b
     fields(session, exchange, direction).is_some_and(|fields| fields.has(last))
 }
 
-/// What is to be said beside a timeline of a capture that lacks bytes or requests.
+/// Whether a message is so malformed that decoding stops before its last field.
+fn stops_early(session: &Session, exchange: &Exchange, direction: Direction) -> bool {
+    let mut stopped = Stopped(false);
+    if exchange.problems > 0 {
+        session.decode_into(Catalogue::current(), exchange, direction, &mut stopped);
+    }
+    stopped.0
+}
+
+struct Stopped(bool);
+
+impl Sink for Stopped {
+    fn enter(&mut self, _: &Node, _: BufferId, _: usize) -> Descend {
+        Descend::Into
+    }
+
+    fn value(&mut self, _: &Node, _: Value<'_>, _: Span) {}
+
+    fn leave(&mut self, _: usize) {}
+
+    fn wants_content(&self) -> bool {
+        false
+    }
+
+    fn problem(&mut self, problem: Problem) {
+        self.0 |= problem.severity == Severity::Error
+            && matches!(
+                problem.code,
+                Code::Short | Code::LongVarint | Code::NegativeLength | Code::ImpossibleCount
+            );
+    }
+}
+
+/// Says how many exchanges timelines omit for missing bytes or an unknown version.
 pub fn timeline_caveat(index: &Index, keep: Keep<'_>) -> Option<String> {
     let lacks = |exchange: &Exchange| {
         exchange.kind == Kind::Api
@@ -47,14 +91,19 @@ pub fn timeline_caveat(index: &Index, keep: Keep<'_>) -> Option<String> {
                     .response
                     .is_some_and(|response| !response.is_whole()))
     };
-    let n_lacking = index
-        .exchanges()
-        .filter(|exchange| lacks(exchange) && keep(exchange))
-        .count();
-    (n_lacking > 0).then(|| {
-        format!(
-            "bytes or the request are missing in {n_lacking} of {} exchanges; timelines lack what those said",
-            index.len()
-        )
-    })
+    let count = |is_omitted: &dyn Fn(&Exchange) -> bool| {
+        index
+            .exchanges()
+            .filter(|exchange| is_omitted(exchange) && keep(exchange))
+            .count()
+    };
+    let causes: Vec<String> = [
+        ("bytes or the request are missing", count(&lacks)),
+        ("the API version is unknown", count(&is_unknown_version)),
+    ]
+    .into_iter()
+    .filter(|&(_, n)| n > 0)
+    .map(|(cause, n)| format!("{cause} in {n} of {} exchanges", index.len()))
+    .collect();
+    (!causes.is_empty()).then(|| format!("{}; timelines lack what those said", causes.join("; ")))
 }

@@ -1,5 +1,7 @@
 //! `stats --groups` and `stats --transactions` on traffic made for them.
 
+mod retries;
+
 use kafscope::schema::Direction;
 use serde_json::{Value as Json, json};
 

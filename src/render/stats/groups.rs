@@ -132,6 +132,10 @@ fn about(member: &Member, cut: Cut) -> String {
     if !member.topics.is_empty() {
         parts.push(format!("subscribes to {}", names(&member.topics, cut)));
     }
+    if !member.topic_patterns.is_empty() {
+        let patterns = names(&member.topic_patterns, cut);
+        parts.push(format!("subscribes to topics matching {patterns}"));
+    }
     parts.join(", ")
 }
 

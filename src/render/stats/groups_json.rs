@@ -53,6 +53,7 @@ fn member_json(member: &Member) -> Json {
         "address": member.host.map(|host| host.to_string()),
         "session_timeout_ms": member.session_timeout_ms,
         "topics": member.topics,
+        "topic_patterns": member.topic_patterns,
         "first": iso(member.first),
         "last": iso(member.last),
     })

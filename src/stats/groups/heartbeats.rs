@@ -33,6 +33,8 @@ pub(super) fn heartbeat(record: &mut Record<'_>, exchange: &Exchange, kind: Grou
     let member_id = given.or_else(|| request.text("MemberId"));
     let member = record.sender(group, member_id.unwrap_or_default(), exchange);
     let asked_epoch = request.int("MemberEpoch").unwrap_or(JOINS);
+    let errors = response.as_ref().map(Fields::errors).unwrap_or_default();
+    let leaves = matches!(asked_epoch, LEAVES | COMES_BACK) && errors.is_empty();
     let mut before = None;
     if let Some(group) = record.of(group) {
         group.heartbeats += 1;
@@ -41,7 +43,7 @@ pub(super) fn heartbeat(record: &mut Record<'_>, exchange: &Exchange, kind: Grou
                 .epoch
                 .or((asked_epoch > JOINS).then_some(asked_epoch));
             note(member, &request);
-            if asked_epoch < JOINS {
+            if leaves {
                 member.left = Some(exchange.time());
                 member.epoch = None;
             }
@@ -54,7 +56,7 @@ pub(super) fn heartbeat(record: &mut Record<'_>, exchange: &Exchange, kind: Grou
         epoch: asked_epoch,
         before,
     };
-    if asked_epoch == LEAVES || asked_epoch == COMES_BACK {
+    if leaves {
         let what = What::Left {
             reason: None,
             comes_back: asked_epoch == COMES_BACK,
@@ -68,7 +70,6 @@ pub(super) fn heartbeat(record: &mut Record<'_>, exchange: &Exchange, kind: Grou
         }
         return;
     };
-    let errors = response.errors();
     if !errors.is_empty() {
         record.errors(group, exchange, member, &errors);
         return;
@@ -152,11 +153,19 @@ fn note(member: &mut Member, request: &Fields) {
         let topics = request.texts("SubscribedTopicNames");
         member.topics = topics.map(Into::into).collect();
     }
+    if let Some(regex) = request.text("SubscribedTopicRegex") {
+        // An empty expression ends the subscription.
+        member.topic_patterns = Vec::from_iter((!regex.is_empty()).then(|| regex.into()));
+    }
     if let Some(topology) = request.inner("Topology") {
-        let topics = topology
-            .rows("Subtopologies")
-            .flat_map(|row| row.texts("SourceTopics"));
-        member.topics = topics.map(Into::into).collect();
+        let sources = |name| {
+            let rows = topology.rows("Subtopologies");
+            rows.flat_map(|row| row.texts(name))
+                .map(Into::into)
+                .collect()
+        };
+        member.topics = sources("SourceTopics");
+        member.topic_patterns = sources("SourceTopicRegex");
     }
     member.left = None;
 }

@@ -87,6 +87,8 @@ pub struct Member {
     pub session_timeout_ms: Option<i64>,
     /// Topics that it subscribes to by name, as it last said.
     pub topics: Vec<Box<str>>,
+    /// Regular expressions that it subscribes to, as it last said.
+    pub(crate) topic_patterns: Vec<Box<str>>,
     /// When it was first and last heard, nanoseconds since 1970.
     pub first: i64,
     pub last: i64,

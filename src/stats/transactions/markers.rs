@@ -2,8 +2,8 @@
 //! them.
 
 use super::{
-    What,
-    record::{Record, listed},
+    Outcome, Transaction, Transactional, What,
+    record::{Record, Whose, listed},
 };
 use crate::{
     schema::Direction,
@@ -18,6 +18,9 @@ const MARKER: i64 = 0x30;
 const ABORT: i64 = 0;
 const COMMIT: i64 = 1;
 
+/// Transactions searched for the one that a marker ends; more than two only for delayed retries.
+const RECENT: usize = 16;
+
 /// WriteTxnMarkers, from the coordinator to another broker. Of a producer id that no captured
 /// request names with its transactional id, nobody knows whose it is.
 pub(super) fn written(record: &mut Record<'_>, exchange: &Exchange) {
@@ -30,9 +33,13 @@ pub(super) fn written(record: &mut Record<'_>, exchange: &Exchange) {
         let Some(id) = record.id_of(producer_id) else {
             continue;
         };
-        let transaction = last_of(record, id, producer_id);
+        let whose = (producer_id, marker.int("ProducerEpoch").unwrap_or(-1));
+        let commits = marker.flag("TransactionResult") == Some(true);
+        let transaction = record
+            .of(id)
+            .and_then(|found| ended_by(found, whose, commits));
         let what = What::MarkersWritten {
-            commits: marker.flag("TransactionResult") == Some(true),
+            commits,
             partitions,
         };
         record.event(id, (exchange.time(), exchange.n), transaction, what);
@@ -99,9 +106,29 @@ fn marker(
     record.event(id, (response.time, exchange.n), transaction, what);
 }
 
-/// The last transaction of a producer id.
-fn last_of(record: &mut Record<'_>, id: usize, producer_id: i64) -> Option<usize> {
-    let transactions = &record.of(id)?.transactions;
-    let is_its = |transaction: &super::Transaction| transaction.producer_id == producer_id;
-    transactions.iter().rposition(is_its)
+/// The transaction that a marker ends.
+///
+/// The coordinator answers EndTxn before it sends markers, so the next transaction may have begun.
+/// A marker has the epoch after that of its transaction with KIP-890 and when the coordinator
+/// aborts on its own; otherwise it has the same epoch.
+fn ended_by(id: &Transactional, (producer_id, epoch): Whose, commits: bool) -> Option<usize> {
+    let agrees = |transaction: &Transaction| match transaction.outcome {
+        Outcome::Committed => commits,
+        Outcome::Aborted | Outcome::Fenced | Outcome::Replaced => !commits,
+        Outcome::Open | Outcome::Ending | Outcome::Unknown => true,
+    };
+    let latest = |epoch: i64, may_be_open: bool| {
+        let mut recent = id.transactions.iter().enumerate().rev().take(RECENT);
+        let found = recent.find(|(_, transaction)| {
+            (transaction.producer_id, transaction.epoch) == (producer_id, epoch)
+                && agrees(transaction)
+                && (may_be_open || transaction.outcome != Outcome::Open)
+        });
+        found.map(|(at, _)| at)
+    };
+    let (bumped, ended) = (latest(epoch - 1, true), latest(epoch, false));
+    match id.bumps_epoch {
+        true => bumped.or(ended),
+        false => ended.or(bumped).or(latest(epoch, true)),
+    }
 }

@@ -49,6 +49,8 @@ pub struct Transactional {
     pub(super) open: Option<usize>,
     /// The connection on which its coordinator was asked last.
     pub(super) coordinator: Option<u32>,
+    /// Its producer uses transaction version 2, in which every end bumps the epoch (KIP-890).
+    pub(super) bumps_epoch: bool,
 }
 
 /// A transaction.
@@ -82,7 +84,7 @@ pub enum Outcome {
     Ending,
     Committed,
     Aborted,
-    /// Its producer was told that another one has taken over.
+    /// A coordinator rejected the epoch of its producer, which cannot continue.
     Fenced,
     /// The same transactional id was initialised again, which aborts what was open.
     Replaced,

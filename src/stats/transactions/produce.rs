@@ -42,11 +42,13 @@ pub(super) fn produce(record: &mut Record<'_>, exchange: &Exchange) {
                 let whose = (batch.producer_id, batch.epoch);
                 let id = named.filter(|_| is_transactional(fields));
                 record.uses(batch.producer_id, id, exchange);
-                sequences::batch(record, exchange, (&topic, partition), batch, error);
+                let is_duplicate =
+                    sequences::batch(record, exchange, (&topic, partition), batch, error);
                 last_whose = Some(whose);
                 match (id, error) {
                     (_, Some(code)) if !errors.contains(&code) => errors.push(code),
                     (_, Some(_)) | (None, None) => {}
+                    (Some(_), None) if is_duplicate => {}
                     (Some(_), None) => {
                         written.partitions.insert((topic.clone(), partition));
                         written.batches += 1;

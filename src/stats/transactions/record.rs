@@ -13,11 +13,14 @@ use crate::{
     stats::{Failure, fields::Fields, partitions::topic_name},
 };
 
-/// Errors that say that another producer has taken over: INVALID_PRODUCER_EPOCH, PRODUCER_FENCED.
-const FENCED: [i16; 2] = [47, 90];
+const INVALID_PRODUCER_EPOCH: i16 = 47;
+const PRODUCER_FENCED: i16 = 90;
 
 /// A producer id with the epoch that it was used in.
 pub(super) type Whose = (i64, i64);
+
+/// Producer index, epoch, topic and partition.
+type SequenceKey = (usize, i64, Box<str>, i32);
 
 /// All of it so far.
 pub(super) struct Record<'s> {
@@ -32,7 +35,9 @@ pub(super) struct Record<'s> {
     /// Topic, partition and offset of markers that were fetched, as often as it was.
     pub(super) markers: HashSet<(Box<str>, i32, i64)>,
     /// Where in `sequences` of a producer those of a partition in an epoch are.
-    pub(super) sequences: HashMap<(usize, i64, Box<str>, i32), usize>,
+    pub(super) sequences: HashMap<SequenceKey, usize>,
+    /// Base sequences of batches that got an error and have not been counted yet.
+    pub(super) refused: HashSet<(SequenceKey, i32)>,
 }
 
 impl<'s> Record<'s> {
@@ -47,6 +52,7 @@ impl<'s> Record<'s> {
             by_coordinator: HashMap::new(),
             markers: HashSet::new(),
             sequences: HashMap::new(),
+            refused: HashSet::new(),
         }
     }
 
@@ -84,6 +90,11 @@ impl<'s> Record<'s> {
             _ => matches!(api, Some("Produce" | "TxnOffsetCommit")),
         };
         if let Some(found) = self.found.ids.get_mut(at) {
+            match (api, exchange.api) {
+                (Some("EndTxn"), Some((_, version))) => found.bumps_epoch = version >= 5,
+                (Some("Produce"), Some((_, version))) => found.bumps_epoch = version >= 12,
+                _ => {}
+            }
             if !is_elsewhere {
                 found.coordinator = Some(exchange.connection);
             }
@@ -258,10 +269,24 @@ impl<'s> Record<'s> {
             let is_its = self
                 .open(id)
                 .is_some_and(|open| (open.producer_id, open.epoch) == whose);
-            if FENCED.contains(&failure.code) && is_its {
+            if is_fencing(exchange, failure.code) && is_its {
                 self.close(id, at.0, at.1, Outcome::Fenced);
             }
         }
+    }
+}
+
+/// Whether an error is fatal to the producer. A transaction timeout also bumps the epoch: Produce
+/// then fails with INVALID_PRODUCER_EPOCH, and the producer may abort and continue.
+fn is_fencing(exchange: &Exchange, code: i16) -> bool {
+    let api = exchange
+        .api
+        .map(|(key, version)| (ApiKey(key).name(), version));
+    match api {
+        Some((Some("Produce"), _)) => code == PRODUCER_FENCED,
+        // Sent by a broker, which passes either error on as INVALID_PRODUCER_EPOCH.
+        Some((Some("AddPartitionsToTxn"), 4..)) => false,
+        _ => matches!(code, INVALID_PRODUCER_EPOCH | PRODUCER_FENCED),
     }
 }
 

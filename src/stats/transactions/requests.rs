@@ -221,11 +221,26 @@ fn ending(
         return found.open;
     }
     let last = found.transactions.last();
+    // The coordinator accepts the abort after all, so the epoch was bumped by a timeout.
+    if outcome == Outcome::Aborted
+        && last.is_some_and(|last| {
+            (last.producer_id, last.epoch) == whose && last.outcome == Outcome::Fenced
+        })
+    {
+        found.open = found.transactions.len().checked_sub(1);
+        return found.open;
+    }
     let is_again =
         last.is_some_and(|last| (last.producer_id, last.epoch) == whose && last.outcome == outcome);
     let has_more = found
         .events
-        .last()
+        .iter()
+        .rfind(|event| {
+            !matches!(
+                event.what,
+                What::MarkersWritten { .. } | What::MarkerFetched { .. } | What::Failed(_)
+            )
+        })
         .is_some_and(|event| matches!(event.what, What::Ended { .. }));
     if is_again && has_more {
         return found.transactions.len().checked_sub(1);

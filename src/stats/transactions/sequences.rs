@@ -50,15 +50,16 @@ pub(super) struct Batch {
 }
 
 /// Takes in a batch that was written to a partition, or that the broker refused with `error`.
+/// Returns whether it repeats a batch that was already counted, which brokers write only once.
 pub(super) fn batch(
     record: &mut Record<'_>,
     exchange: &Exchange,
     (topic, partition): (&str, i32),
     batch: Batch,
     error: Option<i16>,
-) {
+) -> bool {
     let Some(producer) = record.producer(batch.producer_id) else {
-        return;
+        return false;
     };
     let fault = |trouble| Fault {
         time: exchange.time(),
@@ -68,22 +69,30 @@ pub(super) fn batch(
         partition,
         trouble,
     };
+    let key = (producer, batch.epoch, topic.into(), partition);
+    let known = record.sequences.get(&key).copied();
     if let Some(code) = error {
         if let Some(producer) = record.producer_mut(producer) {
             producer.faults.push(fault(Trouble::Refused { code }));
+            let sequence = known.and_then(|at| producer.sequences.get(at));
+            if !sequence
+                .is_some_and(|sequence| precedes(batch.base_sequence, advance(sequence.last, 1)))
+            {
+                record.refused.insert((key, batch.base_sequence));
+            }
         }
-        return;
+        return false;
     }
     // -1 stands for no sequence.
     let n_records = i32::try_from(batch.records).unwrap_or(0).max(0);
     if batch.base_sequence < 0 || n_records == 0 {
-        return;
+        return false;
     }
     let last = advance(batch.base_sequence, n_records - 1);
-    let key = (producer, batch.epoch, topic.into(), partition);
-    let known = record.sequences.get(&key).copied();
+    let was_refused =
+        !record.refused.is_empty() && record.refused.remove(&(key.clone(), batch.base_sequence));
     let Some(found) = record.producer_mut(producer) else {
-        return;
+        return false;
     };
     let Some(sequence) = known.and_then(|at| found.sequences.get_mut(at)) else {
         found.sequences.push(Sequence {
@@ -97,28 +106,40 @@ pub(super) fn batch(
         });
         let at = found.sequences.len() - 1;
         record.sequences.insert(key, at);
-        return;
+        return false;
     };
-    let trouble = sequence.go_on(batch, last);
+    let trouble = sequence.go_on(batch, last, was_refused);
     found.faults.extend(trouble.map(fault));
+    matches!(trouble, Some(Trouble::Again { .. }))
 }
 
 impl Sequence {
     /// Takes in a further batch, whose last number is `last`; what is wrong with it there.
-    fn go_on(&mut self, batch: Batch, last: i32) -> Option<Trouble> {
+    fn go_on(&mut self, batch: Batch, last: i32, was_refused: bool) -> Option<Trouble> {
         let expected = advance(self.last, 1);
         let first = batch.base_sequence;
-        // How far ahead of what is expected, on the circle that sequences are on.
-        let ahead = first.wrapping_sub(expected) & i32::MAX;
-        if ahead > i32::MAX / 2 {
+        let is_earlier = precedes(first, expected);
+        if is_earlier && !was_refused {
             return Some(Trouble::Again { first, last });
         }
-        self.last = last;
         self.batches += 1;
         self.records += batch.records.unsigned_abs();
+        if is_earlier {
+            // The retry of a batch that failed while later ones were acknowledged.
+            if precedes(first, self.first) {
+                self.first = first;
+            }
+            return None;
+        }
+        self.last = last;
         let found = first;
-        (ahead > 0).then_some(Trouble::Gap { expected, found })
+        (found != expected).then_some(Trouble::Gap { expected, found })
     }
+}
+
+/// Compares sequence numbers, which wrap around.
+fn precedes(sequence: i32, other: i32) -> bool {
+    sequence.wrapping_sub(other) & i32::MAX > i32::MAX / 2
 }
 
 /// Sequences go from 2^31 - 1 on to 0 (Kafka's `DefaultRecordBatch.incrementSequence`).
