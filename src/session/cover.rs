@@ -374,8 +374,33 @@ impl Writer<'_, '_> {
         }
     }
 
+    /// Gives the reason for TLS connections whose handshake precedes the capture or was lost.
+    fn note_missing_handshakes(&mut self) {
+        let has_keys = !self.talks.keyring.is_empty() || !self.talks.capture.secrets().is_empty();
+        let refusal = Refusal::NoClientHello;
+        for idx in 0..self.index.connections().len() as u32 {
+            if let Some(connection) = self.index.connection_mut(idx)
+                && connection.protocol == Some(Protocol::Tls)
+                && connection.tls.is_none()
+                && (!connection.from_start || connection.counts.a.lost > 0)
+            {
+                connection.tls = Some(TlsFacts {
+                    refusal: Some(refusal),
+                    ..TlsFacts::default()
+                });
+                if has_keys {
+                    self.index.note(|| Note {
+                        connection: Some(idx + 1),
+                        subject: Subject::NotDecrypted { refusal },
+                    });
+                }
+            }
+        }
+    }
+
     /// Says what is wrong with the key log, and of how many sessions there are no secrets.
     pub(super) fn tell_keys(&mut self) {
+        self.note_missing_handshakes();
         let keyring = &self.talks.keyring;
         let name = keyring.name();
         let (lines, n_bad) = keyring.log().bad_lines();

@@ -34,7 +34,7 @@ impl fmt::Display for Refusal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Refusal::NoClientHello => f.write_str(
-                "the hello of the client, by which its secrets are found, was not captured",
+                "the handshake was not captured (no ClientHello); start the capture first, then make the client reconnect",
             ),
             Refusal::NoServerHello => f.write_str(
                 "the hello of the server, which says version and suite, was not captured",

@@ -5,11 +5,12 @@ use std::fmt::{self, Write};
 use serde_json::{Value as Json, json};
 
 use super::{
-    Extent, Marks, bytes,
+    Extent, Marks, bytes, n_of,
     rows::{Align, Rows},
 };
 use crate::{
     render::{Palette, escape_str},
+    session::Refusal,
     stats::Encrypted,
 };
 
@@ -56,9 +57,18 @@ pub fn encrypted_text(
         ]);
     }
     rows.write(out, palette)?;
-    match encrypted.len() - shown {
+    if encrypted.len() > shown {
+        writeln!(out, "  {}", marks.and_more(encrypted.len() - shown))?;
+    }
+    // A key log does not help with these.
+    let refusal = Refusal::NoClientHello;
+    match encrypted
+        .iter()
+        .filter(|one| one.refusal == Some(refusal))
+        .count()
+    {
         0 => Ok(()),
-        more => writeln!(out, "  {}", marks.and_more(more)),
+        n => writeln!(out, "  {}: {refusal}", n_of(n as u64, "connection")),
     }
 }
 
