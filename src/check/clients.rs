@@ -1,4 +1,4 @@
-//! Clients that use versions of APIs which Kafka 4 does not speak any more (KIP-896).
+//! Clients that use API versions which some or all Kafka 4 releases reject.
 //!
 //! Forty consumers of one program ask for the same versions: those that do are one finding, which names
 //! the versions and the clients.
@@ -66,6 +66,44 @@ impl fmt::Display for Client {
     }
 }
 
+/// Why brokers reject a version that once existed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Removal {
+    Obsolete,
+    EarlyAccess,
+    Restored,
+}
+
+impl Removal {
+    fn of((key, version): (i16, i16)) -> Option<Removal> {
+        match (ApiKey(key).name()?, version) {
+            ("JoinGroup", 0 | 1) => Some(Removal::Restored),
+            (
+                "ShareGroupHeartbeat" | "ShareGroupDescribe" | "ShareFetch" | "ShareAcknowledge",
+                0,
+            ) => Some(Removal::EarlyAccess),
+            _ => is_removed((key, version)).then_some(Removal::Obsolete),
+        }
+    }
+
+    fn describe(self) -> (Severity, &'static str) {
+        match self {
+            Removal::Obsolete => (
+                Severity::Warning,
+                "Kafka 4 does not speak this any more (KIP-896)",
+            ),
+            Removal::EarlyAccess => (
+                Severity::Warning,
+                "only Kafka 4.0 supports this early access version of share groups (KIP-932)",
+            ),
+            Removal::Restored => (
+                Severity::Note,
+                "Kafka 4.0.0 rejects this; 4.0.1 and later accept it again",
+            ),
+        }
+    }
+}
+
 /// How often versions are used, and where.
 #[derive(Default)]
 struct Uses {
@@ -74,15 +112,21 @@ struct Uses {
 }
 
 pub(super) fn check(session: &Session, index: &Index, keep: Keep<'_>, found: &mut Findings) {
-    for (subject, (mut uses, mut users)) in alike(clients(session, index, keep)) {
+    for (removal, clients) in clients(session, index, keep) {
+        report(removal, clients, found);
+    }
+}
+
+fn report(removal: Removal, clients: HashMap<Client, Uses>, found: &mut Findings) {
+    let (severity, why) = removal.describe();
+    for (subject, (mut uses, mut users)) in alike(clients) {
         users.sort_by(|a, b| b.count.cmp(&a.count).then(a.client.cmp(&b.client)));
         let named = named(&users);
         uses.occurrences.sort_by_key(|occurrence| occurrence.n);
-        let severity = Severity::Warning;
         for occurrence in uses.occurrences {
             let (kind, subject) = (Kind::RemovedVersion, subject.clone());
             found.add(severity, kind, subject, occurrence, || {
-                format!("Kafka 4 does not speak this any more (KIP-896); used by {named}")
+                format!("{why}; used by {named}")
             });
         }
         let versions = uses.counts.into_iter();
@@ -95,11 +139,16 @@ pub(super) fn check(session: &Session, index: &Index, keep: Keep<'_>, found: &mu
 }
 
 /// What each client uses.
-fn clients(session: &Session, index: &Index, keep: Keep<'_>) -> HashMap<Client, Uses> {
+fn clients(
+    session: &Session,
+    index: &Index,
+    keep: Keep<'_>,
+) -> BTreeMap<Removal, HashMap<Client, Uses>> {
     let software = software(session, index, &|_| true);
-    let mut clients: HashMap<Client, Uses> = HashMap::new();
+    let mut clients: BTreeMap<Removal, HashMap<Client, Uses>> = BTreeMap::new();
     for exchange in index.exchanges().filter(|exchange| keep(exchange)) {
-        let Some((key, version)) = exchange.api.filter(|&api| is_removed(api)) else {
+        let Some(((key, version), removal)) = exchange.api.zip(exchange.api.and_then(Removal::of))
+        else {
             continue;
         };
         let connection = index.connection(exchange.connection);
@@ -112,7 +161,11 @@ fn clients(session: &Session, index: &Index, keep: Keep<'_>) -> HashMap<Client, 
             detail: format!("{client} asks for {} {version}", ApiKey(key)),
             ..place(&exchange)
         };
-        let uses = clients.entry(client).or_default();
+        let uses = clients
+            .entry(removal)
+            .or_default()
+            .entry(client)
+            .or_default();
         *uses.counts.entry((key, version)).or_default() += 1;
         uses.occurrences.push(occurrence);
     }

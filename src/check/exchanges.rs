@@ -5,26 +5,38 @@ use std::collections::HashMap;
 
 use super::{
     Severity,
+    deadlines::Deadlines,
     findings::{Findings, Kind, Occurrence},
     messages::place,
 };
 use crate::{
     explain::ErrorCode,
     schema::{ApiKey, Catalogue, Direction},
-    session::{Connection, Exchange, Index, Kind as ExchangeKind, Status},
-    stats::{Keep, is_unanswered},
+    session::{Connection, Exchange, Index, Kind as ExchangeKind, Session, Status},
+    stats::Keep,
 };
 
-/// A request that was sent so shortly before the capture ends may still be answered: most answers
-/// come within a second, fetches wait for half of one.
+/// Nanoseconds allowed for processing and transit after a response is due.
 const IN_FLIGHT: i64 = 1_000_000_000;
 
-pub(super) fn check(index: &Index, keep: Keep<'_>, slow: Option<i64>, found: &mut Findings) {
+pub(super) fn check(
+    session: &Session,
+    index: &Index,
+    keep: Keep<'_>,
+    slow: Option<i64>,
+    found: &mut Findings,
+) {
     let spans = Spans::of(index);
-    for exchange in index.exchanges().filter(|exchange| keep(exchange)) {
+    let mut deadlines = Deadlines::default();
+    for exchange in index.exchanges() {
+        // Exchanges that the filter drops still delay the ones after them.
+        let due = deadlines.advance(session, index, &exchange);
+        if !keep(&exchange) {
+            continue;
+        }
         unknown(&exchange, found);
-        if is_unanswered(&exchange) {
-            unanswered(index, &spans, &exchange, found);
+        if let Some(due) = due {
+            unanswered(index, &spans, &exchange, due, found);
         }
         let odd = match exchange.status {
             Status::Duplicate => Some("a second answer to a request that was answered before"),
@@ -126,7 +138,7 @@ fn api(exchange: &Exchange) -> String {
     }
 }
 
-fn unanswered(index: &Index, spans: &Spans, exchange: &Exchange, found: &mut Findings) {
+fn unanswered(index: &Index, spans: &Spans, exchange: &Exchange, due: i64, found: &mut Findings) {
     let sent = exchange.request.map_or(0, |request| request.last_time);
     let connection = index.connection(exchange.connection);
     let is_lost = connection.is_some_and(|connection| connection.counts.b.lost > 0);
@@ -165,6 +177,9 @@ fn unanswered(index: &Index, spans: &Spans, exchange: &Exchange, found: &mut Fin
         (Severity::Warning, what)
     } else if is_waiting {
         let what = "no answer yet, less than a second before the capture ends";
+        (Severity::Note, what)
+    } else if spans.end.saturating_sub(due) < IN_FLIGHT {
+        let what = "no answer yet: the capture ends while the broker may still hold the request";
         (Severity::Note, what)
     } else {
         let what = "no answer, and none to anything after it on the connection";
@@ -230,7 +245,7 @@ fn unknown(exchange: &Exchange, found: &mut Findings) {
     let Some(definition) = definition else {
         let (kind, subject) = (Kind::UnknownApi, ApiKey(key).to_string());
         found.add(Severity::Warning, kind, subject, place(exchange), || {
-            "no release up to 4.3 has an API of that key".to_owned()
+            "no known Kafka release has this API key".to_owned()
         });
         return;
     };

@@ -6,6 +6,7 @@
 use super::{
     Severity,
     findings::{Findings, Kind, Occurrence},
+    tolerated::{self, Tolerated},
 };
 use crate::{
     event::{Code, Descend, Node, Place, Problem, Shape, Sink, Value},
@@ -24,6 +25,7 @@ const DIAGNOSES: usize = 100;
 
 pub(super) fn check(session: &Session, index: &Index, keep: Keep<'_>, found: &mut Findings) {
     let mut n_diagnoses = 0;
+    let mut tolerated = Tolerated::default();
     for exchange in index.exchanges().filter(|exchange| keep(exchange)) {
         for direction in [Direction::Request, Direction::Response] {
             let Some(message) = exchange.message(direction) else {
@@ -48,25 +50,36 @@ pub(super) fn check(session: &Session, index: &Index, keep: Keep<'_>, found: &mu
             let mut problems = Problems::default();
             let catalogue = Catalogue::current();
             session.decode_into(catalogue, &exchange, direction, &mut problems);
+            let is_accepted = direction == Direction::Request
+                && tolerated.accepts(index, &exchange, &problems.found);
             for seen in problems.found {
-                let kind = seen.kind();
+                let (severity, kind) = match is_accepted {
+                    true => (Severity::Note, Kind::Irregular),
+                    false => (seen.severity, seen.kind()),
+                };
                 let subject = match seen.path.is_empty() {
                     true => name(&exchange, direction),
                     false => format!("{} at {}", name(&exchange, direction), seen.path),
                 };
-                let is_new = !found.has(seen.severity, kind, &subject);
+                let is_new = !found.has(severity, kind, &subject);
                 let occurrence = Occurrence {
                     detail: format!("[{}] {}", seen.code, seen.message),
                     ..place(&exchange)
                 };
                 let mut detail = occurrence.detail.clone();
+                if is_new
+                    && is_accepted
+                    && let Some(how) = tolerated::explanation(session, &exchange, &seen)
+                {
+                    detail = format!("{detail}; {how}");
+                }
                 if is_new && kind == Kind::Malformed && n_diagnoses < DIAGNOSES {
                     n_diagnoses += 1;
                     if let Some(repair) = diagnosis(session, &exchange, direction) {
                         detail = format!("{detail}; {repair}");
                     }
                 }
-                found.add(seen.severity, kind, subject, occurrence, || detail);
+                found.add(severity, kind, subject, occurrence, || detail);
             }
         }
     }

@@ -11,12 +11,15 @@
 
 mod clients;
 mod connections;
+mod deadlines;
 mod exchanges;
 mod findings;
 mod messages;
 mod notes;
+mod outline;
 mod proxied;
 mod segment;
+mod tolerated;
 
 pub use clients::{Client, Removed, User};
 pub use findings::{Extent, Finding, Kind, Occurrence};
@@ -46,7 +49,7 @@ pub fn check(session: &Session, index: &Index, keep: Keep<'_>, options: Options)
     connections::check(index, &mut found);
     proxied::check(index, &mut found);
     messages::check(session, index, keep, &mut found);
-    exchanges::check(index, keep, options.slow, &mut found);
+    exchanges::check(session, index, keep, options.slow, &mut found);
     clients::check(session, index, keep, &mut found);
     found.finish()
 }

@@ -1,5 +1,7 @@
 //! `check`: what it finds, what it does not, and its exit status.
 
+mod healthy;
+
 use kafscope::schema::Direction;
 use serde_json::{Value as Json, json};
 
@@ -536,4 +538,37 @@ fn the_end_of_a_message_is_no_other_protocol() {
         said.contains("no message was found") && !said.contains("not-kafka"),
         "{said}"
     );
+}
+
+#[test]
+fn each_removed_version_has_its_own_reason() {
+    let mut traffic = Traffic::new();
+    for api in [
+        ("JoinGroup", 2),
+        ("JoinGroup", 1),
+        ("ShareGroupHeartbeat", 0),
+    ] {
+        traffic.exchange(1, "app", api, &json!({"GroupId": "g"}), &json!({}));
+    }
+    let found = traffic.json(&["check"]);
+    let expected = [
+        "warning removed-version ShareGroupHeartbeat 0 1",
+        "note removed-version JoinGroup 1 1",
+    ];
+    assert_eq!(brief(&found), expected);
+    assert!(found[0]["message"].as_str().unwrap().contains("KIP-932"));
+    assert!(found[1]["message"].as_str().unwrap().contains("4.0.0"));
+}
+
+#[test]
+fn tls_without_its_handshake_says_to_reconnect() {
+    let base = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/checks/tls-late");
+    let (capture, keylog) = (format!("{base}.pcap"), format!("{base}.keylog"));
+    for command in ["list", "check", "stats"] {
+        let run = kafscope(&[command, &capture, "--keylog", &keylog], "");
+        let text = run.stdout + &run.stderr;
+        assert!(text.contains("make the client reconnect"), "{text}");
+    }
+    let rows = lines(&kafscope(&["stats", "--json", &capture], ""));
+    assert!(rows[0]["reason"].as_str().unwrap().contains("handshake"));
 }

@@ -1,0 +1,73 @@
+//! Deviations from the protocol that a broker accepted in a request.
+//!
+//! Kafka's request parser stops at the last field and is lenient about some encodings. Real clients
+//! depend on that: librdkafka's Metadata request for all topics has three trailing bytes.
+
+use std::collections::HashSet;
+
+use super::{messages::Seen, outline::Outline};
+use crate::{
+    event::Code,
+    session::{Connection, Exchange, Index, Session},
+};
+
+/// CORRUPT_MESSAGE, UNSUPPORTED_VERSION, INVALID_REQUEST.
+const REJECTIONS: [i16; 3] = [2, 35, 42];
+
+/// The deviations accepted so far, by API key and version, path and message.
+#[derive(Default)]
+pub(super) struct Tolerated(HashSet<(Option<(i16, i16)>, String, String)>);
+
+impl Tolerated {
+    /// Whether all `problems` of a request are harmless and the broker accepted it. A request whose
+    /// response was not captured counts if the same deviations were accepted earlier.
+    pub(super) fn accepts(
+        &mut self,
+        index: &Index,
+        exchange: &Exchange,
+        problems: &[Seen],
+    ) -> bool {
+        if !problems.iter().all(|seen| leniency(seen).is_some()) {
+            return false;
+        }
+        let mut keys = problems
+            .iter()
+            .map(|seen| (exchange.api, seen.path.clone(), seen.message.clone()));
+        if exchange.response.is_none() {
+            let connection = index.connection(exchange.connection);
+            return !connection.is_some_and(Connection::is_closed_by_server)
+                && keys.all(|key| self.0.contains(&key));
+        }
+        if index
+            .errors(exchange)
+            .iter()
+            .any(|code| REJECTIONS.contains(code))
+        {
+            return false;
+        }
+        self.0.extend(keys);
+        true
+    }
+}
+
+/// Says how the broker read an accepted request.
+pub(super) fn explanation(session: &Session, exchange: &Exchange, seen: &Seen) -> Option<String> {
+    let accepted = format!("the broker accepted the request: Kafka {}", leniency(seen)?);
+    let outline = Outline::of_request(session, exchange);
+    Some(match outline.is_empty() {
+        true => accepted,
+        false => format!("{accepted}, so it read {outline}"),
+    })
+}
+
+/// What Kafka's parser does about a problem, if it tolerates it.
+fn leniency(seen: &Seen) -> Option<&'static str> {
+    match seen.code {
+        Code::TrailingBytes if seen.path.is_empty() => Some("ignores trailing bytes"),
+        Code::InvalidByte => {
+            Some("takes any non-zero bool as true and any negative presence byte as null")
+        }
+        Code::TagOrder => Some("takes tagged fields in any order"),
+        _ => None,
+    }
+}
