@@ -7,9 +7,10 @@ use super::format::Format;
 use super::note::{Note, Trouble};
 use super::pcap::{self, Layout, Record};
 use super::pcapng::Section;
+use super::resync::Scan;
 use super::source::Source;
 use super::walk::Step;
-use super::{Packet, Place};
+use super::{Packet, Place, limits};
 
 mod blocks;
 mod run;
@@ -129,7 +130,10 @@ impl FileWalk {
                     return Step::Packet(packet);
                 }
                 Found::Other => continue,
-                Found::Needs(_) if !complete => return Step::Pending,
+                Found::Needs(_) if !complete => {
+                    source.request_more(filled);
+                    return Step::Pending;
+                }
                 Found::Needs(needed) => {
                     let found = filled.saturating_sub(self.offset);
                     let cut = (found > 0).then_some(Trouble::Cut { needed, found });
@@ -137,6 +141,7 @@ impl FileWalk {
                 }
                 Found::Stop(trouble) => Some(trouble),
             };
+            source.finish();
             if let Some(trouble) = trouble {
                 self.note(trouble);
             }
@@ -211,7 +216,7 @@ impl FileWalk {
             }
             Reader::Pcap(layout) => {
                 let layout = *layout;
-                self.record(layout, rest, complete)
+                self.record(layout, source, rest, complete)
             }
             Reader::Unopened => self.block(None, source, rest, complete),
             Reader::Pcapng(section) => {
@@ -222,7 +227,13 @@ impl FileWalk {
         }
     }
 
-    fn record<'a>(&mut self, layout: Layout, rest: &'a [u8], complete: bool) -> Found<'a> {
+    fn record<'a>(
+        &mut self,
+        layout: Layout,
+        source: &Source,
+        rest: &'a [u8],
+        complete: bool,
+    ) -> Found<'a> {
         let Some(record) = layout.record(rest) else {
             return Found::Needs(layout.record_header);
         };
@@ -237,14 +248,15 @@ impl FileWalk {
                 claimed: record.captured_len.into(),
                 limit: MAX_PACKET.into(),
             };
+            let last_time = self.last_time;
+            let is_start = |bytes: &[u8]| layout.starts_record(bytes, last_time, MAX_PACKET);
             match (is_followed, complete) {
                 (Some(true), _) => {}
                 // Whatever the last record of a file is like, it is all there is.
                 (None, true) if layout.ends_in(rest, &record) => {}
                 (None, false) => return Found::Needs(layout.record_header),
-                _ => match layout.find(rest, self.last_time) {
-                    Some(len) => return self.skip(len as u64),
-                    None if !complete => return Found::Needs(layout.record_header),
+                _ => match self.resync(source, rest, complete, is_start) {
+                    Some(found) => return found,
                     None if is_absurd => return Found::Stop(trouble),
                     None if is_followed.is_none() => {}
                     None => {
@@ -284,11 +296,28 @@ impl FileWalk {
         Some(packet)
     }
 
-    /// Leaves out what is no record.
-    fn skip(&mut self, len: u64) -> Found<'static> {
-        self.note(Trouble::Skipped { len });
-        self.offset += len;
-        Found::Other
+    /// Skips invalid bytes up to the next record or block; `None` if the file ends without one.
+    fn resync(
+        &mut self,
+        source: &Source,
+        rest: &[u8],
+        complete: bool,
+        is_start: impl Fn(&[u8]) -> Option<bool>,
+    ) -> Option<Found<'static>> {
+        match source.resync().scan(self.offset, rest, complete, is_start) {
+            Scan::Found(len) => {
+                self.note(Trouble::Skipped { len });
+                self.offset += len;
+                Some(Found::Other)
+            }
+            Scan::Pending => Some(Found::Needs(rest.len() as u64 + 1)),
+            Scan::End => None,
+            Scan::Exceeded(limit) => {
+                limits::report(source.name(), &limit.exceeded("consecutive invalid data"));
+                let message = format!("no valid record within the limit of {limit}");
+                Some(Found::Stop(Trouble::Read { message }))
+            }
+        }
     }
 
     /// Moves behind a packet whose record or block has so many bytes.

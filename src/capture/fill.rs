@@ -13,16 +13,24 @@ use std::thread;
 use std::time::Duration;
 
 use super::Compression;
+use super::limits::{self, Limit};
 use super::map::Map;
 
 /// A map must be made before the length of a pipe is known; this much address space costs nothing.
-const SPACE: u64 = 1 << 42;
+pub(super) const SPACE: u64 = 1 << 42;
 
 /// What all spools of a capture may take of the address space, of which processes have twice that.
 const SPACE_IN_ALL: u64 = 1 << 46;
 
 /// Files that are decompressed at a time: more would only take memory for their windows.
 const MAX_FILLING: usize = 4;
+
+/// How far spooling runs ahead of the reader, and so how much is written before invalid input is
+/// noticed.
+pub(super) const READ_AHEAD: u64 = 64 << 20;
+
+/// Bytes copied at a time.
+pub(super) const CHUNK: usize = 1 << 18;
 
 /// What an opened input shares with the thread that still fills it.
 #[derive(Debug, Default)]
@@ -33,6 +41,9 @@ pub(super) struct Fill {
     abandoned: AtomicBool,
     end: Mutex<Option<End>>,
     grown: Condvar,
+    /// How much the reader had used when it last ran out of bytes.
+    consumed: AtomicU64,
+    requested: Condvar,
 }
 
 /// How filling ended.
@@ -56,6 +67,9 @@ pub(super) struct Turns {
     freed: Condvar,
     /// Address space for each.
     space: u64,
+    n_inputs: usize,
+    /// Bytes in all temporary files of the capture.
+    spooled: AtomicU64,
 }
 
 #[derive(Debug)]
@@ -83,6 +97,8 @@ impl Turns {
             }),
             freed: Condvar::new(),
             space: (SPACE_IN_ALL / n.max(1) as u64).min(SPACE) & !0xffff,
+            n_inputs: n,
+            spooled: AtomicU64::new(0),
         })
     }
 
@@ -136,7 +152,7 @@ impl Fill {
         let mut filling = Filling {
             spool,
             fill: Arc::clone(&fill),
-            room: Room::new("compressed and piped input is", map.bytes().len() as u64),
+            room: Room::new("compressed and piped input is", &map, turns)?,
             turns: Arc::clone(turns),
             pace,
         };
@@ -197,7 +213,28 @@ impl Fill {
 
     /// Nobody needs the rest.
     pub(super) fn abandon(&self) {
+        let _end = self.end();
         self.abandoned.store(true, Ordering::Relaxed);
+        self.requested.notify_all();
+    }
+
+    /// Lets spooling continue to [`READ_AHEAD`] bytes past `consumed`.
+    pub(super) fn request_more(&self, consumed: u64) {
+        let _end = self.end();
+        self.consumed.fetch_max(consumed, Ordering::Relaxed);
+        self.requested.notify_all();
+    }
+
+    fn is_far_ahead(&self) -> bool {
+        self.filled() > self.consumed.load(Ordering::Relaxed) + READ_AHEAD
+            && !self.abandoned.load(Ordering::Relaxed)
+    }
+
+    fn wait_for_reader(&self) {
+        drop(
+            self.requested
+                .wait_while(self.end(), |_| self.is_far_ahead()),
+        );
     }
 }
 
@@ -223,17 +260,19 @@ struct Filling {
 impl Filling {
     /// Copies all of `from`, and says after each step how far it is.
     fn copy(&mut self, mut from: impl Read, failure: fn(io::Error) -> Failure) -> End {
-        let mut chunk = vec![0; 1 << 18];
+        let mut chunk = vec![0; CHUNK];
+        // Several pipes are read one after another, and their writers must not block meanwhile.
+        let may_pause = matches!(self.pace, Pace::InTurn(_)) || self.turns.n_inputs == 1;
         let mut has_turn = false;
         let end = loop {
-            let n = match from.read(&mut chunk) {
+            let n = match from.read(self.room.clamp(&mut chunk)) {
                 Ok(0) => break End::Whole,
                 Ok(n) => n,
                 Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
                 Err(error) => break End::Failed(failure(error)),
             };
             let filled = self.fill.filled() + n as u64;
-            if let Err(error) = self.room.check(&self.spool, filled) {
+            if let Err(error) = self.room.reserve(&self.spool, n) {
                 break End::Failed(Failure::Spool(error));
             }
             if let Err(error) = self.spool.write_all(chunk.get(..n).unwrap_or_default()) {
@@ -244,6 +283,12 @@ impl Filling {
             self.fill.filled.store(filled, Ordering::Release);
             drop(end);
             self.fill.grown.notify_all();
+            if may_pause && self.fill.is_far_ahead() {
+                if std::mem::take(&mut has_turn) {
+                    self.turns.give();
+                }
+                self.fill.wait_for_reader();
+            }
             if self.fill.abandoned.load(Ordering::Relaxed) {
                 break End::Whole;
             }
@@ -262,13 +307,16 @@ impl Filling {
     }
 }
 
-/// How far a spool may grow: as long as its file system keeps some room for others. A pipe may go
-/// on for days, and a few kilobytes may decompress to more than any disk holds.
+/// How far a spool may grow: up to the limit, and while its file system keeps some free space. A
+/// pipe may go on for days, and a few kilobytes may decompress to more than any disk holds.
 #[derive(Debug)]
 pub(super) struct Room {
     /// What is kept in it, with its verb.
     what: &'static str,
     address_space: u64,
+    limit: Limit,
+    turns: Arc<Turns>,
+    len: u64,
     /// Length of the spool when room was last looked for.
     checked: u64,
 }
@@ -280,22 +328,43 @@ const ROOM_STEP: u64 = 16 << 20;
 const MAX_RESERVE: u64 = 1 << 30;
 
 impl Room {
-    pub(super) fn new(what: &'static str, address_space: u64) -> Room {
-        Room {
+    pub(super) fn new(what: &'static str, map: &Map, turns: &Arc<Turns>) -> io::Result<Room> {
+        Ok(Room {
             what,
-            address_space,
+            address_space: map.bytes().len() as u64,
+            limit: limits::SPOOL_BYTES.configured()?,
+            turns: Arc::clone(turns),
+            len: 0,
             checked: 0,
-        }
+        })
     }
 
-    pub(super) fn check(&mut self, spool: &File, filled: u64) -> io::Result<()> {
+    /// Shortens a read buffer to what the limit still allows. One byte always remains, to tell the
+    /// end of the input from an excess.
+    pub(super) fn clamp<'b>(&self, buffer: &'b mut [u8]) -> &'b mut [u8] {
+        let left = self
+            .limit
+            .bytes
+            .saturating_sub(self.turns.spooled.load(Ordering::Relaxed));
+        let len = left.max(1).min(buffer.len() as u64);
+        buffer.get_mut(..len as usize).unwrap_or_default()
+    }
+
+    /// Accounts for `n` bytes that are about to be appended.
+    pub(super) fn reserve(&mut self, spool: &File, n: usize) -> io::Result<()> {
+        let n = n as u64;
+        if self.turns.spooled.fetch_add(n, Ordering::Relaxed) + n > self.limit.bytes {
+            let message = self.limit.exceeded("temporary files");
+            return Err(io::Error::new(io::ErrorKind::QuotaExceeded, message));
+        }
+        self.len += n;
+        let filled = self.len;
         if filled > self.address_space {
             return Err(io::ErrorKind::FileTooLarge.into());
         }
         if filled < self.checked + ROOM_STEP {
             return Ok(());
         }
-        self.checked = filled;
         match space(spool) {
             Some((total, free)) if is_short(total, free) => Err(io::Error::new(
                 io::ErrorKind::StorageFull,
@@ -308,7 +377,10 @@ impl Room {
                     filled >> 20,
                 ),
             )),
-            _ => Ok(()),
+            _ => {
+                self.checked = filled;
+                Ok(())
+            }
         }
     }
 }

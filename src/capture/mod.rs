@@ -17,6 +17,7 @@
 //! Not here: what the packets mean (`net`), and pasted text or bare Kafka frames.
 
 mod ahead;
+mod batch_framing;
 mod error;
 mod file_walk;
 mod fill;
@@ -24,6 +25,7 @@ mod find;
 mod follow;
 mod following;
 mod format;
+mod limits;
 mod map;
 mod merge;
 mod note;
@@ -32,6 +34,7 @@ mod pcap;
 mod pcapng;
 mod place;
 mod plain;
+mod resync;
 mod source;
 mod spool;
 mod trail;
@@ -44,6 +47,7 @@ mod tests;
 pub use error::Error;
 pub use find::{BOOKMARKS, Finder, Found};
 pub use format::{Compression, Format, may_be_capture};
+pub(crate) use limits::take_limit_error;
 pub use note::{Note, Trouble};
 pub use options::Annotation;
 pub use place::{Piece, Place};
@@ -262,9 +266,11 @@ impl Capture {
     /// Keeps bytes that were made from those of the inputs; where they are found again.
     ///
     /// # Errors
-    /// The temporary file cannot be made or written, or would take the last room of its disk.
+    /// The temporary file cannot be made or written, or would exceed the spool limit.
     pub fn keep(&self, bytes: &[u8]) -> io::Result<Place> {
-        self.spool.add(bytes)
+        self.spool
+            .add(bytes, &self.turns)
+            .inspect_err(|error| limits::report("TLS traffic", error))
     }
 
     /// Brings in what a walk will come to next, for a thread that has nothing better to do; returns

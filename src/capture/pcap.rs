@@ -124,21 +124,18 @@ impl Layout {
         self.record_header as usize + record.captured_len as usize <= bytes.len()
     }
 
-    /// Distance to the next record that holds anything and is sound, like the one behind it if there
-    /// is one.
-    pub(super) fn find(self, bytes: &[u8], last_time: i64) -> Option<usize> {
-        (1..bytes.len()).find(|&at| {
-            let rest = bytes.get(at..).unwrap_or_default();
-            self.record(rest).is_some_and(|record| {
-                let whole = self.record_header as usize + record.captured_len as usize;
-                record.captured_len > 0
-                    && self.is_sound(&record, last_time)
-                    && rest.get(whole..).is_some_and(|behind| {
-                        let next = self.record(behind);
-                        behind.is_empty()
-                            || next.is_some_and(|next| self.is_sound(&next, record.time))
-                    })
-            })
-        })
+    /// Whether `bytes` start with a valid, non-empty record of at most `max_len` bytes that is
+    /// followed by another or by nothing. `None` if too few bytes are there to tell.
+    #[inline]
+    pub(super) fn starts_record(self, bytes: &[u8], last_time: i64, max_len: u32) -> Option<bool> {
+        let record = self.record(bytes)?;
+        if record.captured_len == 0
+            || record.captured_len > max_len
+            || !self.is_sound(&record, last_time)
+        {
+            return Some(false);
+        }
+        let after = bytes.get(self.record_header as usize + record.captured_len as usize..)?;
+        Some(after.is_empty() || self.is_sound(&self.record(after)?, record.time))
     }
 }

@@ -288,18 +288,24 @@ impl Section {
         })
     }
 
-    /// Distance to the next block of a kind that exists and that names its length at both ends.
-    pub(super) fn find(&self, bytes: &[u8]) -> Option<usize> {
-        (1..bytes.len()).find(|&at| {
-            let rest = bytes.get(at..).unwrap_or_default();
-            // A section may be in the other byte order.
-            let fresh = rest
-                .starts_with(&SECTION_HEADER.to_le_bytes())
-                .then(|| Section::read(rest, 0))
-                .flatten();
-            let section = fresh.as_ref().unwrap_or(self);
-            section.looks_like_block(rest) && section.has_two_lengths(rest) == Some(true)
-        })
+    /// Whether `bytes` start with a block of a known type and at most `max_len` bytes that has its
+    /// length at both ends. `None` if too few bytes are there to tell.
+    #[inline]
+    pub(super) fn starts_block(&self, bytes: &[u8], max_len: u32) -> Option<bool> {
+        let starts = |section: &Section| match section.looks_like_block(bytes)
+            && section.header(bytes)?.len <= max_len
+        {
+            true => section.has_two_lengths(bytes),
+            false => Some(false),
+        };
+        let &[a, b, c, d, ..] = bytes.first_chunk::<12>()?;
+        // A new section may be in the other byte order.
+        if u32::from_le_bytes([a, b, c, d]) == SECTION_HEADER
+            && let Some(fresh) = Section::read(bytes, 0)
+        {
+            return starts(&fresh);
+        }
+        starts(self)
     }
 
     /// Interface `idx` of the section.

@@ -3,13 +3,15 @@
 
 use std::{
     fs::File,
-    io::{self, Read},
+    io::{self, Read, Seek, SeekFrom, Write},
     path::Path,
 };
 
 use super::{
     Compression, Error,
-    fill::{End, Failure, Fill, Pace, Turns},
+    batch_framing::{BatchFraming, is_zero},
+    fill::{CHUNK, Room, SPACE, Turns, make_room},
+    limits,
     map::Map,
 };
 
@@ -33,17 +35,13 @@ impl Plain {
     pub fn lead(path: &Path, len: u64) -> io::Result<Vec<u8>> {
         let mut file = File::open(path)?;
         let mut raw = Vec::new();
-        file.by_ref().take(len).read_to_end(&mut raw)?;
+        (&mut file).take(len).read_to_end(&mut raw)?;
         let compression = Compression::detect(&raw);
         let all = io::Cursor::new(raw).chain(file);
         let mut lead = Vec::new();
-        match compression {
-            None => all.take(len).read_to_end(&mut lead),
-            Some(Compression::Gzip) => flate2::read::MultiGzDecoder::new(all)
-                .take(len)
-                .read_to_end(&mut lead),
-            Some(Compression::Zstd) => super::format::unzstd(all)?.take(len).read_to_end(&mut lead),
-        }?;
+        decoder(all, compression)?
+            .take(len)
+            .read_to_end(&mut lead)?;
         Ok(lead)
     }
 
@@ -64,7 +62,7 @@ impl Plain {
         }
         let map = Map::of(&file, metadata.len()).map_err(failed)?;
         match Compression::detect(map.bytes()) {
-            Some(compression) => Plain::decompress(name, file, compression),
+            Some(compression) => Plain::decompress(&name, file, compression),
             None => Ok(Plain {
                 len: map.bytes().len(),
                 map,
@@ -72,28 +70,50 @@ impl Plain {
         }
     }
 
-    /// Waits until all of a file is decompressed.
-    fn decompress(name: String, file: File, compression: Compression) -> Result<Plain, Error> {
-        let filling = Fill::start(file, Some(compression), &Turns::new(1), Pace::AtOnce);
-        let (map, fill) = match filling {
-            Ok(filling) => filling,
-            Err(source) => return Err(Error::Spool { name, source }),
+    /// Decompresses a log segment into a temporary file, up to its end or a limit.
+    fn decompress(name: &str, file: File, compression: Compression) -> Result<Plain, Error> {
+        let spooling = |source| Error::Spool {
+            name: name.to_owned(),
+            source,
         };
-        fill.wait_for(u64::MAX);
-        let at = fill.filled();
-        match fill.end().take() {
-            Some(End::Failed(Failure::Decompress(source))) => Err(Error::Decompress {
-                name,
-                kind: compression.name(),
-                source,
-            }),
-            Some(End::Failed(Failure::Spool(source))) => Err(Error::Spool { name, source }),
-            Some(End::Failed(Failure::Read(source))) => Err(Error::Read { name, at, source }),
-            Some(End::Whole) | None => Ok(Plain {
-                len: usize::try_from(at).unwrap_or(usize::MAX),
-                map,
-            }),
+        let decompressing = |source| Error::Decompress {
+            name: name.to_owned(),
+            kind: compression.name(),
+            source,
+        };
+        let (mut spool, map) = make_room(SPACE).map_err(spooling)?;
+        let mut room = Room::new("compressed input is", &map, &Turns::new(1)).map_err(spooling)?;
+        let mut framing = BatchFraming::new(limits::INVALID_BYTES.configured().map_err(spooling)?);
+        let mut from = decoder(file, Some(compression)).map_err(decompressing)?;
+        let mut chunk = vec![0; CHUNK];
+        let mut len = 0;
+        loop {
+            let bytes = match from.read(room.clamp(&mut chunk)) {
+                Ok(0) => break,
+                Ok(n) => chunk.get(..n).unwrap_or_default(),
+                Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
+                Err(error) => return Err(decompressing(error)),
+            };
+            if let Err(error) = room
+                .reserve(&spool, bytes.len())
+                .and_then(|()| append_sparse(&mut spool, bytes))
+            {
+                limits::report(name, &error);
+                break;
+            }
+            len += bytes.len() as u64;
+            framing.push(bytes);
+            if let Some((valid_len, message)) = framing.exceeded() {
+                limits::report(name, &message);
+                len = valid_len;
+                break;
+            }
         }
+        spool.set_len(len).map_err(spooling)?;
+        Ok(Plain {
+            len: usize::try_from(len).unwrap_or(usize::MAX),
+            map,
+        })
     }
 
     /// All of it.
@@ -109,5 +129,24 @@ impl Plain {
             let from = piece(before) * PIECE;
             self.map.release(from, piece(at) * PIECE - from);
         }
+    }
+}
+
+fn decoder(
+    from: impl Read + 'static,
+    compression: Option<Compression>,
+) -> io::Result<Box<dyn Read>> {
+    Ok(match compression {
+        None => Box::new(from),
+        Some(Compression::Gzip) => Box::new(flate2::read::MultiGzDecoder::new(from)),
+        Some(Compression::Zstd) => Box::new(super::format::unzstd(from)?),
+    })
+}
+
+/// Appends `bytes`, as a hole if they are all zero: preallocated segments are mostly zeros.
+fn append_sparse(file: &mut File, bytes: &[u8]) -> io::Result<()> {
+    match is_zero(bytes) {
+        true => file.seek(SeekFrom::Current(bytes.len() as i64)).map(drop),
+        false => file.write_all(bytes),
     }
 }

@@ -9,12 +9,14 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use super::ahead::Front;
-use super::fill::{End, Failure, Fill, Pace, Turns};
+use super::fill::{End, Failure, Fill, Pace, READ_AHEAD, Turns};
 use super::follow::Followed;
 use super::format::Lead;
+use super::limits;
 use super::map::Map;
 use super::note::Trouble;
 use super::pcapng::Section;
+use super::resync::Resync;
 use super::{Compression, Error, Format, Place};
 
 /// Where packets are read from.
@@ -74,12 +76,16 @@ const LEAD: u64 = 12;
 /// The longest decompressed input whose size is waited for: a tenth of a second of work.
 const MAX_SETTLED: u64 = 64 << 20;
 
+// The size has to settle before a walk requests more.
+const _: () = assert!(MAX_SETTLED <= READ_AHEAD);
+
 /// One opened input.
 #[derive(Debug)]
 pub(super) struct Source {
     name: String,
     map: Map,
     front: Front,
+    resync: Resync,
     fill: Arc<Fill>,
     format: Format,
     compression: Option<Compression>,
@@ -205,7 +211,15 @@ impl Source {
                 },
             });
         };
+        let resync = match limits::INVALID_BYTES.configured() {
+            Ok(limit) => Resync::new(limit),
+            Err(source) => {
+                fill.abandon();
+                return Err(Error::Open { name, source });
+            }
+        };
         Ok(Source {
+            resync,
             name,
             map,
             front: Front::default(),
@@ -305,6 +319,23 @@ impl Source {
             }
             _ => None,
         }
+    }
+
+    /// A walk has used the first `filled` bytes and needs more.
+    pub(super) fn request_more(&self, filled: u64) {
+        self.fill.request_more(filled);
+    }
+
+    /// A walk can go no further: stops spooling, and reports it if the spool ran out of space.
+    pub(super) fn finish(&self) {
+        self.fill.abandon();
+        if let Some(End::Failed(Failure::Spool(error))) = &*self.fill.end() {
+            limits::report(&self.name, error);
+        }
+    }
+
+    pub(super) fn resync(&self) -> &Resync {
+        &self.resync
     }
 
     /// Waits until there is more, or the time is over.

@@ -4,10 +4,10 @@
 use std::fs::File;
 use std::io::{self, Write};
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use super::Place;
-use super::fill::{Room, make_room};
+use super::fill::{Room, SPACE, Turns, make_room};
 use super::map::Map;
 
 /// Grows at its end, and is made when the first bytes come.
@@ -24,18 +24,15 @@ struct Writing {
     room: Room,
 }
 
-/// Address space that is asked for: so much decrypted data would fill most disks.
-const SPACE: u64 = 1 << 42;
-
 impl Spool {
     /// Adds bytes, which are there from then on; where.
-    pub(super) fn add(&self, bytes: &[u8]) -> io::Result<Place> {
+    pub(super) fn add(&self, bytes: &[u8], turns: &Arc<Turns>) -> io::Result<Place> {
         let mut writing = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
         let Writing { file, room } = match &mut *writing {
             Some(writing) => writing,
             None => {
                 let (file, map) = make_room(SPACE)?;
-                let room = Room::new("decrypted data is", map.bytes().len() as u64);
+                let room = Room::new("decrypted data is", &map, turns)?;
                 // Nobody else sets it: the lock is held.
                 let _ = self.map.set(map);
                 writing.insert(Writing { file, room })
@@ -43,7 +40,7 @@ impl Spool {
         };
         let at = self.filled.load(Ordering::Relaxed);
         let end = at + bytes.len() as u64;
-        room.check(file, end)?;
+        room.reserve(file, bytes.len())?;
         file.write_all(bytes)?;
         self.filled.store(end, Ordering::Release);
         Ok(Place::derived(at))
@@ -67,11 +64,11 @@ mod tests {
 
     #[test]
     fn bytes_are_found_again_while_others_come() {
-        let spool = Spool::default();
+        let (spool, turns) = (Spool::default(), Turns::new(1));
         assert!(spool.bytes_from(0).is_empty());
-        let first = spool.add(b"question").unwrap();
+        let first = spool.add(b"question", &turns).unwrap();
         let bytes = spool.bytes_from(first.offset());
-        let second = spool.add(&[7; 100_000]).unwrap();
+        let second = spool.add(&[7; 100_000], &turns).unwrap();
         assert_eq!(bytes, b"question");
         assert!(first.is_derived() && second == first.plus(8));
         assert_eq!(spool.bytes_from(8), [7; 100_000]);

@@ -8,7 +8,7 @@ use std::{
 
 use super::{log_numbers, output::Output};
 use crate::{
-    capture::{Compression, Format, may_be_capture},
+    capture::{Compression, Format, may_be_capture, take_limit_error},
     hextext::{self, Part, Reading, Remark},
     session::capture_in,
 };
@@ -73,6 +73,11 @@ pub(super) fn read(path: &Path) -> anyhow::Result<Vec<u8>> {
         ));
     }
     Ok(bytes)
+}
+
+/// Fails if a limit cut an input short. Called after a command has printed what it could read.
+pub(super) fn ensure_complete() -> anyhow::Result<()> {
+    take_limit_error().map_or(Ok(()), |message| Err(anyhow!(message)))
 }
 
 /// How an input is called in complaints.

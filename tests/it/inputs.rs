@@ -1,5 +1,7 @@
 //! Inputs as production has them: directories, patterns, rotated files, files that still grow.
 
+mod limits;
+
 use std::{fs, path::Path};
 
 use crate::program::kafscope;

@@ -58,19 +58,20 @@ impl FileWalk {
             return Found::Needs(12);
         };
         if let Some(trouble) = length_trouble(header) {
-            return self.resume(section, rest, complete, trouble);
+            return self.resume(section, source, rest, complete, trouble);
         }
         let Some(block) = rest.get(..header.len as usize) else {
             // A wrong length may reach beyond the end although there are more blocks.
             return match complete {
-                true => match section.find(rest) {
-                    Some(len) => self.skip(len as u64),
-                    None => self.cut_block(section, source, header, rest),
-                },
+                true => self
+                    .resync(source, rest, complete, |bytes| {
+                        section.starts_block(bytes, MAX_BLOCK)
+                    })
+                    .unwrap_or_else(|| self.cut_block(section, source, header, rest)),
                 false => Found::Needs(header.len.into()),
             };
         };
-        if let Err(found) = self.check_lengths(section, header, rest, complete) {
+        if let Err(found) = self.check_lengths(section, source, header, rest, complete) {
             return found;
         }
         match header.block_type {
@@ -97,6 +98,7 @@ impl FileWalk {
     fn check_lengths(
         &mut self,
         section: &Section,
+        source: &Source,
         header: BlockHeader,
         rest: &[u8],
         complete: bool,
@@ -114,7 +116,7 @@ impl FileWalk {
         }
         let is_section = behind.starts_with(&pcapng::SECTION_HEADER.to_le_bytes());
         if !behind.is_empty() && !is_section && !section.looks_like_block(behind) {
-            return Err(self.resume(section, rest, complete, trouble));
+            return Err(self.resume(section, source, rest, complete, trouble));
         }
         self.note(trouble);
         Ok(())
@@ -160,15 +162,14 @@ impl FileWalk {
     fn resume(
         &mut self,
         section: &Section,
+        source: &Source,
         rest: &[u8],
         complete: bool,
         trouble: Trouble,
     ) -> Found<'static> {
-        match section.find(rest) {
-            Some(len) => self.skip(len as u64),
-            None if complete => Found::Stop(trouble),
-            None => Found::Needs(rest.len() as u64 + 1),
-        }
+        let is_start = |bytes: &[u8]| section.starts_block(bytes, MAX_BLOCK);
+        self.resync(source, rest, complete, is_start)
+            .unwrap_or(Found::Stop(trouble))
     }
 
     fn packet_block<'a>(

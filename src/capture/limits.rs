@@ -1,0 +1,110 @@
+//! Limits on invalid input and temporary files, and their environment variables.
+//!
+//! An input that exceeds a limit ends there, and what precedes stays readable. Like the limits, the
+//! record that one was exceeded is process-wide: the program turns it into its exit status.
+
+use std::sync::{Mutex, PoisonError};
+use std::{env, fmt, io};
+
+/// Consecutive bytes that are not a packet record, block or record batch. Real damage is a torn
+/// write or a few disk blocks; scanning this much takes a fraction of a second.
+pub(super) const INVALID_BYTES: Limit = Limit {
+    variable: "KAFSCOPE_MAX_INVALID_BYTES",
+    bytes: 64 << 20,
+};
+
+/// All temporary files of one capture together.
+pub(super) const SPOOL_BYTES: Limit = Limit {
+    variable: "KAFSCOPE_MAX_SPOOL_BYTES",
+    bytes: 64 << 30,
+};
+
+const UNITS: [(&str, u32); 4] = [("T", 40), ("G", 30), ("M", 20), ("K", 10)];
+
+/// A number of bytes and the environment variable that overrides it.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Limit {
+    variable: &'static str,
+    pub(super) bytes: u64,
+}
+
+impl Limit {
+    /// Applies the environment variable, if it is set.
+    pub(super) fn configured(self) -> io::Result<Limit> {
+        let variable = self.variable;
+        let Some(value) = env::var_os(variable).filter(|value| !value.is_empty()) else {
+            return Ok(self);
+        };
+        let bytes = value.to_str().and_then(parse_size).ok_or_else(|| {
+            let message = format!("{variable} is {value:?}, expected a size such as 500M or 2G");
+            io::Error::new(io::ErrorKind::InvalidInput, message)
+        })?;
+        Ok(Limit { variable, bytes })
+    }
+
+    /// The message for too much of `what`.
+    pub(super) fn exceeded(self, what: &str) -> String {
+        format!(
+            "more than {self} of {what}; set {} to raise the limit",
+            self.variable
+        )
+    }
+}
+
+impl fmt::Display for Limit {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match UNITS
+            .iter()
+            .find(|(_, shift)| self.bytes.trailing_zeros() >= *shift)
+        {
+            Some((unit, shift)) => write!(f, "{} {unit}iB", self.bytes >> shift),
+            None => write!(f, "{} bytes", self.bytes),
+        }
+    }
+}
+
+/// Parses a positive size with an optional binary unit: `4096`, `500M`, `2GiB`.
+fn parse_size(text: &str) -> Option<u64> {
+    let text = text.trim().to_ascii_uppercase();
+    let text = text
+        .strip_suffix("IB")
+        .or(text.strip_suffix('B'))
+        .unwrap_or(&text);
+    let (digits, shift) = UNITS
+        .iter()
+        .find_map(|&(unit, shift)| Some((text.strip_suffix(unit)?, shift)))
+        .unwrap_or((text, 0));
+    let number: u64 = digits.trim_end().parse().ok()?;
+    number.checked_mul(1 << shift).filter(|&bytes| bytes > 0)
+}
+
+static EXCEEDED: Mutex<Option<String>> = Mutex::new(None);
+
+/// Records that a limit cut an input short.
+pub(super) fn report(input: &str, cause: &dyn fmt::Display) {
+    let mut first = EXCEEDED.lock().unwrap_or_else(PoisonError::into_inner);
+    first.get_or_insert_with(|| format!("{input} was not read completely: {cause}"));
+}
+
+/// Takes the message about the first input that a limit cut short.
+pub(crate) fn take_limit_error() -> Option<String> {
+    EXCEEDED
+        .lock()
+        .unwrap_or_else(PoisonError::into_inner)
+        .take()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn sizes_have_binary_units() {
+        assert_eq!(parse_size("4096"), Some(4096));
+        assert_eq!(parse_size("500m"), Some(500 << 20));
+        assert_eq!(parse_size("2 GiB"), Some(2 << 30));
+        for invalid in ["0", "-1", "G", "1.5G", "lots", "99999999999T"] {
+            assert_eq!(parse_size(invalid), None, "{invalid}");
+        }
+    }
+}
