@@ -15,7 +15,8 @@ use cel::{
 use super::{
     column::member_of_column,
     doubt::{absent, api_of, unknown_cell, unknown_error},
-    functions::{FUNCTIONS, Takes},
+    functions::{FUNCTIONS, Function, is_type_call, is_type_name},
+    limits::MAX_WARNINGS,
     mistake::{Mistake, operator, suggestion},
     places::Places,
     ty::{Ty, variables},
@@ -32,6 +33,8 @@ pub(super) struct Needs {
     pub(super) either: bool,
     /// Anything that a message has to be decoded for.
     pub(super) decoded: bool,
+    /// `topics`.
+    pub(super) topics: bool,
 }
 
 /// Checks an expression that is to be true or false. Beside what it needs come doubts: what can be asked,
@@ -92,6 +95,7 @@ impl Checker<'_> {
                 LiteralValue::String(_) => Ty::Text,
             }),
             Expr::Ident(name) => self.variable(expr, name),
+            Expr::Select(_) if is_type_name(expr) => Ok(Ty::Any),
             Expr::Select(select) => self.select(expr, select),
             Expr::Call(call) => match &call.target {
                 None => self.operator(expr, call),
@@ -133,8 +137,12 @@ impl Checker<'_> {
         }
         if let Some((_, ty)) = self.variables.iter().find(|(known, _)| *known == name) {
             self.needs.decoded |= matches!(name, "body" | "embedded" | "problems");
+            self.needs.topics |= name == "topics";
             self.needs.either |= matches!(name, "body" | "embedded");
             return Ok(ty.clone());
+        }
+        if is_type_name(expr) {
+            return Ok(Ty::Any);
         }
         let names = || self.variables.iter().map(|&(known, _)| known);
         if let Some(member) = member_of_column(name) {
@@ -249,6 +257,12 @@ impl Checker<'_> {
                 if !of_a.is_like(of_b) {
                     return self.mistake(expr, never_equal(of_a, of_b));
                 }
+                for (side, other) in [(a, of_b), (b, of_a)] {
+                    if is_type_call(side) && !matches!(other, Ty::Any) {
+                        let other = other.word();
+                        return self.mistake(expr, format!("a type is never equal to {other}"));
+                    }
+                }
                 self.is_value(a, b)?;
                 self.is_value(b, a)?;
                 Ok(Ty::Bool)
@@ -333,6 +347,7 @@ impl Checker<'_> {
     }
 
     fn doubt(&mut self, expr: &IdedExpr, sentence: Option<String>) {
+        let sentence = sentence.filter(|_| self.doubts.len() < MAX_WARNINGS);
         let doubt = sentence.map(|sentence| self.places.mistake(expr, sentence));
         self.doubts.extend(doubt);
     }
@@ -367,6 +382,7 @@ impl Checker<'_> {
                     .to_owned(),
             ),
             (op::ADD, Ty::Text, Ty::Text) => Ok(Ty::Text),
+            (op::ADD, Ty::Bytes, Ty::Bytes) => Ok(Ty::Bytes),
             (op::ADD, Ty::List(_), Ty::List(_)) => Ok(a.clone().or(b.clone())),
             (op::SUBSTRACT, Ty::Time, Ty::Time) => Ok(Ty::Duration),
             (op::ADD | op::SUBSTRACT, Ty::Time, Ty::Duration) => Ok(Ty::Time),
@@ -407,7 +423,7 @@ impl Checker<'_> {
         let form = forms.find(|f| f.of.is_some() == of.is_some() && f.args.len() == args.len());
         let Some(form) = form else {
             let forms = FUNCTIONS.iter().filter(|f| f.name == name);
-            let shown: Vec<String> = forms.map(|f| shape(name, f.of, f.args.len())).collect();
+            let shown: Vec<String> = forms.map(Function::usage).collect();
             return self.mistake(expr, format!("{name} is called as {}", shown.join(" or ")));
         };
         let wanted = form.of.iter().chain(form.args);
@@ -421,6 +437,8 @@ impl Checker<'_> {
                 );
             }
         }
+        // `dyn(request).body` hides from this check that it selects a body.
+        self.needs.decoded |= name == "dyn";
         Ok(form.gives.clone())
     }
 
@@ -463,12 +481,4 @@ fn is_object(ty: &Ty) -> bool {
 
 fn never_equal(a: &Ty, b: &Ty) -> String {
     format!("{} is never equal to {}", a.word(), b.word())
-}
-
-fn shape(name: &str, of: Option<Takes>, n_args: usize) -> String {
-    let args = vec!["x"; n_args].join(", ");
-    match of {
-        Some(_) => format!("x.{name}({})", args.replace('x', "y")),
-        None => format!("{name}({args})"),
-    }
 }

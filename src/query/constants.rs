@@ -2,17 +2,18 @@
 //!
 //! Times, durations and patterns are written as text. They are read when the expression is, so that
 //! one that cannot be read is a mistake at its place, and costs nothing for every exchange.
+//! Where the `cel` crate departs from the specification (UTC, RE2), calls are redirected here too.
 
 use std::sync::Arc;
 
 use cel::{
-    Context, IdedExpr, Value,
+    Context, ExecutionError, IdedExpr, Value,
     common::ast::{CallExpr, EntryExpr, Expr, LiteralValue},
     extractors::This,
 };
-use regex::Regex;
+use chrono::{DateTime, FixedOffset};
 
-use super::{mistake::Mistake, places::Places};
+use super::{functions::Function, mistake::Mistake, places::Places, re2};
 
 /// Replaces constant calls in `expr` by names that `context` is given.
 ///
@@ -43,6 +44,9 @@ impl Folder<'_> {
             && let Some(folded) = self.call(expr, call)?
         {
             expr.expr = folded;
+        }
+        if let Some(list) = self.literal_list(expr) {
+            expr.expr = self.constant(list);
         }
         match &mut expr.expr {
             Expr::Call(call) => {
@@ -77,7 +81,46 @@ impl Folder<'_> {
             Expr::Select(select) => self.fold(&mut select.operand)?,
             Expr::Ident(_) | Expr::Literal(_) | Expr::Struct(_) | Expr::Unspecified => {}
         }
+        if let Some(call) = self.conforming(expr) {
+            expr.expr = Expr::Call(call);
+        }
         Ok(())
+    }
+
+    /// The value of a list of literals, which would otherwise be built for every exchange.
+    fn literal_list(&self, expr: &IdedExpr) -> Option<Value> {
+        let Expr::List(list) = &expr.expr else {
+            return None;
+        };
+        let is_literal = |element: &IdedExpr| matches!(element.expr, Expr::Literal(_));
+        // The evaluator recognises macros by the shorter lists that they expand to.
+        let is_constant = list.elements.len() > 1 && list.elements.iter().all(is_literal);
+        is_constant.then(|| Value::resolve(expr, self.context).ok())?
+    }
+
+    /// The replacement for a call of `timestamp` or `matches` with a computed argument.
+    fn conforming(&mut self, expr: &IdedExpr) -> Option<CallExpr> {
+        let Expr::Call(call) = &expr.expr else {
+            return None;
+        };
+        let func_name = self.name();
+        let args = match call.func_name.as_str() {
+            "timestamp" => {
+                self.context.add_function(&func_name, in_utc).ok()?;
+                vec![expr.clone()]
+            }
+            "matches" => {
+                self.context.add_function(&func_name, is_match).ok()?;
+                let target = call.target.as_deref();
+                target.into_iter().chain(&call.args).cloned().collect()
+            }
+            _ => return None,
+        };
+        Some(CallExpr {
+            func_name,
+            target: None,
+            args,
+        })
     }
 
     fn call(&mut self, expr: &IdedExpr, call: &CallExpr) -> Result<Option<Expr>, Mistake> {
@@ -98,12 +141,13 @@ impl Folder<'_> {
                     };
                     self.places.mistake(last, format!("{name} takes {like}"))
                 })?;
-                let name = self.name();
-                self.context.add_variable_from_value(name.clone(), value);
-                Ok(Some(Expr::Ident(name)))
+                Ok(Some(self.constant(match value {
+                    Value::Timestamp(time) => Value::Timestamp(in_utc(time)),
+                    value => value,
+                })))
             }
             "matches" => {
-                let pattern = Regex::new(text.inner()).map_err(|error| {
+                let pattern = re2::compile(text.inner()).map_err(|error| {
                     let error = error.to_string();
                     let reason = error.lines().last().unwrap_or_default();
                     let reason = reason.trim_start_matches("error: ");
@@ -127,8 +171,29 @@ impl Folder<'_> {
                     args: Vec::new(),
                 })))
             }
+            _ if Function::takes_time_zone(name) => self.check_time_zone(call, last).map(|()| None),
             _ => Ok(None),
         }
+    }
+
+    /// Tries `call` on a fixed time, so that only its `zone` can fail.
+    fn check_time_zone(&mut self, call: &CallExpr, zone: &IdedExpr) -> Result<(), Mistake> {
+        let node = |expr| IdedExpr { id: zone.id, expr };
+        let epoch = self.constant(Value::Timestamp(DateTime::UNIX_EPOCH.fixed_offset()));
+        let probe = node(Expr::Call(CallExpr {
+            target: Some(Box::new(node(epoch))),
+            ..call.clone()
+        }));
+        Value::resolve(&probe, self.context).map(drop).map_err(|_| {
+            let sentence = "unknown time zone; expected one such as Europe/Berlin or +02:00";
+            self.places.mistake(zone, sentence.to_owned())
+        })
+    }
+
+    fn constant(&mut self, value: Value) -> Expr {
+        let name = self.name();
+        self.context.add_variable_from_value(name.clone(), value);
+        Expr::Ident(name)
     }
 
     /// A name that nobody can type.
@@ -136,4 +201,15 @@ impl Folder<'_> {
         self.n_folded += 1;
         format!("@{}", self.n_folded)
     }
+}
+
+/// A CEL timestamp is an instant; the `cel` crate would keep the offset it was written with.
+fn in_utc(time: DateTime<FixedOffset>) -> DateTime<FixedOffset> {
+    time.to_utc().fixed_offset()
+}
+
+fn is_match(text: Arc<String>, pattern: Arc<String>) -> Result<bool, ExecutionError> {
+    let pattern =
+        re2::compile(&pattern).map_err(|error| ExecutionError::function_error("matches", error))?;
+    Ok(pattern.is_match(&text))
 }

@@ -12,6 +12,7 @@ use cel::{Context, Env, IdedExpr, Value, common::types::CelBool, context::Variab
 use super::{
     check::{Needs, check},
     constants::fold,
+    limits::{check_depth, with_evaluator_stack, with_parser_stack},
     mistake::{Mistake, operator},
     places::Places,
     row::{Row, Variables},
@@ -24,6 +25,7 @@ use crate::{
 /// An expression that can work.
 pub struct Filter {
     expr: IdedExpr,
+    depth: usize,
     /// The functions and constants of the expression.
     context: Context<'static, 'static>,
     needs: Needs,
@@ -34,8 +36,13 @@ impl Filter {
     /// Reads an expression.
     ///
     /// # Errors
-    /// What is wrong with it: a syntax error, a name that nothing has, values that are never equal.
+    /// What is wrong with it: a syntax error, a name that nothing has, values that are never equal,
+    /// excessive length or depth.
     pub fn parse(text: &str) -> Result<Filter, Mistake> {
+        with_parser_stack(text, || Filter::compile(text))
+    }
+
+    fn compile(text: &str) -> Result<Filter, Mistake> {
         let env = Env::stdlib().with_optional_support(false);
         let program = env.compile(text).map_err(|errors| {
             let first = errors.errors.first();
@@ -54,16 +61,18 @@ impl Filter {
                 None => Mistake::new(text, at..at + 1, syntax(text, at, said)),
             }
         })?;
-        let mut expr = program.expression().clone();
-        let (needs, doubts) = check(text, &expr, program.source_info())?;
+        let depth = check_depth(text, program.expression())?;
+        let (needs, doubts) = check(text, program.expression(), program.source_info())?;
         let places = Places {
             text,
             info: program.source_info(),
         };
         let mut context = Context::with_env(Arc::new(env));
+        let mut expr = program.expression().clone();
         fold(&mut expr, &places, &mut context)?;
         Ok(Filter {
             expr,
+            depth,
             context,
             needs,
             doubts,
@@ -75,8 +84,23 @@ impl Filter {
         &self.doubts
     }
 
+    /// Whether it looks at `topics`.
+    pub(crate) fn uses_topics(&self) -> bool {
+        self.needs.topics
+    }
+
+    /// Whether resolving a topic id can change its result. The name also decides whether records
+    /// are decoded as those of an internal topic.
+    pub(crate) fn depends_on_names(&self) -> bool {
+        self.needs.topics || self.needs.decoded
+    }
+
     /// Whether `exchange` is wanted. What it lacks makes the expression false.
     pub fn takes(&self, session: &Session, index: &Index, exchange: &Exchange) -> bool {
+        with_evaluator_stack(self.depth, || self.matches(session, index, exchange))
+    }
+
+    fn matches(&self, session: &Session, index: &Index, exchange: &Exchange) -> bool {
         let mut row = Row::new(session, index, exchange);
         if let Some(is_wanted) = self.evaluate(&row, None) {
             return is_wanted;

@@ -4,6 +4,15 @@ use std::{fmt, ops::Range};
 
 use crate::{render::escape_typed, schema::nearest};
 
+/// Typed text of up to this many characters is shown whole.
+const WHOLE_TEXT: usize = 200;
+
+/// Of longer text, this many characters are shown before, at and after the place.
+const CONTEXT: usize = 24;
+
+/// Only a sentence that quotes a huge name or literal is longer.
+const WHOLE_SENTENCE: usize = 1000;
+
 /// A mistake in an expression or a list of columns. It shows itself as a sentence;
 /// [`Mistake::pointer`] shows the place.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -21,7 +30,7 @@ impl Mistake {
         Mistake {
             text: text.to_owned(),
             at,
-            sentence: sentence.into(),
+            sentence: abridged(sentence.into()),
         }
     }
 
@@ -36,15 +45,36 @@ impl Mistake {
             escape_typed(&text)
         };
         let end = self.at.end.max(self.at.start + 1);
-        let (before, place) = (part(0..self.at.start), part(self.at.start..end));
+        let (start, len) = (self.at.start, self.text.chars().count());
+        let context = if len > WHOLE_TEXT {
+            CONTEXT
+        } else {
+            WHOLE_TEXT
+        };
+        let end = end.min(start + context);
+        let (from, to) = (start.saturating_sub(context), end + context);
+        let ellipsis = |is_cut| if is_cut { "…" } else { "" };
+        let before = ellipsis(from > 0).to_owned() + &part(from..start);
+        let place = part(start..end);
         let width = |text: &str| unicode_width::UnicodeWidthStr::width(text);
         format!(
             "  {before}{place}{}\n  {}{}",
-            part(end..usize::MAX),
+            part(end..to) + ellipsis(to < len),
             " ".repeat(width(&before)),
             "^".repeat(width(&place).max(1))
         )
     }
+}
+
+/// Drops the middle of an overlong sentence.
+fn abridged(sentence: String) -> String {
+    let len = sentence.chars().count();
+    if len <= WHOLE_SENTENCE {
+        return sentence;
+    }
+    let kept = WHOLE_TEXT / 2;
+    let tail: String = sentence.chars().skip(len - kept).collect();
+    format!("{sentence:.kept$}…{tail}")
 }
 
 impl fmt::Display for Mistake {
@@ -61,6 +91,10 @@ const LONGER: usize = 3;
 /// `; did you mean NAME?`, if one of `names` is near; `NAME or OTHER` where a few begin with it, and
 /// `NAME, OTHER, THIRD and 4 more` where many do.
 pub(super) fn suggestion<'a>(name: &str, names: impl Iterator<Item = &'a str>) -> String {
+    // No name is near one this long, and edit distances to it are slow.
+    if name.len() > WHOLE_TEXT {
+        return String::new();
+    }
     // Of a letter or two, any other would be near.
     let is_short = name.chars().count() < 3;
     let names: Vec<&str> = names

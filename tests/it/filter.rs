@@ -1,5 +1,8 @@
 //! Filters: what they take is compared with the JSON that they are about.
 
+mod limits;
+mod standard;
+
 use std::path::PathBuf;
 
 use kafscope::{query::Filter, session::Session};
