@@ -2,7 +2,7 @@
 //!
 //! Only the headers are tested. Accepting too much merely defers the verdict to the segment reader.
 
-use super::limits::Limit;
+use super::{limits::Limit, resync::is_zero};
 
 /// Bytes of a header up to the first attributes byte of a record batch.
 const HEADER: usize = 22;
@@ -69,11 +69,6 @@ impl BatchFraming {
             (at, self.limit.exceeded(&what))
         })
     }
-}
-
-pub(super) fn is_zero(bytes: &[u8]) -> bool {
-    static PAGE: [u8; 4096] = [0; 4096];
-    bytes.chunks(PAGE.len()).all(|page| PAGE.starts_with(page))
 }
 
 /// The whole length of the batch or legacy message that plausibly starts with `header`.

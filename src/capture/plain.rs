@@ -9,10 +9,11 @@ use std::{
 
 use super::{
     Compression, Error,
-    batch_framing::{BatchFraming, is_zero},
+    batch_framing::BatchFraming,
     fill::{CHUNK, Room, SPACE, Turns, make_room},
     limits,
     map::Map,
+    resync::is_zero,
 };
 
 /// The bytes of a file.

@@ -4,6 +4,12 @@ use std::sync::{Mutex, PoisonError};
 
 use super::limits::Limit;
 
+/// Zeros, the most common damage, are skipped in steps of this size.
+const PAGE: usize = 4096;
+
+/// No record or block starts with this many zeros.
+const HEADER: usize = 16;
+
 /// The scanner of one input.
 #[derive(Debug)]
 pub(super) struct Resync {
@@ -46,6 +52,10 @@ impl Resync {
             if at as u64 > self.limit.bytes {
                 break Scan::Exceeded(self.limit);
             }
+            if at.is_multiple_of(PAGE) && rest.get(at..at + PAGE + HEADER).is_some_and(is_zero) {
+                at += PAGE;
+                continue;
+            }
             match rest.get(at..).and_then(&is_start) {
                 Some(true) => break Scan::Found(at as u64),
                 None if !complete => break Scan::Pending,
@@ -56,4 +66,9 @@ impl Resync {
         *progress = (offset, at);
         scan
     }
+}
+
+pub(super) fn is_zero(bytes: &[u8]) -> bool {
+    static ZEROS: [u8; PAGE] = [0; PAGE];
+    bytes.chunks(PAGE).all(|page| ZEROS.starts_with(page))
 }

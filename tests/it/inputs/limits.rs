@@ -78,6 +78,19 @@ fn damage_up_to_the_limit_is_skipped() {
 }
 
 #[test]
+fn the_default_limit_is_64_mib() {
+    let capture = topics();
+    let (front, back) = capture.split_at(records(&capture)[30]);
+    let run = |mib| {
+        let zeros = zstd(&vec![0; 1 << 20]).repeat(mib);
+        list("input", &[zstd(front), zeros, zstd(back)].concat(), &[])
+    };
+    let within = run(64);
+    assert_eq!((within.status, within.stdout.lines().count()), (0, 24));
+    assert_refused(&run(65), INVALID);
+}
+
+#[test]
 fn spooling_resumes_when_the_reader_catches_up() {
     let capture = topics();
     let mut record = capture[24..32].to_vec();
