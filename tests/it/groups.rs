@@ -580,3 +580,29 @@ fn cut_requests_make_no_groups_and_generations() {
         assert!(cut.stderr.contains("missing in 2 of"), "{}", cut.stderr);
     }
 }
+
+#[test]
+fn timelines_read_the_versions_of_kafka_4_4() {
+    let mut traffic = Traffic::new();
+    let id = "00000000-0000-0000-0000-000000000007";
+    let metadata = json!({"Topics": [{"Name": "orders", "TopicId": id}]});
+    traffic.exchange(1, "p", ("Metadata", 12), &json!({}), &metadata);
+    let commit = json!({"TransactionalId": "t", "GroupId": "g", "ProducerId": 9,
+        "Topics": [{"TopicId": id, "Partitions": [{"PartitionIndex": 2}]}]});
+    traffic.exchange(1, "p", ("TxnOffsetCommit", 6), &commit, &json!({}));
+    let join = json!({"GroupId": "g", "MemberId": "m"});
+    traffic.exchange(
+        1,
+        "p",
+        ("StreamsGroupHeartbeat", 1),
+        &join,
+        &json!({"MemberEpoch": 1}),
+    );
+    for (flag, expected) in [
+        ("--transactions", "offsets of group g for orders 2"),
+        ("--groups", "member 1 joins epoch 1"),
+    ] {
+        let text = traffic.run(&["stats", flag]).stdout;
+        assert!(text.contains(expected), "{text}");
+    }
+}
