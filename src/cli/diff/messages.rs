@@ -12,14 +12,7 @@ use anyhow::anyhow;
 use serde_json::json;
 
 use crate::{
-    cli::{
-        Outcome,
-        args::DiffArgs,
-        capture::{self, KeylogArg},
-        decode::parts,
-        input,
-        output::Output,
-    },
+    cli::{Outcome, args::DiffArgs, capture, decode::parts, input, output::Output},
     compare::differences,
     decode::{Claim, Talk, request, response},
     render::{Cut, ExchangeRow, Wording, columns, differences_text},
@@ -264,10 +257,7 @@ fn directions(args: &DiffArgs) -> &'static [Direction] {
 }
 
 fn open(args: &DiffArgs, path: &Path, output: &mut Output) -> anyhow::Result<Session> {
-    let keylog = KeylogArg {
-        keylog: args.keylog.keylog.clone(),
-    };
-    capture::index(&[path.to_owned()], &[], &keylog, output)
+    capture::index(&[path.to_owned()], &[], &args.keylog, output)
 }
 
 /// The exchanges that belong together.
