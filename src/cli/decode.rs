@@ -68,6 +68,8 @@ pub(super) struct Read<'a> {
     pub(super) places: Option<&'a [Place]>,
     /// Whether the bytes were read as anything, and not only shown.
     pub(super) is_decoded: bool,
+    /// Whether the message type was guessed only from the fact that the bytes fit it.
+    pub(super) is_guess: bool,
 }
 
 /// What the exit status rests on.
@@ -240,6 +242,7 @@ fn all(
                     head: &Head::Content(UNPLACED),
                     places: Some(&unplaced.places),
                     is_decoded: false,
+                    is_guess: false,
                 };
                 take(&read, output)?;
             }
@@ -273,12 +276,14 @@ fn one(
         )),
         What::Messages(claim) => messages.read(part, claim, take, output),
         What::Records => {
-            let (tree, ()) = Builder::build(bytes.to_vec(), log);
+            let (mut tree, ()) = Builder::build(bytes.to_vec(), log);
+            args.reveal(&mut tree);
             let read = Read {
                 tree: &tree,
                 head: &Head::Records,
                 places: Some(&part.places),
                 is_decoded: true,
+                is_guess: false,
             };
             take(&read, output)
         }
@@ -309,6 +314,7 @@ fn one(
                 head: &Head::Structure(plan),
                 places: Some(&part.places),
                 is_decoded: true,
+                is_guess: false,
             };
             take(&read, output)
         }
@@ -367,6 +373,7 @@ fn read_content(
         head: &Head::Content(name),
         places: Some(&part.places),
         is_decoded,
+        is_guess: false,
     };
     take(&read, output)
 }

@@ -13,6 +13,7 @@ use crate::{
         value_notation,
     },
     schema::Catalogue,
+    tree::Secrecy,
     wire::BufferId,
 };
 
@@ -32,7 +33,9 @@ pub(super) fn run(args: &ExampleArgs, output: &mut Output) -> anyhow::Result<Out
         let Some(frame) = example_frame(catalogue, plan) else {
             continue;
         };
-        let (tree, decoded) = framed_tree(catalogue, api, direction, version, frame.clone());
+        let (mut tree, decoded) = framed_tree(catalogue, api, direction, version, frame.clone());
+        // The values are made up, and `encode` needs them unmasked.
+        tree.set_secrecy(Secrecy::Show);
         if args.json {
             output.json(&JsonLine::new(&tree, &Head::Message(&decoded)))?;
             continue;

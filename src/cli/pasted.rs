@@ -111,7 +111,9 @@ impl<'a> Messages<'a> {
             }
         });
         // Behind SaslHandshake version 0, tokens come without any header.
-        let is_token = turn.known == Known::EmptyToken || tree.has_errors() && is_token(frame);
+        let is_token = turn.known == Known::EmptyToken
+            || decoded.plan.is_none() && self.talk.has_raw_tokens()
+            || tree.has_errors() && is_token(frame);
         if !is_token
             && turn.known == Known::Header
             && !self.is_told()
@@ -156,6 +158,7 @@ impl<'a> Messages<'a> {
             head: &head,
             places,
             is_decoded: true,
+            is_guess: matches!(turn.known, Known::Guessed(_)),
         };
         take(&read, output)?;
         if !self.is_told() && output.takes_remarks() {
@@ -219,6 +222,7 @@ impl<'a> Messages<'a> {
             head: &Head::Content(name),
             places,
             is_decoded: false,
+            is_guess: false,
         };
         take(&read, output)
     }
@@ -243,6 +247,7 @@ impl<'a> Messages<'a> {
             head: &head,
             places,
             is_decoded: true,
+            is_guess: true,
         };
         take(&read, output)?;
         let others = match others {

@@ -23,6 +23,7 @@ use crate::{
     },
     session::{Batch, Plain, Segment},
     stats::segment_stats,
+    tree::Secrecy,
 };
 
 /// The input that is a log segment, if it is one.
@@ -168,7 +169,10 @@ fn print(
     batch: &Batch,
     output: &mut Output,
 ) -> anyhow::Result<()> {
-    let tree = batch.open(file);
+    let mut tree = batch.open(file);
+    if args.show_secrets {
+        tree.set_secrecy(Secrecy::Show);
+    }
     if args.json {
         output.json(&JsonLine {
             shows_tree: args.tree,

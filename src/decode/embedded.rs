@@ -399,6 +399,9 @@ pub fn content<S: Sink>(name: &'static str, reading: Reading, bytes: &[u8], sink
     let mut cursor = Cursor::new(bytes, BufferId::FRAME);
     let mut walker = Walker::new(sink);
     let section = Section::Response;
+    if name.starts_with("Sasl") {
+        walker.keep_remains_secret();
+    }
     let found = find(reading, Context::default(), bytes);
     let ty = found.as_ref().map_or("bytes", Found::ty);
     let root = content_node(plain(name, section), ty, bytes.len());
@@ -436,6 +439,10 @@ pub(super) fn raw_token<S: Sink>(walker: &mut Walker<'_, S>, node: Node, cursor:
     let context = walker.context();
     let Ok(found) = find(reading(Inside::Sasl, context, bytes), context, bytes) else {
         cursor.finish();
+        let node = Node {
+            role: Role::Secret,
+            ..node
+        };
         walker.value(&node, Value::Bytes(bytes, Prefix::None), cursor.since(from));
         return;
     };

@@ -10,7 +10,7 @@ use crate::{
     },
     schema::{
         ApiKey, Catalogue, Direction, Plan, fallback_version, request_header_version,
-        response_header_version,
+        response_header_version, secrets::carries_secrets,
     },
     wire::{BufferId, Cursor, Span},
 };
@@ -259,7 +259,8 @@ fn content<S: Sink>(
         Direction::Request => Section::Request,
         Direction::Response => Section::Response,
     };
-    if walker.is_cut() && decoded.api.name() == Some("SaslAuthenticate") {
+    // Without a definition for this version, the secret fields cannot be located.
+    if decoded.plan.is_none() && carries_secrets(decoded.api, decoded.direction) {
         walker.keep_remains_secret();
     }
     let header = walker.up_to_hole(cursor, |walker, front| {

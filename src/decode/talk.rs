@@ -196,7 +196,7 @@ impl Talk {
     }
 
     /// Whether tokens stand without a header, as version 0 of the handshake has it.
-    fn has_raw_tokens(&self) -> bool {
+    pub(crate) fn has_raw_tokens(&self) -> bool {
         let is_handshake =
             |asked: &Asked| asked.api == ApiKey::SASL_HANDSHAKE && asked.version == 0;
         self.asked.iter().any(is_handshake)

@@ -261,11 +261,9 @@ impl<'s, S: Sink> Walker<'s, S> {
         self.holes = holes.to_vec();
     }
 
-    /// Where there are holes, bytes that no field claims are a secret: nothing tells which of them is.
+    /// Marks all undecoded bytes as secret: any of them could be a credential.
     pub fn keep_remains_secret(&mut self) {
-        if !self.holes.is_empty() {
-            self.unclaimed = Role::Secret;
-        }
+        self.unclaimed = Role::Secret;
     }
 
     /// The first bytes of what is left of the window that the capture does not hold.

@@ -54,9 +54,35 @@ impl Token {
         }
         if text.starts_with('{') {
             let json: Json = serde_json::from_str(text).ok()?;
-            return json.get("status").map(|_| Token::OauthbearerError);
+            // Only the members of RFC 7628 section 3.2.2: other JSON may hold credentials.
+            let members = json
+                .as_object()
+                .filter(|members| members.contains_key("status"))?;
+            let is_defined = |name: &String| {
+                ["status", "scope", "openid-configuration"].contains(&name.as_str())
+            };
+            return members
+                .keys()
+                .all(is_defined)
+                .then_some(Token::OauthbearerError);
         }
         scram(text)
+    }
+
+    /// Whether `bytes` look like a malformed PLAIN, SCRAM or OAUTHBEARER token, or like one of
+    /// AWS_MSK_IAM. No Kafka header starts with this much text.
+    pub(crate) fn resembles(bytes: &[u8]) -> bool {
+        let is_text = bytes
+            .iter()
+            .all(|byte| matches!(byte, 0 | 1 | b'\n' | b' '..));
+        is_text
+            && match bytes {
+                [0, user @ ..] => user
+                    .first_chunk::<2>()
+                    .is_some_and(|start| start.iter().all(u8::is_ascii_graphic)),
+                [b'n' | b'y', b',', ..] => true,
+                _ => memchr::memmem::find(bytes, b"\"x-amz-").is_some(),
+            }
     }
 
     /// Whether `name` is that of a form, whatever its case.
@@ -102,7 +128,7 @@ fn is_plain(bytes: &[u8]) -> bool {
     else {
         return false;
     };
-    // The names are text. A password may be anything, and one that is not taken for one is shown.
+    // The names are text; the password may be any bytes.
     let is_name =
         |name: &[u8]| std::str::from_utf8(name).is_ok_and(|name| !name.contains(char::is_control));
     !password.is_empty() && is_name(authzid) && is_name(user)

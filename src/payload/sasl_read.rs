@@ -146,7 +146,11 @@ fn pairs<S: Sink>(walker: &mut Walker<'_, S>, cursor: &mut Cursor<'_>) {
             mark(walker, "key", "auth=".len(), cursor);
             let value = len - "auth=".len();
             let scheme = up_to(b' ', cursor);
-            if scheme < value {
+            let is_bearer = cursor
+                .rest()
+                .get(..scheme)
+                .is_some_and(|name| name.eq_ignore_ascii_case(b"Bearer"));
+            if is_bearer && scheme < value {
                 let part = plain("scheme", "kind of the token, Bearer");
                 text(walker, part, scheme, cursor);
                 mark(walker, "separator", 1, cursor);
@@ -168,7 +172,15 @@ fn extension<S: Sink>(
     len: usize,
     cursor: &mut Cursor<'_>,
 ) {
-    let part = plain("extensions", "an extension, as name=value");
+    // A misplaced separator turns the rest of a token into an extension.
+    let is_well_formed = (1..len.saturating_sub(1)).contains(&up_to(b'=', cursor))
+        && cursor
+            .rest()
+            .iter()
+            .take_while(|&&byte| byte != b'=')
+            .all(u8::is_ascii_alphabetic);
+    let part = if is_well_formed { plain } else { secret };
+    let part = part("extensions", "an extension, as name=value");
     let node = Node {
         index: Some(*n_others),
         ..node(part, "string")

@@ -97,6 +97,7 @@ pub(super) fn full_meaning(tree: &Tree, id: NodeId, wording: Wording) -> Option<
     Some(match node.shape {
         // Not the body of a message, but a structure in a field.
         Shape::Body { version } if is_inside => format!("version {version}"),
+        _ if tree.is_hidden(id) => node.about.to_owned(),
         _ if wording == Wording::Sample => meaning(node, tree.value(id), wording),
         // What holds in this message comes before what holds in all.
         _ => match state::note(tree, id) {

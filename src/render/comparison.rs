@@ -138,7 +138,7 @@ fn mark_of(pair: &PlacedPair) -> char {
 
 /// Where a leaf is, and its first bytes.
 fn side(tree: &Tree, placed: &Placed) -> String {
-    let bytes = tree.bytes(placed.span);
+    let bytes = tree.masked(placed.span);
     let mut hex: String = bytes
         .iter()
         .take(SHOWN)

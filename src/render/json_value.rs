@@ -13,7 +13,6 @@ use crate::{
     event::{Role, Shape, Value},
     schema::Rename,
     tree::{NodeId, Tree},
-    wire::Span,
 };
 
 /// What stands in the place of a secret.
@@ -220,14 +219,14 @@ impl Serialize for Written<'_> {
             Member::Node(id) => Any(tree, *id).serialize(serializer),
             Member::List(ids) => serializer.collect_seq(ids.iter().map(|&id| Any(tree, id))),
             Member::Bytes(ids) => {
-                let bytes = |&id: &NodeId| tree.bytes(tree.span(id));
+                let bytes = |&id: &NodeId| tree.masked(tree.span(id));
                 serializer.collect_str(&Hex(|| ids.iter().map(bytes)))
             }
-            Member::Content(id) => serializer.collect_str(&hex(tree.content(*id))),
+            Member::Content(id) => content(tree, *id, serializer),
             Member::Tags(tags) => serializer.collect_map(
                 tags.list
                     .iter()
-                    .map(|&(tag, id)| (tag.to_string(), Raw(tree.bytes(tree.span(id))))),
+                    .map(|&(tag, id)| (tag.to_string(), Raw(tree.masked(tree.span(id))))),
             ),
             Member::Records(records) => {
                 serializer.collect_seq(records.iter().map(|record| record.members(tree)))
@@ -273,20 +272,7 @@ impl Serialize for Any<'_> {
 
 /// The content of a node in hex, with stars for bytes that are hidden.
 fn content<S: Serializer>(tree: &Tree, id: NodeId, serializer: S) -> Result<S::Ok, S::Error> {
-    let (bytes, span) = (tree.content(id), tree.span(id));
-    let covers = |hidden: &&Span| span.covers(**hidden);
-    if !tree.hidden().iter().any(|hidden| covers(&hidden)) {
-        return serializer.collect_str(&hex(bytes));
-    }
-    let from = span.end() - bytes.len();
-    let mut shown = bytes.to_vec();
-    for hidden in tree.hidden().iter().filter(covers) {
-        let (start, end) = (hidden.at.saturating_sub(from), hidden.end() - from);
-        if let Some(secret) = shown.get_mut(start..end) {
-            secret.fill(b'*');
-        }
-    }
-    serializer.collect_str(&hex(&shown))
+    serializer.collect_str(&hex(&tree.masked(tree.value_span(id))))
 }
 
 /// A single value.
@@ -314,11 +300,11 @@ impl Serialize for Leaf<'_> {
 }
 
 /// Bytes in hex.
-struct Raw<'a>(&'a [u8]);
+struct Raw<'a>(Cow<'a, [u8]>);
 
 impl Serialize for Raw<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(&hex(self.0))
+        serializer.collect_str(&hex(&self.0))
     }
 }
 
@@ -330,13 +316,15 @@ pub fn hex(bytes: &[u8]) -> impl fmt::Display {
 /// Runs of bytes as hex digits that are never all in memory.
 struct Hex<F>(F);
 
-impl<'a, F: Fn() -> I, I: Iterator<Item = &'a [u8]>> fmt::Display for Hex<F> {
+impl<F: Fn() -> I, I: Iterator<Item: AsRef<[u8]>>> fmt::Display for Hex<F> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut text = String::new();
-        for chunk in self.0().flat_map(|bytes| bytes.chunks(4096)) {
-            text.clear();
-            push_hex(&mut text, chunk);
-            f.write_str(&text)?;
+        for bytes in self.0() {
+            for chunk in bytes.as_ref().chunks(4096) {
+                text.clear();
+                push_hex(&mut text, chunk);
+                f.write_str(&text)?;
+            }
         }
         Ok(())
     }

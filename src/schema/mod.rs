@@ -18,6 +18,7 @@ mod nearest;
 mod plan;
 mod release;
 mod renames;
+pub(crate) mod secrets;
 mod shapes;
 mod survey;
 mod versions;

@@ -138,7 +138,8 @@ pub fn is_token(frame: &[u8]) -> bool {
     let Some((size, token)) = frame.split_first_chunk() else {
         return false;
     };
-    usize::try_from(i32::from_be_bytes(*size)) == Ok(token.len()) && Token::of(token).is_some()
+    usize::try_from(i32::from_be_bytes(*size)) == Ok(token.len())
+        && (Token::of(token).is_some() || Token::resembles(token))
 }
 
 /// Whether the first four bytes are the size of the others.

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use uuid::Uuid;
 
-use super::{Buffer, Entry, Found, NodeId, Secrecy, Stored, Tree};
+use super::{Buffer, Entry, Found, NodeId, Secrecy, Stored, Tree, secrets};
 use crate::{
     event::{Code, Descend, Node, Place, Problem, Role, Severity, Shape, Sink, Value},
     explain::{Cluster, ErrorCode, Listener, version_note},
@@ -51,6 +51,13 @@ impl Builder {
         Builder::new(Vec::new()).decode(bytes, decode)
     }
 
+    /// A builder for another message from the same capture as `tree`.
+    pub(crate) fn with_cluster_of(tree: &Tree) -> Builder {
+        tree.elsewhere
+            .clone()
+            .map_or_else(|| Builder::new(Vec::new()), Builder::knowing)
+    }
+
     /// A builder for a message of a capture that says this of its cluster.
     pub fn knowing(cluster: Arc<Cluster>) -> Builder {
         let mut builder = Builder::new(Vec::new());
@@ -74,8 +81,7 @@ impl Builder {
 
     /// The tree of all events so far.
     pub fn finish(mut self) -> Tree {
-        let secrets = &mut self.tree.secrets;
-        secrets.sort_unstable_by_key(|span| (span.buffer.0, span.at));
+        self.tree.secrets = secrets::find(&self.tree);
         self.tree
     }
 
@@ -144,7 +150,6 @@ impl Sink for Builder {
         };
         self.push(*node, stored, span);
         match node.role {
-            Role::Secret if span.len > 0 => self.tree.secrets.push(span),
             Role::NotCaptured => self.tree.holes.push(span),
             role => {
                 if let Some(fact) = self.listener.value(role, value) {

@@ -6,10 +6,11 @@
 
 mod builder;
 mod path;
+mod secrets;
 
 pub use builder::Builder;
 
-use std::{ops::Range, sync::Arc};
+use std::{borrow::Cow, ops::Range, sync::Arc};
 
 use crate::{
     event::{Code, Node, Prefix, Problem, Role, Severity, Shape, Value},
@@ -65,7 +66,7 @@ pub struct Tree {
     entries: Vec<Entry>,
     buffers: Vec<Buffer>,
     problems: Vec<Found>,
-    /// Values of the role of a secret, by buffer and offset.
+    /// Secret bytes, sorted by buffer and offset.
     secrets: Vec<Span>,
     /// Bytes that the capture does not hold, in order.
     holes: Vec<Span>,
@@ -176,6 +177,40 @@ impl Tree {
         })
     }
 
+    /// All nodes below a node, in reading order.
+    pub(crate) fn descendants(&self, id: NodeId) -> impl Iterator<Item = NodeId> + use<> {
+        (id.0 + 1..self.subtree_end(id)).map(NodeId)
+    }
+
+    /// The compounds that enclose a node, innermost first.
+    pub(crate) fn ancestors(&self, id: NodeId) -> impl Iterator<Item = NodeId> {
+        std::iter::successors(self.parent(id), |&id| self.parent(id))
+    }
+
+    /// The child with this name.
+    pub(crate) fn field(&self, id: NodeId, name: &str) -> Option<NodeId> {
+        self.children(id)
+            .find(|&child| self.node(child).is_some_and(|node| node.name == name))
+    }
+
+    /// The content of a non-null string or bytes leaf.
+    pub(crate) fn text_or_bytes(&self, id: NodeId) -> Option<&[u8]> {
+        match self.value(id)? {
+            Value::String(bytes, _) | Value::Bytes(bytes, _) => Some(bytes),
+            _ => None,
+        }
+    }
+
+    /// The span of a string or bytes field without its length prefix; empty for other nodes.
+    pub(crate) fn value_span(&self, id: NodeId) -> Span {
+        let span = self.span(id);
+        let len = self
+            .text_or_bytes(id)
+            .unwrap_or_else(|| self.content(id))
+            .len();
+        Span::new(span.buffer, span.end() - len, span.end())
+    }
+
     /// The node that follows the subtree of `id` in reading order.
     pub fn after(&self, id: NodeId) -> Option<NodeId> {
         let end = self.subtree_end(id);
@@ -184,7 +219,7 @@ impl Tree {
 
     /// Number of compounds around a node.
     pub fn depth(&self, id: NodeId) -> usize {
-        std::iter::successors(self.parent(id), |&id| self.parent(id)).count()
+        self.ancestors(id).count()
     }
 
     /// The innermost node that holds byte `at` of `buffer`.
@@ -253,7 +288,24 @@ impl Tree {
 
     /// Whether a node is a value that outputs must not show.
     pub fn is_hidden(&self, id: NodeId) -> bool {
-        self.secrecy == Secrecy::Hide && self.node(id).is_some_and(|node| node.role == Role::Secret)
+        let span = self.span(id);
+        span.len > 0 && self.hides(span.buffer, span.end() - 1) && self.value(id).is_some()
+    }
+
+    /// The bytes of `span`, with an asterisk for each hidden one.
+    pub(crate) fn masked(&self, span: Span) -> Cow<'_, [u8]> {
+        let bytes = self.bytes(span);
+        if self.hidden().is_empty() {
+            return bytes.into();
+        }
+        let mask = |(at, &byte)| {
+            if self.hides(span.buffer, at) {
+                b'*'
+            } else {
+                byte
+            }
+        };
+        (span.at..).zip(bytes).map(mask).collect()
     }
 
     /// The run of bytes around byte `at` that the capture does not hold; `None` if it holds it.

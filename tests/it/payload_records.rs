@@ -158,7 +158,13 @@ fn records_that_do_not_fit_are_raw_with_the_reason() {
             .collect();
         assert!(messages.iter().any(|m| m.contains(reason)), "{messages:?}");
         let records = &line["value"]["TopicData"][0]["PartitionData"][0]["Records"];
-        assert_eq!(records[0]["records"][0]["value"], hex(value));
+        // An undecoded metadata record may hold credentials.
+        let expected = if topic == "__cluster_metadata" {
+            "***".to_owned()
+        } else {
+            hex(value)
+        };
+        assert_eq!(records[0]["records"][0]["value"], expected);
     }
 }
 

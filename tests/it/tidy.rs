@@ -26,13 +26,19 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("explain", &["wire", "event", "schema"]),
     ("encode", &["wire", "schema", "records"]),
     ("hextext", &["wire"]),
-    ("tree", &["wire", "event", "explain"]),
+    ("tree", &["wire", "event", "schema", "explain"]),
+    (
+        "redact",
+        &[
+            "wire", "event", "schema", "records", "payload", "decode", "encode", "tree",
+        ],
+    ),
     ("compare", &["wire", "event", "schema", "tree"]),
     (
         "session",
         &[
             "wire", "event", "capture", "net", "flow", "tls", "schema", "kafka", "records",
-            "payload", "decode", "explain", "encode", "hextext", "tree",
+            "payload", "decode", "explain", "encode", "hextext", "tree", "redact",
         ],
     ),
     (
@@ -75,7 +81,7 @@ const LAYERS: &[(&str, &[&str])] = &[
         &[
             "wire", "event", "capture", "net", "flow", "tls", "schema", "kafka", "records",
             "payload", "decode", "explain", "encode", "hextext", "tree", "compare", "session",
-            "stats", "check", "render", "site", "query", "tui",
+            "stats", "check", "render", "site", "query", "tui", "redact",
         ],
     ),
 ];

@@ -7,7 +7,7 @@ use kafscope::{
     encode::body,
     render::{Head, json_message},
     schema::{Catalogue, Plan},
-    tree::Builder,
+    tree::{Builder, Secrecy},
 };
 use serde_json::Value as Json;
 
@@ -64,9 +64,10 @@ fn every_vector_decodes_to_its_value_and_its_last_byte() {
         let mut audit = Audit::new(vector.body.len());
         structure(vector.plan(), Lead::None, &vector.body, &mut audit);
         let problems = audit.finish();
-        let (tree, ()) = Builder::build(vector.body.clone(), |bytes, sink| {
+        let (mut tree, ()) = Builder::build(vector.body.clone(), |bytes, sink| {
             structure(vector.plan(), Lead::None, bytes, sink);
         });
+        tree.set_secrecy(Secrecy::Show);
         let line = json_message(&tree, &Head::Structure(vector.plan()));
         // Some values of tagged fields say nothing that the default would not; both forms are read.
         if !problems.is_empty() || !covers(&vector.value, &line["value"]) {
@@ -110,9 +111,10 @@ fn every_vector_fits_its_own_plan_only_as_a_whole() {
 #[test]
 fn every_vector_is_encoded_from_its_own_json() {
     for vector in vectors() {
-        let (tree, ()) = Builder::build(vector.body.clone(), |bytes, sink| {
+        let (mut tree, ()) = Builder::build(vector.body.clone(), |bytes, sink| {
             structure(vector.plan(), Lead::None, bytes, sink);
         });
+        tree.set_secrecy(Secrecy::Show);
         let line = json_message(&tree, &Head::Structure(vector.plan()));
         let bytes = body(vector.plan(), &line["value"])
             .unwrap_or_else(|error| panic!("{} {}: {error}", vector.message, vector.version));
