@@ -18,6 +18,7 @@ pub mod net;
 pub mod payload;
 pub mod query;
 pub mod records;
+mod redact;
 pub mod render;
 pub mod schema;
 pub mod session;

@@ -33,7 +33,7 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
             view: Some(View::Apis),
             ..setup(output)
         };
-        return Ok(outcome(browse(&Bare, &setup)?));
+        return Ok(outcome(browse(args, &Bare, &setup)?));
     }
     if args.inputs.is_empty() {
         return Err(anyhow!(
@@ -66,7 +66,7 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
             file: Some(escape_str(&input.display().to_string())),
             ..setup(output)
         };
-        return Ok(outcome(browse(&Bare, &setup)?));
+        return Ok(outcome(browse(args, &Bare, &setup)?));
     }
     if !output.is_terminal() {
         return list::run(&list, output);
@@ -95,15 +95,19 @@ fn of_captures(args: &Args, output: &Output) -> anyhow::Result<Outcome> {
             bookmarks: bookmarks(&args.inputs),
             ..setup(output)
         };
-        let ended = browse(&live, &setup);
+        let ended = browse(args, &live, &setup);
         session.stop();
         ended
     })?;
     Ok(outcome(ended))
 }
 
-fn browse(exchanges: &dyn Exchanges, setup: &Setup) -> anyhow::Result<Ended> {
-    fault::with_screen(|| tui::run(exchanges, setup)).context(NEEDS_TERMINAL)
+fn browse(args: &Args, exchanges: &dyn Exchanges, setup: &Setup) -> anyhow::Result<Ended> {
+    let input_files = args
+        .keylog
+        .input_files(&args.inputs, args.schemas.as_deref());
+    fault::with_screen(|| tui::run_protecting(exchanges, setup, input_files))
+        .context(NEEDS_TERMINAL)
 }
 
 /// What the browser is told whatever it shows.

@@ -16,6 +16,7 @@ use indicatif::{ProgressBar, ProgressStyle};
 
 use super::{live, output::Output};
 use crate::{
+    capture::InputFiles,
     query::Filter,
     schema::Catalogue,
     session::{Capture, Digest, Exchange, Finder, Index, KeyLogFile, Note, Options, Session},
@@ -58,6 +59,15 @@ pub(super) struct KeylogArg {
 }
 
 impl KeylogArg {
+    /// Everything that a command reads, given its captures and `--schemas`.
+    pub(super) fn input_files(&self, captures: &[PathBuf], schemas: Option<&Path>) -> InputFiles {
+        let auxiliary = self.keylog.iter().cloned();
+        InputFiles {
+            captures: captures.to_vec(),
+            auxiliary: auxiliary.chain(schemas.map(Path::to_owned)).collect(),
+        }
+    }
+
     /// The key log, read.
     pub(super) fn open(&self) -> anyhow::Result<Option<KeyLogFile>> {
         let keylog = self.keylog.as_deref().map(KeyLogFile::open).transpose();

@@ -74,6 +74,7 @@ pub fn run(args: impl IntoIterator<Item = OsString>) -> ExitCode {
         .and_then(|()| command(&args, &mut output))
         .and_then(|outcome| {
             output.flush()?;
+            input::ensure_complete()?;
             Ok(outcome)
         });
     match result {
@@ -127,13 +128,13 @@ fn command(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
         Some(Command::Check(check)) => check::run(check, output),
         Some(Command::Decode(decode)) => decode::run(decode, output),
         Some(Command::Encode(encode)) => encode::run(encode, output),
-        Some(Command::Export(export)) => export::run(export, output),
+        Some(Command::Export(export)) => export::run(export, args.schemas.as_deref(), output),
         Some(Command::Layout(layout)) => layout::run(layout, output),
         Some(Command::Schema(schema)) => schema::run(schema, output),
         Some(Command::Example(example)) => example::run(example, output),
         Some(Command::Diff(diff)) => diff::run(diff, output),
         Some(Command::Apis(apis)) => apis::run(apis, output),
-        Some(Command::Site(site)) => site::run(site, output),
+        Some(Command::Site(site)) => site::run(site, args.schemas.as_deref(), output),
         Some(Command::Error(error)) => error::run(error, output),
         Some(Command::Completions { shell }) => shell::completions(*shell, output),
         Some(Command::Man) => shell::man(output),

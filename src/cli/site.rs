@@ -1,11 +1,24 @@
 //! `site`: the whole reference as pages in a folder.
 
-use std::time::Instant;
+use std::{fs, path::Path, time::Instant};
 
 use super::{Outcome, args::SiteArgs, output::Output};
-use crate::{render::escape_str, site::write_site};
+use crate::{capture::InputFiles, render::escape_str, site::write_site};
 
-pub(super) fn run(args: &SiteArgs, output: &mut Output) -> anyhow::Result<Outcome> {
+pub(super) fn run(
+    args: &SiteArgs,
+    schemas: Option<&Path>,
+    output: &mut Output,
+) -> anyhow::Result<Outcome> {
+    let inputs = InputFiles {
+        captures: Vec::new(),
+        auxiliary: schemas.map(Path::to_owned).into_iter().collect(),
+    };
+    // `write_site` reports a directory that cannot be read.
+    let existing = fs::read_dir(&args.dir).into_iter().flatten().flatten();
+    for entry in existing {
+        inputs.check_output(&entry.path())?;
+    }
     let begin = Instant::now();
     let written = write_site(&args.dir)?;
     output.line(format_args!(

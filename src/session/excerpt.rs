@@ -9,17 +9,17 @@
 //! Packets without data are left out otherwise.
 
 use std::{
-    collections::{HashMap, HashSet, VecDeque},
+    collections::{BTreeMap, HashMap, HashSet, VecDeque},
     io,
 };
 
 use crate::{
     capture::{Capture, Packet, Step, Survey, Walk, Writer},
     flow::{Nat, Pairs},
-    net::{Endpoint, Flags, Hop, Reader, Segment},
+    net::{Endpoint, Ends, Flags, Hop, Reader, Segment},
 };
 
-use super::{Direction, Exchange, Kind, Session, keyring::TLS_KEY_LOG};
+use super::{Direction, Exchange, Index, Kind, Message, Session, keyring::TLS_KEY_LOG};
 
 /// Packets that may wait for one that explains them: as many as `net` remembers fragments of.
 const WAITING: usize = 256;
@@ -34,6 +34,10 @@ pub struct Excerpt<'s> {
     is_decrypted: bool,
     /// What the key log that was named has of them.
     key_log: Vec<u8>,
+    /// Connections that are written in full.
+    whole: HashSet<Ends>,
+    /// The written payloads of each direction, as lengths by sequence number.
+    payloads: HashMap<Ends, BTreeMap<u32, u32>>,
 }
 
 /// What of the capture is wanted.
@@ -79,6 +83,8 @@ impl<'s> Excerpt<'s> {
             survey: Survey::default(),
             is_decrypted,
             key_log: key_log.map_or_else(Vec::new, |log| log.lines_of(&randoms)),
+            whole: wanted.whole.clone(),
+            payloads: HashMap::new(),
         };
         excerpt.choose(&wanted, &session.options.ports);
         excerpt
@@ -115,6 +121,51 @@ impl<'s> Excerpt<'s> {
             }
         }
         writer.finish()
+    }
+
+    /// The exchanges other than `selected` that have bytes in the chosen packets.
+    pub(crate) fn unselected(&self, index: &Index, selected: &[Exchange]) -> Vec<Exchange> {
+        let numbers: HashSet<u32> = selected.iter().map(|exchange| exchange.n).collect();
+        let connections: HashSet<u32> = selected
+            .iter()
+            .map(|exchange| exchange.connection)
+            .collect();
+        let is_written = |exchange: &Exchange| {
+            let connection = index.connection(exchange.connection);
+            let mut messages = exchange.request.iter().chain(&exchange.response);
+            connection.is_some_and(|it| self.whole.contains(&(it.client, it.server)))
+                || connections.contains(&exchange.connection)
+                    && messages.any(|message| self.overlaps(message))
+        };
+        let others = index
+            .exchanges()
+            .filter(|exchange| !numbers.contains(&exchange.n));
+        others.filter(is_written).collect()
+    }
+
+    fn overlaps(&self, message: &Message) -> bool {
+        let Some(payloads) = self.payloads.get(&(message.source, message.destination)) else {
+            return false;
+        };
+        // Sequence numbers wrap around, so the neighbours do too.
+        let before = payloads
+            .range(..=message.seq)
+            .next_back()
+            .or(payloads.last_key_value());
+        let after = payloads
+            .range(message.seq..)
+            .next()
+            .or(payloads.first_key_value());
+        before.is_some_and(|(&seq, &len)| message.seq.wrapping_sub(seq) < len)
+            || after.is_some_and(|(&seq, _)| seq.wrapping_sub(message.seq) < message.size)
+    }
+
+    fn note_payload(&mut self, segment: &Segment) {
+        if segment.payload.len > 0 {
+            let payloads = self.payloads.entry(segment.ends()).or_default();
+            let len = payloads.entry(segment.seq).or_default();
+            *len = segment.payload.len.max(*len);
+        }
     }
 
     /// Those that the inputs carry, and those of the key log that are of its connections.
@@ -163,6 +214,7 @@ impl<'s> Excerpt<'s> {
                 }
                 if wanted.takes(&segment) {
                     self.keep(&packet);
+                    self.note_payload(&segment);
                     self.keep_fragments(&packet, &segment, &recent);
                     stream.end = Some(segment.seq.wrapping_add(segment.payload.len));
                     let opening = stream.opening.filter(|&(_, first)| first == segment.seq);
@@ -279,7 +331,7 @@ fn is_end(segment: &Segment) -> bool {
 }
 
 /// All packets of a capture that does not grow any more.
-fn packets(capture: &Capture) -> impl Iterator<Item = Packet<'_>> {
+pub(super) fn packets(capture: &Capture) -> impl Iterator<Item = Packet<'_>> {
     let mut walk = Walk::new();
     std::iter::from_fn(move || match walk.next(capture) {
         Step::Packet(packet) => Some(packet),

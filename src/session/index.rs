@@ -262,6 +262,12 @@ impl Index {
         self.names.get(id.0 as usize).map_or("", AsRef::as_ref)
     }
 
+    /// Replaces the client ids and topic names for which `is_private` holds.
+    pub(super) fn mask_names(&mut self, is_private: impl Fn(&str) -> bool) {
+        let private = self.names.iter_mut().filter(|name| is_private(name));
+        private.for_each(|name| *name = "***".into());
+    }
+
     /// All names, which completion of a filter may offer.
     pub fn names(&self) -> impl Iterator<Item = &str> {
         self.names.iter().map(AsRef::as_ref)

@@ -38,6 +38,7 @@ mod order;
 mod packed;
 mod packets;
 mod paste;
+mod redaction;
 mod reread;
 mod rows;
 mod segment;
@@ -65,6 +66,7 @@ pub use opened::Opened;
 pub use opening::ProxyHeader;
 pub use packets::{Unpacked, unpack};
 pub use paste::{capture_in, owed, pieces, prepare, split};
+pub(crate) use redaction::write_redacted_capture;
 pub use reread::{Reading, Reread, reread};
 pub use segment::{Batch, Ending, Segment};
 pub use summary::{Facts, NoSummary, Summariser};
@@ -141,6 +143,7 @@ pub struct Session {
     /// Set once it is found out.
     verdict: OnceLock<Verdict>,
     settled: AtomicBool,
+    is_redacting: bool,
 }
 
 /// How often a pipe that brings nothing is asked whether indexing is to stop.
@@ -171,6 +174,7 @@ impl Session {
             left: AtomicBool::new(false),
             verdict: OnceLock::new(),
             settled: AtomicBool::new(false),
+            is_redacting: false,
         }
     }
 

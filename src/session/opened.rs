@@ -9,6 +9,7 @@ use crate::{
         response_candidates, sasl_token, verdict, wrapped_request,
     },
     event::{Code, Place, Problem, Severity},
+    redact::Report,
     schema::{ApiKey, Catalogue},
     tree::{Builder, Tree},
     wire::{BufferId, Span},
@@ -39,7 +40,7 @@ impl Session {
         let mut opened = self.decode_message(catalogue, exchange, direction)?;
         let (true, true, Some((key, version))) = (
             opened.gathered.missing.is_empty(),
-            opened.tree.is_doubtful(),
+            opened.tree.is_doubtful() && !self.is_redacting,
             exchange.api,
         ) else {
             return Some(opened);
@@ -61,6 +62,18 @@ impl Session {
 
     /// Like [`Session::open_message`], for those who do not ask why a message is malformed.
     pub fn decode_message(
+        &self,
+        catalogue: &'static Catalogue,
+        exchange: &Exchange,
+        direction: Direction,
+    ) -> Option<Opened> {
+        match self.is_redacting {
+            true => self.redacted_message(exchange, direction, &mut Report::default()),
+            false => self.decode_original(catalogue, exchange, direction),
+        }
+    }
+
+    pub(super) fn decode_original(
         &self,
         catalogue: &'static Catalogue,
         exchange: &Exchange,

@@ -306,6 +306,8 @@ pub struct App {
     pub(super) saving: Option<(String, usize)>,
     /// The same, to be saved again if a file is there and it may be replaced.
     pub(super) occupied: Option<Saving>,
+    /// Files that saving must not overwrite.
+    pub(super) input_files: crate::capture::InputFiles,
     /// Where typing changes bytes, while it does.
     pub(super) typing: Option<Column>,
     /// Where and on what the last click was, to know a double click.
@@ -373,6 +375,7 @@ impl App {
             secrecy: Secrecy::Hide,
             saving: None,
             occupied: None,
+            input_files: Default::default(),
             typing: None,
             last_click: None,
         }

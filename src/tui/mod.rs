@@ -61,6 +61,7 @@ pub use pasted_search::{PastedHit, PastedSearch};
 pub use saving::{Existing, Saving};
 pub use search::{Hit, Pattern};
 pub use tally::Counted;
+pub(crate) use terminal::run_protecting;
 pub use terminal::{Colours, Ended, Setup, run};
 pub use theme::Theme;
 pub use view::draw;

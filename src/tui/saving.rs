@@ -90,7 +90,10 @@ impl App {
             .message
             .as_ref()
             .ok_or_else(|| vec!["no message is open".to_owned()])?;
-        let saving = Saving::new(message, &at_home(name)).map_err(|why| vec![why.to_owned()])?;
+        let path = at_home(name);
+        let allowed = self.input_files.check_output(Path::new(&path));
+        allowed.map_err(|error| vec![error.to_string()])?;
+        let saving = Saving::new(message, &path).map_err(|why| vec![why.to_owned()])?;
         Ok(self.save(saving))
     }
 

@@ -34,6 +34,7 @@ use super::{
     osc52::{self, Between},
     worker::Worker,
 };
+use crate::capture::InputFiles;
 
 /// How long to wait for a key before looking at the index again.
 const TICK: Duration = Duration::from_millis(100);
@@ -100,6 +101,15 @@ pub struct Setup {
 /// Shows `exchanges` until the user quits. The terminal is as before afterwards, whatever ends it:
 /// a key, an error, a panic, one of `SIGNALS`.
 pub fn run(exchanges: &dyn Exchanges, setup: &Setup) -> io::Result<Ended> {
+    run_protecting(exchanges, setup, InputFiles::default())
+}
+
+/// Like [`run`], and refuses to save over `input_files`.
+pub(crate) fn run_protecting(
+    exchanges: &dyn Exchanges,
+    setup: &Setup,
+    input_files: InputFiles,
+) -> io::Result<Ended> {
     let signal = Arc::new(AtomicUsize::new(0));
     for number in SIGNALS {
         let value = usize::try_from(number).unwrap_or_default();
@@ -110,7 +120,7 @@ pub fn run(exchanges: &dyn Exchanges, setup: &Setup) -> io::Result<Ended> {
     leave_without_a_terminal(Arc::clone(&signal), Arc::clone(&done));
     let ended = thread::scope(|scope| {
         let worker = Worker::start(scope, exchanges);
-        let ended = browse(exchanges, &worker, setup, &mut screen, &signal);
+        let ended = browse(exchanges, &worker, setup, input_files, &mut screen, &signal);
         if let Ok(Ended::Quit) = ended {
             drop(screen);
         } else {
@@ -159,10 +169,12 @@ fn browse(
     exchanges: &dyn Exchanges,
     worker: &Worker,
     setup: &Setup,
+    input_files: InputFiles,
     screen: &mut Screen,
     signal: &AtomicUsize,
 ) -> io::Result<Ended> {
     let mut app = begun(exchanges, worker, setup, screen.terminal.size()?);
+    app.input_files = input_files;
     let carry = |app: &mut App, msg| follow(app, worker, setup, msg);
     let mut seen = None;
     let mut changed = true;

@@ -492,10 +492,9 @@ fn a_bound_is_said_and_can_be_lifted() {
 fn an_output_is_complete_or_not_there() {
     let (folder, path) = in_folder("topics.pcap");
     fs::copy(TOPICS, &path).unwrap();
-    // A capture may be replaced by a part of itself.
-    export(&[&path, "7", "--output", &path], "");
+    export(&[TOPICS, "7", "--output", &path], "");
     assert_eq!(listed(&path).len(), 1);
-    let run = kafscope(&["export", &path, "9", "--output", &path], "");
+    let run = kafscope(&["export", TOPICS, "99", "--output", &path], "");
     assert_eq!(run.status, 1, "{}", run.stderr);
     assert_eq!(listed(&path).len(), 1);
     let names: Vec<_> = fs::read_dir(folder.path()).unwrap().collect();

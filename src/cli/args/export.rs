@@ -86,11 +86,15 @@ pub(in crate::cli) struct ExportArgs {
     #[arg(long)]
     pub wide: bool,
 
-    /// Write passwords, tokens and proofs of SASL, which are hidden otherwise, and into a capture the
-    /// secrets of TLS that decrypt it, from the input or the key log, which makes it pcapng. Packets are
-    /// written as they are in any case
+    /// Do not mask passwords and tokens. For pcap, whose packets are never masked without --redact,
+    /// embed the TLS keys (the output is then pcapng)
     #[arg(long)]
     pub show_secrets: bool,
+
+    /// Overwrite record keys, values and header values, secrets and anything that could not be
+    /// decoded. Names, addresses, timing, offsets and errors remain
+    #[arg(long, conflicts_with = "show_secrets")]
+    pub redact: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]

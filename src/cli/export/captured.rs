@@ -7,7 +7,7 @@ use anyhow::Context;
 use super::{
     counted::{Counted, Counter},
     document::{Document, Row},
-    left_out_remark, packets, parquet, shared_name,
+    left_out_remark, packets, parquet, print_redaction, shared_name,
     target::Target,
 };
 use crate::{
@@ -21,6 +21,7 @@ use crate::{
         spread::spread,
     },
     query::{Column, ColumnCells, ColumnCsv, ColumnLine, ParquetColumns, columns},
+    redact::Report,
     render::{
         ExchangeJson, Fact, Head, JsonLine, Sheet, exchange_facts, exchange_title, message_facts,
         provenance, write_json,
@@ -53,7 +54,7 @@ pub(super) fn run(
     };
     // Names that come late in a capture are for what comes early, and an excerpt is looked for in
     // all of it: so it is read whole.
-    let session = capture::index(inputs, &args.port, &args.keylog, output)?;
+    let mut session = capture::index(inputs, &args.port, &args.keylog, output)?;
     let len = session.index().len();
     let nothing = |output: &mut Output| {
         // A file with all columns and no rows is what programs expect that read many of them.
@@ -86,6 +87,12 @@ pub(super) fn run(
         }
         return nothing(output);
     }
+    // The filter has seen the original data; no output does.
+    let mut report = None;
+    if args.redact && format != Format::Pcap {
+        report = Some(redaction_report(args, &session, &numbers));
+        session.enable_redaction();
+    }
     let chosen = Chosen {
         args,
         session: &session,
@@ -103,7 +110,22 @@ pub(super) fn run(
             None => chosen.json(args.target(output)?)?,
         },
     }
+    if let Some(report) = report {
+        print_redaction(&report, output);
+    }
     Ok(outcome)
+}
+
+/// What redaction removes from the exchanges with these numbers.
+fn redaction_report(args: &ExportArgs, session: &Session, numbers: &[usize]) -> Report {
+    let index = session.index();
+    let mut report = Report::default();
+    for exchange in numbers.iter().filter_map(|&n| index.exchange(n)) {
+        for &direction in args.directions() {
+            session.redacted_message(&exchange, direction, &mut report);
+        }
+    }
+    report
 }
 
 impl ExportArgs {
@@ -176,7 +198,8 @@ impl Chosen<'_> {
     fn message_line(&self, opened: &Opened, lines: &mut Vec<u8>) -> anyhow::Result<()> {
         let head = head(opened);
         let line = JsonLine {
-            comments: provenance::comments_json(self.session, &opened.gathered),
+            comments: provenance::comments_json(self.session, &opened.gathered)
+                .filter(|_| !self.args.redact),
             shows_tree: self.args.tree,
             ..JsonLine::new(&opened.tree, &head)
         };
@@ -253,7 +276,13 @@ impl Chosen<'_> {
                 format!("{} of {}", self.numbers.len(), index.len()),
             ),
         ];
-        let filter = self.args.filter.filter.as_ref();
+        // A filter may quote a record key or value.
+        let filter = self
+            .args
+            .filter
+            .filter
+            .as_ref()
+            .filter(|_| !self.args.redact);
         facts.extend(filter.map(|filter| Fact::new("Filter", filter)));
         facts.extend(self.args.sort.as_ref().map(|sort| Fact::new("Order", sort)));
         facts

@@ -11,7 +11,7 @@ mod parquet;
 mod pasted;
 mod target;
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use anyhow::anyhow;
 
@@ -22,12 +22,21 @@ use super::{
     numbers::{self, Numbers},
     output::Output,
 };
-use crate::render::Cut;
+use crate::{redact::Report, render::Cut};
 use target::Target;
 
-pub(super) fn run(args: &ExportArgs, output: &mut Output) -> anyhow::Result<Outcome> {
-    let format = args.format()?;
+pub(super) fn run(
+    args: &ExportArgs,
+    schemas: Option<&Path>,
+    output: &mut Output,
+) -> anyhow::Result<Outcome> {
     let (inputs, ranges) = numbers::split(&args.inputs_and_numbers, Numbers::Optional)?;
+    let input_files = args.keylog.input_files(&inputs, schemas);
+    match &args.output {
+        Some(path) => input_files.check_output(path)?,
+        None => input_files.check_stdout()?,
+    }
+    let format = args.format()?;
     let binary = match format {
         Format::Pcap => Some("a capture"),
         Format::Parquet => Some("Parquet"),
@@ -105,6 +114,15 @@ impl ExportArgs {
             |most| most.0,
         )
     }
+}
+
+/// Prints what `--redact` removed and what it left.
+fn print_redaction(report: &Report, output: &mut Output) {
+    output.complain(&format!("redaction removed {report}"));
+    output.complain(
+        "what remains: IP addresses and ports; host, topic, group and user names; client and \
+         transactional ids; header keys; non-secret configs; errors; sizes, offsets and timestamps",
+    );
 }
 
 /// What is said where not all messages are written out.

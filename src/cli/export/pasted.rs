@@ -7,17 +7,18 @@ use anyhow::anyhow;
 use super::{
     counted::{Counted, Counter},
     document::Document,
-    shared_name,
+    print_redaction, shared_name,
 };
 use crate::{
     cli::{
         Outcome,
         args::{DecodeArgs, ExportArgs, Format},
-        decode::{self, Read},
+        decode::{self, Read, Take},
         output::{self, Output},
     },
     hextext::Place,
-    render::{Cut, Fact, JsonLine, Sheet, Wording, write_json},
+    redact::{Identification, Report, redact, redact_header},
+    render::{Cut, Fact, Head, JsonLine, Sheet, Wording, write_json},
     tree::Tree,
 };
 
@@ -53,9 +54,51 @@ pub(super) fn run(
     }
 }
 
+/// Passes each message of the input to `take`, redacted if `--redact` is given.
+fn each_message(
+    args: &ExportArgs,
+    decode: &DecodeArgs,
+    output: &mut Output,
+    take: &mut Take<'_>,
+) -> anyhow::Result<Outcome> {
+    if !args.redact {
+        return decode::each(decode, output, take);
+    }
+    let mut report = Report::default();
+    let outcome = decode::each(decode, output, &mut |read, output| {
+        let identification = if read.is_guess {
+            output.remark(
+                "the message type is a guess, so the whole body is redacted; confirm it with \
+                 --as, or --response --api --version",
+            );
+            Identification::Ambiguous
+        } else {
+            Identification::Certain
+        };
+        let tree = &redact(read.tree, identification, &mut report);
+        let Head::Message(decoded) = read.head else {
+            return take(&Read { tree, ..*read }, output);
+        };
+        let decoded = redact_header(decoded, tree);
+        let head = &decoded
+            .as_ref()
+            .map_or(Head::Content("redacted bytes"), Head::Message);
+        take(
+            &Read {
+                tree,
+                head,
+                ..*read
+            },
+            output,
+        )
+    })?;
+    print_redaction(&report, output);
+    Ok(outcome)
+}
+
 fn json(args: &ExportArgs, decode: &DecodeArgs, output: &mut Output) -> anyhow::Result<Outcome> {
     let mut lines = Vec::new();
-    let outcome = decode::each(decode, output, &mut |read, _| {
+    let outcome = each_message(args, decode, output, &mut |read, _| {
         write_json(
             &mut lines,
             &JsonLine {
@@ -117,7 +160,7 @@ fn write(
     let most = args.most(format);
     let mut messages: Vec<Waiting> = Vec::new();
     let mut n_messages = 0_usize;
-    let outcome = decode::each(decode, output, &mut |read, _| {
+    let outcome = each_message(args, decode, output, &mut |read, _| {
         n_messages += 1;
         if n_messages <= most {
             messages.push(Waiting::new(read, args));

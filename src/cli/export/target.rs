@@ -1,7 +1,6 @@
 //! Where an export goes: standard output, or a file that is there when it is complete.
 //!
-//! A file is written beside its place and put there at the end. So nobody finds half of one, and an
-//! input may be named as its own output: what is read stays what it was.
+//! A file is written under a temporary name and renamed, so a failed export leaves no partial file.
 
 use std::{
     fs::File,
