@@ -20,7 +20,6 @@ use super::{
 use crate::{
     render::{Palette, escape_str},
     schema::Catalogue,
-    session::Digest,
     tui::{
         self, Bare, Bookmarks, Colours, Config, Ended, Exchanges, Live, Memory, Setup, View,
         messages_in,
@@ -82,7 +81,7 @@ fn of_captures(args: &Args, output: &Output) -> anyhow::Result<Outcome> {
         &args.keylog,
         Until::follows(args.follow),
     )?;
-    let mut digest = Digest::new(Catalogue::current());
+    let mut digest = session.digest();
     let live = Live::new(&session, Catalogue::current());
     let ended = thread::scope(|scope| {
         scope.spawn(|| {

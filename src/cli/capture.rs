@@ -18,8 +18,10 @@ use super::{live, output::Output};
 use crate::{
     capture::InputFiles,
     query::Filter,
-    schema::Catalogue,
-    session::{Capture, Digest, Exchange, Finder, Index, KeyLogFile, Note, Options, Session},
+    session::{
+        Capture, Exchange, Finder, Index, KeyLogFile, Note, Options, Session, read_topic_ids,
+        unresolved_note,
+    },
 };
 
 /// Whoever waits for less than this needs no bar.
@@ -49,13 +51,18 @@ impl Until {
     }
 }
 
-/// What TLS connections are decrypted with.
+/// Files that supply what a capture lacks: TLS secrets and topic names.
 #[derive(Clone, Debug, Default, clap::Args)]
 pub(super) struct KeylogArg {
     /// Decrypt TLS with the secrets of a key log, as SSLKEYLOGFILE makes libraries write it; those
     /// that a pcapng file carries are used anyway
     #[arg(long, value_name = "FILE")]
     pub keylog: Option<PathBuf>,
+
+    /// Resolve topic ids with the saved output of kafka-topics.sh --describe, or with a broker's log
+    /// directory; may be given several times
+    #[arg(long = "topic-ids", id = "topic-ids", value_name = "FILE-or-DIR")]
+    pub topic_ids: Vec<PathBuf>,
 }
 
 impl KeylogArg {
@@ -92,12 +99,13 @@ pub(super) fn open(
         keylog: keylog.open()?,
         ..Options::default()
     };
+    let cluster = read_topic_ids(&keylog.topic_ids).context("--topic-ids")?;
     let finder = Finder::new(paths);
     let capture = match until {
         Until::End => Capture::open(finder.find()?)?,
         Until::Interrupt => Capture::follow(finder)?,
     };
-    Ok(Session::new(capture, options))
+    Ok(Session::new(capture, options).knowing(cluster))
 }
 
 /// Opens `paths` and indexes all of them; what is wrong with the capture is said on standard error.
@@ -167,14 +175,15 @@ fn run_small(session: &Session) -> bool {
     is_small
 }
 
-/// Indexes until these exchanges are there with their responses.
+/// Indexes until these exchanges are there with their responses and topic names.
 fn run_up_to(session: &Session, numbers: &[RangeInclusive<usize>]) {
     let bounds = || numbers.iter().map(|range| (*range.start(), *range.end()));
     let wanted = || {
         let mut missing: Vec<(usize, usize)> = bounds().collect();
         move |index: &Index| {
+            let is_final = |exchange| !awaits_name(session, index, &exchange);
             missing.retain_mut(|(from, to)| {
-                while *from <= *to && complete(index, *from).is_some() {
+                while *from <= *to && complete(index, *from).is_some_and(is_final) {
                     *from += 1;
                 }
                 *from <= *to
@@ -198,8 +207,12 @@ pub(super) fn run_up_to_limit(session: &Session, filter: Option<&Filter>, limit:
                 let Some(exchange) = complete(index, n) else {
                     return false;
                 };
-                n += 1;
                 let is_taken = filter.is_none_or(|filter| filter.takes(session, index, &exchange));
+                let needs_name = is_taken || filter.is_some_and(Filter::depends_on_names);
+                if needs_name && awaits_name(session, index, &exchange) {
+                    return false;
+                }
+                n += 1;
                 n_taken += usize::from(is_taken);
             }
             true
@@ -210,6 +223,11 @@ pub(super) fn run_up_to_limit(session: &Session, filter: Option<&Filter>, limit:
 /// Exchange `n`, if nothing more will be known of it.
 fn complete(index: &Index, n: usize) -> Option<Exchange> {
     index.exchange(n).filter(Exchange::is_complete)
+}
+
+/// Whether to read on for the name of one of the exchange's topics. A pipe may never end.
+fn awaits_name(session: &Session, index: &Index, exchange: &Exchange) -> bool {
+    index.has_unresolved_topic(exchange) && !session.capture().is_live()
 }
 
 /// Indexes until what is wanted is there, and it is certain that the numbers of exchanges stay as
@@ -259,7 +277,7 @@ impl End {
 
 /// Indexes all of `session` on a thread of its own, and does `meanwhile` beside it.
 pub(super) fn run<T>(session: &Session, meanwhile: impl FnOnce(&End) -> T) -> T {
-    let mut digest = Digest::new(Catalogue::current());
+    let mut digest = session.digest();
     let (sender, receiver) = mpsc::channel();
     thread::scope(|scope| {
         scope.spawn(move || {
@@ -281,7 +299,7 @@ pub(super) fn run_to_end(session: &Session) {
                 bar.tick();
             }
         });
-        session.run(&mut Digest::new(Catalogue::current()));
+        session.run(&mut session.digest());
         drop(sender);
     });
 }
@@ -345,6 +363,17 @@ pub(super) fn notes(session: &Session, output: &mut Output) {
     let more = lines.len().saturating_sub(NOTES) + index.n_more_notes();
     if more > 0 {
         output.remark(&format!("{more} more notes on the capture"));
+    }
+    // Reading a file stops early only when the output has all its names.
+    if !session.was_left() || session.capture().is_live() {
+        note_unresolved(&index, output);
+    }
+}
+
+/// Says how many topic ids have no name, if any.
+pub(super) fn note_unresolved(index: &Index, output: &mut Output) {
+    if let Some(note) = unresolved_note(index) {
+        output.remark(&note);
     }
 }
 

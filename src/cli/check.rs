@@ -2,9 +2,10 @@
 
 use std::path::Path;
 
-use super::{Outcome, args::CheckArgs, capture, output::Output, segment};
+use super::{Outcome, args::CheckArgs, capture, filter::warn_unresolved, output::Output, segment};
 use crate::{
     check::{Extent, Finding, Options, check, check_segment},
+    query::Filter,
     render::{finding_json, findings_summary, findings_text},
     session::{Exchange, Plain},
 };
@@ -18,6 +19,10 @@ pub(super) fn run(args: &CheckArgs, output: &mut Output) -> anyhow::Result<Outco
     }
     let filter = args.filter.parse(output)?;
     let session = capture::index_quietly(&args.inputs, &args.port, &args.keylog)?;
+    if filter.as_ref().is_some_and(Filter::uses_topics) {
+        capture::note_unresolved(&session.index(), output);
+        warn_unresolved(filter.as_ref(), &session, output);
+    }
     let index = session.index();
     let extent = extent(args);
     let options = Options {

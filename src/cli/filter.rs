@@ -3,7 +3,10 @@
 use anyhow::Context;
 
 use super::output::Output;
-use crate::query::{Filter, Selection, Sort};
+use crate::{
+    query::{Filter, Selection, Sort},
+    session::Session,
+};
 
 /// Which exchanges of a capture are looked at.
 #[derive(Debug, Default, clap::Args)]
@@ -28,6 +31,26 @@ impl FilterArg {
         }
         Ok(filter)
     }
+}
+
+/// Warns that a filter on `topics` cannot match some exchanges by name.
+pub(super) fn warn_unresolved(filter: Option<&Filter>, session: &Session, output: &mut Output) {
+    let index = session.index();
+    if !filter.is_some_and(Filter::uses_topics)
+        || session.was_left()
+        || index.unresolved_topic_ids().len() == 0
+    {
+        return;
+    }
+    let affected = index
+        .exchanges()
+        .filter(|exchange| index.has_unresolved_topic(exchange));
+    output.remark(&format!(
+        "--filter: a topic name does not match the unresolved ids in {} of {} exchanges; filter by \
+         the id or pass --topic-ids",
+        affected.count(),
+        index.len()
+    ));
 }
 
 /// Which exchanges a command prints, and in which order.

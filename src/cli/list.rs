@@ -9,14 +9,14 @@ use super::{
     Outcome,
     args::ListArgs,
     capture::{self, Until},
-    filter::selection,
+    filter::{selection, warn_unresolved},
     live,
     output::Output,
     segment,
     spread::spread,
 };
 use crate::{
-    query::{ColumnLine, ColumnTable, Selection, columns},
+    query::{ColumnLine, ColumnTable, Filter, Selection, columns},
     render::{ExchangeJson, ExchangeTable, date},
     session::{Exchange, Index, Session},
 };
@@ -56,6 +56,7 @@ pub(super) fn run(args: &ListArgs, output: &mut Output) -> anyhow::Result<Outcom
         lines.all(&session, output)?;
     }
     lines.tell_left_out(output);
+    warn_unresolved(selection.filter.as_ref(), &session, output);
     let index = session.index();
     if index.is_empty() {
         output.remark(&session.absence());
@@ -213,6 +214,14 @@ impl<'a> Lines<'a> {
                 names.join(", ")
             ));
         }
+    }
+
+    /// Whether the filter looks at `topics`.
+    pub(super) fn filters_topics(&self) -> bool {
+        self.selection
+            .filter
+            .as_ref()
+            .is_some_and(Filter::uses_topics)
     }
 
     /// Whether there are as many lines as are wanted.

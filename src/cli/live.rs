@@ -24,7 +24,7 @@ use super::{
     list::Lines,
     output::Output,
 };
-use crate::session::{Exchange, Session};
+use crate::session::{Exchange, Session, unresolved_note};
 
 /// How long a row waits for its response. Long polls of consumers take half a second unless they
 /// are told otherwise.
@@ -53,6 +53,8 @@ pub(super) fn rows(
     let mut seen = Seen::default();
     let mut overdue = Overdue::default();
     let mut printed = 0;
+    // A topic filter may print nothing for hours, so the reason cannot wait for the end.
+    let mut owes_warning = lines.filters_topics();
     let mut since: Option<Instant> = None;
     loop {
         let ended = end.within(STEP);
@@ -66,6 +68,11 @@ pub(super) fn rows(
         if ended || result.is_err() || lines.is_full() {
             session.stop();
             return result;
+        }
+        let warning = owes_warning.then(|| unresolved_note(&session.index()));
+        if let Some(warning) = warning.flatten() {
+            output.remark(&warning);
+            owes_warning = false;
         }
         seen.forget(printed);
         if interrupted.load(Ordering::Relaxed)

@@ -8,6 +8,7 @@ use super::{
     Outcome,
     args::ShowArgs,
     capture,
+    filter::warn_unresolved,
     numbers::{self, ALL, Numbers},
     output::Output,
     screen, segment,
@@ -52,6 +53,7 @@ pub(super) fn run(args: &ShowArgs, output: &mut Output) -> anyhow::Result<Outcom
             }
         }
     }
+    warn_unresolved(filter.as_ref(), &session, output);
     if n_shown == 0 && filter.is_some() && outcome == Outcome::Fine {
         output.remark(&format!("the filter takes none of {len} exchanges"));
         outcome = Outcome::Nothing;

@@ -7,6 +7,7 @@ use super::{
     Outcome,
     args::{StatsArgs, StatsBy, StatsSort},
     capture,
+    filter::warn_unresolved,
     output::Output,
     screen, segment,
 };
@@ -52,6 +53,7 @@ pub(super) fn run(args: &StatsArgs, output: &mut Output) -> anyhow::Result<Outco
     let by = sections(args.by.as_deref().unwrap_or(&TABLES))?;
     let filter = args.filter.parse(output)?;
     let session = capture::index(&args.inputs, &args.port, &args.keylog, output)?;
+    warn_unresolved(filter.as_ref(), &session, output);
     let index = session.index();
     if index.is_empty() {
         output.remark(&session.absence());

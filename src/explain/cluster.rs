@@ -44,8 +44,26 @@ pub enum Fact<'a> {
 }
 
 impl Cluster {
+    /// The KRaft metadata log, whose records name topics and nodes.
+    pub(crate) const METADATA_LOG: &str = "__cluster_metadata";
+
+    /// Its id, which is the same in all clusters.
+    pub(crate) const METADATA_LOG_ID: Uuid = Uuid::from_u128(1);
+
+    /// How many topic names are kept.
+    pub(crate) const MAX_TOPICS: usize = limits::TOPICS;
+
+    /// Whether `name` has the length and characters that brokers allow.
+    pub(crate) fn is_topic_name(name: &str) -> bool {
+        let is_legal = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
+        (1..=limits::TOPIC_NAME).contains(&name.len()) && name.bytes().all(is_legal)
+    }
+
     /// The name of a topic.
     pub fn topic(&self, id: Uuid) -> Option<&str> {
+        if id == Cluster::METADATA_LOG_ID {
+            return Some(Cluster::METADATA_LOG);
+        }
         self.topics.get(&id).map(AsRef::as_ref)
     }
 

@@ -1,24 +1,11 @@
 //! Uuids as Kafka's tools and logs print them: URL-safe base64 without padding, 22 characters.
 
+use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use uuid::Uuid;
-
-const ALPHABET: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
 /// The base64 form of `uuid`.
 pub fn base64(uuid: Uuid) -> String {
-    let bits = uuid.as_u128();
-    // 22 characters of six bits are 132 bits: the last four are zero.
-    (0..22)
-        .map(|idx| {
-            let six = if idx < 21 {
-                bits >> (122 - 6 * idx)
-            } else {
-                bits << 4
-            };
-            let at = (six & 63) as usize;
-            char::from(ALPHABET.get(at).copied().unwrap_or(b'A'))
-        })
-        .collect()
+    URL_SAFE_NO_PAD.encode(uuid)
 }
 
 #[cfg(test)]

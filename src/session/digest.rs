@@ -1,6 +1,7 @@
 //! What `list` shows of a message's content, found while its bytes are at hand for indexing.
 
 mod bodies;
+mod log_names;
 
 use std::{
     collections::{HashMap, hash_map::Entry},
@@ -13,8 +14,8 @@ use uuid::Uuid;
 use super::{Facts, RequestHead, Summariser};
 use crate::{
     decode::{
-        Framing, are_refused, count_records, count_records_in_pieces, metadata_log, only_response,
-        request, response,
+        Framing, are_refused, count_records, count_records_in_pieces, only_response, request,
+        response,
     },
     event::{Descend, Node, Problem, Role, Severity, Shape, Sink, Value},
     explain::{Cluster, Fact, Listener},
@@ -22,10 +23,11 @@ use crate::{
     wire::{BufferId, Pieces, Span},
 };
 use bodies::{BEFORE_REST, Bodies, is_size_of, is_whole};
+pub(super) use log_names::metadata_log_facts;
 
 /// Finds topics, error codes, names and problems by decoding each message once into a sink that
 /// keeps nothing else. Messages that name a topic by its id are listed under the name, once any
-/// message of the capture had both (KIP-516).
+/// message of the capture had both (KIP-516), and under the id in base64 until then.
 #[derive(Debug)]
 pub struct Digest {
     catalogue: &'static Catalogue,
@@ -57,6 +59,14 @@ impl Digest {
             listener: Listener::default(),
             orphans: HashMap::new(),
             orphans_left: ORPHANS,
+        }
+    }
+
+    /// A digest that starts with the names in `cluster`.
+    pub(super) fn knowing(catalogue: &'static Catalogue, cluster: Cluster) -> Digest {
+        Digest {
+            cluster,
+            ..Digest::new(catalogue)
         }
     }
 
@@ -245,12 +255,6 @@ fn framing(frame: &[u8]) -> Framing<'static> {
     }
 }
 
-/// The topic whose records name topics and place nodes.
-const METADATA_LOG: &str = "__cluster_metadata";
-
-/// Its id, which is the same in all clusters.
-const METADATA_LOG_ID: Uuid = Uuid::from_u128(1);
-
 /// Keeps `fact`, unless an earlier message had it. Behind what is no longer what the message claims
 /// to be, anything could be named.
 fn note(fact: Option<Fact<'_>>, cluster: &Cluster, facts: &mut Facts) {
@@ -339,13 +343,7 @@ impl Surveyor for Survey<'_> {
         facts.problems += u32::from(are_refused(self.plan, bytes));
         self.picker.listener.boundary();
         if self.picker.is_metadata_log {
-            let mut sink = LogNames {
-                facts: self.picker.facts,
-                cluster: self.picker.cluster,
-                listener: self.picker.listener,
-            };
-            sink.listener.clear();
-            metadata_log(bytes, &mut sink);
+            log_names::read(bytes, self.picker.cluster, self.picker.facts);
         }
     }
 }
@@ -364,7 +362,7 @@ impl Picker<'_> {
     /// Takes a name beside which no id stands; `None` if it is no UTF-8.
     #[inline(always)]
     fn list_topic(&mut self, name: &[u8]) -> Option<()> {
-        self.is_metadata_log = name == METADATA_LOG.as_bytes();
+        self.is_metadata_log = name == Cluster::METADATA_LOG.as_bytes();
         self.facts.topic(name)
     }
 
@@ -372,13 +370,12 @@ impl Picker<'_> {
         if id.is_nil() {
             return;
         }
-        self.is_metadata_log = id == METADATA_LOG_ID;
+        self.is_metadata_log = id == Cluster::METADATA_LOG_ID;
         match self.listener.topic_id(id) {
-            None => {
-                if let Some(name) = self.cluster.topic(id) {
-                    self.facts.topic(name.as_bytes());
-                }
-            }
+            None => match self.cluster.topic(id) {
+                Some(name) => _ = self.facts.topic(name.as_bytes()),
+                None => self.facts.unnamed_topic(id),
+            },
             fact => note(fact, self.cluster, self.facts),
         }
     }
@@ -447,34 +444,6 @@ impl Sink for Picker<'_> {
             self.facts.problems += 1;
         }
     }
-}
-
-/// Listens to records of `__cluster_metadata`, which are about others than the message around them.
-struct LogNames<'d> {
-    facts: &'d mut Facts,
-    cluster: &'d Cluster,
-    listener: &'d mut Listener,
-}
-
-impl Sink for LogNames<'_> {
-    fn enter(&mut self, _: &Node, _: BufferId, _: usize) -> Descend {
-        self.listener.boundary();
-        Descend::Into
-    }
-
-    fn value(&mut self, node: &Node, value: Value<'_>, _: Span) {
-        note(
-            self.listener.value(node.role, value),
-            self.cluster,
-            self.facts,
-        );
-    }
-
-    fn leave(&mut self, _: usize) {
-        self.listener.boundary();
-    }
-
-    fn problem(&mut self, _: Problem) {}
 }
 
 fn starts_upper(name: &str) -> bool {

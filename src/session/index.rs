@@ -1,10 +1,6 @@
 //! The exchanges of a capture, 48 bytes a message and 16 more if it lies in several packets.
 
-use std::{
-    collections::{HashMap, HashSet},
-    net::SocketAddr,
-    sync::Arc,
-};
+use std::{collections::HashMap, net::SocketAddr, sync::Arc};
 
 use bytemuck::{Pod, Zeroable};
 
@@ -16,12 +12,13 @@ use crate::wire::prefetch_later;
 use super::exchange::{Connection, Exchange, Kind, Message, Status};
 use super::extent::Extent;
 use super::looking::{Answer, Answers};
-use super::names::{Interner, ListId, NameId};
+use super::names::{ListId, NameId};
 use super::note::Note;
 use super::opening::ProxyHeader;
 use super::packed::{Packed, Tails};
 use super::table::Table;
 use super::throttle::Throttles;
+use super::topic_sets::TopicSets;
 
 /// An exchange as it is kept.
 #[derive(Clone, Copy, Debug, Default, Pod, Zeroable)]
@@ -136,11 +133,9 @@ pub struct Index {
     /// The randoms of their hellos, by which a key log knows the sessions.
     client_randoms: HashMap<u32, [u8; 32]>,
     names: Vec<Arc<str>>,
-    topics: Interner<[NameId]>,
+    topics: TopicSets,
     /// The numbers that sets of topics have here, by those that answers give them.
     sets: Vec<u32>,
-    /// What two sets are together.
-    unions: HashMap<(u32, u32), u32>,
     errors: Vec<Arc<[i16]>>,
     pub(super) throttles: Throttles,
     notes: Vec<Note>,
@@ -198,7 +193,7 @@ impl Index {
             answered: !has(Flags::UNANSWERED),
             is_looked_into: !row.flags.is_asking(),
             status: status(row, connection),
-            topics: ListId(row.topics),
+            topics: ListId(self.topics.current(row.topics)),
             topics_cut: has(Flags::TOPICS_CUT),
             errors: ListId(row.errors),
             records: row.records,
@@ -273,11 +268,26 @@ impl Index {
         self.names.iter().map(AsRef::as_ref)
     }
 
-    /// The topics of an exchange.
+    /// The topics of an exchange: names, or ids in base64 where the name is unknown.
     pub fn topics(&self, exchange: &Exchange) -> impl Iterator<Item = &str> {
-        let list = exchange.topics.0.checked_sub(1);
-        let ids = list.and_then(|list| self.topics.value(list));
-        ids.unwrap_or_default().iter().map(|&id| self.name(id))
+        let ids = self.topics.get(exchange.topics.0);
+        ids.iter().map(|&id| self.name(id))
+    }
+
+    /// Whether any topic of an exchange is listed by its id.
+    pub(crate) fn has_unresolved_topic(&self, exchange: &Exchange) -> bool {
+        let (ids, unresolved) = (self.topics.get(exchange.topics.0), self.topics.unresolved());
+        !unresolved.is_empty() && ids.iter().any(|id| unresolved.contains(id))
+    }
+
+    /// The topic ids without a name, in base64.
+    pub(crate) fn unresolved_topic_ids(&self) -> impl ExactSizeIterator<Item = &str> {
+        self.topics.unresolved().iter().map(|&id| self.name(id))
+    }
+
+    /// Changes whenever exchanges that were listed under a topic id get the name.
+    pub(crate) fn topics_revision(&self) -> usize {
+        self.topics.n_resolved()
     }
 
     /// The error codes of an exchange, zero left out.
@@ -399,8 +409,10 @@ impl Index {
     pub(super) fn apply(&mut self, answers: Answers) {
         self.names.extend(answers.names);
         self.errors.extend(answers.errors);
+        self.topics.add_placeholders(&answers.placeholders);
+        self.topics.resolve(&answers.resolved);
         for set in answers.topics {
-            self.sets.push(self.topics.number(&set[..]) + 1);
+            self.sets.push(self.topics.add(&set));
         }
         for answer in &answers.answers {
             self.apply_one(answer);
@@ -433,31 +445,8 @@ impl Index {
             (_, None) => {}
             (0, Some(set)) => row.topics = set,
             (before, Some(set)) if before == set => {}
-            (before, Some(set)) => {
-                let union = self.union(before, set);
-                if let Some(row) = self.rows.get_mut(answer.row as usize) {
-                    row.topics = union;
-                }
-            }
+            (before, Some(set)) => row.topics = self.topics.union(before, set),
         }
-    }
-
-    /// The topics of the first set, then those of the second that it lacks.
-    fn union(&mut self, first: u32, second: u32) -> u32 {
-        if let Some(&known) = self.unions.get(&(first, second)) {
-            return known;
-        }
-        let of = |set: u32| {
-            let set = set.checked_sub(1);
-            set.and_then(|set| self.topics.value(set))
-                .unwrap_or_default()
-        };
-        let mut ids = of(first).to_vec();
-        let before: HashSet<NameId> = ids.iter().copied().collect();
-        ids.extend(of(second).iter().filter(|id| !before.contains(id)));
-        let union = self.topics.number(&ids[..]) + 1;
-        self.unions.insert((first, second), union);
-        union
     }
 }
 

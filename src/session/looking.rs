@@ -82,6 +82,10 @@ pub(super) struct Answers {
     pub(super) names: Vec<Arc<str>>,
     pub(super) topics: Vec<Arc<[NameId]>>,
     pub(super) errors: Vec<Arc<[i16]>>,
+    /// Names that are topic ids in base64.
+    pub(super) placeholders: Vec<NameId>,
+    /// Placeholders with the names that were found for them.
+    pub(super) resolved: Vec<(NameId, NameId)>,
 }
 
 /// So many messages are worth waking the other thread.
@@ -296,6 +300,7 @@ impl<'a> Looker<'a> {
                 }
             };
             learn(self.cluster, &self.facts);
+            self.facts.resolve_placeholders(&mut answers.resolved);
             prefetch_behind(&answers.answers);
             answers.answers.push(Answer {
                 row: task.row,
@@ -317,6 +322,7 @@ impl<'a> Looker<'a> {
         batch.n_bytes = 0;
         let names = self.facts.dictionary.names().iter();
         answers.names.extend(names.skip(n_names).cloned());
+        answers.placeholders = std::mem::take(&mut self.facts.dictionary.new_placeholders);
         answers.topics.extend(self.topics.since(topics));
         answers.errors.extend(self.errors.since(errors));
         answers

@@ -48,6 +48,8 @@ mod summary;
 mod table;
 mod talk;
 mod throttle;
+mod topic_ids;
+mod topic_sets;
 
 #[cfg(test)]
 mod tests;
@@ -70,6 +72,7 @@ pub(crate) use redaction::write_redacted_capture;
 pub use reread::{Reading, Reread, reread};
 pub use segment::{Batch, Ending, Segment};
 pub use summary::{Facts, NoSummary, Summariser};
+pub(crate) use topic_ids::{read_topic_ids, unresolved_note};
 
 pub use crate::capture::{BOOKMARKS, Capture, Error, Finder, Found, Input, Plain, Trouble};
 pub use crate::flow::{Counts, Endpoint, Lost};
@@ -176,6 +179,17 @@ impl Session {
             settled: AtomicBool::new(false),
             is_redacting: false,
         }
+    }
+
+    /// Starts with names from outside the capture; index with [`Session::digest`] to list them.
+    pub(crate) fn knowing(mut self, cluster: Cluster) -> Session {
+        self.cluster = Mutex::new(Arc::new(cluster));
+        self
+    }
+
+    /// A summariser that knows the names that this session does.
+    pub(crate) fn digest(&self) -> Digest {
+        Digest::knowing(self.options.catalogue, Cluster::clone(&self.cluster()))
     }
 
     /// Indexes the whole capture, to the end of a pipe. To be called once; from a thread of its
@@ -290,6 +304,11 @@ impl Session {
     pub fn leave(&self) {
         self.left.store(true, Ordering::Relaxed);
         self.stop();
+    }
+
+    /// Whether [`Session::leave`] was called, so that part of the capture may be unread.
+    pub(crate) fn was_left(&self) -> bool {
+        self.left.load(Ordering::Relaxed)
     }
 
     /// How far indexing has come.

@@ -5,8 +5,9 @@ use std::hash::Hash;
 use std::sync::Arc;
 
 use foldhash::fast::RandomState;
+use uuid::Uuid;
 
-use crate::wire::is_same_name;
+use crate::{explain::base64, wire::is_same_name};
 
 /// A client id or topic name of the index.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -36,6 +37,10 @@ impl ListId {
 pub(super) struct Dictionary {
     names: Vec<Arc<str>>,
     known: HashMap<Arc<[u8]>, NameId, RandomState>,
+    /// The entries that stand in for the names of these topic ids.
+    placeholders: HashMap<Uuid, NameId, RandomState>,
+    /// Those that the index has not been told of.
+    pub(super) new_placeholders: Vec<NameId>,
 }
 
 impl Dictionary {
@@ -61,6 +66,23 @@ impl Dictionary {
         self.known.insert(Arc::clone(&name).into(), id);
         self.names.push(name);
         Some(id)
+    }
+
+    /// The entry for a topic whose name is unknown: its id in base64.
+    pub(super) fn placeholder(&mut self, topic: Uuid) -> Option<NameId> {
+        if let Some(&known) = self.placeholders.get(&topic) {
+            return Some(known);
+        }
+        let id = self.id(base64(topic).as_bytes(), NameId::default())?;
+        self.placeholders.insert(topic, id);
+        self.new_placeholders.push(id);
+        Some(id)
+    }
+
+    /// The placeholder of `topic`, if it has one, and the entry of `name` that replaces it.
+    pub(super) fn resolve(&mut self, topic: Uuid, name: &str) -> Option<(NameId, NameId)> {
+        let placeholder = *self.placeholders.get(&topic)?;
+        Some((placeholder, self.id(name.as_bytes(), placeholder)?))
     }
 
     /// All names, by their ids.

@@ -6,7 +6,11 @@ use uuid::Uuid;
 
 use super::names::{Dictionary, NameId};
 use crate::wire::Pieces;
-use crate::{explain::Fact, kafka::RequestHead, schema::Direction};
+use crate::{
+    explain::{Fact, base64},
+    kafka::RequestHead,
+    schema::Direction,
+};
 
 /// Looks into each message once, while its bytes are at hand.
 pub trait Summariser: Send {
@@ -89,6 +93,31 @@ impl Facts {
             return self.topic_too_many(name);
         }
         let id = self.dictionary.id(name, self.last_topic)?;
+        self.list(id);
+        Some(())
+    }
+
+    /// The message is about a topic of which only the id is known.
+    pub(super) fn unnamed_topic(&mut self, id: Uuid) {
+        if self.topics.len() >= MAX_TOPICS {
+            self.topic_too_many(base64(id).as_bytes());
+        } else if let Some(placeholder) = self.dictionary.placeholder(id) {
+            self.list(placeholder);
+        }
+    }
+
+    /// Appends each placeholder that this message gives a name to, with that name.
+    #[inline(always)]
+    pub(super) fn resolve_placeholders(&mut self, resolved: &mut Vec<(NameId, NameId)>) {
+        for name in &self.names {
+            if let Name::Topic(id, name) = name {
+                resolved.extend(self.dictionary.resolve(*id, name));
+            }
+        }
+    }
+
+    #[inline(always)]
+    fn list(&mut self, id: NameId) {
         self.last_topic = id;
         if self.is_topic.len() <= id.idx() {
             self.is_topic.resize(id.idx() + 1, false);
@@ -97,7 +126,6 @@ impl Facts {
             *is_topic = true;
             self.topics.push(id);
         }
-        Some(())
     }
 
     #[cold]

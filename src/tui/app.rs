@@ -230,6 +230,8 @@ pub struct App {
     pub(super) overlay_scroll: usize,
     pub(super) meanings: bool,
     pub(super) status: Status,
+    /// Topic ids that are listed in place of a name.
+    pub(super) n_unresolved: usize,
     /// An answer to the last key, until the next.
     pub(super) hint: Option<String>,
     /// The first of two keys.
@@ -332,6 +334,7 @@ impl App {
             overlay_scroll: 0,
             meanings: true,
             status: Status::default(),
+            n_unresolved: 0,
             hint: None,
             first_key: None,
             list: List::default(),

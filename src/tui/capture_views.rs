@@ -16,7 +16,7 @@ use crate::{
         Cut, Extent, Marks, Palette, Room, StatsLine, encrypted_text, escape_str, findings_summary,
         findings_text, group_text, stats_lines, transactions_text,
     },
-    session::{Error, Exchange, Index, Session},
+    session::{Error, Exchange, Index, Session, unresolved_note},
     stats::{By, Keep, Sort, encrypted, groups, stats, timeline_caveat, transactions},
 };
 
@@ -345,6 +345,7 @@ fn notes(session: &Session, index: &Index) -> Text {
     let left_out = left_out.iter().map(Error::as_left_out);
     let notes = index.notes().iter().map(ToString::to_string);
     let mut lines: Vec<TextLine> = left_out
+        .chain(unresolved_note(index))
         .chain(notes)
         .take(NOTES)
         .map(|note| TextLine::of(&escape_str(&note)))

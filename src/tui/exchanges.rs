@@ -184,6 +184,16 @@ pub trait Exchanges: Sync {
     /// What is known now.
     fn status(&self) -> Status;
 
+    /// How many topic ids are listed in place of a name.
+    fn n_unresolved_topic_ids(&self) -> usize {
+        0
+    }
+
+    /// Changes whenever exchanges that were listed under a topic id get the name.
+    fn topics_revision(&self) -> usize {
+        0
+    }
+
     /// The texts of exchange `idx`, from 0.
     fn row(&self, idx: usize) -> Option<Row>;
 

@@ -154,7 +154,9 @@ impl Exchanges for Live<'_> {
         let progress = self.session.progress();
         let index = self.session.index();
         let n_left_out = self.session.capture().left_out().len();
-        let n_notes = n_left_out + index.notes().len() + index.n_more_notes();
+        let has_unresolved = index.unresolved_topic_ids().len() > 0;
+        let n_notes =
+            usize::from(has_unresolved) + n_left_out + index.notes().len() + index.n_more_notes();
         let len = index.len();
         let revision = index.revision();
         drop(index);
@@ -175,6 +177,14 @@ impl Exchanges for Live<'_> {
                 .load(Ordering::Relaxed)
                 .then(|| "indexing has stopped by a fault of kafscope".to_owned()),
         }
+    }
+
+    fn n_unresolved_topic_ids(&self) -> usize {
+        self.session.index().unresolved_topic_ids().len()
+    }
+
+    fn topics_revision(&self) -> usize {
+        self.session.index().topics_revision()
     }
 
     fn row(&self, idx: usize) -> Option<Row> {

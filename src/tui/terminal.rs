@@ -177,17 +177,28 @@ fn browse(
     app.input_files = input_files;
     let carry = |app: &mut App, msg| follow(app, worker, setup, msg);
     let mut seen = None;
+    let mut topics_revision = 0;
     let mut changed = true;
     loop {
         let status = exchanges.status();
         if seen.as_ref() != Some(&status) {
             seen = Some(status.clone());
+            app.n_unresolved = exchanges.n_unresolved_topic_ids();
             carry(&mut app, Msg::Status(status));
             changed = true;
         }
+        let was_idle = !worker.is_busy();
         for answer in worker.answers() {
             carry(&mut app, answer);
             changed = true;
+        }
+        // New names invalidate a query's result. Once the worker is idle, no stale one can follow.
+        let revision = exchanges.topics_revision();
+        if was_idle
+            && mem::replace(&mut topics_revision, revision) != revision
+            && let Some(effect) = app.repeat_query()
+        {
+            worker.ask(effect);
         }
         if changed {
             let (first, wanted) = app.wanted_rows();

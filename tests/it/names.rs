@@ -1,5 +1,7 @@
 //! Names of topic ids and addresses of node ids, from wherever in a capture they were seen.
 
+mod topic_ids;
+
 use etherparse::PacketBuilder;
 use kafscope::{
     encode::{body, request_frame, response_frame, smallest},
@@ -233,8 +235,14 @@ fn records_of_the_metadata_log_name_topics_and_nodes() {
         .exchanges()
         .map(|exchange| index.topics(&exchange).collect())
         .collect();
-    // The log's own name is no news, and what its records name is no topic of the exchange.
-    assert_eq!(topics, [vec![], vec!["orders"]]);
+    // The log has a fixed id. Topics that its records name are not topics of the exchange.
+    assert_eq!(
+        topics,
+        [
+            vec!["__cluster_metadata"],
+            vec!["__cluster_metadata", "orders"]
+        ]
+    );
     drop(index);
     let tree = opened(&session, 2, Direction::Response);
     assert!(shown(&tree, "Responses[0].TopicId").ends_with(", orders)"));

@@ -4,9 +4,10 @@
 use clap::{ArgMatches, Command, FromArgMatches, parser::ValueSource};
 
 /// All of them, in the order in which they are named.
-const OPTIONS: [&str; 16] = [
+const OPTIONS: [&str; 17] = [
     "port",
     "keylog",
+    "topic-ids",
     "follow",
     "filter",
     "columns",

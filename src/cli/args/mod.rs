@@ -66,6 +66,8 @@ impl Args {
             Some("--port")
         } else if self.keylog.keylog.is_some() {
             Some("--keylog")
+        } else if !self.keylog.topic_ids.is_empty() {
+            Some("--topic-ids")
         } else {
             self.follow.then_some("--follow")
         }

@@ -42,7 +42,7 @@ fn topics_given_by_id_are_listed_by_name_once_both_were_seen() {
         facts.topics().map(str::to_owned).collect::<Vec<_>>()
     };
     let mut digest = Digest::new(catalogue);
-    assert!(topics(&mut digest).is_empty());
+    assert_eq!(topics(&mut digest), ["Dw4NDAsKCQgHBgUEAwIBAA"]);
     let mut facts = Facts::default();
     digest.response(3, 12, &response, &mut facts);
     let name = Fact::Topic {
@@ -146,7 +146,7 @@ fn the_short_way_finds_the_names_that_the_long_one_does() {
             let frame = crate::encode::example_frame(catalogue, plan).unwrap();
             let (short, long) = both(&mut digest, &frame, api, Direction::Response, version);
             // Only the short way looks into the records of the metadata log.
-            if long.records > 0 && long.topics().eq([METADATA_LOG]) {
+            if long.records > 0 && long.topics().eq([Cluster::METADATA_LOG]) {
                 continue;
             }
             n_names += long.names().len();

@@ -141,7 +141,7 @@ impl App {
         let mut doubt = None;
         if !query.filter.is_empty() {
             let filter = Filter::parse(&query.filter).map_err(wrong)?;
-            doubt = filter.doubts().first().map(ToString::to_string);
+            doubt = self.filter_warning(&filter);
         }
         if !query.sort.is_empty() {
             Sort::parse(&query.sort).map_err(wrong)?;
@@ -149,6 +149,33 @@ impl App {
         let effect = self.choose(query);
         self.hint = doubt.or_else(|| self.hint.take());
         Ok(effect)
+    }
+
+    /// Why a filter may match less than the user expects.
+    fn filter_warning(&self, filter: &Filter) -> Option<String> {
+        let unresolved = match self.n_unresolved {
+            n if n == 0 || !filter.uses_topics() => None,
+            1 => Some("1 topic id is unresolved and matches no name; see --topic-ids".to_owned()),
+            n => Some(format!(
+                "{n} topic ids are unresolved and match no name; see --topic-ids"
+            )),
+        };
+        filter
+            .doubts()
+            .first()
+            .map(ToString::to_string)
+            .or(unresolved)
+    }
+
+    /// Runs the query again if its result depends on topic names.
+    pub(in crate::tui) fn repeat_query(&mut self) -> Option<Effect> {
+        let query = self.list.query.clone();
+        let is_affected = !query.sort.is_empty()
+            || Filter::parse(&query.filter).is_ok_and(|filter| filter.depends_on_names());
+        is_affected.then(|| {
+            self.hint = None;
+            self.choose(query)
+        })
     }
 
     fn enter_search(&mut self, line: &str) -> Result<Effect, Vec<String>> {
@@ -300,7 +327,7 @@ impl App {
                 (self.shown, self.asked) = (None, None);
                 let none = "the filter takes none of the exchanges; F shows all";
                 let filter = Filter::parse(&query.filter).ok();
-                let doubt = filter.and_then(|filter| filter.doubts().first().cloned());
+                let doubt = filter.and_then(|filter| self.filter_warning(&filter));
                 self.hint = Some(match doubt {
                     Some(doubt) => format!("{none}; {doubt}"),
                     None => none.to_owned(),
