@@ -68,7 +68,7 @@ pub(super) struct KeylogArg {
 impl KeylogArg {
     /// Everything that a command reads, given its captures and `--schemas`.
     pub(super) fn input_files(&self, captures: &[PathBuf], schemas: Option<&Path>) -> InputFiles {
-        let auxiliary = self.keylog.iter().cloned();
+        let auxiliary = self.keylog.iter().chain(&self.topic_ids).cloned();
         InputFiles {
             captures: captures.to_vec(),
             auxiliary: auxiliary.chain(schemas.map(Path::to_owned)).collect(),

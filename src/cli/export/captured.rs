@@ -15,7 +15,7 @@ use crate::{
         Outcome,
         args::{ExportArgs, Format},
         capture,
-        filter::selection,
+        filter::{selection, warn_unresolved},
         numbers,
         output::{self, Output},
         spread::spread,
@@ -55,6 +55,7 @@ pub(super) fn run(
     // Names that come late in a capture are for what comes early, and an excerpt is looked for in
     // all of it: so it is read whole.
     let mut session = capture::index(inputs, &args.port, &args.keylog, output)?;
+    warn_unresolved(selection.filter.as_ref(), &session, output);
     let len = session.index().len();
     let nothing = |output: &mut Output| {
         // A file with all columns and no rows is what programs expect that read many of them.
