@@ -9,6 +9,9 @@ use crate::schema::{
     response_header_version,
 };
 
+/// The API column grows beyond this for longer names.
+const MIN_NAME_WIDTH: usize = 30;
+
 pub(super) fn run(args: &ApisArgs, output: &mut Output) -> anyhow::Result<Outcome> {
     let catalogue = Catalogue::current();
     let mut rows: Vec<(ApiKey, &Definition, &Definition)> = ApiKey::all()
@@ -23,10 +26,12 @@ pub(super) fn run(args: &ApisArgs, output: &mut Output) -> anyhow::Result<Outcom
         output.remark(&nobody(args));
         return Ok(Outcome::Nothing);
     }
+    let names = rows.iter().filter_map(|(api, ..)| api.name());
+    let width = names.map(str::len).fold(MIN_NAME_WIDTH, usize::max);
     if !args.json {
         let last = if args.about { "about" } else { "listeners" };
         output.line(format_args!(
-            "{:>3}  {:<30}  {:<6}  {:<6}  {:<8}  {:<8}  {last}",
+            "{:>3}  {:<width$}  {:<6}  {:<6}  {:<8}  {:<8}  {last}",
             "key", "API", "now", "ever", "flexible", "headers"
         ))?;
     }
@@ -49,7 +54,7 @@ pub(super) fn run(args: &ApisArgs, output: &mut Output) -> anyhow::Result<Outcom
             continue;
         }
         output.line(format_args!(
-            "{:>3}  {:<30}  {:<6}  {:<6}  {:<8}  {:<8}  {}",
+            "{:>3}  {:<width$}  {:<6}  {:<6}  {:<8}  {:<8}  {}",
             api.0,
             name,
             request.valid.to_string(),

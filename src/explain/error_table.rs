@@ -122,7 +122,7 @@ errors! {
         "Set acks to 0, 1 or all."
         ""
     22 ILLEGAL_GENERATION false
-        "The generation that the member names is not the group's current one: a rebalance has gone on without it."
+        "The member's generation is not the group's current one: it missed a rebalance. Older versions of offset commits also get this if the group does not exist."
         "Rejoin the group; if it recurs, the member processes too long between polls or misses heartbeats."
         ""
     23 INCONSISTENT_GROUP_PROTOCOL false

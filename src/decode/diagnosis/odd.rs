@@ -21,7 +21,7 @@ const RARE: u32 = 2;
 const ERRORS: std::ops::RangeInclusive<i64> = -1..=199;
 
 /// The last code that a release gave a meaning.
-const NEWEST_ERROR: i64 = 133;
+const NEWEST_ERROR: i64 = 136;
 
 /// Milliseconds since 1970 of the years 2000 and 2200.
 const YEAR_2000: i64 = 946_684_800_000;
