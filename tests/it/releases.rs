@@ -130,7 +130,7 @@ fn a_jar_brings_versions_apis_and_its_own_words() {
     let apis = fine(&jar, &["apis"], "");
     assert!(apis.contains("120  Ping "), "{apis}");
     assert!(
-        apis.contains(" 42  DeleteGroups                    2-3     0-3 "),
+        apis.contains(" 42  DeleteGroups                           2-3     0-3 "),
         "{apis}"
     );
 }
