@@ -151,12 +151,11 @@ pub(super) fn user_data(context: Context, bytes: &[u8]) -> Reading {
 }
 
 /// What an assignor adds to the assignment. Only that of Kafka Streams is known to add anything.
-pub(super) fn assignment_user_data(context: Context) -> Reading {
+pub(super) fn assignment_user_data(context: Context, bytes: &[u8]) -> Reading {
     match context.assignor {
-        Assignor::Streams => Reading::Doubtful(
-            "left as bytes: no definition says how Kafka Streams lays out its AssignmentInfo"
-                .to_owned(),
-        ),
+        Assignor::Streams => streams("StreamsAssignmentInfo", bytes).unwrap_or_else(|| {
+            Reading::Doubtful("left as bytes: unknown version of StreamsAssignmentInfo".to_owned())
+        }),
         _ => Reading::Opaque,
     }
 }

@@ -154,3 +154,17 @@ fn a_layout_shows_the_fields_of_a_nullable_struct() {
     );
     assert!(tree.contains("TopicId"), "{tree}");
 }
+
+#[test]
+fn a_streams_assignment_is_decoded_inside_sync_group() {
+    let info = encode("StreamsAssignmentInfo:11", &json!({"Version": 11}));
+    let assignment = encode(
+        "ConsumerProtocolAssignment",
+        &json!({"UserData": info.trim()}),
+    );
+    let sync = json!({"ProtocolName": "stream", "Assignment": assignment.trim()});
+    let spec = "SyncGroupResponse:5";
+    let line = decode(spec, &encode(spec, &sync));
+    assert_eq!(line["embedded"][1]["as"], "StreamsAssignmentInfo");
+    assert_eq!(line["problems"], json!([]));
+}
