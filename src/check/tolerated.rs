@@ -14,9 +14,12 @@ use crate::{
 /// CORRUPT_MESSAGE, UNSUPPORTED_VERSION, INVALID_REQUEST.
 const REJECTIONS: [i16; 3] = [2, 35, 42];
 
-/// The deviations accepted so far, by API key and version, path and message.
+/// API key and version, path and message.
+type Deviation = (Option<(i16, i16)>, String, String);
+
+/// The deviations accepted so far.
 #[derive(Default)]
-pub(super) struct Tolerated(HashSet<(Option<(i16, i16)>, String, String)>);
+pub(super) struct Tolerated(HashSet<Deviation>);
 
 impl Tolerated {
     /// Whether all `problems` of a request are harmless and the broker accepted it. A request whose

@@ -92,7 +92,7 @@ fn apis() -> Text {
         };
         let about = api_facts(api).map_or("", |facts| facts.summary.as_str());
         let text = format!(
-            "{:>3}  {:<30}  {:<6}  {:<6}  {about}",
+            "{:>3}  {:<37}  {:<6}  {:<6}  {about}",
             api.0,
             api.to_string(),
             definition.valid.to_string(),
@@ -116,7 +116,7 @@ fn errors() -> Text {
         let name = code.name().unwrap_or_default();
         let meaning = code.meaning().unwrap_or_default();
         let first = meaning.split(". ").next().unwrap_or_default();
-        let text = format!("{:>4}  {name:<40}  {retriable:<9}  {first}", code.0);
+        let text = format!("{:>4}  {name:<42}  {retriable:<9}  {first}", code.0);
         TextLine::to(text, Link::View(View::Error(code.0)))
     };
     Text {
