@@ -1,0 +1,76 @@
+"""Child processes that have a time limit and do not outlive the driver."""
+
+import shlex
+import signal
+import subprocess
+import time
+from collections.abc import Container, Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+
+Command = Sequence[str | Path]
+
+STOP_TIMEOUT_S = 10
+LOG_TAIL_CHARS = 4000
+
+
+class SetupError(Exception):
+    """The test could not run, as opposed to having found a difference."""
+
+
+def run(
+    command: Command,
+    *,
+    stdin: str = "",
+    cwd: Path | None = None,
+    statuses: Container[int] = (0,),
+    timeout_s: float = 600,
+) -> str:
+    """Runs a command to its end and returns its standard output."""
+    done = subprocess.run(
+        command,
+        input=stdin,
+        cwd=cwd,
+        capture_output=True,
+        encoding="utf-8",
+        timeout=timeout_s,
+        check=False,
+    )
+    if done.returncode not in statuses:
+        tail = (done.stdout + done.stderr)[-LOG_TAIL_CHARS:]
+        raise SetupError(f"{shlex.join(map(str, command))} exited with {done.returncode}:\n{tail}")
+    return done.stdout
+
+
+@dataclass(frozen=True)
+class Service:
+    """A background process and the file that receives its output."""
+
+    process: subprocess.Popen[bytes]
+    log: Path
+
+    def wait_for(self, text: str, timeout_s: float = 300) -> None:
+        """Blocks until the process has logged `text`."""
+        deadline = time.monotonic() + timeout_s
+        while text not in self.log.read_text():
+            if self.process.poll() is not None or time.monotonic() > deadline:
+                tail = self.log.read_text()[-LOG_TAIL_CHARS:]
+                raise SetupError(f"{self.log}: expected {text!r}, but the log ends with:\n{tail}")
+            time.sleep(0.1)
+
+
+@contextmanager
+def service(command: Command, log: Path, stop: signal.Signals) -> Iterator[Service]:
+    """Runs a command in the background and sends it `stop` when the block ends."""
+    with log.open("wb") as output:
+        process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
+    try:
+        yield Service(process, log)
+    finally:
+        process.send_signal(stop)
+        try:
+            process.wait(STOP_TIMEOUT_S)
+        except subprocess.TimeoutExpired:
+            process.kill()
+            process.wait()
