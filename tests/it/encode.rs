@@ -7,7 +7,7 @@ use kafscope::{
     records::{Attributes, Codec},
     render::{Head, json_message},
     schema::{ApiKey, Catalogue, Direction, FieldPlan, Kind, Plan, StructPlan, TypePlan},
-    tree::{Builder, Found, Tree},
+    tree::{Builder, Found, Secrecy, Tree},
 };
 use proptest::prelude::*;
 use serde_json::{Map, Value as Json, json};
@@ -18,11 +18,12 @@ use crate::{
     records::decode,
 };
 
-/// A body as `decode --json` prints it, and how many problems it has.
+/// A body as `decode --json --show-secrets` prints it, and how many problems it has.
 fn decoded(plan: &'static Plan, bytes: &[u8]) -> (Json, usize) {
-    let (tree, ()) = Builder::build(bytes.to_vec(), |bytes, sink| {
+    let (mut tree, ()) = Builder::build(bytes.to_vec(), |bytes, sink| {
         structure(plan, Lead::None, bytes, sink);
     });
+    tree.set_secrecy(Secrecy::Show);
     let line = json_message(&tree, &Head::Structure(plan));
     (
         line["value"].clone(),
