@@ -7,6 +7,7 @@
     clippy::unwrap_used
 )]
 
+mod apache;
 mod audit;
 mod batches;
 mod bounds;
