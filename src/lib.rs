@@ -3,6 +3,7 @@
 //! The modules are layers, in the order in which data flows through them; each imports only
 //! layers before it. `docs/ARCHITECTURE.md` follows one byte through them all.
 
+mod annotate;
 pub mod capture;
 pub mod check;
 pub mod cli;
@@ -14,7 +15,9 @@ pub mod explain;
 pub mod flow;
 pub mod hextext;
 pub mod kafka;
+mod log_segment;
 pub mod net;
+mod paste;
 pub mod payload;
 pub mod query;
 pub mod records;

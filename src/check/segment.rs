@@ -7,7 +7,8 @@ use super::{
 };
 use crate::{
     event::n_bytes,
-    session::{Batch, Ending, Plain, Segment},
+    log_segment::{Batch, Ending, Segment},
+    session::Plain,
 };
 
 /// Everything that is wrong with a log segment, the worst first, and the number of its batches.

@@ -18,10 +18,11 @@ use crate::{
     decode::{Claim, Lead, Subject, content, diagnose, log, structure, undecoded, verdict},
     event::Severity,
     hextext::{Part, Place},
+    log_segment::Segment,
+    paste::{Fit, is_log, is_request, is_token, pieces, prepare, split},
     payload::{Reading, named_content},
     render::{Head, JsonLine, message, place},
     schema::Catalogue,
-    session::{self, Fit, Segment, is_log, is_request, is_token, pieces, prepare, split},
     tree::{Builder, Secrecy, Tree},
 };
 
@@ -221,7 +222,7 @@ fn all(
                 // Nothing but a message says where the next begins.
                 _ => piece.bytes.len(),
             };
-            let before = std::mem::replace(&mut owed, session::owed(piece));
+            let before = std::mem::replace(&mut owed, crate::paste::owed(piece));
             let (unplaced, piece) = split(piece, start);
             if !unplaced.bytes.is_empty() {
                 let place = unplaced.places.first().copied().unwrap_or_default();

@@ -10,7 +10,7 @@ use super::{log_numbers, output::Output};
 use crate::{
     capture::{Compression, Format, may_be_capture, take_limit_error},
     hextext::{self, Part, Reading, Remark},
-    session::capture_in,
+    paste::capture_in,
 };
 use anyhow::{Context, anyhow};
 

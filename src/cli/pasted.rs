@@ -14,9 +14,9 @@ use crate::{
     event::{self, Code, Problem, Severity},
     hextext::{Part, Place},
     kafka::Protocol,
+    paste::is_token,
     render::Head,
     schema::{ApiKey, Catalogue, Definition, Direction},
-    session::is_token,
     tree::{Builder, Secrecy, Tree},
     wire::{BufferId, Cursor, Span},
 };

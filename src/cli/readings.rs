@@ -11,9 +11,9 @@ use super::{decode_as::What, input::Pasted};
 use crate::{
     decode::{log, structure},
     hextext::Part,
+    paste::{Fit, message_problem, tree_problem},
     render::hex,
     schema::Catalogue,
-    session::{self, Fit, message_problem, tree_problem},
     tree::Builder,
 };
 
@@ -113,7 +113,7 @@ pub(super) fn fit(
     parts: &[Part],
 ) -> (Fit, Option<String>) {
     let is_open = !is_told && matches!(what, What::Messages(_));
-    session::fit(catalogue, parts, is_open, |bytes| {
+    crate::paste::fit(catalogue, parts, is_open, |bytes| {
         problem(catalogue, what, bytes)
     })
 }

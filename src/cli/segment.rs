@@ -17,11 +17,12 @@ use super::{
 };
 use crate::{
     capture::may_be_capture,
+    log_segment::{Batch, Segment},
     render::{
         Head, JsonLine, batch_head, batch_json, batch_row, escape_str, json_problems, message,
         segment_json, segment_text,
     },
-    session::{Batch, Plain, Segment},
+    session::Plain,
     stats::segment_stats,
     tree::Secrecy,
 };

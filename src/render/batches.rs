@@ -6,8 +6,8 @@ use serde_json::{Map, Value as Json, json};
 
 use crate::{
     explain,
+    log_segment::{Batch, Ending},
     records::{Attributes, Extent, Overview},
-    session::{Batch, Ending},
 };
 
 /// What is said of a batch that the file ends in.

@@ -2,10 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::{
-    records::Overview,
-    session::{Plain, Segment},
-};
+use crate::{log_segment::Segment, records::Overview, session::Plain};
 
 /// A log segment, counted. Offsets and times are those that headers say.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

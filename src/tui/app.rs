@@ -29,8 +29,8 @@ use super::{
     worker::Work,
 };
 use crate::{
+    annotate::Interpretation,
     query::{Mistake, Occurring},
-    session::Reading,
     tree::Secrecy,
     wire::Span,
 };
@@ -192,7 +192,7 @@ pub enum Effect {
         idx: Option<usize>,
         side: Side,
         bytes: Arc<Vec<u8>>,
-        reading: Reading,
+        reading: Interpretation,
     },
     /// Put text into the clipboard.
     Copy(String),
@@ -292,7 +292,7 @@ pub struct App {
     /// How messages of each kind were last looked at.
     pub(super) kept: HashMap<&'static str, Kept>,
     /// What was changed in messages that are not on the screen.
-    pub(super) changes: HashMap<(usize, Side), (Edit, Reading)>,
+    pub(super) changes: HashMap<(usize, Side), (Edit, Interpretation)>,
     /// Whether request and response are to stand side by side.
     pub(super) paired: bool,
     pub(super) beside: Option<Beside>,

@@ -4,8 +4,8 @@ use super::{
     Exchanges, Page, Row, Side, Status, Text, View, pasted::pasted, reference_views::reference_view,
 };
 use crate::{
+    annotate::{Interpretation, annotate},
     schema::Catalogue,
-    session::{Reading, reread},
 };
 
 /// No exchanges at all.
@@ -24,8 +24,14 @@ impl Exchanges for Bare {
         None
     }
 
-    fn reread(&self, _: Option<usize>, _: Side, bytes: &[u8], reading: &Reading) -> Option<Page> {
-        reread(Catalogue::current(), bytes, reading).map(Page::changed)
+    fn reread(
+        &self,
+        _: Option<usize>,
+        _: Side,
+        bytes: &[u8],
+        reading: &Interpretation,
+    ) -> Option<Page> {
+        annotate(Catalogue::current(), bytes, reading).map(Page::changed)
     }
 
     fn title(&self) -> String {

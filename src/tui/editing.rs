@@ -12,8 +12,8 @@ use super::{
     prompt::PromptKind,
 };
 use crate::{
+    annotate::Interpretation,
     schema::{ApiKey, Catalogue, Direction, nearest},
-    session::Reading,
     wire::BufferId,
 };
 
@@ -162,7 +162,7 @@ impl App {
             return;
         };
         let line = match (message.reading(), &message.decoded) {
-            (Reading::Structure { name, version, at }, _) => {
+            (Interpretation::Structure { name, version, at }, _) => {
                 format!("{name}:{version}@0x{at:x}")
             }
             (_, Some(decoded)) => {
@@ -181,7 +181,7 @@ impl App {
         let message = message.ok_or_else(|| vec!["no message is open".to_owned()])?;
         let cursor = (message.buffer() == BufferId::FRAME).then_some(message.byte);
         let reading = reading(line, side, cursor).map_err(|why| vec![why])?;
-        if let Reading::Structure { at, .. } = reading
+        if let Interpretation::Structure { at, .. } = reading
             && at >= message.frame().len()
         {
             let len = message.frame().len();
@@ -237,14 +237,14 @@ impl App {
 /// What a line says that a message is: `Metadata 12`, `metadata 12 response`, `3 12`, `captured`,
 /// `DeleteTopicsRequest:6` for a structure from the cursor on, `DeleteTopicsRequest:6@0x1f` for one
 /// from that byte on.
-fn reading(line: &str, side: Side, cursor: Option<usize>) -> Result<Reading, String> {
+fn reading(line: &str, side: Side, cursor: Option<usize>) -> Result<Interpretation, String> {
     let catalogue = Catalogue::current();
     let number = |text: &str| {
         text.parse::<i16>()
             .map_err(|_| format!("\"{text}\" is no version"))
     };
     if line.eq_ignore_ascii_case("captured") {
-        return Ok(Reading::Captured);
+        return Ok(Interpretation::Captured);
     }
     if let Some((name, version)) = line.split_once(':') {
         let (version, at) = match version.split_once('@') {
@@ -267,7 +267,7 @@ fn reading(line: &str, side: Side, cursor: Option<usize>) -> Result<Reading, Str
                 None => format!("no structure is called {name}"),
             })?;
         return match catalogue.plan(known, version) {
-            Some(_) => Ok(Reading::Structure {
+            Some(_) => Ok(Interpretation::Structure {
                 name: known.to_owned(),
                 version,
                 at,
@@ -291,7 +291,7 @@ fn reading(line: &str, side: Side, cursor: Option<usize>) -> Result<Reading, Str
     let api = ApiKey::parse(name).ok_or_else(|| format!("no API is called {name}"))?;
     let version = number(version)?;
     match catalogue.api_plan(api, direction, version) {
-        Some(_) => Ok(Reading::Message {
+        Some(_) => Ok(Interpretation::Message {
             direction,
             api,
             version,
@@ -306,7 +306,7 @@ mod tests {
 
     #[test]
     fn what_a_line_says_that_a_message_is() {
-        let metadata = |direction| Reading::Message {
+        let metadata = |direction| Interpretation::Message {
             direction,
             api: ApiKey::parse("Metadata").unwrap(),
             version: 12,
@@ -314,17 +314,20 @@ mod tests {
         let read = |line| reading(line, Side::Response, Some(7));
         assert_eq!(read("Metadata 12"), Ok(metadata(Direction::Response)));
         assert_eq!(read("3 12 request"), Ok(metadata(Direction::Request)));
-        assert_eq!(read("captured"), Ok(Reading::Captured));
+        assert_eq!(read("captured"), Ok(Interpretation::Captured));
         assert_eq!(
             read("deletetopicsrequest:6"),
-            Ok(Reading::Structure {
+            Ok(Interpretation::Structure {
                 name: "DeleteTopicsRequest".to_owned(),
                 version: 6,
                 at: 7
             })
         );
         let structure = read("DeleteTopicsRequest:6@0x1f");
-        assert!(matches!(structure, Ok(Reading::Structure { at: 31, .. })));
+        assert!(matches!(
+            structure,
+            Ok(Interpretation::Structure { at: 31, .. })
+        ));
         let decompressed = reading("DeleteTopicsRequest:6", Side::Request, None);
         assert!(decompressed.unwrap_err().contains("decompressed"));
         for wrong in [

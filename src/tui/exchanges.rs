@@ -8,9 +8,10 @@ use super::{
     views::{Text, View},
 };
 use crate::{
+    annotate::{Annotated, Interpretation},
     decode::Decoded,
     query::{Mistake, Occurring},
-    session::{Origin, Reading, Reread},
+    session::Origin,
     tree::Tree,
     wire::Span,
 };
@@ -78,7 +79,7 @@ pub struct Page {
 
 impl Page {
     /// Bytes that somebody changed, which came from nowhere.
-    pub(super) fn changed(reread: Reread) -> Page {
+    pub(super) fn changed(reread: Annotated) -> Page {
         Page {
             tree: reread.tree,
             decoded: reread.decoded,
@@ -209,7 +210,7 @@ pub trait Exchanges: Sync {
         idx: Option<usize>,
         side: Side,
         bytes: &[u8],
-        reading: &Reading,
+        reading: &Interpretation,
     ) -> Option<Page>;
 
     /// What is being looked at, for the title.

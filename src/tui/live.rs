@@ -12,10 +12,11 @@ use super::{
     pasted::pasted,
 };
 use crate::{
+    annotate::{Interpretation, annotate},
     query::{Column, ColumnCells, Filter, Keyed, Mistake, Occurrences, Occurring, Selection, Sort},
     render::{ExchangeRow, cut_to_width, escape_str},
     schema::{Catalogue, Direction},
-    session::{Exchange, Index, Reading, Session, reread},
+    session::{Exchange, Index, Session},
     wire::Span,
 };
 
@@ -210,10 +211,10 @@ impl Exchanges for Live<'_> {
         idx: Option<usize>,
         side: Side,
         bytes: &[u8],
-        reading: &Reading,
+        reading: &Interpretation,
     ) -> Option<Page> {
         let Some(idx) = idx else {
-            return reread(self.catalogue, bytes, reading).map(Page::changed);
+            return annotate(self.catalogue, bytes, reading).map(Page::changed);
         };
         let exchange = self.session.index().exchange(idx + 1)?;
         self.session

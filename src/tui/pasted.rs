@@ -12,8 +12,8 @@ use crate::{
         undecoded, verdict,
     },
     hextext::{self, Candidate, Part, Reading},
+    paste::{capture_in, fit, is_token, message_problem, owed, pieces, prepare, split},
     schema::Catalogue,
-    session::{self, capture_in, fit, is_token, message_problem, owed, prepare, split},
     tree::{Builder, Tree},
 };
 
@@ -69,7 +69,7 @@ fn pages(catalogue: &'static Catalogue, content: &[u8]) -> Result<Vec<Page>, Str
     let mut pages = Vec::new();
     for part in &parts {
         let mut missing = None;
-        for (idx, piece) in session::pieces(part).iter().enumerate() {
+        for (idx, piece) in pieces(part).iter().enumerate() {
             let start = match idx {
                 0 => Some(0),
                 _ => missing.or_else(|| talk.resume(&piece.bytes)),

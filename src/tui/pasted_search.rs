@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use super::{App, Effect, Exchanges, Page, Pane, Pattern, Side, Step};
-use crate::{session::Reading, tree::Tree, wire::Span};
+use crate::{annotate::Interpretation, tree::Tree, wire::Span};
 
 /// A message that is looked through.
 #[derive(Clone, Debug)]
@@ -16,7 +16,7 @@ pub(super) enum Searched {
     /// As it was decoded since.
     Tree(Arc<Tree>),
     /// Bytes that are to be decoded first.
-    Changed(Arc<Vec<u8>>, Reading),
+    Changed(Arc<Vec<u8>>, Interpretation),
 }
 
 /// What is looked for, and in what.

@@ -10,9 +10,9 @@ use super::{
     pasted_search::Searched,
 };
 use crate::{
+    annotate::Interpretation,
     decode::Decoded,
     event::Severity,
-    session::Reading,
     tree::{Found, Tree},
 };
 
@@ -34,7 +34,7 @@ pub(super) struct Pastes {
 #[derive(Debug)]
 struct Changed {
     edit: Edit,
-    reading: Reading,
+    reading: Interpretation,
     problem: Option<String>,
     now: Now,
 }
@@ -44,7 +44,7 @@ struct Changed {
 enum Now {
     Decoded(Arc<Tree>, Option<Decoded>),
     /// The message was left before they were decoded; what they are to be read as.
-    Unread(Reading),
+    Unread(Interpretation),
 }
 
 impl Pastes {

@@ -21,12 +21,12 @@ use super::{
     worker::Work,
 };
 use crate::{
+    annotate::Interpretation,
     decode::Decoded,
     render::{
         Cut, Sheet,
         html::{self, page},
     },
-    session::Reading,
     tree::Tree,
 };
 
@@ -57,7 +57,7 @@ pub struct Saving {
     tree: Arc<Tree>,
     bytes: Arc<Vec<u8>>,
     decoded: Option<Decoded>,
-    reading: Reading,
+    reading: Interpretation,
 }
 
 impl PartialEq for Saving {

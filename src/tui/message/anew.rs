@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use super::{Folding, OpenMessage, Start, Tips, edit::Edit};
 use crate::{
+    annotate::Interpretation,
     decode::Decoded,
     render::Head,
     schema::{Catalogue, Direction},
-    session::Reading,
     tree::{Secrecy, Tree},
     wire::BufferId,
 };
@@ -23,18 +23,18 @@ impl OpenMessage {
     }
 
     /// What the message is read as.
-    pub(in crate::tui) fn reading(&self) -> &Reading {
+    pub(in crate::tui) fn reading(&self) -> &Interpretation {
         &self.reading
     }
 
     /// What its bytes are read as when they are decoded anew, of an exchange or pasted.
-    pub(in crate::tui) fn reading_anew(&self, is_pasted: bool) -> Reading {
+    pub(in crate::tui) fn reading_anew(&self, is_pasted: bool) -> Interpretation {
         match (&self.reading, &self.decoded) {
             // Nothing but its decode says what a pasted response answers.
-            (Reading::Captured, Some(decoded))
+            (Interpretation::Captured, Some(decoded))
                 if is_pasted && decoded.direction == Direction::Response =>
             {
-                Reading::Message {
+                Interpretation::Message {
                     direction: decoded.direction,
                     api: decoded.api,
                     version: decoded.version,
@@ -44,7 +44,7 @@ impl OpenMessage {
         }
     }
 
-    pub(in crate::tui) fn set_reading(&mut self, reading: Reading) {
+    pub(in crate::tui) fn set_reading(&mut self, reading: Interpretation) {
         self.reading = reading;
     }
 
@@ -119,10 +119,10 @@ impl OpenMessage {
 
     /// What was changed, and what it is read as, to be taken up again when the message is next
     /// opened; `None` when it is as it was captured.
-    pub(in crate::tui) fn take_changes(&mut self) -> Option<(Edit, Reading)> {
+    pub(in crate::tui) fn take_changes(&mut self) -> Option<(Edit, Interpretation)> {
         let edit = self.edit.take();
         let reading = std::mem::take(&mut self.reading);
-        if edit.is_none() && reading == Reading::Captured {
+        if edit.is_none() && reading == Interpretation::Captured {
             return None;
         }
         let frame = self.tree.buffers().first()?;
@@ -131,7 +131,10 @@ impl OpenMessage {
     }
 
     /// Takes up what was changed, if it was this message; whether it was.
-    pub(in crate::tui) fn restore_changes(&mut self, (edit, reading): (Edit, Reading)) -> bool {
+    pub(in crate::tui) fn restore_changes(
+        &mut self,
+        (edit, reading): (Edit, Interpretation),
+    ) -> bool {
         let is_same = edit.is_of(self.frame());
         if is_same {
             self.edit = Some(edit);
@@ -174,7 +177,7 @@ impl OpenMessage {
 
     /// Whether it is read as the capture has it.
     pub(in crate::tui) fn is_captured(&self) -> bool {
-        self.reading == Reading::Captured && !self.is_edited()
+        self.reading == Interpretation::Captured && !self.is_edited()
     }
 
     /// What it is called, as `Metadata 12 response`.
@@ -193,12 +196,12 @@ impl OpenMessage {
 
 /// What is known of a message beside its tree, by what it is read as.
 pub(in crate::tui) fn head<'a>(
-    reading: &Reading,
+    reading: &Interpretation,
     decoded: Option<&'a Decoded>,
 ) -> Option<Head<'a>> {
     match (reading, decoded) {
         (_, Some(decoded)) => Some(Head::Message(decoded)),
-        (Reading::Structure { name, version, .. }, None) => Catalogue::current()
+        (Interpretation::Structure { name, version, .. }, None) => Catalogue::current()
             .plan(name, *version)
             .map(Head::Structure),
         (_, None) => Some(Head::SaslToken),

@@ -11,9 +11,10 @@ use std::sync::Arc;
 
 use super::{Page, Step};
 use crate::{
+    annotate::Interpretation,
     decode::Decoded,
     event::{Role, Section, Severity, Shape, Value},
-    session::{Origin, Reading},
+    session::Origin,
     tree::{Found, NodeId, Secrecy, Tree},
     wire::{BufferId, Span},
 };
@@ -49,7 +50,7 @@ pub(super) struct OpenMessage {
     /// What was changed of its bytes.
     edit: Option<Edit>,
     /// What it is read as.
-    reading: Reading,
+    reading: Interpretation,
     origins: Vec<Origin>,
     files: Vec<String>,
     /// Where what is searched for is.
@@ -76,7 +77,7 @@ impl OpenMessage {
             grid_scroll: 0,
             problem: None,
             edit: None,
-            reading: Reading::Captured,
+            reading: Interpretation::Captured,
             origins,
             files,
             hits: Hits::default(),

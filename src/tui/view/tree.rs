@@ -11,9 +11,9 @@ use super::{
     text_at, titled,
 };
 use crate::{
+    annotate::Interpretation,
     event::Severity,
     render::{Columns, Cut, Wording, columns},
-    session::Reading,
     tree::NodeId,
     tui::{App, Pane, Side, config::TreeColumn, keys::Action, message::OpenMessage},
 };
@@ -99,7 +99,7 @@ pub(super) fn draw(app: &App, shown: &Shown<'_>, area: Rect, buffer: &mut Buffer
     if message.is_edited() {
         text.push_str(", edited");
     }
-    if *message.reading() != Reading::Captured {
+    if *message.reading() != Interpretation::Captured {
         text.push_str(", not as captured");
     }
     let key = app.config.keymap.name_of(Action::NextProblem);

@@ -5,7 +5,7 @@
 
 use std::ops::Range;
 
-use super::segment::n_problems;
+use super::n_problems;
 use crate::records::{Extent, Overview, are_records, fits_checksum, is_offset, is_preallocated};
 
 /// Bytes in which the next batch is looked for: more than the largest batch that brokers usually

@@ -6,7 +6,10 @@
 //! be right, the entry ends where the next sound batch begins; if there is none, it is the rest of the
 //! file.
 
-use super::sought::{self, Sought};
+mod batch_scan;
+
+use batch_scan::Sought;
+
 use crate::{
     capture::Plain,
     decode::log,
@@ -76,7 +79,7 @@ impl<'f> Segment<'f> {
     /// Whether `bytes` are a segment, the first batch of which may be damaged. `is_named` if the file
     /// has a name as segments have.
     pub fn is_one(bytes: &[u8], is_named: bool) -> bool {
-        Segment::starts(bytes) || sought::begins_damaged(bytes, is_named)
+        Segment::starts(bytes) || batch_scan::begins_damaged(bytes, is_named)
     }
 
     /// Whether `bytes` are a segment: they start with a batch that is sound.
@@ -136,13 +139,13 @@ impl<'f> Segment<'f> {
         let is_batch = match extent {
             Extent::Whole(len) => {
                 let (batch, behind) = rest.split_at_checked(len).unwrap_or((rest, &[]));
-                let is_led_to = sought::follows(behind);
-                if is_led_to && sought::goes_on(batch, behind) || self.sought.passes(batch) {
+                let is_led_to = batch_scan::follows(behind);
+                if is_led_to && batch_scan::goes_on(batch, behind) || self.sought.passes(batch) {
                     return (len, None);
                 }
                 let next = self.sought.find(rest, len);
                 // It may lead to a batch and be wrong all the same, if it leads over several.
-                return match next.filter(|&next| !is_led_to || sought::leads(batch, next)) {
+                return match next.filter(|&next| !is_led_to || batch_scan::leads(batch, next)) {
                     Some(next) => (next, Some(self.size(next))),
                     None => (len, None),
                 };
@@ -248,7 +251,7 @@ impl Batch {
 /// well.
 fn is_like_batch(bytes: &[u8]) -> bool {
     let magic = bytes.get(MAGIC_AT);
-    sought::is_cut_batch(bytes) && magic.is_none_or(|magic| *magic <= 2)
+    batch_scan::is_cut_batch(bytes) && magic.is_none_or(|magic| *magic <= 2)
 }
 
 /// Whether bytes start as a batch does, its size left out.

@@ -3,7 +3,6 @@
 //! In: the parts of a reading. Out: whether they are messages, or something else that is known, to the
 //! last byte; else whether they look like that.
 
-use super::Segment;
 use crate::{
     decode::{
         Claim, Known, Piece, StructureCandidate, Talk, log, pieces, request, response,
@@ -11,6 +10,7 @@ use crate::{
     },
     event::Severity,
     hextext::Part,
+    log_segment::Segment,
     payload::Token,
     records::are_records,
     schema::Catalogue,

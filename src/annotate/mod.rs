@@ -1,0 +1,131 @@
+//! Decodes bytes into an object tree and, if they are malformed, attaches a diagnosis.
+//!
+//! Shared by captures, pastes and messages edited in the TUI.
+
+use crate::{
+    decode::{
+        Claim, Decoded, Framing, Lead, Subject, diagnose, request, request_as, response, structure,
+        structure_from, verdict,
+    },
+    schema::{ApiKey, Catalogue, Direction},
+    tree::{Builder, Tree},
+};
+
+/// How to decode a byte sequence.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub enum Interpretation {
+    /// As the capture identifies it. Bytes that do not come from a capture are a request.
+    #[default]
+    Captured,
+    /// As a complete message of this type, overriding its header or its matching request.
+    Message {
+        direction: Direction,
+        api: ApiKey,
+        version: i16,
+    },
+    /// As the named structure, without frame or header, starting at offset `at`.
+    Structure {
+        name: String,
+        version: i16,
+        at: usize,
+    },
+}
+
+/// A decoded message or structure.
+#[derive(Debug)]
+pub struct Annotated {
+    pub tree: Tree,
+    /// The header fields; `None` for a structure, which has no header.
+    pub decoded: Option<Decoded>,
+}
+
+/// Decodes bytes that do not belong to a capture. Returns `None` if `interpretation` names an
+/// unknown structure.
+pub fn annotate(
+    catalogue: &'static Catalogue,
+    bytes: &[u8],
+    interpretation: &Interpretation,
+) -> Option<Annotated> {
+    let builder = Builder::new(Vec::new());
+    annotate_with(catalogue, builder, Framing::Sized, bytes, interpretation)
+}
+
+/// Like [`annotate`], with the caller's framing and a builder that may know cluster metadata.
+pub(crate) fn annotate_with(
+    catalogue: &'static Catalogue,
+    builder: Builder,
+    framing: Framing<'_>,
+    bytes: &[u8],
+    interpretation: &Interpretation,
+) -> Option<Annotated> {
+    let (mut tree, decoded, subject) = match interpretation {
+        Interpretation::Captured => {
+            let (tree, decoded) = builder.decode(bytes.to_vec(), |bytes, sink| {
+                request(catalogue, framing, bytes, sink)
+            });
+            let subject = Subject::Message(Claim::Requests, Framing::Sized);
+            (tree, Some(decoded), Some(subject))
+        }
+        &Interpretation::Message {
+            direction: Direction::Request,
+            api,
+            version,
+        } => {
+            let (tree, decoded) = builder.decode(bytes.to_vec(), |bytes, sink| {
+                request_as(catalogue, framing, bytes, api, version, sink)
+            });
+            // The diagnosis would use the header's API and version, which are overridden here.
+            (tree, Some(decoded), None)
+        }
+        &Interpretation::Message {
+            direction: Direction::Response,
+            api,
+            version,
+        } => {
+            let (tree, decoded) = builder.decode(bytes.to_vec(), |bytes, sink| {
+                response(catalogue, framing, bytes, api, version, sink)
+            });
+            let subject = Subject::Message(Claim::Responses { api, version }, Framing::Sized);
+            (tree, Some(decoded), Some(subject))
+        }
+        Interpretation::Structure { name, version, at } => {
+            let plan = catalogue.plan(name, *version)?;
+            let (tree, ()) = builder.decode(bytes.to_vec(), |bytes, sink| match at {
+                0 => structure(plan, Lead::None, bytes, sink),
+                &at => structure_from(plan, at, bytes, sink),
+            });
+            // The diagnosis requires the structure to start at the first byte.
+            let subject = Some(Subject::Structure(plan)).filter(|_| *at == 0);
+            (tree, None, subject)
+        }
+    };
+    if let Some(subject) = subject {
+        diagnose_if_suspect(catalogue, subject, framing, bytes, &mut tree);
+    }
+    Some(Annotated { tree, decoded })
+}
+
+/// Attaches a diagnosis if `tree` looks malformed and no bytes are missing from the capture.
+pub(crate) fn diagnose_if_suspect(
+    catalogue: &'static Catalogue,
+    subject: Subject,
+    framing: Framing<'_>,
+    bytes: &[u8],
+    tree: &mut Tree,
+) {
+    if !matches!(framing, Framing::Cut { .. }) && tree.is_doubtful() {
+        add_diagnosis(catalogue, subject, bytes, tree);
+    }
+}
+
+/// Searches for the encoding mistakes that explain the errors in `tree` and adds them as problems.
+pub(crate) fn add_diagnosis(
+    catalogue: &'static Catalogue,
+    subject: Subject,
+    bytes: &[u8],
+    tree: &mut Tree,
+) {
+    for problem in verdict(&diagnose(catalogue, subject, bytes)) {
+        tree.add_problem(problem);
+    }
+}
