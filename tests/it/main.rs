@@ -8,6 +8,7 @@
 )]
 
 mod apache;
+mod architecture;
 mod audit;
 mod batches;
 mod bounds;
@@ -62,7 +63,6 @@ mod sizes;
 mod states;
 mod stats;
 mod terminal;
-mod tidy;
 mod timed;
 mod traffic;
 mod transcripts;
