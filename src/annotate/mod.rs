@@ -4,10 +4,10 @@
 
 use crate::{
     decode::{
-        Claim, Decoded, Framing, Lead, Subject, diagnose, request, request_as, response, structure,
-        structure_from, verdict,
+        Claim, Decoded, Framing, Lead, Repair, Subject, diagnose, request, request_as, response,
+        structure, structure_from, verdict,
     },
-    schema::{ApiKey, Catalogue, Direction},
+    schema::{ApiKey, Catalogue, Direction, Plan},
     tree::{Builder, Tree},
 };
 
@@ -105,6 +105,29 @@ pub(crate) fn annotate_with(
     Some(Annotated { tree, decoded })
 }
 
+/// Decodes one request or response without diagnosing it.
+pub(crate) fn decode_message(
+    catalogue: &'static Catalogue,
+    claim: Claim,
+    framing: Framing<'_>,
+    bytes: &[u8],
+) -> (Tree, Decoded) {
+    Builder::build(bytes.to_vec(), |bytes, sink| match claim {
+        Claim::Requests => request(catalogue, framing, bytes, sink),
+        Claim::Responses { api, version } => {
+            response(catalogue, framing, bytes, api, version, sink)
+        }
+    })
+}
+
+/// Decodes a standalone structure without diagnosing it.
+pub(crate) fn decode_plan(plan: &'static Plan, lead: Lead, bytes: &[u8]) -> Tree {
+    let (tree, ()) = Builder::build(bytes.to_vec(), |bytes, sink| {
+        structure(plan, lead, bytes, sink);
+    });
+    tree
+}
+
 /// Attaches a diagnosis if `tree` looks malformed and no bytes are missing from the capture.
 pub(crate) fn diagnose_if_suspect(
     catalogue: &'static Catalogue,
@@ -119,13 +142,16 @@ pub(crate) fn diagnose_if_suspect(
 }
 
 /// Searches for the encoding mistakes that explain the errors in `tree` and adds them as problems.
+/// Returns whether the best explanation is certain.
 pub(crate) fn add_diagnosis(
     catalogue: &'static Catalogue,
     subject: Subject,
     bytes: &[u8],
     tree: &mut Tree,
-) {
-    for problem in verdict(&diagnose(catalogue, subject, bytes)) {
+) -> bool {
+    let repairs = diagnose(catalogue, subject, bytes);
+    for problem in verdict(&repairs) {
         tree.add_problem(problem);
     }
+    repairs.first().is_some_and(Repair::is_sure)
 }

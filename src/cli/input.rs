@@ -6,12 +6,7 @@ use std::{
     path::Path,
 };
 
-use super::{log_numbers, output::Output};
-use crate::{
-    capture::{Compression, Format, may_be_capture, take_limit_error},
-    hextext::{self, Part, Reading, Remark},
-    paste::capture_in,
-};
+use crate::capture::{Compression, may_be_capture, take_limit_error};
 use anyhow::{Context, anyhow};
 
 /// The most that is read of one paste: the largest message that brokers take unless told otherwise
@@ -86,75 +81,5 @@ pub(super) fn name(path: &Path) -> String {
         "standard input".to_owned()
     } else {
         path.display().to_string()
-    }
-}
-
-/// One way to read an input.
-pub(super) struct Pasted {
-    pub(super) notation: &'static str,
-    /// What speaks for it, as half a sentence.
-    pub(super) why: String,
-    pub(super) parts: Vec<Part>,
-    pub(super) remarks: Vec<Remark>,
-}
-
-impl Pasted {
-    /// Bytes that are no text.
-    fn raw(bytes: Vec<u8>) -> Pasted {
-        let part = Part {
-            bytes,
-            ..Part::default()
-        };
-        Pasted {
-            notation: "raw bytes",
-            why: "they are no text".into(),
-            parts: vec![part],
-            remarks: Vec::new(),
-        }
-    }
-}
-
-/// The ways to read an input, the likeliest first: those of a paste, or its raw bytes. None when
-/// the paste holds nothing but numbers that a log wrote of bytes, which are explained.
-pub(super) fn readings(
-    path: &Path,
-    json: bool,
-    output: &mut Output,
-) -> anyhow::Result<Vec<Pasted>> {
-    let input = read(path)?;
-    // No bytes at all can be a structure without fields.
-    if input.trim_ascii().is_empty() {
-        return Ok(vec![Pasted::raw(Vec::new())]);
-    }
-    match hextext::read(&input) {
-        Reading::Binary(_) if Format::detect(&input).is_some() => Err(anyhow!(
-            "{} is a capture, not a message; kafscope list shows what is in it",
-            name(path)
-        )),
-        Reading::Binary(_) => Ok(vec![Pasted::raw(input)]),
-        Reading::Bytes(candidates) => {
-            let likeliest = candidates.first();
-            if let Some(capture) = likeliest.and_then(|first| capture_in(&first.parts)) {
-                return Err(anyhow!("{}: {capture}", name(path)));
-            }
-            let pasted = candidates.into_iter().map(|candidate| Pasted {
-                notation: candidate.notation,
-                why: candidate.why,
-                parts: candidate.parts,
-                remarks: candidate.remarks,
-            });
-            Ok(pasted.collect())
-        }
-        Reading::Numbers(numbers) => {
-            for number in log_numbers::explain(&numbers) {
-                if json {
-                    output.json(&number.json())?;
-                } else {
-                    output.line(number.line())?;
-                }
-            }
-            Ok(Vec::new())
-        }
-        Reading::Refused(refusal) => Err(anyhow!("{}: {refusal}", name(path))),
     }
 }

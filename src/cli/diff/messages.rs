@@ -12,13 +12,13 @@ use anyhow::anyhow;
 use serde_json::json;
 
 use crate::{
-    cli::{Outcome, args::DiffArgs, capture, decode::parts, input, output::Output},
+    cli::{Outcome, args::DiffArgs, capture, input, output::Output, paste_input::PasteInput},
     compare::differences,
-    decode::{Claim, Talk, request, response},
+    paste::{ItemKind, PasteOptions},
     render::{Cut, ExchangeRow, Wording, columns, differences_text},
     schema::{Catalogue, Direction},
     session::{Exchange, Session},
-    tree::{Builder, NodeId, Secrecy, Tree},
+    tree::{NodeId, Secrecy, Tree},
 };
 
 /// What is compared.
@@ -39,8 +39,8 @@ pub(super) fn run(args: &DiffArgs, output: &mut Output) -> anyhow::Result<Outcom
     let [first, second] = operands(args)?;
     let pairs = match (&first, &second) {
         (Operand::Paste(first), Operand::Paste(second)) => {
-            let from = pasted(first, output)?;
-            let to = pasted(second, output)?;
+            let from = pasted(args, first, output)?;
+            let to = pasted(args, second, output)?;
             beside(from, to)
         }
         (Operand::Capture(first, n), Operand::Capture(second, m)) => {
@@ -178,38 +178,37 @@ fn beside(from: Vec<Named>, to: Vec<Named>) -> Vec<[Option<Named>; 2]> {
     }
 }
 
-/// The messages of a paste.
-fn pasted(path: &Path, output: &mut Output) -> anyhow::Result<Vec<Named>> {
-    let catalogue = Catalogue::current();
-    let mut talk = Talk::new(catalogue);
+/// Decodes a paste in the same way as `decode`.
+fn pasted(args: &DiffArgs, path: &Path, output: &mut Output) -> anyhow::Result<Vec<Named>> {
+    let options = PasteOptions {
+        show_secrets: args.show_secrets,
+        ..PasteOptions::default()
+    };
     let mut messages = Vec::new();
-    for part in parts(path, true, output)? {
-        talk.came(part.way);
-        for turn in talk.turns(&part.bytes) {
-            let frame = part.bytes.get(turn.range.clone()).unwrap_or_default();
-            let (tree, decoded) = Builder::build(frame.to_vec(), |bytes, sink| match turn.claim {
-                Claim::Requests => request(catalogue, turn.framing, bytes, sink),
-                Claim::Responses { api, version } => {
-                    response(catalogue, turn.framing, bytes, api, version, sink)
-                }
-            });
-            let kind = match turn.claim {
-                Claim::Requests => Direction::Request,
-                Claim::Responses { .. } => Direction::Response,
-            };
-            messages.push(Named {
-                name: format!(
-                    "{}: {} {} v{}",
-                    input::name(path),
-                    decoded.api,
-                    kind.name(),
-                    decoded.version
-                ),
-                tree,
-            });
-        }
-    }
+    let Some(input) = PasteInput::read(path, options, args.json, output)? else {
+        return Ok(messages);
+    };
+    input.visit_best(output, &mut |item, _| {
+        messages.push(Named {
+            name: format!("{}: {}", input::name(path), item_title(&item.kind)),
+            tree: item.tree,
+        });
+        Ok(())
+    })?;
     Ok(messages)
+}
+
+fn item_title(kind: &ItemKind) -> String {
+    match kind {
+        ItemKind::Message(header) => {
+            let direction = header.direction.name();
+            format!("{} {direction} v{}", header.api, header.version)
+        }
+        ItemKind::SaslToken => "SASL token".to_owned(),
+        ItemKind::Structure(plan) => format!("{} v{}", plan.name, plan.version),
+        ItemKind::Records => "record batches".to_owned(),
+        ItemKind::Content(name) => (*name).to_owned(),
+    }
 }
 
 /// The messages of exchanges of captures.

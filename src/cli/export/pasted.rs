@@ -1,4 +1,4 @@
-//! Bytes that somebody cut out by hand: messages and structures as `decode` reads them.
+//! Exports the messages and structures of a paste.
 
 use std::{io::Write, path::Path};
 
@@ -13,13 +13,13 @@ use crate::{
     cli::{
         Outcome,
         args::{DecodeArgs, ExportArgs, Format},
-        decode::{self, Read, Take},
+        decode_as::paste_options,
         output::{self, Output},
+        paste_input::{ItemHandler, PasteInput, head},
     },
-    hextext::Place,
+    paste::{ItemKind, PasteItem},
     redact::{Identification, Report, redact, redact_header},
-    render::{Cut, Fact, Head, JsonLine, Sheet, Wording, write_json},
-    tree::Tree,
+    render::{Cut, Fact, JsonLine, Sheet, Wording, write_json},
 };
 
 pub(super) fn run(
@@ -30,7 +30,7 @@ pub(super) fn run(
 ) -> anyhow::Result<Outcome> {
     if args.response && (args.api.is_none() || args.version.is_none()) {
         return Err(anyhow!(
-            "--response needs --api and --version, which say what the responses answer"
+            "--response requires --api and --version to identify the request"
         ));
     }
     let decode = DecodeArgs {
@@ -48,63 +48,63 @@ pub(super) fn run(
         (_, Some(document)) => write(args, &decode, path, format, document, output),
         (Format::Json, _) => json(args, &decode, output),
         _ => Err(anyhow!(
-            "{} is no capture, and CSV, Parquet and smaller captures are made of the exchanges of captures",
+            "{} is not a packet capture; only captures can be exported as CSV, Parquet or packets",
             path.display()
         )),
     }
 }
 
-/// Passes each message of the input to `take`, redacted if `--redact` is given.
-fn each_message(
+/// Passes each item of the input to `handle`, redacted if `--redact` is given.
+fn each_item(
     args: &ExportArgs,
     decode: &DecodeArgs,
     output: &mut Output,
-    take: &mut Take<'_>,
+    handle: &mut ItemHandler<'_>,
 ) -> anyhow::Result<Outcome> {
-    if !args.redact {
-        return decode::each(decode, output, take);
-    }
     let mut report = Report::default();
-    let outcome = decode::each(decode, output, &mut |read, output| {
-        let identification = if read.is_guess {
-            output.remark(
-                "the message type is a guess, so the whole body is redacted; confirm it with \
-                 --as, or --response --api --version",
-            );
-            Identification::Ambiguous
-        } else {
-            Identification::Certain
-        };
-        let tree = &redact(read.tree, identification, &mut report);
-        let Head::Message(decoded) = read.head else {
-            return take(&Read { tree, ..*read }, output);
-        };
-        let decoded = redact_header(decoded, tree);
-        let head = &decoded
-            .as_ref()
-            .map_or(Head::Content("redacted bytes"), Head::Message);
-        take(
-            &Read {
-                tree,
-                head,
-                ..*read
-            },
-            output,
-        )
-    })?;
-    print_redaction(&report, output);
+    let mut outcome = Outcome::Nothing;
+    let options = paste_options(decode)?;
+    if let Some(input) = PasteInput::read(&decode.input, options, decode.json, output)? {
+        input.visit_best(output, &mut |mut item, output| {
+            outcome = Outcome::Fine;
+            if args.redact {
+                redact_item(&mut item, &mut report, output);
+            }
+            handle(item, output)
+        })?;
+    }
+    if args.redact {
+        print_redaction(&report, output);
+    }
     Ok(outcome)
+}
+
+fn redact_item(item: &mut PasteItem, report: &mut Report, output: &mut Output) {
+    let identification = if item.is_guess {
+        output.remark(
+            "the message type is a guess, so the whole body is redacted; confirm it with \
+             --as, or --response --api --version",
+        );
+        Identification::Ambiguous
+    } else {
+        Identification::Certain
+    };
+    item.tree = redact(&item.tree, identification, report);
+    if let Some(header) = item.header() {
+        item.kind = redact_header(header, &item.tree)
+            .map_or(ItemKind::Content("redacted bytes"), ItemKind::Message);
+    }
 }
 
 fn json(args: &ExportArgs, decode: &DecodeArgs, output: &mut Output) -> anyhow::Result<Outcome> {
     let mut lines = Vec::new();
-    let outcome = each_message(args, decode, output, &mut |read, _| {
+    let outcome = each_item(args, decode, output, &mut |item, _| {
         write_json(
             &mut lines,
             &JsonLine {
-                places: read.places,
+                places: item.positions(),
                 shows_tree: args.tree,
-                ..JsonLine::new(read.tree, read.head)
+                ..JsonLine::new(&item.tree, &head(&item))
             },
         )?;
         lines.push(b'\n');
@@ -116,34 +116,28 @@ fn json(args: &ExportArgs, decode: &DecodeArgs, output: &mut Output) -> anyhow::
     Ok(outcome)
 }
 
-/// A message that waits until it is known whether it is the only one.
-struct Waiting {
-    tree: Tree,
+/// An item held back until the total is known, because a single message is titled differently.
+struct PendingItem {
+    item: PasteItem,
     title: String,
     facts: Vec<Fact>,
-    places: Option<Vec<Place>>,
 }
 
-impl Waiting {
-    fn new(read: &Read<'_>, args: &ExportArgs) -> Waiting {
-        let sheet = Sheet::new(read.tree, read.head, args.cut());
-        Waiting {
-            tree: read.tree.clone(),
-            title: sheet.title,
-            facts: sheet.facts,
-            places: read.places.map(<[Place]>::to_vec),
-        }
+impl PendingItem {
+    fn new(item: PasteItem, args: &ExportArgs) -> PendingItem {
+        let Sheet { title, facts, .. } = Sheet::new(&item.tree, &head(&item), args.cut());
+        PendingItem { item, title, facts }
     }
 
     fn sheet(&self, anchor: String, title: String, cut: Cut) -> Sheet<'_> {
         Sheet {
-            tree: &self.tree,
+            tree: &self.item.tree,
             title,
             facts: self.facts.clone(),
             anchor,
             wording: Wording::Counted,
             cut,
-            places: self.places.as_deref(),
+            places: self.item.positions(),
         }
     }
 }
@@ -157,45 +151,45 @@ fn write(
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
     let name = shared_name(&[path.to_owned()]);
-    let most = args.most(format);
-    let mut messages: Vec<Waiting> = Vec::new();
+    let limit = args.most(format);
+    let mut messages: Vec<PendingItem> = Vec::new();
     let mut n_messages = 0_usize;
-    let outcome = each_message(args, decode, output, &mut |read, _| {
+    let outcome = each_item(args, decode, output, &mut |item, _| {
         n_messages += 1;
-        if n_messages <= most {
-            messages.push(Waiting::new(read, args));
+        if n_messages <= limit {
+            messages.push(PendingItem::new(item, args));
         }
         Ok(())
     })?;
     if messages.is_empty() && n_messages == 0 {
         return Ok(outcome);
     }
-    let left_out = n_messages - messages.len();
+    let n_omitted = n_messages - messages.len();
     let mut written = Counter::default();
     let mut target = args.target(output)?;
     output::stream(&mut target, |out| {
         let out = &mut Counted(out, &mut written);
-        let is_alone = n_messages == 1;
+        let is_single = n_messages == 1;
         let title = match messages.first() {
-            Some(first) if is_alone => first.title.clone(),
+            Some(first) if is_single => first.title.clone(),
             _ => format!("{n_messages} messages"),
         };
         document.open(out, &title, &[Fact::new("From", &name)])?;
         for (number, message) in (1..).zip(&messages) {
-            let (anchor, title) = match is_alone {
+            let (anchor, title) = match is_single {
                 true => (String::new(), String::new()),
                 false => (format!("m{number}"), message.title.clone()),
             };
             document.message(out, &message.sheet(anchor, title, args.cut()), 2)?;
         }
-        if left_out > 0 {
-            document.remark(out, &left_out_remark(left_out))?;
+        if n_omitted > 0 {
+            document.remark(out, &omitted_note(n_omitted))?;
         }
         document.close(out)
     })?;
     target.finish()?;
-    if left_out > 0 {
-        output.remark(&left_out_remark(left_out));
+    if n_omitted > 0 {
+        output.remark(&omitted_note(n_omitted));
     }
     if format == Format::Markdown {
         written.complain(output);
@@ -203,6 +197,6 @@ fn write(
     Ok(outcome)
 }
 
-fn left_out_remark(n: usize) -> String {
-    format!("{n} more messages are left out; --messages all writes out all of them")
+fn omitted_note(n: usize) -> String {
+    format!("{n} more messages omitted; use --messages all to export all of them")
 }
