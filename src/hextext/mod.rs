@@ -1,149 +1,119 @@
-//! Pasted text in any notation to bytes, each with its line and column in the paste.
+//! Extracts bytes from pasted text in any notation, with the line and column of each byte.
 //!
-//! In comes what people copy from terminals, logs, source code and bug reports. [`read`] answers
-//! with the ways in which it can be read, the likeliest first, each with the reason for it; or
-//! that it is no text, or that it holds no bytes, or where and why they cannot be trusted. Bytes
-//! that a paste leaves out are holes, never guesses.
+//! [`read`] returns the possible interpretations, most likely first. Bytes that the paste omits are
+//! reported as gaps and never guessed. `docs/HEXTEXT.md` specifies the behaviour for users.
 //!
-//! Every reader of a notation looks at the whole text on its own and reports what it found with
-//! how sure it is; `rank` decides. No reader looks at what the bytes mean, with one exception: that
-//! bytes are a whole length-prefixed frame decides whether blank lines part messages, whether lines
-//! of `cat -v` or with names beside them are one, where the messages of a followed stream end, and
-//! whether dots at the end of a string are bytes.
+//! The text passes through `normalise` and `preprocess`. The parsers in `dump`, `plain`, `literal`
+//! and `tools`, built on `lex`, then each search all of it independently and report candidates with
+//! a confidence, and `rank` selects among them.
 //!
-//! `docs/HEXTEXT.md` is the contract for users.
+//! The only protocol knowledge used is the 4-byte size prefix. It decides whether blank lines
+//! separate messages, whether `cat -v` lines or named fields form one message, where the messages
+//! of a followed stream end, and whether dots at the end of a string are data.
 
-mod assembly;
-mod bare;
-mod base64;
-mod bitsyntax;
-mod casts;
-mod cells;
-mod chain;
-mod charset;
-mod clean;
-mod column;
-mod contents;
-mod draft;
+mod compat;
 mod dump;
-mod dumpname;
-mod ellipsis;
-mod escape;
-mod fields;
-mod follow;
-mod framed;
-mod gutter;
-mod hex;
-mod hexaside;
-mod hexline;
-mod hexrun;
-mod index;
-mod legend;
-mod list;
-mod listkind;
-mod logrows;
-mod nested;
-mod number;
-mod numbers;
-mod odc;
+mod findings;
+mod lex;
+mod literal;
+mod normalise;
+mod outcome;
 mod plain;
-mod prefix;
-mod quoted;
+mod preprocess;
 mod rank;
-mod reading;
-mod repeats;
-mod row;
-mod rows;
-mod scan;
-mod sedl;
-mod shown;
-mod stamp;
-mod tshark;
-mod typography;
-mod unescape;
-mod variable;
-mod words;
+mod size_prefix;
+mod tools;
 
 #[cfg(test)]
 mod tests;
 
-pub use reading::{
-    Candidate, Family, Hole, LogNumber, NotText, Note, NumberRole, Part, Place, Reading, Refusal,
-    Remark,
+pub use compat::*;
+pub use outcome::{
+    Candidate, Family, Gap, LineColumn, LogNumber, NotText, Note, NumberRole, ParseError,
+    ParseOutcome, ParseWarning, Part,
 };
 
-use clean::Text;
-use draft::Findings;
-use scan::Pass;
+use dump::{od_chars, od_words};
+use findings::Findings;
+use lex::scan::{self, ScanMode};
+use literal::{assembler, erlang, escaped_string, list, quoted_hex};
+use normalise::NormalisedText;
+use plain::{base64, fields, log_frames};
+use preprocess::nested_strings;
+use tools::{display_escapes, follow_stream, log_numbers, node_buffer, sed_list, tshark};
 
-/// A dump this sure needs no other reading beside it.
+/// Confidence at which a dump or tool output is accepted without trying other notations.
 const CERTAIN: u8 = 93;
-/// As long as nothing this sure was found, comments and quotes are looked into as well.
-const FOUND: u8 = 50;
+/// Confidence below which the text is searched again, including comments and quotes.
+const PLAUSIBLE: u8 = 50;
 
-/// Reads a paste.
+/// Parses a paste.
 ///
 /// Takes time and memory linear in the input, and never panics.
-pub fn read(input: &[u8]) -> Reading {
-    let text = match Text::new(input) {
+pub fn read(input: &[u8]) -> ParseOutcome {
+    let text = match NormalisedText::new(input) {
         Ok(text) => text,
-        Err(not_text) => return Reading::Binary(not_text),
+        Err(not_text) => return ParseOutcome::Binary(not_text),
     };
-    of_text(text, nested::DEEPEST)
+    parse_text(text, nested_strings::MAX_DEPTH)
 }
 
-/// Reads text in which strings are opened `depth` levels deep.
-fn of_text(text: Text, depth: usize) -> Reading {
-    let code = gutter::blank(text.bytes());
+/// Parses normalised text, unwrapping up to `depth` levels of nested strings.
+fn parse_text(text: NormalisedText, depth: usize) -> ParseOutcome {
+    let code = preprocess::blank_decoration(text.bytes());
     let mut found = Findings::default();
     tshark::find(&code, &mut found);
-    contents::find(&code, &mut found);
-    follow::find(&code, &mut found);
-    if found.sketches.is_empty() {
+    node_buffer::find(&code, &mut found);
+    follow_stream::find(&code, &mut found);
+    if found.candidates.is_empty() {
         dump::find(&code, &mut found);
     }
     if found.confidence() >= CERTAIN {
         return rank::decide(&text, found, Vec::new());
     }
     if depth > 0
-        && framed::frames(&code).is_empty()
-        && let Some(inner) = nested::open(&text)
-        && (!nested::spells_bytes(&text) || is_dump(&inner))
+        && log_frames::frames(&code).is_empty()
+        && let Some(inner) = nested_strings::unwrap_strings(&text)
+        && (!nested_strings::has_byte_escapes(&text) || is_dump(&inner))
     {
-        return of_text(inner, depth - 1);
+        return parse_text(inner, depth - 1);
     }
-    // With quotes and comments as they are, which may be data.
-    let raw = scan::scan(&code, text.swaps(), Pass::QuotesAsText);
-    if sedl::find(&raw, &mut found)
-        || odc::find(&raw, &mut found)
-        || assembly::find(&raw, &mut found)
-        || words::find(&code, &mut found)
+    // In these notations, quotes and comment markers may be data.
+    let raw = scan::scan(&code, text.substitutions(), ScanMode::QuotesAsText);
+    if sed_list::find(&raw, &mut found)
+        || od_chars::find(&raw, &mut found)
+        || assembler::find(&raw, &mut found)
+        || od_words::find(&code, &mut found)
     {
         return rank::decide(&text, found, Vec::new());
     }
-    for pass in [Pass::Strict, Pass::CommentsAsText, Pass::QuotesAsText] {
-        let scan = scan::scan(&code, text.swaps(), pass);
-        bitsyntax::find(&scan, &mut found);
-        escape::find(&scan, &mut found);
-        shown::find(&scan, &raw, &mut found);
+    for mode in [
+        ScanMode::Strict,
+        ScanMode::CommentsAsText,
+        ScanMode::QuotesAsText,
+    ] {
+        let scan = scan::scan(&code, text.substitutions(), mode);
+        erlang::find(&scan, &mut found);
+        escaped_string::find(&scan, &mut found);
+        display_escapes::find(&scan, &raw, &mut found);
         list::find(&scan, &mut found);
-        quoted::find(&scan, &mut found);
+        quoted_hex::find(&scan, &mut found);
         plain::find(&scan, &mut found);
         fields::find(&scan, &mut found);
-        if pass == Pass::Strict {
+        if mode == ScanMode::Strict {
             base64::find(&code, &mut found);
         }
-        if found.confidence() >= FOUND {
+        if found.confidence() >= PLAUSIBLE {
             break;
         }
     }
-    framed::find(&code, &mut found);
-    let numbers = numbers::find(&text, &raw);
+    log_frames::find(&code, &mut found);
+    let numbers = log_numbers::find(&text, &raw);
     rank::decide(&text, found, numbers)
 }
 
 /// Whether a text is certainly a dump.
-fn is_dump(text: &Text) -> bool {
+fn is_dump(text: &NormalisedText) -> bool {
     let mut found = Findings::default();
     dump::find(text.bytes(), &mut found);
     found.confidence() >= CERTAIN

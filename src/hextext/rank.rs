@@ -1,91 +1,100 @@
-//! Which of the findings stand, and in which order.
+//! Ranks the candidates and chooses the outcome.
 //!
-//! In: everything that was found. Out: the candidates, best first, or the refusal. A reading that
-//! is not much less likely than the best one is kept beside it; damage that is more certain than
-//! any reading refuses the paste, so that no bytes are shown which nobody wrote.
+//! Candidates close to the best are kept as alternatives. An error with higher confidence than
+//! every candidate rejects the paste, so that misread bytes are never shown.
 
-use super::clean::Text;
-use super::draft::{Damage, Draft, Findings, Sketch};
-use super::reading::{LogNumber, Reading, Refusal};
+use super::findings::{Findings, RawCandidate, RawError, RawPart};
+use super::normalise::NormalisedText;
+use super::outcome::{LogNumber, ParseError, ParseOutcome};
 
-/// Below this a reading is a guess that only stands if there is nothing else.
-const LIKELY: u8 = 35;
-/// Below this, numbers that a log line names are what it is about.
-const SURER_THAN_NUMBERS: u8 = 50;
-/// How far behind the best a reading may be to be shown beside it.
-const BESIDE: u8 = 55;
-/// Most readings shown.
-const MOST: usize = 4;
+/// A candidate below this confidence is kept only if there is no other.
+const MIN_ALTERNATIVE_CONFIDENCE: u8 = 35;
+/// Below this confidence, numbers from a log message take precedence over bytes.
+const MIN_CONFIDENCE_OVER_NUMBERS: u8 = 50;
+/// Maximum confidence by which an alternative may trail the best candidate.
+const MAX_CONFIDENCE_MARGIN: u8 = 55;
+/// Maximum number of candidates returned.
+const MAX_CANDIDATES: usize = 4;
 
-/// Decides.
-pub(super) fn decide(text: &Text, mut found: Findings, numbers: Vec<LogNumber>) -> Reading {
-    found.sketches.sort_by(|a, b| {
-        let size = |sketch: &Sketch| (sketch.confidence, sketch.len());
+/// Chooses the outcome from everything that the parsers found.
+pub(super) fn decide(
+    text: &NormalisedText,
+    mut found: Findings,
+    numbers: Vec<LogNumber>,
+) -> ParseOutcome {
+    found.candidates.sort_by(|a, b| {
+        let size = |candidate: &RawCandidate| (candidate.confidence, candidate.len());
         size(b).cmp(&size(a))
     });
-    let damage = found.damages.into_iter().reduce(|worst, damage| {
-        if damage.confidence > worst.confidence {
-            damage
+    let error = found.errors.into_iter().reduce(|worst, error| {
+        if error.confidence > worst.confidence {
+            error
         } else {
             worst
         }
     });
-    let best = found.sketches.first().map_or(0, |sketch| sketch.confidence);
-    let surest = damage
+    let best = found
+        .candidates
+        .first()
+        .map_or(0, |candidate| candidate.confidence);
+    let highest = error
         .as_ref()
-        .map_or(best, |damage| damage.confidence.max(best));
-    if surest < SURER_THAN_NUMBERS && !numbers.is_empty() {
-        return Reading::Numbers(numbers);
+        .map_or(best, |error| error.confidence.max(best));
+    if highest < MIN_CONFIDENCE_OVER_NUMBERS && !numbers.is_empty() {
+        return ParseOutcome::Numbers(numbers);
     }
-    match damage {
-        Some(damage) if damage.confidence > best => return refuse(text, damage),
+    match error {
+        Some(error) if error.confidence > best => return reject(text, error),
         _ => {}
     }
-    let mut kept: Vec<Sketch> = Vec::new();
-    for sketch in found.sketches {
-        let beside = u32::from(sketch.confidence) + u32::from(BESIDE) >= u32::from(best);
-        let known = kept.iter().any(|other| other.same_bytes(&sketch));
-        // A guess beside a certainty only confuses.
-        let guess = sketch.confidence < LIKELY && !kept.is_empty();
-        let scrap = kept.first().is_some_and(|best| is_scrap(&sketch, best));
-        if beside && !known && !guess && !scrap && kept.len() < MOST {
-            kept.push(sketch);
+    let mut kept: Vec<RawCandidate> = Vec::new();
+    for candidate in found.candidates {
+        let is_close =
+            u32::from(candidate.confidence) + u32::from(MAX_CONFIDENCE_MARGIN) >= u32::from(best);
+        let known = kept.iter().any(|other| other.same_bytes(&candidate));
+        // A guess next to a better candidate would only confuse.
+        let guess = candidate.confidence < MIN_ALTERNATIVE_CONFIDENCE && !kept.is_empty();
+        let fragment = kept
+            .first()
+            .is_some_and(|best| is_fragment(&candidate, best));
+        if is_close && !known && !guess && !fragment && kept.len() < MAX_CANDIDATES {
+            kept.push(candidate);
         }
     }
     if kept.is_empty() {
-        return Reading::Refused(nothing(text));
+        return ParseOutcome::Refused(no_notation_error(text));
     }
-    Reading::Bytes(
+    ParseOutcome::Bytes(
         kept.into_iter()
-            .map(|sketch| sketch.resolve(text))
+            .map(|candidate| candidate.resolve(text))
             .collect(),
     )
 }
 
-/// Whether a sketch is only what another reader made of a piece of the best one.
-fn is_scrap(sketch: &Sketch, best: &Sketch) -> bool {
-    if sketch.family == best.family || sketch.len() * 2 > best.len() {
+/// Whether a candidate is only another parser's view of a fragment of the best one.
+fn is_fragment(candidate: &RawCandidate, best: &RawCandidate) -> bool {
+    if candidate.family == best.family || candidate.len() * 2 > best.len() {
         return false;
     }
-    // A prefix such as the `b` of `b'...'` stands a little before the bytes.
-    let span = |part: &Draft| {
-        let first = part.at.first().copied().unwrap_or(0).saturating_sub(4);
-        first..part.at.last().map_or(0, |last| last + 5)
+    // Widen the span to include prefixes such as the `b` of `b'...'`.
+    let span = |part: &RawPart| {
+        let first = part.offsets.first().copied().unwrap_or(0).saturating_sub(4);
+        first..part.offsets.last().map_or(0, |last| last + 5)
     };
     let spans: Vec<_> = best.parts.iter().map(span).collect();
-    sketch.len() < 4
-        || sketch.parts.iter().map(span).any(|piece| {
+    candidate.len() < 4
+        || candidate.parts.iter().map(span).any(|piece| {
             let idx = spans.partition_point(|known| known.end <= piece.start);
             spans.get(idx).is_some_and(|known| known.start < piece.end)
         })
 }
 
-fn refuse(text: &Text, damage: Damage) -> Reading {
-    Reading::Refused(damage.resolve(text))
+fn reject(text: &NormalisedText, error: RawError) -> ParseOutcome {
+    ParseOutcome::Refused(error.resolve(text))
 }
 
-/// The refusal of text in which no notation was found, at its first word.
-fn nothing(text: &Text) -> Refusal {
+/// The error for text without any known notation, located at its first word.
+fn no_notation_error(text: &NormalisedText) -> ParseError {
     let bytes = text.bytes();
     let at = bytes.iter().position(|b| !b.is_ascii_whitespace());
     let found = match at {
@@ -98,8 +107,8 @@ fn nothing(text: &Text) -> Refusal {
             format!("`{short}`")
         }
     };
-    Refusal {
-        place: text.locator().place(at.unwrap_or(0)),
+    ParseError {
+        place: text.locator().position(at.unwrap_or(0)),
         found,
         expected:
             "bytes in a notation such as hex, a dump, a byte array, an escaped string or Base64"

@@ -1,8 +1,8 @@
-//! What debuggers, packet tools and editors print beside plain dumps.
+//! Output of debuggers, packet tools and editors other than plain dumps.
 
 use super::*;
 
-/// The request, filled up to whole words.
+/// The request as debugger rows, zero-padded to a whole number of words.
 fn words(len: usize, print: impl Fn(&[u8]) -> String) -> String {
     let mut bytes = METADATA.to_vec();
     bytes.resize(24, 0);
@@ -17,7 +17,7 @@ fn words(len: usize, print: impl Fn(&[u8]) -> String) -> String {
 }
 
 #[test]
-fn words_of_a_debugger_are_those_of_the_machine() {
+fn debugger_words_are_little_endian() {
     for len in [2, 4, 8] {
         let little = words(len, |word| {
             let digits: String = word
@@ -27,8 +27,8 @@ fn words_of_a_debugger_are_those_of_the_machine() {
                 .collect();
             format!("0x{digits}")
         });
-        let Reading::Bytes(both) = read(little.as_bytes()) else {
-            panic!("refused");
+        let ParseOutcome::Bytes(both) = read(little.as_bytes()) else {
+            panic!("expected bytes");
         };
         assert_eq!(both[0].bytes()[..22], *METADATA, "{little}");
         assert!(both[0].remarks[0].text.contains("little-endian"));
@@ -39,7 +39,7 @@ fn words_of_a_debugger_are_those_of_the_machine() {
 }
 
 #[test]
-fn bytes_of_a_debugger_in_any_format_are_read() {
+fn reads_debugger_bytes_in_any_format() {
     let octal = words(1, |byte| match byte[0] {
         0 => "0".to_owned(),
         byte => format!("0{byte:o}"),
@@ -52,9 +52,9 @@ fn bytes_of_a_debugger_in_any_format_are_read() {
     }
 }
 
-/// Rows of `x/8cb` and `x/8xb` are as long as they are, wherever the next one is.
+/// Rows of `x/8cb` and `x/8xb` keep their length regardless of the next address.
 #[test]
-fn addresses_that_jump_leave_a_hole() {
+fn an_address_jump_leaves_a_gap() {
     let row = |at: usize, print: &dyn Fn(u8) -> String| {
         let bytes = &METADATA[at..METADATA.len().min(at + 8)];
         let cells: String = bytes.iter().map(|&byte| print(byte)).collect();
@@ -66,8 +66,8 @@ fn addresses_that_jump_leave_a_hole() {
         &|byte| format!("\t{byte}"),
     ];
     for print in formats {
-        let whole = [row(0, print), row(8, print), row(16, print)];
-        assert_eq!(best(&whole.concat()).bytes(), METADATA);
+        let complete = [row(0, print), row(8, print), row(16, print)];
+        assert_eq!(best(&complete.concat()).bytes(), METADATA);
         let jumps = [row(0, print), row(16, print)].concat();
         let candidate = best(&jumps);
         let [part] = &candidate.parts[..] else {
@@ -78,17 +78,17 @@ fn addresses_that_jump_leave_a_hole() {
             panic!("{candidate:?}");
         };
         assert_eq!((hole.at, hole.len, hole.place.line), (8, Some(8), 2));
-        let said = candidate.remarks.iter().any(|remark| {
-            remark.place.line == 2 && remark.text.contains("leave out 8 bytes before this row")
+        let expected = candidate.remarks.iter().any(|warning| {
+            warning.place.line == 2 && warning.text.contains("skip 8 bytes before this row")
         });
-        assert!(said, "{candidate:?}");
+        assert!(expected, "{candidate:?}");
     }
-    // What was typed in front of a row is none of it, and parts it from the row before.
+    // A command between rows is not data, and starts a new part.
     let rows = [row(0, formats[0]), row(8, formats[0])];
     let typed = format!("(gdb) x/8cb buf\n{}(gdb) x/8cb buf+8\n{}", rows[0], rows[1]);
     assert_eq!(parts(&typed), [&METADATA[..8], &METADATA[8..16]]);
-    // As in other dumps: what starts again is another part, and a row that begins in the one before it
-    // goes on.
+    // As in other dumps, a restarting address begins a new part and an overlapping row continues
+    // it.
     let characters = formats[0];
     let again = [row(0, characters), row(8, characters), row(0, characters)].concat();
     assert_eq!(parts(&again), [&METADATA[..16], &METADATA[..8]]);
@@ -98,15 +98,15 @@ fn addresses_that_jump_leave_a_hole() {
     assert!(
         candidate.remarks[0]
             .text
-            .starts_with("the address says 0x555555558024")
+            .starts_with("the row address is 0x555555558024")
     );
 }
 
 #[test]
-fn octal_bytes_without_offsets_are_read() {
+fn reads_octal_bytes_without_offsets() {
     let octal: Vec<String> = METADATA.iter().map(|byte| format!("{byte:03o}")).collect();
-    is_metadata("octal bytes", &octal.join(" "));
-    is_metadata(
+    assert_metadata("octal bytes", &octal.join(" "));
+    assert_metadata(
         "od -c",
         "  \\0  \\0  \\0 022  \\0 003  \\0  \\0  \\0  \\0 001   ,  \\0 004   d   e\n   \
          m   o  \\0  \\0  \\0  \\0\n",
@@ -114,7 +114,7 @@ fn octal_bytes_without_offsets_are_read() {
 }
 
 #[test]
-fn the_ruler_of_a_grid_is_no_row() {
+fn ignores_the_column_ruler() {
     let row = |at: usize| -> String {
         let bytes = &METADATA[at..METADATA.len().min(at + 16)];
         bytes.iter().map(|byte| format!("{byte:02x} ")).collect()
@@ -141,7 +141,7 @@ fn the_ruler_of_a_grid_is_no_row() {
 }
 
 #[test]
-fn groups_behind_a_prefixed_one_are_of_its_number() {
+fn groups_continue_a_prefixed_group() {
     let candidate = best("{length = 32, bytes = 0x0000001c 000c0003 00000007 ... 0300036d }");
     assert_eq!(candidate.parts.len(), 1);
     assert_eq!(candidate.bytes().len(), 16);
@@ -149,7 +149,7 @@ fn groups_behind_a_prefixed_one_are_of_its_number() {
 }
 
 #[test]
-fn packets_of_tshark_are_read() {
+fn reads_tshark_packets() {
     let colons: Vec<String> = METADATA.iter().map(|byte| format!("{byte:02x}")).collect();
     let (plain, colons) = (colons.concat(), colons.join(":"));
     for paste in [
@@ -171,15 +171,15 @@ fn packets_of_tshark_are_read() {
         ),
         format!("<field name=\"tcp.payload\" size=\"22\" show=\"{colons}\" value=\"{plain}\"/>"),
     ] {
-        let candidate = is_metadata("tshark packets", &paste);
-        // What is left out is said.
+        let candidate = assert_metadata("tshark packets", &paste);
+        // A warning reports that other fields were ignored.
         assert_eq!(candidate.remarks.len(), 1);
     }
 }
 
-/// Whoever copies from a terminal cuts the last packet, or a pager cuts a long line.
+/// Copying from a terminal can truncate the last packet, and a pager can truncate a long line.
 #[test]
-fn a_packet_of_tshark_that_is_cut_is_kept_up_to_there() {
+fn keeps_the_start_of_a_truncated_tshark_packet() {
     let colons: Vec<String> = METADATA.iter().map(|byte| format!("{byte:02x}")).collect();
     let (plain, colons) = (colons.concat(), colons.join(":"));
     let json = "{\"_source\": {\"layers\": {\n\"tcp.payload\": \"";
@@ -193,37 +193,37 @@ fn a_packet_of_tshark_that_is_cut_is_kept_up_to_there() {
     ] {
         let candidate = best(&paste);
         assert_eq!(candidate.bytes(), METADATA[..kept], "{paste}");
-        let [_, remark] = &candidate.remarks[..] else {
+        let [_, warning] = &candidate.remarks[..] else {
             panic!("{candidate:?}");
         };
-        let said = format!("the field of this packet is cut off behind {kept} bytes");
-        assert_eq!(remark.text, said);
-        assert_eq!((remark.place.line, remark.place.column), place, "{paste}");
+        let expected = format!("this packet's field is truncated after {kept} bytes");
+        assert_eq!(warning.text, expected);
+        assert_eq!((warning.place.line, warning.place.column), place, "{paste}");
         let holes = &candidate.parts[0].holes;
         assert_eq!((holes.len(), holes[0].at, holes[0].len), (1, kept, None));
     }
-    // Of the second packet not even a byte is there.
+    // The second packet is truncated before its first byte.
     let paste = format!("{json}{colons}\",\n\"tcp.payload\": \"0");
-    let candidate = is_metadata("tshark packets", &paste);
-    let cut = "the field of this packet is cut off in front of its first byte";
-    assert_eq!(candidate.remarks[1].text, cut);
-    // Attributes of long packets are longer than a page.
+    let candidate = assert_metadata("tshark packets", &paste);
+    let truncated = "this packet's field is truncated before its first byte";
+    assert_eq!(candidate.remarks[1].text, truncated);
+    // The attributes of a large packet can be several kilobytes long.
     let long = "00".repeat(3000);
     let paste = format!("{pdml}show=\"{long}\" value=\"{long}\"/></pdml>");
     assert_eq!(best(&paste).bytes().len(), 3000);
 }
 
 #[test]
-fn base64_in_groups_is_read() {
-    is_metadata("base64", "AAAAEgADAA AAAAEsAARk ZW1vAAAAAA==");
-    is_metadata("base64", "AAAAEgADAAAAAAEs\nAARkZW1vAAAAAA==\n");
-    // Words behind it are none of its groups.
-    is_metadata("base64", "AAAAEgADAAAAAAEsAARkZW1vAAAAAA== is what it sent");
+fn reads_base64_in_groups() {
+    assert_metadata("base64", "AAAAEgADAA AAAAEsAARk ZW1vAAAAAA==");
+    assert_metadata("base64", "AAAAEgADAAAAAAEs\nAARkZW1vAAAAAA==\n");
+    // The following words are not Base64 groups.
+    assert_metadata("base64", "AAAAEgADAAAAAAEsAARkZW1vAAAAAA== is what it sent");
 }
 
 /// `od -An -t d2`, `-t u2`, `-t d4`, `-t u4` and `-t d8`.
 #[test]
-fn words_of_od_need_no_offsets() {
+fn reads_od_words_without_offsets() {
     let print = |size: usize, width: usize, signed: bool| {
         let mut bytes = METADATA.to_vec();
         bytes.resize(bytes.len().next_multiple_of(size), 0);
@@ -242,21 +242,21 @@ fn words_of_od_need_no_offsets() {
     let columns = [(2, 7), (2, 6), (4, 12), (4, 11), (8, 21)];
     for (size, width) in columns {
         let paste = print(size, width, width != 6 && width != 11);
-        is_metadata("od words", &paste);
-        // Blanks are soon lost, and the size in front is there all the same.
+        assert_metadata("od words", &paste);
+        // If the alignment is lost, the size prefix still identifies the words.
         let words: Vec<&str> = paste.split_whitespace().collect();
-        is_metadata("od words", &words.join(" "));
+        assert_metadata("od words", &words.join(" "));
     }
-    // Which order it is, the bytes say.
+    // Big-endian words are offered as a candidate too.
     let big: Vec<String> = METADATA
         .chunks(2)
         .map(|word| format!("{:>7}", i16::from_be_bytes([word[0], word[1]])))
         .collect();
-    let Reading::Bytes(both) = read(big.concat().as_bytes()) else {
-        panic!("refused");
+    let ParseOutcome::Bytes(both) = read(big.concat().as_bytes()) else {
+        panic!("expected bytes");
     };
     assert!(both.iter().any(|candidate| candidate.bytes() == METADATA));
-    // Numbers of a table are no words.
+    // Ordinary tables of numbers are not `od` output.
     for table in [
         "1000 2000 3000\n4000 5000 6000",
         "9092 9093 9094",
@@ -268,36 +268,36 @@ fn words_of_od_need_no_offsets() {
     }
 }
 
-/// As `gcc -S` writes an array.
+/// The inputs are arrays as `gcc -S` emits them.
 #[test]
-fn data_for_an_assembler_is_read() {
+fn reads_assembler_data() {
     let array = "\t.globl\tbuf\n\t.data\n\t.align 16\n\t.type\tbuf, @object\n\t.size\tbuf, 22\n";
     let buf = "buf:\n\t.string\t\"\"\n\t.string\t\"\"\n\t.string\t\"\"\n\t.string\t\"\\022\"\n\
                \t.string\t\"\\003\"\n\t.zero\t3\n\t.string\t\"\\001,\"\n\t.ascii\t\"\\004d\", \"em\"\n\
                \t.byte\t111\n\t.value\t0\n\t.byte 0, 0x0\n";
-    let candidate = is_metadata("assembler data", &format!("{array}{buf}"));
+    let candidate = assert_metadata("assembler data", &format!("{array}{buf}"));
     assert_eq!(candidate.parts[0].label.as_deref(), Some("buf"));
-    is_metadata("assembler data", buf.strip_prefix("buf:\n").unwrap());
+    assert_metadata("assembler data", buf.strip_prefix("buf:\n").unwrap());
     let long = "w:\n\t.long\t301989888\n\t.long\t768\n\t.long\t738263040\n\t.quad\t122514140561408\n\
                 \t.value\t0\n";
     let words = best(long);
     assert_eq!(words.bytes()[..12], METADATA[..12]);
     assert!(words.remarks[0].text.contains("little-endian"));
-    // Another label is another part; texts beside the data are left out, and addresses end it.
+    // A label starts a new part, string constants are dropped, and an address ends the data.
     let both = format!(
         "{array}{buf}\t.globl few\nfew:\n\t.string \"\"\n\t.ascii \"\\022\\003\"\n\
          .LC0:\n\t.string \"a %d\\n\"\ns:\n\t.quad\t.LC0\n"
     );
     assert_eq!(parts(&both), [METADATA, &[0, 0x12, 3]]);
-    // A string goes on behind an escaped quote, and a hundred zeros are a hundred.
+    // An escaped quote does not end the string, and `.zero` is expanded.
     let text = best("\t.string\t\"\\001\\\"\\\\\\377\"\n\t.zero\t100\n").bytes();
     assert_eq!(text[..5], [1, b'"', b'\\', 0xff, 0]);
     assert_eq!(text.len(), 105);
 }
 
-/// What `console.log` prints of a `DataView` and of an `ArrayBuffer`.
+/// The inputs are `console.log` output for a `DataView` and an `ArrayBuffer`.
 #[test]
-fn a_view_of_node_is_what_it_has_of_its_buffer() {
+fn restricts_a_node_buffer_to_its_view() {
     let hex: Vec<String> = METADATA.iter().map(|byte| format!("{byte:02x}")).collect();
     let print = |from: usize, len: usize, bytes: &str| {
         format!(
@@ -306,17 +306,17 @@ fn a_view_of_node_is_what_it_has_of_its_buffer() {
         )
     };
     let hex = hex.join(" ");
-    is_metadata("Node ArrayBuffer", &print(0, 22, &hex));
-    let candidate = is_metadata(
+    assert_metadata("Node ArrayBuffer", &print(0, 22, &hex));
+    let candidate = assert_metadata(
         "Node ArrayBuffer",
         &print(3, 22, &format!("09 09 09 {hex} 00")),
     );
     assert!(candidate.remarks[0].text.contains("22 of the 26 bytes"));
-    is_metadata(
+    assert_metadata(
         "Node ArrayBuffer",
         &format!("{{ [Uint8Contents]: <{hex}>, byteLength: 22 }}"),
     );
-    // What Node leaves out of a long buffer, as far as the view has it.
+    // Node's truncation is a gap only where it overlaps the view.
     for (from, len, missing) in [
         (3, 20, None),
         (3, 22, None),

@@ -2,7 +2,7 @@
 
 use super::*;
 
-/// The request with a newline, a backslash, a sign and many letters in it.
+/// The request with a newline, a backslash, a `$` and many letters in it.
 fn long() -> Vec<u8> {
     let mut bytes = b"\0\0\0\0\0\x03\0\0\0\0\x01\x2c\0\x04\\\n$o\0\0\0\x01\0\x50".to_vec();
     bytes.extend([b'a'; 80]);
@@ -12,7 +12,7 @@ fn long() -> Vec<u8> {
     bytes
 }
 
-/// What `sed -n l` prints: lines of 69 characters, cut with a backslash.
+/// Emulates `sed -n l`, which wraps lines at 69 characters with a backslash.
 fn sed(bytes: &[u8]) -> String {
     let mut lines = vec![String::new()];
     for &byte in bytes {
@@ -36,12 +36,12 @@ fn sed(bytes: &[u8]) -> String {
 }
 
 #[test]
-fn what_sed_lists_is_read() {
-    is_metadata("sed -n l", &sed(METADATA));
+fn reads_sed_list_output() {
+    assert_metadata("sed -n l", &sed(METADATA));
     let candidate = best(&sed(&long()));
     assert_eq!(candidate.notation, "sed -n l");
     assert_eq!(candidate.bytes(), long());
-    // A break at the end is a byte where the message would lack it.
+    // The final `$` is a line feed if the size prefix requires one.
     assert_eq!(
         parts("\\000\\000\\000\\002\\001$"),
         [b"\0\0\0\x02\x01\n".to_vec()]
@@ -49,7 +49,7 @@ fn what_sed_lists_is_read() {
 }
 
 #[test]
-fn lines_of_shown_bytes_are_data_with_all_that_is_in_them() {
+fn display_escapes_keep_quotes_comments_and_line_breaks() {
     let shown = |style: &dyn Fn(u8) -> String| -> String {
         long().iter().map(|byte| style(*byte)).collect()
     };
@@ -78,14 +78,14 @@ fn lines_of_shown_bytes_are_data_with_all_that_is_in_them() {
 }
 
 #[test]
-fn short_decimal_escapes_are_read() {
-    is_metadata(
+fn reads_short_decimal_escapes() {
+    assert_metadata(
         "string with decimal escapes",
         r#""\0\0\0\18\0\3\0\0\0\0\1,\0\4demo\0\0\0\0""#,
     );
-    // As C and strace write it, and as Lua, if no digit tells.
-    let Reading::Bytes(both) = read(br#""\0\0\0\22\0\3\0\1""#) else {
-        panic!("refused");
+    // Without an 8 or 9, both octal (C, strace) and decimal (Lua) are candidates.
+    let ParseOutcome::Bytes(both) = read(br#""\0\0\0\22\0\3\0\1""#) else {
+        panic!("expected bytes");
     };
     assert_eq!(both[0].bytes(), [0, 0, 0, 0o22, 0, 3, 0, 1]);
     assert_eq!(both[0].notation, "string with octal escapes");
@@ -96,7 +96,7 @@ fn short_decimal_escapes_are_read() {
 }
 
 #[test]
-fn what_a_debugger_repeats_in_strings_is_there() {
+fn expands_gdb_repeats_in_strings() {
     assert_eq!(
         parts(
             r#"$1 = "\000\000\000\022\000\003", '\000' <repeats 4 times>, "\001,\000\004demo", '\000' <repeats 4 times>"#
@@ -107,14 +107,14 @@ fn what_a_debugger_repeats_in_strings_is_there() {
         parts(r#"$1 = '\000' <repeats 3 times>, "\004", 'a' <repeats 4 times>"#),
         [b"\0\0\0\x04aaaa"]
     );
-    // Two strings without such a mark are two.
+    // Without a repeat marker, the strings stay separate.
     assert_eq!(parts(r#"["\000\001\002\003", "\000\001"]"#).len(), 2);
     let part = best(r#"$1 = "\000\000", '\000' <repeats 14 times>..."#).parts[0].clone();
     assert_eq!((part.bytes.len(), part.holes[0].at), (16, 16));
 }
 
 #[test]
-fn doubled_backslashes_are_one() {
+fn collapses_doubled_backslashes() {
     let doubled = |print: &dyn Fn(u8) -> String| -> String {
         METADATA.iter().map(|byte| print(*byte)).collect()
     };
@@ -125,18 +125,18 @@ fn doubled_backslashes_are_one() {
     assert_eq!(parts(&format!("E'{}'", doubled(&print))), [METADATA]);
     let print = |byte: u8| format!("\\\\x{byte:02x}");
     assert_eq!(parts(&doubled(&print)), [METADATA]);
-    // PostgreSQL's own hex has one escape, and is none.
+    // PostgreSQL's hex format has a single `\x` and is plain hex.
     let hex: String = METADATA.iter().map(|byte| format!("{byte:02x}")).collect();
-    is_metadata("hex stream", &format!("1\t\\\\x{hex}"));
+    assert_metadata("hex stream", &format!("1\t\\\\x{hex}"));
 }
 
 #[test]
-fn mail_is_read() {
-    is_metadata(
+fn reads_quoted_printable() {
+    assert_metadata(
         "quoted-printable",
         "=00=00=00=12=00=03=00=00=00=00=01,=00=\n=04demo=00=00=00=00=\n",
     );
-    is_metadata(
+    assert_metadata(
         "quoted-printable",
         "=00=00=00=12=00=03=00=00=00=00=01,=00=\r\n=04demo=00=00=00=00=\r\n",
     );
@@ -147,14 +147,14 @@ fn mail_is_read() {
 }
 
 #[test]
-fn pairs_in_angle_brackets_are_bytes_among_letters() {
+fn reads_angle_bracket_escapes_among_letters() {
     let print = |byte: u8| match byte {
         b'a'..=b'z' => char::from(byte).to_string(),
         _ => format!("<{byte:02X}>"),
     };
     let paste: String = METADATA.iter().map(|byte| print(*byte)).collect();
-    is_metadata("hex in angle brackets", &paste);
-    // Carets are control characters if the message has its length only then.
+    assert_metadata("hex in angle brackets", &paste);
+    // Carets are escapes only if the size prefix then matches.
     assert_eq!(
         parts("<00><00><00>^D<00>a^Lb"),
         [b"\0\0\0\x04\0a\x0cb".to_vec()]
@@ -163,8 +163,8 @@ fn pairs_in_angle_brackets_are_bytes_among_letters() {
         parts("<00><00><00><04><00>a^L"),
         [b"\0\0\0\x04\0a^L".to_vec()]
     );
-    // Nothing but pairs is hex.
-    is_metadata(
+    // Bracketed pairs alone are plain hex.
+    assert_metadata(
         "hex bytes",
         &METADATA
             .iter()
@@ -173,9 +173,9 @@ fn pairs_in_angle_brackets_are_bytes_among_letters() {
     );
 }
 
-/// What a variable holds is not in the paste, and its name is none of the bytes.
+/// The variable's value is unknown, and its name is not data.
 #[test]
-fn a_variable_in_a_string_is_a_hole() {
+fn a_variable_in_a_string_is_a_gap() {
     for (paste, bytes, at) in [
         (r#"printf "$header\x00\x12ab""#, &b"\0\x12ab"[..], 0),
         (r#"echo -ne "\x00\x01${len}\x00\x12""#, b"\0\x01\0\x12", 2),
@@ -202,16 +202,19 @@ fn a_variable_in_a_string_is_a_hole() {
         let sign = paste.rfind('$').unwrap();
         let sign = paste.rfind("$h{").map_or(sign, |at| at);
         assert_eq!(hole.place.column as usize, sign + 1, "{paste}");
-        let said = "is a variable, and its bytes are not here";
-        assert!(candidate.remarks[0].text.ends_with(said), "{candidate:?}");
+        let expected = "is a variable whose value is not in the paste";
+        assert!(
+            candidate.remarks[0].text.ends_with(expected),
+            "{candidate:?}"
+        );
     }
-    // Behind the last of them nothing is missing.
+    // A trailing variable leaves a gap after the last byte.
     let candidate = best(r#"printf "\x00\x12$header""#);
     assert_eq!(candidate.parts[0].holes[0].at, 2);
 }
 
 #[test]
-fn a_sign_that_is_no_variable_is_a_byte() {
+fn a_dollar_sign_without_interpolation_is_a_byte() {
     for paste in [
         r#"printf '\x00$header\x00'"#,
         r#"printf "\x00\$header\x00""#,
@@ -221,15 +224,15 @@ fn a_sign_that_is_no_variable_is_a_byte() {
         assert_eq!(candidate.bytes(), b"\0$header\0", "{paste}");
         assert_eq!(candidate.remarks, [], "{paste}");
     }
-    // Where no language is known, that is said.
+    // An unknown language produces a warning.
     let candidate = best(r#"send("\x00$header\x00")"#);
     assert_eq!(candidate.bytes(), b"\0$header\0");
     assert!(
         candidate.remarks[0]
             .text
-            .starts_with("`$header` is read as letters")
+            .starts_with("`$header` is read literally")
     );
-    // What is appended to is what stood before.
+    // A self-reference appends, so it leaves no gap.
     assert_eq!(parts(r#"req="$req\x00\x12""#), [b"\0\x12"]);
     let other = best(r#"req="$eq\x00\x12""#);
     assert_eq!(

@@ -1,8 +1,8 @@
-//! Lists whose elements have something in front of them or behind them.
+//! Lists whose elements have indexes, prefixes or suffixes.
 
 use super::*;
 
-/// The request with each byte printed by `print`, which gets its place too.
+/// The request, with each byte formatted by `print` from its index and value.
 fn list(sep: &str, print: impl Fn(usize, u8) -> String) -> String {
     let bytes = METADATA.iter().enumerate();
     let elements: Vec<String> = bytes.map(|(at, byte)| print(at, *byte)).collect();
@@ -10,7 +10,7 @@ fn list(sep: &str, print: impl Fn(usize, u8) -> String) -> String {
 }
 
 #[test]
-fn the_index_of_an_element_is_no_byte() {
+fn ignores_element_indexes() {
     for paste in [
         list("\n", |at, byte| format!("  [{at}] = 0x{byte:02x}")),
         list("\n", |at, byte| format!("  [{at}] = '\\x{byte:02x}'")),
@@ -23,9 +23,9 @@ fn the_index_of_an_element_is_no_byte() {
         list("\n", |at, byte| format!("  [{at}]=>\n  int({byte})")),
         list(", ", |at, byte| format!("[0x{at:x}] = 0x{byte:x}")),
     ] {
-        is_metadata("list with indexes", &paste);
+        assert_metadata("list with indexes", &paste);
     }
-    // Indexes that do not count on are something else.
+    // Numbers that are not consecutive are not indexes.
     assert_eq!(parts("0003 => 3\n0004 => 4\n0012 => 18")[0].len(), 6);
     assert_eq!(
         parts("1: 0, 0, 0, 18, 0, 3, 0, 1, 7"),
@@ -33,9 +33,9 @@ fn the_index_of_an_element_is_no_byte() {
     );
 }
 
-/// Octave and Matlab say which columns of a wide row they print.
+/// Octave and Matlab print a heading above each section of a wide row.
 #[test]
-fn headings_of_columns_are_no_bytes() {
+fn ignores_column_headings() {
     let columns = |range: std::ops::Range<usize>| -> String {
         METADATA[range]
             .iter()
@@ -43,7 +43,7 @@ fn headings_of_columns_are_no_bytes() {
             .collect()
     };
     let (first, second, last) = (columns(0..13), columns(13..20), columns(20..22));
-    is_metadata(
+    assert_metadata(
         "list of decimal numbers",
         &format!(
             "x =\n\n Columns 1 through 13:\n\n{first}\n\n Columns 14 through 20:\n\n{second}\n\n \
@@ -51,7 +51,7 @@ fn headings_of_columns_are_no_bytes() {
         ),
     );
     let (rest, one) = (columns(13..21), columns(21..22));
-    is_metadata(
+    assert_metadata(
         "list of decimal numbers",
         &format!(
             "x =\n\n  Columns 1 through 13\n\n{first}\n\n  Columns 14 through 21\n\n{rest}\n\n  \
@@ -61,7 +61,7 @@ fn headings_of_columns_are_no_bytes() {
 }
 
 #[test]
-fn the_index_of_a_row_is_no_byte() {
+fn ignores_row_indexes() {
     let rows = METADATA.chunks(8).enumerate().map(|(row, bytes)| {
         let cells: String = bytes.iter().map(|byte| format!("{byte:>4}")).collect();
         format!("{:>4}{cells}\n", format!("[{}]", row * 8 + 1))
@@ -73,7 +73,7 @@ fn the_index_of_a_row_is_no_byte() {
 }
 
 #[test]
-fn prefixes_and_suffixes_of_many_languages_are_read() {
+fn reads_number_prefixes_and_suffixes() {
     for (notation, paste) in [
         (
             "0x list",
@@ -147,14 +147,14 @@ fn prefixes_and_suffixes_of_many_languages_are_read() {
             ),
         ),
     ] {
-        is_metadata(notation, &paste);
+        assert_metadata(notation, &paste);
     }
 }
 
 #[test]
-fn keys_of_node_are_no_bytes() {
+fn ignores_node_object_keys() {
     let keys = list(",\n", |at, byte| format!("  '{at}': {byte}"));
-    is_metadata("JSON of a typed array", &format!("{{\n{keys}\n}}"));
+    assert_metadata("JSON of a typed array", &format!("{{\n{keys}\n}}"));
     let rows = list("\n", |at, byte| {
         format!("\u{2502} {at:<3} \u{2502} {byte:<3} \u{2502}")
     });
@@ -162,12 +162,12 @@ fn keys_of_node_are_no_bytes() {
 }
 
 #[test]
-fn sums_of_characters_are_read() {
-    is_metadata(
+fn reads_concatenated_chr_calls() {
+    assert_metadata(
         "list with casts",
         &list(" + ", |_, byte| format!("chr({byte})")),
     );
-    is_metadata(
+    assert_metadata(
         "list with casts",
         &list(" & ", |_, byte| format!("Chr({byte})")),
     );
@@ -175,7 +175,7 @@ fn sums_of_characters_are_read() {
 
 /// A list of characters is one message, whether or not any of them is a letter.
 #[test]
-fn lists_of_characters_are_read() {
+fn reads_character_lists() {
     let hex = |open: &'static str, close: &'static str| {
         move |_: usize, byte: u8| format!("{open}{byte:02x}{close}")
     };
@@ -184,7 +184,7 @@ fn lists_of_characters_are_read() {
         format!("[{}]", list(", ", hex("b'\\x", "'"))),
         format!("{{{}}}", list(",\n", hex("'\\u{", "}'"))),
         format!("[{}]", list(", ", hex("\"\\u00", "\""))),
-        // As Rust shows a list of `char`.
+        // Rust's `Debug` format for `char`.
         list(", ", |_, byte| format!("{:?}", char::from(byte))),
     ] {
         assert_eq!(parts(&paste), [METADATA], "{paste}");
@@ -192,19 +192,19 @@ fn lists_of_characters_are_read() {
 }
 
 #[test]
-fn a_zero_without_prefix_is_a_zero() {
+fn reads_an_unprefixed_zero_in_a_hex_list() {
     // As C prints it with `%#04x`.
     let zeros = list(" ", |_, byte| match byte {
         0 => "0000".to_owned(),
         _ => format!("0x{byte:02x}"),
     });
     assert_eq!(parts(&zeros), [METADATA]);
-    // What stands in front of a list is still none of it.
+    // Unrelated numbers before a list are still ignored.
     assert_eq!(parts("./dump 3 4 0x00 0x00 0x00 0x12"), [[0, 0, 0, 0x12]]);
 }
 
 #[test]
-fn vectors_of_lisp_are_no_comments() {
+fn lisp_vectors_are_not_comments() {
     for open in ["#(", "#vu8("] {
         let paste = format!("\n{open}{})", list(" ", |_, byte| byte.to_string()));
         assert_eq!(parts(&paste.replacen(" 1 ", "\n  1 ", 1)), [METADATA]);
@@ -214,52 +214,53 @@ fn vectors_of_lisp_are_no_comments() {
 }
 
 #[test]
-fn hours_are_no_bytes() {
-    let said = read(b"kept for 24h, 48h, 72h, 96h; Invalid receive (size = 1195725856)");
-    assert!(matches!(said, Reading::Numbers(_)), "{said:?}");
+fn hours_are_not_bytes() {
+    let outcome = read(b"kept for 24h, 48h, 72h, 96h; Invalid receive (size = 1195725856)");
+    assert!(matches!(outcome, ParseOutcome::Numbers(_)), "{outcome:?}");
 }
 
 #[test]
-fn years_are_no_bytes() {
-    let said = read(b"kept 10y, 5y, 7y, 2y, 1y, 3y, 4y, 6y; Invalid receive (size = 1195725856)");
-    assert!(matches!(said, Reading::Numbers(_)), "{said:?}");
+fn years_are_not_bytes() {
+    let outcome =
+        read(b"kept 10y, 5y, 7y, 2y, 1y, 3y, 4y, 6y; Invalid receive (size = 1195725856)");
+    assert!(matches!(outcome, ParseOutcome::Numbers(_)), "{outcome:?}");
     let pair = "[10y, 5y] 00 00 00 12 00 03 00 00 00 00 01 2c";
     assert_eq!(parts(pair), [&METADATA[..12]]);
-    // F#'s signed bytes: all of a list.
+    // F# signed bytes have the suffix on every element.
     let signed = list("; ", |_, byte| format!("{}y", byte as i8));
-    is_metadata("list with casts", &format!("[|{signed}|]"));
+    assert_metadata("list with casts", &format!("[|{signed}|]"));
     let hex = list("; ", |_, byte| format!("0x{byte:02x}y"));
-    is_metadata("list with casts", &format!("[|{hex}|]"));
+    assert_metadata("list with casts", &format!("[|{hex}|]"));
 }
 
 #[test]
-fn lines_of_an_assembler_are_one_list() {
+fn joins_assembler_byte_lines() {
     for word in ["\t.byte ", "\tdb ", "DB ", "buf: .byte "] {
         let rows = METADATA.chunks(8).map(|row| {
             let cells: Vec<String> = row.iter().map(|byte| format!("0x{byte:02x}")).collect();
             format!("{word}{}\n", cells.join(","))
         });
-        is_metadata("0x list", &rows.collect::<String>());
+        assert_metadata("0x list", &rows.collect::<String>());
     }
 }
 
 #[test]
-fn elements_that_a_debugger_repeats_are_all_there() {
+fn expands_gdb_repeats_in_lists() {
     let hex = "{0x0 <repeats 3 times>, 0x12, 0x0, 0x3, 0x0 <repeats 4 times>, 0x1, 0x2c, 0x0, \
                0x4, 0x64, 0x65, 0x6d, 0x6f, 0x0 <repeats 4 times>}";
-    is_metadata("0x list", hex);
+    assert_metadata("0x list", hex);
     let pairs = "{0 '\\000' <repeats 3 times>, 18 '\\022', 0 '\\000', 3 '\\003', \
                  0 '\\000' <repeats 4 times>, 1 '\\001', 44 ',', 0 '\\000', 4 '\\004', 100 'd', \
                  101 'e', 109 'm', 111 'o', 0 '\\000' <repeats 4 times>}";
     assert_eq!(parts(pairs), [METADATA]);
-    // More than is kept is a hole.
+    // A repeat count above the limit becomes a gap.
     let part = best("{0x0, 0x1, 0x2, 0x3 <repeats 99999999 times>, 0x4}").parts[0].clone();
     assert_eq!(part.bytes, [0, 1, 2, 3, 4]);
     assert_eq!(part.holes[0].len, Some(99_999_998));
 }
 
 #[test]
-fn what_a_list_leaves_out_is_a_hole() {
+fn omitted_elements_become_a_gap() {
     let part = best("result = {byte[23]@2131} [0, 0, 0, 19, 0, 10, 0, 4, 0, 0, +13 more]").parts[0]
         .clone();
     assert_eq!(part.bytes, [0, 0, 0, 19, 0, 10, 0, 4, 0, 0]);
@@ -267,8 +268,8 @@ fn what_a_list_leaves_out_is_a_hole() {
 }
 
 #[test]
-fn what_only_looks_like_a_listing_is_read_as_what_it_is() {
-    // A command that goes on in the next line.
+fn does_not_mistake_similar_text_for_sed_or_od_output() {
+    // A shell line continuation.
     let octal: String = METADATA.iter().map(|b| format!("\\{b:03o}")).collect();
     let candidate = best(&format!("printf '{octal}' \\\n  | nc localhost 9092"));
     assert_eq!(candidate.bytes(), METADATA);
@@ -286,7 +287,7 @@ fn what_only_looks_like_a_listing_is_read_as_what_it_is() {
 }
 
 #[test]
-fn words_and_numbers_around_a_list_are_no_part_of_it() {
+fn ignores_words_and_numbers_around_a_list() {
     let prefixed = list(" ", |_, byte| format!("0x{byte:02x}"));
     for text in [
         format!("partition 0 {prefixed}"),

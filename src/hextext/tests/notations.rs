@@ -1,8 +1,8 @@
-//! Every notation with a message of our own; the dumps are what the tools print.
+//! The Metadata request in every notation. The dumps are actual tool output.
 
 use super::*;
 
-/// (what the tool is called here, what it printed for the request).
+/// `(expected notation name, tool output for the request)`.
 const TOOLS: &[(&str, &str)] = &[
     // xxd
     (
@@ -195,30 +195,30 @@ unsigned int m_bin_len = 22;
 ];
 
 #[test]
-fn what_the_tools_print_is_read() {
+fn reads_dump_tool_output() {
     for (notation, paste) in TOOLS {
-        is_metadata(notation, paste);
+        assert_metadata(notation, paste);
     }
 }
 
 #[test]
-fn dumps_of_other_tools_are_read() {
-    is_metadata(
+fn reads_packet_and_logger_dumps() {
+    assert_metadata(
         "tcpdump -X",
         "10:00:00.000001 IP 10.0.0.1.50000 > 10.0.0.2.9092: Flags [P.], length 22\n\
          \t0x0000:  0000 0012 0003 0000 0000 012c 0004 6465  ...........,..de\n\
          \t0x0010:  6d6f 0000 0000                           mo....\n",
     );
-    is_metadata(
+    assert_metadata(
         "tcpdump -x",
         "\t0x0000:  0000 0012 0003 0000 0000 012c 0004 6465\n\t0x0010:  6d6f 0000 0000\n",
     );
-    is_metadata(
+    assert_metadata(
         "Wireshark hex dump",
         "0000   00 00 00 12 00 03 00 00 00 00 01 2c 00 04 64 65   ...........,..de\n\
          0010   6d 6f 00 00 00 00                                 mo....\n",
     );
-    is_metadata(
+    assert_metadata(
         "dump with columns",
         "         +-------------------------------------------------+\n         \
          |  0  1  2  3  4  5  6  7  8  9  a  b  c  d  e  f |\n\
@@ -227,12 +227,12 @@ fn dumps_of_other_tools_are_read() {
          |00000010| 6d 6f 00 00 00 00                               |mo....          |\n\
          +--------+-------------------------------------------------+----------------+\n",
     );
-    is_metadata(
+    assert_metadata(
         "dump with columns",
         "0000 - 00 00 00 12 00 03 00 00-00 00 01 2c 00 04 64 65   ...........,..de\n\
          0010 - 6d 6f 00 00 00 00                                 mo....\n",
     );
-    is_metadata(
+    assert_metadata(
         "nc -x",
         "[0000]   00 00 00 12 00 03 00 00   00 00 01 2C 00 04 64 65   ........ ...,..de$\n\
          [0010]   6D 6F 00 00 00 00                                   mo....$\n",
@@ -240,8 +240,8 @@ fn dumps_of_other_tools_are_read() {
 }
 
 #[test]
-fn a_dump_is_found_behind_log_prefixes_colours_and_quotes() {
-    let candidate = is_metadata(
+fn finds_a_dump_despite_log_prefixes_colours_and_quotes() {
+    let candidate = assert_metadata(
         "hexdump -C",
         "2026-11-29 10:00:00,123 DEBUG [io-1] \u{1b}[36mSending Metadata:\u{1b}[0m\n\
          2026-11-29 10:00:00,123 DEBUG [io-1] \u{1b}[36m00000000  00 00 00 12 00 03 00 00  \
@@ -257,7 +257,7 @@ fn a_dump_is_found_behind_log_prefixes_colours_and_quotes() {
             .ends_with("Sending Metadata:")
     );
     assert_eq!(candidate.parts[0].places[0].to_string(), "2:53");
-    is_metadata(
+    assert_metadata(
         "xxd",
         "> 00000000: 0000 0012 0003 0000 0000 012c 0004 6465  ...........,..de\n\
          > 00000010: 6d6f 0000 0000                           mo....\n",
@@ -265,7 +265,7 @@ fn a_dump_is_found_behind_log_prefixes_colours_and_quotes() {
 }
 
 #[test]
-fn an_ascii_column_that_looks_like_hex_is_no_bytes() {
+fn ignores_an_ascii_column_that_looks_like_hex() {
     let paste = "0000   de ad be ef 00 01 61 62 63 64 64 65 61 64 62 65   ......abcddeadbe\n\
                  0010   66 61 63 65                                       face\n";
     let expected = b"\xde\xad\xbe\xef\0\x01abcddeadbeface";
@@ -279,7 +279,7 @@ fn an_ascii_column_that_looks_like_hex_is_no_bytes() {
 }
 
 #[test]
-fn offsets_that_start_again_are_another_part_and_jumps_are_holes() {
+fn offset_restarts_begin_parts_and_jumps_leave_gaps() {
     let paste = "sent:\n0000   00 00 00 01   ....\n0004   aa            .\ngot:\n\
                  0000   00 00 00 02   ....\n0010   bb cc         ..\n";
     let candidate = best(paste);
@@ -298,7 +298,7 @@ fn squeezed_rows_are_repeated() {
     let candidate = best(paste);
     assert_eq!(candidate.parts[0].bytes.len(), 0x32);
     assert_eq!(candidate.parts[0].places[0x20].line, 2);
-    // A hostile offset is a hole and no memory.
+    // A hostile offset yields a gap instead of a huge allocation.
     let paste = "00000000  00 00 00 00 00 00 00 00  00 00 00 00 00 00 00 00  |................|\n*\n\
                  7fffffffffff0000  68 69                                     |hi|\n";
     assert_eq!(
@@ -308,9 +308,9 @@ fn squeezed_rows_are_repeated() {
 }
 
 #[test]
-fn words_are_little_endian_and_the_other_order_is_shown_beside() {
+fn words_are_little_endian_with_big_endian_as_alternative() {
     let paste = "0000000 0000 1200 0300\n0000006 6574 7473\n000000a\n";
-    let Reading::Bytes(candidates) = read(paste.as_bytes()) else {
+    let ParseOutcome::Bytes(candidates) = read(paste.as_bytes()) else {
         panic!()
     };
     assert_eq!(candidates[0].bytes(), b"\0\0\0\x12\0\x03test");
@@ -320,7 +320,7 @@ fn words_are_little_endian_and_the_other_order_is_shown_beside() {
 }
 
 #[test]
-fn plain_hex_has_any_separator() {
+fn plain_hex_accepts_any_separator() {
     for (notation, paste) in [
         ("hex stream", "000000120003000000 00012c000464656d6f00000000".replace(' ', "")),
         ("hex bytes", "00 00 00 12 00 03 00 00 00 00 01 2c 00 04 64 65 6d 6f 00 00 00 00".into()),
@@ -334,12 +334,12 @@ fn plain_hex_has_any_separator() {
         ("hex stream", "Request (hex): 000000120003000000 00012c000464656d6f00000000, 22 bytes".replace("00 00", "0000")),
         ("hex stream", "\\x0000001200030000000001 2c000464656d6f00000000".replace(' ', "")),
     ] {
-        is_metadata(notation, &paste);
+        assert_metadata(notation, &paste);
     }
 }
 
 #[test]
-fn hex_stands_in_quotes_and_pipelines() {
+fn reads_hex_in_quotes_and_pipelines() {
     for paste in [
         "$ echo -n \"000000120003 00000000012c 000464656d6f 00000000\" | xxd -r -p | nc localhost 9092",
         "payload = bytes.fromhex(\n  '00000012'  # size\n  '0003 0000'\n  '0000012c' '000464656d6f'\n  '00000000')",
@@ -348,18 +348,18 @@ fn hex_stands_in_quotes_and_pipelines() {
         "pack('H*', '00000012000300000000012c000464656d6f00000000')",
         "\"00-00-00-12-00-03-00-00-00-00-01-2C-00-04-64-65-6D-6F-00-00-00-00\"",
     ] {
-        is_metadata("hex in quotes", paste);
+        assert_metadata("hex in quotes", paste);
     }
 }
 
 #[test]
-fn fields_with_notes_are_read_and_the_notes_kept() {
+fn keeps_the_notes_of_annotated_fields() {
     for paste in [
         "00 00 00 12   // size\n00 03 // api key 3\n00 00\n00 00 01 2c // id 300\n00 04 64 65 6d 6f // \"demo\"\n00 00 00 00 // all",
         "00 00 00 12   size\n00 03   api key = 3 (Metadata)\n00 00   version\n00 00 01 2c   a correlation id\n00 04   length\n64 65 6d 6f   demo\n00 00 00 00   # all",
         "00 00 00 12 <- size\n00 03 ; api key\n00 00\n00 00 01 2c /* id */\n00 04 64 65 6d 6f\n\n% all topics\n00 00 00 00",
     ] {
-        let candidate = is_metadata("hex bytes", paste);
+        let candidate = assert_metadata("hex bytes", paste);
         let notes = &candidate.parts[0].notes;
         assert_eq!(
             (notes[0].at, notes[0].end, notes[0].text.as_str()),
@@ -371,7 +371,7 @@ fn fields_with_notes_are_read_and_the_notes_kept() {
 }
 
 #[test]
-fn lists_of_all_languages_are_read() {
+fn reads_list_literals_of_many_languages() {
     let decimal = "0, 0, 0, 18, 0, 3, 0, 0, 0, 0, 1, 44, 0, 4, 100, 101, 109, 111, 0, 0, 0, 0";
     let hex = METADATA
         .iter()
@@ -416,7 +416,7 @@ fn lists_of_all_languages_are_read() {
             format!("value (len 22): [{decimal}]"),
         ),
     ] {
-        is_metadata(notation, &paste);
+        assert_metadata(notation, &paste);
     }
     assert_eq!(parts("new byte[] {0, -1, -128, 127}"), [[0, 255, 128, 127]]);
     assert_eq!(
@@ -426,7 +426,7 @@ fn lists_of_all_languages_are_read() {
 }
 
 #[test]
-fn strings_with_escapes_are_read() {
+fn reads_escaped_strings() {
     let python = r"b'\x00\x00\x00\x12\x00\x03\x00\x00\x00\x00\x01,\x00\x04demo\x00\x00\x00\x00'";
     let body = &python[2..python.len() - 1];
     for (notation, paste) in [
@@ -473,16 +473,16 @@ fn strings_with_escapes_are_read() {
         ),
     ] {
         if notation == "echo -e escapes" {
-            // \0012 is octal there: eight plus two.
+            // For `echo -e`, `\0012` is octal 12.
             assert_eq!(best(&paste).bytes()[3], 0o12);
             continue;
         }
-        is_metadata(notation, &paste);
+        assert_metadata(notation, &paste);
     }
 }
 
 #[test]
-fn letters_and_octal_digits_are_escapes_too() {
+fn reads_letter_and_octal_escapes() {
     assert_eq!(
         parts(r#""\0\012\n\t\r\a\b\f\v\\\"\x7f""#),
         [b"\0\n\n\t\r\x07\x08\x0c\x0b\\\"\x7f"]
@@ -491,14 +491,14 @@ fn letters_and_octal_digits_are_escapes_too() {
 }
 
 #[test]
-fn a_spelling_with_two_meanings_is_read_both_ways() {
-    let Reading::Bytes(candidates) = read(br#""\x00\x007\x12""#) else {
+fn ambiguous_text_yields_both_candidates() {
+    let ParseOutcome::Bytes(candidates) = read(br#""\x00\x007\x12""#) else {
         panic!()
     };
     assert_eq!(candidates[0].bytes(), [0, 0, b'7', 0x12]);
     assert_eq!(candidates[1].bytes(), [0, 7, 0x12]);
     assert!(candidates[1].why.contains("as in C"));
-    let Reading::Bytes(candidates) = read(b"10 20 30 40") else {
+    let ParseOutcome::Bytes(candidates) = read(b"10 20 30 40") else {
         panic!()
     };
     assert_eq!(candidates[0].bytes(), [0x10, 0x20, 0x30, 0x40]);
@@ -506,25 +506,25 @@ fn a_spelling_with_two_meanings_is_read_both_ways() {
 }
 
 #[test]
-fn binaries_of_erlang_and_elixir_are_read() {
-    is_metadata(
+fn reads_erlang_and_elixir_binaries() {
+    assert_metadata(
         "Erlang binary",
         r#"<<18:32, 3:16, 0:16, 300:32, 4:16, "demo", 0:32>>"#,
     );
-    is_metadata(
+    assert_metadata(
         "Elixir binary",
         r#"<<18::32, 3::16, 0::16, 300::size(32), 4::16, "demo"::binary, 0::32>>"#,
     );
-    is_metadata(
+    assert_metadata(
         "Erlang binary",
         "{error,<<0,0,0,18,0,3,0,0,0,0,1,44,0,4,100,101,109,111,0,0,0,0>>}",
     );
 }
 
 #[test]
-fn base64_is_read_in_both_alphabets() {
-    is_metadata("base64", "AAAAEgADAAAAAAEsAARkZW1vAAAAAA==");
-    is_metadata("base64", "payload (base64): AAAAEgADAAAAAAEsAARkZW1vAAAAAA");
+fn reads_both_base64_alphabets() {
+    assert_metadata("base64", "AAAAEgADAAAAAAEsAARkZW1vAAAAAA==");
+    assert_metadata("base64", "payload (base64): AAAAEgADAAAAAAEsAARkZW1vAAAAAA");
     assert_eq!(
         parts("base64: -_8AAAAAAAAA"),
         [[0xfb, 0xff, 0, 0, 0, 0, 0, 0, 0]]
@@ -541,7 +541,7 @@ fn several_messages_are_several_parts() {
         .collect();
     assert_eq!(labels, [Some("reqHex"), Some("resHex")]);
     assert_eq!(parts("0000000400010203\n\n00000002aabb\n").len(), 2);
-    // A blank line between fields parts nothing.
+    // A blank line between fields does not split the message.
     assert_eq!(parts("00000004\n\n00010203\n"), [[0, 0, 0, 4, 0, 1, 2, 3]]);
     assert_eq!(
         parts("request:\n00 00 00 04\nresponse:\n00 00 00 05\n").len(),
@@ -550,7 +550,7 @@ fn several_messages_are_several_parts() {
 }
 
 #[test]
-fn what_is_left_out_is_a_hole() {
+fn omitted_bytes_become_a_gap() {
     for (paste, at, len) in [
         ("00 00 00 12\n...\n", 4, None),
         ("00 00 00 12 ... 00 00", 4, None),
@@ -568,18 +568,18 @@ fn what_is_left_out_is_a_hole() {
 }
 
 #[test]
-fn a_lone_row_is_told_from_groups() {
+fn distinguishes_a_single_dump_row_from_hex_groups() {
     assert_eq!(parts("0000 00 00 00 12 00 03"), [[0, 0, 0, 0x12, 0, 3]]);
     assert_eq!(parts("0000 0012 0003"), [[0, 0, 0, 0x12, 0, 3]]);
 }
 
 #[test]
 fn bytes_in_a_comment_are_found_when_there_are_no_others() {
-    is_metadata(
+    assert_metadata(
         "hex bytes",
         "// 00 00 00 12 00 03 00 00 00 00 01 2c 00 04 64 65 6d 6f 00 00 00 00",
     );
-    is_metadata(
+    assert_metadata(
         "hex in quotes",
         "# echo 0000 | '00000012000300000000012c000464656d6f00000000'",
     );
@@ -587,7 +587,7 @@ fn bytes_in_a_comment_are_found_when_there_are_no_others() {
 
 /// `printf("%x ", c)` of a signed `char`.
 #[test]
-fn the_sign_of_a_char_is_no_byte() {
+fn strips_sign_extension() {
     let bytes = parts("0 0 0 5 ffffff9a 7 ffffffff ffffff80 64\n");
     assert_eq!(bytes, [[0, 0, 0, 5, 0x9a, 7, 0xff, 0x80, 0x64]]);
 }
@@ -595,11 +595,11 @@ fn the_sign_of_a_char_is_no_byte() {
 #[test]
 fn triples_of_decimal_digits_are_bytes() {
     let triples: Vec<String> = METADATA.iter().map(|byte| format!("{byte:03}")).collect();
-    is_metadata("decimal bytes", &triples.join(" "));
+    assert_metadata("decimal bytes", &triples.join(" "));
 }
 
 #[test]
-fn offsets_of_010_editor_have_a_letter() {
+fn reads_010_editor_offsets() {
     let ruler = "          0  1  2  3  4  5  6  7  8  9  A  B  C  D  E  F   0123456789ABCDEF\n";
     let rows: Vec<String> = METADATA
         .chunks(16)
@@ -616,7 +616,7 @@ fn offsets_of_010_editor_have_a_letter() {
 }
 
 #[test]
-fn words_of_windbg_are_little_endian() {
+fn windbg_words_are_little_endian() {
     let rows: Vec<String> = METADATA
         .chunks(16)
         .enumerate()
@@ -633,17 +633,17 @@ fn words_of_windbg_are_little_endian() {
     assert_eq!(bytes.get(..22), Some(METADATA));
 }
 
-/// The last row of `xxd -e` may be one piece of a word.
+/// The last row of `xxd -e` may be a single partial word.
 #[test]
-fn a_piece_of_a_word_is_its_bytes() {
+fn reads_a_partial_last_word() {
     let paste = "00000000: 12000000 00000300 2c010000 65640400  ...........,..de\n\
                  00000010:     6f6d                          mo\n";
     assert_eq!(parts(paste), [&METADATA[..18]]);
 }
 
 #[test]
-fn borders_around_base64_are_no_digits() {
+fn ignores_pem_boundaries_around_base64() {
     let paste = "-----BEGIN KAFKA MESSAGE-----\nAAAAEgADAAAAAAEsAARkZW1vAAAAAA==\n\
                  -----END KAFKA MESSAGE-----\n";
-    is_metadata("base64", paste);
+    assert_metadata("base64", paste);
 }

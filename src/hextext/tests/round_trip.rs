@@ -1,23 +1,23 @@
-//! Any bytes, printed in any notation, are read back, each at its place; any text is survived.
+//! Property tests: printed bytes are read back with their positions, and no input causes a panic.
 
 use proptest::prelude::*;
 
 use super::*;
 
-/// Prints bytes and remembers where each begins.
-struct Page {
+/// Printed text, with the offset at which each byte starts.
+struct Printed {
     text: String,
     at: Vec<usize>,
 }
 
-impl Page {
+impl Printed {
     fn print(
         before: &str,
         bytes: &[u8],
         after: &str,
         put: impl Fn(usize, u8, &mut String),
-    ) -> Page {
-        let mut page = Page {
+    ) -> Printed {
+        let mut printed = Printed {
             text: before.to_owned(),
             at: Vec::new(),
         };
@@ -27,23 +27,23 @@ impl Page {
             // Separators and marks come before the byte's own first character.
             let skip = piece.rfind([' ', '\n', ',']).map_or(0, |at| at + 1);
             let skip = if piece.ends_with(' ') { 0 } else { skip };
-            page.at.push(page.text.len() + skip);
-            page.text.push_str(&piece);
+            printed.at.push(printed.text.len() + skip);
+            printed.text.push_str(&piece);
         }
-        page.text.push_str(after);
-        page
+        printed.text.push_str(after);
+        printed
     }
 
-    fn place(&self, at: usize) -> Place {
+    fn place(&self, at: usize) -> LineColumn {
         let before = &self.text[..at];
         let line = before.matches('\n').count() as u32 + 1;
         let column = (at - before.rfind('\n').map_or(0, |at| at + 1)) as u32 + 1;
-        Place { line, column }
+        LineColumn { line, column }
     }
 }
 
-/// The notations in which a byte's place is where its print begins.
-fn pages(bytes: &[u8]) -> Vec<(&'static str, Page)> {
+/// The notations in which a byte is located at the start of its printed form.
+fn literals(bytes: &[u8]) -> Vec<(&'static str, Printed)> {
     let gap = |idx: usize| match idx % 16 {
         0 if idx > 0 => "\n",
         _ => " ",
@@ -63,17 +63,17 @@ fn pages(bytes: &[u8]) -> Vec<(&'static str, Page)> {
     vec![
         (
             "pairs",
-            Page::print(
+            Printed::print(
                 "",
                 bytes,
                 "\n",
                 hex(|idx| if idx > 0 && idx % 16 == 0 { "\n" } else { " " }),
             ),
         ),
-        ("stream", Page::print("", bytes, "", hex(|_| ""))),
+        ("stream", Printed::print("", bytes, "", hex(|_| ""))),
         (
             "wrapped",
-            Page::print("", bytes, "\n", move |idx, byte, to| {
+            Printed::print("", bytes, "\n", move |idx, byte, to| {
                 *to += &format!(
                     "{}{byte:02x}",
                     if idx % 16 == 0 {
@@ -84,38 +84,41 @@ fn pages(bytes: &[u8]) -> Vec<(&'static str, Page)> {
                 );
             }),
         ),
-        ("quoted", Page::print("hex = \"", bytes, "\"", hex(|_| ""))),
+        (
+            "quoted",
+            Printed::print("hex = \"", bytes, "\"", hex(|_| "")),
+        ),
         (
             "0x",
-            Page::print("uint8_t x[] = { ", bytes, " };", move |idx, byte, to| {
+            Printed::print("uint8_t x[] = { ", bytes, " };", move |idx, byte, to| {
                 *to += &format!("{}0x{byte:02x}", list(idx));
             }),
         ),
         (
             "decimal",
-            Page::print("[]byte{", bytes, "}", move |idx, byte, to| {
+            Printed::print("[]byte{", bytes, "}", move |idx, byte, to| {
                 *to += &format!("{}{byte}", list(idx));
             }),
         ),
         (
             "signed",
-            Page::print("new byte[] {", bytes, "}", move |idx, byte, to| {
+            Printed::print("new byte[] {", bytes, "}", move |idx, byte, to| {
                 *to += &format!("{}{}", list(idx), byte as i8);
             }),
         ),
         (
             "python",
-            Page::print("b'", bytes, "'", move |_, byte, to| *to += &escape(byte)),
+            Printed::print("b'", bytes, "'", move |_, byte, to| *to += &escape(byte)),
         ),
         (
             "unicode",
-            Page::print("'", bytes, "'", |_, byte, to| {
+            Printed::print("'", bytes, "'", |_, byte, to| {
                 *to += &format!("\\u{byte:04x}")
             }),
         ),
         (
             "erlang",
-            Page::print("<<", bytes, ">>", |idx, byte, to| {
+            Printed::print("<<", bytes, ">>", |idx, byte, to| {
                 *to += &format!("{}{byte}", if idx > 0 { "," } else { "" });
             }),
         ),
@@ -129,25 +132,25 @@ fn dump(
     offset: impl Fn(usize) -> String,
     group: usize,
     edges: Option<(&str, &str)>,
-) -> Page {
-    let mut page = Page {
+) -> Printed {
+    let mut printed = Printed {
         text: String::new(),
         at: Vec::new(),
     };
     for (row, chunk) in bytes.chunks(width).enumerate() {
-        page.text += &offset(row * width);
-        let start = page.text.len();
+        printed.text += &offset(row * width);
+        let start = printed.text.len();
         for (idx, byte) in chunk.iter().enumerate() {
             if idx % group == 0 {
-                page.text.push(' ');
+                printed.text.push(' ');
             }
-            page.at.push(page.text.len());
-            page.text += &format!("{byte:02x}");
+            printed.at.push(printed.text.len());
+            printed.text += &format!("{byte:02x}");
         }
         if let Some((open, close)) = edges {
             let full = width * 2 + width.div_ceil(group);
-            while page.text.len() < start + full {
-                page.text.push(' ');
+            while printed.text.len() < start + full {
+                printed.text.push(' ');
             }
             let shown = chunk.iter().map(|b| {
                 if (0x20..0x7f).contains(b) {
@@ -156,14 +159,14 @@ fn dump(
                     '.'
                 }
             });
-            page.text += &format!("  {open}{}{close}", shown.collect::<String>());
+            printed.text += &format!("  {open}{}{close}", shown.collect::<String>());
         }
-        page.text.push('\n');
+        printed.text.push('\n');
     }
-    page
+    printed
 }
 
-fn dumps(bytes: &[u8]) -> Vec<(&'static str, Page)> {
+fn dumps(bytes: &[u8]) -> Vec<(&'static str, Printed)> {
     vec![
         (
             "xxd",
@@ -221,25 +224,25 @@ fn message() -> impl Strategy<Value = Vec<u8>> {
         any::<u8>()
     ];
     prop::collection::vec(byte, 9..80).prop_map(|mut bytes| {
-        // A size in front, as every message has; and it keeps `1234` from being a number.
+        // Start like a size prefix, which also keeps `1234` from being read as a number.
         bytes.splice(0..0, [0, 0]);
         bytes
     })
 }
 
 #[track_caller]
-fn reads_back(name: &str, page: &Page, bytes: &[u8]) {
-    let candidate = best(&page.text);
+fn assert_round_trip(name: &str, printed: &Printed, bytes: &[u8]) {
+    let candidate = best(&printed.text);
     assert_eq!(
         candidate.bytes(),
         bytes,
         "{name} as {}:\n{}",
         candidate.notation,
-        page.text
+        printed.text
     );
     let places = candidate.parts.iter().flat_map(|part| &part.places);
-    for (place, &at) in places.zip(&page.at) {
-        assert_eq!(*place, page.place(at), "{name}:\n{}", page.text);
+    for (place, &at) in places.zip(&printed.at) {
+        assert_eq!(*place, printed.place(at), "{name}:\n{}", printed.text);
     }
 }
 
@@ -251,27 +254,27 @@ proptest! {
     })]
 
     #[test]
-    fn what_is_printed_is_read_back(bytes in message()) {
-        for (name, page) in pages(&bytes) {
-            reads_back(name, &page, &bytes);
+    fn literals_round_trip(bytes in message()) {
+        for (name, printed) in literals(&bytes) {
+            assert_round_trip(name, &printed, &bytes);
         }
     }
 
     #[test]
-    fn what_is_dumped_is_read_back(bytes in message()) {
-        for (name, page) in dumps(&bytes) {
-            reads_back(name, &page, &bytes);
+    fn dumps_round_trip(bytes in message()) {
+        for (name, printed) in dumps(&bytes) {
+            assert_round_trip(name, &printed, &bytes);
         }
     }
 
     #[test]
-    fn any_text_is_survived(text in "[ -~\n\t\u{fffd}é]{0,400}", bytes in prop::collection::vec(any::<u8>(), 0..200)) {
+    fn arbitrary_input_does_not_panic(text in "[ -~\n\t\u{fffd}é]{0,400}", bytes in prop::collection::vec(any::<u8>(), 0..200)) {
         let _ = read(text.as_bytes());
         let _ = read(&bytes);
     }
 
     #[test]
-    fn text_of_marks_is_survived(pieces in prop::collection::vec(
+    fn random_syntax_fragments_yield_consistent_parts(pieces in prop::collection::vec(
         prop::sample::select(vec![
             "<<", ">>", "0x", "\\x", "\\u", "'", "\"", "b'", "00", " ", "\n", ",", "...", "//", "/*", "*/", "#",
             "0000", ":", "|", "*\n", "(byte)", "[", "]", "-1", "\u{1b}[0m", "::", "size(", "=", "AAAA", "\\", "f",
@@ -280,7 +283,7 @@ proptest! {
         0..60,
     )) {
         let text = pieces.concat();
-        if let Reading::Bytes(candidates) = read(text.as_bytes()) {
+        if let ParseOutcome::Bytes(candidates) = read(text.as_bytes()) {
             prop_assert!(!candidates.is_empty());
             for part in candidates.iter().flat_map(|candidate| &candidate.parts) {
                 prop_assert_eq!(part.bytes.len(), part.places.len());
@@ -292,8 +295,7 @@ proptest! {
     }
 }
 
-/// Twice the text may not take four times as long; the tests run on busy machines, so only the
-/// order is checked.
+/// Detects quadratic behaviour. The bound is loose because tests run on busy machines.
 #[test]
 fn reading_takes_linear_time() {
     for piece in [
