@@ -1,8 +1,8 @@
-//! Two lists beside each other: what is in both, in one alone, in an order that keeps that of each.
+//! Aligns two lists by key, preserving their order where possible.
 
 use std::{collections::HashMap, hash::Hash};
 
-/// An item of the first list, of the second, or of both.
+/// An item that is in the first list only, in the second only, or in both.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Side<T> {
     First(T),
@@ -10,18 +10,18 @@ pub(super) enum Side<T> {
     Both(T, T),
 }
 
-/// Puts `first` and `second` beside each other by a key; the n-th item of a key belongs to the n-th.
-/// Items of the first list alone come where they were: behind what they followed there.
+/// Pairs the n-th occurrence of each key in `first` with its n-th occurrence in `second`. The
+/// result follows the order of `second`; unpaired items of `first` stay after their predecessors.
 pub(super) fn align<T: Copy, K: Hash + Eq>(
     first: &[T],
     second: &[T],
     key: impl Fn(T) -> K,
 ) -> Vec<Side<T>> {
-    let mut places: HashMap<(K, usize), usize> = HashMap::new();
+    let mut positions: HashMap<(K, usize), usize> = HashMap::new();
     let mut seen: HashMap<K, usize> = HashMap::new();
     for (idx, &item) in first.iter().enumerate() {
         let n = seen.entry(key(item)).or_default();
-        places.insert((key(item), *n), idx);
+        positions.insert((key(item), *n), idx);
         *n += 1;
     }
     seen.clear();
@@ -30,21 +30,21 @@ pub(super) fn align<T: Copy, K: Hash + Eq>(
         .map(|&item| {
             let n = seen.entry(key(item)).or_default();
             *n += 1;
-            places.remove(&(key(item), *n - 1))
+            positions.remove(&(key(item), *n - 1))
         })
         .collect();
-    // What no item of the second list has taken.
-    let mut alone = vec![false; first.len()];
-    for &idx in places.values() {
-        if let Some(slot) = alone.get_mut(idx) {
+    // The remaining keys have no partner in the second list.
+    let mut unpaired = vec![false; first.len()];
+    for &idx in positions.values() {
+        if let Some(slot) = unpaired.get_mut(idx) {
             *slot = true;
         }
     }
     let mut sides = Vec::with_capacity(second.len());
     let mut next = 0;
-    let lonely = |upto: usize, next: &mut usize, sides: &mut Vec<Side<T>>| {
+    let push_unpaired = |upto: usize, next: &mut usize, sides: &mut Vec<Side<T>>| {
         while *next < upto {
-            if let (Some(true), Some(&item)) = (alone.get(*next), first.get(*next)) {
+            if let (Some(true), Some(&item)) = (unpaired.get(*next), first.get(*next)) {
                 sides.push(Side::First(item));
             }
             *next += 1;
@@ -53,13 +53,13 @@ pub(super) fn align<T: Copy, K: Hash + Eq>(
     for (&item, partner) in second.iter().zip(partners) {
         match partner.and_then(|idx| Some((idx, *first.get(idx)?))) {
             Some((idx, other)) => {
-                lonely(idx, &mut next, &mut sides);
+                push_unpaired(idx, &mut next, &mut sides);
                 sides.push(Side::Both(other, item));
             }
             None => sides.push(Side::Second(item)),
         }
     }
-    lonely(first.len(), &mut next, &mut sides);
+    push_unpaired(first.len(), &mut next, &mut sides);
     sides
 }
 
@@ -68,7 +68,7 @@ mod tests {
     use super::{Side::*, *};
 
     #[test]
-    fn what_is_in_one_list_stays_where_it_was() {
+    fn unpaired_items_keep_their_position() {
         let sides = align(&['a', 'b', 'c', 'd'], &['x', 'a', 'c', 'y'], |c| c);
         assert_eq!(
             sides,
@@ -84,13 +84,13 @@ mod tests {
     }
 
     #[test]
-    fn equal_keys_belong_together_by_their_number() {
+    fn duplicate_keys_are_paired_by_occurrence() {
         let sides = align(&[(1, 'a'), (1, 'b')], &[(1, 'c')], |(key, _)| key);
         assert_eq!(sides, [Both((1, 'a'), (1, 'c')), First((1, 'b'))]);
     }
 
     #[test]
-    fn another_order_loses_nothing() {
+    fn reordered_items_are_all_paired() {
         let sides = align(&[1, 2, 3], &[3, 1, 2], |n| n);
         assert_eq!(sides, [Both(3, 3), Both(1, 1), Both(2, 2)]);
     }

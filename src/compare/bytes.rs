@@ -1,4 +1,4 @@
-//! Where the fields of two versions lie: the leaves of two messages beside each other.
+//! Compares the offsets and sizes of the fields of two messages.
 
 use super::align::{Side, align};
 use crate::{
@@ -7,61 +7,61 @@ use crate::{
     wire::{BufferId, Span},
 };
 
-/// A leaf of one of two messages.
+/// A leaf field and its location.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Placed {
+pub struct FieldLocation {
     pub id: NodeId,
-    /// Its path, with the header's name in front of a field of it.
+    /// The field path; header fields start with `header.`.
     pub path: String,
     pub span: Span,
     pub section: Section,
 }
 
-/// A leaf in both messages, or in one of them.
+/// A leaf field as it appears in each of two messages; `None` where it is absent.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct PlacedPair {
-    pub from: Option<Placed>,
-    pub to: Option<Placed>,
+pub struct LocationPair {
+    pub from: Option<FieldLocation>,
+    pub to: Option<FieldLocation>,
 }
 
-impl PlacedPair {
-    /// Whether it lies elsewhere.
+impl LocationPair {
+    /// Whether the field's offset differs.
     pub fn is_moved(&self) -> bool {
         matches!((&self.from, &self.to), (Some(from), Some(to)) if from.span.at != to.span.at)
     }
 
-    /// Whether it takes more bytes or fewer.
+    /// Whether the field's size differs.
     pub fn is_resized(&self) -> bool {
         matches!((&self.from, &self.to), (Some(from), Some(to)) if from.span.len != to.span.len)
     }
 }
 
-/// The leaves of two messages, in reading order; what has the same path belongs together.
-pub fn placed_pairs(from: &Tree, to: &Tree) -> Vec<PlacedPair> {
+/// Pairs the leaves of two messages by path, in wire order.
+pub fn location_pairs(from: &Tree, to: &Tree) -> Vec<LocationPair> {
     let (from, to) = (leaves(from), leaves(to));
-    let first: Vec<&Placed> = from.iter().collect();
-    let second: Vec<&Placed> = to.iter().collect();
-    align(&first, &second, |placed| placed.path.as_str())
+    let first: Vec<&FieldLocation> = from.iter().collect();
+    let second: Vec<&FieldLocation> = to.iter().collect();
+    align(&first, &second, |location| location.path.as_str())
         .into_iter()
         .map(|side| match side {
             Side::First(from) => (Some(from), None),
             Side::Second(to) => (None, Some(to)),
             Side::Both(from, to) => (Some(from), Some(to)),
         })
-        .map(|(from, to)| PlacedPair {
+        .map(|(from, to)| LocationPair {
             from: from.cloned(),
             to: to.cloned(),
         })
         .collect()
 }
 
-/// The leaves in the message's own bytes.
-fn leaves(tree: &Tree) -> Vec<Placed> {
+/// The leaves of the message itself, excluding decompressed content.
+fn leaves(tree: &Tree) -> Vec<FieldLocation> {
     tree.nodes_in(BufferId::FRAME)
         .filter(|&id| tree.value(id).is_some())
         .filter_map(|id| {
             let node: &Node = tree.node(id)?;
-            Some(Placed {
+            Some(FieldLocation {
                 id,
                 path: path(tree, id),
                 span: tree.span(id),
@@ -71,7 +71,7 @@ fn leaves(tree: &Tree) -> Vec<Placed> {
         .collect()
 }
 
-/// The path of a leaf, in which headers of any version and requests and responses have one name.
+/// The path of a leaf, with one common name for request and response headers.
 fn path(tree: &Tree, id: NodeId) -> String {
     let path = tree.path(id);
     match path.split_once('.') {

@@ -1,8 +1,8 @@
-//! Two messages field by field: what is in one of them, what has another value.
+//! Compares the field values of two messages.
 //!
-//! Fields belong together by name, elements of lists by what they are about: the topic, partition,
-//! group or node that they name, else by their position. What only says how others are encoded, sizes
-//! and counts, is not compared: it follows from the rest.
+//! Fields are paired by name. Array elements are paired by the topic, partition, group or broker
+//! that they identify, or else by position. Sizes and counts are derived from other fields and not
+//! compared.
 
 use super::align::{Side, align};
 use crate::{
@@ -10,16 +10,16 @@ use crate::{
     tree::{NodeId, Tree},
 };
 
-/// A field that is not the same in both messages: a value, or a compound that one of them has not.
+/// A field whose value differs, or that only one of the messages has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Difference {
     pub from: Option<NodeId>,
     pub to: Option<NodeId>,
 }
 
-/// What differs, in reading order.
+/// The fields that differ, in wire order.
 pub fn differences(from: &Tree, to: &Tree) -> Vec<Difference> {
-    let mut pair = Pair {
+    let mut pair = Comparison {
         from,
         to,
         list: Vec::new(),
@@ -30,60 +30,64 @@ pub fn differences(from: &Tree, to: &Tree) -> Vec<Difference> {
     pair.list
 }
 
-struct Pair<'a> {
+struct Comparison<'a> {
     from: &'a Tree,
     to: &'a Tree,
     list: Vec<Difference>,
 }
 
-/// A node of one of the trees.
+/// A node of one of the two trees.
 #[derive(Clone, Copy)]
-enum At {
+enum SideNode {
     From(NodeId),
     To(NodeId),
 }
 
-/// What tells a node among its siblings.
+/// Distinguishes a node from its siblings.
 #[derive(PartialEq, Eq, Hash)]
 enum Key {
     Field(&'static str),
-    /// An element, by what it is about.
-    About(Vec<u8>),
+    /// An array element, by its identifying value.
+    Identity(Vec<u8>),
     Position(u32),
 }
 
-impl Pair<'_> {
-    /// The parts of two compounds that belong together.
+impl Comparison<'_> {
+    /// Compares the children of two paired compound nodes.
     fn compounds(&mut self, from: NodeId, to: NodeId) {
-        let first: Vec<At> = self.from.children(from).map(At::From).collect();
-        let second: Vec<At> = self.to.children(to).map(At::To).collect();
+        let first: Vec<SideNode> = self.from.children(from).map(SideNode::From).collect();
+        let second: Vec<SideNode> = self.to.children(to).map(SideNode::To).collect();
         let by_key = |at| match at {
-            At::From(id) => key(self.from, id),
-            At::To(id) => key(self.to, id),
+            SideNode::From(id) => key(self.from, id),
+            SideNode::To(id) => key(self.to, id),
         };
         let mut sides = align(&first, &second, by_key);
-        // Elements of which none is about the same thing are the same ones, renamed.
+        // If no identities match but the counts do, assume that the elements were renamed.
         let have_common = sides.iter().any(|side| match side {
-            Side::Both(At::From(id), _) => has_index(self.from, *id),
+            Side::Both(SideNode::From(id), _) => has_index(self.from, *id),
             _ => false,
         });
         if first.len() == second.len() && !have_common {
             sides = align(&first, &second, |at| match at {
-                At::From(id) => position(self.from, id),
-                At::To(id) => position(self.to, id),
+                SideNode::From(id) => position(self.from, id),
+                SideNode::To(id) => position(self.to, id),
             });
         }
         for side in sides {
             match side {
-                Side::First(At::From(id)) if is_told(self.from, id) => self.list.push(Difference {
-                    from: Some(id),
-                    to: None,
-                }),
-                Side::Second(At::To(id)) if is_told(self.to, id) => self.list.push(Difference {
-                    from: None,
-                    to: Some(id),
-                }),
-                Side::Both(At::From(from), At::To(to)) => self.nodes(from, to),
+                Side::First(SideNode::From(id)) if carries_data(self.from, id) => {
+                    self.list.push(Difference {
+                        from: Some(id),
+                        to: None,
+                    })
+                }
+                Side::Second(SideNode::To(id)) if carries_data(self.to, id) => {
+                    self.list.push(Difference {
+                        from: None,
+                        to: Some(id),
+                    })
+                }
+                Side::Both(SideNode::From(from), SideNode::To(to)) => self.nodes(from, to),
                 _ => {}
             }
         }
@@ -92,17 +96,17 @@ impl Pair<'_> {
     fn nodes(&mut self, from: NodeId, to: NodeId) {
         let differ = match (self.from.value(from), self.to.value(to)) {
             (Some(was), Some(is)) => {
-                !are_equal(was, is) && is_told(self.to, to)
+                !are_equal(was, is) && carries_data(self.to, to)
                     || is_wrong_checksum(self.from, from) != is_wrong_checksum(self.to, to)
             }
             (None, None) => {
                 self.compounds(from, to);
-                // A null one and an empty one have the same parts: none.
+                // Null and empty both have no children, so compare them explicitly.
                 let shapes = (self.from.node(from), self.to.node(to));
                 let nulls = (shapes.0.map(is_null), shapes.1.map(is_null));
                 nulls.0 != nulls.1
             }
-            // A value in one message, parts in the other.
+            // A leaf in one message and a compound in the other.
             _ => true,
         };
         if differ {
@@ -114,7 +118,7 @@ impl Pair<'_> {
     }
 }
 
-/// Whether a node is a checksum that does not fit its bytes.
+/// Whether a node is a checksum that does not match its data.
 fn is_wrong_checksum(tree: &Tree, id: NodeId) -> bool {
     match (tree.node(id).map(|node| node.role), tree.value(id)) {
         (
@@ -134,8 +138,8 @@ fn is_null(node: &Node) -> bool {
     )
 }
 
-/// Whether a node says something of its own.
-fn is_told(tree: &Tree, id: NodeId) -> bool {
+/// Whether a node carries data, as opposed to describing the encoding of other nodes.
+fn carries_data(tree: &Tree, id: NodeId) -> bool {
     let role = tree.node(id).map_or(Role::Plain, |node| node.role);
     !matches!(
         role,
@@ -148,7 +152,7 @@ fn is_told(tree: &Tree, id: NodeId) -> bool {
     )
 }
 
-/// Texts and bytes are the same whatever their lengths are written in.
+/// Compares values regardless of integer width and length encoding.
 fn are_equal(was: Value<'_>, is: Value<'_>) -> bool {
     match (was, is) {
         (Value::String(was, _), Value::String(is, _))
@@ -161,7 +165,7 @@ fn are_equal(was: Value<'_>, is: Value<'_>) -> bool {
     }
 }
 
-/// The number that an integer of any width is.
+/// The value of an integer of any width.
 fn integer(value: Value<'_>) -> Option<i64> {
     Some(match value {
         Value::Int8(number) => number.into(),
@@ -178,7 +182,7 @@ fn has_index(tree: &Tree, id: NodeId) -> bool {
     tree.node(id).is_some_and(|node| node.index.is_some())
 }
 
-/// The name of a field, the position of an element.
+/// The name of a field or the index of an element.
 fn position(tree: &Tree, id: NodeId) -> Key {
     match tree.node(id).map(|node| (node.index, node.name)) {
         Some((Some(index), _)) => Key::Position(index),
@@ -187,18 +191,18 @@ fn position(tree: &Tree, id: NodeId) -> Key {
     }
 }
 
-/// The name of a field, what an element is about.
+/// The name of a field or the identity of an element.
 fn key(tree: &Tree, id: NodeId) -> Key {
     if !has_index(tree, id) {
         return position(tree, id);
     }
     if tree.value(id).is_some() {
-        return Key::About(content(tree, id));
+        return Key::Identity(content(tree, id));
     }
-    let mut about = Vec::new();
+    let mut identity = Vec::new();
     for child in tree.children(id) {
         let role = tree.node(child).map_or(Role::Plain, |node| node.role);
-        let tells = matches!(
+        let identifies = matches!(
             role,
             Role::TopicName
                 | Role::TopicId
@@ -208,18 +212,18 @@ fn key(tree: &Tree, id: NodeId) -> Key {
                 | Role::BrokerId
                 | Role::ApiKey
         );
-        if tells && tree.value(child).is_some() {
-            about.extend(content(tree, child));
+        if identifies && tree.value(child).is_some() {
+            identity.extend(content(tree, child));
             break;
         }
     }
-    match about.is_empty() {
+    match identity.is_empty() {
         true => position(tree, id),
-        false => Key::About(about),
+        false => Key::Identity(identity),
     }
 }
 
-/// What a value is, in bytes that do not hang on how its length is written.
+/// The bytes of a value without its length prefix.
 fn content(tree: &Tree, id: NodeId) -> Vec<u8> {
     match tree.value(id) {
         Some(Value::String(text, _)) => text.to_vec(),
@@ -249,7 +253,7 @@ mod tests {
         }
     }
 
-    /// A list of partitions, each with a number and a value, in two bytes.
+    /// An array of two-byte partitions: an index and a value.
     fn partitions(list: &[(i8, i8)]) -> Tree {
         let bytes = list.iter().flat_map(|&(n, v)| [n as u8, v as u8]).collect();
         let (tree, ()) = Builder::build(bytes, |_, sink| {
@@ -286,7 +290,10 @@ mod tests {
         tree
     }
 
-    fn told(from: &[(i8, i8)], to: &[(i8, i8)]) -> Vec<(Option<String>, Option<String>)> {
+    fn differing_paths(
+        from: &[(i8, i8)],
+        to: &[(i8, i8)],
+    ) -> Vec<(Option<String>, Option<String>)> {
         let (from, to) = (partitions(from), partitions(to));
         differences(&from, &to)
             .into_iter()
@@ -298,11 +305,11 @@ mod tests {
     }
 
     #[test]
-    fn elements_belong_together_by_what_they_are_about() {
-        assert_eq!(told(&[(0, 5), (1, 6)], &[(1, 6), (0, 5)]), []);
+    fn elements_are_paired_by_identity() {
+        assert_eq!(differing_paths(&[(0, 5), (1, 6)], &[(1, 6), (0, 5)]), []);
         let path = |text: &str| Some(text.to_owned());
         assert_eq!(
-            told(&[(0, 5), (1, 6), (2, 7)], &[(1, 9), (0, 5)]),
+            differing_paths(&[(0, 5), (1, 6), (2, 7)], &[(1, 9), (0, 5)]),
             [
                 (path("Partitions[1].Value"), path("Partitions[0].Value")),
                 (path("Partitions[2]"), None),
@@ -311,10 +318,10 @@ mod tests {
     }
 
     #[test]
-    fn a_renamed_element_is_the_same_one() {
+    fn a_renamed_element_is_paired_by_position() {
         let path = |text: &str| Some(text.to_owned());
         assert_eq!(
-            told(&[(0, 5)], &[(3, 5)]),
+            differing_paths(&[(0, 5)], &[(3, 5)]),
             [(path("Partitions[0].Index"), path("Partitions[0].Index"))]
         );
     }

@@ -1,13 +1,13 @@
-//! What differs: between versions of a message, between their bytes, between two messages.
-//!
-//! What comes in are two plans, or two trees; what goes out are lists of differences, in reading
-//! order. Nothing is judged, and how a difference is shown is for `render` to say.
+//! Computes the differences between two versions of a message definition, or between two decoded
+//! messages. `render` formats them.
 
 mod align;
 mod bytes;
+mod compat;
 mod messages;
 mod versions;
 
-pub use bytes::{Placed, PlacedPair, placed_pairs};
+pub use bytes::{FieldLocation, LocationPair, location_pairs};
+pub use compat::*;
 pub use messages::{Difference, differences};
-pub use versions::{Change, Encoding, Spelled, changes};
+pub use versions::{Change, Encoding, FieldSignature, changes};

@@ -1,36 +1,36 @@
-//! What fields one version of a message has that another has not, or has in another way.
+//! Finds the fields that were added, removed or changed between two versions of a message.
 
 use std::fmt;
 
 use super::align::{Side, align};
 use crate::schema::{FieldPlan, Plan, StructPlan, TypePlan};
 
-/// A field that is not the same in both versions.
+/// A field that differs between two versions.
 #[derive(Debug)]
 pub struct Change {
-    /// Where it is, as `Topics[].Name`.
+    /// The field path, such as `Topics[].Name`.
     pub path: String,
-    /// What it was; `None` for a field that came.
-    pub was: Option<Spelled>,
-    /// What it is; `None` for a field that went.
-    pub is: Option<Spelled>,
-    /// One sentence on the field.
+    /// The old signature; `None` for an added field.
+    pub was: Option<FieldSignature>,
+    /// The new signature; `None` for a removed field.
+    pub is: Option<FieldSignature>,
+    /// The field's description.
     pub about: &'static str,
 }
 
-/// How a version has a field.
+/// The type, nullability and tag of a field in one version.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Spelled {
-    /// The type as the definition spells it.
+pub struct FieldSignature {
+    /// The type name as written in the definition.
     pub ty: &'static str,
     pub nullable: bool,
     /// The tag of a tagged field.
     pub tag: Option<u32>,
 }
 
-impl Spelled {
-    fn of(field: &FieldPlan, tag: Option<u32>) -> Spelled {
-        Spelled {
+impl FieldSignature {
+    fn of(field: &FieldPlan, tag: Option<u32>) -> FieldSignature {
+        FieldSignature {
             ty: field.field.ty_name.as_str(),
             nullable: field.nullable,
             tag,
@@ -38,7 +38,7 @@ impl Spelled {
     }
 }
 
-impl fmt::Display for Spelled {
+impl fmt::Display for FieldSignature {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.ty)?;
         if self.nullable {
@@ -51,10 +51,10 @@ impl fmt::Display for Spelled {
     }
 }
 
-/// How a version writes lengths, and what goes in front of it.
+/// The header version and encoding of a message version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Encoding {
-    /// Of the request or response header; `None` for a structure that has none.
+    /// The version of the request or response header; `None` for a structure without one.
     pub header: Option<i16>,
     /// Whether lengths are compact and tagged fields end each struct.
     pub flexible: bool,
@@ -63,41 +63,46 @@ pub struct Encoding {
 /// The fields that differ, in the order of the definition.
 pub fn changes(from: &'static Plan, to: &'static Plan) -> Vec<Change> {
     let mut list = Vec::new();
-    structures(&from.body, &to.body, "", &mut list);
+    compare_structs(&from.body, &to.body, "", &mut list);
     list
 }
 
-type Placed = (&'static FieldPlan, Option<u32>);
+type FieldWithTag = (&'static FieldPlan, Option<u32>);
 
-fn structures(
+fn compare_structs(
     from: &'static StructPlan,
     to: &'static StructPlan,
     path: &str,
     list: &mut Vec<Change>,
 ) {
-    let name = |(field, _): Placed| field.node.name;
+    let name = |(field, _): FieldWithTag| field.node.name;
     for side in align(&from.in_order(), &to.in_order(), name) {
         match side {
-            Side::First(field) => alone(field, path, Presence::Went, list),
-            Side::Second(field) => alone(field, path, Presence::Came, list),
-            Side::Both(was, is) => both(was, is, path, list),
+            Side::First(field) => add_unpaired(field, path, Presence::Removed, list),
+            Side::Second(field) => add_unpaired(field, path, Presence::Added, list),
+            Side::Both(was, is) => compare_fields(was, is, path, list),
         }
     }
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Presence {
-    Came,
-    Went,
+    Added,
+    Removed,
 }
 
-/// A field of one version alone, with all that is in it.
-fn alone((field, tag): Placed, path: &str, presence: Presence, list: &mut Vec<Change>) {
+/// Records a field that only one version has, with all its nested fields.
+fn add_unpaired(
+    (field, tag): FieldWithTag,
+    path: &str,
+    presence: Presence,
+    list: &mut Vec<Change>,
+) {
     let path = join(path, field.node.name);
-    let spelled = Some(Spelled::of(field, tag));
+    let signature = Some(FieldSignature::of(field, tag));
     let (was, is) = match presence {
-        Presence::Came => (None, spelled),
-        Presence::Went => (spelled, None),
+        Presence::Added => (None, signature),
+        Presence::Removed => (signature, None),
     };
     list.push(Change {
         path: path.clone(),
@@ -107,17 +112,20 @@ fn alone((field, tag): Placed, path: &str, presence: Presence, list: &mut Vec<Ch
     });
     if let Some((inner, suffix)) = structure(field) {
         for field in inner.in_order() {
-            alone(field, &format!("{path}{suffix}"), presence, list);
+            add_unpaired(field, &format!("{path}{suffix}"), presence, list);
         }
     }
 }
 
-fn both(was: Placed, is: Placed, path: &str, list: &mut Vec<Change>) {
+fn compare_fields(was: FieldWithTag, is: FieldWithTag, path: &str, list: &mut Vec<Change>) {
     let (field, tag) = is;
     let path = join(path, field.node.name);
-    let spelled = [Spelled::of(was.0, was.1), Spelled::of(field, tag)];
+    let signature = [
+        FieldSignature::of(was.0, was.1),
+        FieldSignature::of(field, tag),
+    ];
     let inner = (structure(was.0), structure(field));
-    let [before, after] = spelled;
+    let [before, after] = signature;
     if before != after {
         list.push(Change {
             path: path.clone(),
@@ -128,23 +136,23 @@ fn both(was: Placed, is: Placed, path: &str, list: &mut Vec<Change>) {
     }
     match inner {
         (Some((from, _)), Some((to, suffix))) => {
-            structures(from, to, &format!("{path}{suffix}"), list);
+            compare_structs(from, to, &format!("{path}{suffix}"), list);
         }
         (Some((from, suffix)), None) => {
             for field in from.in_order() {
-                alone(field, &format!("{path}{suffix}"), Presence::Went, list);
+                add_unpaired(field, &format!("{path}{suffix}"), Presence::Removed, list);
             }
         }
         (None, Some((to, suffix))) => {
             for field in to.in_order() {
-                alone(field, &format!("{path}{suffix}"), Presence::Came, list);
+                add_unpaired(field, &format!("{path}{suffix}"), Presence::Added, list);
             }
         }
         (None, None) => {}
     }
 }
 
-/// The struct that a field holds, one or many of, and how a path goes on into it.
+/// The struct type of a field or of its elements, and the path suffix that leads into it.
 fn structure(field: &FieldPlan) -> Option<(&StructPlan, &'static str)> {
     match &field.ty {
         TypePlan::Struct(inner) => Some((inner, "")),
@@ -168,15 +176,15 @@ mod tests {
     use super::*;
     use crate::schema::{ApiKey, Catalogue, Direction};
 
-    fn told(api: &str, direction: Direction, from: i16, to: i16) -> Vec<String> {
+    fn describe_changes(api: &str, direction: Direction, from: i16, to: i16) -> Vec<String> {
         let api = ApiKey::parse(api).unwrap();
         let plan = |version| {
             Catalogue::current()
                 .api_plan(api, direction, version)
                 .unwrap()
         };
-        let text = |spelled: &Option<Spelled>| match spelled {
-            Some(spelled) => spelled.to_string(),
+        let text = |signature: &Option<FieldSignature>| match signature {
+            Some(signature) => signature.to_string(),
             None => "-".to_owned(),
         };
         changes(plan(from), plan(to))
@@ -193,9 +201,9 @@ mod tests {
     }
 
     #[test]
-    fn fields_come_go_and_become_nullable() {
+    fn reports_added_removed_and_newly_nullable_fields() {
         assert_eq!(
-            told("DeleteTopics", Direction::Request, 5, 6),
+            describe_changes("DeleteTopics", Direction::Request, 5, 6),
             [
                 "Topics: - > []DeleteTopicState",
                 "Topics[].Name: - > string, nullable",
@@ -204,7 +212,7 @@ mod tests {
             ]
         );
         assert_eq!(
-            told("DeleteTopics", Direction::Response, 5, 6),
+            describe_changes("DeleteTopics", Direction::Response, 5, 6),
             [
                 "Responses[].Name: string > string, nullable",
                 "Responses[].TopicId: - > uuid",
@@ -213,14 +221,13 @@ mod tests {
     }
 
     #[test]
-    fn tagged_fields_say_their_tag() {
+    fn tagged_fields_include_their_tag() {
         assert_eq!(
-            told("Fetch", Direction::Request, 16, 17),
+            describe_changes("Fetch", Direction::Request, 16, 17),
             ["Topics[].Partitions[].ReplicaDirectoryId: - > uuid, tag 0"]
         );
     }
 
-    /// Backwards, what came goes.
     #[test]
     fn every_change_has_its_reverse() {
         let catalogue = Catalogue::current();

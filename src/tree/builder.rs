@@ -1,33 +1,32 @@
-//! The sink that grows a [`Tree`].
+//! The sink that builds a [`Tree`] from decoder events.
 
 use std::sync::Arc;
 
 use uuid::Uuid;
 
-use super::{Buffer, Entry, Found, NodeId, Secrecy, Stored, Tree, secrets};
+use super::{Buffer, Entry, NodeId, NodeProblem, Secrecy, Stored, Tree, secrets};
 use crate::{
     event::{Code, Descend, Node, Place, Problem, Role, Severity, Shape, Sink, Value},
     explain::{Cluster, ErrorCode, Listener, version_note},
     wire::{BufferId, Span},
 };
 
-/// Collects events; [`Builder::finish`] gives the tree.
+/// Collects decoder events; [`Builder::finish`] returns the tree.
 #[derive(Debug)]
 pub struct Builder {
     tree: Tree,
-    /// Compounds that are entered and not left.
-    /// Each with the body that was current before it.
+    /// The open compound nodes, outermost first, each with the body that enclosed it.
     open: Vec<(NodeId, Body)>,
-    /// The innermost body that is open.
+    /// The innermost open message body.
     body: Body,
     listener: Listener,
 }
 
-/// Name and version.
+/// The name and version of a message body.
 type Body = (&'static str, i16);
 
 impl Builder {
-    /// A builder for a decode of `bytes`.
+    /// Creates a builder for the events of decoding `bytes`.
     pub fn new(bytes: Vec<u8>) -> Builder {
         Builder {
             tree: Tree {
@@ -35,10 +34,10 @@ impl Builder {
                 buffers: vec![Buffer::new(Arc::new(bytes), None)],
                 problems: Vec::new(),
                 secrets: Vec::new(),
-                holes: Vec::new(),
+                gaps: Vec::new(),
                 secrecy: Secrecy::default(),
-                here: Cluster::default(),
-                elsewhere: None,
+                own_cluster: Cluster::default(),
+                capture_cluster: None,
             },
             open: Vec::new(),
             body: ("", 0),
@@ -46,26 +45,26 @@ impl Builder {
         }
     }
 
-    /// Decodes `bytes` by `decode` and returns the tree with what `decode` returned.
+    /// Runs `decode` on `bytes` with a new builder; returns the tree and the result of `decode`.
     pub fn build<T>(bytes: Vec<u8>, decode: impl FnOnce(&[u8], &mut Builder) -> T) -> (Tree, T) {
         Builder::new(Vec::new()).decode(bytes, decode)
     }
 
     /// A builder for another message from the same capture as `tree`.
     pub(crate) fn with_cluster_of(tree: &Tree) -> Builder {
-        tree.elsewhere
+        tree.capture_cluster
             .clone()
-            .map_or_else(|| Builder::new(Vec::new()), Builder::knowing)
+            .map_or_else(|| Builder::new(Vec::new()), Builder::with_cluster)
     }
 
-    /// A builder for a message of a capture that says this of its cluster.
-    pub fn knowing(cluster: Arc<Cluster>) -> Builder {
+    /// Creates a builder that resolves topic ids and node ids with a capture's cluster metadata.
+    pub fn with_cluster(cluster: Arc<Cluster>) -> Builder {
         let mut builder = Builder::new(Vec::new());
-        builder.tree.elsewhere = Some(cluster);
+        builder.tree.capture_cluster = Some(cluster);
         builder
     }
 
-    /// Decodes `bytes` by `decode` and returns the tree with what `decode` returned.
+    /// Runs `decode` on `bytes` with this builder; returns the tree and the result of `decode`.
     pub fn decode<T>(
         self,
         bytes: Vec<u8>,
@@ -79,13 +78,13 @@ impl Builder {
         (builder.finish(), result)
     }
 
-    /// The tree of all events so far.
+    /// Returns the tree of the events received so far.
     pub fn finish(mut self) -> Tree {
         self.tree.secrets = secrets::find(&self.tree);
         self.tree
     }
 
-    /// Adds what an error means in this version in particular.
+    /// Adds a note if the error code has a special meaning in this message version.
     fn note_version(&mut self, node: &Node, code: i16, span: Span) {
         let (name, version) = self.body;
         if let Some(message) = version_note(name, version, ErrorCode(code)) {
@@ -150,10 +149,10 @@ impl Sink for Builder {
         };
         self.push(*node, stored, span);
         match node.role {
-            Role::NotCaptured => self.tree.holes.push(span),
+            Role::NotCaptured => self.tree.gaps.push(span),
             role => {
                 if let Some(fact) = self.listener.value(role, value) {
-                    self.tree.here.learn(fact);
+                    self.tree.own_cluster.learn(fact);
                 }
             }
         }
@@ -179,15 +178,15 @@ impl Sink for Builder {
 
     fn problem(&mut self, problem: Problem) {
         let node = self.open.last().map_or(NodeId::ROOT, |&(id, _)| id);
-        self.tree.problems.push(Found { problem, node });
+        self.tree.problems.push(NodeProblem { problem, node });
     }
 
     fn topic_name(&self, id: Uuid) -> Option<&str> {
-        self.tree.known().topic(id)
+        self.tree.cluster().topic(id)
     }
 
     fn buffer(&mut self, buffer: BufferId, source: Span, bytes: &Arc<Vec<u8>>) {
-        // Buffers are numbered in the order in which they come.
+        // Buffers are numbered in order of arrival.
         debug_assert_eq!(usize::from(buffer.0), self.tree.buffers.len());
         self.tree
             .buffers
@@ -201,7 +200,7 @@ mod tests {
     use crate::event::{Meaning, Section};
 
     #[test]
-    fn nodes_are_found_by_their_buffer() {
+    fn nodes_in_returns_only_the_nodes_of_that_buffer() {
         let node = Node {
             name: "",
             index: None,

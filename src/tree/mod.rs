@@ -1,14 +1,15 @@
-//! A decode kept as an arena: which node holds a byte, which bytes make a node, what its path is.
+//! The object tree of a decoded message, with lookups between nodes, bytes and field paths.
 //!
-//! [`Builder`] is the sink; [`Tree`] is what it leaves. Nodes lie in the order in which they were
-//! read, so a parent comes before its children and a subtree is a run of nodes. The tree owns the
-//! bytes it speaks of and borrows nothing.
+//! Nodes are stored in an arena in wire order, so a parent precedes its children and a subtree is a
+//! contiguous range. The tree owns its bytes. [`Builder`] constructs it.
 
 mod builder;
+mod compat;
 mod path;
 mod secrets;
 
 pub use builder::Builder;
+pub use compat::*;
 
 use std::{borrow::Cow, ops::Range, sync::Arc};
 
@@ -18,27 +19,27 @@ use crate::{
     wire::{BufferId, Span},
 };
 
-/// Names a node of one tree.
+/// Identifies a node within one tree.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct NodeId(u32);
 
 impl NodeId {
-    /// The node that all others lie in.
+    /// The ancestor of all other nodes.
     pub const ROOT: NodeId = NodeId(0);
 
-    /// Position in reading order.
+    /// The node's position in wire order.
     pub fn idx(self) -> usize {
         self.0 as usize
     }
 }
 
-/// Bytes that spans point into.
+/// The bytes of a message, or decompressed content within it. Spans point into buffers.
 #[derive(Clone, Debug)]
 pub struct Buffer {
     pub bytes: Arc<Vec<u8>>,
-    /// The value that was decompressed to give it; `None` for the message itself.
+    /// The compressed bytes that this buffer came from; `None` for the message itself.
     pub source: Option<Span>,
-    /// Where the nodes in it lie: from the first to behind the last.
+    /// The smallest range of node indices that covers the nodes in this buffer.
     nodes: Range<u32>,
 }
 
@@ -52,11 +53,11 @@ impl Buffer {
     }
 }
 
-/// A problem and where in the tree it belongs.
+/// A problem and the node that it is attached to.
 #[derive(Clone, Debug)]
-pub struct Found {
+pub struct NodeProblem {
     pub problem: Problem,
-    /// The innermost compound that was open.
+    /// The innermost compound node that was open when the problem was reported.
     pub node: NodeId,
 }
 
@@ -65,19 +66,19 @@ pub struct Found {
 pub struct Tree {
     entries: Vec<Entry>,
     buffers: Vec<Buffer>,
-    problems: Vec<Found>,
+    problems: Vec<NodeProblem>,
     /// Secret bytes, sorted by buffer and offset.
     secrets: Vec<Span>,
-    /// Bytes that the capture does not hold, in order.
-    holes: Vec<Span>,
+    /// Byte ranges that were not captured, in order.
+    gaps: Vec<Span>,
     secrecy: Secrecy,
-    /// What the message says of the cluster.
-    here: Cluster,
-    /// What the capture around it does.
-    elsewhere: Option<Arc<Cluster>>,
+    /// Cluster metadata learned from this message.
+    own_cluster: Cluster,
+    /// Cluster metadata learned from the whole capture.
+    capture_cluster: Option<Arc<Cluster>>,
 }
 
-/// Whether outputs show passwords and what stands for them.
+/// Whether outputs show or mask credentials.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Secrecy {
     #[default]
@@ -91,15 +92,15 @@ struct Entry {
     stored: Stored,
     span: Span,
     parent: NodeId,
-    /// Index behind the last node of the subtree.
+    /// One past the index of the last node in the subtree.
     end: u32,
 }
 
-/// A value without what can be found again in the buffer.
+/// A node's value. Strings and bytes are not copied out of the buffer.
 #[derive(Clone, Copy, Debug)]
 enum Stored {
     Compound,
-    /// Anything that borrows nothing.
+    /// A value that borrows nothing.
     Inline(Value<'static>),
     /// The last `len` bytes of the span are text.
     String(Prefix, u32),
@@ -113,18 +114,18 @@ impl Tree {
         self.entries.len()
     }
 
-    /// Whether nothing was decoded at all.
+    /// Whether the tree has no nodes.
     pub fn is_empty(&self) -> bool {
         self.entries.is_empty()
     }
 
-    /// All nodes in reading order.
+    /// All nodes in wire order.
     pub fn nodes(&self) -> impl DoubleEndedIterator<Item = NodeId> + use<> {
         (0..self.entries.len() as u32).map(NodeId)
     }
 
-    /// The nodes of one buffer in reading order. Messages may have thousands of buffers, so this
-    /// looks at no more than the run of nodes that holds them.
+    /// The nodes of one buffer in wire order. Only that buffer's index range is scanned, because a
+    /// message may have thousands of buffers.
     pub fn nodes_in(&self, buffer: BufferId) -> impl Iterator<Item = NodeId> + '_ {
         self.buffers
             .get(usize::from(buffer.0))
@@ -139,7 +140,7 @@ impl Tree {
         self.entry(id).map(|entry| &entry.node)
     }
 
-    /// The bytes of a node.
+    /// The byte range of a node.
     pub fn span(&self, id: NodeId) -> Span {
         self.entry(id).map(|entry| entry.span).unwrap_or_default()
     }
@@ -162,12 +163,12 @@ impl Tree {
         }
     }
 
-    /// The compound that a node lies in; `None` for the root.
+    /// The enclosing compound node; `None` for the root.
     pub fn parent(&self, id: NodeId) -> Option<NodeId> {
         (id != NodeId::ROOT).then(|| self.entry(id).map(|entry| entry.parent))?
     }
 
-    /// The nodes directly below a node.
+    /// The direct children of a node.
     pub fn children(&self, id: NodeId) -> impl Iterator<Item = NodeId> + '_ {
         let end = self.subtree_end(id);
         let first = NodeId(id.0 + 1);
@@ -177,7 +178,7 @@ impl Tree {
         })
     }
 
-    /// All nodes below a node, in reading order.
+    /// All descendants of a node, in wire order.
     pub(crate) fn descendants(&self, id: NodeId) -> impl Iterator<Item = NodeId> + use<> {
         (id.0 + 1..self.subtree_end(id)).map(NodeId)
     }
@@ -211,18 +212,18 @@ impl Tree {
         Span::new(span.buffer, span.end() - len, span.end())
     }
 
-    /// The node that follows the subtree of `id` in reading order.
+    /// The node that follows the subtree of `id` in wire order.
     pub fn after(&self, id: NodeId) -> Option<NodeId> {
         let end = self.subtree_end(id);
         ((end as usize) < self.entries.len()).then_some(NodeId(end))
     }
 
-    /// Number of compounds around a node.
+    /// The number of ancestors of a node.
     pub fn depth(&self, id: NodeId) -> usize {
         self.ancestors(id).count()
     }
 
-    /// The innermost node that holds byte `at` of `buffer`.
+    /// The innermost node that contains byte `at` of `buffer`.
     pub fn at(&self, buffer: BufferId, at: usize) -> Option<NodeId> {
         let root = self
             .entries
@@ -240,12 +241,12 @@ impl Tree {
         }
     }
 
-    /// The buffers, the message's own first.
+    /// All buffers. The first is the message itself.
     pub fn buffers(&self) -> &[Buffer] {
         &self.buffers
     }
 
-    /// The bytes that a span names; empty when it reaches out of its buffer.
+    /// The bytes of a span; empty if it exceeds its buffer.
     pub fn bytes(&self, span: Span) -> &[u8] {
         self.buffers
             .get(usize::from(span.buffer.0))
@@ -253,7 +254,7 @@ impl Tree {
             .unwrap_or_default()
     }
 
-    /// The bytes that a [`Shape::Content`] node holds behind its length; empty for other nodes.
+    /// The bytes of a [`Shape::Content`] node after its length prefix; empty for other nodes.
     pub fn content(&self, id: NodeId) -> &[u8] {
         let Some(Shape::Content { len, .. }) = self.node(id).map(|node| node.shape) else {
             return &[];
@@ -263,12 +264,12 @@ impl Tree {
         bytes.get(from..).unwrap_or_default()
     }
 
-    /// Says whether secrets are shown; they are not, before anything is said.
+    /// Sets whether secrets are shown. They are masked by default.
     pub fn set_secrecy(&mut self, secrecy: Secrecy) {
         self.secrecy = secrecy;
     }
 
-    /// The bytes that outputs must not show.
+    /// The byte ranges that outputs must mask.
     pub fn hidden(&self) -> &[Span] {
         match self.secrecy {
             Secrecy::Hide => &self.secrets,
@@ -276,9 +277,9 @@ impl Tree {
         }
     }
 
-    /// Whether byte `at` of `buffer` is one of them.
+    /// Whether byte `at` of `buffer` must be masked.
     pub fn hides(&self, buffer: BufferId, at: usize) -> bool {
-        // Values do not overlap, and each byte of a grid asks.
+        // The hex grid calls this for every byte; the ranges are sorted and disjoint.
         let hidden = self.hidden();
         let idx = hidden.partition_point(|span| (span.buffer.0, span.end()) <= (buffer.0, at));
         hidden
@@ -286,7 +287,7 @@ impl Tree {
             .is_some_and(|span| span.contains(buffer, at))
     }
 
-    /// Whether a node is a value that outputs must not show.
+    /// Whether a node is a leaf that outputs must mask.
     pub fn is_hidden(&self, id: NodeId) -> bool {
         let span = self.span(id);
         span.len > 0 && self.hides(span.buffer, span.end() - 1) && self.value(id).is_some()
@@ -308,51 +309,51 @@ impl Tree {
         (span.at..).zip(bytes).map(mask).collect()
     }
 
-    /// The run of bytes around byte `at` that the capture does not hold; `None` if it holds it.
-    pub fn hole_at(&self, buffer: BufferId, at: usize) -> Option<Span> {
-        // Holes are in the message's own buffer, and come in order.
-        let idx = self.holes.partition_point(|hole| hole.end() <= at);
-        let hole = self.holes.get(idx).copied();
-        hole.filter(|hole| hole.contains(buffer, at))
+    /// The uncaptured range that contains byte `at`; `None` if that byte was captured.
+    pub fn gap_at(&self, buffer: BufferId, at: usize) -> Option<Span> {
+        // Gaps are sorted and occur only in the first buffer.
+        let idx = self.gaps.partition_point(|gap| gap.end() <= at);
+        let gap = self.gaps.get(idx).copied();
+        gap.filter(|gap| gap.contains(buffer, at))
     }
 
-    /// Whether the capture lacks any byte of `span`.
-    pub fn lacks(&self, span: Span) -> bool {
-        let idx = self.holes.partition_point(|hole| hole.end() <= span.at);
-        self.holes
+    /// Whether any byte of `span` was not captured.
+    pub fn overlaps_gap(&self, span: Span) -> bool {
+        let idx = self.gaps.partition_point(|gap| gap.end() <= span.at);
+        self.gaps
             .get(idx)
-            .is_some_and(|hole| hole.buffer == span.buffer && hole.at < span.end())
+            .is_some_and(|gap| gap.buffer == span.buffer && gap.at < span.end())
     }
 
-    /// Whether the capture lacks bytes of the message.
-    pub fn has_holes(&self) -> bool {
-        !self.holes.is_empty()
+    /// Whether any byte of the message was not captured.
+    pub fn has_gaps(&self) -> bool {
+        !self.gaps.is_empty()
     }
 
-    /// Names and addresses of the cluster that the message is from.
-    pub fn known(&self) -> Known<'_> {
+    /// The topic names and broker addresses known for this message.
+    pub fn cluster(&self) -> Known<'_> {
         Known {
-            here: Some(&self.here),
-            elsewhere: self.elsewhere.as_deref(),
+            here: Some(&self.own_cluster),
+            elsewhere: self.capture_cluster.as_deref(),
         }
     }
 
-    /// What is wrong, in reading order.
-    pub fn problems(&self) -> &[Found] {
+    /// All problems, in wire order.
+    pub fn problems(&self) -> &[NodeProblem] {
         &self.problems
     }
 
-    /// Whether the message itself is against the protocol. What is wrong in records is not
-    /// counted: a bad checksum does not make the message around it another one.
+    /// Whether the message violates the protocol. Errors inside records do not count: a bad batch
+    /// checksum does not make the enclosing message malformed.
     pub fn has_errors(&self) -> bool {
         self.problems.iter().any(|found| {
             found.problem.severity == Severity::Error && !self.is_in_records(found.node)
         })
     }
 
-    /// Whether anything in the message is other than it should be, in records and in other bytes
-    /// fields too.
-    pub fn is_doubtful(&self) -> bool {
+    /// Whether there is any error, or any problem in an embedded structure. Unlike
+    /// [`Tree::has_errors`], this includes records.
+    pub fn needs_diagnosis(&self) -> bool {
         self.problems.iter().any(|found| {
             found.problem.severity == Severity::Error || found.problem.code == Code::Embedded
         })
@@ -363,9 +364,9 @@ impl Tree {
             .any(|id| self.node(id).is_some_and(|node| node.role == Role::Records))
     }
 
-    /// Adds a finding about the message as a whole.
+    /// Adds a problem that concerns the whole message.
     pub fn add_problem(&mut self, problem: Problem) {
-        self.problems.push(Found {
+        self.problems.push(NodeProblem {
             problem,
             node: NodeId::ROOT,
         });

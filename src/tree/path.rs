@@ -1,13 +1,13 @@
-//! Paths: how a field is named from the top of its message, as `Topics[0].Partitions[2].Index`.
+//! Field paths such as `Topics[0].Partitions[2].Index`.
 
 use std::fmt::Write;
 
-use super::{Found, NodeId, Tree};
+use super::{NodeId, NodeProblem, Tree};
 use crate::event::{Place, Role, Shape};
 
 impl Tree {
-    /// The path of a node. Body fields start at the body, header fields with the header's name;
-    /// the message itself has the empty path.
+    /// The path of a node. Paths of body fields start inside the body, those of header fields with
+    /// the header's name. The root has the empty path.
     pub fn path(&self, id: NodeId) -> String {
         let mut chain: Vec<NodeId> =
             std::iter::successors(Some(id), |&id| self.parent(id)).collect();
@@ -18,20 +18,20 @@ impl Tree {
                 continue;
             };
             if let Some(index) = node.index {
-                // An element goes by the name of its array, where there is one.
+                // An array element is named by its array.
                 if !self.is_list(self.parent(step)) {
                     join(&mut path, node.name);
                 }
                 let _ = write!(path, "[{index}]");
                 continue;
             }
-            // Decompressed content goes by the name of the field that it was compressed in.
-            let above = self.parent(step).map(|above| self.span(above).buffer);
-            if above.is_some_and(|above| above != self.span(step).buffer) {
+            // Decompressed content is named by the field that held the compressed bytes.
+            let parent = self.parent(step).map(|parent| self.span(parent).buffer);
+            if parent.is_some_and(|parent| parent != self.span(step).buffer) {
                 continue;
             }
             match node.shape {
-                // A known tagged field is a field like any other: its wrapping has no name.
+                // The wrappers around a known tagged field do not appear in its path.
                 Shape::Message { .. } | Shape::Body { .. } => continue,
                 Shape::TaggedFields { .. } | Shape::TaggedField { .. } if step != id => continue,
                 _ => join(&mut path, node.name),
@@ -47,9 +47,9 @@ impl Tree {
         })
     }
 
-    /// The path of the field that a problem is about.
-    pub fn problem_path(&self, found: &Found) -> String {
-        let is_wrapping = |id: NodeId| {
+    /// The path of the field that a problem refers to.
+    pub fn problem_path(&self, found: &NodeProblem) -> String {
+        let is_tag_wrapper = |id: NodeId| {
             self.node(id).is_some_and(|node| {
                 matches!(
                     node.shape,
@@ -64,9 +64,9 @@ impl Tree {
                 let _ = write!(path, "[{index}]");
             }
             Place::Field(name) => {
-                // Of a field with a tag, its wrapping has no name in the path.
+                // Skip the wrappers around a tagged field, as `path` does.
                 let owner = std::iter::successors(Some(found.node), |&id| self.parent(id))
-                    .find(|&id| !is_wrapping(id));
+                    .find(|&id| !is_tag_wrapper(id));
                 path = owner.map_or(String::new(), |id| self.path(id));
                 join(&mut path, name);
             }
