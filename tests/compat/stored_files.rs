@@ -1,0 +1,56 @@
+//! Files that release 0.1.0 read or wrote still load completely.
+
+use std::{fs, path::Path};
+
+use kafscope::tui::{App, Bookmarks, Config, Effect, Memory, Msg, Theme, draw};
+use ratatui::{
+    buffer::{Buffer, Cell},
+    crossterm::event::KeyCode,
+    layout::Rect,
+};
+use serde_json::Value;
+
+const FIXTURES: &str = "tests/compat/fixtures";
+
+fn app_with_config(text: &str) -> App {
+    let config = Config::read("config.toml", text);
+    App::new("test".to_owned(), 200, 30, false).configured(config, Theme::Plain)
+}
+
+fn shows_config_error(app: &App) -> bool {
+    let mut buffer = Buffer::empty(Rect::new(0, 0, 200, 30));
+    draw(app, &mut buffer);
+    let screen: String = buffer.content().iter().map(Cell::symbol).collect();
+    screen.contains("config.toml")
+}
+
+#[test]
+fn config_with_every_setting_and_action_loads() {
+    assert!(shows_config_error(&app_with_config("keys.bogus = 'q'")));
+    let mut app = app_with_config(include_str!("fixtures/config.toml"));
+    assert!(!shows_config_error(&app));
+    let mut quits = |key: KeyCode| matches!(app.update(Msg::Key(key.into())), Effect::Quit);
+    assert!(!quits(KeyCode::Char('q')));
+    assert!(quits(KeyCode::F(10)));
+}
+
+#[test]
+fn history_survives_loading_and_saving() {
+    let released = Path::new(FIXTURES).join("history.json");
+    let directory = tempfile::tempdir().unwrap();
+    let saved = directory.path().join("history.json");
+    Memory::read(&released).write(&saved).unwrap();
+    let json = |path| serde_json::from_slice::<Value>(&fs::read(path).unwrap()).unwrap();
+    let saved = json(&saved);
+    for (name, value) in json(&released).as_object().unwrap() {
+        assert_eq!(&saved[name], value, "{name}");
+    }
+}
+
+#[test]
+fn bookmarks_are_found_beside_their_capture() {
+    let file = Bookmarks::file(&Path::new(FIXTURES).join("topics.pcap"));
+    let bookmarks = Bookmarks::read(&file).unwrap();
+    assert_eq!(bookmarks.all().collect::<Vec<_>>(), [6]);
+    assert_eq!(bookmarks.note(6), Some("topic exists"));
+}
