@@ -1,52 +1,52 @@
-//! What bytes could be of which nobody says what they are: every response, body and structure that
-//! takes exactly all of them, the most telling first.
+//! Identifies unlabelled bytes by listing every response, body and structure that consumes them
+//! exactly, most plausible first.
 
 use std::cmp::Reverse;
 
 use super::{
     Framing,
-    diagnosis::{Fitness, Reading, STRANGE, version_list},
+    framing::{size, strip_size_prefix},
     limits,
-    recognise::{framing_content, size},
+    trial::{Fitness, IMPLAUSIBLE, Interpretation},
 };
 use crate::{
-    payload::Lead,
+    payload::StructurePrefix,
     schema::{ApiKey, Catalogue, Definition, Direction, Kind, Plan, fallback_version},
 };
 
-/// An API and version whose response could be what the bytes are.
+/// An API and version whose response matches the bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Candidate {
     pub api: ApiKey,
     pub version: i16,
-    /// How strange the values would be for their fields.
-    odd: u32,
-    /// How unusual those would be that can well be: a port beyond all ports, an error of tomorrow.
+    /// Total score of values that do not occur in real messages.
+    implausibility: u32,
+    /// Total score of possible but unusual values, such as an error code that is not yet defined.
     unusual: u32,
-    /// Bytes of text there would be.
+    /// Bytes of readable text.
     text: usize,
 }
 
 impl Candidate {
-    /// Whether all its values are what such fields hold.
-    pub fn is_usual(self) -> bool {
-        self.odd == 0
+    /// Whether every value is in the valid range for its field.
+    pub fn has_valid_values(self) -> bool {
+        self.implausibility == 0
     }
 
-    /// Whether none of its values is one that real messages do not have.
+    /// Whether every value is valid and few are unusual.
     fn is_plausible(self) -> bool {
-        self.odd == 0 && self.unusual < STRANGE
+        self.implausibility == 0 && self.unusual < IMPLAUSIBLE
     }
 
-    /// Whether more than chance speaks for it: its texts are readable, and its values are what
-    /// such fields hold.
+    /// Whether the match is unlikely to be chance: it has readable text and few implausible values.
     pub fn is_likely(self) -> bool {
-        self.text >= limits::TEXT_THAT_SPEAKS && 2 * self.odd as usize <= self.text
+        self.text >= limits::MIN_TEXT_EVIDENCE && 2 * self.implausibility as usize <= self.text
     }
 }
 
-/// Every API and version whose response takes exactly all of `bytes`, the likeliest first, newest
-/// version first within an API. None where a size is said to be in front and is wrong.
+/// Returns every API and version whose response consumes `bytes` exactly, most likely first and
+/// newest version first within an API. The result is empty if `framing` has a size prefix and that
+/// prefix is wrong.
 pub fn response_candidates(
     catalogue: &'static Catalogue,
     framing: Framing<'_>,
@@ -56,18 +56,18 @@ pub fn response_candidates(
         return Vec::new();
     };
     let mut found: Vec<Candidate> = fitting(catalogue, content).collect();
-    // The order of versions stays where nothing else decides.
+    // The sort is stable, so ties keep the newest version first.
     found.sort_by_key(|candidate| {
-        let usual = USUAL.iter().position(|&key| key == candidate.api.0);
-        let rank = usual.unwrap_or(USUAL.len());
-        let strangeness = candidate.odd + candidate.unusual;
-        (strangeness, Reverse(candidate.text), rank)
+        let position = COMMON_APIS.iter().position(|&key| key == candidate.api.0);
+        let rank = position.unwrap_or(COMMON_APIS.len());
+        let penalty = candidate.implausibility + candidate.unusual;
+        (penalty, Reverse(candidate.text), rank)
     });
     found
 }
 
-/// The API whose responses alone are exactly like `bytes`, with values that such fields hold, and the
-/// newest version that is.
+/// Returns the API and its newest matching version if only one API has a plausible response that
+/// consumes `bytes` exactly.
 pub fn only_response(
     catalogue: &'static Catalogue,
     framing: Framing<'_>,
@@ -80,14 +80,14 @@ pub fn only_response(
     is_only.then_some((first.api, first.version))
 }
 
-/// What is framed; `None` where a size is said to be in front and is wrong.
+/// The bytes after any size prefix; `None` if the prefix is wrong.
 fn content<'b>(framing: Framing<'_>, bytes: &'b [u8]) -> Option<&'b [u8]> {
-    let content = framing_content(framing, bytes)?;
+    let content = strip_size_prefix(framing, bytes)?;
     let is_right = framing == Framing::Bare || size(bytes) == Some(content.len());
     is_right.then_some(content)
 }
 
-/// Every API and version whose response takes exactly all of `content`, newest version first.
+/// Every API and version whose response consumes `content` exactly, newest version first.
 fn fitting(catalogue: &'static Catalogue, content: &[u8]) -> impl Iterator<Item = Candidate> {
     let definitions =
         ApiKey::all().filter_map(|api| Some((api, catalogue.api(api, Direction::Response)?)));
@@ -96,33 +96,34 @@ fn fitting(catalogue: &'static Catalogue, content: &[u8]) -> impl Iterator<Item 
         versions.map(move |version| (api, version))
     });
     versions.filter_map(move |(api, version)| {
-        let reading = Reading::of_api(catalogue, Direction::Response, api, version, 0)?;
-        let fitness = reading.fitness(content)?;
+        let interpretation =
+            Interpretation::for_api(catalogue, Direction::Response, api, version, 0)?;
+        let fitness = interpretation.fitness(content)?;
         Some(Candidate {
             api,
             version,
-            odd: fitness.odd,
+            implausibility: fitness.implausibility,
             unusual: fitness.unusual,
-            text: fitness.text + refusal(api, version, content),
+            text: fitness.text + unsupported_version_bonus(api, version, content),
         })
     })
 }
 
-/// The APIs that are answered most on the connections of clients, those with small answers first:
-/// six zero bytes are a heartbeat sooner than a fetch of nothing or an order to a broker.
-const USUAL: [i16; 12] = [12, 14, 13, 8, 9, 11, 10, 2, 22, 3, 0, 1];
+/// The APIs most common on client connections, used to break ties. Small responses come first: six
+/// zero bytes are more likely a Heartbeat than an empty Fetch or an inter-broker response.
+const COMMON_APIS: [i16; 12] = [12, 14, 13, 8, 9, 11, 10, 2, 22, 3, 0, 1];
 
-/// What error 35 in version 0 of ApiVersions is worth in bytes of text: a client that asks in a
-/// version that the broker does not know is answered so, and in no other way (KIP-511).
-fn refusal(api: ApiKey, version: i16, content: &[u8]) -> usize {
-    let is_refusal = fallback_version(api) == Some(version)
+/// The bonus, in bytes of text, for error 35 (UNSUPPORTED_VERSION) in ApiVersions version 0, which
+/// is how a broker always rejects an unknown version (KIP-511).
+fn unsupported_version_bonus(api: ApiKey, version: i16, content: &[u8]) -> usize {
+    let is_unsupported_version = fallback_version(api) == Some(version)
         && content
             .get(4..)
             .is_some_and(|body| body.starts_with(&[0, 35]));
-    if is_refusal { 8 } else { 0 }
+    if is_unsupported_version { 8 } else { 0 }
 }
 
-/// Structures that are always written behind their version.
+/// Structures that are always prefixed with their version.
 pub const VERSIONED: [&str; 7] = [
     "ConsumerProtocolSubscription",
     "ConsumerProtocolAssignment",
@@ -133,31 +134,31 @@ pub const VERSIONED: [&str; 7] = [
     "EndTxnMarker",
 ];
 
-/// The key of a control record, which Kafka's definition has another name for.
+/// The display name of a control record's key, and the name of its schema in Kafka.
 pub const CONTROL_KEY: (&str, &str) = ("ControlRecordKey", "ControlRecordTypeSchema");
 
-/// A body or structure that the bytes could be, with what `--as` calls it.
+/// A body or structure that matches the bytes, with its name for `--as`.
 #[derive(Clone, Debug)]
 pub struct StructureCandidate {
-    /// Name and versions in words.
+    /// The name and matching versions, for display.
     pub what: String,
-    /// The name, with its version where the bytes do not start with it.
+    /// The argument for `--as`: the name, plus the version unless the bytes start with it.
     pub spec: String,
-    /// The newest of the versions.
+    /// The newest matching version.
     pub plan: &'static Plan,
-    pub lead: Lead,
-    /// Bytes of text there would be.
+    pub lead: StructurePrefix,
+    /// Bytes of readable text.
     text: usize,
 }
 
 impl StructureCandidate {
-    /// Whether more than the number of bytes speaks for it.
+    /// Whether readable text supports the match, rather than the length alone.
     pub fn is_likely(&self) -> bool {
-        self.text >= limits::TEXT_THAT_SPEAKS
+        self.text >= limits::MIN_TEXT_EVIDENCE
     }
 }
 
-/// Bodies and structures that take exactly all of `bytes`, the likeliest first.
+/// Returns the bodies and structures that consume `bytes` exactly, most likely first.
 pub fn structure_candidates(
     catalogue: &'static Catalogue,
     bytes: &[u8],
@@ -169,44 +170,50 @@ pub fn structure_candidates(
         };
         let lead = lead(definition);
         let plans: Vec<&'static Plan> = match (lead, bytes.first_chunk()) {
-            (Lead::None, _) => definition
+            (StructurePrefix::None, _) => definition
                 .ever
                 .iter()
                 .filter_map(|version| catalogue.plan(name, version))
                 .collect(),
-            (_, Some(number)) => stored(catalogue, definition, i16::from_be_bytes(*number))
-                .into_iter()
-                .collect(),
+            (_, Some(number)) => {
+                plan_for_prefix(catalogue, definition, i16::from_be_bytes(*number))
+                    .into_iter()
+                    .collect()
+            }
             (_, None) => continue,
         };
         let fitting: Vec<(&'static Plan, usize)> = plans
             .into_iter()
             .filter_map(|body| {
-                let reading = Reading {
-                    start: if lead == Lead::None { 0 } else { 2 },
+                let interpretation = Interpretation {
+                    start: if lead == StructurePrefix::None { 0 } else { 2 },
                     header: None,
                     body,
                 };
-                let Fitness { odd, text, .. } = reading.fitness(bytes)?;
-                // The key of a control record has no text, and is what four bytes can be.
-                let speaks = text >= limits::TEXT_THAT_SPEAKS || name == CONTROL_KEY.1;
-                (odd == 0 && speaks).then_some((body, text))
+                let Fitness {
+                    implausibility,
+                    text,
+                    ..
+                } = interpretation.fitness(bytes)?;
+                // A control record key has no text, but is the likely meaning of four bytes.
+                let has_evidence = text >= limits::MIN_TEXT_EVIDENCE || name == CONTROL_KEY.1;
+                (implausibility == 0 && has_evidence).then_some((body, text))
             })
             .collect();
         let Some(&(plan, text)) = fitting.last() else {
             continue;
         };
         let versions: Vec<i16> = fitting.iter().map(|(plan, _)| plan.version).collect();
-        let known = if name == CONTROL_KEY.1 {
+        let display_name = if name == CONTROL_KEY.1 {
             CONTROL_KEY.0
         } else {
             name
         };
         found.push(StructureCandidate {
-            what: format!("{known} version {}", version_list(&versions)),
+            what: format!("{display_name} version {}", version_list(&versions)),
             spec: match lead {
-                Lead::None => format!("{known}:{}", plan.version),
-                _ => known.to_owned(),
+                StructurePrefix::None => format!("{display_name}:{}", plan.version),
+                _ => display_name.to_owned(),
             },
             plan,
             lead,
@@ -217,18 +224,18 @@ pub fn structure_candidates(
     found
 }
 
-/// What structures of a definition are stored behind.
-fn lead(definition: &Definition) -> Lead {
+/// The prefix with which structures of this definition are stored.
+fn lead(definition: &Definition) -> StructurePrefix {
     match definition.kind {
-        Kind::CoordinatorKey => Lead::TYPE,
-        Kind::CoordinatorValue => Lead::VERSION,
-        _ if VERSIONED.contains(&definition.name.as_str()) => Lead::VERSION,
-        _ => Lead::None,
+        Kind::CoordinatorKey => StructurePrefix::TYPE,
+        Kind::CoordinatorValue => StructurePrefix::VERSION,
+        _ if VERSIONED.contains(&definition.name.as_str()) => StructurePrefix::VERSION,
+        _ => StructurePrefix::None,
     }
 }
 
-/// The plan of what is stored behind `number`.
-fn stored(
+/// The plan of the structure whose version or type prefix is `number`.
+fn plan_for_prefix(
     catalogue: &'static Catalogue,
     definition: &Definition,
     number: i16,
@@ -240,6 +247,26 @@ fn stored(
         Kind::CoordinatorKey => None,
         _ => catalogue.plan(&definition.name, number),
     }
+}
+
+/// Formats sorted versions as ranges and alternatives, such as "0 or 3 to 5".
+pub(super) fn version_list(versions: &[i16]) -> String {
+    let mut runs: Vec<(i16, i16)> = Vec::new();
+    for &version in versions {
+        match runs.last_mut() {
+            Some((_, last)) if *last + 1 == version => *last = version,
+            _ => runs.push((version, version)),
+        }
+    }
+    let texts: Vec<String> = runs
+        .into_iter()
+        .map(|(first, last)| match last - first {
+            0 => first.to_string(),
+            1 => format!("{first} or {last}"),
+            _ => format!("{first} to {last}"),
+        })
+        .collect();
+    texts.join(" or ")
 }
 
 #[cfg(test)]
@@ -254,8 +281,15 @@ mod tests {
     }
 
     #[test]
-    fn values_that_cannot_be_speak_against_a_reading() {
-        // Producer id 3 is also a coordinator without a host on port 50331648.
+    fn lists_consecutive_versions_as_ranges() {
+        assert_eq!(version_list(&[3]), "3");
+        assert_eq!(version_list(&[3, 4]), "3 or 4");
+        assert_eq!(version_list(&[0, 3, 4, 5, 9]), "0 or 3 to 5 or 9");
+    }
+
+    #[test]
+    fn ranks_candidates_with_implausible_values_lower() {
+        // InitProducerId with id 3 also parses as a coordinator with no host on port 50331648.
         let bytes = [
             &[0, 0, 0, 22, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0][..],
             &[0, 0, 0, 0, 0, 0, 0, 3, 0, 0, 0],
@@ -276,20 +310,20 @@ mod tests {
         .concat();
         let only = only_response(catalogue, Framing::Sized, &metadata);
         assert_eq!(only.map(|(api, _)| api), Some(ApiKey(3)));
-        // What a heartbeat is answered with, others are as well.
+        // Several APIs have the same response as Heartbeat.
         let heartbeat = [0, 0, 0, 10, 0, 0, 0, 1, 0, 0, 0, 0, 0, 25];
         assert_eq!(only_response(catalogue, Framing::Sized, &heartbeat), None);
     }
 
     #[test]
-    fn structures_are_found_behind_their_number_and_without_one() {
+    fn finds_structures_with_and_without_a_prefix() {
         // An assignment of partition 1 of topic "orders", version 0.
         let assignment = b"\0\0\0\0\0\x01\0\x06orders\0\0\0\x01\0\0\0\x01\xff\xff\xff\xff";
         assert_eq!(specs(assignment), ["ConsumerProtocolAssignment"]);
         // The key of a committed offset.
         let key = b"\0\x01\0\x05group\0\x06orders\0\0\0\x02";
         assert_eq!(specs(key), ["OffsetCommitKey"]);
-        // The marker of a commit.
+        // A commit marker.
         assert_eq!(specs(b"\0\0\0\x01"), ["ControlRecordKey"]);
         // The body of a Heartbeat.
         let heartbeat = b"\x06group\0\0\0\x07\x07member\0\0";

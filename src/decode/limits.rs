@@ -1,65 +1,64 @@
-//! What the decoder refuses to do however much the bytes ask for it.
+//! Bounds on the work done by decoding and diagnosis, and the thresholds that rank repairs.
 
-/// Elements of an array whose elements take no bytes: the count is all there is to see, and a
-/// hostile one would otherwise cost time without costing its sender anything.
-pub(super) const EMPTY_ELEMENTS: u32 = 256;
+/// Elements shown of an array whose elements occupy no bytes. A hostile count would otherwise cost
+/// time at no cost to the sender.
+pub(super) const MAX_EMPTY_ELEMENTS: u32 = 256;
 
-/// Repairs that a diagnosis names: behind the likeliest, fitting is mostly chance.
-pub(super) const REPAIRS: usize = 6;
+/// Repairs that a diagnosis returns. Further ones mostly fit by chance.
+pub(super) const MAX_REPAIRS: usize = 6;
 
-/// Repairs that are named beside the likeliest.
-pub(super) const OTHERS: usize = 3;
+/// Repairs listed in addition to the most likely one.
+pub(super) const MAX_ALTERNATIVES: usize = 3;
 
-/// How much more far-fetched than the likeliest repair another one may be, and be named.
-pub(super) const COST_SPREAD: u32 = 14;
+/// How much more than the best repair another may cost and still be reported.
+pub(super) const MAX_COST_SPREAD: u32 = 14;
 
-/// A repair that costs no more leaves no need to look for another API.
-pub(super) const SURE: u32 = 16;
+/// A repair of at most this cost makes trying other APIs unnecessary.
+pub(super) const MAX_CONFIDENT_COST: u32 = 16;
 
-/// What an explanation costs more that does not explain all bytes.
-pub(super) const NEAREST: u32 = 100;
+/// Extra cost of an explanation that does not cover every byte.
+pub(super) const PARTIAL_MATCH_COST: u32 = 100;
 
-/// Bytes that a diagnosis reads in all its trials of one message, so that a large broken message
-/// takes a moment and no more.
-pub(super) const TRIAL_BYTES: usize = 24 << 20;
+/// Bytes read by all trial decodes of one message, which bounds the time spent on a large one.
+pub(super) const MAX_TRIAL_BYTES: usize = 24 << 20;
 
-/// Mistakes that are tried together: with more of them anything fits.
-pub(super) const MISTAKES: usize = 3;
+/// Mistakes tried in combination. With more, almost anything fits.
+pub(super) const MAX_MISTAKES: usize = 3;
 
-/// Attempts that the search goes on from with one more mistake.
-pub(super) const TRIALS_KEPT: usize = 8;
+/// Attempts that the search extends with a further mistake.
+pub(super) const BEAM_WIDTH: usize = 8;
 
-/// Different places that a trial remembers; the largest definition has fewer.
-pub(super) const TRIAL_SITES: usize = 256;
+/// Distinct sites that a trace records. The largest definition has fewer.
+pub(super) const MAX_TRACED_SITES: usize = 256;
 
-/// Contents of bytes fields that are looked into where a message is fine otherwise.
-pub(super) const CONTENTS: usize = 256;
+/// Bytes fields whose content is diagnosed in an otherwise valid message.
+pub(super) const MAX_DIAGNOSED_CONTENTS: usize = 256;
 
-/// Decisions before its end that a trial remembers: a mistake shows soon after it was made.
-pub(super) const TRIAL_STEPS: usize = 512;
+/// Recent decisions that a trace keeps; decoding usually fails soon after a mistake.
+pub(super) const MAX_TRACED_STEPS: usize = 512;
 
-/// The same for mistakes that explain nearly anything.
-pub(super) const FEW_STEPS: usize = 48;
+/// Recent decisions at which unspecific mistakes, which explain almost anything, are tried.
+pub(super) const MAX_UNSPECIFIC_STEPS: usize = 48;
 
-/// The same where one mistake has been granted already, and the next must lie behind it.
-pub(super) const NEXT_STEPS: usize = 24;
+/// Recent decisions at which a further mistake is tried.
+pub(super) const MAX_FOLLOW_UP_STEPS: usize = 24;
 
-/// Right lengths that are tried for a length that cannot be kept.
-pub(super) const LENGTHS_TRIED: usize = 128;
+/// Replacement values tried for an out-of-range length.
+pub(super) const MAX_LENGTHS_TRIED: usize = 128;
 
-/// Lengths of one message that are doubted: each is tried with all that it could be.
-pub(super) const DOUBTS: usize = 4;
+/// Suspect lengths recorded per message. Each is tried with every replacement value.
+pub(super) const MAX_SUSPECT_LENGTHS: usize = 4;
 
-/// Bytes of text without which a message may be nearly any API's.
-pub(super) const TEXT_THAT_SPEAKS: usize = 3;
+/// Bytes of readable text needed to identify a message; with fewer it could belong to almost any
+/// API.
+pub(super) const MIN_TEXT_EVIDENCE: usize = 3;
 
-/// Bytes that must make sense for an explanation which does not explain all of them.
-pub(super) const SENSE_GAINED: usize = 8;
+/// Additional bytes that a partial explanation must make valid.
+pub(super) const MIN_PROGRESS: usize = 8;
 
-/// Elements that an array may claim beyond the bytes there are, in a message that was cut: more
-/// are a sign that the count is something else.
-pub(super) const CUT_COUNT: usize = 10_000;
+/// The largest array count accepted in a truncated message. A larger one is probably not a count.
+pub(super) const MAX_TRUNCATED_COUNT: usize = 10_000;
 
-/// Messages of one paste that are held against all responses: who has more of what is no request
-/// has no messages at all.
-pub(super) const GUESSED: usize = 1000;
+/// Messages per paste that are tried against every response schema. Input with more unidentified
+/// messages than this is probably not Kafka.
+pub(super) const MAX_GUESSED_MESSAGES: usize = 1000;

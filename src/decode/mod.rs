@@ -1,39 +1,31 @@
-//! Definition × version × bytes → events.
+//! Schema-driven decoding of Kafka messages into [`Sink`](crate::event::Sink) events, with
+//! identification of unlabelled bytes and diagnosis of malformed ones.
 //!
-//! What comes in is the bytes of one message and what they claim to be; what goes out are events
-//! into a [`Sink`](crate::event::Sink). Leaf spans tile the bytes: what nothing could read is a
-//! leaf as well, and every place where the bytes are not what the definition says is a problem
-//! with its span. Decoding never fails and never panics; it says less.
+//! Leaf spans tile the input: bytes that cannot be decoded become leaves too, and every deviation
+//! from the schema is reported as a problem with a span. Decoding never fails or panics.
 
 mod candidates;
+mod compat;
 mod diagnosis;
-mod embedded;
-mod field;
-mod header;
-mod holes;
+mod framing;
+mod identify;
 mod limits;
 mod message;
-mod recognise;
-mod records;
-mod structure;
-mod tagged;
-mod talk;
-mod token;
+mod trial;
 
-pub use crate::payload::Lead;
+pub use crate::payload::StructurePrefix;
 pub use candidates::{
     CONTROL_KEY, Candidate, StructureCandidate, VERSIONED, only_response, response_candidates,
     structure_candidates,
 };
-pub use diagnosis::{Repair, Subject, diagnose, verdict};
-pub use embedded::{content, undecoded};
+pub use compat::*;
+pub use diagnosis::{Repair, Subject, diagnose, repair_notes};
+pub use framing::{DecodeAs, Framing};
+pub use identify::{
+    FrameRange, Identification, IdentifiedMessage, PasteCorrelator, split_messages,
+};
 pub use message::{
-    Decoded, Framing, envelope_response, request, request_as, response, wrapped_request,
+    Decoded, broker_rejects_records, content, count_records, count_records_in_pieces,
+    envelope_response, log, metadata_log, record_set, request, request_as, response, sasl_token,
+    structure, structure_from, undecoded, wrapped_request,
 };
-pub use recognise::{Claim, Piece, pieces};
-pub use records::{
-    are_refused, count_records, count_records_in_pieces, log, metadata_log, record_set,
-};
-pub use structure::{structure, structure_from};
-pub use talk::{Known, Talk, Turn};
-pub use token::sasl_token;

@@ -1,8 +1,8 @@
-//! Why values cannot be written: which one, and what is expected in its place.
+//! Encoding errors, each with the JSON path of the offending value.
 
 use thiserror::Error;
 
-/// Why values cannot be written.
+/// Why JSON values cannot be encoded.
 #[derive(Clone, Debug, Error, PartialEq, Eq)]
 pub enum EncodeError {
     /// The version has no field of that name.
@@ -21,16 +21,16 @@ pub enum EncodeError {
         nearest: Option<&'static str>,
     },
     /// The value does not fit the field's type, or contradicts another one.
-    #[error("{path}: {expected} is expected, not {found}")]
+    #[error("{path}: expected {expected}, found {found}")]
     WrongValue {
         path: String,
         expected: String,
         found: String,
     },
-    /// The values come from bytes that were not read to their end.
+    /// The JSON contains bytes that the decoder could not assign to a field.
     #[error(
-        "{path}: these bytes were no field when they were decoded, as the message was broken or \
-         cut; where they stood is not known"
+        "{path}: cannot encode undecoded bytes: the original message was malformed or \
+         truncated, so their position is unknown"
     )]
     Undecoded { path: String },
 }

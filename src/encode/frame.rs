@@ -1,11 +1,11 @@
-//! A body with what goes in front of it: size and header.
+//! Adds the size prefix and header to a body.
 
 use super::Writer;
 use crate::schema::{
     ApiKey, Catalogue, Direction, request_header_version, response_header_version,
 };
 
-/// A whole request: size, header, `body`. The API must be known to the catalogue; an unknown one
+/// Builds a request from a size prefix, a header and `body`. An API that is not in the catalogue
 /// gets header version 1.
 pub fn request_frame(
     catalogue: &Catalogue,
@@ -39,7 +39,7 @@ pub fn request_frame(
     sized(writer)
 }
 
-/// A whole response: size, header, `body`.
+/// Builds a response from a size prefix, a header and `body`.
 pub fn response_frame(
     catalogue: &Catalogue,
     api: ApiKey,

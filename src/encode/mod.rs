@@ -1,25 +1,22 @@
-//! Values → bytes: a body from JSON values, record batches, the smallest legal and a plausible
-//! instance of every message, headers.
+//! Encodes message bodies, headers and record batches from JSON, and generates a minimal and a
+//! realistic instance of every message.
 //!
-//! What comes in is a plan and perhaps values; what goes out is what Kafka itself would write,
-//! or what the values insist on.
+//! The output is what Kafka would write, except where the JSON explicitly specifies otherwise.
 
-mod batch;
-mod entry;
 mod error;
 mod example;
 mod frame;
-mod message;
+mod json_path;
+mod record_set;
 mod smallest;
-mod trail;
 mod values;
 mod writer;
 
-use entry::batches;
-pub use entry::records;
 pub use error::EncodeError;
 pub use example::{example, example_frame};
 pub use frame::{request_frame, response_frame};
+use record_set::batches;
+pub use record_set::records;
 pub use smallest::smallest;
 pub use values::body;
 pub use writer::Writer;

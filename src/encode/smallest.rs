@@ -1,5 +1,6 @@
-//! The smallest legal instance: numbers are zero, strings and bytes empty, nothing is null,
-//! every array has one element, records are one empty batch. It shows a layout, not a default.
+//! Generates the smallest instance that shows a message's full layout: integers are zero, strings
+//! and bytes are empty, nothing is null, each array has one element, and records are one empty
+//! batch.
 
 use super::Writer;
 use crate::records::Polynomial;
@@ -83,7 +84,7 @@ mod tests {
     }
 
     #[test]
-    fn every_smallest_instance_is_read_to_its_last_byte() {
+    fn every_smallest_instance_decodes_exactly() {
         let catalogue = Catalogue::current();
         for name in catalogue.names() {
             let definition = catalogue.definition(name).unwrap().unwrap();

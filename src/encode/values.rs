@@ -1,28 +1,27 @@
-//! JSON values → the body of a message, the other way round from `decode --json`.
+//! Encodes a message body from JSON; the inverse of `decode --json`.
 //!
-//! Fields that are missing take the definition's default; a field that the version does not have
-//! is an error, as is a value that its type cannot hold. Tagged fields are written when they are
-//! named, unknown ones stand under `_unknown` as on the way out. Records are hex or an array of
-//! batches. Nothing is written for an error.
+//! Missing fields take their defaults. A field that the version does not have, or a value out of
+//! range for its type, is an error. Tagged fields are written if present, and unknown tags go under
+//! `_unknown`. Records are a hex string or an array of batches.
 
 use std::borrow::Cow;
 
 use serde_json::{Map, Value as Json};
 use uuid::Uuid;
 
-use super::{EncodeError, Writer, batches, trail::Trail};
+use super::{EncodeError, Writer, batches, json_path::JsonPath};
 use crate::schema::{FieldPlan, Plan, Rename, StructPlan, TypePlan, nearest};
 
-/// The body of `plan` with the values of `json`, an object by field names.
+/// Encodes the body of `plan` from `json`, an object keyed by field name.
 pub fn body(plan: &'static Plan, json: &Json) -> Result<Vec<u8>, EncodeError> {
     let mut encoder = Encoder {
         plan,
         writer: Writer::default(),
-        trail: Trail::new(plan.name),
+        path: JsonPath::new(plan.name),
     };
     if json.is_null() {
         let expected = "an object with the fields of the message";
-        return Err(encoder.trail.wrong(expected, json));
+        return Err(encoder.path.wrong(expected, json));
     }
     encoder.structure(&plan.body, &resolve_aliases(plan, json))?;
     Ok(encoder.writer.into_bytes())
@@ -50,7 +49,7 @@ fn resolve_aliases<'j>(plan: &Plan, json: &'j Json) -> Cow<'j, Json> {
 struct Encoder {
     plan: &'static Plan,
     writer: Writer,
-    trail: Trail,
+    path: JsonPath,
 }
 
 impl Encoder {
@@ -58,11 +57,11 @@ impl Encoder {
         let empty = Map::new();
         let object = match json {
             Json::Object(object) => object,
-            // The default of a struct is that of all its fields.
+            // A null struct takes the defaults of all its fields.
             Json::Null => &empty,
             _ => {
                 let expected = format!("an object with the fields of {}", plan.name);
-                return Err(self.trail.wrong(&expected, json));
+                return Err(self.path.wrong(&expected, json));
             }
         };
         self.check_names(plan, object)?;
@@ -89,13 +88,13 @@ impl Encoder {
         };
         for name in object.keys() {
             if name == "_undecoded" {
-                return Err(self.trail.undecoded());
+                return Err(self.path.undecoded());
             }
             let is_known =
                 names().any(|known| known == name) || (plan.flexible && name == "_unknown");
             if !is_known {
                 return Err(EncodeError::UnknownField {
-                    path: self.trail.path_to(name),
+                    path: self.path.path_to(name),
                     message: self.plan.name,
                     version: self.plan.version,
                     nearest: nearest(name, names()),
@@ -106,12 +105,12 @@ impl Encoder {
     }
 
     fn named(&mut self, plan: &'static FieldPlan, json: Option<&Json>) -> Result<(), EncodeError> {
-        self.trail.enter(plan.node.name);
+        self.path.enter(plan.node.name);
         match json {
             Some(json) => self.field(plan, json)?,
             None => self.field(plan, &default(plan))?,
         }
-        self.trail.leave();
+        self.path.leave();
         Ok(())
     }
 
@@ -130,27 +129,29 @@ impl Encoder {
                 tagged.push((*tag, content));
             }
         }
-        self.trail.enter("_unknown");
+        self.path.enter("_unknown");
         if let Some(unknown) = object.get("_unknown") {
             let Json::Object(unknown) = unknown else {
-                return Err(self.trail.wrong("an object of hex by tag", unknown));
+                return Err(self
+                    .path
+                    .wrong("an object that maps tags to hex strings", unknown));
             };
             for (tag, content) in unknown {
-                let wrong = |expected| Err(self.trail.wrong(expected, &tag.as_str().into()));
+                let wrong = |expected| Err(self.path.wrong(expected, &tag.as_str().into()));
                 let Ok(number) = tag.parse() else {
-                    return wrong("a tag, which is a number from 0 to 4294967295,");
+                    return wrong("a tag number from 0 to 4294967295");
                 };
-                // The content of a known tag may be what its field cannot hold.
+                // A known tag is allowed here, for content that its field cannot represent.
                 let mut fields = plan.tagged.iter();
-                let is_there = fields
+                let is_duplicate = fields
                     .any(|(known, field)| *known == number && object.contains_key(field.node.name));
-                if is_there {
-                    return wrong("a tag whose field is not there as well");
+                if is_duplicate {
+                    return wrong("a tag that is not also given as a named field");
                 }
-                tagged.push((number, self.trail.hex(content)?));
+                tagged.push((number, self.path.hex(content)?));
             }
         }
-        self.trail.leave();
+        self.path.leave();
         tagged.sort_by_key(|&(tag, _)| tag);
         self.writer.uvarint(tagged.len() as u64);
         for (tag, content) in tagged {
@@ -168,40 +169,40 @@ impl Encoder {
         match &plan.ty {
             TypePlan::Bool => self.bool(json)?,
             TypePlan::Int8 => {
-                let value = self.trail.integer(json, i8::MIN.into(), i8::MAX.into())?;
+                let value = self.path.integer(json, i8::MIN.into(), i8::MAX.into())?;
                 self.writer.i8(value as i8);
             }
             TypePlan::Int16 => {
-                let value = self.trail.integer(json, i16::MIN.into(), i16::MAX.into())?;
+                let value = self.path.integer(json, i16::MIN.into(), i16::MAX.into())?;
                 self.writer.i16(value as i16);
             }
             TypePlan::Uint16 => {
-                let value = self.trail.integer(json, 0, u16::MAX.into())?;
+                let value = self.path.integer(json, 0, u16::MAX.into())?;
                 self.writer.i16((value as u16).cast_signed());
             }
             TypePlan::Int32 => {
-                let value = self.trail.integer(json, i32::MIN.into(), i32::MAX.into())?;
+                let value = self.path.integer(json, i32::MIN.into(), i32::MAX.into())?;
                 self.writer.i32(value as i32);
             }
             TypePlan::Uint32 => {
-                let value = self.trail.integer(json, 0, u32::MAX.into())?;
+                let value = self.path.integer(json, 0, u32::MAX.into())?;
                 self.writer.i32((value as u32).cast_signed());
             }
             TypePlan::Int64 => {
-                let value = self.trail.integer(json, i64::MIN, i64::MAX)?;
+                let value = self.path.integer(json, i64::MIN, i64::MAX)?;
                 self.writer.i64(value);
             }
             TypePlan::Float64 => self.float(json)?,
             TypePlan::Uuid => self.uuid(json)?,
             TypePlan::String => self.string(plan, json)?,
             TypePlan::Bytes => {
-                let bytes = self.trail.hex(json)?;
+                let bytes = self.path.hex(json)?;
                 self.bytes(plan, &bytes);
             }
             TypePlan::Records => {
                 let bytes = match json {
-                    Json::Array(items) => batches(&mut self.trail, items)?,
-                    _ => self.trail.hex(json)?,
+                    Json::Array(items) => batches(&mut self.path, items)?,
+                    _ => self.path.hex(json)?,
                 };
                 self.bytes(plan, &bytes);
             }
@@ -222,25 +223,25 @@ impl Encoder {
     fn bool(&mut self, json: &Json) -> Result<(), EncodeError> {
         let value = json
             .as_bool()
-            .ok_or_else(|| self.trail.wrong("true or false", json))?;
+            .ok_or_else(|| self.path.wrong("true or false", json))?;
         self.writer.i8(i8::from(value));
         Ok(())
     }
 
     fn float(&mut self, json: &Json) -> Result<(), EncodeError> {
-        // Infinities and NaN are texts in JSON.
+        // JSON represents infinities and NaN as strings.
         let text = json.as_str().and_then(|text| text.parse::<f64>().ok());
         let value = json
             .as_f64()
             .or(text)
-            .ok_or_else(|| self.trail.wrong("a number", json))?;
+            .ok_or_else(|| self.path.wrong("a number", json))?;
         self.writer.raw(&value.to_be_bytes());
         Ok(())
     }
 
     fn uuid(&mut self, json: &Json) -> Result<(), EncodeError> {
         let text = json.as_str().and_then(|text| Uuid::parse_str(text).ok());
-        let value = text.ok_or_else(|| self.trail.wrong("a uuid", json))?;
+        let value = text.ok_or_else(|| self.path.wrong("a uuid", json))?;
         self.writer.raw(value.as_bytes());
         Ok(())
     }
@@ -248,15 +249,15 @@ impl Encoder {
     fn string(&mut self, plan: &FieldPlan, json: &Json) -> Result<(), EncodeError> {
         let text = json
             .as_str()
-            .ok_or_else(|| self.trail.wrong("a text", json))?;
+            .ok_or_else(|| self.path.wrong("a string", json))?;
         if !plan.compact && text.len() > i16::MAX as usize {
-            return Err(self.trail.wrong("a text of at most 32767 bytes", json));
+            return Err(self.path.wrong("a string of at most 32767 bytes", json));
         }
         self.bytes(plan, text.as_bytes());
         Ok(())
     }
 
-    /// Bytes behind their length.
+    /// Writes length-prefixed bytes.
     fn bytes(&mut self, plan: &FieldPlan, bytes: &[u8]) {
         self.length(plan, bytes.len());
         self.writer.raw(bytes);
@@ -270,19 +271,19 @@ impl Encoder {
     ) -> Result<(), EncodeError> {
         let items = json
             .as_array()
-            .ok_or_else(|| self.trail.wrong("a list", json))?;
+            .ok_or_else(|| self.path.wrong("an array", json))?;
         self.length(plan, items.len());
         for (idx, item) in items.iter().enumerate() {
-            self.trail.enter_item(idx);
+            self.path.enter_item(idx);
             self.field(element, item)?;
-            self.trail.leave();
+            self.path.leave();
         }
         Ok(())
     }
 
     fn null(&mut self, plan: &FieldPlan) -> Result<(), EncodeError> {
         if !plan.nullable {
-            return Err(self.trail.wrong("a value other than null", &Json::Null));
+            return Err(self.path.wrong("a value other than null", &Json::Null));
         }
         match plan.ty {
             _ if plan.compact => self.writer.uvarint(0),
@@ -301,7 +302,7 @@ impl Encoder {
     }
 }
 
-/// What a field is when nobody says.
+/// The default value of a field.
 pub(super) fn default(plan: &FieldPlan) -> Json {
     let default = plan.field.default.as_ref();
     let text = match default {
@@ -332,7 +333,7 @@ mod tests {
     use super::*;
     use crate::schema::{ApiKey, Catalogue, Direction};
 
-    fn complaint(api: &str, version: i16, json: &Json) -> String {
+    fn error_text(api: &str, version: i16, json: &Json) -> String {
         let api = ApiKey::parse(api).unwrap();
         let plan = Catalogue::current()
             .api_plan(api, Direction::Request, version)
@@ -341,36 +342,38 @@ mod tests {
     }
 
     #[test]
-    fn complaints_name_the_place_and_what_is_expected() {
+    fn errors_give_the_path_and_the_expected_value() {
         assert_eq!(
-            complaint("DeleteTopics", 6, &json!({"Topics": [{"Nam": "a"}]})),
+            error_text("DeleteTopics", 6, &json!({"Topics": [{"Nam": "a"}]})),
             "Topics[0].Nam: DeleteTopicsRequest has no such field in version 6; did you mean Name?"
         );
         assert_eq!(
-            complaint("DeleteTopics", 5, &json!({"Topics": []})),
+            error_text("DeleteTopics", 5, &json!({"Topics": []})),
             "Topics: DeleteTopicsRequest has no such field in version 5"
         );
         assert_eq!(
-            complaint("DeleteTopics", 6, &json!({"TimeoutMs": 5_000_000_000_i64})),
-            "TimeoutMs: an integer from -2147483648 to 2147483647 is expected, not 5000000000"
+            error_text("DeleteTopics", 6, &json!({"TimeoutMs": 5_000_000_000_i64})),
+            "TimeoutMs: expected an integer from -2147483648 to 2147483647, found 5000000000"
         );
         assert_eq!(
-            complaint("DeleteGroups", 2, &json!({"GroupsNames": [null]})),
-            "GroupsNames[0]: a value other than null is expected, not null"
+            error_text("DeleteGroups", 2, &json!({"GroupsNames": [null]})),
+            "GroupsNames[0]: expected a value other than null, found null"
         );
         assert_eq!(
-            complaint("DeleteGroups", 2, &json!([])),
-            "DeleteGroupsRequest: an object with the fields of DeleteGroupsRequest is expected, not []"
+            error_text("DeleteGroups", 2, &json!([])),
+            "DeleteGroupsRequest: expected an object with the fields of DeleteGroupsRequest, \
+             found []"
         );
     }
 
     #[test]
-    fn what_is_not_said_takes_its_default() {
+    fn missing_fields_take_their_defaults() {
         let plan = Catalogue::current()
             .api_plan(ApiKey::FETCH, Direction::Request, 4)
             .unwrap();
         let bytes = body(plan, &json!({"MaxWaitMs": 500})).unwrap();
-        // ReplicaId -1, MaxWaitMs 500, MinBytes 0, MaxBytes 0x7fffffff, IsolationLevel 0, no topics.
+        // ReplicaId -1, MaxWaitMs 500, MinBytes 0, MaxBytes 0x7fffffff, IsolationLevel 0, no
+        // topics.
         let expected = [
             &[0xff; 4][..],
             &[0, 0, 1, 0xf4],

@@ -1,6 +1,6 @@
-//! Kafka's primitive encodings, the other way round from [`Cursor`](crate::wire::Cursor).
+//! Writes Kafka's primitive types; the inverse of [`Cursor`](crate::wire::Cursor).
 
-/// Bytes that grow at the end.
+/// An append-only byte buffer.
 #[derive(Clone, Debug, Default)]
 pub struct Writer {
     bytes: Vec<u8>,
@@ -12,7 +12,7 @@ impl Writer {
         self.bytes
     }
 
-    /// Bytes as they are.
+    /// Appends `bytes` unchanged.
     pub fn raw(&mut self, bytes: &[u8]) {
         self.bytes.extend_from_slice(bytes);
     }

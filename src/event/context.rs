@@ -1,28 +1,28 @@
-//! What fields have said of fields that come after them in the same message.
+//! Values of earlier fields that determine how later fields of the same message are decoded.
 
-/// Facts that decide how later bytes are read; a [`Walker`](super::Walker) carries them along.
+/// Decoding state that a [`Walker`](super::Walker) carries from field to field.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Context {
-    /// The topic that was named last.
+    /// The most recently named topic.
     pub topic: Topic,
-    /// The protocol type of the group that was named last.
+    /// The protocol type of the most recently named group.
     pub group: GroupType,
-    /// The protocol of the group, which for consumers is their assignor.
+    /// The group's protocol name, which for consumers is the partition assignor.
     pub assignor: Assignor,
-    /// Number of the codec that the next bytes are compressed with.
+    /// Id of the codec with which the next bytes field is compressed.
     pub codec: i8,
-    /// The only format of records that the message may carry, as its magic.
+    /// The record format (magic) that the message must use, if it is restricted.
     pub records_format: Option<i8>,
-    /// API key and version of the request that the wrapped response answers.
+    /// API key and version of the request inside the Envelope that this response answers.
     pub wrapped: Option<(i16, i16)>,
-    /// Number of bytes fields around whose content is being read.
+    /// The number of enclosing bytes fields whose content is being decoded.
     pub depth: u32,
 }
 
-/// Topics whose records are Kafka's own.
+/// Kafka's internal topics, whose record formats are known.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Topic {
-    /// Any other, or unknown.
+    /// A user topic, or an unknown one.
     #[default]
     Ordinary,
     /// `__consumer_offsets`
@@ -37,29 +37,29 @@ pub enum Topic {
     RemoteLogMetadata,
 }
 
-/// What the members of a group are.
+/// The protocol type of a group.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum GroupType {
-    /// The message does not say.
+    /// Not specified in the message.
     #[default]
     Unknown,
     Consumer,
     /// Workers of Kafka Connect.
     Connect,
-    /// Something whose protocol is not known.
+    /// Any other protocol type.
     Other,
 }
 
-/// Assignors that send data of their own.
+/// Partition assignors, distinguished by the format of their user data.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Assignor {
-    /// The message does not say.
+    /// Not specified in the message.
     #[default]
     Unknown,
     Sticky,
     CooperativeSticky,
-    /// That of Kafka Streams.
+    /// The Kafka Streams assignor.
     Streams,
-    /// One that sends nothing, or nothing that is known.
+    /// An assignor without user data, or with an unknown format.
     Other,
 }

@@ -1,28 +1,27 @@
-//! How a value reads to people: what its number stands for, as a small id that a plan resolves once
-//! and a node carries. The texts behind the ids live in the `explain` layer; nothing here knows
-//! fields or words.
+//! Identifies how a value should be presented. A plan resolves the id once and each node carries
+//! it; the corresponding text is in the `explain` layer.
 
-/// What the bits of a value say.
+/// How to interpret a value for display.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Meaning {
     /// Nothing beyond the value itself.
     #[default]
     Plain,
-    /// One of the named values; any other is unknown.
+    /// An enumeration; values without a name are unknown.
     Choice(Names),
-    /// A set of bits, named by position; whole values may have names too.
+    /// A bit set, named by bit position. Complete values may have names too.
     Bits(Names),
-    /// An ordinary number, of which some values stand for something else.
+    /// An ordinary number with some sentinel values.
     Number(Names),
-    /// Milliseconds since 1970 in UTC, or a named value.
+    /// Milliseconds since the Unix epoch, or a sentinel.
     Time(Names),
-    /// A length of time in milliseconds, or a named value.
+    /// A duration in milliseconds, or a sentinel.
     Duration(Names),
-    /// A number of bytes, or a named value.
+    /// A size in bytes, or a sentinel.
     Size(Names),
     /// Id of a log directory; the first few ids are reserved (KIP-858).
     Directory,
-    /// A text or list of which null stands for something; its name is that of -1.
+    /// A string or array for which null has a special meaning, named under the value -1.
     Null(Names),
     /// Attributes of a record batch or of a message in a message set.
     Attributes(Attributes),
@@ -33,14 +32,14 @@ pub enum Meaning {
 pub enum Attributes {
     /// A batch of magic 2, 16 bits.
     Batch,
-    /// A message of magic 0, which has a codec and nothing else.
+    /// A message of magic 0, which has only a codec.
     Message0,
-    /// A message of magic 1, which adds the type of its timestamp.
+    /// A message of magic 1, which adds the timestamp type.
     Message1,
 }
 
-/// A list of names for values. Enumerations come first, then the lists of values that stand for
-/// something else in an otherwise ordinary number.
+/// Identifies a table of value names. Enumerations come first, then the sentinel values of
+/// otherwise ordinary numbers.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Names {
     /// No value has a name.
@@ -48,7 +47,7 @@ pub enum Names {
     Nothing,
 
     AclOperation,
-    /// The same as bits, by the number of the operation.
+    /// ACL operations as a bit set, indexed by operation code.
     AclOperations,
     AclPermission,
     AclResource,
@@ -89,7 +88,7 @@ pub enum Names {
     Upgrade,
     ZkMigration,
 
-    /// -1 and the like for "there is none".
+    /// A sentinel such as -1 that means "none".
     Absent,
     NullAll,
     NullAny,

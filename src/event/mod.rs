@@ -1,10 +1,10 @@
-//! The vocabulary between decoders and outputs.
+//! The event interface between decoders and their consumers.
 //!
-//! A decoder pushes a flat, well-nested stream of events into a [`Sink`]: a compound is entered
-//! and left, a leaf is a value with its span, and what is wrong is a [`Problem`]. The object tree,
-//! the digest behind lists and the judges of how bytes are framed are sinks. Nothing here knows
-//! Kafka messages or builds anything.
+//! A decoder pushes a flat, well-nested stream of events into a [`Sink`]: compounds are entered and
+//! left, leaves carry a value and its span, and errors are reported as [`Problem`]s. The object
+//! tree, the list summaries and the framing heuristics are all sinks.
 
+mod compat;
 mod context;
 mod meaning;
 mod node;
@@ -12,12 +12,14 @@ mod problem;
 mod value;
 mod walker;
 
+pub use compat::*;
 pub use context::{Assignor, Context, GroupType, Topic};
 pub use meaning::{Attributes, Meaning, Names};
 pub use node::{Node, Role, Section, Shape};
-pub use problem::{Code, Place, Problem, Severity};
+pub use problem::{Code, FieldRef, Problem, Severity};
 pub use value::{Prefix, Value};
-pub use walker::{Stop, Walker, bytes_are, n_are, n_bytes};
+pub use walker::{Stop, Walker, n_bytes};
+pub(crate) use walker::{n_trailing_bytes, only_n_remain};
 
 use std::sync::Arc;
 
@@ -25,40 +27,40 @@ use uuid::Uuid;
 
 use crate::wire::{BufferId, Span};
 
-/// What a sink wants of a compound that was just entered.
+/// Whether a sink wants the content of the compound just entered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Descend {
-    /// Its events.
+    /// Deliver its events.
     Into,
-    /// Nothing up to the matching `leave`. Problems inside are still reported, save for those in
-    /// records, which are not looked into.
+    /// Deliver nothing until the matching `leave`. Problems inside are still reported, except in
+    /// records, which are not decoded.
     Skip,
 }
 
-/// Receives a decode as a flat, well-nested stream of events. Spans lie inside their parent's,
-/// unless the parent is the [`Role::Compressed`] content that their buffer came out of.
+/// Receives a flat, well-nested stream of decode events. Each span lies inside its parent's, except
+/// in a buffer decompressed from a [`Role::Compressed`] parent.
 pub trait Sink {
-    /// A compound starts at `at`; the answer says whether its content is wanted.
+    /// A compound starts at offset `at`. Returns whether its content is wanted.
     fn enter(&mut self, node: &Node, buffer: BufferId, at: usize) -> Descend;
     /// A leaf was read.
     fn value(&mut self, node: &Node, value: Value<'_>, span: Span);
-    /// The innermost open compound ends before `at`, in the buffer that it started in.
+    /// The innermost open compound ends at offset `at` (exclusive) of the buffer in which it
+    /// started.
     fn leave(&mut self, at: usize);
-    /// Something was wrong in the innermost open compound; decoding goes on as far as it can.
+    /// A problem was found in the innermost open compound. Decoding continues where possible.
     fn problem(&mut self, problem: Problem);
-    /// A new buffer came into being by decompressing the value at `source`. Buffers are numbered
-    /// from 1 in the order in which they come; the compound that starts in it follows, and lies
-    /// in one that starts in the buffer of `source`. The sink shares the bytes if it needs them.
+    /// The value at `source` was decompressed into a new buffer. Buffers are numbered from 1 in
+    /// order of creation. The next compound starts in the new buffer, and its parent is in the
+    /// buffer of `source`. A sink that needs the bytes clones the `Arc`.
     fn buffer(&mut self, buffer: BufferId, source: Span, bytes: &Arc<Vec<u8>>) {
         let _ = (buffer, source, bytes);
     }
-    /// Whether it matters what is inside bytes fields. A sink that says no gets them as values, and
-    /// nobody looks into them.
+    /// Whether to decode the content of bytes fields. If not, they are delivered as plain values.
     fn wants_content(&self) -> bool {
         true
     }
-    /// The name of a topic that this message gives by id, where the sink knows it from elsewhere:
-    /// what records hold depends on it.
+    /// Resolves a topic id to its name, if the sink knows it. The name determines whether records
+    /// have an internal format.
     fn topic_name(&self, id: Uuid) -> Option<&str> {
         let _ = id;
         None

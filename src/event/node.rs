@@ -1,4 +1,4 @@
-//! What a decoder says about a node before its content: name, type, meaning.
+//! The static description of a decoded node: its name, type, role and meaning.
 
 use super::Meaning;
 
@@ -37,10 +37,10 @@ impl Section {
     }
 }
 
-/// What a node is made of; this is what the type column of an object tree shows.
+/// The kind and type of a node, as shown in the type column of an object tree.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Shape {
-    /// A whole message or structure with its version.
+    /// A complete message or structure with its version.
     Message { version: i16 },
     /// The size prefix and nothing else.
     Frame,
@@ -58,18 +58,18 @@ pub enum Shape {
     TaggedField { tag: u32, known: bool },
     /// A bytes field whose content was decoded as well.
     Content { ty: &'static str, len: usize },
-    /// A value without parts, by the name of its type.
+    /// A primitive value with the name of its type.
     Leaf { ty: &'static str },
 }
 
-/// What a value is for, beyond its type. Sinks that take any message pick fields by role, not by
-/// field name.
+/// The purpose of a value, beyond its type. Sinks that handle any message select fields by role
+/// rather than by name.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Role {
     /// Nothing special.
     #[default]
     Plain,
-    /// Number of bytes of the frame.
+    /// The frame's size prefix.
     FrameSize,
     /// Length of an array; `count` elements follow.
     Length { count: u32 },
@@ -83,30 +83,30 @@ pub enum Role {
     TopicName,
     /// A topic id.
     TopicId,
-    /// The number of a partition of the topic named before it.
+    /// A partition index of the preceding topic.
     Partition,
     /// The id of a node: a broker, a controller or both.
     BrokerId,
-    /// The host that the node named before it listens on.
+    /// The host of the preceding node.
     Host,
-    /// Its port.
+    /// The port of the preceding node.
     Port,
-    /// Milliseconds that a client is held back for exceeding a quota.
+    /// The time in milliseconds for which a client is throttled for exceeding a quota.
     Throttle,
     /// A group id.
     GroupId,
     /// A transactional id.
     TransactionalId,
-    /// Bytes that nothing could decode.
+    /// Bytes that could not be decoded.
     Undecoded,
-    /// Bytes that the capture does not hold; what stands in their place is zero.
+    /// Bytes missing from the capture, represented as zeros.
     NotCaptured,
-    /// A field that only says how the next one is encoded (presence, tag, size), or the bytes
-    /// that the nodes beside it were decompressed from.
+    /// Encoding overhead (a presence byte, tag or size), or the compressed form of the sibling
+    /// nodes.
     Encoding,
-    /// Length of content that is decoded as well; as many `bytes` follow.
+    /// The length prefix of decoded content; `bytes` bytes follow.
     Size { bytes: u32 },
-    /// Record batches and message set entries, one after another.
+    /// A sequence of record batches and message set entries.
     Records,
     /// A record batch.
     Batch,
@@ -116,38 +116,38 @@ pub enum Role {
     Record,
     /// Number of records in a batch.
     RecordsCount,
-    /// An offset, written whole or as a distance; `absolute` is the one in the partition.
+    /// An offset or offset delta; `absolute` is the offset in the partition.
     Offset { absolute: i64 },
-    /// A time, written whole or as a distance; `millis` counts from 1970.
+    /// A timestamp or timestamp delta; `millis` is the time since the Unix epoch.
     Timestamp { millis: i64 },
-    /// A checksum, and what it is by the bytes; `None` where these are not all there.
+    /// A checksum; `computed` is `None` if the bytes that it covers are incomplete.
     Checksum { computed: Option<u32> },
-    /// What a control record marks.
+    /// The type of a control record.
     ControlType,
     /// A key or value that an application wrote.
     Payload,
-    /// A password, or what stands for one; outputs hide it unless they are told not to.
+    /// A password or other credential, which outputs hide by default.
     Secret,
-    /// Compressed content: the bytes as they are, then what came out of them.
+    /// Compressed content: the raw bytes, followed by the decompressed nodes.
     Compressed,
 }
 
-/// The description of a node. Its strings live as long as the program: they come from message
-/// definitions, which are never unloaded.
+/// The description of a node. Its strings are static because message definitions are never
+/// unloaded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Node {
     /// Field name as the definition spells it; for an element of an array, the element type.
     pub name: &'static str,
     /// Position in the array, for an element.
     pub index: Option<u32>,
-    /// What the node is made of.
+    /// The kind and type of the node.
     pub shape: Shape,
-    /// What the value is for.
+    /// The purpose of the value.
     pub role: Role,
-    /// How its value reads.
+    /// How to interpret the value for display.
     pub meaning: Meaning,
     /// The part of the message that it belongs to.
     pub section: Section,
-    /// One sentence on the field; empty where there is nothing to say.
+    /// A one-sentence description of the field; may be empty.
     pub about: &'static str,
 }

@@ -1,19 +1,18 @@
-//! What is wrong in the traffic. A problem is an event with a place, never an error of the
-//! program.
+//! Problems found in the decoded data. A problem is an event with a location, not a Rust error.
 
 use std::fmt;
 
 use super::Node;
 use crate::wire::Span;
 
-/// How bad a problem is.
+/// The severity of a problem.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Severity {
-    /// Worth knowing, and normal.
+    /// Normal, but worth knowing.
     Note,
-    /// Against the protocol, but the message can be read.
+    /// A protocol violation that does not prevent decoding.
     Warning,
-    /// The bytes are not what the protocol says.
+    /// Malformed data.
     Error,
 }
 
@@ -31,9 +30,9 @@ impl Severity {
 /// The kinds of problems. The names are part of the JSON contract.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Code {
-    /// A value needs more bytes than are left.
+    /// A value needs more bytes than remain.
     Short,
-    /// Bytes are left over behind the last field.
+    /// Bytes remain after the last field.
     TrailingBytes,
     /// A varint has more bytes than its type allows.
     LongVarint,
@@ -41,7 +40,7 @@ pub enum Code {
     NegativeLength,
     /// Null where the definition does not allow it.
     UnexpectedNull,
-    /// A count larger than the bytes that are left could hold.
+    /// A count is too large for the remaining bytes.
     ImpossibleCount,
     /// Text that is not UTF-8.
     InvalidUtf8,
@@ -49,37 +48,37 @@ pub enum Code {
     InvalidByte,
     /// Tagged fields out of order, or the same tag twice.
     TagOrder,
-    /// A tagged field whose size is not what its content takes.
+    /// A tagged field's size does not match its content.
     TagSize,
-    /// An API key that no definition has.
+    /// An API key without a definition.
     UnknownApi,
     /// A version that the definition never had.
     UnknownVersion,
     /// The size prefix is not the number of bytes that follow.
     FrameSize,
-    /// Bytes are missing that the capture never held.
+    /// Bytes are missing from the capture.
     Gap,
-    /// A response was decoded in another version than the request's.
+    /// A response was decoded in a different version from its request.
     VersionFallback,
-    /// A checksum does not fit its bytes.
+    /// A stored checksum differs from the computed one.
     Checksum,
-    /// Compressed data that its codec refuses.
+    /// Compressed data is invalid.
     Decompression,
     /// A count, delta or size that other fields contradict.
     Inconsistent,
-    /// Something was not looked into, for a bound of the program.
+    /// Data was skipped because it exceeds one of kafscope's limits.
     Bound,
     /// A response whose request was not captured.
     Orphan,
     /// The mistake that would explain the other problems of a message.
     Diagnosis,
-    /// A batch that the sender cut off, as Fetch responses may.
+    /// A batch truncated by the sender, which is normal in Fetch responses.
     PartialBatch,
-    /// Zeros behind the last batch of a log segment.
+    /// Zeros after the last batch of a log segment.
     Preallocated,
-    /// What a bytes field holds is not what it should be, or less, or more.
+    /// The content of a bytes field does not match its expected format.
     Embedded,
-    /// An error code to which the version of the API gives another sense, or none.
+    /// An error code that has a different meaning, or none, in this API version.
     ErrorVersion,
 }
 
@@ -122,37 +121,35 @@ impl fmt::Display for Code {
     }
 }
 
-/// The field that a problem is about, seen from the innermost open compound.
+/// The field that a problem concerns, relative to the innermost open compound.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Place {
+pub enum FieldRef {
     /// The compound itself.
     Here,
-    /// A field of it.
+    /// The field with this name.
     Field(&'static str),
-    /// An element of it.
+    /// The array element with this index.
     Element(u32),
 }
 
-impl From<&Node> for Place {
-    fn from(node: &Node) -> Place {
+impl From<&Node> for FieldRef {
+    fn from(node: &Node) -> FieldRef {
         match node.index {
-            Some(index) => Place::Element(index),
-            None => Place::Field(node.name),
+            Some(index) => FieldRef::Element(index),
+            None => FieldRef::Field(node.name),
         }
     }
 }
 
-/// One problem.
+/// A problem found while decoding.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Problem {
-    /// How bad it is.
     pub severity: Severity,
-    /// Its kind.
     pub code: Code,
-    /// The bytes concerned; empty at the place where bytes are missing.
+    /// The affected bytes; an empty span marks where bytes are missing.
     pub span: Span,
-    /// The field it happened at.
-    pub place: Place,
-    /// One sentence without a full stop: what was claimed, needed, found.
+    /// The affected field.
+    pub place: FieldRef,
+    /// What was expected and what was found, in one sentence without a full stop.
     pub message: String,
 }

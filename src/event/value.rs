@@ -1,11 +1,11 @@
-//! Leaf values as they were read.
+//! Decoded leaf values.
 
 use uuid::Uuid;
 
-/// How the length of a string or of bytes was written.
+/// The encoding of the length of a string or bytes value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Prefix {
-    /// No length: the value takes what is there.
+    /// No length prefix; the context determines the length.
     None,
     /// An int16.
     Int16,
@@ -17,7 +17,7 @@ pub enum Prefix {
     Varint,
 }
 
-/// A leaf's value. Borrowed content is the bytes behind the length prefix.
+/// A leaf's value. Borrowed content excludes the length prefix.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Value<'a> {
     Bool(bool),
@@ -35,7 +35,7 @@ pub enum Value<'a> {
     Varlong(i64),
     Float64(f64),
     Uuid(Uuid),
-    /// Text; usually but not surely UTF-8.
+    /// A string, which may be invalid UTF-8.
     String(&'a [u8], Prefix),
     /// Opaque bytes.
     Bytes(&'a [u8], Prefix),

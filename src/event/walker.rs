@@ -1,80 +1,81 @@
-//! Carries a sink through a decode: keeps skipped compounds quiet and turns faults into problems.
+//! The decoders' handle on a sink. It suppresses the events of skipped compounds, tracks capture
+//! gaps and converts read errors to problems.
 
 use std::{ops::Range, sync::Arc};
 
 use uuid::Uuid;
 
 use super::{
-    Code, Context, Descend, Meaning, Node, Place, Prefix, Problem, Role, Section, Severity, Shape,
-    Sink, Value,
+    Code, Context, Descend, FieldRef, Meaning, Node, Prefix, Problem, Role, Section, Severity,
+    Shape, Sink, Value,
 };
 use crate::wire::{BufferId, Cursor, Fault, Span};
 
-/// Decoding cannot go on in this window; the problem has been reported.
+/// Decoding cannot continue in the current window. The problem has already been reported.
 #[derive(Debug)]
 pub struct Stop;
 
-/// A sink on its way through a decode. Decoders add their methods to it.
+/// A sink together with the state of one decode. Decoders add their own methods to it.
 #[derive(Debug)]
 pub struct Walker<'s, S> {
     sink: &'s mut S,
-    /// Whether the bytes end where a capture lost the rest, which is not the sender's fault.
-    is_cut: bool,
-    /// What the capture lacks of the message, in order. Zeros stand there, and are never read.
-    holes: Vec<Range<usize>>,
-    /// What bytes are that no field claims.
-    unclaimed: Role,
-    /// Number of open compounds below one that the sink skips, that one included.
-    quiet: u32,
-    /// The section of all nodes, whatever they say of themselves.
+    /// Whether the capture is missing bytes of the message, which is not the sender's fault.
+    is_truncated: bool,
+    /// The ranges missing from the capture, in order. They contain zeros and are never read.
+    gaps: Vec<Range<usize>>,
+    /// The role given to undecoded bytes.
+    undecoded_role: Role,
+    /// The number of open compounds at or below the one that the sink skips.
+    skip_depth: u32,
+    /// Overrides the section of every node.
     section: Option<Section>,
-    /// Whether the sink gets all nodes as they are: neither `quiet` nor in a `section`. Nearly
-    /// always it does, and this is asked for every node.
-    is_plain: bool,
-    spent: Spent,
+    /// Caches that nodes go to the sink unchanged: nothing is skipped and no section is overridden.
+    /// This is the common case, and is tested for every node.
+    is_passthrough: bool,
+    decompression_usage: DecompressionUsage,
     context: Context,
 }
 
-/// What a decode has made of compressed data so far. The bytes of a message bound what is read
-/// from them; only what decompression adds has to be counted.
+/// The resources used by decompression so far. Uncompressed data needs no accounting, because the
+/// message length bounds it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Spent {
-    /// Buffers that were opened.
+pub struct DecompressionUsage {
+    /// Decompression buffers opened.
     pub buffers: u16,
-    /// Bytes in them.
+    /// Total bytes in those buffers.
     pub bytes: usize,
-    /// Nodes in them.
+    /// Nodes emitted from those buffers.
     pub nodes: usize,
 }
 
 impl<'s, S: Sink> Walker<'s, S> {
-    /// A walker at the start of a decode into `sink`.
+    /// Starts a decode into `sink`.
     pub fn new(sink: &'s mut S) -> Walker<'s, S> {
         Walker {
             sink,
-            is_cut: false,
-            holes: Vec::new(),
-            unclaimed: Role::Undecoded,
-            quiet: 0,
+            is_truncated: false,
+            gaps: Vec::new(),
+            undecoded_role: Role::Undecoded,
+            skip_depth: 0,
             section: None,
-            is_plain: true,
-            spent: Spent::default(),
+            is_passthrough: true,
+            decompression_usage: DecompressionUsage::default(),
             context: Context::default(),
         }
     }
 
-    /// What earlier fields have said.
+    /// The state set by earlier fields.
     pub fn context(&self) -> Context {
         self.context
     }
 
-    /// Notes what a field says of later ones.
+    /// Mutable access to the state that later fields depend on.
     pub fn context_mut(&mut self) -> &mut Context {
         &mut self.context
     }
 
-    /// Runs `content` one bytes field deeper; what fields in there say is forgotten behind it.
-    pub fn inside<T>(&mut self, content: impl FnOnce(&mut Self) -> T) -> T {
+    /// Runs `content` one bytes field deeper, and restores the context afterwards.
+    pub fn nested<T>(&mut self, content: impl FnOnce(&mut Self) -> T) -> T {
         let before = self.context;
         self.context.depth += 1;
         let result = content(self);
@@ -82,37 +83,37 @@ impl<'s, S: Sink> Walker<'s, S> {
         result
     }
 
-    /// What decompression has added so far.
-    pub fn spent(&self) -> Spent {
-        self.spent
+    /// The resources used by decompression so far.
+    pub fn decompression_usage(&self) -> DecompressionUsage {
+        self.decompression_usage
     }
 
-    /// Hands `bytes`, which the value at `source` was decompressed to, to the sink. `None` when
-    /// there are as many buffers as can be numbered.
+    /// Passes `bytes`, decompressed from `source`, to the sink. Returns `None` if the buffer ids
+    /// are exhausted.
     pub fn open_buffer(&mut self, source: Span, bytes: &Arc<Vec<u8>>) -> Option<BufferId> {
-        let number = self.spent.buffers.checked_add(1)?;
-        self.spent.buffers = number;
-        self.spent.bytes = self.spent.bytes.saturating_add(bytes.len());
+        let number = self.decompression_usage.buffers.checked_add(1)?;
+        self.decompression_usage.buffers = number;
+        self.decompression_usage.bytes = self.decompression_usage.bytes.saturating_add(bytes.len());
         self.sink.buffer(BufferId(number), source, bytes);
         Some(BufferId(number))
     }
 
-    /// Whether the sink skips what is being decoded.
-    pub fn is_quiet(&self) -> bool {
-        self.quiet > 0
+    /// Whether the sink is skipping the current compound.
+    pub fn is_skipping(&self) -> bool {
+        self.skip_depth > 0
     }
 
-    /// Whether the sink wants to know what is inside bytes fields, here.
+    /// Whether the content of a bytes field at this point should be decoded.
     pub fn wants_content(&self) -> bool {
-        self.quiet == 0 && self.sink.wants_content()
+        self.skip_depth == 0 && self.sink.wants_content()
     }
 
-    /// The name of a topic, where the sink knows it.
+    /// Resolves a topic id through the sink.
     pub fn topic_name(&self, id: Uuid) -> Option<&str> {
         self.sink.topic_name(id)
     }
 
-    /// Enters `node` at the cursor, runs `content`, and leaves where that ended.
+    /// Enters `node` at the cursor, runs `content`, and leaves at the cursor's new position.
     #[inline]
     pub fn compound<'a>(
         &mut self,
@@ -133,74 +134,74 @@ impl<'s, S: Sink> Walker<'s, S> {
         cursor: &mut Cursor<'a>,
         content: impl FnOnce(&mut Self, &mut Cursor<'a>) -> Result<(), Stop>,
     ) -> Result<(), Stop> {
-        self.count(cursor.buffer());
-        if !self.is_plain {
-            self.enter_otherwise(node, cursor.buffer(), from);
+        self.count_node(cursor.buffer());
+        if !self.is_passthrough {
+            self.enter_general(node, cursor.buffer(), from);
         } else if self.sink.enter(node, cursor.buffer(), from) == Descend::Skip {
-            self.quiet = 1;
-            self.is_plain = false;
+            self.skip_depth = 1;
+            self.is_passthrough = false;
         }
         let result = content(self, cursor);
-        if self.is_plain {
+        if self.is_passthrough {
             self.sink.leave(cursor.at());
         } else {
-            self.leave_otherwise(cursor.at());
+            self.leave_general(cursor.at());
         }
         result
     }
 
     #[inline(never)]
-    fn enter_otherwise(&mut self, node: &Node, buffer: BufferId, at: usize) {
-        if self.quiet > 0 {
-            self.quiet += 1;
-        } else if self.sink.enter(&self.placed(node), buffer, at) == Descend::Skip {
-            self.quiet = 1;
+    fn enter_general(&mut self, node: &Node, buffer: BufferId, at: usize) {
+        if self.skip_depth > 0 {
+            self.skip_depth += 1;
+        } else if self.sink.enter(&self.with_section(node), buffer, at) == Descend::Skip {
+            self.skip_depth = 1;
         }
     }
 
     #[inline(never)]
-    fn leave_otherwise(&mut self, at: usize) {
-        self.quiet = self.quiet.saturating_sub(1);
-        if self.quiet == 0 {
+    fn leave_general(&mut self, at: usize) {
+        self.skip_depth = self.skip_depth.saturating_sub(1);
+        if self.skip_depth == 0 {
             self.sink.leave(at);
         }
-        self.settle();
+        self.update_passthrough();
     }
 
     /// Reports a leaf.
     #[inline]
     pub fn value(&mut self, node: &Node, value: Value<'_>, span: Span) {
-        self.count(span.buffer);
-        if self.is_plain {
+        self.count_node(span.buffer);
+        if self.is_passthrough {
             self.sink.value(node, value, span);
         } else {
-            self.value_otherwise(node, value, span);
+            self.value_general(node, value, span);
         }
     }
 
     #[inline(never)]
-    fn value_otherwise(&mut self, node: &Node, value: Value<'_>, span: Span) {
-        if self.quiet == 0 {
-            self.sink.value(&self.placed(node), value, span);
+    fn value_general(&mut self, node: &Node, value: Value<'_>, span: Span) {
+        if self.skip_depth == 0 {
+            self.sink.value(&self.with_section(node), value, span);
         }
     }
 
-    /// Runs `content` with all its nodes in `section`: a structure that lies inside another part
-    /// of a message belongs to that part, whatever its definition is used for elsewhere.
-    pub fn within<T>(&mut self, section: Section, content: impl FnOnce(&mut Self) -> T) -> T {
+    /// Runs `content` with every node assigned to `section`, so that an embedded structure belongs
+    /// to the part of the message that contains it.
+    pub fn in_section<T>(&mut self, section: Section, content: impl FnOnce(&mut Self) -> T) -> T {
         let before = self.section.replace(section);
-        self.settle();
+        self.update_passthrough();
         let result = content(self);
         self.section = before;
-        self.settle();
+        self.update_passthrough();
         result
     }
 
-    fn settle(&mut self) {
-        self.is_plain = self.quiet == 0 && self.section.is_none();
+    fn update_passthrough(&mut self) {
+        self.is_passthrough = self.skip_depth == 0 && self.section.is_none();
     }
 
-    fn placed(&self, node: &Node) -> Node {
+    fn with_section(&self, node: &Node) -> Node {
         Node {
             section: self.section.unwrap_or(node.section),
             ..*node
@@ -208,11 +209,11 @@ impl<'s, S: Sink> Walker<'s, S> {
     }
 
     #[inline]
-    fn count(&mut self, buffer: BufferId) {
-        self.spent.nodes += usize::from(buffer != BufferId::FRAME);
+    fn count_node(&mut self, buffer: BufferId) {
+        self.decompression_usage.nodes += usize::from(buffer != BufferId::FRAME);
     }
 
-    /// A leaf that only says how the next one is encoded.
+    /// Emits a leaf that describes the encoding of the next one, such as a length or tag.
     #[inline]
     pub fn encoding(
         &mut self,
@@ -241,7 +242,7 @@ impl<'s, S: Sink> Walker<'s, S> {
         &mut self,
         severity: Severity,
         code: Code,
-        place: impl Into<Place>,
+        place: impl Into<FieldRef>,
         span: Span,
         message: String,
     ) {
@@ -254,40 +255,41 @@ impl<'s, S: Sink> Walker<'s, S> {
         });
     }
 
-    /// From here on, bytes that are missing at the end or in `holes` are the capture's loss: not
-    /// reported.
-    pub fn cut(&mut self, holes: &[Range<usize>]) {
-        self.is_cut = true;
-        self.holes = holes.to_vec();
+    /// Declares that the capture is missing bytes at the end of the message or in `gaps`.
+    /// Truncation errors are suppressed from here on.
+    pub fn set_truncated(&mut self, gaps: &[Range<usize>]) {
+        self.is_truncated = true;
+        self.gaps = gaps.to_vec();
     }
 
     /// Marks all undecoded bytes as secret: any of them could be a credential.
-    pub fn keep_remains_secret(&mut self) {
-        self.unclaimed = Role::Secret;
+    pub fn mark_undecoded_secret(&mut self) {
+        self.undecoded_role = Role::Secret;
     }
 
-    /// The first bytes of what is left of the window that the capture does not hold.
+    /// The first uncaptured range in the rest of the window.
     #[inline]
-    pub fn hole(&self, cursor: &Cursor<'_>) -> Option<Range<usize>> {
-        if self.holes.is_empty() || cursor.buffer() != BufferId::FRAME {
+    pub fn next_gap(&self, cursor: &Cursor<'_>) -> Option<Range<usize>> {
+        if self.gaps.is_empty() || cursor.buffer() != BufferId::FRAME {
             return None;
         }
-        let idx = self.holes.partition_point(|hole| hole.end <= cursor.at());
-        let hole = self.holes.get(idx)?;
-        let inside = hole.start.max(cursor.at())..hole.end.min(cursor.end());
-        (!inside.is_empty()).then_some(inside)
+        let idx = self.gaps.partition_point(|gap| gap.end <= cursor.at());
+        let gap = self.gaps.get(idx)?;
+        let overlap = gap.start.max(cursor.at())..gap.end.min(cursor.end());
+        (!overlap.is_empty()).then_some(overlap)
     }
 
-    /// What is left of the window up to its first hole.
+    /// The rest of the window, up to its first gap.
     #[inline]
     pub fn captured<'a>(&self, cursor: &Cursor<'a>) -> Cursor<'a> {
-        let front = |hole: Range<usize>| { *cursor }.window(hole.start - cursor.at()).ok();
-        self.hole(cursor).and_then(front).unwrap_or(*cursor)
+        let front = |gap: Range<usize>| { *cursor }.window(gap.start - cursor.at()).ok();
+        self.next_gap(cursor).and_then(front).unwrap_or(*cursor)
     }
 
-    /// Has `read` read from what is [captured](Walker::captured); the cursor moves as far.
+    /// Runs `read` on the [captured](Walker::captured) bytes and advances the cursor by as much as
+    /// it consumed.
     #[inline]
-    pub fn up_to_hole<'a, T>(
+    pub fn until_gap<'a, T>(
         &mut self,
         cursor: &mut Cursor<'a>,
         read: impl FnOnce(&mut Self, &mut Cursor<'a>) -> T,
@@ -298,26 +300,26 @@ impl<'s, S: Sink> Walker<'s, S> {
         read
     }
 
-    /// Whether bytes that are missing at the end are the capture's loss.
-    pub fn is_cut(&self) -> bool {
-        self.is_cut
+    /// Whether the capture is missing bytes of the message.
+    pub fn is_truncated(&self) -> bool {
+        self.is_truncated
     }
 
-    /// Reports an error of the bytes in `span`.
+    /// Reports an error in `span`.
     #[cold]
     pub fn error(
         &mut self,
         code: Code,
-        place: impl Into<Place>,
+        place: impl Into<FieldRef>,
         span: Span,
         message: String,
     ) -> Stop {
-        // What a cut message lacks is said once, by whoever knows what was lost.
+        // Capture loss is reported once, by the caller that knows what was lost.
         let is_loss = matches!(
             code,
             Code::Short | Code::ImpossibleCount | Code::FrameSize | Code::PartialBatch
         );
-        if !(self.is_cut && is_loss) {
+        if !(self.is_truncated && is_loss) {
             self.problem(Severity::Error, code, place, span, message);
         }
         Stop
@@ -328,7 +330,7 @@ impl<'s, S: Sink> Walker<'s, S> {
     pub fn fault(
         &mut self,
         fault: Fault,
-        place: impl Into<Place>,
+        place: impl Into<FieldRef>,
         ty: &str,
         cursor: &Cursor<'_>,
     ) -> Stop {
@@ -338,18 +340,22 @@ impl<'s, S: Sink> Walker<'s, S> {
                 Code::Short,
                 place,
                 rest,
-                format!("{ty} needs {}, {} left", n_bytes(needed), n_are(found)),
+                format!(
+                    "{ty} needs {}, but {}",
+                    n_bytes(needed),
+                    only_n_remain(found)
+                ),
             ),
             Fault::LongVarint { limit } => self.error(
                 Code::LongVarint,
                 place,
                 Span { len: limit, ..rest },
-                format!("{ty} goes on past its {limit} bytes"),
+                format!("{ty} is longer than its maximum of {limit} bytes"),
             ),
         }
     }
 
-    /// Emits the next `len` bytes, which the capture does not hold.
+    /// Emits the next `len` bytes, which are missing from the capture.
     fn not_captured(&mut self, cursor: &mut Cursor<'_>, len: usize, section: Section) {
         let from = cursor.at();
         let Ok(bytes) = cursor.take(len) else {
@@ -362,22 +368,24 @@ impl<'s, S: Sink> Walker<'s, S> {
             role: Role::NotCaptured,
             meaning: Meaning::Plain,
             section,
-            about: "bytes that the capture does not hold",
+            about: "bytes missing from the capture",
         };
         self.value(&node, Value::Bytes(bytes, Prefix::None), cursor.since(from));
     }
 
-    /// Emits what is left of the window as leaves: holes, and bytes that nothing could read.
+    /// Emits the rest of the window as leaves for gaps and undecoded bytes.
     pub fn undecoded(&mut self, cursor: &mut Cursor<'_>, section: Section) {
         while cursor.left() > 0 {
-            self.up_to_hole(cursor, |walker, front| walker.unclaimed(front, section));
-            if let Some(hole) = self.hole(cursor) {
-                self.not_captured(cursor, hole.len(), section);
+            self.until_gap(cursor, |walker, front| {
+                walker.undecoded_leaf(front, section)
+            });
+            if let Some(gap) = self.next_gap(cursor) {
+                self.not_captured(cursor, gap.len(), section);
             }
         }
     }
 
-    fn unclaimed(&mut self, cursor: &mut Cursor<'_>, section: Section) {
+    fn undecoded_leaf(&mut self, cursor: &mut Cursor<'_>, section: Section) {
         if cursor.left() == 0 {
             return;
         }
@@ -389,10 +397,10 @@ impl<'s, S: Sink> Walker<'s, S> {
                 name: "undecoded",
                 index: None,
                 shape: Shape::Leaf { ty: "bytes" },
-                role: self.unclaimed,
+                role: self.undecoded_role,
                 meaning: Meaning::Plain,
                 section,
-                about: "bytes that no field claims",
+                about: "bytes that belong to no field",
             },
             Value::Bytes(rest, Prefix::None),
             cursor.since(from),
@@ -400,7 +408,7 @@ impl<'s, S: Sink> Walker<'s, S> {
     }
 }
 
-/// `n` with its unit.
+/// Formats a byte count with its unit.
 pub fn n_bytes(n: u64) -> String {
     match n {
         1 => "1 byte".to_owned(),
@@ -408,20 +416,19 @@ pub fn n_bytes(n: u64) -> String {
     }
 }
 
-/// How many bytes there are, as a predicate.
-pub fn n_are(n: usize) -> String {
+/// Formats the number of remaining bytes as a clause, as in "needs 4 bytes, but only 2 remain".
+pub(crate) fn only_n_remain(n: usize) -> String {
     match n {
-        0 => "none are".to_owned(),
-        1 => "1 is".to_owned(),
-        n => format!("{n} are"),
+        0 => "none remain".to_owned(),
+        1 => "only 1 remains".to_owned(),
+        n => format!("only {n} remain"),
     }
 }
 
-/// How many bytes there are, as a predicate with its unit.
-pub fn bytes_are(n: usize) -> String {
+/// Formats a count of trailing bytes with its unit.
+pub(crate) fn n_trailing_bytes(n: usize) -> String {
     match n {
-        0 => "no bytes are".to_owned(),
-        1 => "1 byte is".to_owned(),
-        n => format!("{n} bytes are"),
+        1 => "1 trailing byte".to_owned(),
+        n => format!("{n} trailing bytes"),
     }
 }

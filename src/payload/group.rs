@@ -1,13 +1,12 @@
-//! What the members of a group tell each other through its coordinator: consumers (KIP-429),
-//! Connect workers (KIP-415), and what assignors add.
+//! Identifies the data that group members exchange through the coordinator: the consumer protocol
+//! (KIP-429), the Connect protocol (KIP-415) and assignor user data.
 //!
-//! Clients write these themselves, and not all as Kafka's own does: last fields are missing, and
-//! versions are newer than any that is known, which all readers have to bear. Bytes are called
-//! wrong only when the version in front of them is one that is known.
+//! Clients encode this data themselves, so trailing fields may be missing and versions may be newer
+//! than any known one; readers must tolerate both. A mismatch is reported only for a known version.
 
 use super::{
-    Reading, catalogue,
-    prefixed::{Lead, Structure, exactly, int16, misfit},
+    ContentFormat, catalogue,
+    prefixed::{Structure, StructurePrefix, exactly, int16, mismatch_reason},
 };
 use crate::{
     event::{Assignor, Context, GroupType},
@@ -15,8 +14,8 @@ use crate::{
     wire::{BufferId, Cursor},
 };
 
-/// What a member brings along.
-pub(super) fn subscription(context: Context, bytes: &[u8]) -> Reading {
+/// Identifies a member's subscription metadata.
+pub(super) fn subscription(context: Context, bytes: &[u8]) -> ContentFormat {
     by_type(
         context,
         "ConsumerProtocolSubscription",
@@ -25,8 +24,8 @@ pub(super) fn subscription(context: Context, bytes: &[u8]) -> Reading {
     )
 }
 
-/// What a member gets.
-pub(super) fn assignment(context: Context, bytes: &[u8]) -> Reading {
+/// Identifies a member's assignment.
+pub(super) fn assignment(context: Context, bytes: &[u8]) -> ContentFormat {
     by_type(
         context,
         "ConsumerProtocolAssignment",
@@ -35,23 +34,23 @@ pub(super) fn assignment(context: Context, bytes: &[u8]) -> Reading {
     )
 }
 
-/// What a Connect worker runs already.
-pub(super) fn allocation(bytes: &[u8]) -> Reading {
+/// Identifies a Connect worker's current assignment.
+pub(super) fn allocation(bytes: &[u8]) -> ContentFormat {
     structure("ConnectProtocolAssignment", bytes)
 }
 
-fn by_type(context: Context, consumer: &str, connect: &str, bytes: &[u8]) -> Reading {
+fn by_type(context: Context, consumer: &str, connect: &str, bytes: &[u8]) -> ContentFormat {
     match context.group {
         GroupType::Consumer => structure(consumer, bytes),
         GroupType::Connect => structure(connect, bytes),
-        GroupType::Other => Reading::Opaque,
+        GroupType::Other => ContentFormat::Opaque,
         GroupType::Unknown => match structure(consumer, bytes) {
-            Reading::Structure(found) => Reading::Structure(found),
+            ContentFormat::Structure(found) => ContentFormat::Structure(found),
             _ => match structure(connect, bytes) {
-                Reading::Structure(found) => Reading::Structure(found),
-                // An assignor that is Kafka's own is one of consumers.
+                ContentFormat::Structure(found) => ContentFormat::Structure(found),
+                // One of Kafka's own assignors implies a consumer group.
                 _ => match context.assignor {
-                    Assignor::Unknown | Assignor::Other => Reading::Opaque,
+                    Assignor::Unknown | Assignor::Other => ContentFormat::Opaque,
                     _ => structure(consumer, bytes),
                 },
             },
@@ -59,47 +58,47 @@ fn by_type(context: Context, consumer: &str, connect: &str, bytes: &[u8]) -> Rea
     }
 }
 
-/// The structure of that name behind its version, as clients write it.
-pub(super) fn structure(name: &str, bytes: &[u8]) -> Reading {
+/// Identifies the version-prefixed structure `name`, tolerating known client deviations.
+pub(super) fn structure(name: &str, bytes: &[u8]) -> ContentFormat {
     let Some((version, body)) = int16(bytes) else {
-        return Reading::Opaque;
+        return ContentFormat::Opaque;
     };
     let newest = catalogue()
         .definition(name)
         .and_then(Result::ok)
         .map_or(0, |definition| definition.newest());
     let Some(plan) = catalogue().plan(name, version.min(newest)) else {
-        return Reading::Opaque;
+        return ContentFormat::Opaque;
     };
     if version > newest {
         return newer(plan, version, body);
     }
     if plan.fits(body) {
-        return Reading::Structure(Structure::whole(plan, Lead::VERSION));
+        return ContentFormat::Structure(Structure::complete(plan, StructurePrefix::VERSION));
     }
     match plan.body.short(body) {
-        Some(n_fields) => Reading::Structure(Structure {
+        Some(n_fields) => ContentFormat::Structure(Structure {
             plan,
-            lead: Lead::VERSION,
+            lead: StructurePrefix::VERSION,
             n_fields,
             remark: Some(missing(plan, n_fields)),
         }),
-        None => Reading::Doubtful(misfit(plan, body)),
+        None => ContentFormat::Doubtful(mismatch_reason(plan, body)),
     }
 }
 
-/// A version that is not known yet: what is known of it comes first, by the rules of the protocol.
-fn newer(plan: &'static Plan, version: i16, body: &[u8]) -> Reading {
+/// Reads a future version as the newest known one, since new fields are only ever appended.
+fn newer(plan: &'static Plan, version: i16, body: &[u8]) -> ContentFormat {
     let mut cursor = Cursor::new(body, BufferId::FRAME);
     let newest = plan.version;
     if plan.measure(&mut cursor).is_none() {
-        return Reading::Opaque;
+        return ContentFormat::Opaque;
     }
-    Reading::Structure(Structure {
+    ContentFormat::Structure(Structure {
         remark: Some(format!(
-            "version {version} is unknown and read as version {newest}, the newest that is known"
+            "unknown version {version}, decoded as the newest known version, {newest}"
         )),
-        ..Structure::whole(plan, Lead::VERSION)
+        ..Structure::complete(plan, StructurePrefix::VERSION)
     })
 }
 
@@ -118,51 +117,53 @@ fn missing(plan: &Plan, n_fields: usize) -> String {
     )
 }
 
-/// What an assignor adds to the subscription.
-pub(super) fn user_data(context: Context, bytes: &[u8]) -> Reading {
+/// Identifies the assignor's user data in a subscription.
+pub(super) fn user_data(context: Context, bytes: &[u8]) -> ContentFormat {
     let plan = |name, version| catalogue().plan(name, version);
     let sticky = || {
-        // The layout does not say its version; the older one is the newer without its end.
+        // The data has no version field; version 0 is version 1 without its last field.
         [1, 0]
             .into_iter()
             .filter_map(|version| plan("StickyAssignorUserData", version))
             .find(|plan| plan.fits(bytes))
-            .map(|plan| Reading::Structure(Structure::whole(plan, Lead::None)))
+            .map(|plan| ContentFormat::Structure(Structure::complete(plan, StructurePrefix::None)))
     };
     let read = match context.assignor {
         Assignor::Sticky => sticky(),
-        // Without a name only content that cannot be anything else is believed.
+        // Without an assignor name, accept only data too long to match by chance.
         Assignor::Unknown if bytes.len() > 12 => sticky(),
         // Java writes only the generation; librdkafka writes the layout of the sticky assignor.
         Assignor::CooperativeSticky if bytes.len() > size_of::<i32>() => sticky(),
         Assignor::CooperativeSticky => plan("CooperativeStickyAssignorUserData", 0)
-            .map(|plan| exactly(plan, Lead::None, bytes)),
+            .map(|plan| exactly(plan, StructurePrefix::None, bytes)),
         Assignor::Streams => streams("SubscriptionInfoData", bytes),
-        Assignor::Unknown | Assignor::Other => return Reading::Opaque,
+        Assignor::Unknown | Assignor::Other => return ContentFormat::Opaque,
     };
     match (read, context.assignor) {
         (Some(read), _) => read,
-        (None, Assignor::Unknown) => Reading::Opaque,
-        (None, _) => Reading::Doubtful(format!(
-            "left as bytes: its {} bytes are not what this assignor writes",
+        (None, Assignor::Unknown) => ContentFormat::Opaque,
+        (None, _) => ContentFormat::Doubtful(format!(
+            "not decoded: the {} bytes do not match this assignor's format",
             bytes.len()
         )),
     }
 }
 
-/// What an assignor adds to the assignment. Only that of Kafka Streams is known to add anything.
-pub(super) fn assignment_user_data(context: Context, bytes: &[u8]) -> Reading {
+/// Identifies the assignor's user data in an assignment. Only Kafka Streams is known to use it.
+pub(super) fn assignment_user_data(context: Context, bytes: &[u8]) -> ContentFormat {
     match context.assignor {
         Assignor::Streams => streams("StreamsAssignmentInfo", bytes).unwrap_or_else(|| {
-            Reading::Doubtful("left as bytes: unknown version of StreamsAssignmentInfo".to_owned())
+            ContentFormat::Doubtful(
+                "not decoded: unknown version of StreamsAssignmentInfo".to_owned(),
+            )
         }),
-        _ => Reading::Opaque,
+        _ => ContentFormat::Opaque,
     }
 }
 
-/// A structure of Kafka Streams, whose first field is its version as an int32.
-fn streams(name: &str, bytes: &[u8]) -> Option<Reading> {
+/// Identifies a Kafka Streams structure, whose first field is its version as an int32.
+fn streams(name: &str, bytes: &[u8]) -> Option<ContentFormat> {
     let version = i32::from_be_bytes(*bytes.first_chunk()?);
     let plan = catalogue().plan(name, i16::try_from(version).ok()?)?;
-    Some(exactly(plan, Lead::None, bytes))
+    Some(exactly(plan, StructurePrefix::None, bytes))
 }

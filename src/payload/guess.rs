@@ -1,5 +1,4 @@
-//! What keys and values of applications look like. Nothing says what they are, so this is a guess
-//! for people to read and never more.
+//! Guesses the format of application keys and values. The result is only a hint for display.
 
 use std::fmt::Write;
 
@@ -9,27 +8,27 @@ use uuid::Uuid;
 use super::{limits, protobuf};
 use crate::wire::{BufferId, Cursor};
 
-/// What `bytes` look like, as the end of a sentence "looks like"; `None` for nothing in particular.
-/// Text is quoted as it is, and has to be escaped by who shows it.
+/// Describes `bytes` to complete the phrase "looks like"; `None` if no format is recognised. Quoted
+/// text is not escaped, so the caller must escape it.
 pub fn guess(bytes: &[u8]) -> Option<String> {
     if bytes.is_empty() {
         return None;
     }
     if let Some(text) = text(bytes) {
-        return Some(described(text));
+        return Some(describe_text(text));
     }
-    // A small number with zeros in front has the form of a schema id as well, and is likelier.
+    // A small integer also has the form of a schema id prefix, and is more likely.
     integer(bytes)
         .or_else(|| schema(bytes))
         .or_else(|| uuid(bytes))
 }
 
-/// All of `bytes` if they are text that people could have written.
+/// The start of `bytes`, if it is printable text.
 fn text(bytes: &[u8]) -> Option<&str> {
-    let start = bytes.get(..limits::TEXT).unwrap_or(bytes);
+    let start = bytes.get(..limits::MAX_TEXT_SAMPLE).unwrap_or(bytes);
     let text = match std::str::from_utf8(start) {
         Ok(text) => text,
-        // The cut may lie within a character.
+        // The sample may end inside a character.
         Err(error) if start.len() < bytes.len() && error.error_len().is_none() => {
             std::str::from_utf8(start.get(..error.valid_up_to())?).ok()?
         }
@@ -39,7 +38,7 @@ fn text(bytes: &[u8]) -> Option<&str> {
     text.chars().all(is_readable).then_some(text)
 }
 
-fn described(text: &str) -> String {
+fn describe_text(text: &str) -> String {
     let trimmed = text.trim();
     let kind = match trimmed.as_bytes() {
         [b'{', .., b'}'] => Some("a JSON object"),
@@ -48,7 +47,8 @@ fn described(text: &str) -> String {
         _ => None,
     };
     if let Some(kind) = kind {
-        let is_json = text.len() >= limits::JSON || serde_json::from_str::<Json>(trimmed).is_ok();
+        let is_json =
+            text.len() >= limits::MAX_JSON_BYTES || serde_json::from_str::<Json>(trimmed).is_ok();
         if is_json {
             return kind.to_owned();
         }
@@ -56,28 +56,31 @@ fn described(text: &str) -> String {
     if trimmed.len() == 36 && Uuid::try_parse(trimmed).is_ok() {
         return "a UUID as text".to_owned();
     }
-    let mut shown: String = text.chars().take(SHOWN).collect();
+    let mut shown: String = text.chars().take(MAX_QUOTED_CHARS).collect();
     if shown.len() < text.len() {
         shown.push_str("...");
     }
     format!("text '{shown}'")
 }
 
-/// Characters of a text that are quoted.
-const SHOWN: usize = 40;
+/// Maximum number of characters to quote.
+const MAX_QUOTED_CHARS: usize = 40;
 
-/// The prefix that serializers with a schema registry write: a zero, then the id of the schema.
+/// Recognises the schema registry prefix: a zero byte followed by the schema id.
 fn schema(bytes: &[u8]) -> Option<String> {
-    /// Ids count up from 1; one of many millions is no id.
-    const HIGHEST: u32 = 10_000_000;
+    /// Ids are assigned sequentially from 1, so larger values are implausible.
+    const MAX_SCHEMA_ID: u32 = 10_000_000;
     let mut cursor = Cursor::new(bytes, BufferId::FRAME);
     if cursor.u8() != Ok(0) {
         return None;
     }
-    let id = cursor.u32().ok().filter(|id| (1..HIGHEST).contains(id))?;
+    let id = cursor
+        .u32()
+        .ok()
+        .filter(|id| (1..MAX_SCHEMA_ID).contains(id))?;
     let mut text = format!("schema {id}, ");
     if let Some(path) = protobuf_message(&mut cursor) {
-        let _ = write!(text, "message {path} of it if that is protobuf, ");
+        let _ = write!(text, "message {path} if protobuf, ");
     }
     let _ = match cursor.left() {
         1 => write!(text, "1 byte"),
@@ -86,12 +89,15 @@ fn schema(bytes: &[u8]) -> Option<String> {
     Some(text)
 }
 
-/// The message within a protobuf schema, by its indexes; a single 0 stands for the first.
+/// Reads the indexes that select a message within a protobuf schema. A single 0 means the first.
 fn protobuf_message(cursor: &mut Cursor<'_>) -> Option<String> {
-    /// Messages within messages; few schemas have even three.
-    const DEEPEST: i32 = 8;
+    /// Maximum message nesting; few schemas exceed three levels.
+    const MAX_NESTING: i32 = 8;
     let mut ahead = *cursor;
-    let count = ahead.varint().ok().filter(|n| (0..=DEEPEST).contains(n))?;
+    let count = ahead
+        .varint()
+        .ok()
+        .filter(|n| (0..=MAX_NESTING).contains(n))?;
     let mut path = String::new();
     for _ in 0..count {
         let index = ahead
@@ -123,9 +129,9 @@ fn integer(bytes: &[u8]) -> Option<String> {
 
 fn uuid(bytes: &[u8]) -> Option<String> {
     let uuid = Uuid::from_slice(bytes).ok()?;
-    let is_made =
+    let is_standard =
         uuid.get_variant() == uuid::Variant::RFC4122 && (1..=8).contains(&uuid.get_version_num());
-    is_made.then(|| format!("UUID {uuid}"))
+    is_standard.then(|| format!("UUID {uuid}"))
 }
 
 #[cfg(test)]
@@ -137,7 +143,7 @@ mod tests {
     }
 
     #[test]
-    fn things_are_taken_for_what_they_look_like() {
+    fn recognises_common_formats() {
         assert_eq!(looks(b"{\"a\": [1]}"), "a JSON object");
         assert_eq!(looks(b" [1,2]\n"), "a JSON array");
         assert_eq!(looks(b"{broken"), "text '{broken'");
@@ -152,19 +158,19 @@ mod tests {
     }
 
     #[test]
-    fn a_protobuf_message_is_named_by_its_indexes() {
+    fn reports_protobuf_message_indexes() {
         assert_eq!(
             looks(&[0, 0, 0, 0, 17, 0, 0x0a, 2, b'h', b'i']),
-            "schema 17, message 0 of it if that is protobuf, 4 bytes"
+            "schema 17, message 0 if protobuf, 4 bytes"
         );
         assert_eq!(
             looks(&[0, 0, 0, 0, 17, 4, 2, 0, 0x0a, 1, b'h']),
-            "schema 17, message 1.0 of it if that is protobuf, 3 bytes"
+            "schema 17, message 1.0 if protobuf, 3 bytes"
         );
     }
 
     #[test]
-    fn uuids_are_known_as_text_and_as_bytes() {
+    fn recognises_textual_and_binary_uuids() {
         let uuid = Uuid::from_u128(0x550e_8400_e29b_41d4_a716_4466_5544_0000);
         assert_eq!(looks(uuid.to_string().as_bytes()), "a UUID as text");
         assert_eq!(looks(uuid.as_bytes()), format!("UUID {uuid}"));
@@ -172,8 +178,8 @@ mod tests {
     }
 
     #[test]
-    fn a_long_text_may_be_cut_within_a_character() {
-        let text = "ë".repeat(limits::TEXT);
+    fn accepts_a_sample_that_ends_inside_a_character() {
+        let text = "ë".repeat(limits::MAX_TEXT_SAMPLE);
         assert!(looks(text.as_bytes()).starts_with("text "));
         let text = format!("x{text}");
         assert!(looks(text.as_bytes()).starts_with("text "));

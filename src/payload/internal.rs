@@ -1,10 +1,11 @@
-//! Records of Kafka's own topics: the key says what a record is, the value in which version.
+//! Identifies the records of Kafka's internal topics. The key gives the record type and the value
+//! gives its version.
 
 use std::sync::OnceLock;
 
 use super::{
-    Reading, catalogue,
-    prefixed::{Lead, exactly, int16},
+    ContentFormat, catalogue,
+    prefixed::{StructurePrefix, exactly, int16},
 };
 use crate::{
     event::Topic,
@@ -12,30 +13,31 @@ use crate::{
     wire::{BufferId, Cursor},
 };
 
-/// How the key of a record in `topic` is to be read.
-pub fn key(topic: Topic, bytes: &[u8]) -> Reading {
+/// Identifies the format of a record key in `topic`.
+pub fn key(topic: Topic, bytes: &[u8]) -> ContentFormat {
     if !is_coordinator(topic) {
-        return Reading::Opaque;
+        return ContentFormat::Opaque;
     }
     let Some((ty, body)) = int16(bytes) else {
-        return Reading::Doubtful("left as bytes: too short for the type of a record".to_owned());
+        return ContentFormat::Doubtful("not decoded: too short to hold a record type".to_owned());
     };
     let plan = record(topic, ty).and_then(|record| catalogue().plan(&record.name, 0));
     match plan {
-        Some(plan) => exactly(plan, Lead::TYPE, body),
-        None => Reading::Doubtful(format!(
-            "left as bytes: no record of this topic has type {ty}"
+        Some(plan) => exactly(plan, StructurePrefix::TYPE, body),
+        None => ContentFormat::Doubtful(format!(
+            "not decoded: unknown record type {ty} for this topic"
         )),
     }
 }
 
-/// How the value of a record in `topic` is to be read; the key decides for coordinators.
-pub fn value(topic: Topic, key: Option<&[u8]>, bytes: &[u8]) -> Reading {
+/// Identifies the format of a record value in `topic`. In coordinator topics, the key determines
+/// it.
+pub fn value(topic: Topic, key: Option<&[u8]>, bytes: &[u8]) -> ContentFormat {
     if bytes.is_empty() {
-        return Reading::Opaque;
+        return ContentFormat::Opaque;
     }
     match topic {
-        Topic::Ordinary => Reading::Opaque,
+        Topic::Ordinary => ContentFormat::Opaque,
         Topic::ClusterMetadata | Topic::RemoteLogMetadata => framed(topic, bytes),
         _ => coordinator_value(topic, key, bytes),
     }
@@ -48,69 +50,69 @@ fn is_coordinator(topic: Topic) -> bool {
     )
 }
 
-fn coordinator_value(topic: Topic, key: Option<&[u8]>, bytes: &[u8]) -> Reading {
+fn coordinator_value(topic: Topic, key: Option<&[u8]>, bytes: &[u8]) -> ContentFormat {
     let found = key
         .and_then(int16)
         .and_then(|(ty, _)| record(topic, ty))
         .and_then(|record| record.name.strip_suffix("Key"));
     let (Some(name), Some((version, body))) = (found, int16(bytes)) else {
-        return Reading::Doubtful(
-            "left as bytes: no type in the key, or no version, says what it is".to_owned(),
+        return ContentFormat::Doubtful(
+            "not decoded: the key has no known record type, or the value has no version".to_owned(),
         );
     };
     let plan = |name: &str| catalogue().plan(&format!("{name}Value"), version);
-    // Keys of the old type were followed by values of all versions.
+    // Legacy key types were used with values of every version.
     let plan = plan(name).or_else(|| name.strip_prefix("Legacy").and_then(plan));
     match plan {
-        Some(plan) => exactly(plan, Lead::VERSION, body),
-        None => Reading::Doubtful(format!(
-            "left as bytes: {name}Value has no version {version}"
-        )),
+        Some(plan) => exactly(plan, StructurePrefix::VERSION, body),
+        None => {
+            ContentFormat::Doubtful(format!("not decoded: {name}Value has no version {version}"))
+        }
     }
 }
 
 /// A value prefixed by three varints: frame version, record type and record version.
-fn framed(topic: Topic, bytes: &[u8]) -> Reading {
+fn framed(topic: Topic, bytes: &[u8]) -> ContentFormat {
     let mut cursor = Cursor::new(bytes, BufferId::FRAME);
     match (cursor.uvarint(), topic) {
-        // Version 0 was in previews of KRaft only.
+        // Only KRaft previews used frame version 0.
         (Ok(1), _) | (Ok(0), Topic::ClusterMetadata) => {}
         _ => {
-            return Reading::Doubtful(
-                "left as bytes: it does not start with frame version 1".to_owned(),
-            );
+            return ContentFormat::Doubtful("not decoded: expected frame version 1".to_owned());
         }
     }
     let (Ok(ty), Ok(version)) = (cursor.uvarint(), cursor.uvarint()) else {
-        return Reading::Doubtful("left as bytes: too short for type and version".to_owned());
+        return ContentFormat::Doubtful(
+            "not decoded: too short to hold a record type and version".to_owned(),
+        );
     };
     let found = i16::try_from(ty).ok().and_then(|ty| record(topic, ty));
     let Some(found) = found else {
-        return Reading::Doubtful(format!(
-            "left as bytes: no record of this topic has type {ty}"
+        return ContentFormat::Doubtful(format!(
+            "not decoded: unknown record type {ty} for this topic"
         ));
     };
     let plan = i16::try_from(version)
         .ok()
         .and_then(|version| catalogue().plan(&found.name, version));
     match plan {
-        Some(plan) => exactly(plan, Lead::Framed, cursor.rest()),
-        None => Reading::Doubtful(format!(
-            "left as bytes: {} has no version {version}",
+        Some(plan) => exactly(plan, StructurePrefix::Framed, cursor.rest()),
+        None => ContentFormat::Doubtful(format!(
+            "not decoded: {} has no version {version}",
             found.name
         )),
     }
 }
 
-/// A type of records.
-struct Record {
+/// A record type of an internal topic.
+struct RecordType {
     topic: Topic,
     ty: i16,
-    /// Of the key in topics of coordinators, else of the value.
+    /// The schema name: that of the key in coordinator topics, otherwise that of the value.
     name: String,
 }
 
-/// The topic of a definition, if it is one that decides what a record is.
+/// The topic in which a definition serves as a record type, if any.
 fn topic_of(kind: Kind, name: &str) -> Option<Topic> {
     match kind {
         Kind::Metadata => Some(Topic::ClusterMetadata),
@@ -124,16 +126,16 @@ fn topic_of(kind: Kind, name: &str) -> Option<Topic> {
     }
 }
 
-fn records() -> &'static [Record] {
-    static RECORDS: OnceLock<Vec<Record>> = OnceLock::new();
-    RECORDS.get_or_init(|| {
+fn record_types() -> &'static [RecordType] {
+    static RECORD_TYPES: OnceLock<Vec<RecordType>> = OnceLock::new();
+    RECORD_TYPES.get_or_init(|| {
         let names = catalogue()
             .names()
             .filter(|name| name.ends_with("Key") || name.ends_with("Record"));
         names
             .filter_map(|name| {
                 let definition = catalogue().definition(name)?.ok()?;
-                Some(Record {
+                Some(RecordType {
                     topic: topic_of(definition.kind, name)?,
                     ty: definition.api_key?,
                     name: name.to_owned(),
@@ -143,8 +145,8 @@ fn records() -> &'static [Record] {
     })
 }
 
-fn record(topic: Topic, ty: i16) -> Option<&'static Record> {
-    records()
+fn record(topic: Topic, ty: i16) -> Option<&'static RecordType> {
+    record_types()
         .iter()
         .find(|record| record.topic == topic && record.ty == ty)
 }

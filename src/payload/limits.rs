@@ -1,26 +1,26 @@
-//! How far content is looked into, however much the bytes ask for it.
+//! Limits on the decoding of embedded content.
 
-/// Bytes fields within bytes fields. Kafka's own go three deep: metadata of a group within a
-/// record, user data within the metadata.
-pub const DEPTH: u32 = 4;
+/// Maximum nesting of bytes fields. Kafka's own formats need three levels: a record, its group
+/// metadata, and the user data in that.
+pub const MAX_DEPTH: u32 = 4;
 
-/// Bytes that compressed metrics may give. Brokers take no more than a megabyte by default.
-pub const UNPACKED: usize = 16 << 20;
+/// Maximum decompressed size of client metrics. By default, brokers accept at most a megabyte.
+pub const MAX_METRICS_BYTES: usize = 16 << 20;
 
-/// Bytes of a response in an Envelope whose API is searched for: all APIs in all versions are tried
-/// on it, and controllers answer in short.
-pub const SEARCHED: usize = 1 << 16;
+/// Maximum size of an Envelope's inner response for which every API and version is tried.
+/// Controller responses are small.
+pub const MAX_SEARCH_BYTES: usize = 1 << 16;
 
-/// Messages within messages of protobuf. Values of attributes may nest without end.
-pub(super) const NESTING: u32 = 16;
+/// Maximum nesting of protobuf messages; attribute values are recursive.
+pub(super) const MAX_PROTOBUF_NESTING: u32 = 16;
 
-/// Nodes of all metrics in a message. Each takes two bytes at least, so compressed ones could ask
-/// for far more memory than was sent.
-pub(super) const NODES: usize = 200_000;
+/// Maximum nodes for the metrics of one message. Two bytes can encode a node, so compressed metrics
+/// could otherwise need far more memory than was sent.
+pub(super) const MAX_METRICS_NODES: usize = 200_000;
 
-/// Bytes of a key or value that are read to see whether they are JSON; of a longer one the ends
-/// are looked at.
-pub(super) const JSON: usize = 1 << 16;
+/// Keys and values shorter than this are parsed to detect JSON; longer ones are judged by their
+/// first and last characters.
+pub(super) const MAX_JSON_BYTES: usize = 1 << 16;
 
-/// Bytes of a key or value that are looked at to see whether they are text.
-pub(super) const TEXT: usize = 1 << 16;
+/// Bytes of a key or value that are sampled to detect text.
+pub(super) const MAX_TEXT_SAMPLE: usize = 1 << 16;

@@ -1,12 +1,12 @@
-//! What the bytes inside a message hold: structures of clients and brokers within bytes fields,
-//! records of Kafka's own topics, SASL tokens, metrics, and what the rest looks like.
+//! Identifies the content of bytes fields: group protocol structures, records of internal topics,
+//! SASL tokens, client metrics and application data.
 //!
-//! What comes in is the content of a bytes field with what is known of it: which field it is
-//! ([`Inside`]) and what earlier fields have said ([`Context`]); what goes out is a [`Reading`]
-//! that says how to read it. Content has to fit a reading exactly, or it stays bytes: a guess that
-//! is shown as fact is worse than none. Structures of definitions are read by the decoder, which
-//! asks here; tokens and metrics, which have no definition, are read here into its events.
+//! The field ([`Inside`]) and earlier fields ([`Context`]) select a [`ContentFormat`]. Content that
+//! does not match it exactly stays as bytes, so that a guess is never shown as fact. The `decode`
+//! layer decodes schema-defined structures; tokens and metrics have no schema and are decoded here.
 
+mod compat;
+mod context;
 mod group;
 mod guess;
 mod internal;
@@ -15,47 +15,49 @@ mod named;
 mod prefixed;
 mod protobuf;
 mod sasl;
-mod sasl_read;
+mod sasl_decode;
 mod telemetry;
-mod told;
 
+pub use compat::*;
+pub use context::{
+    topic, update_context_from_int8, update_context_from_string, update_context_from_uuid,
+};
 pub use guess::guess;
 pub use internal::{key, value};
-pub use limits::{DEPTH, SEARCHED, UNPACKED};
+pub use limits::{MAX_DEPTH, MAX_METRICS_BYTES, MAX_SEARCH_BYTES};
 pub use named::named_content;
-pub use prefixed::{Lead, Structure};
+pub use prefixed::{Structure, StructurePrefix};
 pub use sasl::Token;
-pub use telemetry::{METRICS, are_metrics, metrics};
-pub use told::{number_tells, text_tells, topic, uuid_tells};
+pub use telemetry::{METRICS, is_otlp_metrics, metrics};
 
 use crate::{
     event::Context,
     schema::{Catalogue, Inside},
 };
 
-/// How content is to be read.
+/// The format in which to decode some content.
 #[derive(Clone, Debug)]
-pub enum Reading {
-    /// As bytes.
+pub enum ContentFormat {
+    /// Opaque bytes.
     Opaque,
-    /// As bytes, although something else was to be expected; the text says why.
+    /// Bytes that do not match the expected format, with the reason.
     Doubtful(String),
-    /// As a structure of a definition.
+    /// A schema-defined structure.
     Structure(Structure),
-    /// As a SASL token.
+    /// A SASL token.
     Sasl(Token),
-    /// As a request with its header.
+    /// A request with its header.
     Request,
-    /// As a response with its header.
+    /// A response with its header.
     Response,
-    /// As metrics, compressed or not.
+    /// Client metrics, possibly compressed.
     Telemetry,
 }
 
-/// How the content of a field is to be read.
-pub fn reading(inside: Inside, context: Context, bytes: &[u8]) -> Reading {
+/// Identifies the format of a bytes field's content.
+pub fn content_format(inside: Inside, context: Context, bytes: &[u8]) -> ContentFormat {
     if bytes.is_empty() {
-        return Reading::Opaque;
+        return ContentFormat::Opaque;
     }
     match inside {
         Inside::Subscription => group::subscription(context, bytes),
@@ -63,16 +65,15 @@ pub fn reading(inside: Inside, context: Context, bytes: &[u8]) -> Reading {
         Inside::SubscriptionUserData => group::user_data(context, bytes),
         Inside::AssignmentUserData => group::assignment_user_data(context, bytes),
         Inside::Allocation => group::allocation(bytes),
-        Inside::Request => Reading::Request,
-        Inside::Response => Reading::Response,
+        Inside::Request => ContentFormat::Request,
+        Inside::Response => ContentFormat::Response,
         Inside::Principal => prefixed::versioned("DefaultPrincipalData", bytes),
-        Inside::Sasl => Token::of(bytes).map_or(Reading::Opaque, Reading::Sasl),
-        Inside::Telemetry => Reading::Telemetry,
-        Inside::MetadataLog => Reading::Opaque,
+        Inside::Sasl => Token::of(bytes).map_or(ContentFormat::Opaque, ContentFormat::Sasl),
+        Inside::Telemetry => ContentFormat::Telemetry,
+        Inside::MetadataLog => ContentFormat::Opaque,
     }
 }
 
-/// The definitions that structures are taken from.
 fn catalogue() -> &'static Catalogue {
     Catalogue::current()
 }

@@ -1,14 +1,14 @@
-//! Content that somebody has named, where it stands by itself.
+//! Identifies standalone content whose type the user has named.
 
-use super::{Reading, group, internal, prefixed, reading};
+use super::{ContentFormat, content_format, group, internal, prefixed};
 use crate::{
     event::{Context, Topic},
     schema::Inside,
 };
 
-/// How `bytes` are to be read that are said to be `name`; `None` for names that say nothing beyond
-/// the definition of that name.
-pub fn named_content(name: &str, bytes: &[u8]) -> Option<Reading> {
+/// The format of `bytes` when they are declared to be `name`; `None` if the name needs no handling
+/// beyond its schema.
+pub fn named_content(name: &str, bytes: &[u8]) -> Option<ContentFormat> {
     Some(match name {
         "ConsumerProtocolSubscription"
         | "ConsumerProtocolAssignment"
@@ -17,8 +17,8 @@ pub fn named_content(name: &str, bytes: &[u8]) -> Option<Reading> {
         "DefaultPrincipalData" => prefixed::versioned(name, bytes),
         "MetadataRecord" => internal::value(Topic::ClusterMetadata, None, bytes),
         "RemoteLogMetadataRecord" => internal::value(Topic::RemoteLogMetadata, None, bytes),
-        "SaslToken" => reading(Inside::Sasl, Context::default(), bytes),
-        "MetricsData" => Reading::Telemetry,
+        "SaslToken" => content_format(Inside::Sasl, Context::default(), bytes),
+        "MetricsData" => ContentFormat::Telemetry,
         _ => return None,
     })
 }

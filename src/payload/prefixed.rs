@@ -1,52 +1,52 @@
-//! Structures behind a number that says what they are, or in which version.
+//! Structures that are prefixed with a version or type number.
 
-use super::{Reading, catalogue};
+use super::{ContentFormat, catalogue};
 use crate::{schema::Plan, wire::Cursor};
 
-/// The numbers that a structure is stored behind.
+/// The numbers that precede a stored structure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Lead {
+pub enum StructurePrefix {
     /// None: the bytes start with the first field.
     None,
-    /// An int16 that names the version (values of coordinator records, consumer protocol) or the
+    /// An int16 that gives the version (values of coordinator records, consumer protocol) or the
     /// record type (keys of coordinator records).
     Int16 {
         name: &'static str,
         about: &'static str,
     },
-    /// Unsigned varints: the version of the frame, the record type, the version (KIP-631).
+    /// Unsigned varints for the frame version, record type and record version (KIP-631).
     Framed,
     /// The same without the frame version. No Kafka topic uses this layout.
     TypeAndVersion,
 }
 
-impl Lead {
-    /// An int16 with the version of what follows.
-    pub const VERSION: Lead = Lead::Int16 {
+impl StructurePrefix {
+    /// An int16 version prefix.
+    pub const VERSION: StructurePrefix = StructurePrefix::Int16 {
         name: "version",
         about: "version of the structure that follows",
     };
-    /// An int16 with the type of the record.
-    pub const TYPE: Lead = Lead::Int16 {
+    /// An int16 record type prefix.
+    pub const TYPE: StructurePrefix = StructurePrefix::Int16 {
         name: "type",
-        about: "number of the record type",
+        about: "record type id",
     };
 }
 
-/// A structure of a definition, and how much of it is there.
+/// A schema-defined structure, of which trailing fields may be absent.
 #[derive(Clone, Debug)]
 pub struct Structure {
     pub plan: &'static Plan,
-    pub lead: Lead,
-    /// Fields that are there: all, or all but the last ones, which some writers leave out.
+    pub lead: StructurePrefix,
+    /// The number of fields present. Some clients omit the last ones.
     pub n_fields: usize,
-    /// What is odd about it.
+    /// A note for the user about any deviation from the schema.
     pub remark: Option<String>,
 }
 
 impl Structure {
-    /// All of a structure.
-    pub fn whole(plan: &'static Plan, lead: Lead) -> Structure {
+    /// A structure with all its fields.
+    pub fn complete(plan: &'static Plan, lead: StructurePrefix) -> Structure {
         Structure {
             plan,
             lead,
@@ -55,50 +55,50 @@ impl Structure {
         }
     }
 
-    /// Whether all fields are there.
-    pub fn is_whole(&self) -> bool {
+    /// Whether all fields are present.
+    pub fn is_complete(&self) -> bool {
         self.n_fields == self.plan.body.fields.len()
     }
 }
 
-/// The reading of `body` as all of a structure.
-pub(super) fn exactly(plan: &'static Plan, lead: Lead, body: &[u8]) -> Reading {
+/// Accepts `body` only if it matches `plan` exactly.
+pub(super) fn exactly(plan: &'static Plan, lead: StructurePrefix, body: &[u8]) -> ContentFormat {
     if plan.fits(body) {
-        return Reading::Structure(Structure::whole(plan, lead));
+        return ContentFormat::Structure(Structure::complete(plan, lead));
     }
-    Reading::Doubtful(misfit(plan, body))
+    ContentFormat::Doubtful(mismatch_reason(plan, body))
 }
 
-/// Why `body` is not a structure of `plan`.
-pub(super) fn misfit(plan: &Plan, body: &[u8]) -> String {
+/// Explains why `body` does not match `plan`.
+pub(super) fn mismatch_reason(plan: &Plan, body: &[u8]) -> String {
     let mut cursor = Cursor::new(body, crate::wire::BufferId::FRAME);
     let (name, version) = (plan.name, plan.version);
     match plan.measure(&mut cursor) {
         Some(()) => format!(
-            "left as bytes: {name} version {version} takes {} of its {} bytes",
+            "not decoded: {name} version {version} uses only {} of the {} bytes",
             body.len() - cursor.left(),
             body.len()
         ),
         None => format!(
-            "left as bytes: its {} bytes are no {name} of version {version}",
+            "not decoded: the {} bytes are not a valid {name} of version {version}",
             body.len()
         ),
     }
 }
 
-/// A leading int16, and the bytes behind it.
+/// Splits off a leading int16.
 pub(super) fn int16(bytes: &[u8]) -> Option<(i16, &[u8])> {
     let (number, rest) = bytes.split_first_chunk()?;
     Some((i16::from_be_bytes(*number), rest))
 }
 
-/// The reading of bytes as the version of a structure and the structure.
-pub(super) fn versioned(name: &str, bytes: &[u8]) -> Reading {
+/// Identifies `bytes` as a version followed by the structure `name`.
+pub(super) fn versioned(name: &str, bytes: &[u8]) -> ContentFormat {
     let Some((version, body)) = int16(bytes) else {
-        return Reading::Opaque;
+        return ContentFormat::Opaque;
     };
     match catalogue().plan(name, version) {
-        Some(plan) => exactly(plan, Lead::VERSION, body),
-        None => Reading::Opaque,
+        Some(plan) => exactly(plan, StructurePrefix::VERSION, body),
+        None => ContentFormat::Opaque,
     }
 }

@@ -1,29 +1,29 @@
-//! Protobuf on the wire: fields one after another, each with its number and how it is written.
+//! A minimal reader for the protobuf wire format.
 
 use crate::wire::Cursor;
 
-/// A field as the wire has it.
+/// An encoded field.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Field<'a> {
     pub number: u64,
     pub value: Wire<'a>,
 }
 
-/// The ways of writing a value.
+/// A value, by wire type.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Wire<'a> {
     Varint(u64),
     Fixed64([u8; 8]),
     Fixed32,
-    /// Text, bytes or a message; the cursor stands at its first byte.
+    /// A string, bytes or message; the cursor covers its content.
     Bytes(Cursor<'a>),
 }
 
-/// The next field; `None` where there is none, and the cursor is somewhere.
+/// Reads the next field. On `None`, the cursor position is unspecified.
 pub(super) fn field<'a>(cursor: &mut Cursor<'a>) -> Option<Field<'a>> {
     let tag = cursor.uvarlong().ok()?;
     let number = tag >> 3;
-    // Field numbers have 29 bits, and there is no 0.
+    // Field numbers have 29 bits and start at 1.
     if number == 0 || number >> 29 != 0 {
         return None;
     }
@@ -43,7 +43,7 @@ pub(super) fn field<'a>(cursor: &mut Cursor<'a>) -> Option<Field<'a>> {
     Some(Field { number, value })
 }
 
-/// Whether all of the window could be a message.
+/// Whether the entire window parses as a message.
 pub(super) fn is_message(mut cursor: Cursor<'_>) -> bool {
     while cursor.left() > 0 {
         if field(&mut cursor).is_none() {

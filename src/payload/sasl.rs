@@ -1,12 +1,12 @@
-//! Which SASL token bytes are: PLAIN (RFC 4616), SCRAM (RFC 5802), OAUTHBEARER (RFC 7628), and the
-//! wrappings of GSSAPI (RFC 2743, RFC 4121).
+//! Identifies SASL tokens: PLAIN (RFC 4616), SCRAM (RFC 5802), OAUTHBEARER (RFC 7628) and GSSAPI
+//! (RFC 2743, RFC 4121).
 //!
-//! The messages that carry tokens do not say the mechanism, so each form is known by what no other
-//! can be. Reading them is the matter of [`sasl_read`](super::sasl_read).
+//! The messages that carry tokens do not name the mechanism, so each is recognised by its syntax.
+//! [`sasl_decode`](super::sasl_decode) decodes them.
 
 use serde_json::Value as Json;
 
-/// The forms of tokens.
+/// The kinds of SASL token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Token {
     /// User and password.
@@ -17,20 +17,20 @@ pub enum Token {
     ScramServerFirst,
     /// The proof that the client knows the password.
     ScramClientFinal,
-    /// The signature by which the server proves the same, or an error.
+    /// The server's signature, or an error.
     ScramServerFinal,
     /// A bearer token.
     Oauthbearer,
-    /// Why a bearer token was refused.
+    /// The reason that a bearer token was rejected.
     OauthbearerError,
     /// The first tokens of a GSSAPI exchange, which name their mechanism.
     Gssapi,
-    /// A later one of Kerberos, that wraps what both sides agree on.
+    /// A Kerberos wrap token, which carries the negotiated settings.
     GssapiWrap,
 }
 
 impl Token {
-    /// The form of `bytes`, if it is one of these.
+    /// Identifies the kind of token, if any.
     pub fn of(bytes: &[u8]) -> Option<Token> {
         if bytes.starts_with(&[0x60]) {
             return der_length(bytes.get(1..)?)
@@ -85,7 +85,7 @@ impl Token {
             }
     }
 
-    /// Whether `name` is that of a form, whatever its case.
+    /// Whether `name` is that of a token kind, ignoring case.
     pub fn is_name(name: &str) -> bool {
         Token::ALL
             .iter()
@@ -134,7 +134,7 @@ fn is_plain(bytes: &[u8]) -> bool {
     !password.is_empty() && is_name(authzid) && is_name(user)
 }
 
-/// The parts of `n,[a=authzid],` and what comes behind.
+/// Splits the GS2 header `n,[a=authzid],` into its flag, its authzid and the remaining text.
 pub(super) fn gs2_header(text: &str) -> Option<(&str, &str, &str)> {
     let (flag, rest) = text.split_once(',')?;
     let (authzid, rest) = rest.split_once(',')?;
@@ -143,8 +143,8 @@ pub(super) fn gs2_header(text: &str) -> Option<(&str, &str, &str)> {
     (is_flag && is_authzid).then_some((flag, authzid, rest))
 }
 
-/// A header, then `key=value` pairs with 0x01 before and behind each and at the end. Who forgets
-/// the end has written a token all the same.
+/// Matches a GS2 header followed by `key=value` pairs delimited by 0x01. A missing final 0x01 is
+/// tolerated.
 fn is_bearer(text: &str) -> bool {
     let Some((_, _, pairs)) = gs2_header(text) else {
         return false;
@@ -154,20 +154,21 @@ fn is_bearer(text: &str) -> bool {
 
 fn scram(text: &str) -> Option<Token> {
     if let Some((_, _, rest)) = gs2_header(text) {
-        return starts(rest, &['n', 'r']).then_some(Token::ScramClientFirst);
+        return has_attributes(rest, &['n', 'r']).then_some(Token::ScramClientFirst);
     }
-    if starts(text, &['r', 's', 'i']) {
+    if has_attributes(text, &['r', 's', 'i']) {
         return Some(Token::ScramServerFirst);
     }
     let last = text.rsplit(',').next()?;
-    if starts(text, &['c', 'r']) && last.starts_with("p=") {
+    if has_attributes(text, &['c', 'r']) && last.starts_with("p=") {
         return Some(Token::ScramClientFinal);
     }
-    (starts(text, &['v']) || starts(text, &['e'])).then_some(Token::ScramServerFinal)
+    (has_attributes(text, &['v']) || has_attributes(text, &['e']))
+        .then_some(Token::ScramServerFinal)
 }
 
-/// Whether `text` is attributes, the first of which have these letters.
-fn starts(text: &str, letters: &[char]) -> bool {
+/// Whether `text` is a list of attributes that starts with the given names.
+fn has_attributes(text: &str, letters: &[char]) -> bool {
     let mut parts = text.split(',');
     letters.iter().all(|&letter| {
         parts.next().is_some_and(|part| {
@@ -176,13 +177,13 @@ fn starts(text: &str, letters: &[char]) -> bool {
                 .is_some_and(|value| !value.is_empty())
         })
     }) && parts.all(|part| {
-        // Extensions have longer names, as that of tokens from a delegation.
+        // Extensions, such as that for delegation tokens, have longer names.
         let name = part.split_once('=').map_or("", |(name, _)| name);
         !name.is_empty() && name.bytes().all(|byte| byte.is_ascii_alphabetic())
     })
 }
 
-/// A length as DER writes it: its value, and the number of bytes that it takes.
+/// Reads a DER length, and returns its value and encoded size.
 pub(super) fn der_length(bytes: &[u8]) -> Option<(usize, usize)> {
     let (&first, rest) = bytes.split_first()?;
     if first < 0x80 {

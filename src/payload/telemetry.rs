@@ -1,7 +1,7 @@
-//! Metrics that clients push (KIP-714): OTLP, that is `opentelemetry.proto.metrics.v1.MetricsData`.
+//! Decodes client metrics (KIP-714), which are OTLP `opentelemetry.proto.metrics.v1.MetricsData`.
 //!
-//! The messages are a table; what is not in it stays bytes. A value takes its tag and length with
-//! it, so that a field is one node.
+//! The schema is a table, and unknown fields stay as bytes. A value's span includes its tag and
+//! length, so that each field is one node.
 
 use super::{
     limits,
@@ -9,7 +9,7 @@ use super::{
 };
 use crate::{
     event::{
-        Code, Meaning, Node, Place, Prefix, Role, Section, Severity, Shape, Sink, Value, Walker,
+        Code, FieldRef, Meaning, Node, Prefix, Role, Section, Severity, Shape, Sink, Value, Walker,
     },
     wire::{Cursor, Span},
 };
@@ -17,9 +17,9 @@ use crate::{
 /// The name of the structure.
 pub const METRICS: &str = "MetricsData";
 
-/// How a field of a message is read.
+/// The type of a protobuf field.
 #[derive(Clone, Copy)]
-enum Kind {
+enum FieldType {
     Message(&'static Message),
     Text,
     Int,
@@ -37,10 +37,10 @@ enum Kind {
 
 struct Message {
     name: &'static str,
-    fields: &'static [(u64, &'static str, Kind)],
+    fields: &'static [(u64, &'static str, FieldType)],
 }
 
-use Kind::{Bool, Bytes, Double, Fixed, Int, Signed, Text, Time};
+use FieldType::{Bool, Bytes, Double, Fixed, Int, Signed, Text, Time};
 
 macro_rules! messages {
     ($($id:ident $name:literal { $($number:literal $field:literal $kind:expr;)* })*) => {
@@ -52,55 +52,55 @@ macro_rules! messages {
 }
 
 messages! {
-    DATA "MetricsData" { 1 "resource_metrics" Kind::Message(&RESOURCE_METRICS); }
+    DATA "MetricsData" { 1 "resource_metrics" FieldType::Message(&RESOURCE_METRICS); }
     RESOURCE_METRICS "ResourceMetrics" {
-        1 "resource" Kind::Message(&RESOURCE);
-        2 "scope_metrics" Kind::Message(&SCOPE_METRICS);
+        1 "resource" FieldType::Message(&RESOURCE);
+        2 "scope_metrics" FieldType::Message(&SCOPE_METRICS);
         3 "schema_url" Text;
     }
     RESOURCE "Resource" {
-        1 "attributes" Kind::Message(&KEY_VALUE);
+        1 "attributes" FieldType::Message(&KEY_VALUE);
         2 "dropped_attributes_count" Int;
     }
     SCOPE_METRICS "ScopeMetrics" {
-        1 "scope" Kind::Message(&SCOPE);
-        2 "metrics" Kind::Message(&METRIC);
+        1 "scope" FieldType::Message(&SCOPE);
+        2 "metrics" FieldType::Message(&METRIC);
         3 "schema_url" Text;
     }
     SCOPE "InstrumentationScope" {
         1 "name" Text;
         2 "version" Text;
-        3 "attributes" Kind::Message(&KEY_VALUE);
+        3 "attributes" FieldType::Message(&KEY_VALUE);
         4 "dropped_attributes_count" Int;
     }
     METRIC "Metric" {
         1 "name" Text;
         2 "description" Text;
         3 "unit" Text;
-        5 "gauge" Kind::Message(&GAUGE);
-        7 "sum" Kind::Message(&SUM);
-        9 "histogram" Kind::Message(&HISTOGRAM);
-        10 "exponential_histogram" Kind::Message(&EXPONENTIAL);
-        11 "summary" Kind::Message(&SUMMARY);
-        12 "metadata" Kind::Message(&KEY_VALUE);
+        5 "gauge" FieldType::Message(&GAUGE);
+        7 "sum" FieldType::Message(&SUM);
+        9 "histogram" FieldType::Message(&HISTOGRAM);
+        10 "exponential_histogram" FieldType::Message(&EXPONENTIAL);
+        11 "summary" FieldType::Message(&SUMMARY);
+        12 "metadata" FieldType::Message(&KEY_VALUE);
     }
-    GAUGE "Gauge" { 1 "data_points" Kind::Message(&NUMBER); }
+    GAUGE "Gauge" { 1 "data_points" FieldType::Message(&NUMBER); }
     SUM "Sum" {
-        1 "data_points" Kind::Message(&NUMBER);
+        1 "data_points" FieldType::Message(&NUMBER);
         2 "aggregation_temporality" Int;
         3 "is_monotonic" Bool;
     }
     HISTOGRAM "Histogram" {
-        1 "data_points" Kind::Message(&BUCKETS);
+        1 "data_points" FieldType::Message(&BUCKETS);
         2 "aggregation_temporality" Int;
     }
     NUMBER "NumberDataPoint" {
         2 "start_time_unix_nano" Time;
         3 "time_unix_nano" Time;
         4 "as_double" Double;
-        5 "exemplars" Kind::Message(&EXEMPLAR);
+        5 "exemplars" FieldType::Message(&EXEMPLAR);
         6 "as_int" Fixed;
-        7 "attributes" Kind::Message(&KEY_VALUE);
+        7 "attributes" FieldType::Message(&KEY_VALUE);
         8 "flags" Int;
     }
     BUCKETS "HistogramDataPoint" {
@@ -110,28 +110,28 @@ messages! {
         5 "sum" Double;
         6 "bucket_counts" Bytes;
         7 "explicit_bounds" Bytes;
-        8 "exemplars" Kind::Message(&EXEMPLAR);
-        9 "attributes" Kind::Message(&KEY_VALUE);
+        8 "exemplars" FieldType::Message(&EXEMPLAR);
+        9 "attributes" FieldType::Message(&KEY_VALUE);
         10 "flags" Int;
         11 "min" Double;
         12 "max" Double;
     }
     EXPONENTIAL "ExponentialHistogram" {
-        1 "data_points" Kind::Message(&EXPONENTIAL_POINT);
+        1 "data_points" FieldType::Message(&EXPONENTIAL_POINT);
         2 "aggregation_temporality" Int;
     }
     EXPONENTIAL_POINT "ExponentialHistogramDataPoint" {
-        1 "attributes" Kind::Message(&KEY_VALUE);
+        1 "attributes" FieldType::Message(&KEY_VALUE);
         2 "start_time_unix_nano" Time;
         3 "time_unix_nano" Time;
         4 "count" Fixed;
         5 "sum" Double;
         6 "scale" Signed;
         7 "zero_count" Fixed;
-        8 "positive" Kind::Message(&RANGE);
-        9 "negative" Kind::Message(&RANGE);
+        8 "positive" FieldType::Message(&RANGE);
+        9 "negative" FieldType::Message(&RANGE);
         10 "flags" Int;
-        11 "exemplars" Kind::Message(&EXEMPLAR);
+        11 "exemplars" FieldType::Message(&EXEMPLAR);
         12 "min" Double;
         13 "max" Double;
         14 "zero_threshold" Double;
@@ -140,14 +140,14 @@ messages! {
         1 "offset" Signed;
         2 "bucket_counts" Bytes;
     }
-    SUMMARY "Summary" { 1 "data_points" Kind::Message(&SUMMARY_POINT); }
+    SUMMARY "Summary" { 1 "data_points" FieldType::Message(&SUMMARY_POINT); }
     SUMMARY_POINT "SummaryDataPoint" {
         2 "start_time_unix_nano" Time;
         3 "time_unix_nano" Time;
         4 "count" Fixed;
         5 "sum" Double;
-        6 "quantile_values" Kind::Message(&QUANTILE);
-        7 "attributes" Kind::Message(&KEY_VALUE);
+        6 "quantile_values" FieldType::Message(&QUANTILE);
+        7 "attributes" FieldType::Message(&KEY_VALUE);
         8 "flags" Int;
     }
     QUANTILE "ValueAtQuantile" {
@@ -160,26 +160,26 @@ messages! {
         4 "span_id" Bytes;
         5 "trace_id" Bytes;
         6 "as_int" Fixed;
-        7 "filtered_attributes" Kind::Message(&KEY_VALUE);
+        7 "filtered_attributes" FieldType::Message(&KEY_VALUE);
     }
     KEY_VALUE "KeyValue" {
         1 "key" Text;
-        2 "value" Kind::Message(&ANY_VALUE);
+        2 "value" FieldType::Message(&ANY_VALUE);
     }
     ANY_VALUE "AnyValue" {
         1 "string_value" Text;
         2 "bool_value" Bool;
         3 "int_value" Int;
         4 "double_value" Double;
-        5 "array_value" Kind::Message(&ARRAY_VALUE);
-        6 "kvlist_value" Kind::Message(&LIST_VALUE);
+        5 "array_value" FieldType::Message(&ARRAY_VALUE);
+        6 "kvlist_value" FieldType::Message(&LIST_VALUE);
         7 "bytes_value" Bytes;
     }
-    ARRAY_VALUE "ArrayValue" { 1 "values" Kind::Message(&ANY_VALUE); }
-    LIST_VALUE "KeyValueList" { 1 "values" Kind::Message(&KEY_VALUE); }
+    ARRAY_VALUE "ArrayValue" { 1 "values" FieldType::Message(&ANY_VALUE); }
+    LIST_VALUE "KeyValueList" { 1 "values" FieldType::Message(&KEY_VALUE); }
 }
 
-/// Fields that come any number of times, or of which that is not known.
+/// The names of repeated fields.
 const REPEATED: &[&str] = &[
     "resource_metrics",
     "scope_metrics",
@@ -194,14 +194,14 @@ const REPEATED: &[&str] = &[
 ];
 
 impl Message {
-    fn field(&self, number: u64) -> Option<(&'static str, Kind)> {
+    fn field(&self, number: u64) -> Option<(&'static str, FieldType)> {
         let &(_, name, kind) = self.fields.iter().find(|&&(known, _, _)| known == number)?;
         Some((name, kind))
     }
 }
 
-/// Whether `bytes` are metrics from the first to the last.
-pub fn are_metrics(bytes: &[u8]) -> bool {
+/// Whether all of `bytes` parse as OTLP metrics.
+pub fn is_otlp_metrics(bytes: &[u8]) -> bool {
     let cursor = Cursor::new(bytes, crate::wire::BufferId::FRAME);
     !bytes.is_empty() && fits(&DATA, 0, cursor)
 }
@@ -212,10 +212,11 @@ fn fits(message: &Message, depth: u32, mut cursor: Cursor<'_>) -> bool {
             return false;
         };
         let is_right = match (message.field(field.number), field.value) {
-            // Unknown fields are for a newer reader; a whole message of them is something else.
+            // Unknown fields may be newer additions, but at the top level they indicate another
+            // format.
             (None, _) => depth > 0,
-            (Some((_, Kind::Message(inner))), Wire::Bytes(content)) => {
-                depth >= limits::NESTING || fits(inner, depth + 1, content)
+            (Some((_, FieldType::Message(inner))), Wire::Bytes(content)) => {
+                depth >= limits::MAX_PROTOBUF_NESTING || fits(inner, depth + 1, content)
             }
             (Some((_, Text)), Wire::Bytes(text)) => std::str::from_utf8(text.rest()).is_ok(),
             (Some((_, Bytes)), _) => true,
@@ -230,14 +231,17 @@ fn fits(message: &Message, depth: u32, mut cursor: Cursor<'_>) -> bool {
     true
 }
 
-/// Reads all of the window as metrics.
+/// Decodes the entire window as OTLP metrics.
 pub fn metrics<S: Sink>(walker: &mut Walker<'_, S>, cursor: &mut Cursor<'_>) {
-    let mut budget = limits::NODES;
+    let mut budget = limits::MAX_METRICS_NODES;
     content(walker, &DATA, 0, &mut budget, cursor);
     if budget == 0 && cursor.left() > 0 {
         let span = Span::new(cursor.buffer(), cursor.at(), cursor.end());
-        let message = format!("metrics behind {} nodes are not shown", limits::NODES);
-        walker.problem(Severity::Note, Code::Bound, Place::Here, span, message);
+        let message = format!(
+            "metrics after the first {} nodes are not shown",
+            limits::MAX_METRICS_NODES
+        );
+        walker.problem(Severity::Note, Code::Bound, FieldRef::Here, span, message);
     }
 }
 
@@ -248,7 +252,7 @@ fn content<S: Sink>(
     budget: &mut usize,
     cursor: &mut Cursor<'_>,
 ) {
-    // How often each repeated field has come; the tables are short.
+    // Occurrences of each repeated field; field numbers in the tables are below 16.
     let mut counts = [0u32; 16];
     let mut n_unknown = 0;
     while cursor.left() > 0 && *budget > 0 {
@@ -276,7 +280,9 @@ fn content<S: Sink>(
         };
         let span = ahead.since(from);
         match (kind, found.value) {
-            (Kind::Message(inner), Wire::Bytes(mut within)) if depth < limits::NESTING => {
+            (FieldType::Message(inner), Wire::Bytes(mut within))
+                if depth < limits::MAX_PROTOBUF_NESTING =>
+            {
                 let shape = Shape::Struct {
                     ty: inner.name,
                     present: true,
@@ -301,7 +307,7 @@ fn content<S: Sink>(
     }
 }
 
-/// Number and length in front of a message.
+/// Emits the tag and length of a nested message.
 fn tag<S: Sink>(walker: &mut Walker<'_, S>, span: Span, cursor: &Cursor<'_>) {
     let bytes = cursor.rest().get(..span.len).unwrap_or_default();
     let value = Value::Bytes(bytes, Prefix::None);
@@ -309,8 +315,8 @@ fn tag<S: Sink>(walker: &mut Walker<'_, S>, span: Span, cursor: &Cursor<'_>) {
     walker.encoding("tag", "bytes", role, section, value, span);
 }
 
-/// The value of a field; what is written in another way than the table says stays bytes.
-fn scalar<'a>(kind: Kind, value: Wire<'a>, all: &'a [u8]) -> (&'static str, Value<'a>) {
+/// Converts a field's value. A wire type that contradicts the table yields bytes.
+fn scalar<'a>(kind: FieldType, value: Wire<'a>, all: &'a [u8]) -> (&'static str, Value<'a>) {
     match (kind, value) {
         (Text, Wire::Bytes(text)) => ("string", Value::String(text.rest(), Prefix::None)),
         (Int, Wire::Varint(number)) => ("varint", Value::Int64(number.cast_signed())),
@@ -338,12 +344,10 @@ fn node(name: &'static str, ty: &'static str) -> Node {
         section: Section::Request,
         about: match name {
             "name" => "name of the metric or of the library that measures it",
-            "start_time_unix_nano" => {
-                "start of the time that the value is for, nanoseconds since 1970"
-            }
-            "time_unix_nano" => "end of the time that the value is for, nanoseconds since 1970",
+            "start_time_unix_nano" => "start of the measured interval, in nanoseconds since 1970",
+            "time_unix_nano" => "end of the measured interval, in nanoseconds since 1970",
             "aggregation_temporality" => "1: since the last push, 2: since the start",
-            "is_monotonic" => "whether the value only rises",
+            "is_monotonic" => "whether the value only increases",
             "bucket_counts" => {
                 "observations in each bucket: eight bytes little-endian, varints where the \
                  histogram is exponential"
@@ -352,7 +356,7 @@ fn node(name: &'static str, ty: &'static str) -> Node {
             "zero_count" => "observations that are zero, or within the threshold of it",
             "quantile" => "from 0, the smallest observation, to 1, the largest",
             "explicit_bounds" => "upper bounds of the buckets, doubles little-endian",
-            "unknown_fields" => "a field that is not looked into",
+            "unknown_fields" => "a field that is not decoded",
             _ => "",
         },
     }

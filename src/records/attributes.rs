@@ -1,17 +1,17 @@
-//! The bit field of batches and messages.
+//! The attributes bit field of record batches and messages.
 
 use super::Codec;
 
-/// Attributes of a record batch, or of a message of magic 0 or 1, which has the lower half only.
+/// Attributes of a record batch, or of a message of magic 0 or 1, which has only the low byte.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Attributes(pub i16);
 
-/// Who set the timestamps.
+/// The source of the timestamps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum TimestampType {
-    /// The producer; each record has its own.
+    /// The producer sets a timestamp for each record.
     CreateTime,
-    /// The broker; all records have the largest timestamp of the batch (KIP-32).
+    /// The broker sets the batch's maximum timestamp, which applies to every record (KIP-32).
     LogAppendTime,
 }
 
@@ -21,7 +21,7 @@ impl Attributes {
         self.0 & 7
     }
 
-    /// The codec; `None` for no compression and for the numbers that no codec has.
+    /// The codec; `None` if the data is uncompressed or the codec is unknown.
     pub fn codec(self) -> Option<Codec> {
         match self.codec_number() {
             1 => Some(Codec::Gzip),
@@ -32,7 +32,7 @@ impl Attributes {
         }
     }
 
-    /// Who set the timestamps (bit 3).
+    /// The source of the timestamps (bit 3).
     pub fn timestamp_type(self) -> TimestampType {
         match self.has(3) {
             true => TimestampType::LogAppendTime,
@@ -45,7 +45,7 @@ impl Attributes {
         self.has(4)
     }
 
-    /// Whether the records are markers of the broker and not data (bit 5, KIP-98).
+    /// Whether the batch holds control records rather than data (bit 5, KIP-98).
     pub fn is_control(self) -> bool {
         self.has(5)
     }
@@ -56,7 +56,7 @@ impl Attributes {
         self.has(6)
     }
 
-    /// The bits without a meaning.
+    /// The bits that are set but undefined.
     pub fn unknown(self) -> i16 {
         self.0 & !0x7f
     }
@@ -71,15 +71,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn bits_are_told_apart() {
+    fn decodes_each_attribute_bit() {
         let all = Attributes(0x7c);
         assert_eq!(all.codec(), Some(Codec::Zstd));
         assert_eq!(all.timestamp_type(), TimestampType::LogAppendTime);
         assert!(all.is_transactional() && all.is_control() && all.has_delete_horizon());
         assert_eq!(all.unknown(), 0);
-        let odd = Attributes(0x85);
+        let invalid = Attributes(0x85);
         assert_eq!(
-            (odd.codec(), odd.codec_number(), odd.unknown()),
+            (invalid.codec(), invalid.codec_number(), invalid.unknown()),
             (None, 5, 0x80)
         );
         assert_eq!(Attributes(0).timestamp_type(), TimestampType::CreateTime);

@@ -1,22 +1,21 @@
-//! Checksums of batches (CRC-32C) and messages (CRC-32): whether they are right, and what most
-//! likely went wrong where they are not.
+//! Computes the checksums of batches (CRC-32C) and messages (CRC-32), and explains mismatches.
 
 use std::ops::Range;
 
 use crc_fast::{CrcAlgorithm, Digest, crc32_iscsi, crc32_iso_hdlc};
 
-/// Beyond so many bytes the library takes to vector instructions.
-const SHORT: usize = 256;
+/// Above this length, the CRC library switches to SIMD instructions.
+const MAX_SCALAR_LEN: usize = 256;
 
-/// Lengths for which to set those up takes longer than it saves: batches of a few records.
-const MIDDLING: Range<usize> = SHORT + 1..4 * SHORT;
+/// Lengths at which setting up SIMD costs more than it saves, typically batches of a few records.
+const CHUNKED_LENGTHS: Range<usize> = MAX_SCALAR_LEN + 1..4 * MAX_SCALAR_LEN;
 
-/// Which CRC is due.
+/// The CRC variant of a record format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Polynomial {
-    /// Castagnoli's, since magic 2 (KIP-98).
+    /// CRC-32C (Castagnoli), for magic 2 (KIP-98).
     Crc32c,
-    /// The one of gzip, for magic 0 and 1.
+    /// CRC-32 as used by gzip, for magic 0 and 1.
     Crc32,
 }
 
@@ -31,15 +30,15 @@ impl Polynomial {
     /// The checksum of `bytes`.
     pub fn of(self, bytes: &[u8]) -> u32 {
         match self {
-            Polynomial::Crc32c if MIDDLING.contains(&bytes.len()) => {
-                Polynomial::crc32c_of(bytes.chunks(SHORT))
+            Polynomial::Crc32c if CHUNKED_LENGTHS.contains(&bytes.len()) => {
+                Polynomial::crc32c_of(bytes.chunks(MAX_SCALAR_LEN))
             }
             Polynomial::Crc32c => crc32_iscsi(bytes),
             Polynomial::Crc32 => crc32_iso_hdlc(bytes),
         }
     }
 
-    /// The CRC-32C of bytes in pieces.
+    /// The CRC-32C of the concatenated `pieces`.
     pub(super) fn crc32c_of<'p>(pieces: impl Iterator<Item = &'p [u8]>) -> u32 {
         let mut digest = Digest::new(CrcAlgorithm::Crc32Iscsi);
         pieces.for_each(|piece| digest.update(piece));
@@ -54,9 +53,9 @@ impl Polynomial {
     }
 }
 
-/// What is wrong with `stored`, where it should be the checksum of `bytes[from..]` that is
-/// `computed`. The sentence names the known mistake that gives the stored value, if one does.
-pub(super) fn complaint(
+/// Describes a mismatch between `stored` and `computed`, the checksum of `bytes[from..]`. If a
+/// known mistake yields the stored value, the message names it.
+pub(super) fn mismatch_message(
     polynomial: Polynomial,
     stored: u32,
     computed: u32,
@@ -68,7 +67,7 @@ pub(super) fn complaint(
         format!("; the stored value is {mistake}")
     });
     format!(
-        "crc is 0x{stored:08x}, computed 0x{computed:08x} ({} of the {} behind it){mistake}",
+        "crc is 0x{stored:08x}, computed 0x{computed:08x} ({} of the {} after it){mistake}",
         polynomial.name(),
         crate::event::n_bytes(bytes.len().saturating_sub(from) as u64),
     )
@@ -83,49 +82,49 @@ fn mistake(
 ) -> Option<String> {
     let name = polynomial.name();
     if stored == !computed {
-        return Some("its bitwise NOT".to_owned());
+        return Some("the bitwise NOT of the computed one".to_owned());
     }
     if stored == computed.swap_bytes() {
-        return Some("the same with its bytes in reverse order".to_owned());
+        return Some("the computed one in reverse byte order".to_owned());
     }
     let covered = bytes.get(from..)?;
     let other = polynomial.other();
     if stored == other.of(covered) {
         return Some(format!("the {} of these bytes", other.name()));
     }
-    // The checksum itself is the nearest thing to include by mistake; it was zero at that time.
+    // A common mistake is to include the checksum field itself, still zeroed.
     let mut before = bytes.get(..from)?.to_vec();
     if let Some(own) = before.last_chunk_mut::<4>() {
         *own = [0; 4];
     }
     let of = |parts: Option<[&[u8]; 2]>| parts.map(|parts| polynomial.of(&parts.concat()));
     let with = |n_before: usize| of(Some([before.get(from.checked_sub(n_before)?..)?, covered]));
-    // Magic stands before the checksum in batches, and behind it in messages.
+    // The magic precedes the checksum in batches and follows it in messages.
     let is_batch = polynomial == Polynomial::Crc32c;
     let magic = before.iter().nth_back(4).filter(|_| is_batch);
     let magic = magic.map(std::slice::from_ref);
     let ranges = [
-        (with(1), "one byte more at the start"),
+        (with(1), "these bytes plus one at the start"),
         (
             of(covered.get(1..).map(|less| [less, &[]])),
-            "one byte less at the start",
+            "these bytes without the first",
         ),
         (
             of(covered.split_last().map(|(_, less)| [less, &[]])),
-            "one byte less at the end",
+            "these bytes without the last",
         ),
-        // What follows a batch is the offset of the next, which starts with a zero.
-        (of(Some([covered, &[0]])), "one byte more at the end"),
-        (with(4), "the checksum's own bytes too, as zeros"),
-        (of(magic.map(|magic| [magic, covered])), "magic too"),
+        // A batch is followed by the next base offset, which starts with a zero.
+        (of(Some([covered, &[0]])), "these bytes plus one at the end"),
+        (with(4), "these bytes and the zeroed crc field"),
+        (
+            of(magic.map(|magic| [magic, covered])),
+            "these bytes and the magic",
+        ),
         (
             with(5).filter(|_| is_batch),
-            "magic too, with zeros for the checksum",
+            "these bytes, the magic and the zeroed crc field",
         ),
-        (
-            with(from),
-            "all bytes from the first on, with zeros for the checksum",
-        ),
+        (with(from), "the entire entry with the crc field zeroed"),
     ];
     for (sum, what) in ranges {
         if sum == Some(stored) {
@@ -133,7 +132,7 @@ fn mistake(
         }
     }
     if stored == 0 {
-        return Some("zero, as if none had been computed".to_owned());
+        return Some("zero, so it was probably never computed".to_owned());
     }
     None
 }
@@ -143,7 +142,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn checksums_are_those_that_others_compute() {
+    fn checksums_match_reference_implementations() {
         assert_eq!(Polynomial::Crc32.of(b"123456789"), 0xcbf4_3926);
         assert_eq!(Polynomial::Crc32c.of(b"123456789"), 0xe306_9283);
         for len in [0, 1, 7, 8, 9, 255, 257, 700, 1023, 4095, 4096, 70_000] {

@@ -1,4 +1,4 @@
-//! Compression as Kafka's own clients write it, the other way round from `decompress`.
+//! Compresses records in the framing that Kafka's own clients use.
 
 use std::io::{self, Write};
 
@@ -7,13 +7,13 @@ use lz4_flex::frame::{BlockMode, BlockSize, FrameEncoder, FrameInfo};
 
 use super::Codec;
 
-/// Bytes in a block of the xerial framing, as the Java library cuts them.
+/// The block size that the xerial Java library uses.
 const XERIAL_BLOCK: usize = 32 << 10;
 
 /// The default of the zstd library.
 const ZSTD_LEVEL: i32 = 3;
 
-/// `content` compressed by `codec`. Its bytes are not those of another compressor.
+/// Compresses `content`. The output may differ from that of other implementations.
 pub fn compress(codec: Codec, content: &[u8]) -> io::Result<Vec<u8>> {
     match codec {
         Codec::Gzip => {
@@ -23,7 +23,7 @@ pub fn compress(codec: Codec, content: &[u8]) -> io::Result<Vec<u8>> {
         }
         Codec::Snappy => xerial(content),
         Codec::Lz4 => {
-            // Kafka's readers knew no other frames for long.
+            // Older Kafka readers support only these frame settings.
             let info = FrameInfo::new()
                 .block_size(BlockSize::Max64KB)
                 .block_mode(BlockMode::Independent);
@@ -35,7 +35,7 @@ pub fn compress(codec: Codec, content: &[u8]) -> io::Result<Vec<u8>> {
     }
 }
 
-/// Snappy in the framing that the Java client writes and everybody reads.
+/// Snappy in the xerial framing, which the Java client writes and all clients read.
 fn xerial(content: &[u8]) -> io::Result<Vec<u8>> {
     let mut out = b"\x82SNAPPY\0\0\0\0\x01\0\0\0\x01".to_vec();
     let mut encoder = snap::raw::Encoder::new();
@@ -53,7 +53,7 @@ mod tests {
     use super::{super::decompress::decompress, *};
 
     #[test]
-    fn what_is_compressed_is_decompressed_without_a_remark() {
+    fn compression_round_trips_without_problems() {
         let long: Vec<u8> = (0..200_000_u64).map(|n| ((n * n) >> 7) as u8).collect();
         for codec in [Codec::Gzip, Codec::Snappy, Codec::Lz4, Codec::Zstd] {
             for content in [&b""[..], b"a", &[7; 100_000], &long] {
@@ -61,7 +61,7 @@ mod tests {
                 for magic in 0..=2 {
                     let out = decompress(codec, magic, &compressed, 1 << 20);
                     assert_eq!(out.bytes, content, "{codec}");
-                    assert_eq!(out.remarks, [], "{codec} {magic}");
+                    assert_eq!(out.problems, [], "{codec} {magic}");
                 }
             }
         }

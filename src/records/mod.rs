@@ -1,38 +1,29 @@
-//! Record batches, message sets and what is compressed in them.
+//! Decodes record batches (magic 2) and message sets (magic 0 and 1), in any mixture.
 //!
-//! What comes in is the content of a `records` field, or a piece of a log; what goes out are
-//! events: batches (magic 2) and message set entries (magic 0 and 1) one after another in any
-//! mixture, their records with offset and time resolved, checksums recomputed, claims compared
-//! with what is there. Compressed content becomes a buffer of its own. Leaf spans tile every
-//! buffer. How far compressed data is followed is bounded by `limits`. What keys and values hold
-//! is for an [`Interpreter`] of the layers above to say.
+//! Offsets and timestamps are resolved, checksums recomputed, and header fields checked against the
+//! records. Compressed content gets a buffer of its own, within the bounds in `limits`, and leaf
+//! spans tile every buffer. Higher layers decode keys and values through an [`Interpreter`].
 
 mod attributes;
-mod batch;
 mod checksum;
+mod compat;
 mod compress;
-mod compressed;
-mod control;
+mod count;
 mod decompress;
-mod header;
-mod headers;
-mod holes;
 mod limits;
-mod message;
 mod overview;
 mod plausible;
-mod record;
-mod set;
-mod sound;
+mod reader;
 
 pub use attributes::{Attributes, TimestampType};
 pub use checksum::Polynomial;
+pub use compat::*;
 pub use compress::compress;
-pub use compressed::{compressed, decompressed};
-pub use control::ControlType;
+pub use count::{count_valid_batches, count_valid_batches_in_pieces};
 pub use decompress::Codec;
 pub use overview::{BatchOverview, Overview};
-pub use plausible::{LOG_OVERHEAD, MAGIC_AT, are_records, is_offset};
-pub use record::{Holding, Interpreter, Opaque, Part, Payload};
-pub use set::{Extent, Reader, Source, fits_checksum, is_preallocated};
-pub use sound::{all_sound_batches, sound_batches};
+pub use plausible::{LOG_OVERHEAD, MAGIC_AT, is_plausible_offset, looks_like_records};
+pub use reader::{
+    ControlType, Extent, Interpreter, Opaque, Part, Payload, PayloadKind, RecordSetReader, Source,
+    batch_crc_matches, compressed, decompressed, is_preallocated,
+};

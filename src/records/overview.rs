@@ -1,29 +1,28 @@
-//! The header of a batch or message set entry at a glance, for lists of many.
+//! Parses only the header of a batch or message set entry, for listings.
 
 use super::{
     Attributes, TimestampType,
-    plausible::{MAGIC_AT, smallest},
+    plausible::{MAGIC_AT, min_size},
 };
 use crate::wire::{BufferId, Cursor};
 
-/// What a header says. Nothing of it is checked.
+/// The unvalidated header fields of a batch or message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Overview {
-    /// 0 and 1 are messages of a set, 2 is a batch.
+    /// 0 or 1 for a message set entry, 2 for a batch.
     pub magic: i8,
     pub attributes: Attributes,
-    /// The first offset; of a compressed message, which has that of the last one in it, `None`.
+    /// The first offset; `None` for a compressed message, which stores only its last offset.
     pub base_offset: Option<i64>,
     pub last_offset: i64,
-    /// Milliseconds since 1970; `None` for magic 0, and for a batch whose base timestamp is the time
-    /// from which tombstones may be deleted.
+    /// Milliseconds since the Unix epoch; `None` for magic 0 and for a batch with a delete horizon.
     pub base_timestamp: Option<i64>,
     pub max_timestamp: Option<i64>,
-    /// The rest is what batches have alone.
+    /// The fields that only batches have.
     pub batch: Option<BatchOverview>,
 }
 
-/// What the header of a batch says beyond that of a message.
+/// The header fields that a batch has and a message does not.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct BatchOverview {
     pub partition_leader_epoch: i32,
@@ -34,7 +33,8 @@ pub struct BatchOverview {
 }
 
 impl Overview {
-    /// Number of records; of a compressed message set, nobody knows without decompressing it.
+    /// The number of records; `None` for a compressed message set, which would have to be
+    /// decompressed.
     pub fn count(&self) -> Option<i32> {
         match (self.batch, self.attributes.codec_number()) {
             (Some(batch), _) => Some(batch.records_count),
@@ -43,14 +43,14 @@ impl Overview {
         }
     }
 
-    /// The header at the start of `bytes`; `None` where it is cut, of another magic or of a size
-    /// that none has.
+    /// Parses the header at the start of `bytes`; `None` if it is truncated, or has an unknown
+    /// magic or an impossible size.
     pub fn of(bytes: &[u8]) -> Option<Overview> {
         let mut cursor = Cursor::new(bytes, BufferId::FRAME);
         let offset = cursor.i64().ok()?;
         let size = usize::try_from(cursor.i32().ok()?).ok()?;
         let magic = bytes.get(MAGIC_AT)?.cast_signed();
-        if size < smallest(magic)? {
+        if size < min_size(magic)? {
             return None;
         }
         let leader_epoch_or_crc = cursor.i32().ok()?;

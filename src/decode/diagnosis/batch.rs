@@ -1,4 +1,4 @@
-//! The mistakes of those who write record batches (magic 2, KIP-98) themselves.
+//! Diagnoses common mistakes in hand-written encoders of record batches (magic 2, KIP-98).
 
 use super::Repair;
 use crate::{
@@ -6,27 +6,28 @@ use crate::{
     wire::{BufferId, Cursor, Span},
 };
 
-/// Where the fields of a batch lie.
-const LENGTH: usize = 8;
-const CRC: usize = 17;
-const COVERED: usize = 21;
-const COUNT: usize = 57;
-const RECORDS: usize = 61;
+// Byte offsets of the batch header fields.
+const LENGTH_AT: usize = 8;
+const CRC_AT: usize = 17;
+const CRC_INPUT_AT: usize = 21;
+const COUNT_AT: usize = 57;
+const RECORDS_AT: usize = 61;
 
-/// What such a mistake costs: its checksum, or all of its records, speak for it.
+/// Cost of a batch repair. It is low because the CRC or all of the records confirm it.
 const COST: u32 = 8;
 
-/// Batches of which each is tried as the last, whatever length it says.
-const BATCHES: usize = 16;
+/// Number of leading batches that are also tried as extending to the end of the input, whatever
+/// their declared length.
+const MAX_BATCHES_TRIED_AS_LAST: usize = 16;
 
-/// The mistake of the first batch in `bytes` that has one; batches follow each other.
+/// Returns the repair for the first faulty batch in a sequence of batches.
 pub(super) fn diagnose(bytes: &[u8]) -> Option<Repair> {
     let mut at = 0;
     let mut n_batches = 0;
     while let Some(batch) = bytes.get(at..).and_then(Batch::of) {
-        // To look at all that follows each of many would take time with the square of its length.
+        // Checking the whole remainder for every batch would take quadratic time.
         n_batches += 1;
-        if let Some((from, len, message)) = batch.mistake(n_batches <= BATCHES) {
+        if let Some((from, len, message)) = batch.mistake(n_batches <= MAX_BATCHES_TRIED_AS_LAST) {
             return Some(Repair {
                 span: Span::new(BufferId::FRAME, at + from, at + from + len),
                 message,
@@ -41,263 +42,265 @@ pub(super) fn diagnose(bytes: &[u8]) -> Option<Repair> {
 }
 
 struct Batch<'a> {
-    /// From its first byte on, and what follows it.
+    /// The input from the start of this batch to the end, including later batches.
     bytes: &'a [u8],
     length: i32,
     magic: u8,
     crc: u32,
 }
 
-/// A mistake: where it is, how many bytes, and what is wrong.
+/// The offset, length and description of a mistake.
 type Mistake = (usize, usize, String);
 
 impl<'a> Batch<'a> {
     fn of(bytes: &'a [u8]) -> Option<Batch<'a>> {
-        bytes.get(..RECORDS)?;
+        bytes.get(..RECORDS_AT)?;
         let four = |at: usize| Some(*bytes.get(at..)?.first_chunk()?);
         Some(Batch {
             bytes,
-            length: i32::from_be_bytes(four(LENGTH)?),
+            length: i32::from_be_bytes(four(LENGTH_AT)?),
             magic: *bytes.get(MAGIC_AT)?,
-            crc: u32::from_be_bytes(four(CRC)?),
+            crc: u32::from_be_bytes(four(CRC_AT)?),
         })
     }
 
-    /// Where it ends by its length.
+    /// The end offset according to `batch_length`, if it is in range.
     fn end(&self) -> Option<usize> {
         let end = usize::try_from(self.length)
             .ok()?
             .checked_add(LOG_OVERHEAD)?;
-        (RECORDS..=self.bytes.len()).contains(&end).then_some(end)
+        (RECORDS_AT..=self.bytes.len())
+            .contains(&end)
+            .then_some(end)
     }
 
-    /// `is_last`: it may be all that there is.
-    fn mistake(&self, is_last: bool) -> Option<Mistake> {
-        let is_checked = |end: usize| {
-            let covered = self.bytes.get(COVERED..end);
+    /// Finds this batch's mistake. With `may_be_last`, the batch may extend to the end of the
+    /// input.
+    fn mistake(&self, may_be_last: bool) -> Option<Mistake> {
+        let crc_matches = |end: usize| {
+            let covered = self.bytes.get(CRC_INPUT_AT..end);
             covered.is_some_and(|covered| Polynomial::Crc32c.of(covered) == self.crc)
         };
         let end = self.end();
         if self.magic != 2 {
-            let is_batch = end.is_some_and(is_checked) || is_last && is_checked(self.bytes.len());
+            let is_batch =
+                end.is_some_and(crc_matches) || may_be_last && crc_matches(self.bytes.len());
             return is_batch.then(|| {
                 let message = format!(
-                    "magic is {}, but layout and checksum are those of a batch of magic 2",
+                    "magic is {}, expected 2: the layout and CRC are those of a record batch",
                     self.magic
                 );
                 (MAGIC_AT, 1, message)
             });
         }
-        // Which end the checksum has, or the records have.
-        let follow = self.bytes.len() - LOG_OVERHEAD;
-        let has_records = |end: usize| self.numbers(end, PROPER).is_some();
-        let is_right = end.is_some_and(|end| is_checked(end) || has_records(end));
-        let is_all = || is_checked(self.bytes.len()) || has_records(self.bytes.len());
-        if !is_right && end != Some(self.bytes.len()) && is_last && is_all() {
-            return Some((LENGTH, 4, self.wrong_length(follow)));
+        // The CRC or the records confirm either the declared end or the end of the input.
+        let actual = self.bytes.len() - LOG_OVERHEAD;
+        let has_records = |end: usize| self.offset_deltas(end, CORRECT).is_some();
+        let is_correct = end.is_some_and(|end| crc_matches(end) || has_records(end));
+        let fills_input = || crc_matches(self.bytes.len()) || has_records(self.bytes.len());
+        if !is_correct && end != Some(self.bytes.len()) && may_be_last && fills_input() {
+            return Some((LENGTH_AT, 4, self.wrong_length(actual)));
         }
-        let end = end.filter(|&end| !self.has_numbered_records(end, PROPER))?;
-        // Who counts nothing on writes all deltas as 0.
-        let numbered = |layout| self.has_numbered_records(end, layout);
-        let any = |layout| !has_records(end) && self.numbers(end, layout).is_some();
-        let mut slips = SLIPS.iter();
-        let (_, text) = slips
+        let end = end.filter(|&end| !self.has_consecutive_offsets(end, CORRECT))?;
+        // Some encoders write every offset delta as 0, so fall back to any layout that parses.
+        let numbered = |layout| self.has_consecutive_offsets(end, layout);
+        let any = |layout| !has_records(end) && self.offset_deltas(end, layout).is_some();
+        let mut layouts = WRONG_LAYOUTS.iter();
+        let (_, text) = layouts
             .clone()
             .find(|(layout, _)| numbered(*layout))
-            .or_else(|| slips.find(|(layout, _)| any(*layout)))?;
-        Some((RECORDS, end - RECORDS, (*text).to_owned()))
+            .or_else(|| layouts.find(|(layout, _)| any(*layout)))?;
+        Some((RECORDS_AT, end - RECORDS_AT, (*text).to_owned()))
     }
 
-    fn wrong_length(&self, follow: usize) -> String {
+    fn wrong_length(&self, actual: usize) -> String {
         let length = self.length;
-        let counts = |more: usize| i64::from(length) == (follow + more) as i64;
+        let counts = |more: usize| i64::from(length) == (actual + more) as i64;
         if counts(LOG_OVERHEAD) {
             return format!(
-                "batch_length counts base_offset and itself: it is {length}, and should be {follow}, \
-                 the bytes behind it"
+                "batch_length is {length}, expected {actual}: it includes base_offset and itself"
             );
         }
         if counts(4) {
-            return format!("batch_length counts itself: it is {length}, and should be {follow}");
+            return format!("batch_length is {length}, expected {actual}: it includes itself");
         }
-        if i64::from(length.swap_bytes()) == follow as i64 {
-            return format!("batch_length is little-endian; it should be {follow}");
+        if i64::from(length.swap_bytes()) == actual as i64 {
+            return format!("batch_length is little-endian, expected {actual} in big-endian");
         }
         format!(
-            "batch_length is {length}, and should be {follow}: everything else fits the {follow} bytes \
-             behind it"
+            "batch_length is {length}, expected {actual}: the rest of the batch matches that \
+             length"
         )
     }
 
-    /// Whether there are records of this layout up to `end`, and each counts on from the one before,
+    /// Whether the records up to `end` parse in this layout with offset deltas 0, 1, 2 and so on,
     /// as producers number them.
-    fn has_numbered_records(&self, end: usize, layout: Layout) -> bool {
-        let numbers = self.numbers(end, layout);
-        numbers.is_some_and(|numbers| (0..).zip(numbers).all(|(due, number)| number == due))
+    fn has_consecutive_offsets(&self, end: usize, layout: RecordLayout) -> bool {
+        let offset_deltas = self.offset_deltas(end, layout);
+        offset_deltas.is_some_and(|offset_deltas| {
+            (0..)
+                .zip(offset_deltas)
+                .all(|(expected, number)| number == expected)
+        })
     }
 
-    /// The offset deltas of the records of this layout, if they take all bytes up to `end` and are as
-    /// many as there should be.
-    fn numbers(&self, end: usize, layout: Layout) -> Option<Vec<i64>> {
-        let attributes = self.bytes.get(COVERED..)?.first_chunk().copied()?;
-        let count = self.bytes.get(COUNT..)?.first_chunk().copied()?;
-        let is_plain = Attributes(i16::from_be_bytes(attributes)).codec_number() == 0;
+    /// The offset deltas of the records in this layout, if they end exactly at `end` and match
+    /// `records_count`.
+    fn offset_deltas(&self, end: usize, layout: RecordLayout) -> Option<Vec<i64>> {
+        let attributes = self.bytes.get(CRC_INPUT_AT..)?.first_chunk().copied()?;
+        let count = self.bytes.get(COUNT_AT..)?.first_chunk().copied()?;
+        let is_uncompressed = Attributes(i16::from_be_bytes(attributes)).codec_number() == 0;
         let count = i32::from_be_bytes(count);
-        let records = self.bytes.get(RECORDS..end)?;
-        if !is_plain || !(1..=records.len() as i64).contains(&count.into()) {
+        let records = self.bytes.get(RECORDS_AT..end)?;
+        if !is_uncompressed || !(1..=records.len() as i64).contains(&count.into()) {
             return None;
         }
         let mut cursor = Cursor::new(records, BufferId::FRAME);
-        let numbers: Option<Vec<i64>> = (0..count).map(|_| layout.record(&mut cursor)).collect();
-        numbers.filter(|_| cursor.left() == 0)
+        let offset_deltas: Option<Vec<i64>> =
+            (0..count).map(|_| layout.record(&mut cursor)).collect();
+        offset_deltas.filter(|_| cursor.left() == 0)
     }
 }
 
-/// How records are laid out.
+/// How an encoder writes the fields of a record.
 #[derive(Clone, Copy)]
-struct Layout {
-    /// The length of a record.
-    length: Number,
-    /// What it counts.
-    counted: Counted,
+struct RecordLayout {
+    /// Encoding of the record length.
+    length: IntEncoding,
+    /// Which bytes the record length covers.
+    length_covers: LengthCovers,
     attributes: bool,
-    /// Of timestamp and offset.
-    deltas: Number,
-    /// The lengths of key, value and parts of headers.
-    parts: Number,
-    /// How many headers there are; `None` where that is not said.
-    headers: Option<Number>,
+    /// Encoding of the timestamp and offset deltas.
+    deltas: IntEncoding,
+    /// Encoding of the key, value and header lengths.
+    parts: IntEncoding,
+    /// Encoding of the header count; `None` if the count is omitted.
+    headers: Option<IntEncoding>,
 }
 
-/// How a number is written.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Number {
+enum IntEncoding {
     ZigZag,
-    /// A varint that is not zig-zag.
+    /// A varint without zig-zag encoding.
     Plain,
     Int32,
 }
 
-/// What the length of a record counts.
+/// The bytes that a record length covers.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Counted {
+enum LengthCovers {
     Content,
-    /// Its own bytes too.
+    /// The content and the length field itself.
     Itself,
 }
 
-const PROPER: Layout = Layout {
-    length: Number::ZigZag,
-    counted: Counted::Content,
+const CORRECT: RecordLayout = RecordLayout {
+    length: IntEncoding::ZigZag,
+    length_covers: LengthCovers::Content,
     attributes: true,
-    deltas: Number::ZigZag,
-    parts: Number::ZigZag,
-    headers: Some(Number::ZigZag),
+    deltas: IntEncoding::ZigZag,
+    parts: IntEncoding::ZigZag,
+    headers: Some(IntEncoding::ZigZag),
 };
 
-/// Layouts of those who have missed something.
-const SLIPS: [(Layout, &str); 11] = [
+/// Incorrect layouts that encoders are known to produce, with their descriptions.
+const WRONG_LAYOUTS: [(RecordLayout, &str); 11] = [
     (
-        Layout {
-            length: Number::Plain,
-            deltas: Number::Plain,
-            parts: Number::Plain,
-            headers: Some(Number::Plain),
-            ..PROPER
+        RecordLayout {
+            length: IntEncoding::Plain,
+            deltas: IntEncoding::Plain,
+            parts: IntEncoding::Plain,
+            headers: Some(IntEncoding::Plain),
+            ..CORRECT
         },
-        "the varints of the records are plain, and should be zig-zag (n is written as 2n): so all \
-         records fit",
+        "the records use plain varints, expected zig-zag (n is written as 2n)",
     ),
     (
-        Layout {
-            length: Number::Plain,
-            ..PROPER
+        RecordLayout {
+            length: IntEncoding::Plain,
+            ..CORRECT
         },
-        "the lengths of the records are plain varints, and should be zig-zag (n is written as 2n): \
-         so all records fit",
+        "the record lengths are plain varints, expected zig-zag (n is written as 2n)",
     ),
     (
-        Layout {
-            length: Number::Plain,
-            parts: Number::Plain,
-            headers: Some(Number::Plain),
-            ..PROPER
+        RecordLayout {
+            length: IntEncoding::Plain,
+            parts: IntEncoding::Plain,
+            headers: Some(IntEncoding::Plain),
+            ..CORRECT
         },
-        "the lengths of the records and in them are plain varints, and should be zig-zag (n is \
-         written as 2n): so all records fit",
+        "the record lengths and the lengths inside the records are plain varints, expected \
+         zig-zag (n is written as 2n)",
     ),
     (
-        Layout {
-            parts: Number::Plain,
-            ..PROPER
+        RecordLayout {
+            parts: IntEncoding::Plain,
+            ..CORRECT
         },
-        "the lengths of keys and values are plain varints, and should be zig-zag (n is written as \
-         2n): so all records fit",
+        "the key and value lengths are plain varints, expected zig-zag (n is written as 2n)",
     ),
     (
-        Layout {
-            deltas: Number::Plain,
-            ..PROPER
+        RecordLayout {
+            deltas: IntEncoding::Plain,
+            ..CORRECT
         },
-        "the deltas of timestamp and offset are plain varints, and should be zig-zag (n is written \
-         as 2n): so the records count on by one",
+        "the timestamp and offset deltas are plain varints, expected zig-zag (n is written as \
+         2n); read as plain varints, the offsets are consecutive",
     ),
     (
-        Layout {
-            length: Number::Int32,
-            ..PROPER
+        RecordLayout {
+            length: IntEncoding::Int32,
+            ..CORRECT
         },
-        "the lengths of the records are int32, and should be zig-zag varints: so all records fit",
+        "the record lengths are int32, expected zig-zag varints",
     ),
     (
-        Layout {
-            length: Number::Int32,
-            parts: Number::Int32,
-            ..PROPER
+        RecordLayout {
+            length: IntEncoding::Int32,
+            parts: IntEncoding::Int32,
+            ..CORRECT
         },
-        "the lengths of the records and in them are int32, and should be zig-zag varints: so all \
-         records fit",
+        "the record lengths and the lengths inside the records are int32, expected zig-zag varints",
     ),
     (
-        Layout {
-            counted: Counted::Itself,
-            ..PROPER
+        RecordLayout {
+            length_covers: LengthCovers::Itself,
+            ..CORRECT
         },
-        "the lengths of the records count themselves, and should count what follows them: so all \
-         records fit",
+        "the record lengths include the length field itself, but should count only the bytes \
+         after it",
     ),
     (
-        Layout {
+        RecordLayout {
             headers: None,
-            ..PROPER
+            ..CORRECT
         },
-        "the records end without their number of headers (00 where there are none)",
+        "the records are missing their header count (00 for no headers)",
     ),
     (
-        Layout {
-            headers: Some(Number::Int32),
-            ..PROPER
+        RecordLayout {
+            headers: Some(IntEncoding::Int32),
+            ..CORRECT
         },
-        "the numbers of headers are int32, and should be zig-zag varints (00 where there are none): \
-         so all records fit",
+        "the header counts are int32, expected zig-zag varints (00 for no headers)",
     ),
     (
-        Layout {
+        RecordLayout {
             attributes: false,
-            ..PROPER
+            ..CORRECT
         },
-        "the records lack the attributes byte (00) behind their length",
+        "the records are missing the attributes byte (00) after their length",
     ),
 ];
 
-impl Layout {
-    /// Reads a record; the answer is its offset delta.
+impl RecordLayout {
+    /// Reads one record and returns its offset delta.
     fn record(self, cursor: &mut Cursor<'_>) -> Option<i64> {
         let from = cursor.at();
         let length = usize::try_from(self.length.read(cursor)?).ok()?;
-        let length = match self.counted {
-            Counted::Content => length,
-            Counted::Itself => length.checked_sub(cursor.at() - from)?,
+        let length = match self.length_covers {
+            LengthCovers::Content => length,
+            LengthCovers::Itself => length.checked_sub(cursor.at() - from)?,
         };
         let mut record = cursor.window(length).ok()?;
         if self.attributes {
@@ -305,33 +308,33 @@ impl Layout {
         }
         self.deltas.read(&mut record)?;
         let offset_delta = self.deltas.read(&mut record)?;
-        self.parts.blob(&mut record)?;
-        self.parts.blob(&mut record)?;
+        self.parts.skip_bytes(&mut record)?;
+        self.parts.skip_bytes(&mut record)?;
         if let Some(headers) = self.headers {
             for _ in 0..headers.read(&mut record)? {
-                self.parts.blob(&mut record)?;
-                self.parts.blob(&mut record)?;
+                self.parts.skip_bytes(&mut record)?;
+                self.parts.skip_bytes(&mut record)?;
             }
         }
         (record.left() == 0).then_some(offset_delta)
     }
 }
 
-impl Number {
+impl IntEncoding {
     fn read(self, cursor: &mut Cursor<'_>) -> Option<i64> {
         match self {
-            Number::ZigZag => cursor.varlong().ok(),
-            Number::Int32 => cursor.i32().ok().map(i64::from),
-            // -1 is all bits then, in 32 or in 64 of them.
-            Number::Plain => cursor.uvarlong().ok().map(|number| match number {
+            IntEncoding::ZigZag => cursor.varlong().ok(),
+            IntEncoding::Int32 => cursor.i32().ok().map(i64::from),
+            // Without zig-zag encoding, -1 has all 32 or all 64 bits set.
+            IntEncoding::Plain => cursor.uvarlong().ok().map(|number| match number {
                 0xffff_ffff => -1,
                 number => number.cast_signed(),
             }),
         }
     }
 
-    /// A key, a value, or a part of a header; null is -1.
-    fn blob(self, cursor: &mut Cursor<'_>) -> Option<()> {
+    /// Skips a length-prefixed key, value or header part. A length of -1 means null.
+    fn skip_bytes(self, cursor: &mut Cursor<'_>) -> Option<()> {
         match self.read(cursor)? {
             -1 => Some(()),
             length => {

@@ -1,69 +1,61 @@
-//! Why a message does not parse: the known mistakes, each tried until one explains every byte.
+//! Explains why a message does not parse, by trying known encoder mistakes until one accounts for
+//! every byte.
 //!
-//! What comes in is a message that its decode found errors in; what goes out are the repairs that
-//! make the whole message consume exactly its size, most likely first. A repair is a sentence with
-//! the bytes it is about. Nothing is changed and nothing guessed silently: where no few mistakes
-//! explain the bytes, the nearest is told as such, or nothing.
+//! The result is a list of repairs, most likely first. The input is never modified. If no small set
+//! of mistakes explains it, the closest match is reported as such, or nothing is.
 
+mod alternatives;
 mod batch;
-mod confused;
-mod inside;
-mod mistake;
-mod moved;
-mod nearest;
-mod odd;
-mod other;
-mod reading;
+mod closest;
+mod embedded;
+mod field_order;
+mod misidentified;
 mod search;
-mod trace;
-mod transfer;
-mod walk;
-mod wording;
+mod text_mode;
 
-pub(super) use odd::STRANGE;
-pub(super) use other::version_list;
-pub(super) use reading::{Fitness, Reading};
-use search::{Attempt, Budget, Found, search};
-use walk::{Ending, Outcome};
+use search::{Attempt, Budget, SearchResult, search};
 
-use super::{Claim, Framing, limits};
+use super::{
+    DecodeAs, Framing, limits,
+    trial::{Ending, Interpretation, Outcome},
+};
 use crate::{
-    event::{Code, Place, Problem, Severity},
+    event::{Code, FieldRef, Problem, Severity},
     schema::{ApiKey, Catalogue, Direction, Plan},
     wire::{BufferId, Span},
 };
 
-/// One way to make sense of all bytes of a message.
+/// A mistake that would explain a malformed message, and its location.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Repair {
-    /// The bytes that are wrong; empty where bytes are missing.
+    /// The incorrect bytes; empty if bytes are missing.
     pub span: Span,
-    /// What is wrong and what would be right, in one sentence without a full stop.
+    /// What was found and what was expected, in one sentence without a full stop.
     pub message: String,
-    /// How far-fetched it is; smaller is likelier.
+    /// A lower cost means a more likely explanation.
     cost: u32,
 }
 
 impl Repair {
-    /// Whether the repair explains all bytes, and needs no luck to do so.
-    pub fn is_sure(&self) -> bool {
-        self.cost <= limits::SURE
+    /// Whether the repair explains every byte and is unlikely to do so by chance.
+    pub fn is_confident(&self) -> bool {
+        self.cost <= limits::MAX_CONFIDENT_COST
     }
 
-    /// The repair as what outputs know how to show.
+    /// The repair as a note that outputs can display.
     pub fn problem(&self) -> Problem {
         Problem {
             severity: Severity::Note,
             code: Code::Diagnosis,
             span: self.span,
-            place: Place::Here,
+            place: FieldRef::Here,
             message: self.message.clone(),
         }
     }
 }
 
-/// What outputs say of repairs: the likeliest, and the others in a line behind it.
-pub fn verdict(repairs: &[Repair]) -> Vec<Problem> {
+/// Converts repairs to at most two notes: the most likely repair, then a list of the others.
+pub fn repair_notes(repairs: &[Repair]) -> Vec<Problem> {
     let Some((best, others)) = repairs.split_first() else {
         return Vec::new();
     };
@@ -71,10 +63,10 @@ pub fn verdict(repairs: &[Repair]) -> Vec<Problem> {
     if let Some(next) = others.first() {
         let texts: Vec<String> = others
             .iter()
-            .take(limits::OTHERS)
+            .take(limits::MAX_ALTERNATIVES)
             .map(|other| format!("{} (at 0x{:04x})", other.message, other.span.at))
             .collect();
-        let more = match others.len().saturating_sub(limits::OTHERS) {
+        let more = match others.len().saturating_sub(limits::MAX_ALTERNATIVES) {
             0 => String::new(),
             more => format!("; and {more} more"),
         };
@@ -86,23 +78,23 @@ pub fn verdict(repairs: &[Repair]) -> Vec<Problem> {
     problems
 }
 
-/// What is looked into.
+/// What the bytes to be diagnosed are supposed to be.
 #[derive(Clone, Copy, Debug)]
 pub enum Subject {
     /// A message with its header.
-    Message(Claim, Framing<'static>),
-    /// A body or data structure by itself.
+    Message(DecodeAs, Framing<'static>),
+    /// A body or data structure without a header.
     Structure(&'static Plan),
 }
 
-/// The repairs of `bytes`, likeliest first; empty when nothing is wrong with them, or nothing that
-/// is known.
+/// Returns the repairs for `bytes`, most likely first. The result is empty if the bytes are valid
+/// or no known mistake explains them.
 pub fn diagnose(catalogue: &'static Catalogue, subject: Subject, bytes: &[u8]) -> Vec<Repair> {
-    let mut budget = Budget::of(limits::TRIAL_BYTES);
+    let mut budget = Budget::of(limits::MAX_TRIAL_BYTES);
     diagnose_within(catalogue, subject, bytes, &mut budget)
 }
 
-/// The same, as far as `budget` goes: what a message holds is part of it.
+/// Like [`diagnose`], with a budget that embedded messages share with the enclosing one.
 fn diagnose_within(
     catalogue: &'static Catalogue,
     subject: Subject,
@@ -113,65 +105,71 @@ fn diagnose_within(
     if case.fits() {
         let mut repairs: Vec<Repair> = case.wrong_size().into_iter().collect();
         if !repairs.is_empty()
-            && let Some(transfer) = case.transfer()
+            && let Some(text_mode_damage) = case.text_mode_damage()
         {
-            return vec![transfer];
+            return vec![text_mode_damage];
         }
-        repairs.extend(case.inside(budget));
+        repairs.extend(case.embedded_repairs(budget));
         return repairs;
     }
     let mut repairs = case.other_starts();
     repairs.extend(case.framed_twice());
-    repairs.extend(case.transfer());
-    if repairs.is_empty() && case.is_cut() {
+    repairs.extend(case.text_mode_damage());
+    if repairs.is_empty() && case.is_truncated() {
         return repairs;
     }
-    repairs.extend(case.confused());
-    repairs.extend(case.glued());
-    let mut found = match case.proper.zip(case.plain.as_ref()) {
-        Some((reading, plain)) => search(reading, bytes, plain, budget),
-        None => Found::default(),
+    repairs.extend(case.misidentifications());
+    repairs.extend(case.trailing_data());
+    let mut found = match case.expected.zip(case.baseline.as_ref()) {
+        Some((interpretation, baseline)) => search(interpretation, bytes, baseline, budget),
+        None => SearchResult::default(),
     };
-    let moved = case.moved();
-    if moved.is_some() {
-        // Of two fields the first stands behind the other as well.
+    let moved_field = case.moved_field();
+    if moved_field.is_some() {
+        // In a two-field struct, the moved field and a swap are the same mistake.
         found.exact.retain(|attempt| !attempt.is_swap());
     }
     repairs.extend(explanations(&found.exact));
-    repairs.extend(moved);
+    repairs.extend(moved_field);
     repairs.extend(case.other_versions());
-    if repairs.iter().all(|repair| repair.cost > limits::SURE) {
+    if repairs
+        .iter()
+        .all(|repair| repair.cost > limits::MAX_CONFIDENT_COST)
+    {
         repairs.extend(case.other_apis());
         repairs.extend(case.is_response());
     }
     if repairs.is_empty() {
-        repairs.extend(case.nearest(&found.partial).map(|nearest| Repair {
-            cost: nearest.cost + limits::NEAREST,
-            ..nearest
+        repairs.extend(case.closest(&found.partial).map(|closest| Repair {
+            cost: closest.cost + limits::PARTIAL_MATCH_COST,
+            ..closest
         }));
     }
     repairs.sort_by_key(|repair| repair.cost);
     repairs.dedup_by(|a, b| a.message == b.message);
-    // Past the likeliest few, being exact is chance; and so is what is far less likely.
+    // Repairs that are much more expensive than the best one probably fit by chance.
     let likeliest = repairs.first().map_or(0, |repair| repair.cost);
-    repairs.retain(|repair| repair.cost <= likeliest + limits::COST_SPREAD);
-    repairs.truncate(limits::REPAIRS);
+    repairs.retain(|repair| repair.cost <= likeliest + limits::MAX_COST_SPREAD);
+    repairs.truncate(limits::MAX_REPAIRS);
     repairs
 }
 
-/// What attempts say, those that differ in the place alone as one.
+/// Converts attempts to repairs, merging those that differ only in position.
 fn explanations(exact: &[Attempt]) -> Vec<Repair> {
     let mut sorted: Vec<&Attempt> = exact.iter().collect();
-    let doubt = |attempt: &Attempt| usize::MAX - attempt.outcome.text;
-    sorted.sort_by_key(|attempt| (attempt.cost(), doubt(attempt), attempt.span().at));
+    let text_rank = |attempt: &Attempt| usize::MAX - attempt.outcome.text;
+    sorted.sort_by_key(|attempt| (attempt.cost(), text_rank(attempt), attempt.span().at));
     let mut kinds: Vec<Vec<_>> = Vec::new();
     let mut repairs = Vec::new();
     for attempt in sorted {
         let kind = attempt.kind();
-        // Another length there would do as well, which is what a likelier mistake there says.
+        // Skip an arbitrary adjustment where a more likely mistake is already reported.
         let at = attempt.span().at;
-        let is_said = attempt.is_chosen() && repairs.iter().any(|said: &Repair| said.span.at == at);
-        if is_said || kinds.contains(&kind) {
+        let is_reported = attempt.is_forced_fit()
+            && repairs
+                .iter()
+                .any(|reported: &Repair| reported.span.at == at);
+        if is_reported || kinds.contains(&kind) {
             continue;
         }
         kinds.push(kind);
@@ -184,20 +182,20 @@ fn explanations(exact: &[Attempt]) -> Vec<Repair> {
     repairs
 }
 
-/// The bytes that are looked into, with what their header says.
+/// The bytes under diagnosis, with the API and version that they are supposed to have.
 struct Case<'a> {
     catalogue: &'static Catalogue,
     subject: Subject,
     bytes: &'a [u8],
-    /// Where the header starts.
+    /// Offset of the header.
     start: usize,
     direction: Direction,
     api: ApiKey,
     version: i16,
-    /// As the bytes should be read; `None` for an API or version that is unknown.
-    proper: Option<Reading>,
-    /// How that goes.
-    plain: Option<Outcome>,
+    /// The expected interpretation; `None` if the API or version is unknown.
+    expected: Option<Interpretation>,
+    /// The result of decoding it without tolerating any mistake.
+    baseline: Option<Outcome>,
 }
 
 impl<'a> Case<'a> {
@@ -214,31 +212,33 @@ impl<'a> Case<'a> {
             direction: Direction::Request,
             api: ApiKey::UNKNOWN,
             version: -1,
-            proper: None,
-            plain: None,
+            expected: None,
+            baseline: None,
         };
         match subject {
-            Subject::Message(Claim::Requests, _) => {
+            Subject::Message(DecodeAs::Requests, _) => {
                 case.api = ApiKey(case.int16(start).unwrap_or(-1));
                 case.version = case.int16(start + 2).unwrap_or(-1);
-                case.proper = case.reading(case.api, case.version, start);
+                case.expected = case.interpretation(case.api, case.version, start);
             }
-            Subject::Message(Claim::Responses { api, version }, _) => {
+            Subject::Message(DecodeAs::Responses { api, version }, _) => {
                 case.direction = Direction::Response;
                 case.api = api;
                 case.version = version;
-                case.proper = case.reading(api, version, start);
+                case.expected = case.interpretation(api, version, start);
             }
             Subject::Structure(plan) => {
                 case.version = plan.version;
-                case.proper = Some(Reading {
+                case.expected = Some(Interpretation {
                     start: 0,
                     header: None,
                     body: plan,
                 });
             }
         }
-        case.plain = case.proper.map(|reading| reading.trace(bytes, &[]));
+        case.baseline = case
+            .expected
+            .map(|interpretation| interpretation.trace(bytes, &[]));
         case
     }
 
@@ -252,32 +252,36 @@ impl<'a> Case<'a> {
         Some(i64::from(i32::from_be_bytes(*bytes)))
     }
 
-    /// Header and body of an API and version, from `start` on.
-    fn reading(&self, api: ApiKey, version: i16, start: usize) -> Option<Reading> {
-        Reading::of_api(self.catalogue, self.direction, api, version, start)
+    /// The interpretation as the header and body of `api` and `version`, starting at `start`.
+    fn interpretation(&self, api: ApiKey, version: i16, start: usize) -> Option<Interpretation> {
+        Interpretation::for_api(self.catalogue, self.direction, api, version, start)
     }
 
     fn fits(&self) -> bool {
-        let plain = self.plain.as_ref();
-        plain.is_some_and(|plain| plain.ending == Ending::Exact)
+        let baseline = self.baseline.as_ref();
+        baseline.is_some_and(|baseline| baseline.ending == Ending::Exact)
     }
 
-    /// The size prefix is wrong, and what follows it is whole.
+    /// Diagnoses a wrong size prefix on an otherwise valid message.
     fn wrong_size(&self) -> Option<Repair> {
         let size = self.size().filter(|_| self.start == 4)?;
-        let follow = self.bytes.len() as i64 - 4;
-        if size == follow {
+        let actual = self.bytes.len() as i64 - 4;
+        if size == actual {
             return None;
         }
-        let message = if size == follow + 4 {
-            format!("the size counts itself: it is {size}, and should be {follow} (0x{follow:x})")
-        } else if i64::from((size as i32).swap_bytes()) == follow {
+        let message = if size == actual + 4 {
             format!(
-                "the size has its bytes the wrong way round: it should be {follow} (0x{follow:x})"
+                "the size prefix is {size}, expected {actual} (0x{actual:x}): it includes its \
+                 own 4 bytes"
+            )
+        } else if i64::from((size as i32).swap_bytes()) == actual {
+            format!(
+                "the size prefix is little-endian, expected {actual} (0x{actual:x}) in big-endian"
             )
         } else {
             format!(
-                "everything but the size fits: it is {size}, and should be {follow} (0x{follow:x})"
+                "the size prefix is {size}, expected {actual} (0x{actual:x}); the rest of the \
+                 message is valid"
             )
         };
         Some(Repair {

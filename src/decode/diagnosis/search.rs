@@ -1,91 +1,101 @@
-//! The search for the fewest mistakes that explain all bytes of a message.
+//! Searches for the smallest set of mistakes that explains every byte of a message.
 //!
-//! First each mistake alone, wherever it can be made, and each habit; only when none of them
-//! explains the bytes, several together, going on from those that let the reading come furthest.
+//! Single mistakes and systematic patterns are tried first. If none fits, a beam search combines
+//! mistakes, extending the attempts that decoded furthest.
 
 use std::cmp::Reverse;
 
-use super::{
-    mistake::{Grant, HABITS, Habit, Mistake, Reach, Site},
-    reading::Reading,
-    trace::{Doubt, Met},
-    walk::{Ending, Granted, Outcome},
-};
 use crate::{
-    decode::limits,
+    decode::{
+        limits,
+        trial::{
+            Ending, Interpretation, Outcome,
+            mistake::{Mistake, PATTERNS, Pattern, Scope, Site, Tolerance},
+            trace::{Decision, SuspectLength},
+            walk::AppliedMistake,
+        },
+    },
     event::Section,
     schema::TypePlan,
     wire::{BufferId, Span},
 };
 
-/// Mistakes that are tried together, and what comes of it.
+/// A trial decode with a set of tolerated mistakes, and its outcome.
 #[derive(Clone, Debug)]
 pub(super) struct Attempt {
-    grants: Vec<Grant>,
-    habit: Option<&'static Habit>,
-    /// Of the mistakes, without what strange values add.
+    tolerances: Vec<Tolerance>,
+    pattern: Option<&'static Pattern>,
+    /// The cost of the mistakes alone, without the penalty for implausible values.
     cost: u32,
     pub outcome: Outcome,
 }
 
-/// Bytes that may still be read in trials.
+/// The number of bytes that trial decodes may still read.
 #[derive(Debug)]
 pub(super) struct Budget(usize);
 
-/// What a search found.
 #[derive(Debug, Default)]
-pub(super) struct Found {
-    /// Attempts that explain all bytes.
+pub(super) struct SearchResult {
+    /// Attempts that explain every byte.
     pub exact: Vec<Attempt>,
-    /// Single mistakes and habits that do not.
+    /// Single mistakes and patterns that explain only part of the message.
     pub partial: Vec<Attempt>,
 }
 
-/// Looks for mistakes that make `reading` take exactly all of `bytes`; `plain` is how it goes
-/// without any.
+/// Searches for mistakes with which `interpretation` consumes `bytes` exactly. `baseline` is the
+/// outcome without any.
 pub(super) fn search(
-    reading: Reading,
+    interpretation: Interpretation,
     bytes: &[u8],
-    plain: &Outcome,
+    baseline: &Outcome,
     budget: &mut Budget,
-) -> Found {
+) -> SearchResult {
     let trials = Trials {
-        reading,
+        interpretation,
         bytes,
-        plain,
+        baseline,
     };
-    let mut mistakes = single_mistakes(plain, bytes.len());
-    // A mistake shows soon after it was made: should the budget not last for all, let it last for
-    // those.
-    mistakes.sort_by_key(|grant| match grant.reach {
-        Reach::Step(step) => Reverse(Some(step)),
-        Reach::Site(_) | Reach::All(_) | Reach::Everywhere => Reverse(None),
+    let mut mistakes = single_mistakes(baseline, bytes.len());
+    // Decoding usually fails soon after the mistake, so try the latest decisions first in case the
+    // budget runs out.
+    mistakes.sort_by_key(|tolerance| match tolerance.scope {
+        Scope::Step(step) => Reverse(Some(step)),
+        Scope::Site(_) | Scope::All(_) | Scope::Everywhere => Reverse(None),
     });
     let mut singles: Vec<Attempt> = mistakes
         .into_iter()
-        .map_while(|grant| trials.attempt(vec![grant], None, grant.cost(), budget))
-        .filter(|single| single.outcome.used())
+        .map_while(|tolerance| trials.attempt(vec![tolerance], None, tolerance.cost(), budget))
+        .filter(|single| single.outcome.all_applied())
         .collect();
-    let headers: Vec<(Grant, u32)> = singles
+    let headers: Vec<(Tolerance, u32)> = singles
         .iter()
-        .flat_map(|single| single.grants.first().map(|&grant| (grant, single.cost)))
-        .filter(|(grant, _)| grant.is_of_header())
+        .flat_map(|single| {
+            single
+                .tolerances
+                .first()
+                .map(|&tolerance| (tolerance, single.cost))
+        })
+        .filter(|(tolerance, _)| tolerance.is_in_header())
         .collect();
-    for habit in &HABITS {
-        let of_headers = headers
+    for pattern in &PATTERNS {
+        let with_header_mistakes = headers
             .iter()
-            .map(|&(grant, cost)| (vec![grant], cost + habit.cost));
-        for (mut grants, cost) in std::iter::once((Vec::new(), habit.cost)).chain(of_headers) {
-            grants.extend_from_slice(habit.grants);
-            let attempt = trials.attempt(grants, Some(habit), cost, budget);
-            // What is made in one place is no habit.
-            singles.extend(attempt.filter(|habit| habit.outcome.used() && habit.is_habit()));
+            .map(|&(tolerance, cost)| (vec![tolerance], cost + pattern.cost));
+        for (mut tolerances, cost) in
+            std::iter::once((Vec::new(), pattern.cost)).chain(with_header_mistakes)
+        {
+            tolerances.extend_from_slice(pattern.tolerances);
+            let attempt = trials.attempt(tolerances, Some(pattern), cost, budget);
+            // A pattern must apply more than once.
+            singles.extend(
+                attempt.filter(|pattern| pattern.outcome.all_applied() && pattern.is_systematic()),
+            );
         }
     }
     let (exact, partial) = split(singles);
-    let mut found = Found { exact, partial };
+    let mut found = SearchResult { exact, partial };
     let mut kept = furthest(found.partial.iter().cloned());
-    for _ in 1..limits::MISTAKES {
+    for _ in 1..limits::MAX_MISTAKES {
         if !found.exact.is_empty() {
             break;
         }
@@ -100,166 +110,195 @@ pub(super) fn search(
     found
 }
 
-/// Attempts that explain everything, and the others.
+/// Separates the attempts that explain every byte from the rest.
 fn split(attempts: Vec<Attempt>) -> (Vec<Attempt>, Vec<Attempt>) {
     attempts
         .into_iter()
         .partition(|attempt| attempt.outcome.explains())
 }
 
-/// The attempts that are worth to be gone on from.
+/// Selects the most promising attempts to extend with another mistake.
 fn furthest(attempts: impl Iterator<Item = Attempt>) -> Vec<Attempt> {
     let mut kept: Vec<Attempt> = attempts
-        .filter(|attempt| attempt.grants.iter().all(|grant| grant.combines()))
+        .filter(|attempt| {
+            attempt
+                .tolerances
+                .iter()
+                .all(|tolerance| tolerance.combines())
+        })
         .collect();
     kept.sort_by_key(|attempt| {
         let outcome = &attempt.outcome;
         (
-            Reverse(outcome.sound()),
-            outcome.strangeness(),
+            Reverse(outcome.valid_end()),
+            outcome.penalty(),
             attempt.cost,
         )
     });
-    kept.truncate(limits::TRIALS_KEPT);
+    kept.truncate(limits::BEAM_WIDTH);
     kept
 }
 
-/// Every mistake that can be made at a place that the reading came to, each time there or once.
-fn single_mistakes(plain: &Outcome, len: usize) -> Vec<Grant> {
-    let mut grants = Vec::new();
-    let last_step = plain.met.iter().map(|met| met.step).max().unwrap_or(0);
-    for (idx, met) in plain.met.iter().enumerate() {
-        let is_late = met.step + limits::FEW_STEPS > last_step;
-        let is_first = !plain
-            .met
+/// Lists every mistake possible at the decisions reached, both once and at every occurrence of the
+/// site.
+fn single_mistakes(baseline: &Outcome, len: usize) -> Vec<Tolerance> {
+    let mut tolerances = Vec::new();
+    let last_step = baseline
+        .decisions
+        .iter()
+        .map(|decision| decision.step)
+        .max()
+        .unwrap_or(0);
+    for (idx, decision) in baseline.decisions.iter().enumerate() {
+        let is_late = decision.step + limits::MAX_UNSPECIFIC_STEPS > last_step;
+        let is_first = !baseline
+            .decisions
             .iter()
             .take(idx)
-            .any(|other| other.site == met.site);
-        for mistake in Mistake::at(met.site) {
+            .any(|other| other.site == decision.site);
+        for mistake in Mistake::at(decision.site) {
             if is_first && !matches!(mistake, Mistake::Off(_)) {
-                grants.push(Grant {
+                tolerances.push(Tolerance {
                     mistake,
-                    reach: Reach::Site(met.site),
+                    scope: Scope::Site(decision.site),
                 });
             }
             if is_late || mistake.combines() {
-                grants.push(Grant {
+                tolerances.push(Tolerance {
                     mistake,
-                    reach: Reach::Step(met.step),
+                    scope: Scope::Step(decision.step),
                 });
             }
         }
-        // All that is left over may belong to one text or blob.
-        let surplus = len - plain.at;
-        if plain.ending == Ending::Over && surplus > 4 && met.site.is_text_or_blob() {
-            grants.push(Grant {
+        // All trailing bytes may belong to a single string or bytes field.
+        let surplus = len - baseline.at;
+        if baseline.ending == Ending::Trailing && surplus > 4 && decision.site.is_string_or_bytes()
+        {
+            tolerances.push(Tolerance {
                 mistake: Mistake::Off(surplus as i64),
-                reach: Reach::Step(met.step),
+                scope: Scope::Step(decision.step),
             });
         }
     }
-    grants.extend(plain.doubts.iter().flat_map(|doubt| doubt.mistakes(len)));
-    grants
+    tolerances.extend(
+        baseline
+            .suspect_lengths
+            .iter()
+            .flat_map(|length| length.mistakes(len)),
+    );
+    tolerances
 }
 
-impl Doubt {
-    /// A length that cannot be kept may be any other, and one that takes more bytes than it needs may
-    /// be all in its first one.
-    fn mistakes(&self, len: usize) -> impl Iterator<Item = Grant> + use<> {
-        let Doubt {
+impl SuspectLength {
+    /// Lists corrections of the length: other values if it is out of range, and single-byte
+    /// encodings if it is overlong.
+    fn mistakes(&self, len: usize) -> impl Iterator<Item = Tolerance> + use<> {
+        let SuspectLength {
             step,
-            claimed,
-            is_long,
-            is_short,
+            declared,
+            is_overlong,
+            is_out_of_range,
             ..
         } = *self;
-        let left = (len - self.at).min(limits::LENGTHS_TRIED);
+        let left = (len - self.at).min(limits::MAX_LENGTHS_TRIED);
         let others = (0..=left as i64)
-            .map(move |right| right - claimed)
-            .filter(move |by| is_short && by.abs() > 4)
+            .map(move |correct| correct - declared)
+            .filter(move |by| is_out_of_range && by.abs() > 4)
             .map(Mistake::Off);
-        let bytes = (0..0x80).filter(move |_| is_long).map(Mistake::Byte);
-        others.chain(bytes).map(move |mistake| Grant {
+        let bytes = (0..0x80).filter(move |_| is_overlong).map(Mistake::Byte);
+        others.chain(bytes).map(move |mistake| Tolerance {
             mistake,
-            reach: Reach::Step(step),
+            scope: Scope::Step(step),
         })
     }
 }
 
 struct Trials<'a> {
-    reading: Reading,
+    interpretation: Interpretation,
     bytes: &'a [u8],
-    plain: &'a Outcome,
+    baseline: &'a Outcome,
 }
 
 impl Trials<'_> {
-    /// Tries `grants` together; `None` when the budget is spent.
+    /// Decodes with all of `tolerances`; returns `None` if the budget is exhausted.
     fn attempt(
         &self,
-        grants: Vec<Grant>,
-        habit: Option<&'static Habit>,
+        tolerances: Vec<Tolerance>,
+        pattern: Option<&'static Pattern>,
         cost: u32,
         budget: &mut Budget,
     ) -> Option<Attempt> {
-        if !budget.is_left() {
+        if !budget.has_remaining() {
             return None;
         }
-        let checkpoints = &self.plain.checkpoints;
-        let outcome = self.reading.run(self.bytes, &grants, checkpoints, None);
+        let checkpoints = &self.baseline.checkpoints;
+        let outcome = self
+            .interpretation
+            .run(self.bytes, &tolerances, checkpoints, None);
         budget.spend(outcome.n_read);
         Some(Attempt {
-            grants,
-            habit,
+            tolerances,
+            pattern,
             cost,
             outcome,
         })
     }
 
-    /// `parent` with one more mistake.
+    /// Extends `parent` with each possible further mistake.
     fn children(&self, parent: &Attempt, budget: &mut Budget) -> Vec<Attempt> {
-        let mut traced = self.reading.trace(self.bytes, &parent.grants);
-        let last = traced.met.iter().map(|met| met.step).max().unwrap_or(0);
-        let first = |met: &Met| {
+        let mut traced = self.interpretation.trace(self.bytes, &parent.tolerances);
+        let last = traced
+            .decisions
+            .iter()
+            .map(|decision| decision.step)
+            .max()
+            .unwrap_or(0);
+        let first = |decision: &Decision| {
             !parent
                 .outcome
-                .granted
+                .applied
                 .iter()
                 .flatten()
-                .any(|granted| granted.site == met.site)
+                .any(|applied| applied.site == decision.site)
         };
-        traced
-            .met
-            .retain(|met| first(met) && met.step + limits::NEXT_STEPS > last);
+        traced.decisions.retain(|decision| {
+            first(decision) && decision.step + limits::MAX_FOLLOW_UP_STEPS > last
+        });
         single_mistakes(&traced, self.bytes.len())
             .into_iter()
-            .filter(|grant| grant.combines() && !parent.grants.contains(grant))
-            .map_while(|grant| {
-                let mut grants = parent.grants.clone();
-                grants.push(grant);
-                self.attempt(grants, parent.habit, parent.cost + grant.cost(), budget)
+            .filter(|tolerance| tolerance.combines() && !parent.tolerances.contains(tolerance))
+            .map_while(|tolerance| {
+                let mut tolerances = parent.tolerances.clone();
+                tolerances.push(tolerance);
+                self.attempt(
+                    tolerances,
+                    parent.pattern,
+                    parent.cost + tolerance.cost(),
+                    budget,
+                )
             })
-            .filter(|attempt| attempt.outcome.used())
+            .filter(|attempt| attempt.outcome.all_applied())
             .collect()
     }
 }
 
 impl Attempt {
-    /// Whether the mistakes are made in more than one place.
-    fn is_habit(&self) -> bool {
-        let granted = self.outcome.granted.iter().flatten();
-        let habit = self.habit.map_or(0, |habit| habit.grants.len());
-        let n_before = self.grants.len() - habit;
-        granted
+    /// Whether the pattern applied more than once.
+    fn is_systematic(&self) -> bool {
+        let applied = self.outcome.applied.iter().flatten();
+        let pattern = self.pattern.map_or(0, |pattern| pattern.tolerances.len());
+        let n_before = self.tolerances.len() - pattern;
+        applied
             .skip(n_before)
-            .map(|granted| granted.n_places)
+            .map(|applied| applied.n_occurrences)
             .sum::<usize>()
             > 1
     }
 
-    /// Whether a length or an order was chosen, or bytes left out, to make everything fit, which says
-    /// nothing where it does not.
-    pub(super) fn is_chosen(&self) -> bool {
-        let mut mistakes = self.grants.iter().map(|grant| grant.mistake);
+    /// Whether the attempt adjusts a length or an order, or skips bytes, just to make the message
+    /// fit. Such an attempt is meaningless as a partial explanation.
+    pub(super) fn is_forced_fit(&self) -> bool {
+        let mut mistakes = self.tolerances.iter().map(|tolerance| tolerance.mistake);
         mistakes.any(|mistake| {
             matches!(
                 mistake,
@@ -272,89 +311,97 @@ impl Attempt {
         })
     }
 
-    /// How far-fetched the attempt is as an explanation.
+    /// The total cost, including site adjustments and the penalty for implausible values.
     pub(super) fn cost(&self) -> u32 {
-        let refined: i32 = self
-            .grants
+        let cost_adjustment: i32 = self
+            .tolerances
             .iter()
-            .zip(&self.outcome.granted)
-            .filter_map(|(grant, granted)| Some(grant.refined(granted.as_ref()?)))
+            .zip(&self.outcome.applied)
+            .filter_map(|(tolerance, applied)| Some(tolerance.cost_adjustment(applied.as_ref()?)))
             .sum();
-        (self.cost + self.outcome.strangeness()).saturating_add_signed(refined)
+        (self.cost + self.outcome.penalty()).saturating_add_signed(cost_adjustment)
     }
 
-    /// Whether all that is wrong is that two fields have changed places.
+    /// Whether the only mistake is two swapped fields.
     pub(super) fn is_swap(&self) -> bool {
-        matches!(&*self.grants, [only] if only.mistake == Mistake::Swapped)
+        matches!(&*self.tolerances, [only] if only.mistake == Mistake::Swapped)
     }
 
-    /// The bytes that the first mistake is about.
+    /// The span of the first mistake.
     pub(super) fn span(&self) -> Span {
-        let mut granted = self.outcome.granted.iter().flatten();
-        granted
+        let mut applied = self.outcome.applied.iter().flatten();
+        applied
             .next()
-            .map_or(Span::new(BufferId::FRAME, 0, 0), |granted| granted.span)
+            .map_or(Span::new(BufferId::FRAME, 0, 0), |applied| applied.span)
     }
 
-    /// All mistakes in one sentence.
+    /// Describes all the mistakes in one sentence.
     pub(super) fn text(&self) -> String {
-        let habit = self.habit.filter(|habit| !habit.text.is_empty());
+        let pattern = self.pattern.filter(|pattern| !pattern.text.is_empty());
         let mut texts = Vec::new();
-        for (grant, granted) in self.grants.iter().zip(&self.outcome.granted) {
-            let Some(granted) = granted else {
+        for (tolerance, applied) in self.tolerances.iter().zip(&self.outcome.applied) {
+            let Some(applied) = applied else {
                 continue;
             };
-            match habit.filter(|habit| habit.grants.contains(grant)) {
-                Some(habit) if texts.iter().any(|text| text == habit.text) => {}
-                Some(habit) => texts.push(habit.text.to_owned()),
-                None if granted.n_places > 1 => {
-                    let more = granted.n_places - 1;
+            match pattern.filter(|pattern| pattern.tolerances.contains(tolerance)) {
+                Some(pattern) if texts.iter().any(|text| text == pattern.text) => {}
+                Some(pattern) => texts.push(pattern.text.to_owned()),
+                None if applied.n_occurrences > 1 => {
+                    let more = applied.n_occurrences - 1;
                     let places = if more == 1 { "place" } else { "places" };
-                    texts.push(format!("{}, and so at {more} more {places}", granted.text));
+                    texts.push(format!(
+                        "{}, and likewise in {more} more {places}",
+                        applied.text
+                    ));
                 }
-                None => texts.push(granted.text.clone()),
+                None => texts.push(applied.text.clone()),
             }
         }
         texts.join("; and ")
     }
 
-    /// What is the same in attempts that differ in the place only.
+    /// A key that is equal for attempts that differ only in position.
     pub(super) fn kind(&self) -> Vec<(Mistake, Option<Site>)> {
-        let granted = self.outcome.granted.iter();
-        self.grants
+        let applied = self.outcome.applied.iter();
+        self.tolerances
             .iter()
-            .zip(granted)
-            .map(|(grant, granted)| (grant.mistake, granted.as_ref().map(|granted| granted.site)))
+            .zip(applied)
+            .map(|(tolerance, applied)| {
+                (
+                    tolerance.mistake,
+                    applied.as_ref().map(|applied| applied.site),
+                )
+            })
             .collect()
     }
 }
 
-impl Grant {
+impl Tolerance {
     fn cost(&self) -> u32 {
         self.mistake.cost()
     }
 
-    /// What the place of the mistake adds to its cost.
-    fn refined(&self, granted: &Granted) -> i32 {
-        let reach = match (self.reach, granted.n_places) {
-            // Who forgets a field forgets it in every element.
-            (Reach::Step(_), _) if !self.combines() => 3,
+    /// The adjustment to the cost for the mistake's site and scope.
+    fn cost_adjustment(&self, applied: &AppliedMistake) -> i32 {
+        let scope = match (self.scope, applied.n_occurrences) {
+            // An encoder that omits a field omits it in every element.
+            (Scope::Step(_), _) if !self.combines() => 3,
             (_, 2..) => 1,
             _ => 0,
         };
-        reach + self.mistake.refined(granted.site)
+        scope + self.mistake.cost_adjustment(applied.site)
     }
 
     fn combines(&self) -> bool {
         self.mistake.combines()
     }
 
-    fn is_of_header(&self) -> bool {
-        match self.reach {
-            Reach::Site(Site::Field(field)) => {
+    fn is_in_header(&self) -> bool {
+        match self.scope {
+            Scope::Site(Site::Field(field)) => {
                 field.node.section == Section::Header && self.combines()
             }
-            Reach::Site(Site::End(plan)) => {
+            Scope::Site(Site::End(plan)) => {
                 matches!(plan.name, "RequestHeader" | "ResponseHeader")
             }
             _ => false,
@@ -363,7 +410,7 @@ impl Grant {
 }
 
 impl Site {
-    fn is_text_or_blob(self) -> bool {
+    fn is_string_or_bytes(self) -> bool {
         match self {
             Site::Field(field) => matches!(
                 field.ty,
@@ -379,11 +426,11 @@ impl Budget {
         Budget(n_bytes)
     }
 
-    pub(super) fn is_left(&self) -> bool {
+    pub(super) fn has_remaining(&self) -> bool {
         self.0 > 0
     }
 
-    /// Takes what a walk of `len` bytes costs; even the shortest has to be set up.
+    /// Charges for a trial decode of `len` bytes, plus a fixed setup cost.
     pub(super) fn spend(&mut self, len: usize) {
         self.0 = self.0.saturating_sub(len + 64);
     }

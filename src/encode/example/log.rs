@@ -1,11 +1,11 @@
-//! Records of an example: two orders, in the format that the version of the message asks for.
+//! Generates example records in the format that the message version requires.
 
 use serde_json::{Value as Json, json};
 
 use super::{Writer, body, example, hex};
 use crate::schema::{Catalogue, Plan, record_format};
 
-/// When the first record was made, in milliseconds since 1970.
+/// Timestamp of the first record, in milliseconds since the Unix epoch.
 const TIME: i64 = 1_790_000_000_000;
 
 /// Key and value of each record.
@@ -14,7 +14,7 @@ const RECORDS: [(&str, &str); 2] = [
     ("4712", r#"{"order":4712,"total":"7.25"}"#),
 ];
 
-/// The content of a records field of `plan`, from `offset` on.
+/// The content of a `records` field of `plan`, starting at `offset`.
 pub(super) fn records(plan: &Plan, offset: i64) -> Json {
     let format = record_format(plan);
     let items = RECORDS.iter().zip(0..).map(|(&(key, value), n)| {
@@ -43,7 +43,7 @@ pub(super) fn records(plan: &Plan, offset: i64) -> Json {
     }])
 }
 
-/// A batch with one record of the metadata log: frame version, type and version in front of it.
+/// A batch with one metadata log record, prefixed with its frame version, type and version.
 pub(super) fn metadata(catalogue: &'static Catalogue, name: &str) -> Json {
     const FRAME_VERSION: u64 = 1;
     let newest = catalogue

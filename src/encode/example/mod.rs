@@ -1,9 +1,7 @@
-//! A plausible instance of a message: names, ids, offsets, times and errors as they occur in life.
+//! Generates a deterministic, realistic example of a message body as JSON that [`body`] accepts.
 //!
-//! What comes in is a plan; what goes out is the value of its body, as JSON by field names, which
-//! [`body`] takes as it is. What each field holds is said by a table, from its meaning; a
-//! field that the table does not know, as another release may have, takes its default. The same
-//! plan always gives the same value.
+//! The values come from the table in `values.txt`. A field that is not in the table, such as one
+//! from another Kafka release, takes its default.
 
 mod log;
 mod rows;
@@ -14,13 +12,12 @@ use super::{Writer, body, request_frame, response_frame, values::default};
 use crate::schema::{ApiKey, Catalogue, Direction, FieldPlan, Plan, StructPlan, TypePlan};
 use rows::row;
 
-/// A plausible value of the body of `plan`.
+/// A realistic value for the body of `plan`.
 pub fn example(plan: &'static Plan) -> Json {
-    Filler { plan }.structure(&plan.body, "", 0)
+    ExampleBuilder { plan }.structure(&plan.body, "", 0)
 }
 
-/// A whole message with such a body: size, header, body; `None` for what is neither a request nor a
-/// response.
+/// An example message with size prefix and header; `None` unless `plan` is a request or response.
 pub fn example_frame(catalogue: &'static Catalogue, plan: &'static Plan) -> Option<Vec<u8>> {
     let body = body(plan, &example(plan)).ok()?;
     let api = plan.api()?;
@@ -34,7 +31,7 @@ pub fn example_frame(catalogue: &'static Catalogue, plan: &'static Plan) -> Opti
     })
 }
 
-/// What the headers of examples say.
+/// Header values of the examples.
 const CORRELATION_ID: i32 = 7;
 const CLIENT_ID: &str = "billing-1";
 
@@ -44,12 +41,12 @@ fn direction(plan: &Plan) -> Option<Direction> {
         .find(|direction| plan.name.ends_with(direction.suffix()))
 }
 
-struct Filler {
+struct ExampleBuilder {
     plan: &'static Plan,
 }
 
-impl Filler {
-    /// A struct that stands in field `parent`, as element `idx` of it if it is a list.
+impl ExampleBuilder {
+    /// Generates the struct in the field `parent`; `idx` is its index if that field is an array.
     fn structure(&self, plan: &'static StructPlan, parent: &str, idx: usize) -> Json {
         let mut object = Map::new();
         for field in &plan.fields {
@@ -57,9 +54,9 @@ impl Filler {
             object.insert(field.node.name.into(), value);
         }
         for (_, field) in &plan.tagged {
-            let is_usual = row(self.plan.name, parent, field.node.name)
+            let is_listed = row(self.plan.name, parent, field.node.name)
                 .is_some_and(|row| row.names(self.plan.name));
-            if is_usual {
+            if is_listed {
                 let value = self.field(field, parent, idx);
                 object.insert(field.node.name.into(), value);
             }
@@ -69,15 +66,15 @@ impl Filler {
 
     fn field(&self, plan: &'static FieldPlan, parent: &str, idx: usize) -> Json {
         let name = plan.node.name;
-        let said = row(self.plan.name, parent, name).map(|row| &row.value);
-        if said == Some(&Json::Null) && plan.nullable {
+        let spec = row(self.plan.name, parent, name).map(|row| &row.value);
+        if spec == Some(&Json::Null) && plan.nullable {
             return Json::Null;
         }
         match &plan.ty {
             TypePlan::Struct(structure) => self.structure(structure, name, idx),
             TypePlan::Array(element) => match &element.ty {
                 TypePlan::Struct(structure) => {
-                    let count = match said {
+                    let count = match spec {
                         Some(Json::Array(list)) => list.len(),
                         Some(count) => count.as_u64().unwrap_or(1) as usize,
                         None => 1,
@@ -86,17 +83,17 @@ impl Filler {
                         .map(|idx| self.structure(structure, name, idx))
                         .collect()
                 }
-                _ => match said {
+                _ => match spec {
                     Some(Json::Array(lists)) if lists.iter().all(Json::is_array) => {
-                        turn(lists, idx).unwrap_or_else(|| json!([]))
+                        cycle(lists, idx).unwrap_or_else(|| json!([]))
                     }
                     Some(Json::Array(list)) => Json::Array(list.clone()),
                     _ => json!([]),
                 },
             },
             _ => {
-                let value = match said {
-                    Some(Json::Array(values)) => turn(values, idx),
+                let value = match spec {
+                    Some(Json::Array(values)) => cycle(values, idx),
                     Some(value) => Some(value.clone()),
                     None => None,
                 };
@@ -112,10 +109,10 @@ impl Filler {
     }
 
     /// The content of a bytes or records field.
-    fn bytes(&self, said: &Json) -> Json {
-        let text = |name| said.get(name).and_then(Json::as_str);
+    fn bytes(&self, spec: &Json) -> Json {
+        let text = |name| spec.get(name).and_then(Json::as_str);
         let catalogue = Catalogue::current();
-        let bytes = if let Some(offset) = said.get("log").and_then(Json::as_i64) {
+        let bytes = if let Some(offset) = spec.get("log").and_then(Json::as_i64) {
             return log::records(self.plan, offset);
         } else if let Some(name) = text("metadata") {
             return log::metadata(catalogue, name);
@@ -136,12 +133,12 @@ impl Filler {
     }
 }
 
-/// The value for element `idx`, over and over.
-fn turn(values: &[Json], idx: usize) -> Option<Json> {
+/// The value for element `idx`, cycling through `values`.
+fn cycle(values: &[Json], idx: usize) -> Option<Json> {
     values.get(idx.checked_rem(values.len())?).cloned()
 }
 
-/// The newest version of a structure behind its version.
+/// An example of the newest version of a structure, with its version prefix.
 fn versioned(catalogue: &'static Catalogue, name: &str) -> Vec<u8> {
     let newest = catalogue
         .definition(name)
@@ -154,7 +151,7 @@ fn versioned(catalogue: &'static Catalogue, name: &str) -> Vec<u8> {
     [&newest.to_be_bytes(), body.as_slice()].concat()
 }
 
-/// A message as an envelope carries it: without its size.
+/// An example message without a size prefix, as an Envelope carries it.
 fn unframed(catalogue: &'static Catalogue, name: &str, direction: Direction) -> Vec<u8> {
     const SIZE: usize = 4;
     ApiKey::parse(name)

@@ -1,4 +1,4 @@
-//! The table of what fields hold: `values.txt` → rows, found by message and field.
+//! Parses `values.txt` and looks up example values by message and field.
 
 use std::sync::OnceLock;
 
@@ -6,24 +6,24 @@ use serde_json::Value as Json;
 
 /// A row of the table.
 #[derive(Debug)]
-pub(super) struct Row {
+pub(super) struct ExampleRow {
     message: &'static str,
-    /// Name of the field that the field stands in, if it matters.
+    /// Restricts the row to fields with this parent field.
     parent: Option<&'static str>,
     field: &'static str,
     pub value: Json,
 }
 
-impl Row {
-    /// The row of a line; `None` when it is none, which a test rules out.
-    fn parse(line: &'static str) -> Option<Row> {
+impl ExampleRow {
+    /// Parses a line; a test ensures that every line of the table is valid.
+    fn parse(line: &'static str) -> Option<ExampleRow> {
         let (message, rest) = line.split_once(' ')?;
         let (field, value) = rest.trim_start().split_once(' ')?;
         let (parent, field) = match field.split_once('/') {
             Some((parent, field)) => (Some(parent), field),
             None => (None, field),
         };
-        Some(Row {
+        Some(ExampleRow {
             message,
             parent,
             field,
@@ -37,21 +37,21 @@ impl Row {
             && self.parent.is_none_or(|name| name == parent)
     }
 
-    /// Whether the row speaks of `message` alone.
+    /// Whether the row names `message` exactly, without a wildcard.
     pub(super) fn names(&self, message: &str) -> bool {
         self.message == message
     }
 }
 
-/// The first row that fits.
-pub(super) fn row(message: &str, parent: &str, field: &str) -> Option<&'static Row> {
+/// The first matching row.
+pub(super) fn row(message: &str, parent: &str, field: &str) -> Option<&'static ExampleRow> {
     rows().iter().find(|row| row.fits(message, parent, field))
 }
 
 /// All rows, in order.
-pub(super) fn rows() -> &'static [Row] {
-    static ROWS: OnceLock<Vec<Row>> = OnceLock::new();
-    ROWS.get_or_init(|| lines().filter_map(Row::parse).collect())
+pub(super) fn rows() -> &'static [ExampleRow] {
+    static ROWS: OnceLock<Vec<ExampleRow>> = OnceLock::new();
+    ROWS.get_or_init(|| lines().filter_map(ExampleRow::parse).collect())
 }
 
 fn lines() -> impl Iterator<Item = &'static str> {
@@ -80,14 +80,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_line_is_a_row() {
+    fn every_line_parses() {
         for line in lines() {
-            assert!(Row::parse(line).is_some(), "{line}");
+            assert!(ExampleRow::parse(line).is_some(), "{line}");
         }
     }
 
     #[test]
-    fn patterns_take_what_they_say() {
+    fn wildcards_match_prefixes_suffixes_and_substrings() {
         assert!(matches("*", "Anything"));
         assert!(matches("*ErrorCode", "TopicConfigErrorCode"));
         assert!(matches("VoteRe*", "VoteRequest"));

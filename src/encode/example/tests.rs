@@ -1,4 +1,4 @@
-//! The table is complete, and what comes out of it is encoded and read.
+//! Checks that the example table is complete and that every example encodes and decodes.
 
 use super::{rows::rows, *};
 use crate::schema::Definition;
@@ -20,7 +20,7 @@ fn plans() -> impl Iterator<Item = &'static Plan> {
 }
 
 #[test]
-fn every_example_is_encoded_and_read_to_its_last_byte() {
+fn every_example_encodes_and_decodes_exactly() {
     for plan in plans() {
         let value = example(plan);
         let bytes = body(plan, &value)
@@ -29,23 +29,27 @@ fn every_example_is_encoded_and_read_to_its_last_byte() {
     }
 }
 
-/// Visits each field with the name of the one that it stands in.
-fn visit(plan: &'static StructPlan, parent: &str, see: &mut impl FnMut(&str, &'static FieldPlan)) {
+/// Visits each field with the name of its parent field.
+fn visit(
+    plan: &'static StructPlan,
+    parent: &str,
+    visitor: &mut impl FnMut(&str, &'static FieldPlan),
+) {
     let tagged = plan.tagged.iter().map(|(_, field)| field);
     for field in plan.fields.iter().chain(tagged) {
-        see(parent, field);
+        visitor(parent, field);
         let inner = match &field.ty {
             TypePlan::Array(element) => &element.ty,
             ty => ty,
         };
         if let TypePlan::Struct(structure) = inner {
-            visit(structure, field.node.name, see);
+            visit(structure, field.node.name, visitor);
         }
     }
 }
 
 #[test]
-fn every_field_that_holds_a_value_has_a_row() {
+fn every_leaf_field_has_a_row() {
     let mut without = Vec::new();
     for plan in plans() {
         visit(&plan.body, "", &mut |parent, field| {
@@ -65,7 +69,7 @@ fn every_field_that_holds_a_value_has_a_row() {
 }
 
 #[test]
-fn every_row_is_the_first_to_fit_some_field() {
+fn every_row_is_used() {
     let mut used = vec![false; rows().len()];
     let mut mark = |message: &str, parent: &str, field: &str| {
         if let Some(idx) = rows()
@@ -94,7 +98,7 @@ fn every_row_is_the_first_to_fit_some_field() {
     assert!(unused.is_empty(), "{unused:#?}");
 }
 
-/// Elements of a list differ in what tells them apart.
+/// Array elements must differ in their identifying fields.
 #[test]
 fn partitions_and_topics_of_a_list_differ() {
     for plan in plans() {
@@ -103,7 +107,7 @@ fn partitions_and_topics_of_a_list_differ() {
 }
 
 fn differ(plan: &Plan, structure: &'static StructPlan, value: &Json) {
-    const TELLING: [&str; 4] = ["Topic", "TopicName", "PartitionIndex", "Partition"];
+    const IDENTIFYING: [&str; 4] = ["Topic", "TopicName", "PartitionIndex", "Partition"];
     for field in &structure.fields {
         let found = &value[field.node.name];
         match (&field.ty, found) {
@@ -115,7 +119,7 @@ fn differ(plan: &Plan, structure: &'static StructPlan, value: &Json) {
                 let [first, second, ..] = items.as_slice() else {
                     continue;
                 };
-                for name in TELLING {
+                for name in IDENTIFYING {
                     let (first, second) = (first.get(name), second.get(name));
                     assert!(
                         first.is_none() || first != second,

@@ -1,18 +1,18 @@
-//! gzip (RFC 1952): members one after another.
+//! Decompresses concatenated gzip members (RFC 1952).
 
 use flate2::bufread::GzDecoder;
 
-use super::{Refused, Unpacked};
-use crate::event::{Code, Severity, n_bytes};
+use super::{Decompressed, Stopped};
+use crate::event::{Code, Severity, n_trailing_bytes};
 
 const MAGIC: [u8; 2] = [0x1f, 0x8b];
 
-pub(super) fn unpack(input: &[u8], limit: usize, out: &mut Unpacked) {
-    // What stops the loop has been remarked on.
+pub(super) fn decompress_into(input: &[u8], limit: usize, out: &mut Decompressed) {
+    // Any error has already been recorded in `out`.
     let _ = members(input, limit, out);
 }
 
-fn members(input: &[u8], limit: usize, out: &mut Unpacked) -> Result<(), Refused> {
+fn members(input: &[u8], limit: usize, out: &mut Decompressed) -> Result<(), Stopped> {
     let mut rest = input;
     loop {
         let from = input.len() - rest.len();
@@ -23,34 +23,34 @@ fn members(input: &[u8], limit: usize, out: &mut Unpacked) -> Result<(), Refused
         let at = input.len() - rest.len();
         match result {
             Ok(false) => {}
-            Ok(true) => return Err(out.cut(at..input.len(), limit)),
+            Ok(true) => return Err(out.limit_reached(at..input.len(), limit)),
             Err(_) if from == 0 && !input.starts_with(&MAGIC) => {
-                let message = "no gzip data: a member starts with 1f 8b".to_owned();
-                return Err(out.refuse(0..input.len().min(2), message));
+                let message = "not gzip data: expected the magic bytes 1f 8b".to_owned();
+                return Err(out.invalid(0..input.len().min(2), message));
             }
             Err(error) => {
-                let message = format!("gzip data is broken: {error}");
-                return Err(out.refuse(from..input.len(), message));
+                let message = format!("invalid gzip data: {error}");
+                return Err(out.invalid(from..input.len(), message));
             }
         }
         if rest.is_empty() {
             return Ok(());
         }
         if !rest.starts_with(&MAGIC) {
-            let message = format!("{} behind the gzip data", n_bytes(rest.len() as u64));
+            let message = format!("{} after the gzip data", n_trailing_bytes(rest.len()));
             let range = at..input.len();
-            out.remark(Severity::Warning, Code::TrailingBytes, range, message);
+            out.report(Severity::Warning, Code::TrailingBytes, range, message);
             return Ok(());
         }
         if out.bytes.len() == before {
-            out.nothing_in(at..input.len())?;
+            out.count_empty_part(at..input.len())?;
         }
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::{Codec, Unpacked, decompress};
+    use super::super::{Codec, Decompressed, decompress};
     use crate::event::Code;
 
     /// `hello ` and `gzip`, each a member with a file name, as Python's gzip module writes them.
@@ -61,37 +61,37 @@ mod tests {
         0x00, 0xf2, 0x5c, 0xe9, 0x3a, 0x04, 0x00, 0x00, 0x00,
     ];
 
-    fn gzip(input: &[u8], limit: usize) -> Unpacked {
+    fn gzip(input: &[u8], limit: usize) -> Decompressed {
         decompress(Codec::Gzip, 2, input, limit)
     }
 
     #[test]
-    fn members_are_joined() {
+    fn concatenates_members() {
         let out = gzip(TWO, 100);
         assert_eq!(
-            (out.bytes.as_slice(), out.remarks.len()),
+            (out.bytes.as_slice(), out.problems.len()),
             (&b"hello gzip"[..], 0)
         );
     }
 
     #[test]
-    fn what_is_there_is_kept_when_the_rest_is_broken() {
+    fn keeps_output_before_an_error() {
         let out = gzip(&[TWO, b"tail"].concat(), 100);
         assert_eq!(out.bytes, b"hello gzip");
-        assert_eq!(out.remarks[0].code, Code::TrailingBytes);
-        assert_eq!(out.remarks[0].range, TWO.len()..TWO.len() + 4);
+        assert_eq!(out.problems[0].code, Code::TrailingBytes);
+        assert_eq!(out.problems[0].range, TWO.len()..TWO.len() + 4);
         let out = gzip(&TWO[..TWO.len() - 3], 100);
         assert_eq!(out.bytes, b"hello gzip");
-        assert_eq!(out.remarks[0].code, Code::Decompression);
-        assert_eq!(gzip(b"", 100).remarks.len(), 1);
-        assert!(gzip(b"no", 100).remarks[0].message.contains("1f 8b"));
+        assert_eq!(out.problems[0].code, Code::Decompression);
+        assert_eq!(gzip(b"", 100).problems.len(), 1);
+        assert!(gzip(b"no", 100).problems[0].message.contains("1f 8b"));
     }
 
     #[test]
-    fn the_limit_is_kept_to_the_byte() {
+    fn respects_the_output_limit_exactly() {
         let out = gzip(TWO, 8);
         assert_eq!(out.bytes, b"hello gz");
-        assert_eq!(out.remarks[0].code, Code::Bound);
-        assert_eq!(gzip(TWO, 10).remarks, []);
+        assert_eq!(out.problems[0].code, Code::Bound);
+        assert_eq!(gzip(TWO, 10).problems, []);
     }
 }

@@ -1,9 +1,7 @@
-//! The four codecs of Kafka, as its clients and brokers really write them.
+//! Decompresses Kafka's four codecs, including the variants that real clients and brokers write.
 //!
-//! What comes in is the compressed bytes and how much output is acceptable; what goes out is as
-//! much of the content as could be had, and remarks on what was odd, wrong or cut. Output is
-//! produced piece by piece and never reserved for a size that the bytes claim. Nothing here knows
-//! records.
+//! The result is as much output as could be recovered within a limit, plus any problems. Output is
+//! produced incrementally; memory is never reserved for a size that the input merely declares.
 
 mod gzip;
 mod lz4;
@@ -18,7 +16,7 @@ use std::{
 
 use crate::event::{Code, Severity, n_bytes};
 
-/// What the records of a batch, or the messages of a set, are compressed with.
+/// The compression codec of a batch or message set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Codec {
     Gzip,
@@ -46,51 +44,51 @@ impl fmt::Display for Codec {
     }
 }
 
-/// Something to say about compressed bytes.
+/// A problem found in compressed data.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Remark {
+pub(super) struct CodecProblem {
     pub severity: Severity,
     pub code: Code,
-    /// The compressed bytes concerned.
+    /// The affected range of the compressed input.
     pub range: Range<usize>,
     pub message: String,
 }
 
-/// What came out of a decompression.
+/// The output of a decompression and the problems found.
 #[derive(Debug, Default)]
-pub(super) struct Unpacked {
+pub(super) struct Decompressed {
     pub bytes: Vec<u8>,
-    pub remarks: Vec<Remark>,
-    /// Members, frames or blocks without content so far.
+    pub problems: Vec<CodecProblem>,
+    /// The number of empty members, frames or blocks so far.
     empty: u32,
 }
 
-/// Decompresses `input` to at most `limit` bytes. `magic` is the format version of what holds it,
-/// which decides how odd some oddities are.
-pub(super) fn decompress(codec: Codec, magic: i8, input: &[u8], limit: usize) -> Unpacked {
-    let mut out = Unpacked::default();
+/// Decompresses `input` to at most `limit` bytes. `magic` is the enclosing record format, which
+/// determines the severity of legacy quirks.
+pub(super) fn decompress(codec: Codec, magic: i8, input: &[u8], limit: usize) -> Decompressed {
+    let mut out = Decompressed::default();
     match codec {
-        Codec::Gzip => gzip::unpack(input, limit, &mut out),
-        Codec::Snappy => snappy::unpack(input, limit, &mut out),
-        Codec::Lz4 => lz4::unpack(magic, input, limit, &mut out),
-        Codec::Zstd => zstd::unpack(input, limit, &mut out),
+        Codec::Gzip => gzip::decompress_into(input, limit, &mut out),
+        Codec::Snappy => snappy::decompress_into(input, limit, &mut out),
+        Codec::Lz4 => lz4::decompress_into(magic, input, limit, &mut out),
+        Codec::Zstd => zstd::decompress_into(input, limit, &mut out),
     }
     out
 }
 
-/// A part of the input cannot be read, and with it the rest.
+/// Decompression has stopped, and the reason has been recorded.
 #[derive(Debug)]
-struct Refused;
+struct Stopped;
 
-impl Unpacked {
-    /// Whether there may be more than what came out.
+impl Decompressed {
+    /// Whether the output may be incomplete.
     pub(super) fn is_partial(&self) -> bool {
-        let mut codes = self.remarks.iter().map(|remark| remark.code);
+        let mut codes = self.problems.iter().map(|problem| problem.code);
         codes.any(|code| matches!(code, Code::Decompression | Code::Bound))
     }
 
-    fn remark(&mut self, severity: Severity, code: Code, range: Range<usize>, message: String) {
-        self.remarks.push(Remark {
+    fn report(&mut self, severity: Severity, code: Code, range: Range<usize>, message: String) {
+        self.problems.push(CodecProblem {
             severity,
             code,
             range,
@@ -98,43 +96,43 @@ impl Unpacked {
         });
     }
 
-    /// The codec does not accept the bytes in `range`.
-    fn refuse(&mut self, range: Range<usize>, message: String) -> Refused {
-        self.remark(Severity::Error, Code::Decompression, range, message);
-        Refused
+    /// Records that the bytes in `range` are invalid.
+    fn invalid(&mut self, range: Range<usize>, message: String) -> Stopped {
+        self.report(Severity::Error, Code::Decompression, range, message);
+        Stopped
     }
 
-    /// There is more output than is wanted.
-    fn cut(&mut self, range: Range<usize>, limit: usize) -> Refused {
+    /// Records that the output limit was reached.
+    fn limit_reached(&mut self, range: Range<usize>, limit: usize) -> Stopped {
         let message = format!(
-            "decompression ends after {}, as much as is unpacked of one message",
+            "decompression stopped after {}: the limit for one message was reached",
             n_bytes(limit as u64)
         );
-        self.remark(Severity::Warning, Code::Bound, range, message);
-        Refused
+        self.report(Severity::Warning, Code::Bound, range, message);
+        Stopped
     }
 
-    /// Counts a part without content.
-    fn nothing_in(&mut self, range: Range<usize>) -> Result<(), Refused> {
+    /// Counts an empty part, and stops if there are too many.
+    fn count_empty_part(&mut self, range: Range<usize>) -> Result<(), Stopped> {
         self.empty += 1;
-        if self.empty <= super::limits::EMPTY_PARTS {
+        if self.empty <= super::limits::MAX_EMPTY_PARTS {
             return Ok(());
         }
-        let message = format!("decompression ends after {} empty parts", self.empty - 1);
-        self.remark(Severity::Warning, Code::Bound, range, message);
-        Err(Refused)
+        let message = format!("decompression stopped after {} empty parts", self.empty - 1);
+        self.report(Severity::Warning, Code::Bound, range, message);
+        Err(Stopped)
     }
 
-    /// Reads all of `reader` behind what is there already. `Ok(true)` when `limit` ended it. What
-    /// was read before an error is kept.
+    /// Appends the output of `reader`, and returns whether `limit` was reached. Output read before
+    /// an error is kept.
     fn read(&mut self, reader: impl Read, limit: usize) -> io::Result<bool> {
-        let room = limit.saturating_sub(self.bytes.len());
+        let capacity = limit.saturating_sub(self.bytes.len());
         reader
-            .take(room as u64 + 1)
+            .take(capacity as u64 + 1)
             .read_to_end(&mut self.bytes)
             .inspect_err(|_| self.bytes.truncate(limit))?;
-        let is_cut = self.bytes.len() > limit;
+        let is_over_limit = self.bytes.len() > limit;
         self.bytes.truncate(limit);
-        Ok(is_cut)
+        Ok(is_over_limit)
     }
 }

@@ -1,49 +1,49 @@
-//! Snappy: one raw block, or the framing of the xerial library for Java.
+//! Decompresses Snappy, either as one raw block or in the framing of the xerial Java library.
 //!
-//! A xerial stream is `82 S N A P P Y 00`, two int32 version words, then blocks of an int32
-//! length and raw Snappy data. Nobody reads the version words; Redpanda is known to have written
-//! them little-endian, and the length words of such streams are tried that way as well. A header
-//! may come again between two blocks: streams that were put together are one.
+//! A xerial stream is `82 S N A P P Y 00` and two int32 version words, followed by blocks that each
+//! have an int32 length and raw Snappy data. Readers ignore the version words. Redpanda has written
+//! them little-endian, so the lengths in such streams are tried in both byte orders. Concatenated
+//! streams, with a header between two blocks, are read as one.
 
-use super::{Refused, Unpacked};
-use crate::event::{Code, Severity, n_are, n_bytes};
+use super::{Decompressed, Stopped};
+use crate::event::{Code, Severity, n_bytes, only_n_remain};
 
 const XERIAL: [u8; 8] = *b"\x82SNAPPY\0";
-/// Bytes of that and of the version words.
-const HEADER: usize = 16;
+/// Length of the magic and the version words.
+const HEADER_LEN: usize = 16;
 
-/// Most that a byte of Snappy data can stand for: a copy of 64 bytes takes three.
-const MOST_PER_BYTE: usize = 22;
+/// Upper bound on the expansion ratio: a 3-byte copy yields 64 bytes.
+const MAX_EXPANSION: usize = 22;
 
-pub(super) fn unpack(input: &[u8], limit: usize, out: &mut Unpacked) {
-    // What stops either has been remarked on.
+pub(super) fn decompress_into(input: &[u8], limit: usize, out: &mut Decompressed) {
+    // Any error has already been recorded in `out`.
     let _ = if input.starts_with(&XERIAL) {
         xerial(input, limit, out)
     } else if input.is_empty() {
-        Err(out.refuse(0..0, "no snappy data at all".to_owned()))
+        Err(out.invalid(0..0, "snappy data is empty".to_owned()))
     } else {
         block(input, 0, limit, out)
     };
 }
 
-fn xerial(input: &[u8], limit: usize, out: &mut Unpacked) -> Result<(), Refused> {
+fn xerial(input: &[u8], limit: usize, out: &mut Decompressed) -> Result<(), Stopped> {
     let mut at = 0;
     let mut is_little = false;
     while at < input.len() {
         if input.get(at..).unwrap_or_default().starts_with(&XERIAL) {
             is_little = header(input, at, out)?;
-            at += HEADER;
-            if at > HEADER {
-                out.nothing_in(at - HEADER..input.len())?;
+            at += HEADER_LEN;
+            if at > HEADER_LEN {
+                out.count_empty_part(at - HEADER_LEN..input.len())?;
             }
             continue;
         }
         let Some(length) = word(input, at) else {
             let message = format!(
-                "xerial block length needs 4 bytes, {} left",
-                n_are(input.len() - at)
+                "xerial block length needs 4 bytes, but {}",
+                only_n_remain(input.len() - at)
             );
-            return Err(out.refuse(at..input.len(), message));
+            return Err(out.invalid(at..input.len(), message));
         };
         let left = input.len() - at - length.len();
         let mut claimed = u32::from_be_bytes(length) as usize;
@@ -53,75 +53,78 @@ fn xerial(input: &[u8], limit: usize, out: &mut Unpacked) -> Result<(), Refused>
         let from = at + length.len();
         let Some(data) = input.get(from..).and_then(|rest| rest.get(..claimed)) else {
             let message = format!(
-                "xerial block claims {}, {} left",
+                "xerial block declares {}, but {}",
                 n_bytes(claimed as u64),
-                n_are(left)
+                only_n_remain(left)
             );
-            return Err(out.refuse(at..input.len(), message));
+            return Err(out.invalid(at..input.len(), message));
         };
         let before = out.bytes.len();
         if !data.is_empty() {
             block(data, from, limit, out)?;
         }
         if out.bytes.len() == before {
-            out.nothing_in(at..input.len())?;
+            out.count_empty_part(at..input.len())?;
         }
         at = from + claimed;
     }
     Ok(())
 }
 
-/// The header that starts at `at`; whether its words are little-endian.
-fn header(input: &[u8], at: usize, out: &mut Unpacked) -> Result<bool, Refused> {
+/// Reads the header at `at`, and returns whether its version words are little-endian.
+fn header(input: &[u8], at: usize, out: &mut Decompressed) -> Result<bool, Stopped> {
     let versions = at + XERIAL.len();
     let left = input.len() - at;
-    let Some(version) = word(input, versions).filter(|_| left >= HEADER) else {
-        let message = format!("xerial header needs {HEADER} bytes, {} there", n_are(left));
-        return Err(out.refuse(at..input.len(), message));
+    let Some(version) = word(input, versions).filter(|_| left >= HEADER_LEN) else {
+        let message = format!(
+            "xerial header needs {HEADER_LEN} bytes, but {}",
+            only_n_remain(left)
+        );
+        return Err(out.invalid(at..input.len(), message));
     };
     let is_little = version == [1, 0, 0, 0];
     if is_little {
-        let message = "xerial version words are little-endian, big-endian is due; nobody reads \
-                       them";
-        out.remark(
+        let message =
+            "xerial version words are little-endian, expected big-endian; readers ignore them";
+        out.report(
             Severity::Note,
             Code::Inconsistent,
-            versions..at + HEADER,
+            versions..at + HEADER_LEN,
             message.to_owned(),
         );
     }
     Ok(is_little)
 }
 
-/// One raw block, `at` bytes into the input.
-fn block(data: &[u8], at: usize, limit: usize, out: &mut Unpacked) -> Result<(), Refused> {
+/// Decompresses one raw block, located at offset `at` of the input.
+fn block(data: &[u8], at: usize, limit: usize, out: &mut Decompressed) -> Result<(), Stopped> {
     let range = at..at + data.len();
     let claimed = match snap::raw::decompress_len(data) {
         Ok(claimed) => claimed,
-        Err(error) => return Err(out.refuse(range, format!("snappy data is broken: {error}"))),
+        Err(error) => return Err(out.invalid(range, format!("invalid snappy data: {error}"))),
     };
-    if claimed / MOST_PER_BYTE > data.len() {
+    if claimed / MAX_EXPANSION > data.len() {
         let message = format!(
-            "snappy data claims to hold {}, its {} cannot",
+            "snappy data declares {} of output, more than {} of input can produce",
             n_bytes(claimed as u64),
             n_bytes(data.len() as u64)
         );
-        return Err(out.refuse(range, message));
+        return Err(out.invalid(range, message));
     }
     let before = out.bytes.len();
     if claimed > limit.saturating_sub(before) {
-        return Err(out.cut(range, before));
+        return Err(out.limit_reached(range, before));
     }
     out.bytes.resize(before + claimed, 0);
-    let room = out.bytes.get_mut(before..).unwrap_or_default();
-    match snap::raw::Decoder::new().decompress(data, room) {
+    let buffer = out.bytes.get_mut(before..).unwrap_or_default();
+    match snap::raw::Decoder::new().decompress(data, buffer) {
         Ok(found) => {
             out.bytes.truncate(before + found);
             Ok(())
         }
         Err(error) => {
             out.bytes.truncate(before);
-            Err(out.refuse(range, format!("snappy data is broken: {error}")))
+            Err(out.invalid(range, format!("invalid snappy data: {error}")))
         }
     }
 }
@@ -132,10 +135,10 @@ fn word(input: &[u8], at: usize) -> Option<[u8; 4]> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{Codec, Unpacked, decompress};
+    use super::super::{Codec, Decompressed, decompress};
     use crate::event::Code;
 
-    fn snappy(input: &[u8], limit: usize) -> Unpacked {
+    fn snappy(input: &[u8], limit: usize) -> Decompressed {
         decompress(Codec::Snappy, 2, input, limit)
     }
 
@@ -158,60 +161,63 @@ mod tests {
     const LITTLE: [u8; 8] = [1, 0, 0, 0, 1, 0, 0, 0];
 
     #[test]
-    fn raw_and_xerial_data_are_told_apart() {
+    fn detects_raw_and_xerial_framing() {
         assert_eq!(snappy(&raw(b"hello"), 100).bytes, b"hello");
         let out = snappy(&xerial(BIG, &[b"hello ", b"snappy"], u32::to_be_bytes), 100);
         assert_eq!(out.bytes, b"hello snappy");
-        assert_eq!(out.remarks, []);
-        assert_eq!(snappy(&xerial(BIG, &[], u32::to_be_bytes), 100).remarks, []);
+        assert_eq!(out.problems, []);
+        assert_eq!(
+            snappy(&xerial(BIG, &[], u32::to_be_bytes), 100).problems,
+            []
+        );
     }
 
     #[test]
-    fn streams_that_were_put_together_are_one() {
+    fn reads_concatenated_streams_as_one() {
         let first = xerial(BIG, &[b"hello "], u32::to_be_bytes);
         let second = xerial(LITTLE, &[b"snappy"], u32::to_le_bytes);
         let out = snappy(&[first.clone(), second, first.clone()].concat(), 100);
         assert_eq!(out.bytes, b"hello snappyhello ");
-        assert_eq!(out.remarks.len(), 1);
+        assert_eq!(out.problems.len(), 1);
         let out = snappy(&[&first[..], &first[..12]].concat(), 100);
         assert_eq!(out.bytes, b"hello ");
-        assert_eq!(out.remarks[0].range, first.len()..first.len() + 12);
+        assert_eq!(out.problems[0].range, first.len()..first.len() + 12);
         let out = snappy(&super::XERIAL.repeat(2 * 5000), 100);
-        assert_eq!(out.remarks[0].code, Code::Bound);
+        assert_eq!(out.problems[0].code, Code::Bound);
     }
 
     #[test]
-    fn little_endian_words_are_read_and_remarked_on() {
+    fn reads_and_reports_little_endian_words() {
         for length in [u32::to_be_bytes, u32::to_le_bytes] {
             let out = snappy(&xerial(LITTLE, &[b"hello ", b"snappy"], length), 100);
             assert_eq!(out.bytes, b"hello snappy");
-            assert_eq!(out.remarks.len(), 1);
+            assert_eq!(out.problems.len(), 1);
         }
     }
 
     #[test]
-    fn broken_data_keeps_what_came_before() {
+    fn keeps_output_before_an_error() {
         let mut stream = xerial(BIG, &[b"hello ", b"snappy"], u32::to_be_bytes);
         let len = stream.len();
-        for cut in 1..=12 {
-            let out = snappy(&stream[..len - cut], 100);
+        for n_removed in 1..=12 {
+            let out = snappy(&stream[..len - n_removed], 100);
             assert_eq!(out.bytes, b"hello ");
-            // Cut between the blocks, nothing is missing.
-            assert_eq!(out.remarks.is_empty(), cut == 12);
+            // Truncation between two blocks is undetectable.
+            assert_eq!(out.problems.is_empty(), n_removed == 12);
         }
         stream[20] = 0x40;
-        assert_eq!(snappy(&stream, 100).remarks[0].code, Code::Decompression);
-        assert_eq!(snappy(b"", 100).remarks.len(), 1);
-        // 4 GiB claimed by six bytes.
+        assert_eq!(snappy(&stream, 100).problems[0].code, Code::Decompression);
+        assert_eq!(snappy(b"", 100).problems.len(), 1);
+        // Six bytes that declare 4 GiB.
         let out = snappy(&[0xff, 0xff, 0xff, 0xff, 0x0f, 0], usize::MAX);
-        assert!(out.remarks[0].message.contains("claims to hold"));
+        assert!(out.problems[0].message.contains("of input can produce"));
     }
 
     #[test]
-    fn the_limit_is_kept() {
+    fn respects_the_output_limit() {
         let stream = xerial(BIG, &[b"hello ", b"snappy"], u32::to_be_bytes);
         let out = snappy(&stream, 8);
         assert_eq!(out.bytes, b"hello ");
-        assert_eq!(out.remarks[0].code, Code::Bound);
+        assert_eq!(out.problems[0].code, Code::Bound);
     }
 }

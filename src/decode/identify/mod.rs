@@ -1,0 +1,7 @@
+//! Finds the messages in unlabelled bytes, such as a paste, and works out what each one is.
+
+mod correlate;
+mod split;
+
+pub use correlate::{Identification, IdentifiedMessage, PasteCorrelator};
+pub use split::{FrameRange, split_messages};
