@@ -1,49 +1,47 @@
-//! The next sound batch in bytes that are damaged.
-//!
-//! What comes in are bytes at whose start no batch is, or one whose size cannot be right; what goes
-//! out is where the first one begins whose checksum is right.
+//! Scans a corrupt segment for the next batch with a valid CRC.
 
 use std::ops::Range;
 
 use super::n_problems;
 use crate::records::{Extent, Overview, are_records, fits_checksum, is_offset, is_preallocated};
 
-/// Bytes in which the next batch is looked for: more than the largest batch that brokers usually
-/// take.
-const SOUGHT: usize = 64 << 20;
+/// How far to search for the next batch: more than the largest batch that brokers usually accept.
+const MAX_SCAN_BYTES: usize = 64 << 20;
 
-/// The same at the start of a file that nothing else calls a segment.
-const SOUGHT_IN_FRONT: usize = 1 << 20;
+/// How far to search at the start of a file that is not named like a segment.
+const MAX_UNNAMED_SCAN_BYTES: usize = 1 << 20;
 
-/// Bytes of what looks like batches that are read to tell whether they are some, in all of a file.
-const TRIED: usize = 1 << 30;
+/// Bounds the total bytes of candidate batches that are validated per file.
+const VALIDATION_BUDGET_BYTES: usize = 1 << 30;
 
-/// More bytes than the header of a batch has.
-const HEADER: usize = 64;
+/// An upper bound on the size of a batch header.
+const MAX_HEADER_BYTES: usize = 64;
 
-/// The largest message of a protocol, which begins with its size.
-const LARGEST: usize = 100 << 20;
+/// The largest plausible size prefix of a protocol message.
+const MAX_MESSAGE_BYTES: usize = 100 << 20;
 
-/// Looks for batches, and bounds what that costs.
+/// Searches for valid batches within a budget of bytes to validate.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Sought {
-    left: usize,
+pub(super) struct BatchScanner {
+    budget: usize,
 }
 
-impl Default for Sought {
-    fn default() -> Sought {
-        Sought { left: TRIED }
+impl Default for BatchScanner {
+    fn default() -> BatchScanner {
+        BatchScanner {
+            budget: VALIDATION_BUDGET_BYTES,
+        }
     }
 }
 
-impl Sought {
-    /// Where in the first `most` of `bytes`, behind their start, the first sound batch begins.
-    pub(super) fn find(&mut self, bytes: &[u8], most: usize) -> Option<usize> {
-        (1..most.min(SOUGHT)).find(|&at| self.is_sound(bytes, at).is_some())
+impl BatchScanner {
+    /// The offset of the first valid batch in `1..limit`.
+    pub(super) fn find(&mut self, bytes: &[u8], limit: usize) -> Option<usize> {
+        (1..limit.min(MAX_SCAN_BYTES)).find(|&at| self.valid_batch_len(bytes, at).is_some())
     }
 
-    /// Number of bytes of the batch at `at`, if it is all there and sound.
-    fn is_sound(&mut self, bytes: &[u8], at: usize) -> Option<usize> {
+    /// The length of the batch at `at`, if it is complete and valid.
+    fn valid_batch_len(&mut self, bytes: &[u8], at: usize) -> Option<usize> {
         let rest = bytes.get(at..)?;
         let Extent::Whole(len) = Extent::of(rest) else {
             return None;
@@ -52,63 +50,63 @@ impl Sought {
         if !is_offset(overview.last_offset) {
             return None;
         }
-        (self.affords(len) && n_problems(rest.get(..len)?) == 0).then_some(len)
+        (self.spend(len) && n_problems(rest.get(..len)?) == 0).then_some(len)
     }
 
-    /// Whether nothing is wrong with a batch, as far as there is still room to look.
-    pub(super) fn passes(&mut self, batch: &[u8]) -> bool {
-        !self.affords(batch.len()) || n_problems(batch) == 0
+    /// Whether a batch has no problems. Returns true without checking if the budget is too small.
+    pub(super) fn is_valid_or_unchecked(&mut self, batch: &[u8]) -> bool {
+        !self.spend(batch.len()) || n_problems(batch) == 0
     }
 
-    /// Whether all of `bytes` are a batch by its checksum, and there is still room to look.
-    pub(super) fn fits(&mut self, bytes: &[u8]) -> bool {
-        self.affords(bytes.len()) && fits_checksum(bytes)
+    /// Whether the CRC shows that `bytes` are exactly one batch; false if the budget is too small.
+    pub(super) fn matches_crc(&mut self, bytes: &[u8]) -> bool {
+        self.spend(bytes.len()) && fits_checksum(bytes)
     }
 
-    /// Takes so many bytes from those that may still be read.
-    fn affords(&mut self, len: usize) -> bool {
-        let left = self.left.checked_sub(len);
-        self.left = left.unwrap_or(self.left);
-        left.is_some()
-    }
-
-    #[cfg(test)]
-    pub(super) fn with(left: usize) -> Sought {
-        Sought { left }
+    /// Deducts `len` bytes from the budget; returns false if it is too small.
+    fn spend(&mut self, len: usize) -> bool {
+        let remaining = self.budget.checked_sub(len);
+        self.budget = remaining.unwrap_or(self.budget);
+        remaining.is_some()
     }
 
     #[cfg(test)]
-    pub(super) fn left(&self) -> usize {
-        self.left
+    pub(super) fn with_budget(budget: usize) -> BatchScanner {
+        BatchScanner { budget }
+    }
+
+    #[cfg(test)]
+    pub(super) fn budget(&self) -> usize {
+        self.budget
     }
 }
 
-/// Whether `bytes` can be what follows a batch: another one, also a cut one, zeros, or nothing.
-pub(super) fn follows(bytes: &[u8]) -> bool {
+/// Whether `bytes` can follow a batch: another batch, possibly truncated, zeros, or nothing.
+pub(super) fn can_follow_batch(bytes: &[u8]) -> bool {
     match Extent::of(bytes) {
         Extent::Cut(None) => true,
         Extent::Whole(_) => {
             Overview::of(bytes).is_some_and(|overview| is_offset(overview.last_offset))
         }
         Extent::Cut(Some(_)) => {
-            // The end may have cut the header as well.
-            is_cut_batch(bytes)
+            // The header may be truncated too.
+            has_batch_prefix(bytes)
                 && Overview::of(bytes).is_none_or(|overview| is_offset(overview.last_offset))
         }
         Extent::Rest => is_preallocated(bytes),
     }
 }
 
-/// Whether the offsets behind a batch are the next ones: then its size is right without a look at all
-/// of it.
-pub(super) fn goes_on(batch: &[u8], behind: &[u8]) -> bool {
+/// Whether the next batch continues the offsets of `batch`, which confirms its size without
+/// computing the CRC.
+pub(super) fn has_consecutive_offsets(batch: &[u8], after: &[u8]) -> bool {
     let last = Overview::of(batch).map(|overview| overview.last_offset);
-    let next = Overview::of(behind).and_then(|overview| overview.base_offset);
+    let next = Overview::of(after).and_then(|overview| overview.base_offset);
     next.is_some() && last.and_then(|last| last.checked_add(1)) == next
 }
 
-/// Whether sizes lead from `at` on exactly to the end of `bytes`.
-pub(super) fn leads(bytes: &[u8], at: usize) -> bool {
+/// Whether following the size fields from `at` leads exactly to the end of `bytes`.
+pub(super) fn sizes_reach_end(bytes: &[u8], at: usize) -> bool {
     let mut at = at;
     while let Some(rest) = bytes.get(at..).filter(|rest| !rest.is_empty()) {
         let Extent::Whole(len) = Extent::of(rest) else {
@@ -119,19 +117,19 @@ pub(super) fn leads(bytes: &[u8], at: usize) -> bool {
     at == bytes.len()
 }
 
-/// Whether bytes that are fewer than their size says start as a batch does. Their checksum is not
-/// looked at, which would read all of them.
-pub(super) fn is_cut_batch(bytes: &[u8]) -> bool {
-    are_records(bytes.get(..HEADER).unwrap_or(bytes))
+/// Whether truncated bytes start like a batch. The CRC is not checked, since that would read them
+/// all.
+pub(super) fn has_batch_prefix(bytes: &[u8]) -> bool {
+    are_records(bytes.get(..MAX_HEADER_BYTES).unwrap_or(bytes))
 }
 
-/// Number of bytes of the whole batches that `bytes` start with, if nothing is behind them but what may
-/// end a segment. Only headers are looked at.
-fn lead_to_end(bytes: &[u8]) -> Option<usize> {
+/// The length of the complete batches at the start of `bytes`, if they are followed only by a
+/// truncated batch or zeros. Reads only headers.
+fn complete_batches_len(bytes: &[u8]) -> Option<usize> {
     let mut at = 0;
     loop {
         let rest = bytes.get(at..)?;
-        if !follows(rest) {
+        if !can_follow_batch(rest) {
             return None;
         }
         match Extent::of(rest) {
@@ -141,13 +139,13 @@ fn lead_to_end(bytes: &[u8]) -> Option<usize> {
     }
 }
 
-/// Whether `front` ends in one of these sizes, as the field of a message does in which batches are: in
-/// older versions the size itself, in flexible ones a varint of one more.
-fn ends_in_size(front: &[u8], sizes: [usize; 2]) -> bool {
-    let fixed = front.last_chunk().copied().map(u32::from_be_bytes);
+/// Whether `prefix` ends with one of these sizes, encoded like the length of a records field: an
+/// int32, or in flexible versions a varint of the size plus one.
+fn ends_in_size(prefix: &[u8], sizes: [usize; 2]) -> bool {
+    let fixed = prefix.last_chunk().copied().map(u32::from_be_bytes);
     sizes.into_iter().any(|size| {
         let varint = varint(size + 1);
-        fixed.is_some_and(|fixed| fixed as usize == size) || front.ends_with(&varint)
+        fixed.is_some_and(|fixed| fixed as usize == size) || prefix.ends_with(&varint)
     })
 }
 
@@ -161,70 +159,75 @@ fn varint(mut n: usize) -> Vec<u8> {
     bytes
 }
 
-/// Whether `bytes` are a segment whose first batch is damaged: sound ones follow soon, and are all that
-/// follows if nothing else calls it one. A message that holds records starts with its size, or says it in
-/// front of them.
-pub(super) fn begins_damaged(bytes: &[u8], is_named: bool) -> bool {
+/// Whether `bytes` are a segment whose first batch is damaged. Valid batches must follow soon and,
+/// unless the file is named like a segment, continue to its end. Protocol messages that contain
+/// records are ruled out by their size prefix or by the length before the records.
+pub(super) fn is_segment_with_damaged_start(bytes: &[u8], is_named: bool) -> bool {
     if is_framed(bytes) || is_archive(bytes) {
         return false;
     }
-    let mut sought = Sought::default();
-    let most = if is_named { SOUGHT } else { SOUGHT_IN_FRONT }.min(bytes.len());
-    let Some(at) = sought.find(bytes, most) else {
+    let mut scanner = BatchScanner::default();
+    let limit = if is_named {
+        MAX_SCAN_BYTES
+    } else {
+        MAX_UNNAMED_SCAN_BYTES
+    }
+    .min(bytes.len());
+    let Some(at) = scanner.find(bytes, limit) else {
         return false;
     };
     if is_named {
         return true;
     }
-    // Messages and archives hold batches, too, and something else behind them.
-    let (front, batches) = bytes.split_at_checked(at).unwrap_or((bytes, &[]));
-    let Some(whole) = lead_to_end(batches) else {
+    // Protocol messages and archives also contain batches, but with other data after them.
+    let (prefix, batches) = bytes.split_at_checked(at).unwrap_or((bytes, &[]));
+    let Some(complete_len) = complete_batches_len(batches) else {
         return false;
     };
-    if ends_in_size(front, [whole, batches.len()]) {
+    if ends_in_size(prefix, [complete_len, batches.len()]) {
         return false;
     }
-    // One may be a piece of anything.
-    let next = sought.is_sound(batches, 0);
+    // A single valid batch could be embedded in anything.
+    let next = scanner.valid_batch_len(batches, 0);
     let next = next.and_then(|len| batches.get(len..));
-    let is_led_to = match Extent::of(bytes) {
-        Extent::Whole(len) => bytes.get(..len).is_some_and(|batch| leads(batch, at)),
+    let first_size_is_consistent = match Extent::of(bytes) {
+        Extent::Whole(len) => bytes
+            .get(..len)
+            .is_some_and(|batch| sizes_reach_end(batch, at)),
         Extent::Cut(_) | Extent::Rest => false,
     };
-    is_led_to || next.is_some_and(|next| sought.is_sound(next, 0).is_some())
+    first_size_is_consistent || next.is_some_and(|next| scanner.valid_batch_len(next, 0).is_some())
 }
 
-/// Whether `bytes` are messages one after another: their sizes lead to the end, or to the last one,
-/// which is cut.
+/// Whether `bytes` are a sequence of size-prefixed messages, of which the last may be truncated.
 fn is_framed(bytes: &[u8]) -> bool {
     let mut rest = bytes;
-    let mut n_whole = 0;
-    while let Some((size, behind)) = rest.split_first_chunk::<4>() {
+    let mut n_complete = 0;
+    while let Some((size, after)) = rest.split_first_chunk::<4>() {
         let size = u32::from_be_bytes(*size) as usize;
-        if !(8..=LARGEST).contains(&size) {
+        if !(8..=MAX_MESSAGE_BYTES).contains(&size) {
             return false;
         }
-        let Some(next) = behind.get(size..) else {
-            return n_whole > 0;
+        let Some(next) = after.get(size..) else {
+            return n_complete > 0;
         };
-        (rest, n_whole) = (next, n_whole + 1);
+        (rest, n_complete) = (next, n_complete + 1);
     }
-    n_whole > 0 && rest.is_empty()
+    n_complete > 0 && rest.is_empty()
 }
 
-/// Bytes of the header in front of each file of a tar archive, and where its checksum stands, in octal
-/// digits.
+/// The size of a tar header, and the position of its octal checksum.
 const TAR_HEADER: usize = 512;
 const TAR_CHECKSUM: Range<usize> = 148..156;
 
-/// Whether `bytes` are an archive, of which a segment may be the last file.
+/// Whether `bytes` are an ar, cpio or tar archive, whose last member could be a segment.
 fn is_archive(bytes: &[u8]) -> bool {
     let magics: [&[u8]; 4] = [b"!<arch>\n", b"070701", b"070702", b"070707"];
     magics.iter().any(|magic| bytes.starts_with(magic)) || is_tar(bytes)
 }
 
-/// Whether `bytes` start with a header of a tar archive: the sum of its bytes, the checksum as blanks,
-/// is the checksum.
+/// Whether `bytes` start with a tar header. Its checksum is the sum of its bytes, with the checksum
+/// field counted as spaces.
 fn is_tar(bytes: &[u8]) -> bool {
     let (Some(header), Some(digits)) = (bytes.get(..TAR_HEADER), bytes.get(TAR_CHECKSUM)) else {
         return false;

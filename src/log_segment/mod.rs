@@ -1,14 +1,14 @@
-//! A log segment: record batches and message set entries one after another in a file.
+//! Reads a Kafka log segment (`.log` file) as a sequence of record batches or legacy message set
+//! entries.
 //!
-//! What comes in is the file, mapped; what goes out are its [`Batch`]es in order, each with what its
-//! header says and how many things are wrong with it. Nothing is kept, records are not decompressed,
-//! and pages are given back on the way, so the size of the file does not matter. Where a size cannot
-//! be right, the entry ends where the next sound batch begins; if there is none, it is the rest of the
-//! file.
+//! Memory use does not depend on the file size: nothing is retained, records are not decompressed,
+//! and mapped pages are released while reading. An entry with an implausible size extends to the
+//! next valid batch, or to the end of the file if there is none.
 
 mod batch_scan;
+mod compat;
 
-use batch_scan::Sought;
+use batch_scan::BatchScanner;
 
 use crate::{
     capture::Plain,
@@ -21,69 +21,69 @@ use crate::{
     wire::{BufferId, Span},
 };
 
-/// Bytes that are shown where no batch can be read, which may be most of a large file: enough to see
-/// what it is.
-const UNREADABLE: usize = 64 << 10;
+/// Bounds the bytes shown for a damaged entry, which may span most of a large file.
+const MAX_DAMAGED_BYTES_SHOWN: usize = 64 << 10;
 
 /// A batch or message set entry of a segment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Batch {
-    /// Counts from 1.
+    /// The entry number, counting from 1.
     pub n: u64,
-    /// Where in the file it starts.
+    /// The file offset of the first byte.
     pub at: usize,
-    /// Bytes of it that are there.
+    /// Number of bytes that the entry occupies in the file.
     pub len: usize,
-    /// By its size field; where that is wrong, `len` may be less.
+    /// The length according to the size field. If that field is wrong, `len` may be smaller.
     pub extent: Extent,
-    /// What its header says; `None` for bytes that have none.
+    /// The header fields; `None` if the bytes have no header.
     pub overview: Option<Overview>,
-    /// Things that are wrong with it, its records left out.
+    /// Number of problems, not counting those inside records.
     pub problems: u32,
-    /// Why its size does not say where the next one is; `None` where it does, or where its checksum
-    /// says that it is all there and its size is wrong.
+    /// Why the size field does not lead to the next batch. `None` if it does, or if the CRC shows
+    /// that the batch is complete and only its size field is wrong.
     pub ending: Option<Ending>,
 }
 
-/// The batches of a segment. Behind the last one there may be zeros.
+/// An iterator over the batches of a segment. Trailing zeros are treated as preallocated space.
 #[derive(Debug)]
 pub struct Segment<'f> {
     file: &'f Plain,
     at: usize,
     n: u64,
-    sought: Sought,
+    scanner: BatchScanner,
 }
 
 /// Why the size of a batch does not lead to the next one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ending {
-    /// The file ends inside it.
+    /// The file ends inside the batch.
     Cut,
-    /// Its size is wrong: a sound batch begins inside it, so many bytes into the file.
+    /// The size is wrong: a valid batch starts inside this one, at file offset `next`.
     Size { next: usize },
-    /// It is no batch; the next one begins so many bytes into the file, if there is one.
+    /// The bytes are not a batch. The next batch, if any, starts at file offset `next`.
     NoBatch { next: Option<usize> },
 }
 
 impl<'f> Segment<'f> {
-    /// A walk from the start.
+    /// Starts at the beginning of the file.
     pub fn new(file: &'f Plain) -> Segment<'f> {
         Segment {
             file,
             at: 0,
             n: 0,
-            sought: Sought::default(),
+            scanner: BatchScanner::default(),
         }
     }
 
-    /// Whether `bytes` are a segment, the first batch of which may be damaged. `is_named` if the file
-    /// has a name as segments have.
-    pub fn is_one(bytes: &[u8], is_named: bool) -> bool {
-        Segment::starts(bytes) || batch_scan::begins_damaged(bytes, is_named)
+    /// Whether `bytes` are a log segment, possibly with a damaged first batch. `is_named` specifies
+    /// whether the file is named like a segment.
+    pub fn is_segment(bytes: &[u8], is_named: bool) -> bool {
+        Segment::starts_with_valid_batch(bytes)
+            || batch_scan::is_segment_with_damaged_start(bytes, is_named)
     }
 
-    /// Whether `bytes` are a segment: they start with a batch that is sound.
-    pub fn starts(bytes: &[u8]) -> bool {
+    /// Whether `bytes` start with a valid batch.
+    pub fn starts_with_valid_batch(bytes: &[u8]) -> bool {
         let Extent::Whole(len) = Extent::of(bytes) else {
             return false;
         };
@@ -91,17 +91,17 @@ impl<'f> Segment<'f> {
         are_records(bytes) && n_problems(first) == 0
     }
 
-    /// Number of the last batch.
+    /// The number of the batch returned last.
     pub fn n(&self) -> u64 {
         self.n
     }
 
-    /// Where the walk is.
+    /// The file offset of the next batch.
     pub fn at(&self) -> usize {
         self.at
     }
 
-    /// Number of zeros that a broker laid out the end of the file with in advance.
+    /// Number of preallocated zero bytes, if only those remain; otherwise 0.
     pub fn preallocated(&self) -> usize {
         let rest = self.rest();
         match is_preallocated(rest) {
@@ -110,8 +110,8 @@ impl<'f> Segment<'f> {
         }
     }
 
-    /// The next batch without a look for what is wrong with it.
-    pub fn step(&mut self) -> Option<Batch> {
+    /// The next batch, with `problems` left at 0, which is faster than [`Iterator::next`].
+    pub fn next_unvalidated(&mut self) -> Option<Batch> {
         let rest = self.rest();
         if rest.is_empty() || is_preallocated(rest) {
             return None;
@@ -133,30 +133,36 @@ impl<'f> Segment<'f> {
         })
     }
 
-    /// How many of these bytes the entry takes that they start with, and what is wrong if that is not
-    /// what its size says.
+    /// The length of the entry at the start of `rest`, and why it differs from the size field if it
+    /// does.
     fn bounds(&mut self, rest: &[u8], extent: Extent) -> (usize, Option<Ending>) {
         let is_batch = match extent {
             Extent::Whole(len) => {
-                let (batch, behind) = rest.split_at_checked(len).unwrap_or((rest, &[]));
-                let is_led_to = batch_scan::follows(behind);
-                if is_led_to && batch_scan::goes_on(batch, behind) || self.sought.passes(batch) {
+                let (batch, after) = rest.split_at_checked(len).unwrap_or((rest, &[]));
+                let has_plausible_successor = batch_scan::can_follow_batch(after);
+                if has_plausible_successor && batch_scan::has_consecutive_offsets(batch, after)
+                    || self.scanner.is_valid_or_unchecked(batch)
+                {
                     return (len, None);
                 }
-                let next = self.sought.find(rest, len);
-                // It may lead to a batch and be wrong all the same, if it leads over several.
-                return match next.filter(|&next| !is_led_to || batch_scan::leads(batch, next)) {
-                    Some(next) => (next, Some(self.size(next))),
+                let next = self.scanner.find(rest, len);
+                // A size that leads to a batch can still be wrong, by skipping several batches.
+                return match next.filter(|&next| {
+                    !has_plausible_successor || batch_scan::sizes_reach_end(batch, next)
+                }) {
+                    Some(next) => (next, Some(self.wrong_size(next))),
                     None => (len, None),
                 };
             }
             Extent::Cut(None) => return (rest.len(), Some(Ending::Cut)),
-            Extent::Cut(Some(_)) if self.sought.fits(rest) => return (rest.len(), None),
-            Extent::Cut(Some(_)) => is_like_batch(rest),
+            Extent::Cut(Some(_)) if self.scanner.matches_crc(rest) => return (rest.len(), None),
+            Extent::Cut(Some(_)) => is_plausible_truncated_batch(rest),
             Extent::Rest => false,
         };
-        match self.sought.find(rest, rest.len()) {
-            Some(next) if is_batch || is_like_header(rest) => (next, Some(self.size(next))),
+        match self.scanner.find(rest, rest.len()) {
+            Some(next) if is_batch || has_plausible_header(rest) => {
+                (next, Some(self.wrong_size(next)))
+            }
             Some(next) => {
                 let next_at = Some(self.at + next);
                 (next, Some(Ending::NoBatch { next: next_at }))
@@ -166,7 +172,7 @@ impl<'f> Segment<'f> {
         }
     }
 
-    fn size(&self, next: usize) -> Ending {
+    fn wrong_size(&self, next: usize) -> Ending {
         Ending::Size {
             next: self.at + next,
         }
@@ -181,31 +187,31 @@ impl Iterator for Segment<'_> {
     type Item = Batch;
 
     fn next(&mut self) -> Option<Batch> {
-        let mut batch = self.step()?;
-        // Zeros are no problem where nothing follows them.
+        let mut batch = self.next_unvalidated()?;
+        // A damaged entry counts as a problem even if it is zeros, which decode without one.
         batch.problems = n_problems(batch.bytes(self.file)).max(batch.is_damaged().into());
         Some(batch)
     }
 }
 
 impl Batch {
-    /// Its bytes.
+    /// The bytes of the entry.
     pub fn bytes<'f>(&self, file: &'f Plain) -> &'f [u8] {
         let bytes = file.bytes().get(self.at..self.at + self.len);
         bytes.unwrap_or_default()
     }
 
-    /// Whether the file ends inside it.
-    pub fn is_cut(&self) -> bool {
+    /// Whether the file ends inside the batch.
+    pub fn is_truncated(&self) -> bool {
         matches!(self.extent, Extent::Cut(_)) && !self.is_damaged()
     }
 
-    /// Whether it is a batch at all, and not bytes between batches.
+    /// Whether the entry is a batch, as opposed to stray bytes between batches.
     pub fn is_batch(&self) -> bool {
         !matches!(self.ending, Some(Ending::NoBatch { .. }))
     }
 
-    /// Whether its size does not lead to the next batch though the file does not end inside it.
+    /// Whether the size field does not lead to the next batch, for a reason other than truncation.
     pub fn is_damaged(&self) -> bool {
         matches!(
             self.ending,
@@ -213,21 +219,22 @@ impl Batch {
         )
     }
 
-    /// Has a sink walk the batch with its records; of damaged bytes, the start.
+    /// Decodes the batch and its records into `sink`. Only the start of a damaged entry is decoded.
     pub fn decode_into(&self, file: &Plain, sink: &mut impl Sink) {
         log(self.shown(file), sink);
     }
 
-    /// Its bytes; of damaged bytes, the start.
+    /// The bytes to decode: all of them, or the start of a damaged entry.
     fn shown<'f>(&self, file: &'f Plain) -> &'f [u8] {
         let bytes = self.bytes(file);
         match self.is_damaged() {
-            true => bytes.get(..UNREADABLE).unwrap_or(bytes),
+            true => bytes.get(..MAX_DAMAGED_BYTES_SHOWN).unwrap_or(bytes),
             false => bytes,
         }
     }
 
-    /// The batch with its records, or the start of damaged bytes; offsets count from its first byte.
+    /// Decodes the batch, or the start of a damaged entry, into a tree. Offsets are relative to its
+    /// first byte.
     pub fn open(&self, file: &Plain) -> Tree {
         let bytes = self.bytes(file);
         let shown = self.shown(file);
@@ -235,7 +242,7 @@ impl Batch {
             log(shown, sink);
             if shown.len() < bytes.len() {
                 let message = format!(
-                    "{} of {} are shown: no batch can be read here",
+                    "showing {} of {}: no batch can be read here",
                     shown.len(),
                     n_bytes(bytes.len() as u64)
                 );
@@ -247,35 +254,34 @@ impl Batch {
     }
 }
 
-/// Whether the end of a file may have cut these bytes out of a batch: its header is one, or cut as
-/// well.
-fn is_like_batch(bytes: &[u8]) -> bool {
+/// Whether `bytes` could be a truncated batch: the header is plausible, or itself truncated.
+fn is_plausible_truncated_batch(bytes: &[u8]) -> bool {
     let magic = bytes.get(MAGIC_AT);
-    batch_scan::is_cut_batch(bytes) && magic.is_none_or(|magic| *magic <= 2)
+    batch_scan::has_batch_prefix(bytes) && magic.is_none_or(|magic| *magic <= 2)
 }
 
-/// Whether bytes start as a batch does, its size left out.
-fn is_like_header(bytes: &[u8]) -> bool {
+/// Whether `bytes` start with a plausible batch header, ignoring the size field.
+fn has_plausible_header(bytes: &[u8]) -> bool {
     let offset = bytes.first_chunk().copied().map(i64::from_be_bytes);
     let magic = bytes.get(MAGIC_AT);
     let is_blank = bytes.iter().take(LOG_OVERHEAD).all(|&byte| byte == 0);
     !is_blank && offset.is_some_and(is_offset) && magic.is_some_and(|magic| *magic <= 2)
 }
 
-/// Things that are wrong with batches, their records left out.
+/// Number of problems in these batches, not counting those inside records.
 pub(super) fn n_problems(bytes: &[u8]) -> u32 {
-    let mut count = Count::default();
+    let mut count = ProblemCounter::default();
     log(bytes, &mut count);
     count.problems
 }
 
-/// Counts problems, and does without what is in the records.
+/// A sink that counts problems and skips records.
 #[derive(Debug, Default)]
-struct Count {
+struct ProblemCounter {
     problems: u32,
 }
 
-impl Sink for Count {
+impl Sink for ProblemCounter {
     fn enter(&mut self, node: &Node, _: BufferId, _: usize) -> Descend {
         match (node.role, node.shape) {
             (Role::Compressed, _) | (_, Shape::Array { of: "Record", .. }) => Descend::Skip,
@@ -301,7 +307,7 @@ mod tests {
     use super::*;
     use crate::records::Polynomial;
 
-    /// A message of magic 0 without key and value.
+    /// A magic 0 message without key or value.
     fn message(offset: i64) -> Vec<u8> {
         let content = [0, 0, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff];
         let crc = Polynomial::Crc32.of(&content);
@@ -314,8 +320,8 @@ mod tests {
         parts.concat()
     }
 
-    /// Sound messages, and between them those whose size leads so many bytes in front of the end, or
-    /// behind it, where nothing can be.
+    /// Alternating valid and corrupt messages. Each corrupt size points `short` bytes before the
+    /// end of the file, or past the end if `short` is negative.
     fn alternating(n: usize, short: i64) -> Vec<u8> {
         let mut bytes: Vec<u8> = (0..2 * n).flat_map(|idx| message(idx as i64)).collect();
         bytes.extend([0xff; 40]);
@@ -326,29 +332,29 @@ mod tests {
         bytes
     }
 
-    /// The bytes that were read to tell what is a batch, and the number of entries.
-    fn walked(bytes: &[u8], left: usize) -> (usize, usize) {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("0.log");
+    /// The number of bytes validated while reading a segment, and the number of entries.
+    fn scan(bytes: &[u8], budget: usize) -> (usize, usize) {
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("0.log");
         std::fs::write(&path, bytes).unwrap();
         let file = Plain::open(&path).unwrap();
         let mut segment = Segment::new(&file);
-        segment.sought = Sought::with(left);
-        let n = std::iter::from_fn(|| segment.step()).count();
-        (left - segment.sought.left(), n)
+        segment.scanner = BatchScanner::with_budget(budget);
+        let n = std::iter::from_fn(|| segment.next_unvalidated()).count();
+        (budget - segment.scanner.budget(), n)
     }
 
     #[test]
-    fn what_damaged_sizes_claim_is_read_within_bounds() {
+    fn validating_corrupt_sizes_stays_within_the_budget() {
         for short in [40, -40] {
             let bytes = alternating(100, short);
-            let (read, n) = walked(&bytes, 1 << 30);
-            // Behind the last one the end is a row of its own, or cuts it.
+            let (read, n) = scan(&bytes, 1 << 30);
+            // The trailing bytes either form an entry of their own or truncate the last one.
             assert_eq!(n, 200 + usize::from(short > 0), "{short}");
-            // Half of it a hundred times: all of that counts.
+            // A hundred corrupt sizes each cover half the file on average, and all are charged.
             assert!(read > 40 * bytes.len(), "{short}: {read}");
-            // Then sizes are taken as they stand.
-            let (read, n) = walked(&bytes, 4 * bytes.len());
+            // Once the budget is spent, size fields are trusted.
+            let (read, n) = scan(&bytes, 4 * bytes.len());
             assert!(read <= 4 * bytes.len(), "{short}: {read}");
             assert!(n < 201 || short < 0, "{n}");
         }
