@@ -70,7 +70,7 @@ fn in_batch(tree: &Tree, batch: NodeId, found: &Found) -> Vec<NodeId> {
         return with_later_siblings(tree, batch).collect();
     }
     if !has_valid_checksum(tree, batch) {
-        // The batch length is in doubt, and with it the start of every later batch.
+        // The batch length is unreliable, and so is the start of every later batch.
         let is_content = |&id: &NodeId| {
             tree.node(id)
                 .is_some_and(|node| node.section == Section::Record)

@@ -6,14 +6,16 @@
 //! Invariant: the new tree's buffers start as filler, and only the bytes that `policy` approves
 //! are copied into them.
 
+mod compat;
 mod malformed;
 mod policy;
 mod rebuild;
 mod report;
 mod serialize;
 
+pub(crate) use compat::*;
 pub(crate) use policy::is_plain_text;
-pub(crate) use report::Report;
+pub(crate) use report::RedactionReport;
 pub(crate) use serialize::{Serialized, serialize};
 
 use crate::{decode::Decoded, tree::Tree};
@@ -30,7 +32,11 @@ pub(crate) enum Identification {
 }
 
 /// A copy of `tree` without record contents, secrets and undecoded bytes.
-pub(crate) fn redact(tree: &Tree, identification: Identification, report: &mut Report) -> Tree {
+pub(crate) fn redact(
+    tree: &Tree,
+    identification: Identification,
+    report: &mut RedactionReport,
+) -> Tree {
     let untrusted = malformed::untrusted_nodes(tree, identification);
     let actions = policy::actions(tree, &untrusted);
     report.add(tree, &actions);

@@ -7,7 +7,7 @@ use crate::tree::Tree;
 
 /// Totals over the redacted messages. Displays as a comma-separated list.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Report {
+pub(crate) struct RedactionReport {
     record_keys: usize,
     record_values: usize,
     header_values: usize,
@@ -16,7 +16,7 @@ pub(crate) struct Report {
     undecoded_bytes: usize,
 }
 
-impl Report {
+impl RedactionReport {
     pub(super) fn add(&mut self, tree: &Tree, actions: &[Action]) {
         for (id, action) in tree.nodes().zip(actions) {
             let data = match *action {
@@ -37,7 +37,7 @@ impl Report {
     }
 }
 
-impl fmt::Display for Report {
+impl fmt::Display for RedactionReport {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let counts = [
             (self.record_keys, "record key"),

@@ -1,8 +1,83 @@
 //! Names from release 0.1.0 that have since been moved or renamed.
 
+use super::{Cluster, Exchange, Facts, Index, Message, SchemaSummariser, Session};
+
+pub use super::{
+    DecodedMessage as Opened, FirstBytes as First, ReassembledMessage as Gathered,
+    SchemaSummariser as Digest, Termination as Ended,
+};
 pub use crate::annotate::{Annotated as Reread, Interpretation as Reading, annotate as reread};
 pub use crate::log_segment::{Batch, Ending, Segment};
 pub use crate::paste::{
     Fit, Unpacked, capture_in, fit, is_log, is_request, is_token, message_problem, owed, pieces,
     prepare, split, tree_problem, unpack,
 };
+
+impl Session {
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `explain_no_exchanges`")]
+    pub fn absence(&self) -> String {
+        self.explain_no_exchanges()
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `prescan`")]
+    pub fn foresee(&self) {
+        self.prescan()
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `is_numbering_final`")]
+    pub fn is_settled(&self) -> bool {
+        self.is_numbering_final()
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `abandon`")]
+    pub fn leave(&self) {
+        self.abandon()
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `was_abandoned`")]
+    pub(crate) fn was_left(&self) -> bool {
+        self.was_abandoned()
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `summariser`")]
+    pub(crate) fn digest(&self) -> SchemaSummariser {
+        self.summariser()
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `with_cluster`")]
+    pub(crate) fn knowing(self, cluster: Cluster) -> Session {
+        self.with_cluster(cluster)
+    }
+}
+
+impl Index {
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `exchange_inlined`")]
+    #[inline(always)]
+    pub fn exchange_in_line(&self, n: usize) -> Option<Exchange> {
+        self.exchange_inlined(n)
+    }
+}
+
+impl Message {
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `is_fully_captured`")]
+    pub fn is_whole(&self) -> bool {
+        self.is_fully_captured()
+    }
+}
+
+impl Facts {
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `topics_truncated`")]
+    pub fn topics_cut(&self) -> bool {
+        self.topics_truncated()
+    }
+}

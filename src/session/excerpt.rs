@@ -1,12 +1,13 @@
-//! The packets of some exchanges, for a smaller capture.
+//! Writes the packets of selected exchanges as a smaller capture.
 //!
-//! What comes in are exchanges; what goes out are their packets as a capture file. To the packets
-//! that hold bytes of their messages come those without which these could not be read: fragments
-//! that explain others, and of TLS all of the connection, since its records can only be decrypted one
-//! after the other. What opens or ends a connection comes along where the first or the last bytes
-//! do: elsewhere it would say that bytes are missing, and what is missing is not of the exchanges.
-//! Of a packet whose addresses were translated all copies come, which show that they are one.
-//! Packets without data are left out otherwise.
+//! Besides the packets that carry the messages, an excerpt includes:
+//!
+//! - the IP fragments needed to parse them;
+//! - the entire connection for TLS, whose records can only be decrypted in sequence;
+//! - a SYN, FIN or RST that is adjacent to the selected bytes (any other would imply a gap);
+//! - all NAT copies of a packet, which are the evidence for the translation.
+//!
+//! Other packets without payload are omitted.
 
 use std::{
     collections::{BTreeMap, HashMap, HashSet, VecDeque},
@@ -19,39 +20,39 @@ use crate::{
     net::{Endpoint, Ends, Flags, Hop, Reader, Segment},
 };
 
-use super::{Direction, Exchange, Index, Kind, Message, Session, keyring::TLS_KEY_LOG};
+use super::{Direction, Exchange, Index, Kind, Message, Session, tls::TLS_KEY_LOG};
 
-/// Packets that may wait for one that explains them: as many as `net` remembers fragments of.
-const WAITING: usize = 256;
+/// Recent packets searched for related IP fragments; matches the fragment limit of `net`.
+const MAX_RECENT_PACKETS: usize = 256;
 
-/// Packets that were chosen.
+/// A selection of packets from a capture.
 #[derive(Debug)]
 pub struct Excerpt<'s> {
     capture: &'s Capture,
     numbers: HashSet<u64>,
     survey: Survey,
-    /// Whether some of its connections are TLS that was decrypted.
+    /// Whether any selected connection is decrypted TLS.
     is_decrypted: bool,
-    /// What the key log that was named has of them.
+    /// The lines of the key log file for the selected connections.
     key_log: Vec<u8>,
     /// Connections that are written in full.
-    whole: HashSet<Ends>,
+    full_connections: HashSet<Ends>,
     /// The written payloads of each direction, as lengths by sequence number.
     payloads: HashMap<Ends, BTreeMap<u32, u32>>,
 }
 
-/// What of the capture is wanted.
+/// The packets and connections to select.
 #[derive(Default)]
-struct Wanted {
+struct Selection {
     packets: HashSet<u64>,
-    /// Connections of which all packets are.
-    whole: HashSet<(Endpoint, Endpoint)>,
+    /// Connections that are selected in full.
+    full_connections: HashSet<(Endpoint, Endpoint)>,
 }
 
 impl<'s> Excerpt<'s> {
     /// The packets of these exchanges.
     pub fn new(session: &'s Session, exchanges: impl Iterator<Item = Exchange>) -> Excerpt<'s> {
-        let mut wanted = Wanted::default();
+        let mut selection = Selection::default();
         let mut is_decrypted = false;
         let mut randoms = HashSet::new();
         let index = session.index();
@@ -61,17 +62,19 @@ impl<'s> Excerpt<'s> {
             };
             let ends = (connection.client, connection.server);
             randoms.extend(index.client_random(exchange.connection));
-            // Which mechanism a raw token is of was said before it.
+            // The mechanism of a raw SASL token is only known from the earlier handshake.
             if connection.tls.is_some() || exchange.kind == Kind::SaslToken {
                 is_decrypted |= connection.tls.is_some_and(|tls| tls.is_decrypted);
-                wanted.whole.insert(ends);
+                selection.full_connections.insert(ends);
                 continue;
             }
             for direction in [Direction::Request, Direction::Response] {
                 let message = exchange.message(direction);
                 let origins = message.map(|message| session.bytes(message).origins);
                 let origins = origins.into_iter().flatten();
-                wanted.packets.extend(origins.map(|origin| origin.packet));
+                selection
+                    .packets
+                    .extend(origins.map(|origin| origin.packet));
             }
         }
         drop(index);
@@ -82,11 +85,11 @@ impl<'s> Excerpt<'s> {
             numbers: HashSet::new(),
             survey: Survey::default(),
             is_decrypted,
-            key_log: key_log.map_or_else(Vec::new, |log| log.lines_of(&randoms)),
-            whole: wanted.whole.clone(),
+            key_log: key_log.map_or_else(Vec::new, |log| log.lines_for(&randoms)),
+            full_connections: selection.full_connections.clone(),
             payloads: HashMap::new(),
         };
-        excerpt.choose(&wanted, &session.options.ports);
+        excerpt.select_packets(&selection, &session.options.ports);
         excerpt
     }
 
@@ -95,20 +98,20 @@ impl<'s> Excerpt<'s> {
         self.numbers.len()
     }
 
-    /// Whether there is none.
+    /// Whether there are no packets.
     pub fn is_empty(&self) -> bool {
         self.numbers.is_empty()
     }
 
-    /// Whether it can be read only with secrets that are at hand.
+    /// Whether the excerpt needs TLS secrets to be read, and those secrets are available.
     pub fn needs_secrets(&self) -> bool {
         self.is_decrypted && !self.secrets().is_empty()
     }
 
-    /// Writes the packets in the order of the inputs.
+    /// Writes the packets in input order.
     ///
     /// # Errors
-    /// What writing returns.
+    /// Any error from writing to `out`.
     pub fn write(&self, out: impl io::Write, secrets: CarriedSecrets) -> io::Result<()> {
         let secrets = match secrets {
             CarriedSecrets::Keep => self.secrets(),
@@ -133,7 +136,7 @@ impl<'s> Excerpt<'s> {
         let is_written = |exchange: &Exchange| {
             let connection = index.connection(exchange.connection);
             let mut messages = exchange.request.iter().chain(&exchange.response);
-            connection.is_some_and(|it| self.whole.contains(&(it.client, it.server)))
+            connection.is_some_and(|it| self.full_connections.contains(&(it.client, it.server)))
                 || connections.contains(&exchange.connection)
                     && messages.any(|message| self.overlaps(message))
         };
@@ -160,7 +163,7 @@ impl<'s> Excerpt<'s> {
             || after.is_some_and(|(&seq, _)| seq.wrapping_sub(message.seq) < message.size)
     }
 
-    fn note_payload(&mut self, segment: &Segment) {
+    fn record_payload(&mut self, segment: &Segment) {
         if segment.payload.len > 0 {
             let payloads = self.payloads.entry(segment.ends()).or_default();
             let len = payloads.entry(segment.seq).or_default();
@@ -168,7 +171,7 @@ impl<'s> Excerpt<'s> {
         }
     }
 
-    /// Those that the inputs carry, and those of the key log that are of its connections.
+    /// The secrets embedded in the inputs, and the key log lines for the selected connections.
     fn secrets(&self) -> Vec<(u32, &[u8])> {
         let secrets = self.capture.secrets().into_iter();
         secrets
@@ -184,14 +187,14 @@ impl<'s> Excerpt<'s> {
             .collect()
     }
 
-    /// Goes through the packets once, to see which are wanted.
-    fn choose(&mut self, wanted: &Wanted, ports: &[u16]) {
+    /// Scans the capture once and selects the packets.
+    fn select_packets(&mut self, selection: &Selection, ports: &[u16]) {
         let (mut pairs, mut nat, mut copies) = (Pairs::default(), Nat::default(), Vec::new());
         let mut reader = Reader::new();
         let mut recent: VecDeque<Packet<'_>> = VecDeque::new();
-        let mut streams: HashMap<(Endpoint, Endpoint), Stream<'_>> = HashMap::new();
+        let mut streams: HashMap<(Endpoint, Endpoint), StreamState<'_>> = HashMap::new();
         for packet in packets(self.capture) {
-            if recent.len() == WAITING {
+            if recent.len() == MAX_RECENT_PACKETS {
                 recent.pop_front();
             }
             recent.push_back(packet);
@@ -206,42 +209,42 @@ impl<'s> Excerpt<'s> {
                     .entry((segment.source, segment.destination))
                     .or_default();
                 let first = segment.seq.wrapping_add(1);
-                // The first copy has the addresses that the connection is listed with.
-                let is_copy =
-                    !stream.has_data && stream.opening.is_some_and(|(_, seq)| seq == first);
+                // The connection is listed under the addresses of the first copy of the SYN.
+                let is_copy = !stream.has_data && stream.syn.is_some_and(|(_, seq)| seq == first);
                 if segment.flags.has(Flags::SYN) && !is_copy {
-                    stream.opening = Some((packet, first));
+                    stream.syn = Some((packet, first));
                 }
-                if wanted.takes(&segment) {
+                if selection.includes(&segment) {
                     self.keep(&packet);
-                    self.note_payload(&segment);
+                    self.record_payload(&segment);
                     self.keep_fragments(&packet, &segment, &recent);
                     stream.end = Some(segment.seq.wrapping_add(segment.payload.len));
-                    let opening = stream.opening.filter(|&(_, first)| first == segment.seq);
-                    if let Some((opening, _)) = opening {
-                        self.keep(&opening);
-                        stream.is_opened = true;
+                    let syn = stream.syn.filter(|&(_, first)| first == segment.seq);
+                    if let Some((syn, _)) = syn {
+                        self.keep(&syn);
+                        stream.is_syn_selected = true;
                     }
                 } else if stream.is_ended_by(&segment) {
                     self.keep(&packet);
                 }
-                stream.notice(&segment, packet);
+                stream.observe(&segment, packet);
                 next = reader.released();
             }
         }
-        // That a broker answers nothing to the first request shows in how it opens and closes.
+        // If the peer never sent data, its SYN and FIN or RST are the evidence for that.
         for (&(source, destination), stream) in &streams {
             let other = streams.get(&(destination, source));
-            if !stream.has_data && other.is_some_and(|other| other.is_opened) {
-                let opening = stream.opening.map(|(packet, _)| packet);
-                let packets = [opening, stream.ending].into_iter().flatten();
+            if !stream.has_data && other.is_some_and(|other| other.is_syn_selected) {
+                let syn = stream.syn.map(|(packet, _)| packet);
+                let packets = [syn, stream.close].into_iter().flatten();
                 packets.for_each(|packet| self.keep(&packet));
             }
         }
         self.keep_copies(copies);
     }
 
-    /// Keeps all copies of each packet of which one is kept; `copies` has each behind the first.
+    /// Keeps all NAT copies of each kept packet. `copies` pairs the number of a first copy with
+    /// that of a later one.
     fn keep_copies(&mut self, mut copies: Vec<[u64; 2]>) {
         let is_kept = |both: &&[u64; 2]| both.iter().any(|number| self.numbers.contains(number));
         let firsts: HashSet<u64> = copies
@@ -250,14 +253,14 @@ impl<'s> Excerpt<'s> {
             .map(|&[first, _]| first)
             .collect();
         copies.retain(|[first, _]| firsts.contains(first));
-        let wanted: HashSet<u64> = copies.into_iter().flatten().collect();
-        let found = packets(self.capture).filter(|packet| wanted.contains(&packet.number));
+        let numbers: HashSet<u64> = copies.into_iter().flatten().collect();
+        let found = packets(self.capture).filter(|packet| numbers.contains(&packet.number));
         found
-            .take(wanted.len())
+            .take(numbers.len())
             .for_each(|packet| self.keep(&packet));
     }
 
-    /// A fragment is explained by another, and may have come before it.
+    /// Keeps the other IP fragments that a segment depends on, which may have arrived earlier.
     fn keep_fragments(
         &mut self,
         packet: &Packet<'_>,
@@ -281,56 +284,58 @@ impl<'s> Excerpt<'s> {
     }
 }
 
-/// Whether secrets that are at hand go into an excerpt.
+/// Whether to embed the available TLS secrets in an excerpt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CarriedSecrets {
+    /// Embed them.
     Keep,
+    /// Omit them.
     LeaveOut,
 }
 
-impl Wanted {
-    fn takes(&self, segment: &Segment) -> bool {
+impl Selection {
+    fn includes(&self, segment: &Segment) -> bool {
         let (one, other) = (segment.source, segment.destination);
         self.packets.contains(&segment.payload.packet)
-            || self.whole.contains(&(one, other))
-            || self.whole.contains(&(other, one))
+            || self.full_connections.contains(&(one, other))
+            || self.full_connections.contains(&(other, one))
     }
 }
 
-/// What one end of a connection sends, as far as it is known.
+/// The state of one direction of a connection during the scan.
 #[derive(Default)]
-struct Stream<'a> {
-    /// The packet that opens it, and the sequence number of its first byte.
-    opening: Option<(Packet<'a>, u32)>,
-    /// Whether that packet is wanted.
-    is_opened: bool,
-    /// The sequence number behind the last byte that is wanted.
+struct StreamState<'a> {
+    /// The SYN packet, and the sequence number of the first payload byte.
+    syn: Option<(Packet<'a>, u32)>,
+    /// Whether the SYN is selected.
+    is_syn_selected: bool,
+    /// The sequence number after the last selected byte.
     end: Option<u32>,
-    /// Whether it has any bytes.
+    /// Whether the direction has any payload.
     has_data: bool,
-    /// The packet that ends it.
-    ending: Option<Packet<'a>>,
+    /// The FIN or RST packet.
+    close: Option<Packet<'a>>,
 }
 
-impl<'a> Stream<'a> {
-    /// Whether a segment ends it right behind what is wanted.
+impl<'a> StreamState<'a> {
+    /// Whether `segment` closes the stream directly after the selected bytes.
     fn is_ended_by(&self, segment: &Segment) -> bool {
-        is_end(segment) && segment.payload.len == 0 && self.end == Some(segment.seq)
+        is_fin_or_rst(segment) && segment.payload.len == 0 && self.end == Some(segment.seq)
     }
 
-    fn notice(&mut self, segment: &Segment, packet: Packet<'a>) {
+    fn observe(&mut self, segment: &Segment, packet: Packet<'a>) {
         self.has_data |= segment.payload.len > 0 || segment.missing > 0;
-        if is_end(segment) {
-            self.ending = Some(packet);
+        if is_fin_or_rst(segment) {
+            self.close = Some(packet);
         }
     }
 }
 
-fn is_end(segment: &Segment) -> bool {
+fn is_fin_or_rst(segment: &Segment) -> bool {
     segment.flags.has(Flags::FIN) || segment.flags.has(Flags::RST)
 }
 
-/// All packets of a capture that does not grow any more.
+/// All packets of a complete capture.
 pub(super) fn packets(capture: &Capture) -> impl Iterator<Item = Packet<'_>> {
     let mut walk = Walk::new();
     std::iter::from_fn(move || match walk.next(capture) {

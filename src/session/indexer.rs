@@ -1,121 +1,113 @@
-//! The pipeline: segment → stream → message → row.
+//! The work of the indexing thread: feeds batches of segments through TCP reassembly, TLS
+//! decryption and Kafka framing into the index.
 
 use std::mem;
 use std::time::{Duration, Instant};
 
+use super::Options;
+use super::connection::{ConnectionTable, FlowReceiver, RowWriter};
+use super::index::{Index, Subject};
+use super::pipeline::{MorePackets, SegmentBatch, SummaryQueue};
+use super::tls::{DecryptedRecords, TlsStage};
 use crate::capture::Capture;
 use crate::flow::{Flows, Next};
 
-use super::Options;
-use super::decrypted::Decrypted;
-use super::index::Index;
-use super::intake::{Haul, More};
-use super::looking::Desk;
-use super::note::{Note, Subject};
-use super::talk::{Talks, Writer};
+/// The accumulated time without packets after which a live capture counts as paused.
+const IDLE_TIMEOUT: Duration = Duration::from_millis(1500);
 
-/// So much time without packets, added up, is a pause of a running capture.
-const PAUSE: Duration = Duration::from_millis(1500);
-
-/// Indexes a capture.
-pub(super) struct Indexer<'a> {
+/// Owns the stages that run on the indexing thread.
+pub(super) struct Indexer<'s, 'a> {
     capture: &'a Capture,
     flows: Flows,
-    talks: Talks<'a>,
-    /// Packets that were read.
-    n_read: u64,
-    /// When the last haul came, and for how long none had packets since the last pause.
-    hauled: Instant,
+    connections: ConnectionTable<'a>,
+    tls: TlsStage<'a>,
+    summaries: SummaryQueue<'s, 'a>,
+    packets_read: u64,
+    last_batch_at: Instant,
+    /// Time spent without packets since the last pause.
     idle: Duration,
-    /// It was said that addresses are translated.
-    is_nat_told: bool,
+    is_nat_reported: bool,
 }
 
-impl<'a> Indexer<'a> {
+impl<'s, 'a> Indexer<'s, 'a> {
     pub(super) fn new(
         capture: &'a Capture,
         options: &'a Options,
-        decrypted: &'a Decrypted,
-        desk: Desk<'a>,
-    ) -> Indexer<'a> {
+        decrypted: &'a DecryptedRecords,
+        summaries: SummaryQueue<'s, 'a>,
+    ) -> Self {
         Indexer {
             capture,
             flows: Flows::new(),
-            talks: Talks::new(capture, options, decrypted, desk),
-            n_read: 0,
-            hauled: Instant::now(),
+            connections: ConnectionTable::new(options),
+            tls: TlsStage::new(capture, options.keylog.as_ref(), decrypted),
+            summaries,
+            packets_read: 0,
+            last_batch_at: Instant::now(),
             idle: Duration::ZERO,
-            is_nat_told: false,
+            is_nat_reported: false,
         }
     }
 
-    /// Indexes the segments of some packets.
-    pub(super) fn take(&mut self, haul: &mut Haul, index: &mut Index) {
-        // Before all that it brings about, of which little may be told.
-        if let Some(disorder) = haul.disorder.take() {
-            index.note(|| Note {
-                connection: None,
-                subject: Subject::Disorder(disorder),
-            });
+    /// Indexes a batch of segments.
+    pub(super) fn process(&mut self, batch: &mut SegmentBatch, index: &mut Index) {
+        // Disorder causes many other notes, and only the first few are shown, so it goes first.
+        if let Some(disorder) = batch.disorder.take() {
+            index.add_capture_note(Subject::Disorder(disorder));
         }
-        if let Some(&first) = haul.translations.first()
-            && !mem::replace(&mut self.is_nat_told, true)
+        if let Some(&first) = batch.translations.first()
+            && !mem::replace(&mut self.is_nat_reported, true)
         {
-            index.note(|| Note {
-                connection: None,
-                subject: Subject::Translated(Box::new(first)),
-            });
+            index.add_capture_note(Subject::Translated(Box::new(first)));
         }
-        let mut writer = Writer::new(&mut self.talks, index);
-        let next = match haul.more {
-            More::Yes => Next::AtOnce,
-            More::Later | More::No => Next::Unknown,
+        let rows = RowWriter::new(self.capture, index, &mut self.summaries);
+        let mut receiver = FlowReceiver::new(&mut self.connections, &mut self.tls, rows);
+        let next = match batch.more {
+            MorePackets::Yes => Next::AtOnce,
+            MorePackets::Later | MorePackets::No => Next::Unknown,
         };
         self.flows
-            .push_all(&haul.segments, &haul.senders, next, &mut writer);
-        let before = mem::replace(&mut self.hauled, Instant::now());
-        if haul.n_read == self.n_read && self.capture.is_live() {
-            self.idle += self.hauled - before;
+            .push_all(&batch.segments, &batch.senders, next, &mut receiver);
+        let previous_batch_at = mem::replace(&mut self.last_batch_at, Instant::now());
+        if batch.packets_read == self.packets_read && self.capture.is_live() {
+            self.idle += self.last_batch_at - previous_batch_at;
         }
-        if self.idle >= PAUSE {
+        if self.idle >= IDLE_TIMEOUT {
             self.idle = Duration::ZERO;
-            self.flows.pause(&mut writer);
+            self.flows.pause(&mut receiver);
         }
-        for note in haul.notes.drain(..) {
+        for note in batch.notes.drain(..) {
             let input = self.capture.name(note.place).to_owned();
-            index.note(|| Note {
-                connection: None,
-                subject: Subject::Capture { input, note },
-            });
+            index.add_capture_note(Subject::Capture { input, note });
         }
-        for unread in haul.unread.drain(..) {
-            index.note(|| Note {
-                connection: None,
-                subject: Subject::Unread(unread),
-            });
+        for unread in batch.unread.drain(..) {
+            index.add_capture_note(Subject::Unread(unread));
         }
-        match haul.more {
-            // Who looks at the index meanwhile sees rows without what is in them; but not for long,
-            // and not where nothing more comes for now.
-            More::Yes => self.talks.desk.collect(|answers| index.apply(answers)),
-            More::Later | More::No => self.talks.desk.wait(|answers| index.apply(answers)),
+        // Readers may briefly see rows without their summary, but not while the input is idle.
+        match batch.more {
+            MorePackets::Yes => self.summaries.apply_ready(index),
+            MorePackets::Later | MorePackets::No => self.summaries.flush(index),
         }
-        self.n_read = haul.n_read;
-        index.touch(self.n_read);
+        self.packets_read = batch.packets_read;
+        index.record_progress(self.packets_read);
     }
 
-    /// Takes what is left as the end of the capture.
+    /// Treats this point as the end of the capture and finishes all open connections.
     pub(super) fn finish(&mut self, index: &mut Index) {
-        let mut writer = Writer::new(&mut self.talks, index);
-        self.flows.finish_all(&mut writer);
-        writer.tell_keys();
-        self.talks.desk.wait(|answers| index.apply(answers));
-        index.touch(self.n_read);
+        let rows = RowWriter::new(self.capture, index, &mut self.summaries);
+        let mut receiver = FlowReceiver::new(&mut self.connections, &mut self.tls, rows);
+        self.flows.finish_all(&mut receiver);
+        self.tls.report_keys(index);
+        self.flush(index);
     }
 
-    /// Takes what is left as of no interest.
-    pub(super) fn leave(&mut self, index: &mut Index) {
-        self.talks.desk.wait(|answers| index.apply(answers));
-        index.touch(self.n_read);
+    /// Completes the existing rows and leaves the open connections unfinished.
+    pub(super) fn abandon(&mut self, index: &mut Index) {
+        self.flush(index);
+    }
+
+    fn flush(&mut self, index: &mut Index) {
+        self.summaries.flush(index);
+        index.record_progress(self.packets_read);
     }
 }

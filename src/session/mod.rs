@@ -1,69 +1,43 @@
-//! Inputs in, exchanges out: the pipeline from packets to requests with their responses.
+//! Indexes a capture into [`Exchange`]s, each a request with its response, and loads their messages
+//! on demand.
 //!
-//! What comes in are capture files or pipes; what goes out is an [`Index`] of [`Exchange`]s, each
-//! request with its response, in the order in which the requests were completed (a response without
-//! one counts as its own), and the [`Connection`]s that they belong to. Indexing runs on any thread while others look at the index; a pipe is
-//! indexed as it comes.
+//! Exchanges are numbered in the order in which their requests completed; a response without a
+//! request is an exchange of its own. Other threads can read the [`Index`] while it is being built,
+//! and a pipe is indexed as data arrives.
+//!
+//! Packets flow from `pipeline` through `indexer` to `connection` (with `tls` for decryption) and
+//! into `index`. `summary` adds topics and error codes, and `retrieve` reads messages back.
 //!
 //! Invariant: the index holds no payload. A message is a reference of a few dozen bytes into the
-//! capture; its bytes are put together again when somebody asks for them, by the same rules, with
-//! the packet that each of them came in. What the messages say beyond their headers is up to the
-//! [`Summariser`], which sees each of them once.
+//! capture, and is reassembled when it is needed. The [`Summariser`] sees each message once.
 
-mod absence;
-mod aliases;
-mod awaited;
-mod backlog;
 mod compat;
-mod cover;
-mod crew;
-mod decoded;
-mod decrypted;
-mod digest;
+mod connection;
+mod empty_capture;
 mod excerpt;
-mod exchange;
-mod extent;
-mod gather;
-mod in_packet;
 mod index;
 mod indexer;
-mod intake;
-mod keyring;
-mod looking;
-mod names;
-mod note;
-mod opened;
-mod opening;
-mod order;
-mod packed;
+mod pipeline;
 mod redaction;
-mod reread;
-mod rows;
-mod sparse;
+mod retrieve;
+mod stream_event;
 mod summary;
-mod table;
-mod talk;
-mod throttle;
+mod tls;
 mod topic_ids;
-mod topic_sets;
 
 #[cfg(test)]
 mod tests;
 
 pub use compat::*;
-pub use cover::TlsFacts;
-pub use digest::Digest;
 pub use excerpt::{CarriedSecrets, Excerpt};
-pub use exchange::{Connection, Ended, Exchange, First, Kind, Message, Status};
-pub use gather::{Gathered, Origin};
-pub use index::Index;
-pub use keyring::{KeyLogError, KeyLogFile};
-pub use names::{ListId, NameId};
-pub use note::{Disorder, Note, Subject};
-pub use opened::Opened;
-pub use opening::ProxyHeader;
+pub use index::{
+    Connection, Disorder, Exchange, FirstBytes, Index, Kind, ListId, Message, NameId, Note,
+    ProxyHeader, Status, Subject, Termination, TlsFacts,
+};
 pub(crate) use redaction::write_redacted_capture;
-pub use summary::{Facts, NoSummary, Summariser};
+pub use retrieve::{DecodedMessage, Origin, ReassembledMessage};
+pub use summary::{Facts, NoSummary, SchemaSummariser, Summariser};
+pub use tls::{KeyLogError, KeyLogFile};
 pub(crate) use topic_ids::{read_topic_ids, unresolved_note};
 
 pub use crate::capture::{BOOKMARKS, Capture, Error, Finder, Found, Input, Plain, Trouble};
@@ -72,29 +46,29 @@ pub use crate::kafka::{Protocol, RequestHead, Side};
 pub use crate::schema::Direction;
 pub use crate::tls::{Alert, Refusal, Suite, Version};
 
-use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 use std::thread;
 use std::time::Duration;
 
 use crate::explain::Cluster;
 use crate::schema::Catalogue;
-use aliases::Aliases;
-use crew::{Ahead, Crew};
-use decrypted::Decrypted;
 use indexer::Indexer;
-use intake::{Intake, More};
-use looking::{Desk, Looker};
-use order::{Order, Verdict};
+use pipeline::{
+    MorePackets, OrderedPackets, PacketOrder, ReadAhead, Scheduler, SegmentReader, SummaryQueue,
+};
+use retrieve::NatAliases;
+use summary::SummaryWorker;
+use tls::DecryptedRecords;
 
-/// What of a capture is looked at.
+/// Options for indexing a capture.
 #[derive(Clone, Debug)]
 pub struct Options {
-    /// Ports of servers; empty for all.
+    /// Server ports to analyse; empty for all.
     pub ports: Vec<u16>,
-    /// The definitions by which messages are recognised.
+    /// The schemas used to recognise messages.
     pub catalogue: &'static Catalogue,
-    /// The secrets of TLS connections, beside those that the inputs carry.
+    /// TLS secrets, in addition to those embedded in the inputs.
     pub keylog: Option<KeyLogFile>,
 }
 
@@ -108,233 +82,228 @@ impl Default for Options {
     }
 }
 
-/// How far indexing has come.
+/// The progress of indexing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Progress {
-    /// Bytes of the inputs that were read.
+    /// Input bytes read so far.
     pub done: u64,
-    /// Bytes of the inputs; of a pipe, those that have come so far.
+    /// Total input bytes; for a pipe, the bytes received so far.
     pub total: u64,
-    /// Nothing more will change.
+    /// Whether indexing has finished.
     pub finished: bool,
 }
 
-/// An opened capture and what is known of it.
+/// An open capture and its index.
 #[derive(Debug)]
 pub struct Session {
     capture: Capture,
     options: Options,
     index: RwLock<Index>,
-    decrypted: Decrypted,
-    aliases: Aliases,
-    /// Its own lock, which nobody holds for long: messages are opened by holders of the index.
+    /// Readers hold this while they wait for `index`, so the indexing thread can let them go first.
+    reader_gate: RwLock<()>,
+    decrypted: DecryptedRecords,
+    nat_aliases: NatAliases,
+    /// Locked separately and only briefly, because messages are decoded with the index locked.
     cluster: Mutex<Arc<Cluster>>,
-    /// Readers that want the index; the indexing thread lets them go first.
-    n_wanting: AtomicUsize,
-    done: AtomicU64,
+    bytes_read: AtomicU64,
     finished: AtomicBool,
     stopped: AtomicBool,
-    left: AtomicBool,
-    /// Set once it is found out.
-    verdict: OnceLock<Verdict>,
-    settled: AtomicBool,
+    abandoned: AtomicBool,
+    /// The order in which packets must be read, once it is known.
+    packet_order: OnceLock<PacketOrder>,
+    numbering_final: AtomicBool,
     is_redacting: bool,
 }
 
-/// How often a pipe that brings nothing is asked whether indexing is to stop.
-const PATIENCE: Duration = Duration::from_millis(100);
+/// How often to check for a stop request while waiting for the input size to become known.
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 impl Session {
-    /// Opens the inputs; nothing is indexed yet.
+    /// Opens the inputs without indexing them.
     ///
     /// # Errors
-    /// An input that cannot be read or is no capture.
+    /// An input cannot be read or is not a packet capture.
     pub fn open(inputs: &[Input], options: Options) -> Result<Session, Error> {
         Ok(Session::new(Capture::open(inputs)?, options))
     }
 
-    /// A session over a capture that was opened before.
+    /// A session over an open capture.
     pub fn new(capture: Capture, options: Options) -> Session {
         Session {
             capture,
             options,
             index: RwLock::default(),
-            decrypted: Decrypted::default(),
-            aliases: Aliases::default(),
+            reader_gate: RwLock::default(),
+            decrypted: DecryptedRecords::default(),
+            nat_aliases: NatAliases::default(),
             cluster: Mutex::default(),
-            n_wanting: AtomicUsize::new(0),
-            done: AtomicU64::new(0),
+            bytes_read: AtomicU64::new(0),
             finished: AtomicBool::new(false),
             stopped: AtomicBool::new(false),
-            left: AtomicBool::new(false),
-            verdict: OnceLock::new(),
-            settled: AtomicBool::new(false),
+            abandoned: AtomicBool::new(false),
+            packet_order: OnceLock::new(),
+            numbering_final: AtomicBool::new(false),
             is_redacting: false,
         }
     }
 
-    /// Starts with names from outside the capture; index with [`Session::digest`] to list them.
-    pub(crate) fn knowing(mut self, cluster: Cluster) -> Session {
+    /// Starts with names from outside the capture; index with [`Session::summariser`] to list them.
+    pub(crate) fn with_cluster(mut self, cluster: Cluster) -> Session {
         self.cluster = Mutex::new(Arc::new(cluster));
         self
     }
 
-    /// A summariser that knows the names that this session does.
-    pub(crate) fn digest(&self) -> Digest {
-        Digest::knowing(self.options.catalogue, Cluster::clone(&self.cluster()))
+    /// A summariser that starts with the names known to this session.
+    pub(crate) fn summariser(&self) -> SchemaSummariser {
+        SchemaSummariser::with_cluster(self.options.catalogue, Cluster::clone(&self.cluster()))
     }
 
-    /// Indexes the whole capture, to the end of a pipe. To be called once; from a thread of its
-    /// own to look at the index meanwhile.
+    /// Indexes the whole capture, or a pipe until it closes. Call this once. To read the index
+    /// while it grows, call it on a separate thread.
     pub fn run(&self, summariser: &mut dyn Summariser) {
         while !self.capture.is_settled() && !self.stopped.load(Ordering::Relaxed) {
-            self.capture.settle(PATIENCE);
+            self.capture.settle(POLL_INTERVAL);
         }
-        if !order::may_be_sorted(&self.capture) {
-            self.decide(Verdict::AsWritten);
+        if !pipeline::may_be_sorted(&self.capture) {
+            self.set_packet_order(PacketOrder::File);
         }
-        if self.run_in(Order::as_written(), summariser) == Verdict::ByTime {
-            let order = Order::by_time(&self.capture);
-            self.write().clear();
-            self.settled.store(true, Ordering::Release);
-            self.run_in(order, summariser);
+        if self.run_pass(OrderedPackets::in_file_order(), summariser) == PacketOrder::Timestamp {
+            let packets = OrderedPackets::in_timestamp_order(&self.capture);
+            self.index_mut().clear();
+            self.numbering_final.store(true, Ordering::Release);
+            self.run_pass(packets, summariser);
         }
         self.finished.store(true, Ordering::Release);
     }
 
-    /// Finds out before indexing does whether numbers are certain, which takes a fraction of the
-    /// time: for those who do not want to wait for its end. To be called once the capture is
-    /// settled, from a thread of its own beside [`Session::run`].
-    pub fn foresee(&self) {
-        if order::may_be_sorted(&self.capture) {
+    /// Scans the packet timestamps, so that [`Session::is_numbering_final`] becomes true much
+    /// sooner than through indexing alone. Call this on its own thread alongside [`Session::run`],
+    /// once [`Capture::is_settled`] is true.
+    pub fn prescan(&self) {
+        if pipeline::may_be_sorted(&self.capture) {
             let is_wanted =
-                || self.verdict.get().is_none() && !self.stopped.load(Ordering::Relaxed);
-            if let Some(verdict) = order::foresee(&self.capture, is_wanted) {
-                self.decide(verdict);
+                || self.packet_order.get().is_none() && !self.stopped.load(Ordering::Relaxed);
+            if let Some(order) = pipeline::prescan(&self.capture, is_wanted) {
+                self.set_packet_order(order);
             }
         }
     }
 
-    fn decide(&self, verdict: Verdict) {
-        let is_first = self.verdict.set(verdict).is_ok();
-        if is_first && verdict == Verdict::AsWritten {
-            self.settled.store(true, Ordering::Release);
+    fn set_packet_order(&self, order: PacketOrder) {
+        let is_first = self.packet_order.set(order).is_ok();
+        if is_first && order == PacketOrder::File {
+            self.numbering_final.store(true, Ordering::Release);
         }
     }
 
-    /// Indexes in this order; returns the one in which it has to be done.
-    fn run_in(&self, order: Order, summariser: &mut dyn Summariser) -> Verdict {
-        let intake = Intake::new(&self.capture, &self.options.ports, order);
-        let ahead = match keyring::waits_for_secrets(&self.capture) {
-            // Which of them a connection finds must not depend on how far ahead is read.
-            true => Ahead::Nobody,
-            false => Ahead::Hands,
+    /// Indexes `packets`. Returns [`PacketOrder::Timestamp`] if indexing must restart, sorted.
+    fn run_pass(&self, packets: OrderedPackets, summariser: &mut dyn Summariser) -> PacketOrder {
+        let reader = SegmentReader::new(&self.capture, &self.options.ports, packets);
+        let read_ahead = match tls::waits_for_secrets(&self.capture) {
+            // The secrets that a connection finds must not depend on thread timing.
+            true => ReadAhead::Disabled,
+            false => ReadAhead::Enabled,
         };
-        let crew = Arc::new(Crew::new(
-            intake,
-            ahead,
-            Looker::new(summariser, &self.cluster),
-        ));
+        let summary_worker = SummaryWorker::new(summariser, &self.cluster);
+        let scheduler = Scheduler::new(reader, read_ahead, summary_worker);
         thread::scope(|scope| {
-            let _until = crew.until_dropped();
-            for _ in 0..Crew::n_hands() {
-                scope.spawn(|| crew.help());
+            let _guard = scheduler.shutdown_guard();
+            for _ in 0..Scheduler::n_worker_threads() {
+                scope.spawn(|| scheduler.run_worker());
             }
-            let desk = Desk::new(Arc::clone(&crew));
-            let indexer = Indexer::new(&self.capture, &self.options, &self.decrypted, desk);
-            self.index_all(indexer, &crew)
+            let summaries = SummaryQueue::new(&scheduler);
+            let indexer = Indexer::new(&self.capture, &self.options, &self.decrypted, summaries);
+            self.index_batches(indexer, &scheduler)
         })
     }
 
-    fn index_all(&self, mut indexer: Indexer<'_>, crew: &Crew<'_>) -> Verdict {
-        while let Some(mut haul) = crew.next_haul() {
-            if !haul.translations.is_empty() {
-                self.aliases.add(&haul.translations);
+    fn index_batches(
+        &self,
+        mut indexer: Indexer<'_, '_>,
+        scheduler: &Scheduler<'_>,
+    ) -> PacketOrder {
+        while let Some(mut batch) = scheduler.next_segments() {
+            if !batch.translations.is_empty() {
+                self.nat_aliases.add(&batch.translations);
             }
-            let mut index = self.write();
-            indexer.take(&mut haul, &mut index);
-            drop(index);
-            self.done.store(haul.done, Ordering::Relaxed);
-            if !self.is_settled() {
-                if let Some(verdict) = haul.verdict {
-                    self.decide(verdict);
+            indexer.process(&mut batch, &mut self.index_mut());
+            self.bytes_read.store(batch.bytes_read, Ordering::Relaxed);
+            if !self.is_numbering_final() {
+                if let Some(order) = batch.required_order {
+                    self.set_packet_order(order);
                 }
-                if self.verdict.get() == Some(&Verdict::ByTime) {
-                    return Verdict::ByTime;
+                if self.packet_order.get() == Some(&PacketOrder::Timestamp) {
+                    return PacketOrder::Timestamp;
                 }
             }
-            if haul.more == More::No || self.stopped.load(Ordering::Relaxed) {
+            if batch.more == MorePackets::No || self.stopped.load(Ordering::Relaxed) {
                 break;
             }
-            crew.recycle(haul);
-            // A lock is not fair: without this the next batch would win against those who wait.
-            while self.n_wanting.load(Ordering::Acquire) > 0 {
-                thread::yield_now();
-            }
+            scheduler.recycle(batch);
+            // `RwLock` is not fair, so block until the waiting readers have acquired the index.
+            drop(self.reader_gate.write());
         }
-        self.decide(Verdict::AsWritten);
-        match self.left.load(Ordering::Relaxed) {
-            false => indexer.finish(&mut self.write()),
-            true => indexer.leave(&mut self.write()),
+        self.set_packet_order(PacketOrder::File);
+        match self.was_abandoned() {
+            false => indexer.finish(&mut self.index_mut()),
+            true => indexer.abandon(&mut self.index_mut()),
         }
-        Verdict::AsWritten
+        PacketOrder::File
     }
 
-    /// Whether the numbers of exchanges are certain. Until then packets may turn out to have been
-    /// written in another order than that of their times, and be counted again.
-    pub fn is_settled(&self) -> bool {
-        self.settled.load(Ordering::Acquire)
+    /// Whether exchange numbers are final. Until then, the packets may turn out not to be in
+    /// timestamp order, in which case indexing restarts and renumbers the exchanges.
+    pub fn is_numbering_final(&self) -> bool {
+        self.numbering_final.load(Ordering::Acquire)
     }
 
-    /// Makes [`Session::run`] return before the end.
+    /// Makes [`Session::run`] return early, treating the current position as the end of input.
     pub fn stop(&self) {
         self.stopped.store(true, Ordering::Relaxed);
     }
 
-    /// Makes [`Session::run`] return, when nobody wants to know the rest: what was read is not
-    /// taken for the end of the capture.
-    pub fn leave(&self) {
-        self.left.store(true, Ordering::Relaxed);
+    /// Makes [`Session::run`] return early because the rest is not needed. Unlike with
+    /// [`Session::stop`], the current position is not treated as the end of the capture.
+    pub fn abandon(&self) {
+        self.abandoned.store(true, Ordering::Relaxed);
         self.stop();
     }
 
-    /// Whether [`Session::leave`] was called, so that part of the capture may be unread.
-    pub(crate) fn was_left(&self) -> bool {
-        self.left.load(Ordering::Relaxed)
+    /// Whether [`Session::abandon`] was called, so that part of the capture may be unread.
+    pub(crate) fn was_abandoned(&self) -> bool {
+        self.abandoned.load(Ordering::Relaxed)
     }
 
-    /// How far indexing has come.
+    /// The progress of indexing.
     pub fn progress(&self) -> Progress {
         let finished = self.finished.load(Ordering::Acquire);
         Progress {
-            done: self.done.load(Ordering::Relaxed),
+            done: self.bytes_read.load(Ordering::Relaxed),
             total: self.capture.size().0,
             finished,
         }
     }
 
-    /// The index as it is now. Indexing waits until the guard is dropped.
+    /// The current index. Indexing is blocked until the guard is dropped.
     pub fn index(&self) -> RwLockReadGuard<'_, Index> {
-        self.n_wanting.fetch_add(1, Ordering::AcqRel);
-        let index = self.index.read().unwrap_or_else(PoisonError::into_inner);
-        self.n_wanting.fetch_sub(1, Ordering::AcqRel);
-        index
+        let _waiting = self.reader_gate.read();
+        self.index.read().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// What the messages so far say of the cluster, whatever connection they were on.
+    /// The topic names and node addresses seen so far, on any connection.
     pub fn cluster(&self) -> Arc<Cluster> {
         let cluster = self.cluster.lock().unwrap_or_else(PoisonError::into_inner);
         Arc::clone(&cluster)
     }
 
-    fn write(&self) -> RwLockWriteGuard<'_, Index> {
+    fn index_mut(&self) -> RwLockWriteGuard<'_, Index> {
         self.index.write().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The bytes of a message, its size prefix included, and where each of them comes from.
-    pub fn bytes(&self, message: &Message) -> Gathered {
+    /// The bytes of a message, including its size prefix, with the packets that they came from.
+    pub fn bytes(&self, message: &Message) -> ReassembledMessage {
         self.capture.check_lengths();
-        gather::gather(&self.capture, &self.decrypted, &self.aliases, message)
+        retrieve::reassemble(&self.capture, &self.decrypted, &self.nat_aliases, message)
     }
 
     /// The inputs.

@@ -17,17 +17,17 @@ use crate::{
     capture::Packet,
     flow::{Nat, Pairs},
     net::{Ends, Flags, Hop, Reader, Segment},
-    redact::{Report, Serialized, serialize},
-    session::{Direction, Exchange, Kind, Opened, Session, excerpt::packets},
+    redact::{RedactionReport, Serialized, serialize},
+    session::{DecodedMessage, Direction, Exchange, Kind, Session, excerpt::packets},
 };
 
 /// Bounds the uncaptured length that one segment may claim; above any offloaded segment.
 const MAX_MISSING: usize = 1 << 20;
 
-/// What a redacted capture lacks.
+/// What was removed or changed in a redacted capture.
 #[derive(Default)]
 pub(crate) struct RedactedCapture {
-    pub(crate) report: Report,
+    pub(crate) report: RedactionReport,
     /// Packets that contributed nothing to the output.
     pub(crate) omitted_packets: u64,
     /// TLS connections that were written as plaintext.
@@ -81,7 +81,7 @@ fn redact_messages(
     session: &Session,
     numbers: &[usize],
     spool: &mut File,
-    report: &mut Report,
+    report: &mut RedactionReport,
 ) -> io::Result<Connections> {
     let index = session.index();
     let selected: HashSet<usize> = numbers.iter().copied().collect();
@@ -223,7 +223,7 @@ impl Connection {
         &mut self,
         direction: Direction,
         start: i64,
-        message: &Opened,
+        message: &DecodedMessage,
         spool: &mut File,
     ) -> io::Result<()> {
         let is_tls = self.is_tls;

@@ -1,7 +1,7 @@
 //! Maps one direction of a TCP connection to its redacted counterpart.
 //!
 //! Positions count from the first byte of the stream's first message. They differ between the two
-//! streams because recompressed batches change size and unselected messages are left out.
+//! streams because recompressed batches change size and unselected messages are omitted.
 
 use std::ops::Range;
 

@@ -1,4 +1,4 @@
-//! Kafka in TLS, read by a key log, by secrets that the capture carries, and without either.
+//! Kafka over TLS: with a key log, with secrets embedded in the capture, and without secrets.
 
 use super::*;
 use crate::session::{KeyLogError, KeyLogFile};
@@ -20,7 +20,7 @@ pub(super) fn decrypted(inputs: Vec<Vec<u8>>, keylog: &[u8]) -> Session {
     session
 }
 
-/// The same packets as pcapng; before packet `at` of them comes a block of secrets.
+/// Converts a pcap file to pcapng, with a Decryption Secrets Block before packet `at`.
 fn pcapng(pcap: &[u8], secrets: &[u8], at: usize) -> Vec<u8> {
     fn block(kind: u32, body: &[u8]) -> Vec<u8> {
         let mut padded = body.to_vec();
@@ -53,48 +53,48 @@ fn pcapng(pcap: &[u8], secrets: &[u8], at: usize) -> Vec<u8> {
     file
 }
 
-/// What was said, without where it was captured.
-pub(super) fn said(session: &Session) -> Vec<(Key, Vec<Vec<u8>>)> {
-    heard_in_tls(session)
+/// The bytes of all decrypted messages, without their origins.
+pub(super) fn decrypted_bytes(session: &Session) -> Vec<(MessageKey, Vec<Vec<u8>>)> {
+    collect_decrypted(session)
         .messages
         .into_iter()
         .map(|(key, copies)| (key, copies.into_iter().map(|copy| copy.bytes).collect()))
         .collect()
 }
 
-/// The same as `heard`, for bytes that are in no input as they are: each run is said to come from a
-/// record of application data.
-fn heard_in_tls(session: &Session) -> Heard {
+/// Like `collect_messages`, for decrypted messages: each origin must be a TLS application data
+/// record.
+fn collect_decrypted(session: &Session) -> FoundMessages {
     let index = session.index();
-    let mut heard = Heard::default();
+    let mut found = FoundMessages::default();
     for exchange in index.exchanges() {
-        heard.exchanges += 1;
+        found.exchanges += 1;
         let connection = index.connection(exchange.connection).unwrap();
         for direction in [Direction::Request, Direction::Response] {
             let Some(message) = exchange.message(direction) else {
                 continue;
             };
-            let gathered = session.bytes(message);
-            assert_eq!(message.size as usize, gathered.bytes.len());
-            let missing: usize = gathered.missing.iter().map(|range| range.len()).sum();
+            let reassembled = session.bytes(message);
+            assert_eq!(message.size as usize, reassembled.bytes.len());
+            let missing: usize = reassembled.missing.iter().map(|range| range.len()).sum();
             assert_eq!(missing, (message.size - message.captured) as usize);
-            for origin in &gathered.origins {
+            for origin in &reassembled.origins {
                 let place = Place::new(origin.file, origin.offset);
                 assert_eq!(session.capture().bytes(place, 3), [23, 3, 3]);
                 assert!(origin.packet_in_file > 0);
             }
-            assert_eq!(gathered.origins[0].packet, message.packet);
-            assert_eq!(gathered.origins[0].time, message.time);
+            assert_eq!(reassembled.origins[0].packet, message.packet);
+            assert_eq!(reassembled.origins[0].time, message.time);
             let key = (
                 connection.client.port,
                 direction,
                 exchange.correlation_id,
                 message.size,
             );
-            heard.messages.entry(key).or_default().push(gathered);
+            found.messages.entry(key).or_default().push(reassembled);
         }
     }
-    heard
+    found
 }
 
 pub(super) fn capture_and_keys(version: &str) -> (Vec<u8>, Vec<u8>) {
@@ -105,7 +105,7 @@ pub(super) fn capture_and_keys(version: &str) -> (Vec<u8>, Vec<u8>) {
 }
 
 #[test]
-fn a_key_log_opens_every_connection() {
+fn a_key_log_decrypts_every_connection() {
     for (version, n_requests, n_responses, facts) in [
         (
             "12",
@@ -117,18 +117,18 @@ fn a_key_log_opens_every_connection() {
     ] {
         let (pcap, keylog) = capture_and_keys(version);
         let session = decrypted(vec![pcap], &keylog);
-        let heard = heard_in_tls(&session);
+        let found = collect_decrypted(&session);
         let count = |direction| {
-            let of = |key: &&Key| key.1 == direction;
-            let keys = heard.messages.keys().filter(of);
-            keys.map(|key| heard.messages[key].len()).sum::<usize>()
+            let of = |key: &&MessageKey| key.1 == direction;
+            let keys = found.messages.keys().filter(of);
+            keys.map(|key| found.messages[key].len()).sum::<usize>()
         };
         assert_eq!(
             (count(Direction::Request), count(Direction::Response)),
             (n_requests, n_responses)
         );
         assert!(
-            heard
+            found
                 .messages
                 .values()
                 .flatten()
@@ -138,7 +138,7 @@ fn a_key_log_opens_every_connection() {
         assert_eq!(index.notes(), []);
         for connection in index.connections() {
             let Some(tls) = connection.tls else {
-                // One has no data but a hello that was refused.
+                // One connection has only a rejected hello.
                 assert_eq!(connection.n_exchanges, 0);
                 continue;
             };
@@ -149,23 +149,23 @@ fn a_key_log_opens_every_connection() {
 }
 
 #[test]
-fn secrets_in_the_capture_need_no_option_wherever_they_are() {
+fn embedded_secrets_are_found_anywhere_in_the_capture() {
     let (pcap, keylog) = capture_and_keys("13");
-    let expected = said(&decrypted(vec![pcap.clone()], &keylog));
+    let expected = decrypted_bytes(&decrypted(vec![pcap.clone()], &keylog));
     let n_packets = packets(&pcap).1.len();
-    assert!(said(&index(vec![pcapng(&pcap, &keylog, 0)])) == expected);
-    // Behind connections that have ended.
-    assert!(said(&index(vec![pcapng(&pcap, &keylog, 200)])) == expected);
-    let late = said(&index(vec![pcapng(&pcap, &keylog, n_packets - 1)]));
+    assert!(decrypted_bytes(&index(vec![pcapng(&pcap, &keylog, 0)])) == expected);
+    // After some of the connections have ended.
+    assert!(decrypted_bytes(&index(vec![pcapng(&pcap, &keylog, 200)])) == expected);
+    let late = decrypted_bytes(&index(vec![pcapng(&pcap, &keylog, n_packets - 1)]));
     assert!(late == expected);
     let without = index(vec![pcapng(&pcap, b"# nothing", 0)]);
     assert!(without.index().is_empty());
 }
 
 #[test]
-fn several_inputs_are_one_capture_in_tls_too() {
+fn decrypts_a_capture_split_across_files() {
     let (pcap, keylog) = capture_and_keys("12");
-    let expected = said(&decrypted(vec![pcap.clone()], &keylog));
+    let expected = decrypted_bytes(&decrypted(vec![pcap.clone()], &keylog));
     let (head, packets) = packets(&pcap);
     let part = |of: usize| {
         let packets = packets.iter().enumerate();
@@ -177,11 +177,11 @@ fn several_inputs_are_one_capture_in_tls_too() {
         )
     };
     let session = decrypted(vec![part(0), part(1)], &keylog);
-    assert!(said(&session) == expected);
+    assert!(decrypted_bytes(&session) == expected);
 }
 
 #[test]
-fn without_secrets_tls_is_named_and_nothing_else() {
+fn without_secrets_tls_is_identified_but_not_decrypted() {
     let (pcap, keylog) = capture_and_keys("13");
     let session = index(vec![pcap.clone()]);
     let index = session.index();
@@ -194,9 +194,9 @@ fn without_secrets_tls_is_named_and_nothing_else() {
         assert_eq!(tls.refusal, Some(Refusal::NoSession));
     }
     assert!(
-        session.absence().contains("--keylog"),
+        session.explain_no_exchanges().contains("--keylog"),
         "{}",
-        session.absence()
+        session.explain_no_exchanges()
     );
     // The secrets of one session only.
     let line = keylog.split(|&byte| byte == b'\n').nth(1).unwrap();
@@ -224,41 +224,41 @@ fn without_secrets_tls_is_named_and_nothing_else() {
 }
 
 #[test]
-fn lost_packets_take_their_own_records_and_few_others() {
+fn lost_packets_affect_few_other_records() {
     for version in ["12", "13"] {
         let (pcap, keylog) = capture_and_keys(version);
         let (head, all) = packets(&pcap);
-        let whole = heard_in_tls(&decrypted(vec![pcap], &keylog));
-        let (mut n_found, mut n_there) = (0, 0);
+        let complete = collect_decrypted(&decrypted(vec![pcap], &keylog));
+        let (mut n_found, mut n_expected) = (0, 0);
         for seed in 0..12 {
             let mut random = random(seed);
             let packets = all.iter().filter(|_| random(50) > 0);
             let file = file(&head, packets);
             let session = decrypted(vec![file], &keylog);
-            let heard = heard_in_tls(&session);
-            assert_nothing_invented(&heard, &whole);
-            n_there += whole.messages.values().map(Vec::len).sum::<usize>();
-            n_found += heard
+            let found = collect_decrypted(&session);
+            assert_nothing_invented(&found, &complete);
+            n_expected += complete.messages.values().map(Vec::len).sum::<usize>();
+            n_found += found
                 .messages
                 .values()
                 .flatten()
                 .filter(|copy| copy.missing.is_empty())
                 .count();
         }
-        // Losing a packet of the first hello costs a connection.
-        assert!(n_found * 100 >= n_there * 80, "{n_found} of {n_there}");
+        // Losing part of the ClientHello loses the whole connection.
+        assert!(
+            n_found * 100 >= n_expected * 80,
+            "{n_found} of {n_expected}"
+        );
     }
 }
 
 #[test]
-fn a_key_log_of_no_use_is_refused() {
+fn rejects_unusable_key_logs() {
     let error = KeyLogFile::open(std::path::Path::new("/no/such/log")).unwrap_err();
     assert_eq!(error.to_string(), "cannot read /no/such/log");
     let error = key_log(b"# only\n\n").unwrap_err().to_string();
-    assert!(
-        error.contains("found no line with a secret in 2 lines"),
-        "{error}"
-    );
+    assert!(error.contains("no secrets found in 2 lines"), "{error}");
     let error = key_log(b"# a\nnot a key log\n").unwrap_err().to_string();
     assert!(
         error.ends_with("line 2: found 4 words, expected a label, a client random and a secret"),
@@ -266,25 +266,24 @@ fn a_key_log_of_no_use_is_refused() {
     );
 }
 
-/// Two pipes that a test writes to: the capture, and beside it the key log.
+/// The capture arrives through a FIFO while the key log is still being written.
 #[test]
-fn a_key_log_that_grows_beside_a_pipe_is_read_again() {
+fn a_growing_key_log_is_reloaded_during_a_live_capture() {
     let (pcap, keylog) = capture_and_keys("13");
-    let expected = said(&decrypted(vec![pcap.clone()], &keylog));
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("keys.log");
-    // The first session's secrets are there before it starts, the others only come then.
+    let expected = decrypted_bytes(&decrypted(vec![pcap.clone()], &keylog));
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("keys.log");
+    // Only the first session's secrets are present at the start.
     let first: Vec<u8> = keylog
         .split_inclusive(|&byte| byte == b'\n')
         .take(6)
         .collect::<Vec<_>>()
         .concat();
     std::fs::write(&path, &first).unwrap();
-    let fifo = folder.path().join("fifo");
-    let made = std::process::Command::new("mkfifo").arg(&fifo).status();
-    if !made.is_ok_and(|status| status.success()) {
-        return;
-    }
+    let fifo = dir.path().join("fifo");
+    let status = std::process::Command::new("mkfifo").arg(&fifo).status();
+    let status = status.expect("this test requires mkfifo");
+    assert!(status.success(), "mkfifo failed: {status}");
     let writer = {
         let (fifo, path, pcap) = (fifo.clone(), path.clone(), pcap.clone());
         thread::spawn(move || {
@@ -306,12 +305,12 @@ fn a_key_log_that_grows_beside_a_pipe_is_read_again() {
     let session = Session::new(capture, options);
     session.run(&mut NoSummary);
     writer.join().unwrap();
-    assert!(said(&session) == expected);
+    assert!(decrypted_bytes(&session) == expected);
 }
 
-/// What is said in the direction that stays closed may be anything.
+/// The direction that stays encrypted could contain any request.
 #[test]
-fn responses_to_requests_that_stay_closed_are_not_unexpected() {
+fn responses_to_undecrypted_requests_are_not_unexpected() {
     let (pcap, keylog) = capture_and_keys("13");
     let keylog = String::from_utf8(keylog).unwrap();
     let lines = keylog.lines().filter(|line| line.starts_with("SERVER_"));
@@ -324,9 +323,9 @@ fn responses_to_requests_that_stay_closed_are_not_unexpected() {
     }
 }
 
-/// The other way round, what is said in it may be the answer to any request.
+/// The direction that stays encrypted could contain the response to any request.
 #[test]
-fn requests_whose_responses_stay_closed_are_not_unanswered() {
+fn requests_with_undecrypted_responses_are_not_unanswered() {
     let (pcap, keylog) = capture_and_keys("13");
     let keylog = String::from_utf8(keylog).unwrap();
     let with_all = decrypted(vec![pcap.clone()], keylog.as_bytes());
@@ -334,12 +333,12 @@ fn requests_whose_responses_stay_closed_are_not_unanswered() {
     let lines: Vec<&str> = lines.collect();
     let session = decrypted(vec![pcap], lines.join("\n").as_bytes());
     let index = session.index();
-    let asked = |session: &Session| {
+    let requests = |session: &Session| {
         let index = session.index();
-        let asked = index.exchanges().filter(|it| it.request.is_some());
-        asked.count()
+        let requests = index.exchanges().filter(|it| it.request.is_some());
+        requests.count()
     };
-    assert_eq!(asked(&session), asked(&with_all));
+    assert_eq!(requests(&session), requests(&with_all));
     for exchange in index.exchanges() {
         let status = exchange.status;
         assert!(

@@ -7,7 +7,7 @@ use std::path::Path;
 use super::{add, parse_id, read_text};
 use crate::explain::Cluster;
 
-/// Room for over two million partition rows.
+/// Enough for over two million partition rows.
 const MAX_BYTES: u64 = 256 << 20;
 
 const EXPECTED: &str = "expected the output of kafka-topics.sh --describe, with lines such as \

@@ -13,7 +13,7 @@ use std::{
 use super::{TopicIdsError, add, read_text};
 use crate::{
     explain::{Cluster, Fact},
-    session::digest::metadata_log_facts,
+    session::summary::metadata_log_facts,
 };
 
 pub(super) const PARTITION_METADATA: &str = "partition.metadata";

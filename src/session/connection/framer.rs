@@ -1,0 +1,122 @@
+//! Drives the `kafka` layer to find messages: in a connection's backlog (the general path), or
+//! directly in a segment that holds complete messages (the fast path).
+
+use foldhash::HashSet;
+
+use super::backlog::{BacklogWindow, Scratch, SegmentAt};
+use super::rows::RowWriter;
+use super::streams::KafkaStreams;
+use crate::flow::{Both, End, Endpoint, FlowId, Run};
+use crate::kafka::{Found, Hints, Side, Ticket};
+use crate::session::index::Index;
+use crate::session::stream_event::side_of;
+
+/// The confidence, in percent, at which a connection's server is remembered as a broker.
+const MIN_BROKER_CONFIDENCE: u8 = 80;
+
+/// The framing state shared by all connections.
+#[derive(Default)]
+pub(super) struct Framer {
+    /// Addresses that have acted as Kafka servers.
+    brokers: HashSet<Endpoint>,
+    scratch: Both<Scratch>,
+    /// The connection whose bytes are in `scratch`.
+    scratch_owner: Option<FlowId>,
+}
+
+impl Framer {
+    /// The general path: indexes all messages that can be framed in the backlogs.
+    pub(super) fn index_backlog(
+        &mut self,
+        streams: &mut KafkaStreams,
+        rows: &mut RowWriter<'_, '_, '_>,
+    ) {
+        if self.scratch_owner != Some(streams.flow) {
+            self.scratch_owner = Some(streams.flow);
+            self.scratch.a.invalidate();
+            self.scratch.b.invalidate();
+        }
+        loop {
+            let hints = self.hints(streams, rows.index);
+            let mut a = BacklogWindow {
+                capture: rows.capture,
+                backlog: &mut streams.backlogs.a,
+                scratch: &mut self.scratch.a,
+            };
+            let mut b = BacklogWindow {
+                capture: rows.capture,
+                backlog: &mut streams.backlogs.b,
+                scratch: &mut self.scratch.b,
+            };
+            let next_row = Ticket(rows.index.len() as u32);
+            let Some(event) = streams.conversation.next(&mut a, &mut b, hints, next_row) else {
+                break;
+            };
+            if let Found::Client { side } = event
+                && streams.conversation.confidence() >= MIN_BROKER_CONFIDENCE
+            {
+                let server = rows.index.endpoint(streams.connection_idx, side.other());
+                self.brokers.extend(server);
+            }
+            rows.record(streams, &event);
+        }
+    }
+
+    /// The connection's own hints, completed from the known brokers while the roles are unclear.
+    fn hints(&self, streams: &KafkaStreams, index: &Index) -> Hints {
+        let mut hints = streams.hints;
+        if streams.conversation.client().is_none() && hints.server.is_none() {
+            let is_broker = |side| {
+                let endpoint = index.endpoint(streams.connection_idx, side);
+                endpoint.is_some_and(|endpoint| self.brokers.contains(&endpoint))
+            };
+            // The initiator is never the server, even if a broker used its port earlier.
+            hints.server = Side::BOTH.into_iter().find(|&side| {
+                is_broker(side)
+                    && match hints.initiator {
+                        Some(initiator) => initiator != side,
+                        None => !is_broker(side.other()),
+                    }
+            });
+        }
+        hints
+    }
+}
+
+/// The fast path: indexes the message at offset `skip` of a segment and returns its length, or
+/// `None` if the general path is needed. `payload` holds the bytes of `run`, and the backlog of
+/// `from` must be empty.
+#[inline(always)]
+pub(super) fn index_in_segment<'a>(
+    streams: &mut KafkaStreams,
+    from: End,
+    (run, payload): (&Run, &'a [u8]),
+    skip: u32,
+    rows: &mut RowWriter<'_, '_, 'a>,
+) -> Option<u32> {
+    let segment = SegmentAt {
+        at: streams.backlogs.of(from).end(),
+        seq: run.seq,
+        piece: &run.piece,
+    };
+    let bytes = payload.get(skip as usize..)?;
+    let other_end = streams.backlogs.of(from.other()).end();
+    let connection_idx = streams.connection_idx;
+    let confidence = streams.conversation.confidence();
+    let len = streams.conversation.first_in(
+        side_of(from),
+        (segment.at + u64::from(skip), bytes),
+        other_end,
+        Ticket(rows.index.len() as u32),
+        #[inline(always)]
+        |event| rows.record_in_segment(connection_idx, event, &segment, bytes),
+    )?;
+    if streams.conversation.confidence() != confidence {
+        rows.update_confidence(streams);
+    }
+    if skip + len == run.piece.len {
+        let backlog = streams.backlogs.of_mut(from);
+        backlog.skip_consumed(run.piece.len.into());
+    }
+    Some(len)
+}

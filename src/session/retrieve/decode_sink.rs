@@ -1,0 +1,32 @@
+//! Decodes a message into the caller's sink without building a tree, for callers that need a few
+//! fields of many messages. Malformed messages are not diagnosed.
+
+use crate::session::{Direction, Exchange, Kind, Session};
+use crate::{
+    decode::{Decoded, request, response},
+    event::Sink,
+    schema::{ApiKey, Catalogue},
+};
+
+impl Session {
+    /// Decodes one direction of an exchange into `sink`. Returns `None` and emits nothing if the
+    /// message was not captured or has no known API, as for a raw SASL token or a response without
+    /// its request.
+    pub fn decode_into<S: Sink>(
+        &self,
+        catalogue: &'static Catalogue,
+        exchange: &Exchange,
+        direction: Direction,
+        sink: &mut S,
+    ) -> Option<Decoded> {
+        let message = exchange.message(direction)?;
+        let (api, version) = exchange.api.filter(|_| exchange.kind == Kind::Api)?;
+        let reassembled = self.bytes(message);
+        let framing = reassembled.framing();
+        let bytes = &reassembled.bytes;
+        Some(match direction {
+            Direction::Request => request(catalogue, framing, bytes, sink),
+            Direction::Response => response(catalogue, framing, bytes, ApiKey(api), version, sink),
+        })
+    }
+}

@@ -1,0 +1,14 @@
+//! Loads indexed messages on demand: reassembles their bytes from the capture and decodes them.
+
+mod decode_sink;
+mod decode_tree;
+mod nat_aliases;
+mod packet_lookup;
+mod reassembly;
+mod redacted;
+mod redecode;
+
+pub use decode_tree::DecodedMessage;
+pub(super) use nat_aliases::NatAliases;
+pub(super) use reassembly::reassemble;
+pub use reassembly::{Origin, ReassembledMessage};

@@ -1,0 +1,48 @@
+//! Decodes a message again, with edited bytes or under a different interpretation. The capture and
+//! the index are not modified.
+
+use super::decode_tree::diagnosis_subject;
+use crate::{
+    annotate::{Annotated, Interpretation, annotate_with, diagnose_if_suspect},
+    decode::Framing,
+    schema::{Catalogue, Direction},
+    session::{Exchange, Session},
+    tree::Builder,
+};
+
+impl Session {
+    /// Decodes `bytes` in place of one message of the exchange. Returns `None` if `interpretation`
+    /// names an unknown structure.
+    pub fn reread(
+        &self,
+        catalogue: &'static Catalogue,
+        exchange: &Exchange,
+        direction: Direction,
+        bytes: &[u8],
+        interpretation: &Interpretation,
+    ) -> Option<Annotated> {
+        // Uncaptured ranges still apply as long as the length is unchanged.
+        let missing = exchange
+            .message(direction)
+            .map(|message| self.bytes(message))
+            .filter(|original| original.bytes.len() == bytes.len())
+            .map(|original| original.missing)
+            .unwrap_or_default();
+        let framing = match missing.is_empty() {
+            true => Framing::Sized,
+            false => Framing::Cut { holes: &missing },
+        };
+        if *interpretation != Interpretation::Captured {
+            let builder = Builder::knowing(self.cluster());
+            return annotate_with(catalogue, builder, framing, bytes, interpretation);
+        }
+        let (mut tree, decoded) =
+            self.decode_bytes(catalogue, exchange, direction, framing, bytes.to_vec());
+        if decoded.is_some()
+            && let Some(subject) = diagnosis_subject(exchange, direction)
+        {
+            diagnose_if_suspect(catalogue, subject, framing, bytes, &mut tree);
+        }
+        Some(Annotated { tree, decoded })
+    }
+}
