@@ -4,60 +4,59 @@ use std::{ffi::OsString, path::PathBuf, str::FromStr};
 
 use clap::ValueEnum;
 
-use super::ForExchanges;
-use crate::cli::{capture::KeylogArg, filter::FilterArg};
+use super::{auxiliary::AuxiliaryArgs, exchange_options::ExchangeOptions, filter::FilterArg};
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct ExportArgs {
     #[command(flatten)]
-    pub for_exchanges: ForExchanges,
+    pub exchange_options: ExchangeOptions,
 
-    /// Captures, then the numbers of exchanges as list counts them, also as 3-7; all of them if
-    /// there is no number. Or a file with hex text or raw bytes, as decode reads it. - is standard
-    /// input
+    /// Captures, followed by exchange numbers from list or ranges such as 3-7 (all exchanges if
+    /// omitted); or a file of hex text or raw bytes, read as by decode. Use - for standard input
     #[arg(value_name = "INPUT... N", required = true)]
     pub inputs_and_numbers: Vec<OsString>,
 
-    /// What to write; told by the end of the name of the output if it is not given
+    /// Output format [default: from the extension of --output]
     #[arg(long, value_name = "FORMAT", required_unless_present = "output")]
-    pub format: Option<Format>,
+    pub format: Option<ExportFormat>,
 
-    /// Write to a file, which is there when it is complete
+    /// Write to a file, which appears only once it is complete
     #[arg(long, short, value_name = "FILE")]
     pub output: Option<PathBuf>,
 
     #[command(flatten)]
     pub filter: FilterArg,
 
-    /// Columns of the exchanges, as list has them; Parquet has all otherwise
+    /// Columns to export, as in list; Parquet includes all columns by default
     #[arg(long, value_name = "LIST", allow_hyphen_values = true)]
     pub columns: Option<String>,
 
-    /// Order the exchanges by a column; -COLUMN or COLUMN:desc for the largest first
+    /// Sort the exchanges by a column; use -COLUMN or COLUMN:desc for descending order
     #[arg(long, value_name = "COLUMN", allow_hyphen_values = true)]
     pub sort: Option<String>,
 
-    /// At most so many exchanges, of those that are left by the filter and in their order
+    /// Export at most N exchanges, after filtering and sorting
     #[arg(long, value_name = "N")]
     pub limit: Option<usize>,
 
-    /// Write out the messages of at most so many exchanges, or all; a page has 200 otherwise,
-    /// Markdown and a picture have 20. The list has all of them
+    /// Include the messages of at most N exchanges; the exchange list is not affected [default: 200
+    /// for HTML, 20 for Markdown and SVG]
     #[arg(long, value_name = "N|all")]
-    pub messages: Option<Most>,
+    pub messages: Option<MessageLimit>,
 
-    /// Look only at servers on this port; may be given several times
+    /// Only consider servers on this port; may be given several times
     #[arg(long, value_name = "PORT")]
     pub port: Vec<u16>,
 
     #[command(flatten)]
-    pub keylog: KeylogArg,
+    pub auxiliary: AuxiliaryArgs,
 
-    /// Only requests; of hex text and raw bytes, they are requests
+    /// Only requests; decodes hex text and raw bytes as requests
     #[arg(long, conflicts_with_all = ["response", "structure"])]
     pub request: bool,
 
-    /// Only responses; of hex text and raw bytes, they are responses, which needs --api and --version
+    /// Only responses; decodes hex text and raw bytes as responses, which requires --api and
+    /// --version
     #[arg(long, conflicts_with = "structure")]
     pub response: bool,
 
@@ -65,7 +64,7 @@ pub(in crate::cli) struct ExportArgs {
     #[arg(long, value_name = "API", requires = "response")]
     pub api: Option<String>,
 
-    /// Version of the requests that these responses answer
+    /// API version of those responses, as given in their requests
     #[arg(
         long,
         value_name = "N",
@@ -82,7 +81,7 @@ pub(in crate::cli) struct ExportArgs {
     #[arg(long)]
     pub tree: bool,
 
-    /// Cut and leave out nothing
+    /// Do not truncate or omit anything
     #[arg(long)]
     pub wide: bool,
 
@@ -98,54 +97,54 @@ pub(in crate::cli) struct ExportArgs {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(in crate::cli) enum Format {
-    /// A page that stands by itself
+pub(in crate::cli) enum ExportFormat {
+    /// A self-contained web page
     Html,
-    /// Text for an issue or a readme
+    /// Text for an issue or a README
     Markdown,
-    /// A picture
+    /// An image
     Svg,
-    /// A line for each exchange and each message
+    /// One line per exchange and per message
     Json,
-    /// A table for spreadsheets, a row for each exchange
+    /// A table for spreadsheets, one row per exchange
     Csv,
-    /// A table for DuckDB, pandas, Polars and the like, with types: lists are lists, times are times
+    /// A table with native list and timestamp types, for DuckDB, pandas, Polars and similar tools
     Parquet,
-    /// A capture with the packets of the exchanges; pcapng where their link types differ
+    /// A capture of the exchanges' packets; pcapng if their link types differ
     Pcap,
 }
 
-impl Format {
-    /// The format that a file of this name has by custom.
-    pub(in crate::cli) fn of(name: &std::path::Path) -> Option<Format> {
+impl ExportFormat {
+    /// The format conventionally used for the file's extension.
+    pub(in crate::cli) fn from_extension(name: &std::path::Path) -> Option<ExportFormat> {
         let extension = name.extension()?.to_str()?.to_ascii_lowercase();
         Some(match extension.as_str() {
-            "html" | "htm" => Format::Html,
-            "md" | "markdown" => Format::Markdown,
-            "svg" => Format::Svg,
-            "json" | "jsonl" | "ndjson" => Format::Json,
-            "csv" => Format::Csv,
-            "parquet" => Format::Parquet,
-            "pcap" | "pcapng" | "cap" => Format::Pcap,
+            "html" | "htm" => ExportFormat::Html,
+            "md" | "markdown" => ExportFormat::Markdown,
+            "svg" => ExportFormat::Svg,
+            "json" | "jsonl" | "ndjson" => ExportFormat::Json,
+            "csv" => ExportFormat::Csv,
+            "parquet" => ExportFormat::Parquet,
+            "pcap" | "pcapng" | "cap" => ExportFormat::Pcap,
             _ => return None,
         })
     }
 }
 
-/// A bound on a number of things.
+/// The value of `--messages`; `all` is `usize::MAX`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::cli) struct Most(pub usize);
+pub(in crate::cli) struct MessageLimit(pub usize);
 
-impl FromStr for Most {
+impl FromStr for MessageLimit {
     type Err = String;
 
-    fn from_str(text: &str) -> Result<Most, String> {
+    fn from_str(text: &str) -> Result<MessageLimit, String> {
         match text {
-            "all" => Ok(Most(usize::MAX)),
+            "all" => Ok(MessageLimit(usize::MAX)),
             text => text
                 .parse()
-                .map(Most)
-                .map_err(|_| "expected a number or all".to_owned()),
+                .map(MessageLimit)
+                .map_err(|_| "expected a number or `all`".to_owned()),
         }
     }
 }

@@ -1,48 +1,57 @@
-//! Arguments as typed; clap reads them and writes the help.
+//! Command-line arguments and the parsers for their values. Doc comments on clap types are the help
+//! text, and field names determine flag names.
 
-mod bytes;
+pub(super) mod api_spec;
+mod auxiliary;
 mod captures;
+mod codec;
+pub(super) mod decode_mode;
+pub(super) mod exchange_numbers;
+mod exchange_options;
 mod export;
-mod for_exchanges;
+mod fail_on;
+mod filter;
 mod reference;
+pub(super) mod structure_spec;
 
 use std::path::PathBuf;
 
 use clap::{Parser, Subcommand, ValueEnum};
 use clap_complete::Shell;
 
-pub(super) use bytes::{DecodeArgs, DecodePart, EncodeArgs};
-pub(super) use captures::{CheckArgs, FailOn, ListArgs, ShowArgs, StatsArgs, StatsBy, StatsSort};
-pub(super) use export::{ExportArgs, Format};
-pub(super) use for_exchanges::{ForExchanges, subject};
+pub(super) use auxiliary::AuxiliaryArgs;
+pub(super) use captures::{CheckArgs, ListArgs, ShowArgs, StatsArgs, StatsBy, StatsSort};
+pub(super) use codec::{DecodeArgs, EncodeArgs};
+pub(super) use exchange_options::{ExchangeOptions, applies_phrase};
+pub(super) use export::{ExportArgs, ExportFormat};
+pub(super) use fail_on::FailOn;
+pub(super) use filter::FilterArg;
 pub(super) use reference::{
     ApisArgs, DiffArgs, DiffPart, ErrorArgs, ExampleArgs, ExamplePart, LayoutArgs, LayoutPart,
     SchemaArgs, SiteArgs,
 };
 
-use super::capture::KeylogArg;
-
-/// Shows what Kafka clients and brokers said to each other, byte by byte.
+/// Dissects and annotates Kafka protocol traffic, byte by byte.
 #[derive(Debug, Parser)]
 #[command(name = "kafscope", version, max_term_width = 100)]
 pub(super) struct Args {
     #[command(subcommand)]
     pub command: Option<Command>,
 
-    /// Captures to browse, or to list when standard output is no terminal; - for standard input. Or a
-    /// file of hex text or raw bytes, which is printed as decode does where it holds no messages
+    /// Captures to open in the TUI, or to list if standard output is not a terminal; - for standard
+    /// input. May also be a file of hex text or raw bytes; if that contains no messages, it is
+    /// printed as by decode
     #[arg(value_name = "INPUT")]
     pub inputs: Vec<PathBuf>,
 
-    /// Look only at servers on this port; may be given several times
+    /// Only consider servers on this port; may be given several times
     #[arg(long, value_name = "PORT")]
     pub port: Vec<u16>,
 
     #[command(flatten)]
-    pub keylog: KeylogArg,
+    pub auxiliary: AuxiliaryArgs,
 
-    /// Go on at the end of files that are still being written, and with new ones of a directory or
-    /// pattern
+    /// Keep reading files as they grow, and pick up new files in a directory or pattern
     #[arg(long)]
     pub follow: bool,
 
@@ -50,23 +59,24 @@ pub(super) struct Args {
     #[arg(long, global = true, value_name = "WHEN", default_value = "auto")]
     pub color: ColorWhen,
 
-    /// Message definitions of another Kafka release: a folder with Kafka's JSON files, a source
-    /// checkout, or a kafka-clients jar. What the release does not define stays known
+    /// Load message definitions from another Kafka release: a directory of Kafka's JSON files, a
+    /// source checkout or a kafka-clients jar. Built-in definitions that the release does not have
+    /// remain available
     #[arg(long, global = true, value_name = "DIR-or-JAR")]
     pub schemas: Option<PathBuf>,
 }
 
 impl Args {
-    /// What was given in front of a command and means nothing to it.
-    pub(super) fn misplaced(&self) -> Option<&'static str> {
+    /// Names the first TUI argument that precedes a subcommand, where it would have no effect.
+    pub(super) fn misplaced_argument(&self) -> Option<&'static str> {
         self.command.as_ref()?;
         if !self.inputs.is_empty() {
             Some("an input")
         } else if !self.port.is_empty() {
             Some("--port")
-        } else if self.keylog.keylog.is_some() {
+        } else if self.auxiliary.keylog.is_some() {
             Some("--keylog")
-        } else if !self.keylog.topic_ids.is_empty() {
+        } else if !self.auxiliary.topic_ids.is_empty() {
             Some("--topic-ids")
         } else {
             self.follow.then_some("--follow")
@@ -88,31 +98,29 @@ pub(super) enum Command {
     List(ListArgs),
     /// Print the annotated tree and the hex grid of exchanges
     Show(ShowArgs),
-    /// Count the exchanges of a capture by API, client, topic and so on, or follow its groups and
-    /// transactions
+    /// Count exchanges by API, client, topic and more, or trace groups and transactions
     Stats(StatsArgs),
-    /// Say what is wrong in a capture; the exit status is 1 if anything is
+    /// Report problems in a capture; exits with status 1 if any are found
     Check(CheckArgs),
     /// Decode pasted hex or raw bytes
     Decode(DecodeArgs),
     /// Encode a request or response from JSON values
     Encode(EncodeArgs),
-    /// Write exchanges or messages for others: a page, Markdown, a picture, JSON, CSV, Parquet, a
-    /// smaller capture
+    /// Export exchanges or messages as HTML, Markdown, SVG, JSON, CSV, Parquet or a smaller capture
     Export(ExportArgs),
     /// Print the documented layout of one version of an API
     Layout(LayoutArgs),
-    /// Print a message definition, whole or as one version sees it
+    /// Print a message definition, for all versions or for one
     Schema(SchemaArgs),
     /// Print a plausible request and response of an API
     Example(ExampleArgs),
-    /// Say what differs between versions of an API, two messages, or two captures
+    /// Compare two versions of an API, two messages or two captures
     Diff(DiffArgs),
     /// List all APIs with their versions
     Apis(ApisArgs),
     /// Explain an error code
     Error(ErrorArgs),
-    /// Write the whole reference as pages that link to each other
+    /// Generate the protocol reference as a static website
     Site(SiteArgs),
     /// Print a completion script for a shell
     Completions { shell: Shell },

@@ -1,10 +1,10 @@
-//! Arguments of the commands that need neither captures nor bytes.
+//! Arguments of the protocol reference commands and of `diff`.
 
 use std::{ffi::OsString, path::PathBuf};
 
 use clap::ValueEnum;
 
-use crate::cli::capture::KeylogArg;
+use super::auxiliary::AuxiliaryArgs;
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct LayoutArgs {
@@ -12,7 +12,7 @@ pub(in crate::cli) struct LayoutArgs {
     #[arg(value_name = "API")]
     pub api: String,
 
-    /// Version; the newest by default
+    /// API version [default: the newest]
     #[arg(long, value_name = "N", allow_negative_numbers = true)]
     pub version: Option<i16>,
 
@@ -28,7 +28,7 @@ pub(in crate::cli) struct LayoutArgs {
     #[arg(long, value_name = "PART")]
     pub only: Option<LayoutPart>,
 
-    /// Do not cut long values and meanings
+    /// Do not truncate long values and explanations
     #[arg(long)]
     pub wide: bool,
 }
@@ -37,23 +37,23 @@ pub(in crate::cli) struct LayoutArgs {
 pub(in crate::cli) enum LayoutPart {
     Tree,
     Grid,
-    /// The definition as Kafka writes it
+    /// The definition in Kafka's JSON format
     Schema,
     Hex,
-    /// The wire diagram: header and structs, fields with type and size
+    /// The wire diagram: header, structs, and the type and size of each field
     Wire,
-    /// Fields and types in short, and an example in the same lines
+    /// Fields and types in compact notation, with a matching example
     Notation,
-    /// What the API is for, who calls it, its errors
+    /// The API's purpose, callers and errors
     About,
-    /// What each version changed
+    /// The changes in each version
     History,
 }
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct SchemaArgs {
-    /// API by name or key, or any definition by name, as OffsetCommitKey; with :VERSION as that
-    /// version sees it
+    /// API name or key, or the name of any definition, e.g. OffsetCommitKey; append :VERSION to
+    /// show only that version
     #[arg(value_name = "NAME[:VERSION]")]
     pub name: String,
 
@@ -65,7 +65,7 @@ pub(in crate::cli) struct SchemaArgs {
     #[arg(long)]
     pub response: bool,
 
-    /// Print fields and types in short, of one version
+    /// Print the fields and types of one version in compact notation
     #[arg(long)]
     pub notation: bool,
 }
@@ -76,7 +76,7 @@ pub(in crate::cli) struct ExampleArgs {
     #[arg(value_name = "API")]
     pub api: String,
 
-    /// Version; the newest by default
+    /// API version [default: the newest]
     #[arg(long, value_name = "N", allow_negative_numbers = true)]
     pub version: Option<i16>,
 
@@ -88,7 +88,7 @@ pub(in crate::cli) struct ExampleArgs {
     #[arg(long)]
     pub response: bool,
 
-    /// Print one JSON object a message, as decode does; encode takes it
+    /// Print one JSON object per message, in the format that decode writes and encode reads
     #[arg(long)]
     pub json: bool,
 
@@ -96,14 +96,14 @@ pub(in crate::cli) struct ExampleArgs {
     #[arg(long, value_name = "PART", conflicts_with = "json")]
     pub only: Option<ExamplePart>,
 
-    /// Do not cut long values and meanings
+    /// Do not truncate long values and explanations
     #[arg(long)]
     pub wide: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(in crate::cli) enum ExamplePart {
-    /// The body by field names, as JSON
+    /// The body as JSON, keyed by field name
     Value,
     Tree,
     Grid,
@@ -112,10 +112,11 @@ pub(in crate::cli) enum ExamplePart {
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct DiffArgs {
-    /// An API (or any definition) and two versions; two files with pasted or raw messages; two
-    /// captures; a capture and the numbers of two exchanges; or two captures with a number each
+    /// An API (or any definition) and two versions; two files of pasted or raw messages; two
+    /// captures; one capture and two exchange numbers; or two captures with one exchange number
+    /// each
     #[arg(value_name = "API FROM TO | INPUT [N] INPUT [N]", required = true)]
-    pub what: Vec<OsString>,
+    pub operands: Vec<OsString>,
 
     /// Only requests
     #[arg(long, conflicts_with = "response")]
@@ -125,26 +126,26 @@ pub(in crate::cli) struct DiffArgs {
     #[arg(long)]
     pub response: bool,
 
-    /// Of messages, do not count this field, by its name or whole path
+    /// When comparing messages, ignore this field, given by name or full path
     #[arg(long, value_name = "FIELD", default_value = "correlation_id")]
     pub ignore: Vec<String>,
 
-    /// Print only one part, of versions
+    /// When comparing versions, print only one part
     #[arg(long, value_name = "PART", conflicts_with = "json")]
     pub only: Option<DiffPart>,
 
     #[command(flatten)]
-    pub keylog: KeylogArg,
+    pub auxiliary: AuxiliaryArgs,
 
-    /// Print one JSON object a difference
+    /// Print one JSON object per difference
     #[arg(long)]
     pub json: bool,
 
-    /// Do not cut long values
+    /// Do not truncate long values
     #[arg(long)]
     pub wide: bool,
 
-    /// Print passwords, tokens and proofs of SASL, which are hidden otherwise
+    /// Show SASL passwords, tokens and proofs instead of masking them
     #[arg(long)]
     pub show_secrets: bool,
 }
@@ -153,39 +154,39 @@ pub(in crate::cli) struct DiffArgs {
 pub(in crate::cli) enum DiffPart {
     /// Fields, header and encoding
     Fields,
-    /// What is known of the versions between
+    /// Notes on the versions in between
     Facts,
-    /// The smallest messages beside each other
+    /// The smallest message of each version, side by side
     Bytes,
 }
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct ApisArgs {
-    /// Only APIs with this in their name
+    /// Only APIs whose name contains this text
     #[arg(value_name = "PART-OF-NAME")]
     pub name: Option<String>,
 
-    /// Only those that nodes of this kind answer
+    /// Only APIs served by this listener type
     #[arg(long, value_name = "KIND")]
     pub listener: Option<Listener>,
 
-    /// Only those with flexible versions
+    /// Only APIs with flexible versions
     #[arg(long, conflicts_with = "inflexible")]
     pub flexible: bool,
 
-    /// Only those without
+    /// Only APIs without flexible versions
     #[arg(long)]
     pub inflexible: bool,
 
-    /// Only those that lost versions in Kafka 4.0, or all of them
+    /// Only APIs with some or all versions removed in Kafka 4.0
     #[arg(long)]
     pub removed: bool,
 
-    /// Say in a sentence what each is for
+    /// Add a one-sentence description of each API
     #[arg(long)]
     pub about: bool,
 
-    /// Print one JSON object an API
+    /// Print one JSON object per API
     #[arg(long)]
     pub json: bool,
 }
@@ -194,13 +195,13 @@ pub(in crate::cli) struct ApisArgs {
 pub(in crate::cli) enum Listener {
     Broker,
     Controller,
-    /// Brokers of clusters with ZooKeeper
+    /// Brokers in ZooKeeper mode
     #[value(name = "zkBroker", alias = "zkbroker", alias = "zk-broker")]
     ZkBroker,
 }
 
 impl Listener {
-    /// The word in definitions.
+    /// The name used in the `listeners` field of definitions.
     pub(in crate::cli) fn name(self) -> &'static str {
         match self {
             Listener::Broker => "broker",
@@ -212,7 +213,7 @@ impl Listener {
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct ErrorArgs {
-    /// Code or name, as 3 or UNKNOWN_TOPIC_OR_PARTITION
+    /// Error code or name, e.g. 3 or UNKNOWN_TOPIC_OR_PARTITION
     #[arg(value_name = "CODE-OR-NAME", allow_negative_numbers = true)]
     pub code: String,
 
@@ -223,7 +224,7 @@ pub(in crate::cli) struct ErrorArgs {
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct SiteArgs {
-    /// Where the pages go: a new or empty folder, or one that site wrote before
+    /// Output directory; must be new, empty or previously written by this command
     #[arg(value_name = "DIR")]
     pub dir: PathBuf,
 }

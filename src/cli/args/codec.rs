@@ -1,0 +1,139 @@
+//! Arguments of `decode` and `encode`.
+
+use std::path::{Path, PathBuf};
+
+use clap::ValueEnum;
+
+use super::fail_on::FailOn;
+use crate::render::Parts;
+
+#[derive(Debug, Default, clap::Args)]
+pub(in crate::cli) struct DecodeArgs {
+    /// File with hex text or raw bytes, or - for standard input
+    #[arg(value_name = "INPUT", default_value = "-")]
+    pub input: PathBuf,
+
+    /// Decode the bytes as requests
+    #[arg(long, conflicts_with_all = ["response", "structure"])]
+    pub request: bool,
+
+    /// Decode the bytes as responses; requires --api and --version
+    #[arg(
+        long,
+        requires = "api",
+        requires = "version",
+        conflicts_with = "structure"
+    )]
+    pub response: bool,
+
+    /// API of the responses, by name or key
+    #[arg(long, value_name = "API")]
+    pub api: Option<String>,
+
+    /// API version of the responses, as given in their requests
+    #[arg(long, value_name = "N", allow_negative_numbers = true)]
+    pub version: Option<i16>,
+
+    /// Decode a body or data structure without a header, e.g. DeleteTopicsRequest:6. If the version
+    /// is omitted, it is read from the prefix of stored structures. Also accepts RecordBatch,
+    /// MessageSet, SaslToken, MetadataRecord, RemoteLogMetadataRecord, ControlRecordKey and
+    /// MetricsData
+    #[arg(long = "as", value_name = "NAME[:VERSION]")]
+    pub structure: Option<String>,
+
+    /// Print one JSON object per message
+    #[arg(long)]
+    pub json: bool,
+
+    /// Add the object tree to the JSON
+    #[arg(long, requires = "json")]
+    pub tree: bool,
+
+    /// Print only one part
+    #[arg(long, value_name = "PART", conflicts_with = "json")]
+    pub only: Option<DecodePart>,
+
+    /// Do not truncate long values and explanations
+    #[arg(long)]
+    pub wide: bool,
+
+    /// Show SASL passwords, tokens and proofs instead of masking them
+    #[arg(long)]
+    pub show_secrets: bool,
+
+    /// Exit with status 1 on a problem of at least this severity, or if bytes could not be decoded
+    /// at all [default: never]
+    #[arg(long, value_name = "SEVERITY")]
+    pub fail_on: Option<FailOn>,
+}
+
+impl DecodeArgs {
+    /// The arguments of `decode INPUT` without any flags.
+    pub(in crate::cli) fn for_input(input: &Path) -> DecodeArgs {
+        DecodeArgs {
+            input: input.to_owned(),
+            ..DecodeArgs::default()
+        }
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(in crate::cli) enum DecodePart {
+    Tree,
+    Grid,
+}
+
+impl From<Option<DecodePart>> for Parts {
+    fn from(only: Option<DecodePart>) -> Parts {
+        match only {
+            None => Parts::All,
+            Some(DecodePart::Tree) => Parts::Tree,
+            Some(DecodePart::Grid) => Parts::Grid,
+        }
+    }
+}
+
+#[derive(Debug, clap::Args)]
+pub(in crate::cli) struct EncodeArgs {
+    /// API name or key; optional if the input is the output of decode --json
+    #[arg(value_name = "API")]
+    pub api: Option<String>,
+
+    /// File with the values as JSON, or - for standard input [default: -]
+    #[arg(value_name = "VALUES")]
+    pub values: Option<PathBuf>,
+
+    /// API version [default: from the input, otherwise the newest]
+    #[arg(long, value_name = "N", allow_negative_numbers = true)]
+    pub version: Option<i16>,
+
+    /// Encode a request (the default)
+    #[arg(long, conflicts_with_all = ["response", "structure"])]
+    pub request: bool,
+
+    /// Encode a response
+    #[arg(long, conflicts_with = "structure")]
+    pub response: bool,
+
+    /// Encode a body or data structure without a header, e.g. DeleteTopicsRequest:6. If the version
+    /// is omitted, stored structures such as OffsetCommitKey get their int16 prefix. Also accepts
+    /// RecordBatch
+    #[arg(long = "as", value_name = "NAME[:VERSION]", conflicts_with = "version")]
+    pub structure: Option<String>,
+
+    /// Write only the body, without size and header
+    #[arg(long)]
+    pub body: bool,
+
+    /// Print hex digits instead of raw bytes (implied if standard output is a terminal)
+    #[arg(long)]
+    pub hex: bool,
+
+    /// Correlation id for the header [default: from the input, otherwise 0]
+    #[arg(long, value_name = "N", allow_negative_numbers = true)]
+    pub correlation_id: Option<i32>,
+
+    /// Client id for the request header [default: from the input, otherwise null]
+    #[arg(long, value_name = "TEXT")]
+    pub client_id: Option<String>,
+}

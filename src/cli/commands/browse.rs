@@ -1,0 +1,150 @@
+//! The default command: opens the TUI, or prints the input if standard output is not a terminal.
+
+use std::{
+    io::{self, IsTerminal},
+    panic,
+    path::PathBuf,
+    thread,
+};
+
+use anyhow::{Context, anyhow};
+
+use super::{decode, list, segment};
+use crate::{
+    cli::{
+        Outcome,
+        args::{Args, DecodeArgs, ListArgs},
+        support::{
+            indexing::{self, ReadUntil},
+            input,
+            output::Output,
+            segment_input, sigbus,
+        },
+    },
+    render::{Palette, escape_str},
+    schema::Catalogue,
+    tui::{
+        self, Bare, Bookmarks, Colours, Config, Ended, Exchanges, Live, Memory, Setup, View,
+        messages_in,
+    },
+};
+
+pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
+    if args.inputs.is_empty() && output.is_terminal() && io::stdin().is_terminal() {
+        let setup = Setup {
+            view: Some(View::Apis),
+            ..setup(output)
+        };
+        return Ok(outcome(browse(args, &Bare, &setup)?));
+    }
+    if args.inputs.is_empty() {
+        return Err(anyhow!(
+            "expected a capture or a command; see kafscope --help"
+        ));
+    }
+    let list = ListArgs {
+        inputs: args.inputs.clone(),
+        port: args.port.clone(),
+        follow: args.follow,
+        auxiliary: args.auxiliary.clone(),
+        ..ListArgs::default()
+    };
+    if let Some((input, file)) = segment_input::detect(&args.inputs)? {
+        return segment::list(&list, input, &file, output);
+    }
+    if let [input] = args.inputs.as_slice()
+        && input::is_not_capture(input)
+    {
+        // Standard input cannot be read again if `decode` has to take over.
+        let messages = match output.is_terminal() && input.is_file() {
+            true => messages_in(Catalogue::current(), &input::read(input)?),
+            false => None,
+        };
+        let Some(pasted) = messages else {
+            return decode::run(&DecodeArgs::for_input(input), output);
+        };
+        let setup = Setup {
+            pasted,
+            file: Some(escape_str(&input.display().to_string())),
+            ..setup(output)
+        };
+        return Ok(outcome(browse(args, &Bare, &setup)?));
+    }
+    if !output.is_terminal() {
+        return list::run(&list, output);
+    }
+    browse_captures(args, output)
+}
+
+/// Runs the TUI while the captures are indexed in the background.
+fn browse_captures(args: &Args, output: &Output) -> anyhow::Result<Outcome> {
+    let session = indexing::open(
+        &args.inputs,
+        &args.port,
+        &args.auxiliary,
+        ReadUntil::from_follow_flag(args.follow),
+    )?;
+    let mut digest = session.digest();
+    let live = Live::new(&session, Catalogue::current());
+    let ended = thread::scope(|scope| {
+        scope.spawn(|| {
+            let indexing = panic::AssertUnwindSafe(|| session.run(&mut digest));
+            if panic::catch_unwind(indexing).is_err() {
+                live.fail();
+            }
+        });
+        let setup = Setup {
+            bookmarks: bookmarks(&args.inputs),
+            ..setup(output)
+        };
+        let ended = browse(args, &live, &setup);
+        session.stop();
+        ended
+    })?;
+    Ok(outcome(ended))
+}
+
+fn browse(args: &Args, exchanges: &dyn Exchanges, setup: &Setup) -> anyhow::Result<Ended> {
+    let input_files = args
+        .auxiliary
+        .input_files(&args.inputs, args.schemas.as_deref());
+    sigbus::with_terminal_restore(|| tui::run_protecting(exchanges, setup, input_files))
+        .context(NEEDS_TERMINAL)
+}
+
+/// The TUI settings common to all kinds of input.
+fn setup(output: &Output) -> Setup {
+    Setup {
+        colours: colours(output),
+        config: Config::of_user(),
+        bookmarks: None,
+        memory: Memory::file(),
+        view: None,
+        pasted: Vec::new(),
+        file: None,
+    }
+}
+
+const NEEDS_TERMINAL: &str = "the TUI requires a terminal";
+
+fn outcome(ended: Ended) -> Outcome {
+    match ended {
+        Ended::Quit => Outcome::Success,
+        Ended::Signal(number) => Outcome::Signal(number),
+    }
+}
+
+fn colours(output: &Output) -> Colours {
+    match output.palette() {
+        Palette::Ansi => Colours::Wanted,
+        Palette::Plain => Colours::Unwanted,
+    }
+}
+
+/// The bookmarks file of a single capture file. Multiple inputs and pipes have none.
+fn bookmarks(inputs: &[PathBuf]) -> Option<PathBuf> {
+    match inputs {
+        [input] if input.is_file() => Some(Bookmarks::file(input)),
+        _ => None,
+    }
+}

@@ -1,0 +1,130 @@
+//! `check`: reports problems in a capture or log segment.
+
+use std::path::Path;
+
+use crate::{
+    check::{Extent, Finding, Options, check, check_segment},
+    cli::{
+        Outcome,
+        args::CheckArgs,
+        support::{
+            capture_notes,
+            filter::{parse_filter, warn_unresolved},
+            indexing,
+            output::Output,
+            segment_input,
+        },
+    },
+    query::Filter,
+    render::{finding_json, findings_summary, findings_text},
+    session::{Exchange, Plain},
+};
+
+/// Maximum number of exchanges listed per finding, without `--all`.
+const MAX_LISTED_EXCHANGES: usize = 5;
+
+pub(super) fn run(args: &CheckArgs, output: &mut Output) -> anyhow::Result<Outcome> {
+    if let Some((path, file)) = segment_input::detect(&args.inputs)? {
+        return run_on_segment(args, path, &file, output);
+    }
+    let filter = parse_filter(&args.filter, output)?;
+    let session = indexing::index_quietly(&args.inputs, &args.port, &args.auxiliary)?;
+    if filter.as_ref().is_some_and(Filter::uses_topics) {
+        capture_notes::print_unresolved(&session.index(), output);
+        warn_unresolved(filter.as_ref(), &session, output);
+    }
+    let index = session.index();
+    let extent = extent(args);
+    let options = Options {
+        extent,
+        slow: args.slow.map(|ms| (ms * 1e6).min(i64::MAX as f64) as i64),
+    };
+    let keep = |exchange: &Exchange| {
+        let filter = filter.as_ref();
+        filter.is_none_or(|filter| filter.takes(&session, &index, exchange))
+    };
+    let findings = check(&session, &index, &keep, options);
+    if args.json {
+        print_json(&findings, extent, output)?;
+    } else if !findings.is_empty() || !index.is_empty() {
+        let palette = output.palette();
+        output.stream(|out| findings_text(out, &findings, palette, extent))?;
+        let connections = index.connections();
+        let n_silent = connections
+            .iter()
+            .filter(|connection| connection.n_exchanges == 0)
+            .count();
+        let others = match n_silent {
+            0 => String::new(),
+            n => format!("; {} without exchanges", pluralise(n, "connection")),
+        };
+        output.line(format_args!(
+            "{} in {} on {}{others}",
+            summary(&findings),
+            pluralise(index.len(), "exchange"),
+            pluralise(connections.len() - n_silent, "connection")
+        ))?;
+    }
+    if index.is_empty() {
+        output.note(&session.absence());
+        return Ok(Outcome::Failure);
+    }
+    let worst = findings.iter().map(|finding| finding.severity).max();
+    Ok(args.fail_on.outcome(worst))
+}
+
+fn run_on_segment(
+    args: &CheckArgs,
+    path: &Path,
+    file: &Plain,
+    output: &mut Output,
+) -> anyhow::Result<Outcome> {
+    segment_input::reject_exchange_options(path, &args.exchange_options, &[])?;
+    let extent = extent(args);
+    let (findings, n_batches) = check_segment(file, extent);
+    if args.json {
+        print_json(&findings, extent, output)?;
+    } else {
+        let palette = output.palette();
+        output.stream(|out| findings_text(out, &findings, palette, extent))?;
+        let batches = match n_batches {
+            1 => "1 batch".to_owned(),
+            n => format!("{n} batches"),
+        };
+        output.line(format_args!("{} in {batches}", summary(&findings)))?;
+    }
+    let worst = findings.iter().map(|finding| finding.severity).max();
+    Ok(args.fail_on.outcome(worst))
+}
+
+fn extent(args: &CheckArgs) -> Extent {
+    match args.all {
+        true => Extent::All,
+        false => Extent::First(MAX_LISTED_EXCHANGES),
+    }
+}
+
+fn print_json(findings: &[Finding], extent: Extent, output: &mut Output) -> anyhow::Result<()> {
+    for line in findings
+        .iter()
+        .flat_map(|finding| finding_json(finding, extent))
+    {
+        output.json(&line)?;
+    }
+    Ok(())
+}
+
+fn summary(findings: &[Finding]) -> String {
+    match findings_summary(findings) {
+        text if text.is_empty() => "nothing found".to_owned(),
+        text => text,
+    }
+}
+
+/// Formats a count with its noun in the singular or plural.
+fn pluralise(n: usize, noun: &str) -> String {
+    match n {
+        1 => format!("1 {noun}"),
+        n => format!("{n} {noun}s"),
+    }
+}

@@ -1,0 +1,320 @@
+//! Compares the messages of two pastes, two captures or two exchanges.
+//!
+//! Pastes are paired by position. In captures, the n-th exchange of each API is paired with the
+//! n-th exchange of that API in the other capture.
+
+use std::{
+    collections::HashMap,
+    path::{Path, PathBuf},
+};
+
+use anyhow::anyhow;
+use serde_json::json;
+
+use crate::{
+    cli::{
+        Outcome,
+        args::{DiffArgs, api_spec},
+        support::{indexing, input, output::Output, paste_input::PasteInput},
+    },
+    compare::differences,
+    paste::{ItemKind, PasteOptions},
+    render::{Cut, ExchangeRow, Wording, columns, differences_text},
+    schema::{Catalogue, Direction},
+    session::{Exchange, Session},
+    tree::{NodeId, Secrecy, Tree},
+};
+
+/// One side of the comparison.
+enum Operand {
+    /// One exchange of a capture, or all of them.
+    Capture(PathBuf, Option<usize>),
+    /// Pasted text or raw bytes.
+    Paste(PathBuf),
+}
+
+/// A decoded message with its display name.
+struct NamedMessage {
+    name: String,
+    tree: Tree,
+}
+
+pub(super) fn run(args: &DiffArgs, output: &mut Output) -> anyhow::Result<Outcome> {
+    let [first, second] = parse_operands(args)?;
+    let pairs = match (&first, &second) {
+        (Operand::Paste(first), Operand::Paste(second)) => {
+            let from = decode_paste(args, first, output)?;
+            let to = decode_paste(args, second, output)?;
+            pair_by_position(from, to)
+        }
+        (Operand::Capture(first, n), Operand::Capture(second, m)) => {
+            pair_captured_messages(args, (first, *n), (second, *m), output)?
+        }
+        (Operand::Capture(..), Operand::Paste(_)) | (Operand::Paste(_), Operand::Capture(..)) => {
+            return Err(anyhow!(
+                "cannot compare a capture with a paste; both inputs must be of the same kind"
+            ));
+        }
+    };
+    let mut n_differ = 0;
+    let n_pairs = pairs.len();
+    for pair in pairs {
+        n_differ += usize::from(compare(args, pair, output)?);
+    }
+    if !args.json {
+        output.line(match (n_differ, n_pairs) {
+            (0, 0) => "there is nothing to compare".to_owned(),
+            (0, 1) => "the messages do not differ".to_owned(),
+            (0, n) => format!("none of {n} messages differ"),
+            (n, all) => format!("{n} of {all} messages differ"),
+        })?;
+    }
+    Ok(match n_differ {
+        0 if n_pairs > 0 => Outcome::Success,
+        _ => Outcome::Failure,
+    })
+}
+
+fn parse_operands(args: &DiffArgs) -> anyhow::Result<[Operand; 2]> {
+    let number = |text: &std::ffi::OsString| text.to_str()?.parse::<usize>().ok();
+    let path = |text: &std::ffi::OsString| PathBuf::from(text);
+    let entire_input = |text: &std::ffi::OsString| match input::is_not_capture(Path::new(text)) {
+        true => Operand::Paste(path(text)),
+        false => Operand::Capture(path(text), None),
+    };
+    match args.operands.as_slice() {
+        [file, n, m] if number(n).is_some() && number(m).is_some() => Ok([
+            Operand::Capture(path(file), number(n)),
+            Operand::Capture(path(file), number(m)),
+        ]),
+        [first, n, second, m] if number(n).is_some() && number(m).is_some() => Ok([
+            Operand::Capture(path(first), number(n)),
+            Operand::Capture(path(second), number(m)),
+        ]),
+        [first, second] => Ok([entire_input(first), entire_input(second)]),
+        _ => Err(anyhow!(
+            "expected an API and two versions, two inputs, or a capture and two exchange \
+             numbers, e.g. `diff Fetch 12 13`, `diff a.hex b.hex` or `diff capture.pcap 3 7`"
+        )),
+    }
+}
+
+/// Prints the differences within one pair. Returns whether there are any.
+fn compare(
+    args: &DiffArgs,
+    pair: [Option<NamedMessage>; 2],
+    output: &mut Output,
+) -> anyhow::Result<bool> {
+    let [from, to] = match pair {
+        [Some(from), Some(to)] => [from, to],
+        [Some(unmatched), None] | [None, Some(unmatched)] => {
+            match args.json {
+                true => output.json(&json!({ "type": "alone", "message": unmatched.name }))?,
+                false => output.line(format_args!("{}: has no counterpart\n", unmatched.name))?,
+            }
+            return Ok(true);
+        }
+        [None, None] => return Ok(false),
+    };
+    for message in [&from, &to].into_iter().filter(|one| one.tree.has_holes()) {
+        output.note(&format!(
+            "{}: some bytes were not captured, which may explain differences after that point",
+            message.name
+        ));
+    }
+    let mut list = differences(&from.tree, &to.tree);
+    list.retain(|difference| {
+        let path = |tree: &Tree, id: Option<NodeId>| id.map(|id| tree.path(id));
+        let path = path(&to.tree, difference.to).or_else(|| path(&from.tree, difference.from));
+        !path.is_some_and(|path| is_ignored(args, &path))
+    });
+    if list.is_empty() {
+        return Ok(false);
+    }
+    if !args.json {
+        let title = output.palette().title();
+        output.line(format_args!("{title}{}{title:#}", from.name))?;
+        output.line(format_args!("{title}{}{title:#}", to.name))?;
+        let palette = output.palette();
+        let cut = if args.wide { Cut::Wide } else { Cut::Short };
+        output.stream(|out| differences_text(out, [&from.tree, &to.tree], &list, cut, palette))?;
+        output.line("")?;
+        return Ok(true);
+    }
+    for difference in list {
+        let side = |tree: &Tree, id: Option<NodeId>| {
+            let columns = columns(tree, id?, Wording::Counted, Cut::Wide)?;
+            let span = tree.span(id?);
+            Some(json!({
+                "value": columns.value, "buffer": span.buffer.0, "offset": span.at,
+                "size": span.len,
+            }))
+        };
+        let path = difference
+            .to
+            .map(|id| to.tree.path(id))
+            .or_else(|| difference.from.map(|id| from.tree.path(id)));
+        output.json(&json!({
+            "type": "difference",
+            "messages": [from.name, to.name],
+            "path": path,
+            "from": side(&from.tree, difference.from),
+            "to": side(&to.tree, difference.to),
+        }))?;
+    }
+    Ok(true)
+}
+
+/// Whether `--ignore` names the full path or its last component.
+fn is_ignored(args: &DiffArgs, path: &str) -> bool {
+    let last = path.rsplit('.').next().unwrap_or_default();
+    let last = last.split('[').next().unwrap_or_default();
+    args.ignore
+        .iter()
+        .any(|name| name.eq_ignore_ascii_case(last) || name.eq_ignore_ascii_case(path))
+}
+
+/// Pairs the messages of two lists by position.
+fn pair_by_position(
+    from: Vec<NamedMessage>,
+    to: Vec<NamedMessage>,
+) -> Vec<[Option<NamedMessage>; 2]> {
+    let (mut from, mut to) = (from.into_iter(), to.into_iter());
+    let mut pairs = Vec::new();
+    loop {
+        match (from.next(), to.next()) {
+            (None, None) => return pairs,
+            (from, to) => pairs.push([from, to]),
+        }
+    }
+}
+
+/// Decodes a paste in the same way as `decode`.
+fn decode_paste(
+    args: &DiffArgs,
+    path: &Path,
+    output: &mut Output,
+) -> anyhow::Result<Vec<NamedMessage>> {
+    let options = PasteOptions {
+        show_secrets: args.show_secrets,
+        ..PasteOptions::default()
+    };
+    let mut messages = Vec::new();
+    let Some(input) = PasteInput::read(path, options, args.json, output)? else {
+        return Ok(messages);
+    };
+    input.visit_best(output, &mut |item, _| {
+        messages.push(NamedMessage {
+            name: format!("{}: {}", input::name(path), item_title(&item.kind)),
+            tree: item.tree,
+        });
+        Ok(())
+    })?;
+    Ok(messages)
+}
+
+fn item_title(kind: &ItemKind) -> String {
+    match kind {
+        ItemKind::Message(header) => {
+            let direction = header.direction.name();
+            format!("{} {direction} v{}", header.api, header.version)
+        }
+        ItemKind::SaslToken => "SASL token".to_owned(),
+        ItemKind::Structure(plan) => format!("{} v{}", plan.name, plan.version),
+        ItemKind::Records => "record batches".to_owned(),
+        ItemKind::Content(name) => (*name).to_owned(),
+    }
+}
+
+/// Pairs the messages of the selected exchanges.
+fn pair_captured_messages(
+    args: &DiffArgs,
+    first: (&Path, Option<usize>),
+    second: (&Path, Option<usize>),
+    output: &mut Output,
+) -> anyhow::Result<Vec<[Option<NamedMessage>; 2]>> {
+    let from = open(args, first.0, output)?;
+    let other = (second.0 != first.0)
+        .then(|| open(args, second.0, output))
+        .transpose()?;
+    let to = other.as_ref().unwrap_or(&from);
+    let mut pairs = Vec::new();
+    for [one, other] in pair_exchanges(&from, to, [first, second])? {
+        for &direction in directions(args) {
+            let named = |session: &Session, path: &Path, exchange: Option<Exchange>| {
+                let exchange = exchange?;
+                let opened = session.open_message(Catalogue::current(), &exchange, direction)?;
+                let mut tree = opened.tree;
+                if args.show_secrets {
+                    tree.set_secrecy(Secrecy::Show);
+                }
+                let row = ExchangeRow::new(&session.index(), &exchange);
+                let name = format!(
+                    "{}: {}, {}",
+                    input::name(path),
+                    row.title(),
+                    direction.name()
+                );
+                Some(NamedMessage { name, tree })
+            };
+            let pair = [named(&from, first.0, one), named(to, second.0, other)];
+            if pair.iter().any(Option::is_some) {
+                pairs.push(pair);
+            }
+        }
+    }
+    Ok(pairs)
+}
+
+fn directions(args: &DiffArgs) -> &'static [Direction] {
+    api_spec::directions(args.request, args.response)
+}
+
+fn open(args: &DiffArgs, path: &Path, output: &mut Output) -> anyhow::Result<Session> {
+    indexing::index(&[path.to_owned()], &[], &args.auxiliary, output)
+}
+
+/// Pairs the exchanges of two captures.
+fn pair_exchanges(
+    from: &Session,
+    to: &Session,
+    [first, second]: [(&Path, Option<usize>); 2],
+) -> anyhow::Result<Vec<[Option<Exchange>; 2]>> {
+    if let (Some(n), Some(m)) = (first.1, second.1) {
+        let one = |session: &Session, path: &Path, n: usize| {
+            session.index().exchange(n).ok_or_else(|| {
+                let len = session.index().len();
+                anyhow!(
+                    "{}: exchange {n} not found (valid range: 1 to {len})",
+                    input::name(path)
+                )
+            })
+        };
+        return Ok(vec![[
+            Some(one(from, first.0, n)?),
+            Some(one(to, second.0, m)?),
+        ]]);
+    }
+    let all = |session: &Session| -> Vec<Exchange> {
+        let index = session.index();
+        (1..=index.len())
+            .filter_map(|n| index.exchange(n))
+            .collect()
+    };
+    let key = |exchange: &Exchange| exchange.api.map(|(key, _)| key);
+    let mut rest: HashMap<_, Vec<Exchange>> = HashMap::new();
+    for exchange in all(to).into_iter().rev() {
+        rest.entry(key(&exchange)).or_default().push(exchange);
+    }
+    let mut pairs: Vec<[Option<Exchange>; 2]> = all(from)
+        .into_iter()
+        .map(|exchange| {
+            let other = rest.get_mut(&key(&exchange)).and_then(Vec::pop);
+            [Some(exchange), other]
+        })
+        .collect();
+    let mut unmatched: Vec<Exchange> = rest.into_values().flatten().collect();
+    unmatched.sort_by_key(|exchange| exchange.n);
+    pairs.extend(unmatched.into_iter().map(|exchange| [None, Some(exchange)]));
+    Ok(pairs)
+}

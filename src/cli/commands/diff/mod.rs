@@ -1,0 +1,43 @@
+//! `diff`: compares two versions of an API, two messages or two captures.
+
+mod messages;
+mod versions;
+
+use std::path::Path;
+
+use anyhow::anyhow;
+
+use crate::{
+    cli::{Outcome, args::DiffArgs, support::output::Output},
+    schema::{ApiKey, Catalogue},
+};
+
+pub(super) fn run(args: &DiffArgs, output: &mut Output) -> anyhow::Result<Outcome> {
+    let texts: Vec<&str> = args
+        .operands
+        .iter()
+        .map(|text| text.to_str().unwrap_or_default())
+        .collect();
+    let is_name = |text: &str| {
+        let mut names = Catalogue::current().names();
+        !Path::new(text).exists()
+            && (ApiKey::parse(text).is_some() || names.any(|name| name.eq_ignore_ascii_case(text)))
+    };
+    match texts.as_slice() {
+        [name, versions @ ..] if is_name(name) && versions.len() <= 2 => {
+            let versions = versions
+                .iter()
+                .map(|text| {
+                    text.trim_start_matches(['v', 'V']).parse().map_err(|_| {
+                        anyhow!("{text}: invalid version; expected e.g. `diff {name} 3 4`")
+                    })
+                })
+                .collect::<anyhow::Result<Vec<i16>>>()?;
+            versions::run(args, name, &versions, output)
+        }
+        [name, ..] if !Path::new(name).exists() && *name != "-" => {
+            Err(anyhow!("{name}: no such file, API or definition"))
+        }
+        _ => messages::run(args, output),
+    }
+}

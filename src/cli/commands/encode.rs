@@ -1,0 +1,352 @@
+//! `encode`: converts JSON values to requests, responses, structures and record batches.
+//!
+//! The input is either a body keyed by field name or the self-describing output of `decode --json`.
+//! Arguments may repeat or complete that description, but not contradict it.
+
+use std::{
+    io::Write,
+    path::{Path, PathBuf},
+};
+
+use anyhow::{Context, anyhow};
+use serde_json::{Deserializer, Value as Json};
+
+use crate::{
+    cli::{
+        Outcome,
+        args::{EncodeArgs, api_spec::api, structure_spec},
+        support::{input, output::Output},
+    },
+    encode::{body, records, request_frame, response_frame},
+    schema::{ApiKey, Catalogue, Direction, Plan, Rename},
+};
+
+/// Prints a note about the current input.
+type NotePrinter<'a> = &'a mut dyn FnMut(&str);
+
+/// Former default versions with fields that the newest version does not have. Saved input without a
+/// version still encodes in them.
+const FORMER_DEFAULTS: [(&str, i16); 2] = [
+    ("TxnOffsetCommitRequest", 5),
+    ("TxnOffsetCommitResponse", 5),
+];
+
+pub(super) fn run(args: &EncodeArgs, output: &mut Output) -> anyhow::Result<Outcome> {
+    let (api, values) = positional(args)?;
+    let text = input::read(&values)?;
+    let name = input::name(&values);
+    let mut has_input = false;
+    for line in Deserializer::from_slice(&text).into_iter::<Json>() {
+        let json = line.with_context(|| format!("{name}: invalid JSON"))?;
+        let mut note = |text: &str| output.note(&format!("{name}: {text}"));
+        let bytes = encode_value(args, api, &json, &mut note).with_context(|| name.clone())?;
+        if was_truncated(&json) {
+            output.note(&format!(
+                "{name}: the message was truncated when it was decoded; missing fields are \
+                 written with their defaults"
+            ));
+        }
+        if args.hex || output.is_terminal() {
+            let hex: String = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
+            output.line(hex)?;
+        } else {
+            output.raw().write_all(&bytes)?;
+        }
+        has_input = true;
+    }
+    match has_input {
+        true => Ok(Outcome::Success),
+        false => Err(anyhow!("{name} is empty; expected JSON values")),
+    }
+}
+
+/// Returns the API and the input file. A single argument is treated as an API if it names one.
+fn positional(args: &EncodeArgs) -> anyhow::Result<(Option<ApiKey>, PathBuf)> {
+    let stdin = || PathBuf::from("-");
+    if args.structure.is_some() {
+        return match (&args.api, &args.values) {
+            (Some(name), Some(_)) => Err(anyhow!(
+                "--as cannot be combined with an API argument ({name})"
+            )),
+            (values, _) => Ok((None, values.as_ref().map_or_else(stdin, PathBuf::from))),
+        };
+    }
+    match (&args.api, &args.values) {
+        (None, values) => Ok((None, values.clone().unwrap_or_else(stdin))),
+        (Some(text), None)
+            if ApiKey::parse(text).is_none() && (text == "-" || Path::new(text).exists()) =>
+        {
+            Ok((None, PathBuf::from(text)))
+        }
+        (Some(name), values) => Ok((Some(api(name)?), values.clone().unwrap_or_else(stdin))),
+    }
+}
+
+/// Whether the decoded message ended early, even on a field boundary.
+fn was_truncated(json: &Json) -> bool {
+    let problems = json.get("problems").and_then(Json::as_array);
+    problems.into_iter().flatten().any(|problem| {
+        let code = problem.get("code").and_then(Json::as_str);
+        matches!(code, Some("short" | "gap"))
+    })
+}
+
+/// A message as printed by `decode --json`.
+struct DecodedJson<'a> {
+    kind: &'a str,
+    /// The name of a definition, for a body or structure without header.
+    name: Option<&'a str>,
+    api: Option<ApiKey>,
+    version: Option<i16>,
+    /// The int16 prefix of a stored structure.
+    lead: Option<i16>,
+    correlation_id: Option<i32>,
+    client_id: Option<&'a str>,
+    value: &'a Json,
+}
+
+impl<'a> DecodedJson<'a> {
+    /// Returns `None` for a plain body. Kafka's field names are capitalised, so none is called
+    /// `type` or `value`.
+    fn from_json(json: &'a Json) -> Option<DecodedJson<'a>> {
+        let text = |name| json.get(name).and_then(Json::as_str);
+        let number = |name| json.get(name).and_then(Json::as_i64);
+        if text("type") != Some("message") {
+            return None;
+        }
+        Some(DecodedJson {
+            kind: text("kind")?,
+            name: text("name"),
+            api: number("api_key")
+                .and_then(|key| i16::try_from(key).ok())
+                .map(ApiKey),
+            version: number("version").and_then(|version| version.try_into().ok()),
+            lead: number("lead").and_then(|lead| lead.try_into().ok()),
+            correlation_id: number("correlation_id").and_then(|id| id.try_into().ok()),
+            client_id: text("client_id"),
+            value: json.get("value")?,
+        })
+    }
+
+    fn direction(&self) -> Option<Direction> {
+        [Direction::Request, Direction::Response]
+            .into_iter()
+            .find(|direction| direction.name() == self.kind)
+    }
+}
+
+fn encode_value(
+    args: &EncodeArgs,
+    named_api: Option<ApiKey>,
+    json: &Json,
+    note: NotePrinter<'_>,
+) -> anyhow::Result<Vec<u8>> {
+    let catalogue = Catalogue::current();
+    let message = DecodedJson::from_json(json);
+    if json.get("secrets_hidden") == Some(&Json::Bool(true)) {
+        return Err(anyhow!(
+            "the message's secrets are masked; decode it again with --show-secrets"
+        ));
+    }
+    if let Some(spec) = &args.structure {
+        return encode_structure(spec, message.as_ref(), json, note);
+    }
+    let requested = match (args.request, args.response) {
+        (true, _) => Some(Direction::Request),
+        (_, true) => Some(Direction::Response),
+        _ => None,
+    };
+    if let Some(message) = &message
+        && message.direction().is_none()
+    {
+        if let Some(api) = named_api {
+            return Err(contradiction(api, message.kind));
+        }
+        if let Some(direction) = requested {
+            return Err(contradiction(direction.name(), message.kind));
+        }
+        if message.kind == "records" {
+            return Ok(records(message.value)?);
+        }
+        let plan = structure_plan(catalogue, message, args.version)?;
+        return Ok(with_prefix(message.lead, body(plan, message.value)?));
+    }
+    encode_message(args, (named_api, requested), message.as_ref(), json, note)
+}
+
+/// Encodes a request or response of the API given by the arguments or by the input.
+fn encode_message(
+    args: &EncodeArgs,
+    (named_api, requested): (Option<ApiKey>, Option<Direction>),
+    decoded: Option<&DecodedJson<'_>>,
+    json: &Json,
+    note: NotePrinter<'_>,
+) -> anyhow::Result<Vec<u8>> {
+    let catalogue = Catalogue::current();
+    let api = reconcile(named_api, decoded.and_then(|message| message.api))?
+        .ok_or_else(|| anyhow!("no API given; name one, or pass the output of decode --json"))?;
+    let decoded_direction = decoded.and_then(DecodedJson::direction);
+    reconcile(
+        requested.map(Direction::name),
+        decoded_direction.map(Direction::name),
+    )?;
+    let direction = requested
+        .or(decoded_direction)
+        .unwrap_or(Direction::Request);
+    let definition = catalogue
+        .api(api, direction)
+        .ok_or_else(|| anyhow!("{api} has no {}", direction.name()))?;
+    let decoded_version = decoded.and_then(|message| message.version);
+    let given = reconcile(args.version.map(Version), decoded_version.map(Version))?;
+    let version = given.map_or(definition.newest(), |version| version.0);
+    let mut plan = catalogue
+        .api_plan(api, direction, version)
+        .ok_or_else(|| anyhow!("{api} has versions {}, not {version}", definition.ever))?;
+    let value = decoded.map_or(json, |message| message.value);
+    if given.is_none() {
+        plan = default_plan(plan, value, note);
+    }
+    let version = plan.version;
+    note_conflicting_aliases(plan, value, note);
+    let body = body(plan, value)?;
+    let has_header = decoded.is_none_or(|message| message.name.is_none());
+    if args.body || !has_header {
+        return Ok(body);
+    }
+    let correlation_id = args
+        .correlation_id
+        .or(decoded.and_then(|message| message.correlation_id))
+        .unwrap_or(0);
+    let client_id = args
+        .client_id
+        .as_deref()
+        .or(decoded.and_then(|message| message.client_id));
+    Ok(match direction {
+        Direction::Request => {
+            request_frame(catalogue, api, version, correlation_id, client_id, &body)
+        }
+        Direction::Response => response_frame(catalogue, api, version, correlation_id, &body),
+    })
+}
+
+/// Encodes the structure named by `--as`, from a plain value or from a decoded message of the same
+/// name and version.
+fn encode_structure(
+    spec: &str,
+    message: Option<&DecodedJson<'_>>,
+    json: &Json,
+    note: NotePrinter<'_>,
+) -> anyhow::Result<Vec<u8>> {
+    let (name, requested) = structure_spec::split(spec)?;
+    let value = message.map_or(json, |message| message.value);
+    if structure_spec::is_records(name) {
+        return Ok(records(value)?);
+    }
+    let decoded = message.and_then(|message| message.version);
+    let version = reconcile(requested.map(Version), decoded.map(Version))?.map(|version| version.0);
+    // Only a version in `--as` removes the prefix; a version in the message does not.
+    let (_, lead) = structure_spec::plan(name, requested, &[])?;
+    let (mut plan, _) = structure_spec::plan(name, version, &[])?;
+    if version.is_none() {
+        plan = default_plan(plan, value, note);
+    }
+    note_conflicting_aliases(plan, value, note);
+    reconcile(Some(plan.name), message.and_then(|message| message.name))?;
+    let lead = structure_spec::prefix_value(plan, lead);
+    Ok(with_prefix(
+        message.map_or(lead, |message| message.lead),
+        body(plan, value)?,
+    ))
+}
+
+/// The newest version, unless `value` fits only the former default.
+fn default_plan(newest: &'static Plan, value: &Json, note: NotePrinter<'_>) -> &'static Plan {
+    let former = FORMER_DEFAULTS
+        .iter()
+        .find(|&&(name, _)| name == newest.name)
+        .and_then(|&(name, version)| Catalogue::current().plan(name, version))
+        .filter(|former| body(newest, value).is_err() && body(former, value).is_ok());
+    let Some(former) = former else {
+        return newest;
+    };
+    note(&format!(
+        "the fields do not match version {}; encoding version {}",
+        newest.version, former.version
+    ));
+    former
+}
+
+/// Reports a renamed field whose two names have different values.
+fn note_conflicting_aliases(plan: &Plan, value: &Json, note: NotePrinter<'_>) {
+    for &Rename {
+        former, current, ..
+    } in Rename::in_version(plan.name, plan.version)
+    {
+        if let (Some(used), Some(ignored)) = (value.get(former), value.get(current))
+            && used != ignored
+        {
+            note(&format!(
+                "{former} ({used}) and {current} ({ignored}) are the same field; using {used} \
+                 (remove {former} to use {ignored})"
+            ));
+        }
+    }
+}
+
+/// Prepends the int16 prefix of a stored structure.
+fn with_prefix(lead: Option<i16>, body: Vec<u8>) -> Vec<u8> {
+    match lead {
+        Some(lead) => [&lead.to_be_bytes(), body.as_slice()].concat(),
+        None => body,
+    }
+}
+
+/// The plan of a structure that has no API.
+fn structure_plan(
+    catalogue: &'static Catalogue,
+    message: &DecodedJson<'_>,
+    requested: Option<i16>,
+) -> anyhow::Result<&'static Plan> {
+    let name = message
+        .name
+        .ok_or_else(|| anyhow!("a {} has no fields to encode", message.kind))?;
+    let version = reconcile(requested.map(Version), message.version.map(Version))?
+        .ok_or_else(|| anyhow!("{name} requires a version"))?
+        .0;
+    catalogue
+        .plan(name, version)
+        .ok_or_else(|| anyhow!("{name} {version} is unknown"))
+}
+
+/// A version, formatted for error messages.
+#[derive(Clone, Copy, PartialEq)]
+struct Version(i16);
+
+impl std::fmt::Display for Version {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "version {}", self.0)
+    }
+}
+
+/// Combines a value from the arguments with one from the message. Fails if they differ.
+fn reconcile<T: PartialEq + std::fmt::Display>(
+    requested: Option<T>,
+    decoded: Option<T>,
+) -> anyhow::Result<Option<T>> {
+    match (requested, decoded) {
+        (Some(requested), Some(decoded)) if requested != decoded => {
+            Err(contradiction(requested, decoded))
+        }
+        (requested, decoded) => Ok(requested.or(decoded)),
+    }
+}
+
+fn contradiction(
+    requested: impl std::fmt::Display,
+    decoded: impl std::fmt::Display,
+) -> anyhow::Error {
+    anyhow!(
+        "the arguments specify {requested} but the message specifies {decoded}; pass only its \
+         value to encode it as something else"
+    )
+}

@@ -1,0 +1,75 @@
+//! `example`: prints a plausible request and response for one version of an API.
+
+use crate::{
+    cli::{
+        Outcome,
+        args::{ExampleArgs, ExamplePart, api_spec},
+        support::{output::Output, screen},
+    },
+    encode::{example, example_frame},
+    render::{
+        Head, JsonLine, Parts, Wording, framed_tree, grid, hex, legend, message, object_tree,
+        value_notation,
+    },
+    schema::Catalogue,
+    tree::Secrecy,
+    wire::BufferId,
+};
+
+pub(super) fn run(args: &ExampleArgs, output: &mut Output) -> anyhow::Result<Outcome> {
+    let catalogue = Catalogue::current();
+    let (api, version) = api_spec::api_and_version(&args.api, args.version)?;
+    let cut = screen::truncation(args.wide);
+    let palette = output.palette();
+    let mut text = String::new();
+    for (idx, &direction) in api_spec::directions(args.request, args.response)
+        .iter()
+        .enumerate()
+    {
+        let Some(plan) = catalogue.api_plan(api, direction, version) else {
+            continue;
+        };
+        let Some(frame) = example_frame(catalogue, plan) else {
+            continue;
+        };
+        let (mut tree, decoded) = framed_tree(catalogue, api, direction, version, frame.clone());
+        // The values are made up, and `encode` needs them unmasked.
+        tree.set_secrecy(Secrecy::Show);
+        if args.json {
+            output.json(&JsonLine::new(&tree, &Head::Message(&decoded)))?;
+            continue;
+        }
+        if idx > 0 {
+            text.push('\n');
+        }
+        let value = example(plan);
+        match args.only {
+            Some(ExamplePart::Value) => value_notation(&mut text, plan, &value)?,
+            Some(ExamplePart::Tree) => {
+                object_tree(&mut text, &tree, Wording::Counted, cut, palette)?;
+            }
+            Some(ExamplePart::Grid) => {
+                grid(&mut text, &tree, BufferId::FRAME, palette)?;
+                text.push_str(&legend(&tree, BufferId::FRAME, palette));
+                text.push('\n');
+            }
+            Some(ExamplePart::Hex) => {
+                text.push_str(&hex(&frame).to_string());
+                text.push('\n');
+            }
+            None => {
+                let title = palette.title();
+                text.push_str(&format!(
+                    "{title}{} v{version}, {} bytes on the wire{title:#}\n\n",
+                    plan.name,
+                    frame.len()
+                ));
+                value_notation(&mut text, plan, &value)?;
+                text.push('\n');
+                message(&mut text, &tree, Parts::All, cut, palette, |_| None)?;
+            }
+        }
+    }
+    output.text(text)?;
+    Ok(Outcome::Success)
+}

@@ -1,0 +1,142 @@
+//! A common interface for writing HTML, Markdown and SVG documents.
+
+use std::fmt::{self, Write};
+
+use crate::{
+    cli::args::ExportFormat,
+    render::{
+        Fact, Sheet,
+        html::{self, page},
+        markdown,
+        svg::Picture,
+    },
+};
+
+/// A document under construction.
+pub(super) enum Document {
+    Html,
+    Markdown,
+    /// Buffered until the document is closed.
+    Svg(Picture),
+}
+
+/// A row of the exchange list.
+pub(super) struct ListRow {
+    pub(super) n: usize,
+    /// Whether the document includes the exchange's messages.
+    pub(super) has_messages: bool,
+    pub(super) cells: Vec<String>,
+}
+
+impl Document {
+    /// Returns `None` if `format` is not a document format.
+    pub(super) fn for_format(format: ExportFormat) -> Option<Document> {
+        Some(match format {
+            ExportFormat::Html => Document::Html,
+            ExportFormat::Markdown => Document::Markdown,
+            ExportFormat::Svg => Document::Svg(Picture::default()),
+            ExportFormat::Json | ExportFormat::Csv | ExportFormat::Parquet | ExportFormat::Pcap => {
+                return None;
+            }
+        })
+    }
+
+    /// Starts the document with its title and summary.
+    pub(super) fn open(&mut self, out: &mut dyn Write, title: &str, facts: &[Fact]) -> fmt::Result {
+        match self {
+            Document::Html => page::open(out, title, facts),
+            Document::Markdown => markdown::heading(out, 1, title, facts),
+            Document::Svg(svg) => {
+                svg.title(title, facts);
+                Ok(())
+            }
+        }
+    }
+
+    /// Adds the list of exchanges.
+    pub(super) fn list(
+        &mut self,
+        out: &mut dyn Write,
+        heads: &[String],
+        rows: &mut dyn Iterator<Item = ListRow>,
+    ) -> fmt::Result {
+        match self {
+            Document::Html => html::exchange_list(
+                out,
+                heads,
+                &mut rows.map(|row| (row.n, row.has_messages, row.cells)),
+            ),
+            Document::Markdown => {
+                markdown::exchange_list(out, heads, &mut rows.map(|row| row.cells))
+            }
+            Document::Svg(svg) => {
+                svg.exchange_list(heads, &mut rows.map(|row| row.cells));
+                Ok(())
+            }
+        }
+    }
+
+    /// Starts the section of an exchange.
+    pub(super) fn exchange_start(
+        &mut self,
+        out: &mut dyn Write,
+        n: usize,
+        title: &str,
+        facts: &[Fact],
+    ) -> fmt::Result {
+        match self {
+            Document::Html => html::exchange_open(out, n, title, facts),
+            Document::Markdown => markdown::heading(out, 2, &format!("{n}: {title}"), facts),
+            Document::Svg(svg) => {
+                svg.heading(&format!("{n}: {title}"), facts);
+                Ok(())
+            }
+        }
+    }
+
+    /// Ends the section of an exchange.
+    pub(super) fn exchange_end(&mut self, out: &mut dyn Write) -> fmt::Result {
+        match self {
+            Document::Html => writeln!(out, "</section>"),
+            Document::Markdown | Document::Svg(_) => Ok(()),
+        }
+    }
+
+    /// Adds a message under a heading of the given level.
+    pub(super) fn message(
+        &mut self,
+        out: &mut dyn Write,
+        sheet: &Sheet<'_>,
+        level: u8,
+    ) -> fmt::Result {
+        match self {
+            Document::Html => html::message(out, sheet, level),
+            Document::Markdown => markdown::sheet(out, sheet, level.into()),
+            Document::Svg(svg) => {
+                svg.sheet(sheet);
+                Ok(())
+            }
+        }
+    }
+
+    /// Adds a paragraph of plain text.
+    pub(super) fn paragraph(&mut self, out: &mut dyn Write, text: &str) -> fmt::Result {
+        match self {
+            Document::Html => html::remark(out, text),
+            Document::Markdown => writeln!(out, "{text}\n"),
+            Document::Svg(svg) => {
+                svg.remark(text);
+                Ok(())
+            }
+        }
+    }
+
+    /// Ends the document.
+    pub(super) fn close(self, out: &mut dyn Write) -> fmt::Result {
+        match self {
+            Document::Html => page::close(out),
+            Document::Markdown => Ok(()),
+            Document::Svg(svg) => svg.close(out),
+        }
+    }
+}

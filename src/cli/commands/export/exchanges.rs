@@ -1,0 +1,365 @@
+//! Exports the exchanges of a capture as a document, JSON lines or a table.
+
+use std::{collections::HashSet, io::Write, ops::RangeInclusive, path::PathBuf};
+
+use anyhow::Context;
+
+use super::{
+    char_count::CharCount,
+    document::{Document, ListRow},
+    omitted_note, parquet, pcap, print_redaction, source_name,
+    target::Target,
+};
+use crate::{
+    cli::{
+        Outcome,
+        args::{ExportArgs, ExportFormat, api_spec, exchange_numbers},
+        support::{
+            filter::{note_no_match, selection, warn_unresolved},
+            indexing,
+            output::{self, Output},
+            parallel::write_in_order,
+        },
+    },
+    query::{Column, ColumnCells, ColumnCsv, ColumnLine, ParquetColumns, columns},
+    redact::Report,
+    render::{
+        ExchangeJson, Fact, Head, JsonLine, Sheet, exchange_facts, exchange_title, message_facts,
+        provenance, write_json,
+    },
+    schema::{Catalogue, Direction},
+    session::{Exchange, Index, Opened, Session},
+    tree::Secrecy,
+};
+
+/// Maximum number of rows in a document's exchange list without `--wide`. Web browsers are slow to
+/// load more.
+const MAX_LISTED_ROWS: usize = 5_000;
+
+/// CSV rows formatted per parallel job.
+const CSV_CHUNK_ROWS: usize = 2_000;
+
+pub(super) fn run(
+    args: &ExportArgs,
+    inputs: &[PathBuf],
+    ranges: &[RangeInclusive<usize>],
+    format: ExportFormat,
+    output: &mut Output,
+) -> anyhow::Result<Outcome> {
+    let selection = selection(&args.filter, args.sort.as_deref(), args.limit, output)?;
+    let list = args.columns.as_deref();
+    // Parquet has its own default columns.
+    let (table, columns) = match format {
+        ExportFormat::Parquet => (Some(ParquetColumns::new(list).context("--columns")?), None),
+        _ => (None, list.map(columns).transpose().context("--columns")?),
+    };
+    // Index everything: later messages may resolve the topic ids of earlier ones, and a pcap
+    // excerpt searches the entire capture.
+    let mut session = indexing::index(inputs, &args.port, &args.auxiliary, output)?;
+    warn_unresolved(selection.filter.as_ref(), &session, output);
+    let len = session.index().len();
+    let write_empty = |output: &mut Output| {
+        // Write the columns without rows, as tools that read many files expect.
+        if let Some(table) = &table {
+            parquet::write(table, &session, &[], args.target(output)?)?;
+        }
+        if format == ExportFormat::Csv {
+            let mut target = args.target(output)?;
+            target.write_all(ColumnCsv::new(columns.clone()).head().as_bytes())?;
+            target.finish()?;
+        }
+        Ok(Outcome::Failure)
+    };
+    if len == 0 {
+        output.note(&session.absence());
+        return write_empty(output);
+    }
+    let mut outcome = Outcome::Success;
+    for missing in ranges
+        .iter()
+        .filter_map(|range| exchange_numbers::out_of_range(range, len))
+    {
+        output.note(&missing);
+        outcome = Outcome::Failure;
+    }
+    let numbers = selection.numbers_among(&session, &session.index(), ranges);
+    if numbers.is_empty() {
+        if outcome == Outcome::Success {
+            note_no_match(len, output);
+        }
+        return write_empty(output);
+    }
+    // Redact only now, so that the filter sees the original data but no output does.
+    let mut report = None;
+    if args.redact && format != ExportFormat::Pcap {
+        report = Some(redaction_report(args, &session, &numbers));
+        session.enable_redaction();
+    }
+    let selected = SelectedExchanges {
+        args,
+        session: &session,
+        numbers,
+        columns,
+    };
+    match (format, Document::for_format(format)) {
+        (_, Some(document)) => selected.document(document, format, &source_name(inputs), output)?,
+        (ExportFormat::Csv, _) => selected.csv(args.target(output)?)?,
+        (ExportFormat::Pcap, _) => pcap::write(args, &session, &selected.numbers, output)?,
+        _ => match &table {
+            Some(table) => {
+                parquet::write(table, &session, &selected.numbers, args.target(output)?)?;
+            }
+            None => selected.json(args.target(output)?)?,
+        },
+    }
+    if let Some(report) = report {
+        print_redaction(&report, output);
+    }
+    Ok(outcome)
+}
+
+/// Counts the data that redaction removes from the exchanges with these numbers.
+fn redaction_report(args: &ExportArgs, session: &Session, numbers: &[usize]) -> Report {
+    let index = session.index();
+    let mut report = Report::default();
+    for exchange in numbers.iter().filter_map(|&n| index.exchange(n)) {
+        for &direction in args.directions() {
+            session.redacted_message(&exchange, direction, &mut report);
+        }
+    }
+    report
+}
+
+impl ExportArgs {
+    fn directions(&self) -> &'static [Direction] {
+        api_spec::directions(self.request, self.response)
+    }
+}
+
+/// The selected exchanges of a capture.
+struct SelectedExchanges<'a> {
+    args: &'a ExportArgs,
+    session: &'a Session,
+    /// Exchange numbers in output order.
+    numbers: Vec<usize>,
+    columns: Option<Vec<Column>>,
+}
+
+impl SelectedExchanges<'_> {
+    fn csv(self, mut target: Target<'_>) -> anyhow::Result<()> {
+        let index = self.session.index();
+        let (session, index) = (self.session, &*index);
+        let csv = ColumnCsv::new(self.columns);
+        target.write_all(csv.head().as_bytes())?;
+        let chunks: Vec<&[usize]> = self.numbers.chunks(CSV_CHUNK_ROWS).collect();
+        let fill = |csv: &mut ColumnCsv, chunk: usize, text: &mut Vec<u8>| {
+            text.clear();
+            let numbers = chunks.get(chunk).copied().unwrap_or_default();
+            for exchange in numbers.iter().filter_map(|&n| index.exchange(n)) {
+                csv.line(text, session, index, &exchange);
+            }
+        };
+        write_in_order(
+            chunks.len(),
+            || csv.clone(),
+            Vec::new,
+            fill,
+            |text| target.write_all(text),
+        )?;
+        target.finish()
+    }
+
+    fn json(self, mut target: Target<'_>) -> anyhow::Result<()> {
+        let index = self.session.index();
+        let mut columns = self.columns.clone().map(ColumnLine::new);
+        let mut json = ExchangeJson::default();
+        let mut lines = Vec::new();
+        for exchange in self.numbers.iter().filter_map(|&n| index.exchange(n)) {
+            lines.clear();
+            // With `--columns`, the messages are not included.
+            match &mut columns {
+                Some(columns) => columns.line(&mut lines, self.session, &index, &exchange),
+                None => {
+                    json.line(&mut lines, self.session, &index, &exchange);
+                    for &direction in self.args.directions() {
+                        if let Some(opened) = self.open(&exchange, direction) {
+                            self.message_line(&opened, &mut lines)?;
+                        }
+                    }
+                }
+            }
+            target.write_all(&lines)?;
+        }
+        target.finish()
+    }
+
+    fn message_line(&self, opened: &Opened, lines: &mut Vec<u8>) -> anyhow::Result<()> {
+        let head = head(opened);
+        let line = JsonLine {
+            comments: provenance::comments_json(self.session, &opened.gathered)
+                .filter(|_| !self.args.redact),
+            shows_tree: self.args.tree,
+            ..JsonLine::new(&opened.tree, &head)
+        };
+        write_json(&mut *lines, &line)?;
+        lines.push(b'\n');
+        Ok(())
+    }
+
+    fn document(
+        self,
+        mut document: Document,
+        format: ExportFormat,
+        name: &str,
+        output: &mut Output,
+    ) -> anyhow::Result<()> {
+        let index = self.session.index();
+        let n_written = self.args.message_limit(format).min(self.numbers.len());
+        let included = self.numbers.get(..n_written).unwrap_or_default();
+        let mut written = CharCount::default();
+        let mut target = self.args.target(output)?;
+        output::stream(&mut target, |out| {
+            let out = &mut written.wrap(out);
+            match self.numbers.as_slice() {
+                &[n] if n_written == 1 => {
+                    let Some(exchange) = index.exchange(n) else {
+                        return Ok(());
+                    };
+                    let mut facts = vec![
+                        Fact::new("From", name),
+                        Fact::new("Exchange", format!("{n} of {}", index.len())),
+                    ];
+                    facts.extend(exchange_facts(&index, &exchange));
+                    document.open(out, &exchange_title(&index, &exchange), &facts)?;
+                    self.messages(&mut document, out, &exchange, 2)?;
+                }
+                numbers => {
+                    let title = match numbers.len() {
+                        1 => "1 exchange".to_owned(),
+                        len => format!("{len} exchanges"),
+                    };
+                    document.open(out, &title, &self.facts(name, &index))?;
+                    self.list(&mut document, out, &index, included)?;
+                    for exchange in included.iter().filter_map(|&n| index.exchange(n)) {
+                        let title = exchange_title(&index, &exchange);
+                        let facts = exchange_facts(&index, &exchange);
+                        document.exchange_start(out, exchange.n as usize, &title, &facts)?;
+                        self.messages(&mut document, out, &exchange, 3)?;
+                        document.exchange_end(out)?;
+                    }
+                    let n_omitted = numbers.len() - n_written;
+                    if n_omitted > 0 {
+                        document.paragraph(out, &omitted_note(n_omitted))?;
+                    }
+                }
+            }
+            document.close(out)
+        })?;
+        target.finish()?;
+        let n_omitted = self.numbers.len() - n_written;
+        if n_omitted > 0 {
+            output.note(&omitted_note(n_omitted));
+        }
+        if format == ExportFormat::Markdown {
+            written.warn_if_too_long(output);
+        }
+        Ok(())
+    }
+
+    fn facts(&self, name: &str, index: &Index) -> Vec<Fact> {
+        let mut facts = vec![
+            Fact::new("From", name),
+            Fact::new(
+                "Exchanges",
+                format!("{} of {}", self.numbers.len(), index.len()),
+            ),
+        ];
+        // A filter may quote a record key or value.
+        let filter = self
+            .args
+            .filter
+            .filter
+            .as_ref()
+            .filter(|_| !self.args.redact);
+        facts.extend(filter.map(|filter| Fact::new("Filter", filter)));
+        facts.extend(self.args.sort.as_ref().map(|sort| Fact::new("Order", sort)));
+        facts
+    }
+
+    /// Adds the exchange list. The rows in `included` link to their messages.
+    fn list(
+        &self,
+        document: &mut Document,
+        out: &mut dyn std::fmt::Write,
+        index: &Index,
+        included: &[usize],
+    ) -> std::fmt::Result {
+        let max_rows = match self.args.wide {
+            true => usize::MAX,
+            false => MAX_LISTED_ROWS,
+        };
+        let has_messages: HashSet<usize> = included.iter().copied().collect();
+        let cells = ColumnCells::new(self.columns.clone());
+        let heads = cells.heads();
+        let listed = self.numbers.iter().take(max_rows);
+        let mut rows = listed.filter_map(|&n| {
+            let exchange = index.exchange(n)?;
+            Some(ListRow {
+                n,
+                has_messages: has_messages.contains(&n),
+                cells: cells.cells(self.session, index, &exchange),
+            })
+        });
+        document.list(out, &heads, &mut rows)?;
+        match self.numbers.len().saturating_sub(max_rows) {
+            0 => Ok(()),
+            more => document.paragraph(
+                out,
+                &format!("{more} more exchanges are not listed; use --wide to list all of them."),
+            ),
+        }
+    }
+
+    fn messages(
+        &self,
+        document: &mut Document,
+        out: &mut dyn std::fmt::Write,
+        exchange: &Exchange,
+        level: u8,
+    ) -> std::fmt::Result {
+        for &direction in self.args.directions() {
+            let opened = self.open(exchange, direction);
+            let (Some(opened), Some(message)) = (opened, exchange.message(direction)) else {
+                let none = format!("The capture contains no {}.", direction.name());
+                document.paragraph(out, &none)?;
+                continue;
+            };
+            let mut sheet = Sheet::new(&opened.tree, &head(&opened), self.args.truncation());
+            let (title, mark) = match direction {
+                Direction::Request => ("Request", 'q'),
+                Direction::Response => ("Response", 'r'),
+            };
+            sheet.title = title.to_owned();
+            sheet.anchor = format!("x{}{mark}", exchange.n);
+            sheet.facts.extend(message_facts(message));
+            document.message(out, &sheet, level)?;
+        }
+        Ok(())
+    }
+
+    fn open(&self, exchange: &Exchange, direction: Direction) -> Option<Opened> {
+        let catalogue = Catalogue::current();
+        let mut opened = self.session.open_message(catalogue, exchange, direction)?;
+        if self.args.show_secrets {
+            opened.tree.set_secrecy(Secrecy::Show);
+        }
+        Some(opened)
+    }
+}
+
+fn head(opened: &Opened) -> Head<'_> {
+    match &opened.decoded {
+        Some(decoded) => Head::Message(decoded),
+        None => Head::SaslToken,
+    }
+}

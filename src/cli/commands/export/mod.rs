@@ -1,0 +1,150 @@
+//! `export`: writes the selected exchanges of a capture, or the messages of a paste, to a file or
+//! to standard output.
+
+mod char_count;
+mod document;
+mod exchanges;
+mod parquet;
+mod paste;
+mod pcap;
+mod target;
+
+use std::path::{Path, PathBuf};
+
+use anyhow::anyhow;
+
+use crate::{
+    cli::{
+        Outcome,
+        args::{
+            ExportArgs, ExportFormat, applies_phrase,
+            exchange_numbers::{self, NumberPolicy},
+        },
+        support::{input, output::Output},
+    },
+    redact::Report,
+    render::Cut,
+};
+use target::Target;
+
+pub(super) fn run(
+    args: &ExportArgs,
+    schemas: Option<&Path>,
+    output: &mut Output,
+) -> anyhow::Result<Outcome> {
+    let (inputs, ranges) =
+        exchange_numbers::split(&args.inputs_and_numbers, NumberPolicy::Optional)?;
+    let input_files = args.auxiliary.input_files(&inputs, schemas);
+    match &args.output {
+        Some(path) => input_files.check_output(path)?,
+        None => input_files.check_stdout()?,
+    }
+    let format = args.format()?;
+    let binary = match format {
+        ExportFormat::Pcap => Some("pcap"),
+        ExportFormat::Parquet => Some("Parquet"),
+        _ => None,
+    };
+    if let Some(name) = binary.filter(|_| args.output.is_none() && output.is_terminal()) {
+        return Err(anyhow!(
+            "refusing to write {name} output to a terminal; use --output FILE"
+        ));
+    }
+    match inputs.as_slice() {
+        [path] if input::is_not_capture(path) => {
+            let mut given = args.exchange_options.given(&["request", "response"]);
+            if !ranges.is_empty() {
+                given.insert(0, "exchange numbers".to_owned());
+            }
+            if let Some(phrase) = applies_phrase(&given) {
+                return Err(anyhow!(
+                    "{} is not a packet capture; {phrase} only to captures",
+                    input::name(path)
+                ));
+            }
+            paste::run(args, path, format, output)
+        }
+        _ => {
+            if args.structure.is_some() || args.api.is_some() || args.version.is_some() {
+                return Err(anyhow!(
+                    "--as, --api and --version apply only to hex text or raw bytes, not to \
+                     captures"
+                ));
+            }
+            exchanges::run(args, &inputs, &ranges, format, output)
+        }
+    }
+}
+
+impl ExportArgs {
+    /// The output format, from `--format` or else the extension of `--output`.
+    fn format(&self) -> anyhow::Result<ExportFormat> {
+        match (self.format, &self.output) {
+            (Some(format), _) => Ok(format),
+            (None, Some(path)) => ExportFormat::from_extension(path).ok_or_else(|| {
+                anyhow!(
+                    "{}: cannot infer the format from the file name; use --format",
+                    path.display()
+                )
+            }),
+            (None, None) => Err(anyhow!("--format is missing")),
+        }
+    }
+
+    fn truncation(&self) -> Cut {
+        match self.wide {
+            true => Cut::Wide,
+            false => Cut::Short,
+        }
+    }
+
+    fn target<'o>(&self, output: &'o mut Output) -> anyhow::Result<Target<'o>> {
+        match &self.output {
+            Some(path) => Target::file(path),
+            None => Ok(Target::Stdout(output)),
+        }
+    }
+
+    /// Maximum number of exchanges or pasted messages to include in full.
+    fn message_limit(&self, format: ExportFormat) -> usize {
+        self.messages.map_or(
+            match format {
+                // More would take a web browser seconds to load, or make an issue unreadable.
+                ExportFormat::Html => 200,
+                ExportFormat::Markdown | ExportFormat::Svg => 20,
+                ExportFormat::Json
+                | ExportFormat::Csv
+                | ExportFormat::Parquet
+                | ExportFormat::Pcap => usize::MAX,
+            },
+            |limit| limit.0,
+        )
+    }
+}
+
+/// Prints what `--redact` removed and what remains.
+fn print_redaction(report: &Report, output: &mut Output) {
+    output.report(&format!("redaction removed {report}"));
+    output.report(
+        "not redacted: IP addresses and ports; host, topic, group and user names; client and \
+         transactional ids; header keys; non-secret configs; errors; sizes, offsets and timestamps",
+    );
+}
+
+/// The note for `n` exchanges whose messages exceed the `--messages` limit.
+fn omitted_note(n: usize) -> String {
+    format!("messages of {n} more exchanges omitted; use --messages all to export all of them")
+}
+
+/// Names the inputs in an exported document. Directories are omitted because they may be private.
+fn source_name(inputs: &[PathBuf]) -> String {
+    let name = |path: &PathBuf| match path.file_name() {
+        Some(name) if name != "-" => name.to_string_lossy().into_owned(),
+        _ => "standard input".to_owned(),
+    };
+    match inputs {
+        [one] => name(one),
+        [first, others @ ..] => format!("{} and {} more", name(first), others.len()),
+        [] => String::new(),
+    }
+}

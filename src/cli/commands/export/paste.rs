@@ -1,0 +1,200 @@
+//! Exports the messages and structures of a paste.
+
+use std::{io::Write, path::Path};
+
+use anyhow::anyhow;
+
+use super::{char_count::CharCount, document::Document, print_redaction, source_name};
+use crate::{
+    cli::{
+        Outcome,
+        args::{DecodeArgs, ExportArgs, ExportFormat, decode_mode::paste_options},
+        support::{
+            output::{self, Output},
+            paste_input::{ItemHandler, PasteInput, head},
+        },
+    },
+    paste::{ItemKind, PasteItem},
+    redact::{Identification, Report, redact, redact_header},
+    render::{Cut, Fact, JsonLine, Sheet, Wording, write_json},
+};
+
+pub(super) fn run(
+    args: &ExportArgs,
+    path: &Path,
+    format: ExportFormat,
+    output: &mut Output,
+) -> anyhow::Result<Outcome> {
+    if args.response && (args.api.is_none() || args.version.is_none()) {
+        return Err(anyhow!(
+            "--response requires --api and --version to identify the request"
+        ));
+    }
+    let decode = DecodeArgs {
+        input: path.to_owned(),
+        request: args.request,
+        response: args.response,
+        api: args.api.clone(),
+        version: args.version,
+        structure: args.structure.clone(),
+        show_secrets: args.show_secrets,
+        json: format == ExportFormat::Json,
+        ..DecodeArgs::default()
+    };
+    match (format, Document::for_format(format)) {
+        (_, Some(document)) => write(args, &decode, path, format, document, output),
+        (ExportFormat::Json, _) => json(args, &decode, output),
+        _ => Err(anyhow!(
+            "{} is not a packet capture; only captures can be exported as CSV, Parquet or \
+             packets",
+            path.display()
+        )),
+    }
+}
+
+/// Passes each item of the input to `handle`, redacted if `--redact` is given.
+fn each_item(
+    args: &ExportArgs,
+    decode: &DecodeArgs,
+    output: &mut Output,
+    handle: &mut ItemHandler<'_>,
+) -> anyhow::Result<Outcome> {
+    let mut report = Report::default();
+    let mut outcome = Outcome::Failure;
+    let options = paste_options(decode)?;
+    if let Some(input) = PasteInput::read(&decode.input, options, decode.json, output)? {
+        input.visit_best(output, &mut |mut item, output| {
+            outcome = Outcome::Success;
+            if args.redact {
+                redact_item(&mut item, &mut report, output);
+            }
+            handle(item, output)
+        })?;
+    }
+    if args.redact {
+        print_redaction(&report, output);
+    }
+    Ok(outcome)
+}
+
+fn redact_item(item: &mut PasteItem, report: &mut Report, output: &mut Output) {
+    let identification = if item.is_guess {
+        output.note(
+            "the message type is a guess, so the entire body is redacted; confirm it with \
+             --as, or --response --api --version",
+        );
+        Identification::Ambiguous
+    } else {
+        Identification::Certain
+    };
+    item.tree = redact(&item.tree, identification, report);
+    if let Some(header) = item.header() {
+        item.kind = redact_header(header, &item.tree)
+            .map_or(ItemKind::Content("redacted bytes"), ItemKind::Message);
+    }
+}
+
+fn json(args: &ExportArgs, decode: &DecodeArgs, output: &mut Output) -> anyhow::Result<Outcome> {
+    let mut lines = Vec::new();
+    let outcome = each_item(args, decode, output, &mut |item, _| {
+        write_json(
+            &mut lines,
+            &JsonLine {
+                places: item.positions(),
+                shows_tree: args.tree,
+                ..JsonLine::new(&item.tree, &head(&item))
+            },
+        )?;
+        lines.push(b'\n');
+        Ok(())
+    })?;
+    let mut target = args.target(output)?;
+    target.write_all(&lines)?;
+    target.finish()?;
+    Ok(outcome)
+}
+
+/// An item held back until the total is known, because a single message is titled differently.
+struct PendingItem {
+    item: PasteItem,
+    title: String,
+    facts: Vec<Fact>,
+}
+
+impl PendingItem {
+    fn new(item: PasteItem, args: &ExportArgs) -> PendingItem {
+        let Sheet { title, facts, .. } = Sheet::new(&item.tree, &head(&item), args.truncation());
+        PendingItem { item, title, facts }
+    }
+
+    fn sheet(&self, anchor: String, title: String, cut: Cut) -> Sheet<'_> {
+        Sheet {
+            tree: &self.item.tree,
+            title,
+            facts: self.facts.clone(),
+            anchor,
+            wording: Wording::Counted,
+            cut,
+            places: self.item.positions(),
+        }
+    }
+}
+
+fn write(
+    args: &ExportArgs,
+    decode: &DecodeArgs,
+    path: &Path,
+    format: ExportFormat,
+    mut document: Document,
+    output: &mut Output,
+) -> anyhow::Result<Outcome> {
+    let name = source_name(&[path.to_owned()]);
+    let limit = args.message_limit(format);
+    let mut messages: Vec<PendingItem> = Vec::new();
+    let mut n_messages = 0_usize;
+    let outcome = each_item(args, decode, output, &mut |item, _| {
+        n_messages += 1;
+        if n_messages <= limit {
+            messages.push(PendingItem::new(item, args));
+        }
+        Ok(())
+    })?;
+    if messages.is_empty() && n_messages == 0 {
+        return Ok(outcome);
+    }
+    let n_omitted = n_messages - messages.len();
+    let mut written = CharCount::default();
+    let mut target = args.target(output)?;
+    output::stream(&mut target, |out| {
+        let out = &mut written.wrap(out);
+        let is_single = n_messages == 1;
+        let title = match messages.first() {
+            Some(first) if is_single => first.title.clone(),
+            _ => format!("{n_messages} messages"),
+        };
+        document.open(out, &title, &[Fact::new("From", &name)])?;
+        for (number, message) in (1..).zip(&messages) {
+            let (anchor, title) = match is_single {
+                true => (String::new(), String::new()),
+                false => (format!("m{number}"), message.title.clone()),
+            };
+            document.message(out, &message.sheet(anchor, title, args.truncation()), 2)?;
+        }
+        if n_omitted > 0 {
+            document.paragraph(out, &omitted_note(n_omitted))?;
+        }
+        document.close(out)
+    })?;
+    target.finish()?;
+    if n_omitted > 0 {
+        output.note(&omitted_note(n_omitted));
+    }
+    if format == ExportFormat::Markdown {
+        written.warn_if_too_long(output);
+    }
+    Ok(outcome)
+}
+
+fn omitted_note(n: usize) -> String {
+    format!("{n} more messages omitted; use --messages all to export all of them")
+}

@@ -1,0 +1,66 @@
+//! `list`: prints one row per exchange.
+
+mod live;
+mod rows;
+
+use std::time::Duration;
+
+use super::segment;
+use crate::cli::{
+    Outcome,
+    args::ListArgs,
+    support::{
+        capture_notes,
+        filter::{note_no_match, selection, warn_unresolved},
+        indexing::{self, ReadUntil},
+        output::Output,
+        segment_input,
+    },
+};
+use rows::RowWriter;
+
+/// A pipe that ends within this time is treated like a file.
+const LIVE_THRESHOLD: Duration = Duration::from_millis(300);
+
+pub(super) fn run(args: &ListArgs, output: &mut Output) -> anyhow::Result<Outcome> {
+    let selection = selection(&args.filter, args.sort.as_deref(), args.limit, output)?;
+    let mut rows = RowWriter::new(args, &selection, output)?;
+    if let Some((path, file)) = segment_input::detect(&args.inputs)? {
+        segment_input::reject_exchange_options(path, &args.exchange_options, &[])?;
+        return segment::list(args, path, &file, output);
+    }
+    let session = indexing::open(
+        &args.inputs,
+        &args.port,
+        &args.auxiliary,
+        ReadUntil::from_follow_flag(args.follow),
+    )?;
+    if session.capture().is_live() {
+        indexing::run_in_background(&session, |done| match done.wait(LIVE_THRESHOLD) {
+            true => Ok(()),
+            // The last row to arrive may sort first.
+            false if selection.sort.is_some() => indexing::wait_for_end(&session, done),
+            false => live::print_rows(&session, done, &mut rows, output),
+        })?;
+    } else if let (Some(limit), None) = (selection.limit, &selection.sort) {
+        indexing::run_up_to_limit(&session, selection.filter.as_ref(), limit);
+    } else {
+        indexing::run_to_end(&session);
+    }
+    capture_notes::print(&session, output);
+    if !rows.has_started() {
+        rows.write_all(&session, output)?;
+    }
+    rows.note_hidden_columns(output);
+    warn_unresolved(selection.filter.as_ref(), &session, output);
+    let index = session.index();
+    if index.is_empty() {
+        output.note(&session.absence());
+        return Ok(Outcome::Failure);
+    }
+    if rows.n_written() == 0 && selection.filter.is_some() {
+        note_no_match(index.len(), output);
+        return Ok(Outcome::Failure);
+    }
+    Ok(Outcome::Success)
+}

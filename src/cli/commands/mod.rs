@@ -1,0 +1,48 @@
+//! One module per command. `segment` implements `list`, `show` and `stats` for log segments.
+
+mod apis;
+mod browse;
+mod check;
+mod decode;
+mod diff;
+mod encode;
+mod error;
+mod example;
+mod export;
+mod layout;
+mod list;
+mod schema;
+mod segment;
+mod shell;
+mod show;
+mod site;
+mod stats;
+
+use super::{
+    Outcome,
+    args::{Args, Command},
+    support::output::Output,
+};
+
+/// Runs the selected command.
+pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
+    match &args.command {
+        Some(Command::List(list)) => list::run(list, output),
+        Some(Command::Show(show)) => show::run(show, output),
+        Some(Command::Stats(stats)) => stats::run(stats, output),
+        Some(Command::Check(check)) => check::run(check, output),
+        Some(Command::Decode(decode)) => decode::run(decode, output),
+        Some(Command::Encode(encode)) => encode::run(encode, output),
+        Some(Command::Export(export)) => export::run(export, args.schemas.as_deref(), output),
+        Some(Command::Layout(layout)) => layout::run(layout, output),
+        Some(Command::Schema(schema)) => schema::run(schema, output),
+        Some(Command::Example(example)) => example::run(example, output),
+        Some(Command::Diff(diff)) => diff::run(diff, output),
+        Some(Command::Apis(apis)) => apis::run(apis, output),
+        Some(Command::Site(site)) => site::run(site, args.schemas.as_deref(), output),
+        Some(Command::Error(error)) => error::run(error, output),
+        Some(Command::Completions { shell }) => shell::completions(*shell, output),
+        Some(Command::Man) => shell::man(output),
+        None => browse::run(args, output),
+    }
+}

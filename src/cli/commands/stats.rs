@@ -1,0 +1,235 @@
+//! `stats`: prints tables and timelines that summarise a capture.
+
+use anyhow::anyhow;
+use clap::ValueEnum;
+
+use super::segment;
+use crate::{
+    cli::{
+        Outcome,
+        args::{StatsArgs, StatsBy, StatsSort},
+        support::{
+            filter::{note_no_match, parse_filter, warn_unresolved},
+            indexing,
+            output::Output,
+            screen, segment_input,
+        },
+    },
+    render::{
+        Extent, Room, encrypted_json, encrypted_text, group_json, group_text, row_json, stats_text,
+        total_json, transactions_json, transactions_text,
+    },
+    session::{Exchange, Index, Session},
+    stats::{
+        By, Encrypted, Group, Keep, Sort, Transactions, encrypted, groups, stats, timeline_caveat,
+        transactions,
+    },
+};
+
+/// Keeps the default tables within a screen or two.
+const DEFAULT_ROWS: usize = 15;
+
+const DEFAULT_TABLES: [StatsBy; 5] = [
+    StatsBy::Api,
+    StatsBy::Client,
+    StatsBy::Topic,
+    StatsBy::Error,
+    StatsBy::Time,
+];
+
+const DEFAULT_BUCKETS: usize = 20;
+
+pub(super) fn run(args: &StatsArgs, output: &mut Output) -> anyhow::Result<Outcome> {
+    if let Some((path, file)) = segment_input::detect(&args.inputs)? {
+        let mut by = args.by.iter().flatten();
+        if by.any(|by| *by != StatsBy::Codec) {
+            return Err(anyhow!(
+                "{}: a log segment only supports --by codec",
+                path.display()
+            ));
+        }
+        segment_input::reject_exchange_options(path, &args.exchange_options, &["by"])?;
+        return segment::stats(args, path, &file, output);
+    }
+    let by = sections(args.by.as_deref().unwrap_or(&DEFAULT_TABLES))?;
+    let filter = parse_filter(&args.filter, output)?;
+    let session = indexing::index(&args.inputs, &args.port, &args.auxiliary, output)?;
+    warn_unresolved(filter.as_ref(), &session, output);
+    let index = session.index();
+    if index.is_empty() {
+        output.note(&session.absence());
+        if !args.groups && !args.transactions {
+            print_encrypted(args, &encrypted(&index), output)?;
+        }
+        return Ok(Outcome::Failure);
+    }
+    let keep = |exchange: &Exchange| {
+        let filter = filter.as_ref();
+        filter.is_none_or(|filter| filter.takes(&session, &index, exchange))
+    };
+    if filter.is_some() && !index.exchanges().any(|exchange| keep(&exchange)) {
+        note_no_match(index.len(), output);
+        return Ok(Outcome::Failure);
+    }
+    if (args.groups || args.transactions)
+        && let Some(caveat) = timeline_caveat(&index, &keep)
+    {
+        output.note(&caveat);
+    }
+    if args.groups {
+        return print_groups(args, &groups(&session, &index, &keep), output);
+    }
+    if args.transactions {
+        return print_transactions(args, &transactions(&session, &index, &keep), output);
+    }
+    print_tables(args, &by, &session, &index, &keep, output)?;
+    Ok(Outcome::Success)
+}
+
+fn print_transactions(
+    args: &StatsArgs,
+    timelines: &Transactions,
+    output: &mut Output,
+) -> anyhow::Result<Outcome> {
+    if timelines.ids.is_empty() && timelines.producers.is_empty() {
+        output.note("the capture contains no transactions or idempotent producers");
+        return Ok(Outcome::Failure);
+    }
+    if args.json {
+        for line in transactions_json(timelines) {
+            output.json(&line)?;
+        }
+        return Ok(Outcome::Success);
+    }
+    let (palette, marks) = (output.palette(), screen::marks());
+    let extent = args.top.map_or(Extent::All, Extent::Top);
+    output.stream(|out| transactions_text(out, timelines, palette, marks, extent))?;
+    Ok(Outcome::Success)
+}
+
+fn print_groups(
+    args: &StatsArgs,
+    groups: &[Group],
+    output: &mut Output,
+) -> anyhow::Result<Outcome> {
+    if groups.is_empty() {
+        output.note("the capture contains no decodable group requests");
+        return Ok(Outcome::Failure);
+    }
+    let (palette, marks) = (output.palette(), screen::marks());
+    let extent = args.top.map_or(Extent::All, Extent::Top);
+    let cut = screen::truncation(args.wide);
+    for (nth, group) in groups.iter().enumerate() {
+        if args.json {
+            for line in group_json(group) {
+                output.json(&line)?;
+            }
+            continue;
+        }
+        if nth > 0 {
+            output.line("")?;
+        }
+        output.stream(|out| group_text(out, group, palette, marks, extent, cut))?;
+    }
+    Ok(Outcome::Success)
+}
+
+fn print_tables(
+    args: &StatsArgs,
+    by: &[By],
+    session: &Session,
+    index: &Index,
+    keep: Keep<'_>,
+    output: &mut Output,
+) -> anyhow::Result<()> {
+    let sort = sort(args.sort.unwrap_or(StatsSort::Exchanges));
+    let buckets = args.buckets.unwrap_or(DEFAULT_BUCKETS);
+    let stats = stats(session, index, keep, by, sort, buckets);
+    if args.json {
+        output.json(&total_json(&stats))?;
+        for table in &stats.tables {
+            for row in &table.rows {
+                output.json(&row_json(table, row))?;
+            }
+        }
+        return print_encrypted(args, &encrypted(index), output);
+    }
+    let (palette, marks) = (output.palette(), screen::marks());
+    let width = match (screen::line_width(), args.wide) {
+        (Room::Bound(columns), true) => Room::Free(columns),
+        (width, _) => width,
+    };
+    output.stream(|out| stats_text(out, &stats, palette, marks, extent(args), width))?;
+    let encrypted = encrypted(index);
+    if !encrypted.is_empty() {
+        output.line("")?;
+    }
+    print_encrypted(args, &encrypted, output)
+}
+
+/// Prints the connections that could not be decrypted.
+fn print_encrypted(
+    args: &StatsArgs,
+    encrypted: &[Encrypted],
+    output: &mut Output,
+) -> anyhow::Result<()> {
+    if args.json {
+        for connection in encrypted {
+            output.json(&encrypted_json(connection))?;
+        }
+        return Ok(());
+    }
+    let (palette, marks) = (output.palette(), screen::marks());
+    output.stream(|out| encrypted_text(out, encrypted, palette, marks, extent(args)))
+}
+
+/// The number of rows to print per table.
+fn extent(args: &StatsArgs) -> Extent {
+    match args.all {
+        true => Extent::All,
+        false => Extent::Top(args.top.unwrap_or(DEFAULT_ROWS)),
+    }
+}
+
+/// The requested tables in order, without duplicates.
+///
+/// # Errors
+/// Fails on `codec`, which only log segments have.
+fn sections(by: &[StatsBy]) -> anyhow::Result<Vec<By>> {
+    let mut sections = Vec::new();
+    for by in by {
+        let by = match by {
+            StatsBy::Api => By::Api,
+            StatsBy::Client => By::Client,
+            StatsBy::Topic => By::Topic,
+            StatsBy::Partition => By::Partition,
+            StatsBy::Connection => By::Connection,
+            StatsBy::Server => By::Server,
+            StatsBy::Error => By::Error,
+            StatsBy::Time => By::Time,
+            StatsBy::Codec => {
+                let names = StatsBy::value_variants().iter();
+                let names = names.filter(|by| **by != StatsBy::Codec);
+                let names = names.filter_map(StatsBy::to_possible_value);
+                let names: Vec<String> = names.map(|name| name.get_name().to_owned()).collect();
+                return Err(anyhow!(
+                    "--by codec requires a log segment; captures support {}",
+                    names.join(", ")
+                ));
+            }
+        };
+        if !sections.contains(&by) {
+            sections.push(by);
+        }
+    }
+    Ok(sections)
+}
+
+fn sort(sort: StatsSort) -> Sort {
+    match sort {
+        StatsSort::Exchanges => Sort::Exchanges,
+        StatsSort::Bytes => Sort::Bytes,
+        StatsSort::Latency => Sort::Latency,
+        StatsSort::Errors => Sort::Errors,
+    }
+}

@@ -1,0 +1,106 @@
+//! Prints notes about a capture, such as skipped inputs, gaps and unresolved topic ids.
+
+use std::{collections::HashMap, mem};
+
+use super::output::Output;
+use crate::session::{Index, Note, Session, unresolved_note};
+
+/// Maximum number of notes printed; the rest are only counted.
+const MAX_PRINTED: usize = 10;
+
+/// Maximum number of notes of one kind printed individually. Packet loss tends to cause many.
+const MAX_PER_KIND: usize = 2;
+
+/// Prints the notes to standard error.
+pub(in crate::cli) fn print(session: &Session, output: &mut Output) {
+    let skipped = session.capture().left_out();
+    for error in skipped
+        .iter()
+        .take(MAX_PRINTED)
+        .chain(&session.capture().outgrown())
+    {
+        output.note(&error.as_left_out());
+    }
+    if skipped.len() > MAX_PRINTED {
+        let n_more = skipped.len() - MAX_PRINTED;
+        output.note(&format!("{n_more} more inputs were skipped"));
+    }
+    let index = session.index();
+    let lines = group_by_kind(index.notes());
+    for line in lines.iter().take(MAX_PRINTED) {
+        output.note(line);
+    }
+    let n_more = lines.len().saturating_sub(MAX_PRINTED) + index.n_more_notes();
+    if n_more > 0 {
+        output.note(&format!("{n_more} more notes on the capture"));
+    }
+    // Indexing a file stops early only if every topic id in the output is resolved.
+    if !session.was_left() || session.capture().is_live() {
+        print_unresolved(&index, output);
+    }
+}
+
+/// Reports how many topic ids have no name, if any.
+pub(in crate::cli) fn print_unresolved(index: &Index, output: &mut Output) {
+    if let Some(note) = unresolved_note(index) {
+        output.note(&note);
+    }
+}
+
+/// Formats `notes`, collapsing each kind with more than [`MAX_PER_KIND`] into one line.
+fn group_by_kind(notes: &[Note]) -> Vec<String> {
+    let kind = |note: &Note| mem::discriminant(&note.subject);
+    let mut counts: HashMap<_, usize> = HashMap::new();
+    for note in notes {
+        *counts.entry(kind(note)).or_default() += 1;
+    }
+    let mut lines = Vec::new();
+    for note in notes {
+        match counts.get_mut(&kind(note)) {
+            Some(count) if *count > MAX_PER_KIND => {
+                let n_more = *count - 1;
+                lines.push(format!(
+                    "{note}; {n_more} more such notes, see kafscope check"
+                ));
+                // Zero marks the kind as already reported.
+                *count = 0;
+            }
+            Some(0) => {}
+            _ => lines.push(note.to_string()),
+        }
+    }
+    lines
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::session::{Lost, Subject};
+
+    #[test]
+    fn collapses_many_notes_of_one_kind() {
+        let gap = |connection| Note {
+            connection: Some(connection),
+            subject: Subject::Gap {
+                from: "10.0.0.1:9092".to_owned(),
+                len: 1380,
+                lost: Lost::Segment,
+            },
+        };
+        let framing = Note {
+            connection: Some(1),
+            subject: Subject::LostFraming {
+                from: "10.0.0.1:9092".to_owned(),
+            },
+        };
+        let two = group_by_kind(&[gap(1), framing.clone(), gap(2)]);
+        assert_eq!(two.len(), 3);
+        let many = group_by_kind(&[gap(1), framing, gap(2), gap(3)]);
+        assert_eq!(many.len(), 2);
+        assert_eq!(
+            many[0],
+            "connection 1: 1380 bytes from 10.0.0.1:9092 were not captured; 2 more such notes, see \
+             kafscope check"
+        );
+    }
+}

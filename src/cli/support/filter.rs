@@ -1,0 +1,68 @@
+//! Parses `--filter` and `--sort`, and prints warnings about them.
+
+use anyhow::Context;
+
+use super::output::Output;
+use crate::{
+    cli::args::FilterArg,
+    query::{Filter, Selection, Sort},
+    session::Session,
+};
+
+/// Parses and type-checks `--filter`, printing any warnings.
+pub(in crate::cli) fn parse_filter(
+    arg: &FilterArg,
+    output: &mut Output,
+) -> anyhow::Result<Option<Filter>> {
+    let filter = arg.filter.as_deref().map(Filter::parse).transpose();
+    let filter = filter.context("--filter")?;
+    for warning in filter.iter().flat_map(Filter::doubts) {
+        output.note(&format!("--filter: {warning}"));
+        output.underline(warning);
+    }
+    Ok(filter)
+}
+
+/// Reports that the filter rejected all `total` exchanges.
+pub(in crate::cli) fn note_no_match(total: usize, output: &mut Output) {
+    output.note(&format!("no exchanges match the filter ({total} total)"));
+}
+
+/// Warns that a filter on `topics` cannot match some exchanges by name.
+pub(in crate::cli) fn warn_unresolved(
+    filter: Option<&Filter>,
+    session: &Session,
+    output: &mut Output,
+) {
+    let index = session.index();
+    if !filter.is_some_and(Filter::uses_topics)
+        || session.was_left()
+        || index.unresolved_topic_ids().len() == 0
+    {
+        return;
+    }
+    let affected = index
+        .exchanges()
+        .filter(|exchange| index.has_unresolved_topic(exchange));
+    output.note(&format!(
+        "--filter: a topic name does not match the unresolved ids in {} of {} exchanges; filter by \
+         the id or pass --topic-ids",
+        affected.count(),
+        index.len()
+    ));
+}
+
+/// Parses `--filter`, `--sort` and `--limit`.
+pub(in crate::cli) fn selection(
+    filter: &FilterArg,
+    sort: Option<&str>,
+    limit: Option<usize>,
+    output: &mut Output,
+) -> anyhow::Result<Selection> {
+    let sort = sort.map(Sort::parse).transpose();
+    Ok(Selection {
+        filter: parse_filter(filter, output)?,
+        sort: sort.context("--sort")?,
+        limit,
+    })
+}

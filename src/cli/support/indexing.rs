@@ -1,0 +1,315 @@
+//! Opens captures and indexes them, either completely or as far as a command needs.
+
+use std::{
+    ops::RangeInclusive,
+    path::{Path, PathBuf},
+    sync::mpsc::{self, RecvTimeoutError},
+    thread,
+    time::Duration,
+};
+
+use anyhow::{Context, anyhow};
+
+use super::{capture_notes, interrupt::Interrupt, output::Output, progress::IndexProgress};
+use crate::{
+    cli::args::AuxiliaryArgs,
+    query::Filter,
+    session::{Capture, Exchange, Finder, Index, KeyLogFile, Options, Session, read_topic_ids},
+};
+
+/// How often the progress bar is updated and signals are checked.
+const TICK_INTERVAL: Duration = Duration::from_millis(50);
+
+/// How often a partial index is checked for the requested exchanges.
+const POLL_INTERVAL: Duration = Duration::from_millis(2);
+
+/// Captures up to this size are always indexed completely. That is fast, and later messages may
+/// resolve the topic ids of earlier ones.
+const MAX_SMALL_CAPTURE_BYTES: u64 = 64 << 20;
+
+/// When to stop reading the inputs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::cli) enum ReadUntil {
+    /// At their current end.
+    End,
+    /// On an interrupt. Until then, growing files are followed and new ones picked up.
+    Interrupt,
+}
+
+impl ReadUntil {
+    /// The mode selected by `--follow`.
+    pub(in crate::cli) fn from_follow_flag(follow: bool) -> ReadUntil {
+        if follow {
+            ReadUntil::Interrupt
+        } else {
+            ReadUntil::End
+        }
+    }
+}
+
+/// Opens files, directories and patterns without indexing them.
+pub(in crate::cli) fn open(
+    paths: &[PathBuf],
+    ports: &[u16],
+    auxiliary: &AuxiliaryArgs,
+    until: ReadUntil,
+) -> anyhow::Result<Session> {
+    if paths.iter().filter(|path| *path == Path::new("-")).count() > 1 {
+        return Err(anyhow!(
+            "standard input is given more than once but can only be read once"
+        ));
+    }
+    let tls_keys = auxiliary
+        .keylog
+        .as_deref()
+        .map(KeyLogFile::open)
+        .transpose();
+    let options = Options {
+        ports: ports.to_vec(),
+        keylog: tls_keys.context("--keylog")?,
+        ..Options::default()
+    };
+    let cluster = read_topic_ids(&auxiliary.topic_ids).context("--topic-ids")?;
+    let finder = Finder::new(paths);
+    let capture = match until {
+        ReadUntil::End => Capture::open(finder.find()?)?,
+        ReadUntil::Interrupt => Capture::follow(finder)?,
+    };
+    Ok(Session::new(capture, options).knowing(cluster))
+}
+
+/// Opens and completely indexes `paths`, then prints notes about the capture to standard error. For
+/// a pipe, an interrupt counts as the end of input.
+pub(in crate::cli) fn index(
+    paths: &[PathBuf],
+    ports: &[u16],
+    auxiliary: &AuxiliaryArgs,
+    output: &mut Output,
+) -> anyhow::Result<Session> {
+    let session = index_quietly(paths, ports, auxiliary)?;
+    capture_notes::print(&session, output);
+    Ok(session)
+}
+
+/// Like [`index`], for commands that report capture problems themselves.
+pub(in crate::cli) fn index_quietly(
+    paths: &[PathBuf],
+    ports: &[u16],
+    auxiliary: &AuxiliaryArgs,
+) -> anyhow::Result<Session> {
+    let session = open(paths, ports, auxiliary, ReadUntil::End)?;
+    match session.capture().is_live() {
+        true => run_in_background(&session, |done| wait_for_end(&session, done))?,
+        false => run_to_end(&session),
+    }
+    Ok(session)
+}
+
+/// Opens `paths` and indexes until the given exchanges are complete. Small captures are indexed
+/// completely.
+pub(in crate::cli) fn index_up_to(
+    paths: &[PathBuf],
+    ports: &[u16],
+    auxiliary: &AuxiliaryArgs,
+    numbers: &[RangeInclusive<usize>],
+    output: &mut Output,
+) -> anyhow::Result<Session> {
+    let session = open(paths, ports, auxiliary, ReadUntil::End)?;
+    if !run_if_small(&session) {
+        run_up_to(&session, numbers);
+    }
+    capture_notes::print(&session, output);
+    Ok(session)
+}
+
+/// Indexes the capture completely if it is small. Returns whether it was.
+fn run_if_small(session: &Session) -> bool {
+    let capture = session.capture();
+    while !capture.is_settled() {
+        capture.settle(TICK_INTERVAL);
+    }
+    let size = capture.settled_size();
+    let is_small = size.is_some_and(|size| size <= MAX_SMALL_CAPTURE_BYTES);
+    if is_small {
+        run_to_end(session);
+    }
+    is_small
+}
+
+/// Indexes until the given exchanges have their responses and topic names.
+fn run_up_to(session: &Session, numbers: &[RangeInclusive<usize>]) {
+    let bounds = || numbers.iter().map(|range| (*range.start(), *range.end()));
+    let new_condition = || {
+        let mut missing: Vec<(usize, usize)> = bounds().collect();
+        move |index: &Index| {
+            let is_final = |exchange| !awaits_name(session, index, &exchange);
+            missing.retain_mut(|(from, to)| {
+                while *from <= *to && complete_exchange(index, *from).is_some_and(is_final) {
+                    *from += 1;
+                }
+                *from <= *to
+            });
+            missing.is_empty()
+        }
+    };
+    run_until(session, new_condition);
+}
+
+/// Indexes until `limit` complete exchanges match `filter`. Small captures are indexed completely.
+pub(in crate::cli) fn run_up_to_limit(session: &Session, filter: Option<&Filter>, limit: usize) {
+    if run_if_small(session) {
+        return;
+    }
+    run_until(session, || {
+        let (mut n, mut n_matched) = (1, 0);
+        move |index: &Index| {
+            while n_matched < limit {
+                let Some(exchange) = complete_exchange(index, n) else {
+                    return false;
+                };
+                let is_match = filter.is_none_or(|filter| filter.takes(session, index, &exchange));
+                let needs_name = is_match || filter.is_some_and(Filter::depends_on_names);
+                if needs_name && awaits_name(session, index, &exchange) {
+                    return false;
+                }
+                n += 1;
+                n_matched += usize::from(is_match);
+            }
+            true
+        }
+    });
+}
+
+/// Exchange `n`, if it can no longer change.
+fn complete_exchange(index: &Index, n: usize) -> Option<Exchange> {
+    index.exchange(n).filter(Exchange::is_complete)
+}
+
+/// Whether to keep reading to resolve one of the exchange's topic ids. Never true for a pipe, which
+/// may not end.
+fn awaits_name(session: &Session, index: &Index, exchange: &Exchange) -> bool {
+    index.has_unresolved_topic(exchange) && !session.capture().is_live()
+}
+
+/// Indexes until a condition holds and exchange numbers are final. `new_condition` creates a
+/// stateful predicate over the growing index, and is called again if exchanges are renumbered.
+fn run_until<W: FnMut(&Index) -> bool>(session: &Session, new_condition: impl Fn() -> W) {
+    run_in_background(session, |done| {
+        thread::scope(|scope| {
+            let mut prescan = Some(scope.spawn(|| session.foresee()));
+            let mut condition = new_condition();
+            let mut was_settled = false;
+            let mut bar = IndexProgress::new(session);
+            while !done.wait(POLL_INTERVAL) {
+                // Read this before the index: once it is true, any renumbering has finished.
+                let is_settled = session.is_settled();
+                if is_settled != was_settled {
+                    was_settled = is_settled;
+                    condition = new_condition();
+                }
+                let index = session.index();
+                let is_satisfied = condition(&index);
+                if is_satisfied && is_settled {
+                    session.leave();
+                    break;
+                }
+                if is_satisfied && let Some(prescan) = prescan.take() {
+                    // Holding the index lock pauses indexing, so only the timestamp scan runs.
+                    let _ = prescan.join();
+                }
+                drop(index);
+                bar.tick();
+            }
+        });
+    });
+}
+
+/// A handle for waiting until indexing has finished.
+#[derive(Debug)]
+pub(in crate::cli) struct IndexingDone(mpsc::Receiver<()>);
+
+impl IndexingDone {
+    /// Waits up to `timeout`. Returns whether indexing has finished.
+    pub(in crate::cli) fn wait(&self, timeout: Duration) -> bool {
+        !matches!(self.0.recv_timeout(timeout), Err(RecvTimeoutError::Timeout))
+    }
+}
+
+/// Indexes `session` on another thread while `meanwhile` runs on this one.
+pub(in crate::cli) fn run_in_background<T>(
+    session: &Session,
+    meanwhile: impl FnOnce(&IndexingDone) -> T,
+) -> T {
+    let mut digest = session.digest();
+    let (sender, receiver) = mpsc::channel();
+    thread::scope(|scope| {
+        scope.spawn(move || {
+            session.run(&mut digest);
+            drop(sender);
+        });
+        meanwhile(&IndexingDone(receiver))
+    })
+}
+
+/// Indexes `session` completely, with a progress bar on a terminal. Indexing stays on the calling
+/// thread because glibc grows other threads' heaps page by page, at the cost of a system call every
+/// few connections.
+pub(in crate::cli) fn run_to_end(session: &Session) {
+    let (sender, receiver) = mpsc::channel();
+    thread::scope(|scope| {
+        scope.spawn(|| {
+            let (done, mut bar) = (IndexingDone(receiver), IndexProgress::new(session));
+            while !done.wait(TICK_INTERVAL) {
+                bar.tick();
+            }
+        });
+        session.run(&mut session.digest());
+        drop(sender);
+    });
+}
+
+/// Waits for live input to end or be interrupted, showing progress meanwhile.
+pub(in crate::cli) fn wait_for_end(session: &Session, done: &IndexingDone) -> anyhow::Result<()> {
+    let mut interrupt = Interrupt::register()?;
+    let mut bar = IndexProgress::new(session);
+    while !done.wait(TICK_INTERVAL) {
+        bar.tick();
+        if interrupt.should_stop() {
+            session.stop();
+        }
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A capture with a few exchanges followed by `n` packets of another protocol.
+    fn padded(n: usize) -> Session {
+        let sample = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/topics.pcap");
+        let mut bytes = std::fs::read(sample).unwrap();
+        // One minute after the first packet.
+        let mut time = u32::from_le_bytes(bytes[24..28].try_into().unwrap());
+        time += 60;
+        let mut record = [time, 0, 60, 60].map(u32::to_le_bytes).concat();
+        record.resize(16 + 60, 0);
+        bytes.extend(record.repeat(n));
+        let capture = Capture::from_bytes(vec![bytes]).unwrap();
+        Session::new(capture, Options::default())
+    }
+
+    #[test]
+    fn stops_reading_once_exchanges_are_complete() {
+        let session = padded(500_000);
+        run_up_to(&session, &[1..=2]);
+        assert!(session.index().exchange(2).unwrap().is_complete());
+        let progress = session.progress();
+        assert!(progress.done < progress.total, "{progress:?}");
+        // A missing exchange causes the entire capture to be read.
+        let session = padded(1_000);
+        run_up_to(&session, &[1..=100_000]);
+        let progress = session.progress();
+        assert_eq!(progress.done, progress.total);
+    }
+}

@@ -1,0 +1,84 @@
+//! Reads small inputs into memory, and detects the input type from its first bytes.
+
+use std::{
+    fs::File,
+    io::{self, BufRead, Read},
+    path::Path,
+};
+
+use anyhow::{Context, anyhow};
+
+use crate::capture::{Compression, may_be_capture, take_limit_error};
+
+/// Maximum size of an input read into memory. It exceeds a broker's default maximum request size,
+/// and stops an endless device from exhausting memory. Captures are not subject to it.
+const MAX_INPUT_BYTES: u64 = 128 << 20;
+
+/// Number of leading bytes used to detect the input type.
+pub(in crate::cli) const SNIFF_BYTES: u64 = 64;
+
+/// Whether the input starts with bytes that no capture starts with. Does not consume the input. A
+/// named pipe cannot be peeked at, so it is assumed to be a capture.
+pub(in crate::cli) fn is_not_capture(path: &Path) -> bool {
+    let mut start = Vec::new();
+    let read = if path == Path::new("-") {
+        // The bytes stay in the buffer shared by all readers of standard input.
+        let mut stdin = io::stdin().lock();
+        stdin.fill_buf().map(|buffer| start.extend(buffer))
+    } else if path.is_file() {
+        let file = File::open(path);
+        file.and_then(|file| file.take(SNIFF_BYTES).read_to_end(&mut start).map(|_| ()))
+    } else {
+        return false;
+    };
+    read.is_ok() && !start.is_empty() && !may_be_capture(&start)
+}
+
+/// Whether a file is compressed.
+pub(in crate::cli) fn is_compressed(path: &Path) -> bool {
+    let mut start = Vec::new();
+    let file = File::open(path);
+    let read = file.and_then(|file| file.take(SNIFF_BYTES).read_to_end(&mut start));
+    read.is_ok() && Compression::detect(&start).is_some()
+}
+
+/// Reads a file, or standard input for `-`.
+pub(in crate::cli) fn read(path: &Path) -> anyhow::Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    if path == Path::new("-") {
+        io::stdin()
+            .lock()
+            .take(MAX_INPUT_BYTES + 1)
+            .read_to_end(&mut bytes)
+            .context("cannot read standard input")?;
+    } else {
+        if path.is_dir() {
+            return Err(anyhow!("{} is a directory, expected a file", name(path)));
+        }
+        File::open(path)
+            .and_then(|file| file.take(MAX_INPUT_BYTES + 1).read_to_end(&mut bytes))
+            .with_context(|| format!("cannot read {}", name(path)))?;
+    }
+    if bytes.len() as u64 > MAX_INPUT_BYTES {
+        return Err(anyhow!(
+            "{} is larger than the limit of {} MiB; list and show read log segments of any size",
+            name(path),
+            MAX_INPUT_BYTES >> 20
+        ));
+    }
+    Ok(bytes)
+}
+
+/// Fails if a limit truncated an input. Called after a command has printed what it could read.
+pub(in crate::cli) fn ensure_complete() -> anyhow::Result<()> {
+    take_limit_error().map_or(Ok(()), |message| Err(anyhow!(message)))
+}
+
+/// The name of an input in messages.
+pub(in crate::cli) fn name(path: &Path) -> String {
+    if path == Path::new("-") {
+        "standard input".to_owned()
+    } else {
+        path.display().to_string()
+    }
+}

@@ -1,0 +1,14 @@
+//! Code shared by the commands: reading inputs, indexing captures, printing, and handling signals.
+
+pub(super) mod capture_notes;
+pub(super) mod filter;
+pub(super) mod indexing;
+pub(super) mod input;
+pub(super) mod interrupt;
+pub(super) mod output;
+pub(super) mod parallel;
+pub(super) mod paste_input;
+mod progress;
+pub(super) mod screen;
+pub(super) mod segment_input;
+pub(super) mod sigbus;

@@ -1,0 +1,168 @@
+//! Standard output and standard error. Commands print only through [`Output`].
+
+use std::{
+    fmt,
+    io::{self, BufWriter, IsTerminal, Stdout, Write},
+};
+
+use serde::Serialize;
+
+use crate::{
+    cli::args::ColorWhen,
+    query::Mistake,
+    render::{Palette, escape_typed, write_json},
+};
+
+/// Buffered standard output for results, and standard error for notes and errors.
+pub(in crate::cli) struct Output {
+    out: BufWriter<LabelledStdout>,
+    palette: Palette,
+    n_notes: usize,
+}
+
+/// Standard output, with errors that name it.
+struct LabelledStdout(Stdout);
+
+impl Write for LabelledStdout {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        self.0.write(bytes).map_err(label_error)
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.0.flush().map_err(label_error)
+    }
+}
+
+/// Preserves the error kind, so that a broken pipe can be recognised and ignored.
+fn label_error(error: io::Error) -> io::Error {
+    io::Error::new(
+        error.kind(),
+        format!("cannot write to standard output: {error}"),
+    )
+}
+
+/// Maximum number of notes printed. A 1 MB paste can produce 100,000.
+const MAX_NOTES: usize = 32;
+
+impl Output {
+    pub(in crate::cli) fn new(color: ColorWhen) -> Output {
+        let stdout = io::stdout();
+        let coloured = match color {
+            ColorWhen::Always => true,
+            ColorWhen::Never => false,
+            ColorWhen::Auto => {
+                anstream::AutoStream::choice(&stdout) != anstream::ColorChoice::Never
+            }
+        };
+        Output {
+            out: BufWriter::with_capacity(1 << 16, LabelledStdout(stdout)),
+            palette: if coloured {
+                Palette::Ansi
+            } else {
+                Palette::Plain
+            },
+            n_notes: 0,
+        }
+    }
+
+    pub(in crate::cli) fn palette(&self) -> Palette {
+        self.palette
+    }
+
+    /// Whether standard output is a terminal.
+    pub(in crate::cli) fn is_terminal(&self) -> bool {
+        self.out.get_ref().0.is_terminal()
+    }
+
+    /// Writes text without escaping it.
+    pub(in crate::cli) fn text(&mut self, text: impl fmt::Display) -> io::Result<()> {
+        write!(self.out, "{text}")
+    }
+
+    /// Writes text incrementally, for output that may not fit in memory.
+    pub(in crate::cli) fn stream(
+        &mut self,
+        write: impl FnOnce(&mut TextWriter<'_>) -> fmt::Result,
+    ) -> anyhow::Result<()> {
+        stream(&mut self.out, write)
+    }
+
+    /// Writes one line without escaping it.
+    pub(in crate::cli) fn line(&mut self, text: impl fmt::Display) -> io::Result<()> {
+        writeln!(self.out, "{text}")
+    }
+
+    /// Writes one JSON line.
+    pub(in crate::cli) fn json(&mut self, value: &impl Serialize) -> io::Result<()> {
+        write_json(&mut self.out, value)?;
+        self.out.write_all(b"\n")
+    }
+
+    /// The underlying byte writer.
+    pub(in crate::cli) fn raw(&mut self) -> &mut impl Write {
+        &mut self.out
+    }
+
+    pub(in crate::cli) fn flush(&mut self) -> io::Result<()> {
+        self.out.flush()
+    }
+
+    /// Prints one line to standard error, regardless of the limit on notes. Control characters from
+    /// file names or captured text are escaped.
+    pub(in crate::cli) fn report(&mut self, message: &str) {
+        let _ = self.out.flush();
+        let one_line = message.split_whitespace().collect::<Vec<_>>().join(" ");
+        let _ = writeln!(io::stderr(), "kafscope: {}", escape_typed(&one_line));
+    }
+
+    /// Prints the expression with the location of `error` marked.
+    pub(in crate::cli) fn underline(&mut self, error: &Mistake) {
+        let _ = writeln!(io::stderr(), "{}", error.pointer());
+    }
+
+    /// Prints a note to standard error, unless [`MAX_NOTES`] has been reached.
+    pub(in crate::cli) fn note(&mut self, message: &str) {
+        self.n_notes += 1;
+        if self.n_notes <= MAX_NOTES {
+            self.report(message);
+        } else if self.n_notes == MAX_NOTES + 1 {
+            self.report("further notes omitted");
+        }
+    }
+
+    /// Whether another note would be printed, so that callers can skip expensive ones.
+    pub(in crate::cli) fn wants_notes(&self) -> bool {
+        self.n_notes <= MAX_NOTES
+    }
+}
+
+/// Adapts a byte writer for `write`, which produces formatted text.
+pub(in crate::cli) fn stream(
+    out: &mut dyn Write,
+    write: impl FnOnce(&mut TextWriter<'_>) -> fmt::Result,
+) -> anyhow::Result<()> {
+    let mut stream = TextWriter {
+        out,
+        io_result: Ok(()),
+    };
+    let written = write(&mut stream);
+    stream.io_result?;
+    Ok(written?)
+}
+
+/// A `fmt::Write` adapter that keeps the I/O error, which `fmt::Error` cannot carry.
+pub(in crate::cli) struct TextWriter<'a> {
+    out: &'a mut dyn Write,
+    io_result: io::Result<()>,
+}
+
+impl fmt::Write for TextWriter<'_> {
+    fn write_str(&mut self, text: &str) -> fmt::Result {
+        self.io_result = self.out.write_all(text.as_bytes());
+        if self.io_result.is_ok() {
+            Ok(())
+        } else {
+            Err(fmt::Error)
+        }
+    }
+}

@@ -1,0 +1,146 @@
+//! Produces chunks of output on several threads and writes them in order.
+
+use std::{
+    collections::VecDeque,
+    io,
+    num::NonZero,
+    sync::{Mutex, mpsc},
+    thread,
+};
+
+/// Chunks in flight per thread. This bounds memory use.
+const MAX_CHUNKS_PER_THREAD: usize = 3;
+
+/// Additional threads would only wait for the writer.
+const MAX_THREADS: usize = 4;
+
+/// Calls `fill` for each chunk index in parallel and `write` for each result in order.
+///
+/// Each thread has its own state. Buffers are reused, so `fill` must overwrite or clear any
+/// previous content. The calling thread also fills chunks while the next one is not ready, so no
+/// thread waits for a slower one and none has to be woken per chunk.
+///
+/// # Errors
+/// Returns the first error from `write`; no further chunks are then scheduled.
+pub(in crate::cli) fn write_in_order<S, B: Send>(
+    n_chunks: usize,
+    new_state: impl Fn() -> S + Sync,
+    new_buffer: impl Fn() -> B,
+    fill: impl Fn(&mut S, usize, &mut B) + Sync,
+    mut write: impl FnMut(&mut B) -> io::Result<()>,
+) -> io::Result<()> {
+    let n_threads = thread::available_parallelism().map_or(1, NonZero::get);
+    let n_threads = n_threads.min(MAX_THREADS).min(n_chunks);
+    let (sender, queue) = mpsc::channel::<Job<B>>();
+    let queue = Mutex::new(queue);
+    let run = |state: &mut S, mut job: Job<B>| {
+        fill(state, job.chunk, &mut job.buffer);
+        // The receiver is gone after a failed write.
+        let _ = job.done.send(job.buffer);
+    };
+    thread::scope(|scope| {
+        // Moved into the scope because dropping it stops the workers.
+        let sender = sender;
+        for _ in 1..n_threads {
+            scope.spawn(|| {
+                let mut state = new_state();
+                let next = || queue.lock().ok()?.recv().ok();
+                while let Some(job) = next() {
+                    run(&mut state, job);
+                }
+            });
+        }
+        let schedule = |chunk, buffer| {
+            let (done, result) = mpsc::sync_channel(1);
+            let _ = sender.send(Job {
+                chunk,
+                buffer,
+                done,
+            });
+            result
+        };
+        let mut chunks = 0..n_chunks;
+        let first = chunks.by_ref().take(MAX_CHUNKS_PER_THREAD * n_threads);
+        let mut pending: VecDeque<_> = first.map(|chunk| schedule(chunk, new_buffer())).collect();
+        let mut state = new_state();
+        // Must not block: the lock holder may be waiting for a job, which only this thread sends.
+        let try_take_job = || queue.try_lock().ok()?.try_recv().ok();
+        while let Some(next) = pending.pop_front() {
+            let mut result = next.try_recv();
+            while result.is_err()
+                && let Some(job) = try_take_job()
+            {
+                run(&mut state, job);
+                result = next.try_recv();
+            }
+            // A job is dropped only if its worker panicked; the scope propagates the panic.
+            let Ok(mut buffer) = result.or_else(|_| next.recv()) else {
+                break;
+            };
+            write(&mut buffer)?;
+            // Reuse the buffer: touching fresh memory costs more than formatting the text.
+            pending.extend(chunks.next().map(|chunk| schedule(chunk, buffer)));
+        }
+        Ok(())
+    })
+}
+
+/// A chunk to produce, the buffer to fill and the channel that returns it.
+struct Job<B> {
+    chunk: usize,
+    buffer: B,
+    done: mpsc::SyncSender<B>,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    #[should_panic]
+    fn propagates_a_panic_instead_of_hanging() {
+        let fill = |(): &mut (), chunk, (): &mut ()| assert_ne!(chunk, 7);
+        let _ = write_in_order(100, || (), || (), fill, |()| Ok(()));
+    }
+
+    #[test]
+    fn writes_in_order_and_stops_on_error() {
+        for n_chunks in [0, 1, 2, 7, 1000] {
+            let mut all = Vec::new();
+            let fill = |n_filled: &mut usize, chunk: usize, text: &mut Vec<u8>| {
+                text.clear();
+                *n_filled += 1;
+                text.extend_from_slice(format!("{chunk},").as_bytes());
+            };
+            write_in_order(
+                n_chunks,
+                || 0,
+                Vec::new,
+                fill,
+                |text| {
+                    all.extend_from_slice(text);
+                    Ok(())
+                },
+            )
+            .unwrap();
+            let expected: String = (0..n_chunks).map(|chunk| format!("{chunk},")).collect();
+            assert_eq!(String::from_utf8(all).unwrap(), expected);
+            let mut n_written = 0;
+            let result = write_in_order(
+                n_chunks,
+                || 0,
+                Vec::new,
+                fill,
+                |_| {
+                    n_written += 1;
+                    match n_written {
+                        3 => Err(io::ErrorKind::BrokenPipe.into()),
+                        _ => Ok(()),
+                    }
+                },
+            );
+            assert_eq!(result.is_err(), n_chunks >= 3);
+            assert_eq!(n_written, n_chunks.min(3));
+        }
+    }
+}

@@ -1,0 +1,175 @@
+//! Reads a paste from a file or standard input and prints its notes. Shared by `decode`, `export`
+//! and `diff`.
+
+use std::path::Path;
+
+use serde_json::{Value as Json, json};
+
+use super::{input, output::Output};
+use crate::{
+    paste::{
+        ExplainedNumber, ItemKind, NoteKind, Paste, PasteError, PasteItem, PasteNote, PasteOptions,
+        PasteVisitor, RankedInterpretation,
+    },
+    render::{Head, ascii, escape_str, hex},
+    schema::Catalogue,
+};
+
+/// A callback that receives each decoded item.
+pub(in crate::cli) type ItemHandler<'a> =
+    dyn FnMut(PasteItem, &mut Output) -> anyhow::Result<()> + 'a;
+
+/// A parsed paste with the name of its input.
+pub(in crate::cli) struct PasteInput {
+    pub name: String,
+    pub paste: Paste,
+}
+
+impl PasteInput {
+    /// Reads and parses `path`. If it contains only numbers in log lines, prints their
+    /// explanations and returns `None`.
+    pub(in crate::cli) fn read(
+        path: &Path,
+        options: PasteOptions,
+        json: bool,
+        output: &mut Output,
+    ) -> anyhow::Result<Option<PasteInput>> {
+        let name = input::name(path);
+        match Paste::parse(Catalogue::current(), &input::read(path)?, options) {
+            Ok(paste) => Ok(Some(PasteInput { name, paste })),
+            Err(PasteError::LogNumbers(numbers)) => {
+                for number in &numbers {
+                    match json {
+                        true => output.json(&number_json(number))?,
+                        false => output.line(number_line(number))?,
+                    }
+                }
+                Ok(None)
+            }
+            Err(error) => Err(anyhow::Error::new(error).context(name)),
+        }
+    }
+
+    /// Decodes the best interpretation and prints notes about the alternatives.
+    pub(in crate::cli) fn visit_best(
+        &self,
+        output: &mut Output,
+        handle: &mut ItemHandler<'_>,
+    ) -> anyhow::Result<()> {
+        let mut printer = NotePrinter {
+            input: self,
+            output,
+            handle,
+        };
+        let result = self.paste.visit_best(&mut printer);
+        result.map_err(|error| self.add_name(error))
+    }
+
+    /// Decodes one interpretation.
+    pub(in crate::cli) fn visit(
+        &self,
+        interpretation: &RankedInterpretation,
+        output: &mut Output,
+        handle: &mut ItemHandler<'_>,
+    ) -> anyhow::Result<()> {
+        let mut printer = NotePrinter {
+            input: self,
+            output,
+            handle,
+        };
+        let result = self.paste.visit(interpretation, &mut printer);
+        result.map_err(|error| self.add_name(error))
+    }
+
+    pub(in crate::cli) fn print_note(&self, note: &PasteNote, output: &mut Output) {
+        let (name, text) = (&self.name, &note.text);
+        output.note(&match (note.kind, note.position) {
+            // A hint is printed next to its item, so it needs no location.
+            (NoteKind::Hint, _) => text.clone(),
+            (_, Some(position)) => format!("{name}:{position}: {text}"),
+            (_, None) => format!("{name}: {text}"),
+        });
+    }
+
+    /// Prefixes the input name to paste errors, but not to output errors from the handler.
+    fn add_name(&self, error: anyhow::Error) -> anyhow::Error {
+        match error.is::<PasteError>() {
+            true => error.context(self.name.clone()),
+            false => error,
+        }
+    }
+}
+
+/// Prints notes to standard error and forwards items to a handler.
+struct NotePrinter<'a, 'h> {
+    input: &'a PasteInput,
+    output: &'a mut Output,
+    handle: &'a mut ItemHandler<'h>,
+}
+
+impl PasteVisitor for NotePrinter<'_, '_> {
+    type Error = anyhow::Error;
+
+    fn item(&mut self, item: PasteItem) -> anyhow::Result<()> {
+        (self.handle)(item, self.output)
+    }
+
+    fn note(&mut self, note: PasteNote) {
+        self.input.print_note(&note, self.output);
+    }
+
+    fn wants_notes(&self) -> bool {
+        self.output.wants_notes()
+    }
+}
+
+/// The item's kind in the form that the renderers take.
+pub(in crate::cli) fn head(item: &PasteItem) -> Head<'_> {
+    match &item.kind {
+        ItemKind::Message(header) => Head::Message(header),
+        ItemKind::SaslToken => Head::SaslToken,
+        ItemKind::Structure(plan) => Head::Structure(plan),
+        ItemKind::Records => Head::Records,
+        ItemKind::Content(name) => Head::Content(name),
+    }
+}
+
+fn number_line(number: &ExplainedNumber) -> String {
+    let text: String = number.bytes.iter().map(|&byte| ascii(byte)).collect();
+    let mut line = format!(
+        "{} {} ({}) is {} \"{}\" on the wire",
+        number.position,
+        number.value,
+        number.role,
+        spaced_hex(&number.bytes),
+        escape_str(&text)
+    );
+    if let Some(compact) = &number.compact {
+        line += &format!(", {} as a compact length", spaced_hex(compact));
+    }
+    if let Some(protocol) = number.protocol {
+        line += &format!("; {protocol} starts like this");
+    }
+    for fact in &number.facts {
+        line += &format!("; {fact}");
+    }
+    line
+}
+
+fn number_json(number: &ExplainedNumber) -> Json {
+    json!({
+        "type": "number",
+        "line": number.position.line,
+        "column": number.position.column,
+        "role": number.role,
+        "value": number.value,
+        "bytes": hex(&number.bytes).to_string(),
+        "guess": number.protocol,
+        "facts": number.facts,
+    })
+}
+
+fn spaced_hex(bytes: &[u8]) -> String {
+    let digits: Vec<String> = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
+    digits.join(" ")
+}
