@@ -24,7 +24,7 @@ use crate::{
 pub(crate) struct ParsedBytes {
     /// The name of the notation, such as `hexdump -C`.
     pub notation: &'static str,
-    /// Why the text matches the notation, as a clause that can follow "because".
+    /// Why the text matches the notation, as a short phrase.
     pub evidence: String,
     pub parts: Vec<Part>,
     pub warnings: Vec<Remark>,
@@ -86,19 +86,16 @@ impl RankedInterpretation {
             return None;
         }
         let (used, other) = (&best.parsed, &self.parsed);
-        let mut text = format!("read as {} because {}", used.notation, used.evidence);
+        let mut text = format!("read as {} ({})", used.notation, used.evidence);
         if self.parser_rank < best.parser_rank {
             text += &format!(
-                ", and the resulting bytes {}; the text looks more like {} because {}",
+                " because the resulting bytes {}; the text looks more like {} ({})",
                 best.fit.verdict(),
                 other.notation,
                 other.evidence
             );
         } else {
-            text += &format!(
-                "; it could also be {} because {}",
-                other.notation, other.evidence
-            );
+            text += &format!("; it could also be {} ({})", other.notation, other.evidence);
         }
         match &self.first_error {
             Some(error) => text += &format!(", but then decoding fails {error}"),

@@ -116,7 +116,7 @@ pub(in crate::cli) struct StatsArgs {
     #[arg(long, conflicts_with = "top")]
     pub all: bool,
 
-    /// Do not truncate ids and name lists, or fit tables to the terminal width
+    /// Do not truncate ids and name lists, and do not fit tables to the terminal width
     #[arg(long)]
     pub wide: bool,
 
