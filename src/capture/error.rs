@@ -1,98 +1,102 @@
-//! What can go wrong with an input as a whole.
+//! Errors that make an entire input unusable.
 
 use std::io;
 
-use super::format::Lead;
+use super::format::LeadingBytes;
 
 /// Why an input cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// It cannot be opened.
+    /// The input cannot be opened.
     #[error("cannot open {name}")]
     Open { name: String, source: io::Error },
-    /// Reading it failed.
+    /// Reading failed.
     #[error("cannot read {name} at offset {at}")]
     Read {
         name: String,
         at: u64,
         source: io::Error,
     },
-    /// There was no room for a decompressed or piped input.
+    /// Compressed or piped input cannot be written to a temporary file.
     #[error("cannot spool {name} to a temporary file")]
     Spool { name: String, source: io::Error },
-    /// A kind of capture that is not read.
+    /// The capture format is recognised but unsupported.
     #[error("{name} is {why}")]
     Refused { name: String, why: &'static str },
     /// A compressed file cannot be read while it grows.
     #[error(
-        "{name} is compressed with {kind} and cannot be followed: its last bytes mean something only once it is complete; list it without --follow, or let zcat -f write to a pipe"
+        "cannot follow {name}: it is compressed with {kind} and can be read only once it is \
+         complete; list it without --follow, or pipe it through zcat -f"
     )]
     FollowCompressed { name: String, kind: &'static str },
-    /// Standard input needs not to be told to follow.
-    #[error("standard input cannot be followed: a pipe is read as it grows anyway")]
+    /// `--follow` was given for standard input.
+    #[error("cannot follow standard input: a pipe is always read as it grows")]
     FollowStdin,
-    /// A pattern that is none.
-    #[error("{pattern} is no pattern: {why} at character {at}")]
+    /// A glob pattern is invalid.
+    #[error("{pattern} is not a valid pattern: {why} at character {at}")]
     Pattern {
         pattern: String,
         at: usize,
         why: &'static str,
     },
     /// A directory or pattern without captures.
-    #[error("{name}: no file is a capture{}", others(*n_others))]
+    #[error("{name}: no packet captures found{}", other_files(*n_others))]
     NothingFound { name: String, n_others: usize },
-    /// Files beside captures.
-    #[error("{name}: {}", left_out(*n_others))]
+    /// A directory or pattern also contains files that are not captures.
+    #[error("{name}: {}", skipped_files(*n_others))]
     Others { name: String, n_others: usize },
-    /// It was taken for an earlier file of a rotation, and is none.
+    /// A file grew after it was assumed to have been rotated.
     #[error(
-        "{name} has grown by {n_unread} bytes after another file seemed to succeed it; files that are named one by one are followed side by side"
+        "{name} grew by {n_unread} bytes after another file appeared to replace it in a rotation; \
+         name the files individually to follow them all"
     )]
     Outgrown { name: String, n_unread: u64 },
-    /// It is a directory.
+    /// The input is a directory.
     #[error("{name} is a directory, expected a capture file")]
     Directory { name: String },
-    /// It has no bytes.
+    /// The input is empty.
     #[error("{name} is empty, expected a pcap or pcapng capture")]
     Empty { name: String },
-    /// It is something else.
+    /// The input is neither pcap nor pcapng.
     #[error(
-        "{name} is no capture: it starts with {found}, expected pcap or pcapng, plain or compressed with gzip or zstd; kafscope decode reads pasted text, raw bytes and log segments"
+        "{name} is not a packet capture: it starts with {found}, expected pcap or pcapng, plain or \
+         compressed with gzip or zstd; use kafscope decode for pasted text, raw bytes and log \
+         segments"
     )]
-    NotCapture { name: String, found: Lead },
-    /// The compressed bytes are damaged before anything came out.
+    NotCapture { name: String, found: LeadingBytes },
+    /// Decompression failed before it produced any output.
     #[error("{name} looks like {kind} but cannot be decompressed")]
     Decompress {
         name: String,
         kind: &'static str,
         source: io::Error,
     },
-    /// More inputs than a place can name.
+    /// There are more inputs than a `FileOffset` can address.
     #[error("{found} inputs were given, at most 65534 can be read as one capture")]
     TooManyInputs { found: usize },
 }
 
 impl Error {
-    /// Why an input is left out, to be told beside what the others hold.
-    pub fn as_left_out(&self) -> String {
+    /// The note to show when this input is skipped and others are read.
+    pub fn skip_note(&self) -> String {
         match self {
             Error::Others { .. } => self.to_string(),
-            error => format!("left out: {error}"),
+            error => format!("skipped: {error}"),
         }
     }
 }
 
-fn others(n_others: usize) -> String {
+fn other_files(n_others: usize) -> String {
     match n_others {
         0 => String::new(),
-        1 => " (1 file is something else)".to_owned(),
-        n => format!(" ({n} files are something else)"),
+        1 => " (1 file of another type)".to_owned(),
+        n => format!(" ({n} files of other types)"),
     }
 }
 
-fn left_out(n_others: usize) -> String {
+fn skipped_files(n_others: usize) -> String {
     match n_others {
-        1 => "1 file that is no capture is left out".to_owned(),
-        n => format!("{n} files that are no captures are left out"),
+        1 => "skipped 1 file that is not a packet capture".to_owned(),
+        n => format!("skipped {n} files that are not packet captures"),
     }
 }

@@ -1,128 +1,232 @@
-//! A file that somebody is still writing, read to its end and on as it grows.
+//! Follows captures that are still being written, including their rotation into new files.
 //!
-//! It is copied like a pipe, so that what was read stays readable when the writer shortens the file
-//! or takes it away, as rotation does.
+//! Explicitly named files are all followed concurrently. Among files from a directory or pattern,
+//! only the newest of each series is followed, because a rotating writer closes one file before it
+//! starts the next.
 
-use std::fs::{File, Metadata};
-use std::io::{self, Read};
+use std::collections::{BTreeMap, VecDeque};
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, OnceLock};
+use std::sync::atomic::Ordering;
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::thread;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
-/// How often a file is asked whether it has grown: what people take for at once.
-const STEP: Duration = Duration::from_millis(50);
+use super::file_offset::MAX_INPUTS;
+use super::input::{Finder, FollowedFile, Input, Source, SpoolScheduler, compression_of};
+use super::reader::first_packet_time;
+use super::{Capture, Error};
 
-/// How often more is looked for behind what seems to be the end of a file that is over: its writer
-/// may still have to empty a buffer.
-const LAST_LOOKS: u32 = 4;
+/// How often to search for new files.
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
-/// A file that is followed.
+/// Address space is divided among this many files, which gives each 16 GiB.
+const ADDRESS_SPACE_SHARES: usize = 4096;
+
+/// Series followed concurrently. Each idle one briefly delays the others.
+const MAX_SERIES: usize = 16;
+
+/// Discovers new files for a followed capture.
 #[derive(Debug)]
-pub(super) struct Followed {
-    path: PathBuf,
-    /// Nothing more is written to it.
-    is_over: AtomicBool,
-    /// Its length when reading ended for that reason.
-    last_len: OnceLock<u64>,
+pub(super) struct Follower(Mutex<FollowerState>);
+
+#[derive(Debug)]
+struct FollowerState {
+    finder: Finder,
+    rotation: Rotation,
+    next_poll: Instant,
 }
 
-impl Followed {
-    pub(super) fn new(path: PathBuf) -> Arc<Followed> {
-        Arc::new(Followed {
-            path,
-            is_over: AtomicBool::new(false),
-            last_len: OnceLock::new(),
-        })
-    }
+/// The files found in directories or by patterns.
+#[derive(Debug, Default)]
+struct Rotation {
+    /// The newest file of each series, most recent last.
+    open: VecDeque<Arc<FollowedFile>>,
+    finished: BTreeMap<PathBuf, Arc<FollowedFile>>,
+}
 
-    pub(super) fn path(&self) -> &Path {
-        &self.path
-    }
-
-    pub(super) fn name(&self) -> String {
-        self.path.display().to_string()
-    }
-
-    /// Makes the reader end with what is there.
-    pub(super) fn end(&self) {
-        self.is_over.store(true, Ordering::Relaxed);
-    }
-
-    /// Bytes that were added although it was taken to be over.
-    pub(super) fn n_unread(&self) -> u64 {
-        let now = self.path.metadata().map_or(0, |file| file.len());
-        self.last_len
-            .get()
-            .map_or(0, |&then| now.saturating_sub(then))
-    }
-
-    /// Reads it, and waits at its end for more.
-    pub(super) fn reader(self: &Arc<Followed>) -> io::Result<impl Read + Send + 'static> {
-        Ok(Reader {
-            file: File::open(&self.path)?,
-            followed: Arc::clone(self),
-            at: 0,
-            n_looks: 0,
-        })
+impl Rotation {
+    /// Adds a file and finishes its predecessor.
+    fn add(&mut self, file: Arc<FollowedFile>) {
+        let own_series = series(file.path());
+        let predecessor = self
+            .open
+            .iter()
+            .position(|other| series(other.path()) == own_series);
+        let predecessor = predecessor.or((self.open.len() >= MAX_SERIES).then_some(0));
+        if let Some(predecessor) = predecessor.and_then(|idx| self.open.remove(idx)) {
+            predecessor.end();
+            self.finished
+                .insert(predecessor.path().to_owned(), predecessor);
+        }
+        self.finished.remove(file.path());
+        self.open.push_back(file);
     }
 }
 
-struct Reader {
-    file: File,
-    followed: Arc<Followed>,
-    at: u64,
-    /// Looks since the file was known to be over.
-    n_looks: u32,
+/// The name shared by the files of one rotation: the path without counters and timestamps. tcpdump
+/// appends a number, while timestamps and dumpcap's counters have several digits. The single digit
+/// in `eth0.pcap` is kept.
+fn series(path: &Path) -> PathBuf {
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
+    let name: Vec<char> = name
+        .trim_end_matches(|c: char| c.is_ascii_digit())
+        .chars()
+        .collect();
+    let runs = name.chunk_by(|a, b| a.is_ascii_digit() && b.is_ascii_digit());
+    let name: String = runs.filter(|run| run.len() == 1).flatten().collect();
+    path.with_file_name(name)
 }
 
-impl Read for Reader {
-    fn read(&mut self, to: &mut [u8]) -> io::Result<usize> {
-        loop {
-            let n = self.file.read(to)?;
-            if n > 0 {
-                self.at += n as u64;
-                self.n_looks = 0;
-                return Ok(n);
+impl Follower {
+    /// Opens the existing files and prepares to watch for more.
+    ///
+    /// # Errors
+    /// A file is unreadable or compressed, or there is none.
+    pub(super) fn open(mut finder: Finder) -> Result<Capture, Error> {
+        // tcpdump creates its file immediately but writes only when its buffer is full.
+        while matches!(finder.find(), Err(Error::NothingFound { .. })) && finder.has_empty_file() {
+            thread::sleep(POLL_INTERVAL);
+        }
+        let found = finder.find()?;
+        let mut skipped = found.left_out;
+        let n_inputs = found.inputs.len();
+        for input in &found.inputs {
+            let (path, is_found) = match input {
+                Input::File(path) => (path, false),
+                Input::Found(path) => (path, true),
+                Input::Stdin => return Err(Error::FollowStdin),
+            };
+            if let Some(kind) = compression_of(path) {
+                let name = path.display().to_string();
+                let kind = kind.name();
+                let error = Error::FollowCompressed { name, kind };
+                if !is_found {
+                    return Err(error);
+                }
+                skipped.push(error);
             }
-            let now = self.file.metadata()?;
-            if now.len() < self.at {
-                return Err(io::Error::other(format!(
-                    "the file was shortened from {} to {} bytes while it was followed",
-                    self.at,
-                    now.len()
-                )));
+        }
+        let scheduler = SpoolScheduler::new(if n_inputs == 1 {
+            64
+        } else {
+            ADDRESS_SPACE_SHARES
+        });
+        // Files without packets are new or empty, so they sort last.
+        let mut paths = finder.new_files();
+        if n_inputs > 1 {
+            paths.sort_by_cached_key(|path| {
+                let time = first_time(path, &scheduler);
+                (time.is_none(), time)
+            });
+        }
+        if let (true, [Input::File(path)]) = (paths.is_empty(), found.inputs.as_slice()) {
+            // Opening the file waits for its first bytes or reports what it is.
+            paths.push(path.clone());
+        }
+        super::raise_file_limit(usize::MAX);
+        let mut rotation = Rotation::default();
+        let mut sources = Vec::new();
+        for path in paths {
+            let is_named = found
+                .inputs
+                .iter()
+                .any(|input| matches!(input, Input::File(named) if *named == path));
+            let file = FollowedFile::new(path);
+            sources.push(OnceLock::from(Box::new(Source::follow(&file, &scheduler)?)));
+            if !is_named {
+                rotation.add(file);
             }
-            let is_over = self.followed.is_over.load(Ordering::Relaxed);
-            let is_replaced = File::open(&self.followed.path)
-                .and_then(|file| file.metadata())
-                .is_ok_and(|other| !is_same(&now, &other));
-            if is_over || is_replaced {
-                self.n_looks += 1;
+        }
+        if sources.is_empty() {
+            return Err(skipped.pop().unwrap_or(Error::NothingFound {
+                name: "the input to follow".to_owned(),
+                n_others: 0,
+            }));
+        }
+        let n_sources = sources.len();
+        sources.resize_with(MAX_INPUTS, OnceLock::new);
+        let mut capture = Capture::from_sources(Vec::new(), scheduler)?;
+        capture.sources = sources;
+        capture.n_sources.store(n_sources, Ordering::Release);
+        capture.skipped = skipped;
+        capture.follower = Some(Follower(Mutex::new(FollowerState {
+            finder,
+            rotation,
+            next_poll: Instant::now() + POLL_INTERVAL,
+        })));
+        Ok(capture)
+    }
+
+    /// An error for each file that grew after it was assumed to be finished.
+    pub(super) fn grown_after_rotation(&self) -> Vec<Error> {
+        let state = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let to_error = |file: &Arc<FollowedFile>| {
+            let (name, n_unread) = (file.name(), file.n_unread());
+            (n_unread > 0).then_some(Error::Outgrown { name, n_unread })
+        };
+        state
+            .rotation
+            .finished
+            .values()
+            .filter_map(to_error)
+            .collect()
+    }
+
+    /// Opens new files, at most once per [`POLL_INTERVAL`].
+    pub(super) fn poll(&self, capture: &Capture) {
+        let mut state = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if Instant::now() < state.next_poll {
+            return;
+        }
+        for path in state.finder.new_files() {
+            let file = FollowedFile::new(path);
+            // A file that cannot be opened has been deleted again.
+            let Ok(source) = Source::follow(&file, &capture.scheduler) else {
+                continue;
+            };
+            let n_sources = capture.n_sources();
+            let Some(slot) = capture.sources.get(n_sources) else {
+                return;
+            };
+            if slot.set(Box::new(source)).is_ok() {
+                capture.n_sources.store(n_sources + 1, Ordering::Release);
+                state.rotation.add(file);
             }
-            if self.n_looks > LAST_LOOKS {
-                return match is_replaced {
-                    true => Err(io::Error::other("another file has taken its name")),
-                    false => {
-                        self.followed.last_len.get_or_init(|| self.at);
-                        Ok(0)
-                    }
-                };
-            }
-            thread::sleep(STEP);
+        }
+        state.next_poll = Instant::now() + POLL_INTERVAL;
+    }
+}
+
+/// Time of a file's first packet, if one has been written.
+fn first_time(path: &Path, scheduler: &Arc<SpoolScheduler>) -> Option<i64> {
+    let source = Source::open(&Input::File(path.to_owned()), 0, scheduler).ok()?;
+    first_packet_time(&source)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn series_ignores_counters_and_times_but_not_interfaces() {
+        for (a, b, is_same_series) in [
+            ("k.pcap", "k.pcap1", true),
+            ("eth0.pcap9", "eth0.pcap10", true),
+            ("k-2026-01-31T23:59.pcap", "k-2026-02-01T00:00.pcap", true),
+            (
+                "k_00001_20260131235900.pcapng",
+                "k_00002_20260201000000.pcapng",
+                true,
+            ),
+            ("eth0.pcap1", "eth1.pcap1", false),
+            ("in.pcap", "out.pcap", false),
+            ("10/k.pcap", "11/k.pcap", false),
+        ] {
+            assert_eq!(
+                series(Path::new(a)) == series(Path::new(b)),
+                is_same_series,
+                "{a} {b}"
+            );
         }
     }
-}
-
-/// Whether two opened files are the same one.
-#[cfg(unix)]
-pub(super) fn is_same(one: &Metadata, other: &Metadata) -> bool {
-    use std::os::unix::fs::MetadataExt;
-    (one.dev(), one.ino()) == (other.dev(), other.ino())
-}
-
-#[cfg(not(unix))]
-pub(super) fn is_same(_: &Metadata, _: &Metadata) -> bool {
-    true
 }

@@ -1,62 +1,36 @@
-//! Capture files and pipes in, packets out.
+//! Reads packets from pcap and pcapng files and pipes, plain or compressed with gzip or zstd.
 //!
-//! What comes in are inputs by name (a file, or `-` for standard input; a [`Finder`] knows
-//! directories and patterns too): pcap or pcapng, plain or compressed with gzip or zstd. What they
-//! are is found from their bytes, never from their names. What goes out are [`Packet`]s, those of
-//! one file as they were written and those of several merged by time, numbered from 1 over all of
-//! them, their bytes borrowed from a memory map. A [`Place`] names a byte of any input and can be
-//! turned into bytes again at any time, so that nobody has to keep a copy.
+//! A [`Capture`] holds the memory-mapped inputs, whose formats are detected from their content. A
+//! [`PacketReader`] yields their [`Packet`]s, merged by time and numbered from 1. Damage within a
+//! capture produces a [`Note`]; an [`Error`] means that an entire input is unusable.
 //!
-//! Invariant: the bytes behind a place never change and never move while the [`Capture`] lives.
-//! What is wrong inside a capture (a cut end, an absurd length) is a [`Note`]; an [`Error`] only
-//! says that an input could not be read or is no capture at all.
-//!
-//! A [`Plain`] file is mapped as it is, or as it was before it was compressed, for readers of log
-//! segments.
-//!
-//! Not here: what the packets mean (`net`), and pasted text or bare Kafka frames.
+//! Invariant: the bytes at a [`FileOffset`] never change or move while the [`Capture`] lives, so
+//! higher layers store offsets instead of copies.
 
-mod ahead;
-mod batch_framing;
+mod annotation;
+mod compat;
 mod error;
-mod file_walk;
-mod fill;
-mod find;
+mod file_offset;
 mod follow;
-mod following;
 mod format;
-mod input_files;
-mod limits;
-mod map;
-mod merge;
+mod input;
 mod note;
-mod options;
-mod pcap;
-mod pcapng;
-mod place;
-mod plain;
-mod resync;
-mod source;
-mod spool;
-mod trail;
-mod walk;
-mod write;
+mod reader;
+mod writer;
 
 #[cfg(test)]
 mod tests;
 
+pub use annotation::Annotation;
+pub use compat::*;
 pub use error::Error;
-pub use find::{BOOKMARKS, Finder, Found};
+pub use file_offset::{FileOffset, Piece};
 pub use format::{Compression, Format, may_be_capture};
-pub(crate) use input_files::InputFiles;
-pub(crate) use limits::take_limit_error;
-pub use note::{Note, Trouble};
-pub use options::Annotation;
-pub use place::{Piece, Place};
-pub use plain::Plain;
-pub use source::{Input, Secret};
-pub use walk::{Step, Walk};
-pub use write::{Survey, Writer};
+pub use input::{BOOKMARKS_EXTENSION, Finder, FoundInputs, Input, MappedFile, Secret};
+pub(crate) use input::{InputFiles, limits::take_limit_error};
+pub use note::{CaptureWarning, Note};
+pub use reader::PacketReader;
+pub use writer::{CaptureWriter, WriterProfile};
 
 use std::fmt;
 use std::io;
@@ -66,14 +40,11 @@ use std::sync::{Arc, OnceLock};
 use std::thread;
 use std::time::Duration;
 
-use file_walk::FileWalk;
-use fill::Turns;
-use following::Following;
-use source::Source;
-use spool::Spool;
-use trail::Trail;
+use follow::Follower;
+use input::{DerivedStore, Source, SpoolScheduler, limits};
+use reader::{Checkpoints, first_packet_time};
 
-/// Link-layer header types by their registered numbers (<https://www.tcpdump.org/linktypes.html>).
+/// A link-layer header type, by its registered number (<https://www.tcpdump.org/linktypes.html>).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct LinkType(pub u16);
 
@@ -87,7 +58,7 @@ impl fmt::Display for LinkType {
             189 | 220 | 249 => "USB",
             195 | 215 | 230 | 283 => "IEEE 802.15.4",
             227 => "CAN",
-            252 => "upper PDUs of Wireshark",
+            252 => "Wireshark upper PDU",
             253 => "netlink",
             _ => return write!(f, "{}", self.0),
         };
@@ -98,115 +69,128 @@ impl fmt::Display for LinkType {
 /// One captured packet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Packet<'a> {
-    /// Counts from 1 over all inputs, in the order in which a walk finds them.
+    /// Position in the merged capture, counting from 1.
     pub number: u64,
-    /// Counts from 1 in its file.
+    /// Position in the packet's own file, counting from 1.
     pub number_in_file: u64,
     /// Nanoseconds since 1970-01-01 UTC.
     pub time: i64,
-    /// What the first header is.
+    /// The type of the first header.
     pub link: LinkType,
     /// The bytes that were captured.
     pub bytes: &'a [u8],
-    /// How long the packet was on the wire; more than `bytes.len()` where it was cut.
+    /// Length on the wire. It exceeds `bytes.len()` if the snap length truncated the packet.
     pub original_len: u32,
-    /// From where a walk can be taken up again: its record, or its number where several inputs
-    /// are merged. Grows from packet to packet.
-    pub record: Place,
-    /// Its record in its file: the header in front of the bytes, or the block around them.
-    pub header: Place,
-    /// The first of `bytes`.
-    pub place: Place,
+    /// Where a reader can resume at this packet: the record's offset, or the packet number if
+    /// inputs are merged. Increases from packet to packet.
+    pub record: FileOffset,
+    /// Offset of the pcap record or pcapng block in its file.
+    pub header: FileOffset,
+    /// Offset of `bytes`.
+    pub place: FileOffset,
 }
 
-/// The opened inputs.
+/// The result of reading the next packet.
+#[derive(Debug)]
+pub enum Step<'a> {
+    /// The next packet.
+    Packet(Packet<'a>),
+    /// The input has no more data yet, but may grow.
+    Pending,
+    /// The end of the capture.
+    End,
+}
+
+/// A set of open inputs that are read as one capture.
 #[derive(Debug)]
 pub struct Capture {
-    /// In the order of their first packets; followed files are added as they are found.
+    /// Sorted by first packet time. Followed files are appended as they are found.
     sources: Vec<OnceLock<Box<Source>>>,
     n_sources: AtomicUsize,
-    /// Why inputs that were named are not among them.
-    left_out: Vec<Error>,
-    trail: Trail,
-    turns: Arc<Turns>,
-    following: Option<Following>,
-    spool: Spool,
+    /// Why inputs were skipped.
+    skipped: Vec<Error>,
+    checkpoints: Checkpoints,
+    scheduler: Arc<SpoolScheduler>,
+    follower: Option<Follower>,
+    derived: DerivedStore,
 }
 
 impl Capture {
-    /// Opens the inputs. Compressed ones and pipes are spooled to an unlinked temporary file by a
-    /// thread of their own, so this returns as soon as the first packet of each is there, and the
-    /// first bytes of a pipe.
+    /// Opens the inputs. Compressed files and pipes are spooled to temporary files by background
+    /// threads, so this returns once each file's first packet and each pipe's first bytes are
+    /// available.
     ///
     /// # Errors
-    /// An input that cannot be read, or that is neither pcap nor pcapng. Empty ones are left out
-    /// where others are not.
-    pub fn open(inputs: impl Into<Found>) -> Result<Capture, Error> {
-        let Found {
+    /// An input is unreadable, or is neither pcap nor pcapng. Empty inputs are skipped unless all
+    /// are empty.
+    pub fn open(inputs: impl Into<FoundInputs>) -> Result<Capture, Error> {
+        let FoundInputs {
             inputs,
-            mut left_out,
+            left_out: mut skipped,
         } = inputs.into();
         raise_file_limit(inputs.len());
-        let turns = Turns::new(inputs.len());
+        let scheduler = SpoolScheduler::new(inputs.len());
         let mut sources = Vec::new();
         for (rank, input) in inputs.iter().enumerate() {
-            match (Source::open(input, rank, &turns), input) {
+            match (Source::open(input, rank, &scheduler), input) {
                 (Ok(source), _) => sources.push(source),
-                (Err(error @ Error::Empty { .. }), _) => left_out.push(error),
+                (Err(error @ Error::Empty { .. }), _) => skipped.push(error),
                 (
                     Err(error @ (Error::NotCapture { .. } | Error::Decompress { .. })),
                     Input::Found(_),
-                ) => left_out.push(error),
+                ) => skipped.push(error),
                 (Err(error), _) => return Err(error),
             }
         }
-        if sources.is_empty() && !left_out.is_empty() {
-            return Err(left_out.swap_remove(0));
+        if sources.is_empty() && !skipped.is_empty() {
+            return Err(skipped.swap_remove(0));
         }
-        let mut capture = Capture::of(sources, turns)?;
-        capture.left_out = left_out;
+        let mut capture = Capture::from_sources(sources, scheduler)?;
+        capture.skipped = skipped;
         Ok(capture)
     }
 
-    /// Opens what is found, and then what is written later: each file to its end and on, until
-    /// another one is found. Files are copied like pipes.
+    /// Opens the files that `finder` finds now or later, and reads each as it grows until its
+    /// successor appears. The files are spooled like pipes.
     ///
     /// # Errors
-    /// An input that cannot be read, is compressed, or is neither pcap nor pcapng.
+    /// An input is unreadable, compressed, or neither pcap nor pcapng.
     pub fn follow(finder: Finder) -> Result<Capture, Error> {
-        Following::open(finder)
+        Follower::open(finder)
     }
 
-    /// A capture that lies in memory, one slice an input.
+    /// Opens in-memory inputs.
     ///
     /// # Errors
-    /// An input that is neither pcap nor pcapng.
+    /// An input is neither pcap nor pcapng.
     pub fn from_bytes(inputs: Vec<Vec<u8>>) -> Result<Capture, Error> {
-        let turns = Turns::new(inputs.len());
+        let scheduler = SpoolScheduler::new(inputs.len());
         let sources = inputs
             .into_iter()
             .enumerate()
-            .map(|(idx, bytes)| Source::from_bytes(format!("input {}", idx + 1), bytes, &turns))
+            .map(|(idx, bytes)| Source::from_bytes(format!("input {}", idx + 1), bytes, &scheduler))
             .collect::<Result<_, Error>>()?;
-        Capture::of(sources, turns)
+        Capture::from_sources(sources, scheduler)
     }
 
-    /// Of inputs in any order.
-    fn of(mut sources: Vec<Source>, turns: Arc<Turns>) -> Result<Capture, Error> {
-        // Sixteen bits of a place name the file, and some names are taken.
-        if sources.len() > place::MAX_INPUTS {
+    /// Sorts the inputs by their first packet.
+    fn from_sources(
+        mut sources: Vec<Source>,
+        scheduler: Arc<SpoolScheduler>,
+    ) -> Result<Capture, Error> {
+        if sources.len() > file_offset::MAX_INPUTS {
             return Err(Error::TooManyInputs {
                 found: sources.len(),
             });
         }
         if sources.len() > 1 {
             for source in &mut sources {
-                let time = first_time(source);
+                let time = first_packet_time(source);
                 source.set_first_time(time);
-                // Which of the inputs this will be was not known on that visit.
+                // Their offsets were recorded before the input's index was known.
                 source.forget_secrets();
             }
-            // Those without a packet, or whose first may take forever, come last.
+            // Inputs without packets, and pipes that have none yet, sort last.
             sources.sort_by_key(|source| (source.first_time().is_none(), source.first_time()));
         }
         Ok(Capture {
@@ -215,11 +199,11 @@ impl Capture {
                 .into_iter()
                 .map(|source| OnceLock::from(Box::new(source)))
                 .collect(),
-            left_out: Vec::new(),
-            trail: Trail::default(),
-            turns,
-            following: None,
-            spool: Spool::default(),
+            skipped: Vec::new(),
+            checkpoints: Checkpoints::default(),
+            scheduler,
+            follower: None,
+            derived: DerivedStore::default(),
         })
     }
 
@@ -228,21 +212,21 @@ impl Capture {
         self.sources().map(Source::name)
     }
 
-    /// Name of the input that `place` lies in.
-    pub fn name(&self, place: Place) -> &str {
+    /// Name of the input that contains `place`.
+    pub fn name(&self, place: FileOffset) -> &str {
         self.source(place.file()).map_or("", Source::name)
     }
 
-    /// Why inputs that were named were left out.
-    pub fn left_out(&self) -> &[Error] {
-        &self.left_out
+    /// Why inputs were skipped.
+    pub fn skipped_inputs(&self) -> &[Error] {
+        &self.skipped
     }
 
-    /// What was added to files after they had been followed to their supposed end.
-    pub fn outgrown(&self) -> Vec<Error> {
-        self.following
+    /// An error for each followed file that grew after it was assumed to have been rotated.
+    pub fn grown_after_rotation(&self) -> Vec<Error> {
+        self.follower
             .iter()
-            .flat_map(|following| following.outgrown())
+            .flat_map(|follower| follower.grown_after_rotation())
             .collect()
     }
 
@@ -252,10 +236,10 @@ impl Capture {
             .map(|source| (source.format(), source.compression()))
     }
 
-    /// The `len` bytes at `place`; fewer where the input ends before.
-    pub fn bytes(&self, place: Place, len: usize) -> &[u8] {
+    /// The `len` bytes at `place`, or fewer if the input ends first.
+    pub fn bytes(&self, place: FileOffset, len: usize) -> &[u8] {
         if place.is_derived() {
-            let rest = self.spool.bytes_from(place.offset());
+            let rest = self.derived.bytes_from(place.offset());
             return rest.get(..len).unwrap_or(rest);
         }
         let Some(source) = self.source(place.file()) else {
@@ -265,28 +249,29 @@ impl Capture {
         rest.get(..len).unwrap_or(rest)
     }
 
-    /// Keeps bytes that were made from those of the inputs; where they are found again.
+    /// Stores decrypted bytes and returns their offset.
     ///
     /// # Errors
-    /// The temporary file cannot be made or written, or would exceed the spool limit.
-    pub fn keep(&self, bytes: &[u8]) -> io::Result<Place> {
-        self.spool
-            .add(bytes, &self.turns)
+    /// The temporary file cannot be created or written, or would exceed the spool limit.
+    pub fn store_derived(&self, bytes: &[u8]) -> io::Result<FileOffset> {
+        self.derived
+            .add(bytes, &self.scheduler)
             .inspect_err(|error| limits::report("TLS traffic", error))
     }
 
-    /// Brings in what a walk will come to next, for a thread that has nothing better to do; returns
-    /// whether there was anything.
-    pub fn bring_ahead(&self) -> bool {
-        self.sources().any(|source| source.front().help(source))
+    /// Maps the pages that a reader will need next; returns whether there were any. Intended for
+    /// idle worker threads.
+    pub fn read_ahead(&self) -> bool {
+        self.sources()
+            .any(|source| source.readahead().assist(source))
     }
 
-    /// Notices files that somebody has shortened, before their bytes are looked at.
+    /// Detects files that another process has truncated. Call it before accessing their bytes.
     pub fn check_lengths(&self) {
         self.sources().for_each(Source::check_length);
     }
 
-    /// Number of bytes in all inputs as far as they have been read; `true` once that is final.
+    /// Total size of the inputs so far, and whether it is final.
     pub fn size(&self) -> (u64, bool) {
         self.sources().fold((0, true), |(sum, done), source| {
             let (len, complete) = source.filled();
@@ -294,22 +279,21 @@ impl Capture {
         })
     }
 
-    /// Whether it is known how large the inputs are, as far as [`Capture::settled_size`] asks.
+    /// Whether [`Capture::settled_size`] has reached its final value.
     pub fn is_settled(&self) -> bool {
         self.is_live() || self.sources().all(|source| source.settled().is_some())
     }
 
-    /// Waits until more is known of the size of a compressed input, or the time is over.
-    pub fn settle(&self, longest: Duration) {
+    /// Waits for a compressed input of unknown size to make progress, or until the timeout.
+    pub fn settle(&self, timeout: Duration) {
         let unsettled = self.sources().find(|source| source.settled().is_none());
         if let Some(source) = unsettled {
-            source.wait(longest);
+            source.wait(timeout);
         }
     }
 
-    /// Number of bytes in all inputs; `None` if some may grow for long: pipes, followed files, and
-    /// compressed inputs of more than 64 MiB. Depends on nothing but the inputs once
-    /// [`Capture::is_settled`].
+    /// Total size of the inputs; `None` for pipes, followed files, and compressed inputs of more
+    /// than 64 MiB. Deterministic once [`Capture::is_settled`].
     pub fn settled_size(&self) -> Option<u64> {
         if self.is_live() {
             return None;
@@ -319,52 +303,52 @@ impl Capture {
             .sum()
     }
 
-    /// Whether an input is a pipe or is followed, and may go on for as long as its writer likes.
+    /// Whether an input is a pipe or a followed file, and so may grow indefinitely.
     pub fn is_live(&self) -> bool {
-        self.following.is_some() || self.sources().any(Source::is_live)
+        self.follower.is_some() || self.sources().any(Source::is_live)
     }
 
-    /// Whether an input is of the format that can carry secrets.
+    /// Whether any input is pcapng, which can embed secrets.
     pub fn may_carry_secrets(&self) -> bool {
         self.sources()
             .any(|source| source.format() == Format::Pcapng)
     }
 
-    /// Whether packets of several inputs are merged, so that their records are in no order.
+    /// Whether several inputs are merged, so that record offsets are not in packet order.
     pub fn is_merged(&self) -> bool {
-        self.following.is_some() || self.n_sources() != 1
+        self.follower.is_some() || self.n_sources() != 1
     }
 
-    /// Waits until an input has delivered more, or the time is over.
-    pub fn wait(&self, longest: Duration) {
+    /// Waits for an incomplete input to grow, or until the timeout.
+    pub fn wait(&self, timeout: Duration) {
         let filling = self.sources().position(|source| !source.filled().1);
         if let Some(file) = filling {
-            self.wait_for(file, longest);
+            self.wait_for(file, timeout);
         }
     }
 
-    /// Waits for more of one input. Files that are new are found meanwhile.
-    fn wait_for(&self, file: usize, longest: Duration) {
-        if let Some(following) = &self.following {
-            following.look(self);
+    /// Waits for one input to grow, after checking for new files to follow.
+    fn wait_for(&self, file: usize, timeout: Duration) {
+        if let Some(follower) = &self.follower {
+            follower.poll(self);
         }
         match self.source(file) {
-            Some(source) => source.wait(longest),
-            // The next file of a rotation has not begun.
-            None => thread::sleep(longest),
+            Some(source) => source.wait(timeout),
+            // The next file of a rotation does not exist yet.
+            None => thread::sleep(timeout),
         }
     }
 
     fn is_following(&self) -> bool {
-        self.following.is_some()
+        self.follower.is_some()
     }
 
-    /// The name that an input gives to a host, as far as it has been walked.
+    /// A host's name from the name resolution blocks read so far.
     pub fn host(&self, address: IpAddr) -> Option<String> {
         self.sources().find_map(|source| source.host(address))
     }
 
-    /// Secrets for decryption that the inputs carry, as far as they have been walked.
+    /// The decryption secrets in the blocks read so far.
     pub fn secrets(&self) -> Vec<Secret> {
         self.sources().flat_map(Source::secrets).collect()
     }
@@ -381,40 +365,24 @@ impl Capture {
         self.n_sources.load(Ordering::Acquire)
     }
 
-    /// When the first packet of an input was captured; `None` for those that are read when nothing
-    /// else is left.
+    /// Time of an input's first packet; `None` for inputs that are read after all others.
     fn first_time(&self, file: usize) -> Option<i64> {
         self.source(file)?.first_time()
     }
 
-    fn trail(&self) -> &Trail {
-        &self.trail
+    fn checkpoints(&self) -> &Checkpoints {
+        &self.checkpoints
     }
 }
 
-/// When the first packet of an input was captured. Nobody waits for a pipe.
-fn first_time(source: &Source) -> Option<i64> {
-    let mut walk = FileWalk::visit();
-    loop {
-        match walk.next(source) {
-            Step::Packet(packet) => return Some(packet.time),
-            Step::Pending if source.is_live() => return None,
-            Step::Pending => source.wait(FIRST_PACKET),
-            Step::End => return None,
-        }
-    }
-}
-
-/// How often it is asked whether the first packet is there.
-const FIRST_PACKET: Duration = Duration::from_millis(100);
-
-/// Every input keeps a file open, and hundreds of them are more than shells allow at first.
+/// Raises the open-file limit: each input keeps a file open, and hundreds exceed the usual soft
+/// limit.
 fn raise_file_limit(n_inputs: usize) {
     #[cfg(unix)]
     if n_inputs > 100 {
         use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
         let limit = getrlimit(Resource::Nofile);
-        // Without it, opening says what is wrong.
+        // If this fails, opening the files reports the error.
         let _ = setrlimit(
             Resource::Nofile,
             Rlimit {

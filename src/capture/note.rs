@@ -1,46 +1,46 @@
-//! What is wrong inside a capture and does not keep anybody from reading the rest.
+//! Non-fatal problems and comments found while reading a capture.
 
 use std::fmt;
 
-use super::Place;
+use super::FileOffset;
 
-/// Something to know about an input.
+/// A warning or comment about a position in an input.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Note {
-    /// Where in the inputs.
-    pub place: Place,
-    /// The packet that would have been next.
+    /// Where it occurred.
+    pub place: FileOffset,
+    /// Number of the next packet at that position.
     pub packet: u64,
-    /// What it is.
-    pub trouble: Trouble,
+    /// What occurred.
+    pub trouble: CaptureWarning,
 }
 
 /// The kinds of notes.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Trouble {
+pub enum CaptureWarning {
     /// The file ends inside a record.
     Cut { needed: u64, found: u64 },
-    /// A record claims more bytes than any packet has, and no other follows; the rest of the file
-    /// is not read.
+    /// A record claims an impossible length and no valid record follows. The rest of the file is
+    /// not read.
     AbsurdLength { claimed: u64, limit: u64 },
-    /// A pcapng block that contradicts itself, and is left out; where its length does, so is the
-    /// rest of the file.
+    /// A malformed pcapng block was skipped. If its length is invalid, so was the rest of the file.
     BadBlock { block_type: u32, length: u32 },
-    /// A pcapng block with another length at its end than at its start, which is right.
+    /// The trailing length of a pcapng block differs from the leading one, which is used.
     TwoLengths { block_type: u32, length: u32 },
-    /// Bytes that are no record, up to the next one.
+    /// Invalid bytes were skipped up to the next record.
     Skipped { len: u64 },
-    /// Bytes that are no record, up to the end.
+    /// The file ends with invalid bytes.
     Garbage { len: u64 },
-    /// Somebody has written a comment on a packet; `is_last` if no further ones are told.
+    /// A packet comment; `is_last` if no further comments are reported.
     Comment { text: String, is_last: bool },
-    /// A packet of an interface that was never described; the packet is left out.
+    /// A packet on an undeclared interface was skipped.
     UnknownInterface { interface: u32 },
-    /// A simple packet block, the first, after a packet with a time or before any.
+    /// The first simple packet block of a file; `is_first` if no packet with a timestamp precedes
+    /// it.
     NoTime { is_first: bool },
-    /// The compressed input ends early or is damaged behind this place.
+    /// The compressed data is truncated or corrupt after this offset.
     Decompression { message: String },
-    /// Reading the input failed behind this place.
+    /// Reading failed after this offset.
     Read { message: String },
 }
 
@@ -53,57 +53,63 @@ impl fmt::Display for Note {
             self.place.offset()
         )?;
         match &self.trouble {
-            Trouble::Cut { needed, found } => {
+            CaptureWarning::Cut { needed, found } => {
                 write!(
                     f,
-                    "the file ends inside it, {needed} bytes were needed and {found} are there"
+                    "the file is truncated ({needed} bytes needed, {found} available)"
                 )
             }
-            Trouble::AbsurdLength { claimed, limit } => write!(
+            CaptureWarning::AbsurdLength { claimed, limit } => write!(
                 f,
-                "claims {claimed} bytes, at most {limit} are believed; the rest of the file is not read"
+                "record length {claimed} exceeds the limit of {limit} bytes; \
+                 the rest of the file is not read"
             ),
-            Trouble::BadBlock { block_type, length } => write!(
+            CaptureWarning::BadBlock { block_type, length } => write!(
                 f,
-                "block of type 0x{block_type:08x} whose length of {length} bytes contradicts what is in it; it is left out"
+                "skipped a block of type 0x{block_type:08x} whose length of {length} bytes \
+                 does not match its content"
             ),
-            Trouble::TwoLengths { block_type, length } => write!(
+            CaptureWarning::TwoLengths { block_type, length } => write!(
                 f,
-                "block of type 0x{block_type:08x} of {length} bytes has another length at its end"
+                "block of type 0x{block_type:08x} and {length} bytes has a different \
+                 trailing length"
             ),
-            Trouble::Skipped { len } => write!(
+            CaptureWarning::Skipped { len } => write!(
                 f,
-                "{len} bytes are no record of a packet and are left out; reading goes on at the next one"
+                "skipped {len} invalid bytes; resuming at the next packet record"
             ),
-            Trouble::Garbage { len } => write!(
+            CaptureWarning::Garbage { len } => write!(
                 f,
-                "the last {len} bytes of the file are no record of a packet"
+                "the last {len} bytes of the file are not a packet record"
             ),
-            Trouble::Comment { text, is_last } => {
+            CaptureWarning::Comment { text, is_last } => {
                 let more = match is_last {
-                    true => "; show --provenance has further comments",
+                    true => "; use show --provenance to see further comments",
                     false => "",
                 };
                 write!(f, "comment: {text}{more}")
             }
-            Trouble::UnknownInterface { interface } => {
+            CaptureWarning::UnknownInterface { interface } => {
                 write!(
                     f,
                     "captured on interface {interface}, which the file does not describe"
                 )
             }
-            Trouble::NoTime { is_first } => {
+            CaptureWarning::NoTime { is_first } => {
                 let shown = match is_first {
                     true => "1970-01-01",
-                    false => "the time of the packet before it",
+                    false => "the previous packet's time",
                 };
                 write!(
                     f,
-                    "a simple packet block, which has no time: {shown} is shown; times and latencies of such packets say nothing"
+                    "simple packet blocks have no timestamp, so {shown} is shown; \
+                     their times and latencies are meaningless"
                 )
             }
-            Trouble::Decompression { message } => write!(f, "decompression stopped: {message}"),
-            Trouble::Read { message } => write!(f, "reading stopped: {message}"),
+            CaptureWarning::Decompression { message } => {
+                write!(f, "decompression stopped: {message}")
+            }
+            CaptureWarning::Read { message } => write!(f, "reading stopped: {message}"),
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Files of every kind, written byte by byte.
+//! Tests with hand-built files in every supported format.
 
 use std::io::Write;
 
@@ -6,11 +6,12 @@ use super::*;
 
 mod blocks;
 mod follow;
+mod parsers;
 mod records;
 
 const DATA: [&[u8]; 3] = [b"one", b"packet two", b""];
 
-/// Big-endian numbers turned into either byte order.
+/// Converts a big-endian number to the given byte order.
 fn swap(bytes: &[u8], big_endian: bool) -> Vec<u8> {
     let mut bytes = bytes.to_vec();
     if !big_endian {
@@ -62,7 +63,7 @@ fn padded(data: &[u8]) -> Vec<u8> {
     data
 }
 
-/// Two sections of different byte order; interfaces with different clocks and link types.
+/// Two sections in different byte orders, with interfaces of different clocks and link types.
 fn pcapng() -> Vec<u8> {
     let mut file = Vec::new();
     for big_endian in [false, true] {
@@ -120,20 +121,21 @@ fn pcapng() -> Vec<u8> {
 }
 
 /// Number, time, link type, bytes, original length.
-type Found = (u64, i64, u16, Vec<u8>, u32);
+type PacketFields = (u64, i64, u16, Vec<u8>, u32);
 
-fn packets(capture: &Capture) -> (Vec<Found>, Vec<Note>) {
-    let mut walk = Walk::new();
+fn packets(capture: &Capture) -> (Vec<PacketFields>, Vec<Note>) {
+    let mut reader = PacketReader::new();
     let mut found = Vec::new();
     loop {
-        match walk.next(capture) {
+        match reader.next(capture) {
             Step::Packet(packet) => {
                 assert_eq!(
                     capture.bytes(packet.place, packet.bytes.len()),
                     packet.bytes
                 );
-                // Every packet can be found again by its record.
-                let mut again = Walk::at(capture, packet.record, packet.number, packet.time);
+                // Every packet can be reread from its record offset.
+                let mut again =
+                    PacketReader::at(capture, packet.record, packet.number, packet.time);
                 match again.next(capture) {
                     Step::Packet(same) => assert_eq!(same, packet),
                     other => panic!("{other:?}"),
@@ -148,7 +150,7 @@ fn packets(capture: &Capture) -> (Vec<Found>, Vec<Note>) {
                 ));
             }
             Step::Pending => capture.wait(Duration::from_secs(1)),
-            Step::End => return (found, walk.take_notes()),
+            Step::End => return (found, reader.take_notes()),
         }
     }
 }
@@ -158,7 +160,7 @@ fn open(bytes: &[u8]) -> Capture {
 }
 
 #[test]
-fn pcap_in_all_four_magics() {
+fn reads_pcap_in_both_byte_orders_and_resolutions() {
     for (magic, unit) in [(0xa1b2_c3d4, 1000), (0xa1b2_3c4d, 1)] {
         for big_endian in [false, true] {
             let (found, notes) = packets(&open(&pcap(magic, big_endian)));
@@ -175,7 +177,7 @@ fn pcap_in_all_four_magics() {
 }
 
 #[test]
-fn pcapng_with_sections_interfaces_and_old_blocks() {
+fn reads_pcapng_sections_interfaces_and_obsolete_blocks() {
     let capture = open(&pcapng());
     let (found, notes) = packets(&capture);
     let once: [(i64, u16, &[u8], u32); 4] = [
@@ -193,16 +195,16 @@ fn pcapng_with_sections_interfaces_and_old_blocks() {
             "packet {idx}"
         );
     }
-    // The packets of an interface that nobody described count, like in other tools.
+    // Packets on an undeclared interface still take a number, as in other tools.
     assert_eq!(found[4].0, 6);
-    let told: Vec<_> = notes
+    let reported: Vec<_> = notes
         .into_iter()
         .map(|note| (note.packet, note.trouble))
         .collect();
-    let unknown = |packet| (packet, Trouble::UnknownInterface { interface: 5 });
-    // Once for all simple packet blocks of a file.
-    let untimed = (3, Trouble::NoTime { is_first: false });
-    assert_eq!(told, [untimed, unknown(5), unknown(10)]);
+    let unknown = |packet| (packet, CaptureWarning::UnknownInterface { interface: 5 });
+    // Reported once per file.
+    let untimed = (3, CaptureWarning::NoTime { is_first: false });
+    assert_eq!(reported, [untimed, unknown(5), unknown(10)]);
     let secrets = capture.secrets();
     assert_eq!(secrets.len(), 2);
     for secret in secrets {
@@ -228,7 +230,7 @@ fn compressed_inputs_read_like_plain_ones() {
         [
             ..,
             Note {
-                trouble: Trouble::Decompression { .. },
+                trouble: CaptureWarning::Decompression { .. },
                 ..
             }
         ]
@@ -240,14 +242,13 @@ fn compressed_inputs_read_like_plain_ones() {
 }
 
 #[test]
-fn several_inputs_are_one_capture() {
+fn merges_several_inputs_by_time() {
     let files = vec![pcap(0xa1b2_c3d4, false), pcapng(), pcap(0xa1b2_3c4d, true)];
     let capture = Capture::from_bytes(files).unwrap();
     let names: Vec<&str> = capture.names().collect();
     assert_eq!(names, ["input 2", "input 1", "input 3"]);
     let (found, _) = packets(&capture);
-    // Number five and the last of the second input are those of an unknown interface; the others
-    // take turns.
+    // Packets 5 and 10 are on an undeclared interface. The two pcap inputs interleave.
     let numbers: Vec<u64> = found.iter().map(|packet| packet.0).collect();
     assert_eq!(numbers, [1, 2, 3, 4, 6, 7, 8, 9, 11, 12, 13, 14, 15, 16]);
     let times: Vec<i64> = found
@@ -259,25 +260,25 @@ fn several_inputs_are_one_capture() {
 }
 
 #[test]
-fn every_cut_is_a_note_and_every_packet_before_it_is_there() {
+fn truncation_keeps_earlier_packets_and_is_reported_at_most_once() {
     for file in [pcap(0xa1b2_c3d4, false), pcapng()] {
-        let whole = packets(&open(&file)).0;
+        let complete = packets(&open(&file)).0;
         for len in 24..file.len() {
             let Ok(capture) = Capture::from_bytes(vec![file[..len].to_vec()]) else {
                 panic!("{len}");
             };
             let (found, notes) = packets(&capture);
-            assert_eq!(found[..], whole[..found.len()]);
-            let cuts = notes
+            assert_eq!(found[..], complete[..found.len()]);
+            let truncations = notes
                 .iter()
-                .filter(|note| matches!(note.trouble, Trouble::Cut { .. }));
-            assert!(cuts.count() <= 1);
+                .filter(|note| matches!(note.trouble, CaptureWarning::Cut { .. }));
+            assert!(truncations.count() <= 1);
         }
     }
 }
 
 #[test]
-fn absurd_lengths_end_a_file_without_another_record() {
+fn impossible_length_stops_reading_if_no_record_follows() {
     let mut file = pcap(0xa1b2_c3d4, true);
     file.truncate(24 + 16 + 3);
     file[24 + 8..24 + 12].fill(0xff);
@@ -285,7 +286,7 @@ fn absurd_lengths_end_a_file_without_another_record() {
     assert_eq!(found, []);
     assert_eq!(
         notes[0].trouble,
-        Trouble::AbsurdLength {
+        CaptureWarning::AbsurdLength {
             claimed: u64::from(u32::MAX),
             limit: 1 << 24
         }
@@ -296,7 +297,7 @@ fn absurd_lengths_end_a_file_without_another_record() {
     let (_, notes) = packets(&open(&file));
     assert_eq!(
         notes[0].trouble,
-        Trouble::BadBlock {
+        CaptureWarning::BadBlock {
             block_type: 1,
             length: 7
         }
@@ -304,7 +305,7 @@ fn absurd_lengths_end_a_file_without_another_record() {
 }
 
 #[test]
-fn what_is_no_capture_is_named() {
+fn explains_why_an_input_is_not_a_capture() {
     let error = |bytes: &[u8]| {
         Capture::from_bytes(vec![bytes.to_vec()])
             .unwrap_err()
@@ -312,8 +313,9 @@ fn what_is_no_capture_is_named() {
     };
     assert_eq!(
         error(b"GET / HTTP/1.1\r\n"),
-        "input 1 is no capture: it starts with 0x47455420 'GET ', \
-         expected pcap or pcapng, plain or compressed with gzip or zstd; kafscope decode reads pasted text, raw bytes and log segments"
+        "input 1 is not a packet capture: it starts with 0x47455420 'GET ', \
+         expected pcap or pcapng, plain or compressed with gzip or zstd; \
+         use kafscope decode for pasted text, raw bytes and log segments"
     );
     assert_eq!(
         error(b""),

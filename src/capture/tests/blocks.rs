@@ -1,4 +1,4 @@
-//! pcapng files as programs and accidents make them.
+//! Unusual and damaged pcapng files.
 
 use super::*;
 
@@ -27,14 +27,14 @@ fn packet(interface: u32, ticks: u32, data: &[u8], options: &[u8], be: bool) -> 
     block(6, &[&head, &padded(data), options].concat(), be)
 }
 
-fn notes_of(file: &[u8]) -> (Vec<Vec<u8>>, Vec<Trouble>) {
+fn notes_of(file: &[u8]) -> (Vec<Vec<u8>>, Vec<CaptureWarning>) {
     let (found, notes) = packets(&open(file));
     let bytes = found.into_iter().map(|packet| packet.3).collect();
     (bytes, notes.into_iter().map(|note| note.trouble).collect())
 }
 
 #[test]
-fn comments_and_names_are_found_beside_the_packets() {
+fn reads_comments_and_interface_names() {
     for be in [false, true] {
         let end = option(0, b"", be);
         let file = [
@@ -53,7 +53,7 @@ fn comments_and_names_are_found_beside_the_packets() {
                 be,
             ),
             packet(1, 2, b"two!", &[], be),
-            // A custom option, two comments, and no end.
+            // A custom option and two comments, without `opt_endofopt`.
             packet(
                 0,
                 3,
@@ -69,9 +69,9 @@ fn comments_and_names_are_found_beside_the_packets() {
         ]
         .concat();
         let capture = open(&file);
-        let mut walk = Walk::new();
+        let mut reader = PacketReader::new();
         let mut found = Vec::new();
-        while let Step::Packet(packet) = walk.next(&capture) {
+        while let Step::Packet(packet) = reader.next(&capture) {
             found.push(capture.annotation(packet.header));
         }
         let text = |texts: &[&str]| {
@@ -103,17 +103,17 @@ fn comments_and_names_are_found_beside_the_packets() {
                 },
             ]
         );
-        let told: Vec<(u64, Trouble)> = walk
+        let reported: Vec<(u64, CaptureWarning)> = reader
             .take_notes()
             .into_iter()
             .map(|note| (note.packet, note.trouble))
             .collect();
-        let comment = |text: &str, is_last| Trouble::Comment {
+        let comment = |text: &str, is_last| CaptureWarning::Comment {
             text: text.to_owned(),
             is_last,
         };
         assert_eq!(
-            told,
+            reported,
             [
                 (1, comment("look here", false)),
                 (3, comment("first", false)),
@@ -124,9 +124,9 @@ fn comments_and_names_are_found_beside_the_packets() {
 }
 
 #[test]
-fn options_that_are_wrong_do_no_harm() {
+fn ignores_malformed_options() {
     let cases: [&[u8]; 5] = [
-        // Longer than the block; an end that is too early; bytes that are no option.
+        // An overrun, a premature end, an empty comment, garbage, and an end option with a length.
         &[1, 0, 0xff, 0xff, b'a', b'b', b'c', b'd'],
         &[0, 0, 0, 0, 1, 0, 4, 0, b'a', b'b', b'c', b'd'],
         &[1, 0, 0, 0],
@@ -143,8 +143,8 @@ fn options_that_are_wrong_do_no_harm() {
         let capture = open(&file);
         let (found, _) = packets(&capture);
         assert_eq!(found.len(), 1, "{options:?}");
-        let mut walk = Walk::new();
-        let Step::Packet(packet) = walk.next(&capture) else {
+        let mut reader = PacketReader::new();
+        let Step::Packet(packet) = reader.next(&capture) else {
             panic!("{options:?}");
         };
         assert!(capture.annotation(packet.header).packet.join("").is_empty());
@@ -152,7 +152,7 @@ fn options_that_are_wrong_do_no_harm() {
 }
 
 #[test]
-fn hosts_have_the_names_that_the_file_gives_them() {
+fn reads_host_names() {
     for be in [false, true] {
         let v6 = [[0xfd; 15].as_slice(), &[1]].concat();
         let records = [
@@ -177,28 +177,28 @@ fn hosts_have_the_names_that_the_file_gives_them() {
 }
 
 #[test]
-fn a_length_that_is_wrong_at_the_end_is_told() {
-    let mut odd = packet(0, 1, b"one", &[], false);
-    let len = odd.len();
-    odd[len - 4..].copy_from_slice(&[0xee; 4]);
+fn reports_a_mismatched_trailing_length() {
+    let mut mismatched = packet(0, 1, b"one", &[], false);
+    let len = mismatched.len();
+    mismatched[len - 4..].copy_from_slice(&[0xee; 4]);
     let file = [
         section(&[], false),
         interface(1, &[], false),
-        odd,
+        mismatched,
         packet(0, 2, b"two", &[], false),
     ]
     .concat();
-    let (found, troubles) = notes_of(&file);
+    let (found, warnings) = notes_of(&file);
     assert_eq!(found, [b"one", b"two"]);
-    let expected = Trouble::TwoLengths {
+    let expected = CaptureWarning::TwoLengths {
         block_type: 6,
         length: 36,
     };
-    assert_eq!(troubles, [expected]);
+    assert_eq!(warnings, [expected]);
 }
 
 #[test]
-fn reading_goes_on_behind_garbage() {
+fn resumes_after_garbage() {
     let front = [section(&[], false), interface(1, &[], false)].concat();
     let (one, two) = (
         packet(0, 1, b"one", &[], false),
@@ -208,19 +208,19 @@ fn reading_goes_on_behind_garbage() {
         vec![0; 1000],
         vec![0xff; 33],
         b"GET / HTTP/1.1\r\n".to_vec(),
-        // A block that claims more than there is, and one that claims less than it has.
+        // Blocks whose length is too large and too small.
         words(&[6, 0x1000, 0, 0], false),
         words(&[6, 12, 13, 0], false),
     ] {
         let file = [&front[..], &one, &garbage, &two].concat();
-        let (found, troubles) = notes_of(&file);
+        let (found, warnings) = notes_of(&file);
         assert_eq!(found, [b"one", b"two"], "{garbage:?}");
         let len = garbage.len() as u64;
-        assert_eq!(troubles, [Trouble::Skipped { len }]);
-        // Nothing behind it.
-        let (found, troubles) = notes_of(&[&front[..], &one, &garbage].concat());
+        assert_eq!(warnings, [CaptureWarning::Skipped { len }]);
+        // Garbage at the end of the file.
+        let (found, warnings) = notes_of(&[&front[..], &one, &garbage].concat());
         assert_eq!(found, [b"one"]);
-        assert_eq!(troubles.len(), 1, "{troubles:?}");
+        assert_eq!(warnings.len(), 1, "{warnings:?}");
     }
     // Another section in the other byte order.
     let other = [
@@ -234,7 +234,7 @@ fn reading_goes_on_behind_garbage() {
 }
 
 #[test]
-fn a_packet_longer_than_its_block_is_left_out_and_counted() {
+fn skips_but_counts_a_packet_longer_than_its_block() {
     let mut wrong = packet(0, 1, b"one", &[], false);
     wrong[20] = 200;
     let file = [
@@ -246,28 +246,55 @@ fn a_packet_longer_than_its_block_is_left_out_and_counted() {
     .concat();
     let (found, notes) = packets(&open(&file));
     assert_eq!((found.len(), found[0].0), (1, 2));
-    assert!(matches!(notes[0].trouble, Trouble::BadBlock { .. }));
+    assert!(matches!(notes[0].trouble, CaptureWarning::BadBlock { .. }));
 }
 
 #[test]
-fn a_damaged_file_never_yields_what_is_not_there() {
+fn a_damaged_file_yields_only_bytes_that_it_contains() {
     let file = pcapng();
+    let mut n_packets = 0;
     for at in 0..file.len() {
         for value in [0, 1, 0x7f, 0xff] {
             let mut damaged = file.clone();
             damaged[at] = value;
-            if let Ok(capture) = Capture::from_bytes(vec![damaged]) {
-                let mut walk = Walk::new();
-                while let Step::Packet(packet) = walk.next(&capture) {
-                    let _ = capture.annotation(packet.header);
-                }
+            let Ok(capture) = Capture::from_bytes(vec![damaged.clone()]) else {
+                assert!(
+                    at < 12,
+                    "only damage to a magic number is fatal, not at {at}"
+                );
+                continue;
+            };
+            let mut reader = PacketReader::new();
+            let (mut last_number, mut last_end) = (0, 0);
+            while let Step::Packet(packet) = reader.next(&capture) {
+                let context = format!("byte {at} set to {value}: {packet:?}");
+                let block = packet.header.offset() as usize;
+                let start = packet.place.offset() as usize;
+                let end = start + packet.bytes.len();
+                assert_eq!(damaged.get(start..end), Some(packet.bytes), "{context}");
+                // The data lies within its own block, and blocks do not overlap.
+                let block_end = reader.bytes_read() as usize;
+                assert!(last_end <= block && block < start, "{context}");
+                assert!(end <= block_end && block_end <= damaged.len(), "{context}");
+                assert!(packet.number > last_number, "{context}");
+                // No packet of the file has a comment.
+                let annotation = capture.annotation(packet.header);
+                assert!(annotation.packet.concat().is_empty(), "{context}");
+                (last_number, last_end) = (packet.number, block_end);
+                n_packets += 1;
+            }
+            for secret in capture.secrets() {
+                let len = secret.len as usize;
+                assert_eq!(capture.bytes(secret.place, len).len(), len, "byte {at}");
             }
         }
     }
+    // One damaged byte rarely costs more than a few of the eight packets.
+    assert!(n_packets > file.len() * 4 * 6, "{n_packets}");
 }
 
 #[test]
-fn a_file_cut_behind_the_data_of_its_last_packet_keeps_it_and_says_so() {
+fn keeps_a_last_packet_that_is_truncated_after_its_data() {
     for be in [false, true] {
         let front = [
             section(&[], be),
@@ -293,26 +320,26 @@ fn a_file_cut_behind_the_data_of_its_last_packet_keeps_it_and_says_so() {
                 12 + 5,
             ),
         ] {
-            let whole = notes_of(&[&front[..], &last].concat()).0;
-            assert_eq!(whole.len(), 2);
+            let complete = notes_of(&[&front[..], &last].concat()).0;
+            assert_eq!(complete.len(), 2);
             for len in 1..last.len() {
                 let file = [&front[..], &last[..len]].concat();
                 let (found, notes) = packets(&open(&file));
                 let n_found = if len < data_end { 1 } else { 2 };
                 let found: Vec<_> = found.into_iter().map(|packet| packet.3).collect();
-                assert_eq!(found, whole[..n_found], "{len} of {}", last.len());
-                let told: Vec<_> = notes
+                assert_eq!(found, complete[..n_found], "{len} of {}", last.len());
+                let reported: Vec<_> = notes
                     .iter()
-                    .filter(|note| matches!(note.trouble, Trouble::Cut { .. }))
+                    .filter(|note| matches!(note.trouble, CaptureWarning::Cut { .. }))
                     .collect();
-                assert_eq!(told.len(), 1, "{len}: {notes:?}");
+                assert_eq!(reported.len(), 1, "{len}: {notes:?}");
                 assert_eq!(
-                    (told[0].packet, told[0].place),
-                    (2, Place::new(0, front.len() as u64))
+                    (reported[0].packet, reported[0].place),
+                    (2, FileOffset::new(0, front.len() as u64))
                 );
                 if len >= 8 {
                     let (needed, found) = (last.len() as u64, len as u64);
-                    assert_eq!(told[0].trouble, Trouble::Cut { needed, found });
+                    assert_eq!(reported[0].trouble, CaptureWarning::Cut { needed, found });
                 }
             }
         }
@@ -320,15 +347,15 @@ fn a_file_cut_behind_the_data_of_its_last_packet_keeps_it_and_says_so() {
 }
 
 #[test]
-fn a_file_that_is_cut_among_others_says_so_once() {
+fn reports_truncation_once_when_merging() {
     let front = [section(&[], false), interface(1, &[], false)].concat();
     let packets_at = |ticks: [u32; 2]| {
         let [one, two] = ticks.map(|ticks| packet(0, ticks, b"data", &[], false));
         [&front[..], &one, &two].concat()
     };
-    let mut cut = packets_at([1, 30]);
-    cut.truncate(cut.len() - 2);
-    let capture = Capture::from_bytes(vec![cut, packets_at([10, 20]), packets_at([25, 40])]);
+    let mut truncated = packets_at([1, 30]);
+    truncated.truncate(truncated.len() - 2);
+    let capture = Capture::from_bytes(vec![truncated, packets_at([10, 20]), packets_at([25, 40])]);
     let (found, notes) = packets(&capture.unwrap());
     let times: Vec<i64> = found.iter().map(|packet| packet.1 / 1000).collect();
     assert_eq!(times, [1, 10, 20, 25, 30, 40]);

@@ -1,42 +1,39 @@
-//! Packets out again: a capture file with the bytes of packets as they were captured.
+//! Writes packets to a capture file, preserving their bytes and nanosecond timestamps.
 //!
-//! What comes in are [`Packet`]s, and beforehand a [`Survey`] of them; what goes out is classic pcap
-//! where that can say all of it, and pcapng where packets have several link types or secrets go
-//! with them. Times keep their nanoseconds.
-//!
-//! Not here: what inputs say beside packets. Comments and names are left out.
+//! The output is classic pcap unless several link types, embedded secrets or out-of-range times
+//! require pcapng. Comments and host names are not written.
 
 use std::io::{self, Write};
 
 use super::{LinkType, Packet};
 
-/// What has to be known of packets before the first is written.
+/// The properties of a set of packets that determine the output format.
 #[derive(Clone, Debug, Default)]
-pub struct Survey {
+pub struct WriterProfile {
     links: Vec<LinkType>,
     has_nanos: bool,
-    /// Times that 32 bits of seconds do not reach.
-    has_odd_times: bool,
+    /// Some time does not fit into 32 bits of seconds.
+    has_out_of_range_times: bool,
 }
 
-impl Survey {
-    /// Takes notice of a packet that will be written.
-    pub fn see(&mut self, packet: &Packet<'_>) {
+impl WriterProfile {
+    /// Records a packet that will be written.
+    pub fn observe(&mut self, packet: &Packet<'_>) {
         if !self.links.contains(&packet.link) {
             self.links.push(packet.link);
         }
         self.has_nanos |= packet.time % 1_000 != 0;
         let seconds = packet.time.div_euclid(1_000_000_000);
-        self.has_odd_times |= u32::try_from(seconds).is_err();
+        self.has_out_of_range_times |= u32::try_from(seconds).is_err();
     }
 
-    fn is_classic(&self) -> bool {
-        self.links.len() <= 1 && !self.has_odd_times
+    fn fits_pcap(&self) -> bool {
+        self.links.len() <= 1 && !self.has_out_of_range_times
     }
 }
 
 /// Writes packets to a file or pipe.
-pub struct Writer<W> {
+pub struct CaptureWriter<W> {
     out: W,
     links: Vec<LinkType>,
     format: Format,
@@ -44,14 +41,14 @@ pub struct Writer<W> {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Format {
-    /// With so many nanoseconds in a unit of the fraction of a second.
+    /// `unit` is the number of nanoseconds per unit of the timestamp's fractional part.
     Pcap {
         unit: u32,
     },
     Pcapng,
 }
 
-/// The largest packet that readers take, which tcpdump and Wireshark agree on.
+/// The largest packet that both tcpdump and Wireshark accept.
 const SNAP_LEN: u32 = 262_144;
 
 /// Block types and options of pcapng.
@@ -61,19 +58,23 @@ const PACKET: u32 = 6;
 const SECRETS: u32 = 10;
 const TIME_RESOLUTION: u16 = 9;
 
-impl<W: Write> Writer<W> {
-    /// Starts a file for the packets of `survey`, with secrets in front of them: for each its kind
-    /// as pcapng counts them, and its bytes.
+impl<W: Write> CaptureWriter<W> {
+    /// Writes the file header for the packets in `profile`, followed by `secrets`, each with its
+    /// pcapng secrets type.
     ///
     /// # Errors
-    /// What writing returns.
-    pub fn new(mut out: W, survey: Survey, secrets: &[(u32, &[u8])]) -> io::Result<Writer<W>> {
-        if survey.is_classic() && secrets.is_empty() {
-            let (magic, unit): (u32, u32) = match survey.has_nanos {
+    /// Writing fails.
+    pub fn new(
+        mut out: W,
+        profile: WriterProfile,
+        secrets: &[(u32, &[u8])],
+    ) -> io::Result<CaptureWriter<W>> {
+        if profile.fits_pcap() && secrets.is_empty() {
+            let (magic, unit): (u32, u32) = match profile.has_nanos {
                 true => (0xa1b2_3c4d, 1),
                 false => (0xa1b2_c3d4, 1_000),
             };
-            let link = survey.links.first().map_or(1, |link| link.0);
+            let link = profile.links.first().map_or(1, |link| link.0);
             out.write_all(&magic.to_le_bytes())?;
             out.write_all(&2u16.to_le_bytes())?;
             out.write_all(&4u16.to_le_bytes())?;
@@ -81,26 +82,26 @@ impl<W: Write> Writer<W> {
             out.write_all(&[0; 8])?;
             out.write_all(&SNAP_LEN.to_le_bytes())?;
             out.write_all(&u32::from(link).to_le_bytes())?;
-            return Ok(Writer {
+            return Ok(CaptureWriter {
                 out,
-                links: survey.links,
+                links: profile.links,
                 format: Format::Pcap { unit },
             });
         }
-        let mut writer = Writer {
+        let mut writer = CaptureWriter {
             out,
-            links: survey.links,
+            links: profile.links,
             format: Format::Pcapng,
         };
         let mut section = Vec::new();
         section.extend(0x1a2b_3c4du32.to_le_bytes());
         section.extend(1u16.to_le_bytes());
         section.extend(0u16.to_le_bytes());
-        // How long the section is, nobody knows yet.
+        // The section length is unspecified.
         section.extend(u64::MAX.to_le_bytes());
         writer.block(SECTION, &[&section])?;
         for (kind, bytes) in secrets {
-            // No secret of 4 GiB was ever read.
+            // Secrets that were read from a capture are always shorter than 4 GiB.
             let len = u32::try_from(bytes.len()).unwrap_or(0);
             writer.block(SECRETS, &[&kind.to_le_bytes(), &len.to_le_bytes(), bytes])?;
         }
@@ -111,17 +112,17 @@ impl<W: Write> Writer<W> {
             interface.extend(SNAP_LEN.to_le_bytes());
             interface.extend(TIME_RESOLUTION.to_le_bytes());
             interface.extend(1u16.to_le_bytes());
-            // Ten to the minus nine seconds, padded, and the end of the options.
+            // Nanosecond resolution, padding, and the end of the options.
             interface.extend([9, 0, 0, 0, 0, 0, 0, 0]);
             writer.block(INTERFACE, &[&interface])?;
         }
         Ok(writer)
     }
 
-    /// Writes a packet; one of a link type that was not surveyed is left out.
+    /// Writes a packet, or skips it if its link type was not in the profile.
     ///
     /// # Errors
-    /// What writing returns.
+    /// Writing fails.
     pub fn packet(&mut self, packet: &Packet<'_>) -> io::Result<()> {
         let Some(interface) = self.links.iter().position(|&link| link == packet.link) else {
             return Ok(());
@@ -138,7 +139,7 @@ impl<W: Write> Writer<W> {
                 self.out.write_all(packet.bytes)
             }
             Format::Pcapng => {
-                // Before 1970 there are no packets.
+                // pcapng cannot represent times before 1970.
                 let time = u64::try_from(packet.time).unwrap_or(0);
                 let mut head = Vec::with_capacity(20);
                 head.extend((interface as u32).to_le_bytes());
@@ -151,10 +152,10 @@ impl<W: Write> Writer<W> {
         }
     }
 
-    /// Ends the file.
+    /// Flushes the output.
     ///
     /// # Errors
-    /// What writing returns.
+    /// Writing fails.
     pub fn finish(mut self) -> io::Result<()> {
         self.out.flush()
     }
@@ -162,7 +163,7 @@ impl<W: Write> Writer<W> {
     fn block(&mut self, block_type: u32, parts: &[&[u8]]) -> io::Result<()> {
         let len: usize = parts.iter().map(|part| part.len()).sum();
         let padding = len.next_multiple_of(4) - len;
-        // Type, and the length in front and behind.
+        // The type and the two length fields add 12 bytes.
         let Ok(total) = u32::try_from(len + padding + 12) else {
             return Err(io::ErrorKind::InvalidData.into());
         };
@@ -180,7 +181,7 @@ impl<W: Write> Writer<W> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::capture::{Capture, Place, Step, Walk};
+    use crate::capture::{Capture, FileOffset, PacketReader, Step};
 
     fn packet(time: i64, link: u16, bytes: &[u8]) -> Packet<'_> {
         Packet {
@@ -190,17 +191,17 @@ mod tests {
             link: LinkType(link),
             bytes,
             original_len: bytes.len() as u32 + 3,
-            record: Place::default(),
-            header: Place::default(),
-            place: Place::default(),
+            record: FileOffset::default(),
+            header: FileOffset::default(),
+            place: FileOffset::default(),
         }
     }
 
     fn written(packets: &[Packet<'_>], secrets: &[(u32, &[u8])]) -> Vec<u8> {
-        let mut survey = Survey::default();
-        packets.iter().for_each(|packet| survey.see(packet));
+        let mut profile = WriterProfile::default();
+        packets.iter().for_each(|packet| profile.observe(packet));
         let mut file = Vec::new();
-        let mut writer = Writer::new(&mut file, survey, secrets).unwrap();
+        let mut writer = CaptureWriter::new(&mut file, profile, secrets).unwrap();
         packets
             .iter()
             .for_each(|packet| writer.packet(packet).unwrap());
@@ -210,9 +211,9 @@ mod tests {
 
     fn read(file: Vec<u8>) -> Vec<(i64, u16, Vec<u8>, u32)> {
         let capture = Capture::from_bytes(vec![file]).unwrap();
-        let mut walk = Walk::new();
+        let mut reader = PacketReader::new();
         let mut packets = Vec::new();
-        while let Step::Packet(packet) = walk.next(&capture) {
+        while let Step::Packet(packet) = reader.next(&capture) {
             let Packet {
                 time,
                 link,
@@ -222,12 +223,12 @@ mod tests {
             } = packet;
             packets.push((time, link.0, bytes.to_vec(), original_len));
         }
-        assert!(walk.take_notes().is_empty());
+        assert!(reader.take_notes().is_empty());
         packets
     }
 
     #[test]
-    fn what_is_written_is_read_again() {
+    fn written_packets_round_trip() {
         const MICROS: i64 = 1_700_000_000_123_456_000;
         for (packets, magic) in [
             (
@@ -252,12 +253,12 @@ mod tests {
     }
 
     #[test]
-    fn secrets_go_in_front() {
+    fn secrets_precede_the_packets() {
         let secret = (0x544c_534b, &b"CLIENT_RANDOM 00 11\n"[..]);
         let file = written(&[packet(1_000, 1, b"abc")], &[secret]);
         let capture = Capture::from_bytes(vec![file]).unwrap();
-        let mut walk = Walk::new();
-        assert!(matches!(walk.next(&capture), Step::Packet(_)));
+        let mut reader = PacketReader::new();
+        assert!(matches!(reader.next(&capture), Step::Packet(_)));
         let found = capture.secrets();
         assert_eq!(found.len(), 1);
         assert_eq!(

@@ -1,5 +1,4 @@
-//! A file that is no capture, mapped: log segments are as large as captures are. One that is compressed
-//! is mapped as what it was before.
+//! Memory-maps a file that is not a capture, such as a log segment, decompressing it if necessary.
 
 use std::{
     fs::File,
@@ -8,49 +7,49 @@ use std::{
 };
 
 use super::{
-    Compression, Error,
     batch_framing::BatchFraming,
-    fill::{CHUNK, Room, SPACE, Turns, make_room},
     limits,
     map::Map,
     resync::is_zero,
+    spool::{CHUNK_LEN, SPOOL_ADDRESS_SPACE, SpoolQuota, SpoolScheduler, create_spool},
 };
+use crate::capture::format::zstd_decoder;
+use crate::capture::{Compression, Error};
 
-/// The bytes of a file.
+/// The memory-mapped, decompressed content of a file.
 #[derive(Debug)]
-pub struct Plain {
+pub struct MappedFile {
     map: Map,
-    /// How many of what is mapped there are.
+    /// Number of valid bytes in `map`.
     len: usize,
 }
 
-/// Pages behind a walk are given back in pieces of this size, which is a few milliseconds of
-/// reading and nothing to hold.
-const PIECE: usize = 16 << 20;
+/// Pages are released in chunks of this size, which is a few milliseconds of reading.
+const RELEASE_CHUNK_LEN: usize = 16 << 20;
 
-impl Plain {
-    /// The first `len` bytes of a file, decompressed if need be.
+impl MappedFile {
+    /// Reads the first `len` decompressed bytes of a file.
     ///
     /// # Errors
-    /// A file that cannot be opened, read or decompressed.
-    pub fn lead(path: &Path, len: u64) -> io::Result<Vec<u8>> {
+    /// The file cannot be opened, read or decompressed.
+    pub fn read_prefix(path: &Path, len: u64) -> io::Result<Vec<u8>> {
         let mut file = File::open(path)?;
         let mut raw = Vec::new();
         (&mut file).take(len).read_to_end(&mut raw)?;
         let compression = Compression::detect(&raw);
         let all = io::Cursor::new(raw).chain(file);
-        let mut lead = Vec::new();
+        let mut prefix = Vec::new();
         decoder(all, compression)?
             .take(len)
-            .read_to_end(&mut lead)?;
-        Ok(lead)
+            .read_to_end(&mut prefix)?;
+        Ok(prefix)
     }
 
-    /// Maps a regular file, or what it has when decompressed.
+    /// Maps a regular file, decompressing it if necessary.
     ///
     /// # Errors
-    /// A file that cannot be opened, decompressed or mapped, and what is none.
-    pub fn open(path: &Path) -> Result<Plain, Error> {
+    /// The path is not a regular file, or cannot be opened, decompressed or mapped.
+    pub fn open(path: &Path) -> Result<MappedFile, Error> {
         let name = path.display().to_string();
         let failed = |source| Error::Open {
             name: name.clone(),
@@ -61,10 +60,10 @@ impl Plain {
         if !metadata.is_file() {
             return Err(Error::Directory { name });
         }
-        let map = Map::of(&file, metadata.len()).map_err(failed)?;
+        let map = Map::new(&file, metadata.len()).map_err(failed)?;
         match Compression::detect(map.bytes()) {
-            Some(compression) => Plain::decompress(&name, file, compression),
-            None => Ok(Plain {
+            Some(compression) => MappedFile::decompress(&name, file, compression),
+            None => Ok(MappedFile {
                 len: map.bytes().len(),
                 map,
             }),
@@ -72,7 +71,7 @@ impl Plain {
     }
 
     /// Decompresses a log segment into a temporary file, up to its end or a limit.
-    fn decompress(name: &str, file: File, compression: Compression) -> Result<Plain, Error> {
+    fn decompress(name: &str, file: File, compression: Compression) -> Result<MappedFile, Error> {
         let spooling = |source| Error::Spool {
             name: name.to_owned(),
             source,
@@ -82,20 +81,21 @@ impl Plain {
             kind: compression.name(),
             source,
         };
-        let (mut spool, map) = make_room(SPACE).map_err(spooling)?;
-        let mut room = Room::new("compressed input is", &map, &Turns::new(1)).map_err(spooling)?;
+        let (mut spool, map) = create_spool(SPOOL_ADDRESS_SPACE).map_err(spooling)?;
+        let mut quota = SpoolQuota::new("compressed input is", &map, &SpoolScheduler::new(1))
+            .map_err(spooling)?;
         let mut framing = BatchFraming::new(limits::INVALID_BYTES.configured().map_err(spooling)?);
         let mut from = decoder(file, Some(compression)).map_err(decompressing)?;
-        let mut chunk = vec![0; CHUNK];
+        let mut chunk = vec![0; CHUNK_LEN];
         let mut len = 0;
         loop {
-            let bytes = match from.read(room.clamp(&mut chunk)) {
+            let bytes = match from.read(quota.clamp(&mut chunk)) {
                 Ok(0) => break,
                 Ok(n) => chunk.get(..n).unwrap_or_default(),
                 Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
                 Err(error) => return Err(decompressing(error)),
             };
-            if let Err(error) = room
+            if let Err(error) = quota
                 .reserve(&spool, bytes.len())
                 .and_then(|()| append_sparse(&mut spool, bytes))
             {
@@ -111,24 +111,25 @@ impl Plain {
             }
         }
         spool.set_len(len).map_err(spooling)?;
-        Ok(Plain {
+        Ok(MappedFile {
             len: usize::try_from(len).unwrap_or(usize::MAX),
             map,
         })
     }
 
-    /// All of it.
+    /// The content of the file.
     pub fn bytes(&self) -> &[u8] {
         let bytes = self.map.bytes();
         bytes.get(..self.len).unwrap_or(bytes)
     }
 
-    /// A walk that was at `before` is at `at` now, and has no need of what lies behind it.
-    pub fn passed(&self, before: usize, at: usize) {
-        let piece = |at: usize| at / PIECE;
-        if piece(before) < piece(at) {
-            let from = piece(before) * PIECE;
-            self.map.release(from, piece(at) * PIECE - from);
+    /// Releases the pages that a sequential reader has passed in moving from `before` to `at`.
+    pub fn release_pages(&self, before: usize, at: usize) {
+        let chunk_of = |at: usize| at / RELEASE_CHUNK_LEN;
+        if chunk_of(before) < chunk_of(at) {
+            let from = chunk_of(before) * RELEASE_CHUNK_LEN;
+            self.map
+                .release(from, chunk_of(at) * RELEASE_CHUNK_LEN - from);
         }
     }
 }
@@ -140,11 +141,12 @@ fn decoder(
     Ok(match compression {
         None => Box::new(from),
         Some(Compression::Gzip) => Box::new(flate2::read::MultiGzDecoder::new(from)),
-        Some(Compression::Zstd) => Box::new(super::format::unzstd(from)?),
+        Some(Compression::Zstd) => Box::new(zstd_decoder(from)?),
     })
 }
 
-/// Appends `bytes`, as a hole if they are all zero: preallocated segments are mostly zeros.
+/// Appends `bytes`, leaving a sparse region if they are all zero, as most of a preallocated segment
+/// is.
 fn append_sparse(file: &mut File, bytes: &[u8]) -> io::Result<()> {
     match is_zero(bytes) {
         true => file.seek(SeekFrom::Current(bytes.len() as i64)).map(drop),

@@ -1,20 +1,20 @@
 //! Limits on invalid input and temporary files, and their environment variables.
 //!
-//! An input that exceeds a limit ends there, and what precedes stays readable. Like the limits, the
-//! record that one was exceeded is process-wide: the program turns it into its exit status.
+//! An input that exceeds a limit ends there; the preceding data stays readable. Exceeding a limit
+//! is recorded process-wide, so that the program can set its exit status.
 
 use std::sync::{Mutex, PoisonError};
 use std::{env, fmt, io};
 
 /// Consecutive bytes that are not a packet record, block or record batch. Real damage is a torn
 /// write or a few disk blocks; scanning this much takes a fraction of a second.
-pub(super) const INVALID_BYTES: Limit = Limit {
+pub(crate) const INVALID_BYTES: Limit = Limit {
     variable: "KAFSCOPE_MAX_INVALID_BYTES",
     bytes: 64 << 20,
 };
 
 /// All temporary files of one capture together.
-pub(super) const SPOOL_BYTES: Limit = Limit {
+pub(crate) const SPOOL_BYTES: Limit = Limit {
     variable: "KAFSCOPE_MAX_SPOOL_BYTES",
     bytes: 64 << 30,
 };
@@ -23,14 +23,14 @@ const UNITS: [(&str, u32); 4] = [("T", 40), ("G", 30), ("M", 20), ("K", 10)];
 
 /// A number of bytes and the environment variable that overrides it.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Limit {
+pub(crate) struct Limit {
     variable: &'static str,
-    pub(super) bytes: u64,
+    pub(crate) bytes: u64,
 }
 
 impl Limit {
     /// Applies the environment variable, if it is set.
-    pub(super) fn configured(self) -> io::Result<Limit> {
+    pub(crate) fn configured(self) -> io::Result<Limit> {
         let variable = self.variable;
         let Some(value) = env::var_os(variable).filter(|value| !value.is_empty()) else {
             return Ok(self);
@@ -43,7 +43,7 @@ impl Limit {
     }
 
     /// The message for too much of `what`.
-    pub(super) fn exceeded(self, what: &str) -> String {
+    pub(crate) fn exceeded(self, what: &str) -> String {
         format!(
             "more than {self} of {what}; set {} to raise the limit",
             self.variable
@@ -80,13 +80,13 @@ fn parse_size(text: &str) -> Option<u64> {
 
 static EXCEEDED: Mutex<Option<String>> = Mutex::new(None);
 
-/// Records that a limit cut an input short.
-pub(super) fn report(input: &str, cause: &dyn fmt::Display) {
+/// Records that a limit truncated an input.
+pub(crate) fn report(input: &str, cause: &dyn fmt::Display) {
     let mut first = EXCEEDED.lock().unwrap_or_else(PoisonError::into_inner);
     first.get_or_insert_with(|| format!("{input} was not read completely: {cause}"));
 }
 
-/// Takes the message about the first input that a limit cut short.
+/// Takes the message about the first input that a limit truncated.
 pub(crate) fn take_limit_error() -> Option<String> {
     EXCEEDED
         .lock()

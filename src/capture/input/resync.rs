@@ -8,18 +8,18 @@ use super::limits::Limit;
 const PAGE: usize = 4096;
 
 /// No record or block starts with this many zeros.
-const HEADER: usize = 16;
+const HEADER_LEN: usize = 16;
 
 /// The scanner of one input.
 #[derive(Debug)]
-pub(super) struct Resync {
+pub(crate) struct Resync {
     limit: Limit,
     /// Offset of the last scan and the distance it reached, so that neither a growing input nor a
-    /// second walk scans the same bytes again.
+    /// second reader rescans the same bytes.
     progress: Mutex<(u64, usize)>,
 }
 
-pub(super) enum Scan {
+pub(crate) enum Scan {
     /// Distance to the next record.
     Found(u64),
     /// The input has to grow first.
@@ -30,7 +30,7 @@ pub(super) enum Scan {
 }
 
 impl Resync {
-    pub(super) fn new(limit: Limit) -> Resync {
+    pub(crate) fn new(limit: Limit) -> Resync {
         Resync {
             limit,
             progress: Mutex::new((0, 1)),
@@ -39,7 +39,7 @@ impl Resync {
 
     /// Scans `rest`, the input from `offset` on. `is_start` tests a position and returns `None`
     /// if it needs more bytes.
-    pub(super) fn scan(
+    pub(crate) fn scan(
         &self,
         offset: u64,
         rest: &[u8],
@@ -52,7 +52,8 @@ impl Resync {
             if at as u64 > self.limit.bytes {
                 break Scan::Exceeded(self.limit);
             }
-            if at.is_multiple_of(PAGE) && rest.get(at..at + PAGE + HEADER).is_some_and(is_zero) {
+            if at.is_multiple_of(PAGE) && rest.get(at..at + PAGE + HEADER_LEN).is_some_and(is_zero)
+            {
                 at += PAGE;
                 continue;
             }
@@ -68,7 +69,7 @@ impl Resync {
     }
 }
 
-pub(super) fn is_zero(bytes: &[u8]) -> bool {
+pub(crate) fn is_zero(bytes: &[u8]) -> bool {
     static ZEROS: [u8; PAGE] = [0; PAGE];
     bytes.chunks(PAGE).all(|page| ZEROS.starts_with(page))
 }

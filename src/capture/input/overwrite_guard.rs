@@ -1,4 +1,4 @@
-//! The files that a command reads, which it must never overwrite.
+//! Prevents a command from overwriting the files that it reads.
 
 use std::{
     io,

@@ -1,4 +1,4 @@
-//! Telling formats apart by their first bytes.
+//! Detects the file format and compression from an input's first bytes.
 
 use std::fmt;
 use std::io::{self, Read};
@@ -6,14 +6,14 @@ use std::io::{self, Read};
 /// Capture file formats.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Format {
-    /// The classic format of libpcap, micro- or nanoseconds, either byte order; also as old Linux
-    /// distributions modified it.
+    /// Classic libpcap with micro- or nanosecond timestamps in either byte order, including the
+    /// modified format of old Linux distributions.
     Pcap,
-    /// The block format of Wireshark.
+    /// The block-based format that Wireshark writes.
     Pcapng,
 }
 
-/// Compressions that captures come in.
+/// Supported compression formats.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Compression {
     Gzip,
@@ -21,7 +21,7 @@ pub enum Compression {
 }
 
 impl Compression {
-    /// The name of the program that made it.
+    /// The name of the command-line tool for this format.
     pub fn name(self) -> &'static str {
         match self {
             Compression::Gzip => "gzip",
@@ -29,9 +29,9 @@ impl Compression {
         }
     }
 
-    /// The compression of an input that starts with `lead`.
-    pub fn detect(lead: &[u8]) -> Option<Compression> {
-        match lead {
+    /// The compression of an input that starts with `prefix`.
+    pub fn detect(prefix: &[u8]) -> Option<Compression> {
+        match prefix {
             [0x1f, 0x8b, ..] => Some(Compression::Gzip),
             [0x28, 0xb5, 0x2f, 0xfd, ..] => Some(Compression::Zstd),
             // A skippable frame, which pzstd and others put first.
@@ -42,7 +42,7 @@ impl Compression {
 }
 
 impl Format {
-    /// The name that people know.
+    /// The common name of the format.
     pub fn name(self) -> &'static str {
         match self {
             Format::Pcap => "pcap",
@@ -50,9 +50,9 @@ impl Format {
         }
     }
 
-    /// The format of an uncompressed input that starts with `lead`.
-    pub fn detect(lead: &[u8]) -> Option<Format> {
-        match lead.first_chunk::<4>()? {
+    /// The format of an uncompressed input that starts with `prefix`.
+    pub fn detect(prefix: &[u8]) -> Option<Format> {
+        match prefix.first_chunk::<4>()? {
             [0xa1, 0xb2, 0xc3, 0xd4]
             | [0xd4, 0xc3, 0xb2, 0xa1]
             | [0xa1, 0xb2, 0x3c, 0x4d]
@@ -60,9 +60,9 @@ impl Format {
             | [0xa1, 0xb2, 0xcd, 0x34]
             | [0x34, 0xcd, 0xb2, 0xa1] => Some(Format::Pcap),
             [0x0a, 0x0d, 0x0d, 0x0a] => {
-                // The byte-order magic tells it from a text that starts with empty lines.
+                // The byte-order magic distinguishes it from text that starts with blank lines.
                 matches!(
-                    lead.get(8..12)?,
+                    prefix.get(8..12)?,
                     [0x1a, 0x2b, 0x3c, 0x4d] | [0x4d, 0x3c, 0x2b, 0x1a]
                 )
                 .then_some(Format::Pcapng)
@@ -70,51 +70,50 @@ impl Format {
             _ => None,
         }
     }
-}
 
-impl Format {
-    /// What an input is that is known and not read.
-    pub fn refused(lead: &[u8]) -> Option<&'static str> {
-        Some(match lead.first_chunk::<4>()? {
-            b"snoo" if lead.starts_with(b"snoop\0\0\0") => {
-                "a snoop capture of Solaris, expected pcap or pcapng; editcap writes them"
+    /// Describes an input in a recognised but unsupported capture format.
+    pub fn describe_unsupported(prefix: &[u8]) -> Option<&'static str> {
+        Some(match prefix.first_chunk::<4>()? {
+            b"snoo" if prefix.starts_with(b"snoop\0\0\0") => {
+                "a Solaris snoop capture, expected pcap or pcapng; convert it with editcap"
             }
             [0x1c, 0x00, 0x01, 0xab..=0xac] | [0xab..=0xac, 0x01, 0x00, 0x1c] => {
-                "a capture of an Ixia device, expected pcap or pcapng; editcap writes them"
+                "an Ixia capture, expected pcap or pcapng; convert it with editcap"
             }
             [0x52, 0x54, 0x53, 0x53] | [0x47, 0x4d, 0x42, 0x55] => {
-                "a capture of Microsoft Network Monitor, expected pcap or pcapng; editcap writes them"
+                "a Microsoft Network Monitor capture, expected pcap or pcapng; \
+                 convert it with editcap"
             }
             _ => return None,
         })
     }
 }
 
-/// What `from` holds in zstd, with windows as large as `zstd --long=31` makes them: captures repeat
-/// themselves over long distances.
-pub(super) fn unzstd(from: impl Read) -> io::Result<impl Read> {
+/// Creates a decoder that accepts the windows of `zstd --long=31`, which suits captures because
+/// they repeat over long distances.
+pub(crate) fn zstd_decoder(from: impl Read) -> io::Result<impl Read> {
     let mut decoder = zstd::Decoder::new(from)?;
     decoder.window_log_max(if usize::BITS > 32 { 31 } else { 30 })?;
     Ok(decoder)
 }
 
-/// Whether an input that starts with `lead` is a capture, or compressed and perhaps one.
-pub fn may_be_capture(lead: &[u8]) -> bool {
-    Compression::detect(lead).is_some() || Format::detect(lead).is_some()
+/// Whether an input that starts with `prefix` is a capture, or is compressed and may contain one.
+pub fn may_be_capture(prefix: &[u8]) -> bool {
+    Compression::detect(prefix).is_some() || Format::detect(prefix).is_some()
 }
 
-/// The first bytes of something that is no capture, printable without harm.
+/// The first bytes of an unrecognised input, safe to print.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Lead(Vec<u8>);
+pub struct LeadingBytes(Vec<u8>);
 
-impl Lead {
+impl LeadingBytes {
     /// Keeps the first four of `bytes`.
-    pub fn new(bytes: &[u8]) -> Lead {
-        Lead(bytes.iter().take(4).copied().collect())
+    pub fn new(bytes: &[u8]) -> LeadingBytes {
+        LeadingBytes(bytes.iter().take(4).copied().collect())
     }
 }
 
-impl fmt::Display for Lead {
+impl fmt::Display for LeadingBytes {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("0x")?;
         for byte in &self.0 {

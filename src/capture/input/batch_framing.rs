@@ -1,11 +1,11 @@
 //! Follows the batch headers of a log segment during decompression, to stop early on invalid data.
 //!
-//! Only the headers are tested. Accepting too much merely defers the verdict to the segment reader.
+//! Only headers are checked. Accepting too much merely defers the error to the log segment reader.
 
 use super::{limits::Limit, resync::is_zero};
 
-/// Bytes of a header up to the first attributes byte of a record batch.
-const HEADER: usize = 22;
+/// Length of a record batch header up to and including the first attributes byte.
+const HEADER_LEN: usize = 22;
 
 /// The base offset and the length field, which the length does not count.
 const LOG_OVERHEAD: u64 = 12;
@@ -16,19 +16,19 @@ const LENGTHS: std::ops::RangeInclusive<u32> = 14..=100 << 20;
 /// Zeros that `log.preallocate` leaves after the last batch: the default of `log.segment.bytes`.
 const PREALLOCATED: u64 = 1 << 30;
 
-pub(super) struct BatchFraming {
+pub(crate) struct BatchFraming {
     limit: Limit,
     /// The unscanned end of the bytes so far.
     window: Vec<u8>,
     len: u64,
-    /// Where the last batch ends, by its header.
+    /// End of the last batch, according to its header.
     valid_end: u64,
-    /// Bytes since then that are taken as preallocated.
+    /// Bytes after `valid_end` that are treated as preallocated.
     zeros: u64,
 }
 
 impl BatchFraming {
-    pub(super) fn new(limit: Limit) -> BatchFraming {
+    pub(crate) fn new(limit: Limit) -> BatchFraming {
         BatchFraming {
             limit,
             window: Vec::new(),
@@ -38,8 +38,8 @@ impl BatchFraming {
         }
     }
 
-    /// Takes the next bytes of the segment.
-    pub(super) fn push(&mut self, bytes: &[u8]) {
+    /// Scans the next bytes of the segment.
+    pub(crate) fn push(&mut self, bytes: &[u8]) {
         let start = self.len - self.window.len() as u64;
         self.len += bytes.len() as u64;
         self.window.extend_from_slice(bytes);
@@ -58,11 +58,11 @@ impl BatchFraming {
             self.zeros = (self.zeros + bytes.len() as u64).min(PREALLOCATED);
         }
         self.window
-            .drain(..self.window.len().saturating_sub(HEADER - 1));
+            .drain(..self.window.len().saturating_sub(HEADER_LEN - 1));
     }
 
     /// Once the limit is exceeded: where the invalid data starts, and the message.
-    pub(super) fn exceeded(&self) -> Option<(u64, String)> {
+    pub(crate) fn exceeded(&self) -> Option<(u64, String)> {
         let at = self.valid_end;
         (self.len.saturating_sub(at + self.zeros) > self.limit.bytes).then(|| {
             let what = format!("consecutive invalid data at offset {at}");
@@ -71,9 +71,9 @@ impl BatchFraming {
     }
 }
 
-/// The whole length of the batch or legacy message that plausibly starts with `header`.
+/// The total length of the batch or legacy message that plausibly starts with `header`.
 #[inline]
-fn batch_len(header: &[u8; HEADER]) -> Option<u64> {
+fn batch_len(header: &[u8; HEADER_LEN]) -> Option<u64> {
     // An offset below 2^48; unused attribute bits are zero.
     let &[0, 0, _, _, _, _, _, _, a, b, c, d, ..] = header else {
         return None;

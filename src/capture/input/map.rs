@@ -1,0 +1,64 @@
+//! Read-only memory maps, which need two `unsafe` blocks.
+
+use std::fs::File;
+use std::io;
+
+use memmap2::{Mmap, MmapOptions};
+
+/// A read-only map of a file, or bytes in memory for tests and tiny inputs.
+#[derive(Debug)]
+pub(crate) enum Map {
+    File(Mmap),
+    Memory(Vec<u8>),
+}
+
+impl Map {
+    /// Maps the first `len` bytes of a file, which may exceed its current length.
+    pub(crate) fn new(file: &File, len: u64) -> io::Result<Map> {
+        let len = usize::try_from(len).map_err(|_| io::ErrorKind::FileTooLarge)?;
+        if len == 0 {
+            return Ok(Map::Memory(Vec::new()));
+        }
+        // SAFETY: the mapped bytes change if another process rewrites the file, and accessing them
+        // faults if it truncates the file. tcpdump and editors do neither (they append or replace),
+        // but rotation by truncation does. `Source::check_length` therefore runs every few MiB and
+        // before each message. A truncation between the check and the access raises SIGBUS, which
+        // the CLI reports before exiting. Only bytes that have already been written are ever read.
+        #[allow(unsafe_code)]
+        let map = unsafe { MmapOptions::new().len(len).map(file) }?;
+        Ok(Map::File(map))
+    }
+
+    pub(crate) fn bytes(&self) -> &[u8] {
+        match self {
+            Map::File(map) => map,
+            Map::Memory(bytes) => bytes,
+        }
+    }
+
+    /// Maps the pages of a range in one call, which is much cheaper than faulting them in. Failure
+    /// is harmless.
+    pub(crate) fn populate(&self, at: usize, len: usize) {
+        #[cfg(target_os = "linux")]
+        if let Map::File(map) = self {
+            let _ = map.advise_range(memmap2::Advice::PopulateRead, at, len);
+        }
+        #[cfg(not(target_os = "linux"))]
+        let _ = (at, len);
+    }
+
+    /// Unmaps the pages of a range, so that reading a large file does not inflate the resident set.
+    /// The range stays readable.
+    pub(crate) fn release(&self, at: usize, len: usize) {
+        #[cfg(unix)]
+        if let Map::File(map) = self {
+            // SAFETY: `DontNeed` is unchecked because private maps lose their modifications. This
+            // map is shared and read-only, so the next access reads the same bytes from the file.
+            #[allow(unsafe_code)]
+            let _ =
+                unsafe { map.unchecked_advise_range(memmap2::UncheckedAdvice::DontNeed, at, len) };
+        }
+        #[cfg(not(unix))]
+        let _ = (at, len);
+    }
+}

@@ -1,0 +1,26 @@
+//! Finds, opens, decompresses and memory-maps input files and pipes.
+
+mod batch_framing;
+mod derived_store;
+mod finder;
+mod followed_file;
+pub(super) mod limits;
+mod map;
+mod mapped_file;
+mod overwrite_guard;
+mod readahead;
+mod resync;
+mod source;
+mod spool;
+
+pub(super) use derived_store::DerivedStore;
+pub(super) use finder::compression_of;
+pub use finder::{BOOKMARKS_EXTENSION, Finder, FoundInputs};
+pub(super) use followed_file::FollowedFile;
+pub use mapped_file::MappedFile;
+pub(crate) use overwrite_guard::InputFiles;
+pub(super) use readahead::Readahead;
+pub(super) use resync::Scan;
+pub(super) use source::Source;
+pub use source::{Input, Secret};
+pub(super) use spool::SpoolScheduler;
