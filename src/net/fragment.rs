@@ -1,18 +1,18 @@
-//! IP fragments of TCP segments, without reassembly buffers.
+//! Turns IP fragments into TCP segments without reassembly buffers.
 //!
-//! A fragment is a run of the segment's bytes at a known distance from the TCP header, so each
-//! one becomes a segment of its own as soon as the header is known, of which the first fragments may
-//! hold a piece each. What comes before that waits as a reference.
+//! Each fragment lies at a known distance from the TCP header, so it becomes a segment of its own
+//! once that header is known. The header itself may span several fragments. Fragments that arrive
+//! earlier wait as references into the capture.
 
 use std::collections::VecDeque;
 use std::net::IpAddr;
 
-use etherparse::{IpNumber, ip_number};
+use etherparse::{IpNumber, TcpHeader, TcpHeaderSlice, ip_number};
 
-use super::head::TcpFront;
-use super::{Endpoint, Flags, Piece, Segment};
+use super::ip_header::skip_extensions;
+use super::{Flags, Piece, Segment};
 
-/// Fragments of one packet share this (RFC 791; RFC 8200 section 4.5).
+/// Identifies the fragments of one packet (RFC 791; RFC 8200 section 4.5).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct FragmentKey {
     pub(super) source: IpAddr,
@@ -20,57 +20,58 @@ pub(super) struct FragmentKey {
     pub(super) id: u32,
 }
 
-/// A fragment.
+/// One IP fragment.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Part {
+pub(super) struct Fragment {
     /// Offset in the payload of the unfragmented IP packet.
     pub(super) at: u32,
     pub(super) payload: Piece,
     pub(super) missing: u32,
-    /// None comes behind it.
+    /// The more-fragments flag is clear.
     pub(super) is_last: bool,
 }
 
-/// Packets whose fragments are remembered at a time; fragments follow each other closely.
+/// Packets tracked at a time. The fragments of a packet arrive close together.
 const MAX_PACKETS: usize = 256;
 
-/// A packet of 64 KiB in fragments of the smallest usual size has about this many.
+/// Fragments that may wait per packet: about 64 KiB at the smallest common fragment size.
 const MAX_WAITING: usize = 128;
 
-/// Of so many bytes at the start of a packet a copy is kept until the TCP header is known: room for one
-/// behind some extension headers.
-const HEAD: usize = 128;
+/// Leading bytes of a packet that are copied until the TCP header is known. Enough for the header
+/// and a few extension headers.
+const MAX_HEADERS_LEN: usize = 128;
 
 #[derive(Debug)]
-struct Fragmented {
+struct FragmentedPacket {
     key: FragmentKey,
+    /// The segment that starts the packet, and the length of the headers before its payload.
     first: Option<(Segment, u32)>,
-    waiting: Vec<Waiting>,
+    waiting: Vec<WaitingFragment>,
 }
 
-/// A fragment that came before the TCP header was known.
+/// A fragment that arrived before the TCP header was known.
 #[derive(Debug)]
-struct Waiting {
-    part: Part,
-    /// What of its bytes may be of the header.
+struct WaitingFragment {
+    fragment: Fragment,
+    /// Its bytes that may belong to the headers.
     head: Box<[u8]>,
 }
 
-/// Packets of which fragments were seen, oldest first.
+/// The fragmented packets being tracked, least recently used first.
 #[derive(Debug, Default)]
-pub(super) struct Fragments {
-    packets: VecDeque<Fragmented>,
+pub(super) struct FragmentTable {
+    packets: VecDeque<FragmentedPacket>,
 }
 
-impl Fragments {
-    /// Takes in the fragment with all headers in front of the payload, which are `header_len` bytes
-    /// long; what waited for it is pushed to `released`.
-    pub(super) fn first(
+impl FragmentTable {
+    /// Adds a first fragment that contains all `header_len` bytes of headers. Fragments that were
+    /// waiting for it are pushed to `released`.
+    pub(super) fn add_first(
         &mut self,
         key: FragmentKey,
         segment: Segment,
         header_len: u32,
-        part: Part,
+        fragment: Fragment,
         released: &mut Vec<Segment>,
     ) -> Segment {
         let mut packet = self.take(key);
@@ -78,50 +79,51 @@ impl Fragments {
         packet.release(released);
         self.put(packet);
         Segment {
-            flags: part.flags(segment.flags),
+            flags: fragment.flags(segment.flags),
             ..segment
         }
     }
 
-    /// Takes in a fragment. Its `bytes`, with what they start as, may hold some of the TCP header.
-    pub(super) fn part(
+    /// Adds a fragment. `bytes` are the packet's protocol and the fragment's data, if that may
+    /// contain part of the TCP header.
+    pub(super) fn add(
         &mut self,
         key: FragmentKey,
-        part: Part,
+        fragment: Fragment,
         bytes: Option<(IpNumber, &[u8])>,
         released: &mut Vec<Segment>,
     ) -> Option<Segment> {
         let mut packet = self.take(key);
-        if part.at == 0 && !packet.begins_with(bytes) {
-            // Another packet may have the same number.
+        if fragment.at == 0 && !packet.is_duplicate_start(bytes) {
+            // A different packet has reused the identification.
             packet.first = None;
-            packet.waiting.retain(|waiting| waiting.part.at > 0);
+            packet.waiting.retain(|waiting| waiting.fragment.at > 0);
         }
         let segment = match packet.first {
-            Some((segment, header_len)) => place(segment, header_len, part),
+            Some((segment, header_len)) => to_segment(segment, header_len, fragment),
             None => {
-                let (number, bytes) = bytes.unwrap_or((ip_number::TCP, &[]));
-                packet.wait(part, bytes);
-                packet.meet(number, released)
+                let (protocol, bytes) = bytes.unwrap_or((ip_number::TCP, &[]));
+                packet.wait(fragment, bytes);
+                packet.parse_header(protocol, released)
             }
         };
         self.put(packet);
         segment
     }
 
-    /// Takes the entry of `key` out; the caller puts it back.
-    fn take(&mut self, key: FragmentKey) -> Fragmented {
+    /// Removes or creates the entry for `key`. The caller puts it back.
+    fn take(&mut self, key: FragmentKey) -> FragmentedPacket {
         let known = self.packets.iter().rposition(|packet| packet.key == key);
         known
             .and_then(|idx| self.packets.remove(idx))
-            .unwrap_or(Fragmented {
+            .unwrap_or(FragmentedPacket {
                 key,
                 first: None,
                 waiting: Vec::new(),
             })
     }
 
-    fn put(&mut self, packet: Fragmented) {
+    fn put(&mut self, packet: FragmentedPacket) {
         if self.packets.len() >= MAX_PACKETS {
             self.packets.pop_front();
         }
@@ -129,74 +131,80 @@ impl Fragments {
     }
 }
 
-impl Fragmented {
-    /// Whether a first fragment is a copy of its own, by the sequence number.
-    fn begins_with(&self, bytes: Option<(IpNumber, &[u8])>) -> bool {
+impl FragmentedPacket {
+    /// Whether a first fragment duplicates the known one, judging by the TCP sequence number.
+    fn is_duplicate_start(&self, bytes: Option<(IpNumber, &[u8])>) -> bool {
         let (Some((first, _)), Some((ip_number::TCP, bytes))) = (self.first, bytes) else {
             return false;
         };
         bytes.get(4..8) == Some(&first.seq.to_be_bytes())
     }
 
-    fn wait(&mut self, part: Part, bytes: &[u8]) {
-        if self.waiting.len() >= MAX_WAITING && part.at > 0 {
+    fn wait(&mut self, fragment: Fragment, bytes: &[u8]) {
+        if self.waiting.len() >= MAX_WAITING && fragment.at > 0 {
             return;
         }
-        let len = HEAD.saturating_sub(part.at as usize).min(bytes.len());
+        let len = MAX_HEADERS_LEN
+            .saturating_sub(fragment.at as usize)
+            .min(bytes.len());
         let head = bytes.get(..len).unwrap_or_default().into();
-        self.waiting.push(Waiting { part, head });
+        self.waiting.push(WaitingFragment { fragment, head });
     }
 
-    /// The segment that the packet begins with, without payload unless the first fragment has some,
-    /// once enough of the TCP header is there; what waited for it is pushed to `released`.
-    fn meet(&mut self, number: IpNumber, released: &mut Vec<Segment>) -> Option<Segment> {
-        let start = self.waiting.iter().find(|waiting| waiting.part.at == 0)?;
-        let part = start.part;
-        let mut payload = part.payload;
+    /// Parses the TCP header once enough of it has arrived, and returns the first fragment's
+    /// segment, which may be empty. The other waiting fragments are pushed to `released`.
+    fn parse_header(&mut self, protocol: IpNumber, released: &mut Vec<Segment>) -> Option<Segment> {
+        let start = self
+            .waiting
+            .iter()
+            .find(|waiting| waiting.fragment.at == 0)?;
+        let fragment = start.fragment;
+        let mut payload = fragment.payload;
         let mut head = start.head.to_vec();
         while let Some(next) = self.waiting.iter().find(|waiting| {
-            let at = waiting.part.at as usize;
+            let at = waiting.fragment.at as usize;
             at > 0 && at <= head.len() && head.len() < at + waiting.head.len()
         }) {
-            let skip = head.len() - next.part.at as usize;
+            let skip = head.len() - next.fragment.at as usize;
             head.extend(next.head.get(skip..).unwrap_or_default());
-            // A walk that is to find any of them again has to start at the first.
-            payload.record = payload.record.min(next.part.payload.record);
+            // Rereading has to start at the earliest packet that holds part of the header.
+            payload.record = payload.record.min(next.fragment.payload.record);
         }
-        let front = TcpFront::read(number, &head)?;
-        let header_len = u32::try_from(front.len).ok()?;
-        let end = |addr, port| Endpoint { addr, port };
-        let whole = Segment {
-            source: end(self.key.source, front.source_port),
-            destination: end(self.key.destination, front.destination_port),
-            seq: front.seq,
-            ack: front.ack,
-            flags: Flags(front.flags),
-            payload: payload.skip(header_len),
-            missing: part.missing_behind(header_len),
+        let (tcp_at, ip_number::TCP) = skip_extensions(protocol, &head)? else {
+            return None;
         };
-        self.first = Some((whole, header_len));
-        self.waiting.retain(|waiting| waiting.part.at > 0);
+        let padded = pad_tcp_header(head.get(tcp_at..)?)?;
+        let header = TcpHeaderSlice::from_slice(&padded).ok()?;
+        let header_len = u32::try_from(tcp_at + header.slice().len()).ok()?;
+        let first = Segment::new(
+            self.key.source,
+            self.key.destination,
+            &header,
+            payload.skip(header_len),
+            fragment.missing_payload(header_len),
+        );
+        self.first = Some((first, header_len));
+        self.waiting.retain(|waiting| waiting.fragment.at > 0);
         self.release(released);
         Some(Segment {
-            flags: part.flags(whole.flags),
-            ..whole
+            flags: fragment.flags(first.flags),
+            ..first
         })
     }
 
-    /// Pushes what waited for the header, as what it is.
+    /// Converts the waiting fragments to segments.
     fn release(&mut self, released: &mut Vec<Segment>) {
         let waiting = std::mem::take(&mut self.waiting);
         if let Some((segment, header_len)) = self.first {
-            let parts = waiting.into_iter().rev();
-            released.extend(parts.filter_map(|it| place(segment, header_len, it.part)));
+            let fragments = waiting.into_iter().rev();
+            released
+                .extend(fragments.filter_map(|it| to_segment(segment, header_len, it.fragment)));
         }
     }
 }
 
-impl Part {
-    /// The flags of the first fragment of a packet that has `flags`: what is closed is closed behind
-    /// the last.
+impl Fragment {
+    /// The flags of a first fragment, given those of its packet. FIN belongs to the last fragment.
     fn flags(&self, flags: Flags) -> Flags {
         match self.is_last {
             true => flags,
@@ -204,21 +212,32 @@ impl Part {
         }
     }
 
-    /// Payload bytes that the snap length cut off, where headers take `header_len` bytes of the packet.
-    fn missing_behind(&self, header_len: u32) -> u32 {
+    /// Payload bytes lost to the snap length, given that the packet starts with `header_len` bytes
+    /// of headers.
+    fn missing_payload(&self, header_len: u32) -> u32 {
         let headers = header_len.saturating_sub(self.at);
-        let cut_headers = headers.saturating_sub(self.payload.len);
-        self.missing.saturating_sub(cut_headers)
+        let missing_headers = headers.saturating_sub(self.payload.len);
+        self.missing.saturating_sub(missing_headers)
     }
 }
 
-/// The segment that a fragment is, once the TCP header is known.
-fn place(first: Segment, header_len: u32, part: Part) -> Option<Segment> {
-    let payload = part.payload.skip(header_len.saturating_sub(part.at));
-    let missing = part.missing_behind(header_len);
-    // The packet opens and closes the connection once, not with each of its fragments.
+/// Pads a TCP header with zeros, because its options are not needed and may not have arrived yet.
+/// `None` if the fixed part is incomplete.
+fn pad_tcp_header(bytes: &[u8]) -> Option<[u8; TcpHeader::MAX_LEN]> {
+    let mut padded = [0; TcpHeader::MAX_LEN];
+    *padded.first_chunk_mut()? = *bytes.first_chunk::<{ TcpHeader::MIN_LEN }>()?;
+    Some(padded)
+}
+
+/// Converts a fragment to a segment, given the segment that starts its packet.
+fn to_segment(first: Segment, header_len: u32, fragment: Fragment) -> Option<Segment> {
+    let payload = fragment
+        .payload
+        .skip(header_len.saturating_sub(fragment.at));
+    let missing = fragment.missing_payload(header_len);
+    // SYN, RST and FIN apply once per packet, not to every fragment.
     let mut flags = Flags::ACK.0 | Flags::PSH.0;
-    if part.is_last {
+    if fragment.is_last {
         flags |= Flags::FIN.0;
     }
     let flags = Flags(first.flags.0 & flags);
@@ -226,10 +245,12 @@ fn place(first: Segment, header_len: u32, part: Part) -> Option<Segment> {
         return None;
     }
     Some(Segment {
-        seq: first.seq.wrapping_add(part.at.saturating_sub(header_len)),
+        seq: first
+            .seq
+            .wrapping_add(fragment.at.saturating_sub(header_len)),
         flags,
         payload: Piece {
-            // A walk that is to find this fragment again has to start at the TCP header.
+            // Rereading this fragment has to start at the TCP header.
             record: payload.record.min(first.payload.record),
             ..payload
         },

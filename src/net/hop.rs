@@ -1,21 +1,24 @@
-//! What a packet of a cooked capture says of its way through the host.
+//! Where a packet in a Linux cooked capture was seen on its way through the host.
 
-use etherparse::ip_number;
+use etherparse::{Ipv4HeaderSlice, Ipv6HeaderSlice, ip_number};
 
-use super::link::{self, LINUX_SLL, LINUX_SLL2};
+use super::dissect::link::{self, LINUX_SLL, LINUX_SLL2};
 use crate::capture::Packet;
 
-/// Where a host has seen a packet, and what the packet is known by in other places.
+/// Offset of the window field in a TCP header.
+const WINDOW_AT: usize = 14;
+
+/// One sighting of a packet, with the fields that identify the same packet at other stages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Hop {
     pub stage: Stage,
-    pub marks: Marks,
+    pub marks: Fingerprint,
 }
 
-/// The packet types of a cooked header, in the order in which a forwarded packet has them.
+/// The packet type of a cooked header, in the order in which a forwarded packet passes them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stage {
-    /// Received at the port of a bridge (PACKET_OTHERHOST).
+    /// Received on a bridge port (PACKET_OTHERHOST).
     OtherHost,
     /// Received (PACKET_HOST).
     Host,
@@ -23,19 +26,19 @@ pub enum Stage {
     Outgoing,
 }
 
-/// What translation of addresses leaves alone, beside the sequence numbers.
+/// Header fields that address translation preserves, besides the sequence numbers.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Marks {
-    /// The identification of IPv4, or the end of the flow label of IPv6.
-    id: [u8; 2],
+pub struct Fingerprint {
+    /// The IPv4 identification, or the low bits of the IPv6 flow label.
+    id: u16,
     window: [u8; 2],
-    /// As it is behind the host.
+    /// The TTL or hop limit after forwarding.
     hop_limit: u8,
 }
 
 impl Hop {
-    /// `None` unless the capture is cooked and TCP follows the first IP header: what is in a tunnel is
-    /// captured outside of it too.
+    /// `None` unless the capture is cooked and TCP directly follows the first IP header. Tunnelled
+    /// packets are captured outside the tunnel as well.
     #[inline(always)]
     pub fn of(packet: &Packet<'_>) -> Option<Hop> {
         let packet_type = match packet.link {
@@ -51,18 +54,22 @@ impl Hop {
         };
         let ip = packet
             .bytes
-            .get(link::usual_ip(packet.link, packet.bytes)?..)?;
-        let header = ip.first_chunk::<10>()?;
-        let v4_len = usize::from(header[0] & 0x0f) * 4;
-        let (id, hop_limit, protocol, tcp_at) = match header[0] >> 4 {
-            4 => ([header[4], header[5]], header[8], header[9], v4_len),
-            _ => ([header[2], header[3]], header[7], header[6], 40),
+            .get(link::plain_ip_offset(packet.link, packet.bytes)?..)?;
+        let (id, hop_limit, protocol, header) = match Ipv4HeaderSlice::from_slice(ip) {
+            Ok(v4) => (v4.identification(), v4.ttl(), v4.protocol(), v4.slice()),
+            Err(_) => {
+                let v6 = Ipv6HeaderSlice::from_slice(ip).ok()?;
+                let id = v6.flow_label().value() as u16;
+                (id, v6.hop_limit(), v6.next_header(), v6.slice())
+            }
         };
-        let marks = Marks {
+        let marks = Fingerprint {
             id,
-            window: *ip.get(tcp_at + 14..)?.first_chunk()?,
+            // Not parsed as a TCP header: in a fragment these are payload bytes, which serve as
+            // well.
+            window: *ip.get(header.len() + WINDOW_AT..)?.first_chunk()?,
             hop_limit: hop_limit.checked_sub(u8::from(stage != Stage::Outgoing))?,
         };
-        (protocol == ip_number::TCP.0).then_some(Hop { stage, marks })
+        (protocol == ip_number::TCP).then_some(Hop { stage, marks })
     }
 }

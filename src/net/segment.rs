@@ -1,14 +1,19 @@
-//! A TCP segment as the layers above see it.
+//! TCP segments and their endpoints.
 
 use std::fmt;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
+use etherparse::TcpHeaderSlice;
+
 use super::Piece;
 
-/// Source and destination.
+/// Offset of the flag byte in a TCP header.
+const FLAGS_AT: usize = 13;
+
+/// A source and a destination endpoint.
 pub type Ends = (Endpoint, Endpoint);
 
-/// One end of a connection.
+/// An IP address and a TCP port.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Endpoint {
     pub addr: IpAddr,
@@ -60,7 +65,7 @@ impl Flags {
         self.0 & other.0 != 0
     }
 
-    /// Both sets of flags.
+    /// The union of both sets.
     #[must_use]
     pub fn with(self, other: Flags) -> Flags {
         Flags(self.0 | other.0)
@@ -74,25 +79,50 @@ pub struct Segment {
     pub destination: Endpoint,
     /// Sequence number of the first payload byte, or of the SYN.
     pub seq: u32,
-    /// Acknowledgment number; means something only with [`Flags::ACK`].
+    /// Acknowledgment number; valid only with [`Flags::ACK`].
     pub ack: u32,
     pub flags: Flags,
-    /// The payload as far as it was captured.
+    /// The captured part of the payload.
     pub payload: Piece,
-    /// Payload bytes behind it that the snap length cut off.
+    /// Payload bytes after `payload` that were lost to the snap length.
     pub missing: u32,
 }
 
 impl Segment {
-    /// Source and destination.
+    #[inline(always)]
+    pub(super) fn new(
+        source: IpAddr,
+        destination: IpAddr,
+        header: &TcpHeaderSlice<'_>,
+        payload: Piece,
+        missing: u32,
+    ) -> Segment {
+        Segment {
+            source: Endpoint {
+                addr: source,
+                port: header.source_port(),
+            },
+            destination: Endpoint {
+                addr: destination,
+                port: header.destination_port(),
+            },
+            seq: header.sequence_number(),
+            ack: header.acknowledgment_number(),
+            flags: Flags(header.slice().get(FLAGS_AT).copied().unwrap_or_default()),
+            payload,
+            missing,
+        }
+    }
+
+    /// The source and destination.
     pub fn ends(&self) -> Ends {
         (self.source, self.destination)
     }
 
-    /// Whether an end has one of these ports; none stand for all.
+    /// Whether either endpoint uses one of `ports`. An empty list matches every segment.
     #[inline(always)]
-    pub fn is_at(&self, ports: &[u16]) -> bool {
-        let of_ends = [self.source.port, self.destination.port];
-        ports.is_empty() || of_ends.iter().any(|port| ports.contains(port))
+    pub fn matches_ports(&self, ports: &[u16]) -> bool {
+        let own_ports = [self.source.port, self.destination.port];
+        ports.is_empty() || own_ports.iter().any(|port| ports.contains(port))
     }
 }

@@ -1,4 +1,4 @@
-//! Packets of every link type, built by etherparse.
+//! Tests with packets of every link type, built with `etherparse`.
 
 use etherparse::{PacketBuilder, PacketBuilderStep, TcpHeader};
 
@@ -20,9 +20,9 @@ fn packet(link: u16, bytes: &[u8]) -> Packet<'_> {
         link: LinkType(link),
         bytes,
         original_len: bytes.len() as u32,
-        record: Place::new(0, 1000),
-        header: Place::new(0, 1000),
-        place: Place::new(0, 1016),
+        record: FileOffset::new(0, 1000),
+        header: FileOffset::new(0, 1000),
+        place: FileOffset::new(0, 1016),
     }
 }
 
@@ -43,10 +43,10 @@ fn ethernet(ether_type: &[u8], inner: &[u8]) -> Vec<u8> {
 }
 
 fn read(link: u16, bytes: &[u8]) -> Option<Segment> {
-    Reader::new().read(&packet(link, bytes))
+    SegmentParser::new().read(&packet(link, bytes))
 }
 
-/// The payload must lie where it lies and nothing else may be taken for it.
+/// Asserts that the segment in `bytes` refers to exactly `payload`.
 fn assert_payload(link: u16, bytes: &[u8], payload: &[u8]) {
     let segment = read(link, bytes).unwrap_or_else(|| panic!("link type {link}: no segment"));
     let at = (segment.payload.place.offset() - 1016) as usize;
@@ -59,7 +59,7 @@ fn assert_payload(link: u16, bytes: &[u8], payload: &[u8]) {
 }
 
 #[test]
-fn every_link_type_leads_to_the_payload() {
+fn finds_the_payload_for_every_link_type() {
     let ip = build(tcp_v4(), b"kafka");
     for raw in [12, 14, 101, 228] {
         assert_payload(raw, &ip, b"kafka");
@@ -83,22 +83,22 @@ fn every_link_type_leads_to_the_payload() {
 }
 
 #[test]
-fn a_link_type_that_is_not_known_is_told_once() {
-    let mut reader = Reader::new();
+fn reports_an_unsupported_link_type_once() {
+    let mut parser = SegmentParser::new();
     for link in [147, 1, 147, 105, 105] {
-        assert_eq!(reader.read(&packet(link, &[0; 60])), None);
+        assert_eq!(parser.read(&packet(link, &[0; 60])), None);
     }
-    let told: Vec<u16> = reader
-        .take_unread()
+    let reported: Vec<u16> = parser
+        .take_unsupported_links()
         .iter()
-        .map(|unread| unread.link.0)
+        .map(|unsupported| unsupported.link.0)
         .collect();
-    assert_eq!(told, [147, 105]);
-    assert!(reader.take_unread().is_empty());
+    assert_eq!(reported, [147, 105]);
+    assert!(parser.take_unsupported_links().is_empty());
 }
 
 #[test]
-fn tunnels_are_looked_through() {
+fn finds_the_payload_inside_tunnels() {
     let ip = build(tcp_v4(), b"kafka");
     let outer = || PacketBuilder::ipv4([1, 1, 1, 1], [2, 2, 2, 2], 64);
     let mut gre = Vec::new();
@@ -142,7 +142,7 @@ fn tcp_v6() -> Tcp {
         .ack(99)
 }
 
-/// An IPv6 packet with these headers between IPv6 and TCP, each with its number.
+/// Inserts extension headers, each given with its protocol number, before the TCP header.
 fn extended(plain: &[u8], headers: &[(u8, Vec<u8>)]) -> Vec<u8> {
     let mut bytes = plain.to_vec();
     let mut next = 6;
@@ -157,12 +157,12 @@ fn extended(plain: &[u8], headers: &[(u8, Vec<u8>)]) -> Vec<u8> {
 }
 
 #[test]
-fn ipv6_with_extension_headers() {
+fn skips_ipv6_extension_headers() {
     let plain = build(tcp_v6(), b"kafka");
     assert_payload(229, &plain, b"kafka");
     let short = vec![0, 0, 1, 4, 0, 0, 0, 0];
     let long = [&[0, 2][..], &[0xee; 22]].concat();
-    // Hop by hop, routing, destination, mobility, host identity, Shim6, and two for experiments.
+    // Hop-by-hop, routing, destination, mobility, HIP, Shim6 and the two experimental headers.
     for number in [0, 43, 60, 135, 139, 140, 253, 254] {
         for header in [&short, &long] {
             let bytes = extended(&plain, &[(number, header.clone())]);
@@ -176,17 +176,18 @@ fn ipv6_with_extension_headers() {
             assert_payload(229, &extended(&plain, &several), b"kafka");
         }
     }
-    // An authentication header counts other words; a fragment that is all of the packet.
+    // An authentication header, whose length has another unit, and an atomic fragment.
     let authenticated = (51, [&[0, 4][..], &[0; 22]].concat());
     let atomic = (44, vec![0, 0, 0, 0, 0, 0, 0, 9]);
     for headers in [
+        vec![(51, vec![0; 8])],
         vec![authenticated.clone()],
         vec![atomic.clone(), (135, short.clone())],
         vec![(139, long.clone()), atomic, authenticated],
     ] {
         assert_payload(229, &extended(&plain, &headers), b"kafka");
     }
-    // One that is longer than the packet, and one behind which there is no TCP.
+    // A header that overruns the packet, and one that is not followed by TCP.
     assert_eq!(
         read(
             229,
@@ -200,17 +201,17 @@ fn ipv6_with_extension_headers() {
 }
 
 #[test]
-fn padding_is_no_payload_and_a_cut_is_counted() {
+fn excludes_padding_and_counts_truncated_bytes() {
     let ip = build(tcp_v4(), b"kafka");
     let mut padded = ethernet(&[0x08, 0x00], &ip);
     padded.resize(100, 0);
     assert_payload(1, &padded, b"kafka");
     let whole = ethernet(&[0x08, 0x00], &ip);
-    let cut = packet(1, &whole[..whole.len() - 3]);
-    let segment = Reader::new()
+    let truncated = packet(1, &whole[..whole.len() - 3]);
+    let segment = SegmentParser::new()
         .read(&Packet {
             original_len: whole.len() as u32,
-            ..cut
+            ..truncated
         })
         .unwrap();
     assert_eq!((segment.payload.len, segment.missing), (2, 3));
@@ -222,7 +223,7 @@ fn a_length_of_zero_means_the_rest_of_the_frame() {
     ip[2..4].fill(0);
     let bytes = ethernet(&[0x08, 0x00], &ip);
     assert_payload(1, &bytes, b"kafka");
-    let segment = Reader::new()
+    let segment = SegmentParser::new()
         .read(&Packet {
             original_len: bytes.len() as u32 + 1000,
             ..packet(1, &bytes)
@@ -232,7 +233,7 @@ fn a_length_of_zero_means_the_rest_of_the_frame() {
 }
 
 #[test]
-fn every_prefix_and_every_flipped_byte_is_harmless() {
+fn payload_stays_within_truncated_and_corrupt_packets() {
     let ip = build(tcp_v4(), b"kafka");
     let samples = [
         (
@@ -262,7 +263,7 @@ fn every_prefix_and_every_flipped_byte_is_harmless() {
 }
 
 #[test]
-fn the_short_way_finds_what_the_long_one_does() {
+fn agrees_with_the_lax_parser_of_etherparse() {
     let ports = |step: PacketBuilderStep<etherparse::IpHeaders>| step.tcp(50000, 9092, 1, 512);
     let v4 = || ports(PacketBuilder::ipv4([10, 0, 0, 1], [10, 0, 0, 2], 64));
     let v6 = || ports(PacketBuilder::ipv6([1; 16], [2; 16], 64));
@@ -271,27 +272,28 @@ fn the_short_way_finds_what_the_long_one_does() {
     for step in [v4(), v6()] {
         packets.push(build(step.options_raw(&options).unwrap(), b"kafka"));
     }
-    let (mut n_short, mut n_all) = (0, 0);
+    let (mut n_segments, mut n_all) = (0, 0);
     let mut compare = |bytes: &[u8], original_len: usize| {
         let packet = Packet {
             original_len: original_len as u32,
             ..packet(101, bytes)
         };
-        let frame = Frame {
-            packet: &packet,
-            at: 0,
-            tunnels: 0,
-        };
-        let short = usual::read(frame);
         n_all += 1;
-        if short.is_some() {
-            n_short += 1;
-            assert_eq!(
-                short,
-                ip::read_any(&mut Reader::new(), frame),
-                "{bytes:02x?}"
-            );
-        }
+        let segment = SegmentParser::new().read(&packet);
+        let stateless = ip::read_tcp(Frame::new(&packet, 0));
+        let lax = etherparse::LaxSlicedPacket::from_ip(bytes).ok();
+        let Some(etherparse::TransportSlice::Tcp(tcp)) = lax.and_then(|lax| lax.transport) else {
+            assert_eq!(stateless, None, "{bytes:02x?}");
+            return;
+        };
+        n_segments += 1;
+        assert_eq!(stateless, segment, "{bytes:02x?}");
+        let segment = segment.unwrap();
+        let at = (segment.payload.place.offset() - 1016) as usize;
+        let payload = &bytes[at..at + segment.payload.len as usize];
+        assert!(std::ptr::eq(payload, tcp.payload()), "{bytes:02x?}");
+        assert_eq!(segment.seq, tcp.sequence_number());
+        assert_eq!(segment.flags.has(Flags::FIN), tcp.fin());
     };
     for packet in packets {
         let padded = [&packet[..], &[0; 6]].concat();
@@ -309,13 +311,13 @@ fn the_short_way_finds_what_the_long_one_does() {
         }
     }
     assert!(
-        n_short * 2 > n_all && n_short < n_all,
-        "{n_short} of {n_all}"
+        n_segments * 2 > n_all && n_segments < n_all,
+        "{n_segments} of {n_all}"
     );
 }
 
 #[test]
-fn a_usual_segment_is_found_behind_each_link_layer_that_is_usual() {
+fn plain_segment_handles_untagged_ethernet_and_cooked_frames() {
     let v4 = build(tcp_v4(), b"kafka");
     let v6 = PacketBuilder::ipv6([1; 16], [2; 16], 64).tcp(50000, 9092, 1, 512);
     let v6 = build(v6, b"kafka");
@@ -323,13 +325,13 @@ fn a_usual_segment_is_found_behind_each_link_layer_that_is_usual() {
         let sll = [&[0; 14][..], &ether_type, &ip].concat();
         let sll2 = [&ether_type[..], &[0; 18], &ip].concat();
         for (link, bytes) in [(1, ethernet(&ether_type, &ip)), (113, sll), (276, sll2)] {
-            let segment = usual_segment(&packet(link, &bytes));
+            let segment = plain_segment(&packet(link, &bytes));
             assert!(segment.is_some(), "link type {link}");
             assert_eq!(segment, read(link, &bytes), "link type {link}");
-            assert_eq!(usual_segment(&packet(link, &bytes[..12])), None);
+            assert_eq!(plain_segment(&packet(link, &bytes[..12])), None);
         }
         let tagged = ethernet(&[0x81, 0x00, 0x00, 0x07], &[&ether_type[..], &ip].concat());
-        assert_eq!(usual_segment(&packet(1, &tagged)), None);
-        assert_eq!(usual_segment(&packet(101, &ip)), None);
+        assert_eq!(plain_segment(&packet(1, &tagged)), None);
+        assert_eq!(plain_segment(&packet(101, &ip)), None);
     }
 }

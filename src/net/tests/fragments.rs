@@ -1,4 +1,4 @@
-//! IP fragments, however small.
+//! IP fragments of any size and order.
 
 use std::ops::Range;
 
@@ -19,14 +19,14 @@ pub(super) fn fragments() -> [Vec<u8>; 3] {
 }
 
 #[test]
-fn fragments_take_their_places_in_any_order() {
+fn places_fragments_in_any_order() {
     let parts = fragments();
     for order in [[0, 1, 2], [2, 1, 0], [1, 0, 2], [2, 0, 1]] {
-        let mut reader = Reader::new();
+        let mut parser = SegmentParser::new();
         let mut runs = Vec::new();
         for idx in order {
-            runs.extend(reader.read(&packet(101, &parts[idx])));
-            while let Some(segment) = reader.released() {
+            runs.extend(parser.read(&packet(101, &parts[idx])));
+            while let Some(segment) = parser.released() {
                 runs.push(segment);
             }
         }
@@ -39,7 +39,7 @@ fn fragments_take_their_places_in_any_order() {
     }
 }
 
-/// The packet in fragments that end at these offsets of its payload.
+/// Splits an IPv4 packet into fragments that end at these payload offsets.
 fn v4(whole: &[u8], ends: &[usize]) -> Vec<Vec<u8>> {
     let (header, payload) = whole.split_at(20);
     ranges(ends, payload.len())
@@ -55,7 +55,7 @@ fn v4(whole: &[u8], ends: &[usize]) -> Vec<Vec<u8>> {
         .collect()
 }
 
-/// The same for IPv6, where the first of them has `next` as its number.
+/// Like `v4` for IPv6, with `next` as the protocol of the fragmented payload.
 fn v6(whole: &[u8], next: u8, ends: &[usize]) -> Vec<Vec<u8>> {
     let (header, payload) = whole.split_at(40);
     ranges(ends, payload.len())
@@ -78,19 +78,19 @@ fn ranges(ends: &[usize], len: usize) -> impl Iterator<Item = Range<usize>> {
     starts.zip(ends).map(|(start, end)| start..end)
 }
 
-/// What comes of packets that follow each other, by its place in the stream.
+/// The segments and payloads of consecutive packets, sorted by sequence number.
 fn segments(link: u16, packets: &[&[u8]]) -> Vec<(Segment, Vec<u8>)> {
-    let mut reader = Reader::new();
+    let mut parser = SegmentParser::new();
     let mut found = Vec::new();
     for (idx, bytes) in packets.iter().enumerate() {
         let packet = Packet {
             number: idx as u64,
-            record: Place::new(0, 1000 * idx as u64),
-            place: Place::new(0, 1000 * idx as u64 + 16),
+            record: FileOffset::new(0, 1000 * idx as u64),
+            place: FileOffset::new(0, 1000 * idx as u64 + 16),
             ..packet(link, bytes)
         };
-        found.extend(reader.read(&packet));
-        while let Some(segment) = reader.released() {
+        found.extend(parser.read(&packet));
+        while let Some(segment) = parser.released() {
             found.push(segment);
         }
     }
@@ -104,11 +104,11 @@ fn segments(link: u16, packets: &[&[u8]]) -> Vec<(Segment, Vec<u8>)> {
     found.into_iter().zip(payloads).collect()
 }
 
-/// All orders of so many things.
-fn orders(n: usize) -> Vec<Vec<usize>> {
+/// All permutations of `0..n`.
+fn permutations(n: usize) -> Vec<Vec<usize>> {
     match n {
         0 => vec![Vec::new()],
-        _ => orders(n - 1)
+        _ => permutations(n - 1)
             .into_iter()
             .flat_map(|order| {
                 (0..n).map(move |at| {
@@ -121,10 +121,9 @@ fn orders(n: usize) -> Vec<Vec<usize>> {
     }
 }
 
-/// The fragments give the payload in whatever order they come, as one segment that opens and one that
-/// closes.
-fn assert_whole(link: u16, parts: &[Vec<u8>], payload: &[u8]) {
-    for order in orders(parts.len()) {
+/// Asserts that the fragments yield `payload` in every order, with FIN only on the last segment.
+fn assert_reassembles(link: u16, parts: &[Vec<u8>], payload: &[u8]) {
+    for order in permutations(parts.len()) {
         let packets: Vec<&[u8]> = order.iter().map(|&idx| &parts[idx][..]).collect();
         let found = segments(link, &packets);
         let mut next = 0x0102_0304;
@@ -138,19 +137,19 @@ fn assert_whole(link: u16, parts: &[Vec<u8>], payload: &[u8]) {
             bytes.extend(payload);
             let fin = found.last().unwrap().0.seq == segment.seq && next != 0x0102_0304;
             assert_eq!(segment.flags.has(Flags::FIN), fin, "{order:?}");
-            // A walk from there meets all that hold a part of the header.
+            // Rereading from `record` must reach the fragment that starts the header.
             let first = order.iter().position(|&idx| idx == 0).unwrap() as u64;
-            assert!(segment.payload.record <= Place::new(0, 1000 * first));
+            assert!(segment.payload.record <= FileOffset::new(0, 1000 * first));
         }
         assert_eq!(bytes, payload, "{order:?}");
     }
 }
 
 #[test]
-fn first_pieces_may_be_shorter_than_the_tcp_header() {
+fn tcp_header_may_span_several_fragments() {
     let payload: Vec<u8> = (0..60).collect();
     let options = [1; 12];
-    let cuts: [&[usize]; 8] = [
+    let splits: [&[usize]; 8] = [
         &[8],
         &[16],
         &[24],
@@ -160,21 +159,21 @@ fn first_pieces_may_be_shorter_than_the_tcp_header() {
         &[8, 24, 48],
         &[8, 16, 40],
     ];
-    for ends in cuts {
+    for ends in splits {
         for options in [&options[..0], &options[..]] {
             let whole = build(tcp_v4().fin().options_raw(options).unwrap(), &payload);
-            assert_whole(101, &v4(&whole, ends), &payload);
+            assert_reassembles(101, &v4(&whole, ends), &payload);
             let whole = build(tcp_v6().fin().options_raw(options).unwrap(), &payload);
-            assert_whole(229, &v6(&whole, 6, ends), &payload);
-            // Destination options in front of TCP are cut up with it.
+            assert_reassembles(229, &v6(&whole, 6, ends), &payload);
+            // Destination options before the TCP header are fragmented with it.
             let whole = extended(&whole, &[(60, vec![0, 0, 1, 4, 0, 0, 0, 0])]);
-            assert_whole(229, &v6(&whole, 60, ends), &payload);
+            assert_reassembles(229, &v6(&whole, 60, ends), &payload);
         }
     }
 }
 
 #[test]
-fn fragments_behind_a_mobility_header_are_put_together() {
+fn handles_fragments_after_a_mobility_header() {
     let payload: Vec<u8> = (0..60).collect();
     let whole = build(tcp_v6().fin(), &payload);
     let mobility = (135, vec![0, 1, 5, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0]);
@@ -186,11 +185,11 @@ fn fragments_behind_a_mobility_header_are_put_together() {
             part
         })
         .collect();
-    assert_whole(229, &parts, &payload);
+    assert_reassembles(229, &parts, &payload);
 }
 
 #[test]
-fn fragments_of_another_packet_with_the_number_are_not_mixed_in() {
+fn separates_packets_that_reuse_an_identification() {
     let payload: Vec<u8> = (0..60).collect();
     let one = v4(&build(tcp_v4(), &payload), &[16, 40]);
     let later = PacketBuilder::ipv4([10, 0, 0, 1], [10, 0, 0, 2], 64)
@@ -201,7 +200,7 @@ fn fragments_of_another_packet_with_the_number_are_not_mixed_in() {
     let found = segments(101, &all);
     let bytes: Vec<u8> = found.into_iter().flat_map(|(_, bytes)| bytes).collect();
     assert_eq!(bytes, [&payload[..], &payload].concat());
-    // Copies from another interface bring the same.
+    // Duplicates from another interface yield the same bytes.
     let twice: Vec<&[u8]> = one.iter().flat_map(|part| [&part[..], part]).collect();
     let found = segments(101, &twice);
     assert!(found.iter().all(|(segment, bytes)| {
@@ -212,37 +211,37 @@ fn fragments_of_another_packet_with_the_number_are_not_mixed_in() {
 }
 
 #[test]
-fn what_the_snap_length_cut_off_small_fragments_is_counted() {
+fn counts_bytes_truncated_from_small_fragments() {
     let payload: Vec<u8> = (0..60).collect();
     let parts = v4(&build(tcp_v4(), &payload), &[16]);
-    let mut reader = Reader::new();
-    assert_eq!(reader.read(&packet(101, &parts[0])), None);
-    let cut = Packet {
+    let mut parser = SegmentParser::new();
+    assert_eq!(parser.read(&packet(101, &parts[0])), None);
+    let truncated = Packet {
         original_len: parts[1].len() as u32,
         ..packet(101, &parts[1][..34])
     };
-    let first = reader.read(&cut).unwrap();
+    let first = parser.read(&truncated).unwrap();
     assert_eq!((first.payload.len, first.missing), (0, 0));
-    let rest = reader.released().unwrap();
+    let rest = parser.released().unwrap();
     assert_eq!(
         (rest.seq, rest.payload.len, rest.missing),
         (0x0102_0304, 10, 50)
     );
-    assert_eq!(reader.released(), None);
+    assert_eq!(parser.released(), None);
 }
 
 #[test]
-fn thousands_of_small_fragments_are_harmless() {
+fn handles_thousands_of_small_fragments() {
     let whole = build(tcp_v4(), &[7; 1000]);
     let ends: Vec<usize> = (1..127).map(|n| n * 8).collect();
     let parts = v4(&whole, &ends);
     let backwards: Vec<&[u8]> = parts.iter().rev().map(|part| &part[..]).collect();
     let bytes: usize = segments(101, &backwards).iter().map(|it| it.1.len()).sum();
     assert_eq!(bytes, 1000);
-    let mut reader = Reader::new();
+    let mut parser = SegmentParser::new();
     for _ in 0..20 {
         for part in &parts[1..] {
-            assert_eq!(reader.read(&packet(101, part)), None);
+            assert_eq!(parser.read(&packet(101, part)), None);
         }
     }
 }

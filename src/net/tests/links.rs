@@ -1,10 +1,10 @@
-//! Link layers that have to be guessed at.
+//! Less common link layers and tunnels.
 
 use super::*;
 
 /// An NFLOG message with these attributes, each padded.
-fn nflog(attributes: &[(u16, &[u8])], is_big: bool) -> Vec<u8> {
-    let number = |number: u16| match is_big {
+fn nflog(attributes: &[(u16, &[u8])], big_endian: bool) -> Vec<u8> {
+    let number = |number: u16| match big_endian {
         true => number.to_be_bytes(),
         false => number.to_le_bytes(),
     };
@@ -19,46 +19,47 @@ fn nflog(attributes: &[(u16, &[u8])], is_big: bool) -> Vec<u8> {
 }
 
 #[test]
-fn the_byte_order_of_nflog_is_told_by_all_of_it() {
-    for is_big in [false, true] {
+fn detects_the_nflog_byte_order() {
+    for big_endian in [false, true] {
         for len in [5, 212, 213, 469, 470, 471, 725] {
-            // With its two headers and its own, an attribute of 256, 257, 513 and 514 bytes.
+            // With the IP, TCP and attribute headers, these include lengths of 256, 257, 513 and
+            // 514.
             let payload = vec![0x4b; len];
             let ip = build(tcp_v4(), &payload);
-            let alone = nflog(&[(9, &ip)], is_big);
+            let alone = nflog(&[(9, &ip)], big_endian);
             assert_payload(239, &alone, &payload);
-            // Not padded at the end, and with a bit that says how it is to be read.
+            // Without final padding, and with a flag bit in the type.
             assert_payload(239, &alone[..8 + ip.len()], &payload);
-            assert_payload(239, &nflog(&[(9 | 0x8000, &ip)], is_big), &payload);
+            assert_payload(239, &nflog(&[(9 | 0x8000, &ip)], big_endian), &payload);
             let more: [(u16, &[u8]); 4] = [
                 (1, &[8, 0, 3, 0]),
                 (10, b"kafka\0"),
                 (4, &[0, 0, 0, 2]),
                 (9, &ip),
             ];
-            assert_payload(239, &nflog(&more, is_big), &payload);
-            // An attribute whose length reads well in both orders.
-            let even = nflog(&[(10, &[0; 0x0100 - 4]), (9, &ip)], is_big);
+            assert_payload(239, &nflog(&more, big_endian), &payload);
+            // An attribute whose length is plausible in both byte orders.
+            let even = nflog(&[(10, &[0; 0x0100 - 4]), (9, &ip)], big_endian);
             assert_payload(239, &even, &payload);
         }
         let ip = build(tcp_v4(), &[0x4b; 212]);
-        let whole = nflog(&[(9, &ip)], is_big);
-        let cut = Packet {
+        let whole = nflog(&[(9, &ip)], big_endian);
+        let truncated = Packet {
             original_len: whole.len() as u32,
             ..packet(239, &whole[..100])
         };
-        let segment = Reader::new().read(&cut).unwrap();
+        let segment = SegmentParser::new().read(&truncated).unwrap();
         assert_eq!((segment.payload.len, segment.missing), (52, 160));
         for len in 0..whole.len() {
             read(239, &whole[..len]);
         }
-        // Nothing but a name.
-        assert_eq!(read(239, &nflog(&[(10, b"kafka\0")], is_big)), None);
+        // No payload attribute.
+        assert_eq!(read(239, &nflog(&[(10, b"kafka\0")], big_endian)), None);
     }
 }
 
 #[test]
-fn tags_of_port_extenders_are_passed_over() {
+fn skips_port_extender_tags() {
     let ip = build(tcp_v4(), b"kafka");
     for tag in [&b"\x89\x26\x80\x07\0\x03"[..], b"\x89\x3f\0\0\0\x07\0\0"] {
         let frame = [&[2; 12], tag, b"\x81\0\0\x05\x08\0", &ip].concat();
@@ -85,9 +86,9 @@ fn pktap_wraps_any_link_type() {
         assert_payload(link, &pktap(156, 12, &ip), b"kafka");
     }
     for (bytes, unknown) in [(pktap(108, 105, &ip), 105), (ip, 149)] {
-        let mut reader = Reader::new();
-        assert_eq!(reader.read(&packet(149, &bytes)), None);
-        assert_eq!(reader.take_unread()[0].link, LinkType(unknown));
+        let mut parser = SegmentParser::new();
+        assert_eq!(parser.read(&packet(149, &bytes)), None);
+        assert_eq!(parser.take_unsupported_links()[0].link, LinkType(unknown));
     }
 }
 

@@ -1,17 +1,19 @@
-//! Tunnels: from the payload of an IP packet to the packet inside.
+//! Skips tunnel headers up to the encapsulated packet.
 //!
-//! IP in IP, GRE with ERSPAN and NVGRE, EtherIP, MPLS in IP; over UDP VXLAN, VXLAN-GPE, Geneve,
-//! GTP-U, MPLS and TZSP. UDP tunnels are recognised by port and must have a valid header.
+//! Supports IP in IP, GRE with ERSPAN and NVGRE, EtherIP and MPLS in IP; and over UDP, VXLAN,
+//! VXLAN-GPE, Geneve, GTP-U, MPLS and TZSP. UDP tunnels are recognised by port and must have a
+//! valid header.
 
 use etherparse::{EtherType, IpNumber, UdpSlice, ip_number};
 
-use super::{Frame, Reader, Segment, ip, link};
+use super::{Frame, ip, link};
+use crate::net::{Segment, SegmentParser};
 
 const ETHERIP: IpNumber = IpNumber(97);
 const MPLS_IN_IP: IpNumber = IpNumber(137);
 
 const VXLAN: u16 = 4789;
-/// Where Linux put VXLAN before it had a number.
+/// The port that Linux used for VXLAN before one was assigned.
 const VXLAN_OLD: u16 = 8472;
 const VXLAN_GPE: u16 = 4790;
 const GENEVE: u16 = 6081;
@@ -26,44 +28,44 @@ const PPP: EtherType = EtherType(0x880b);
 /// The ERSPAN III frame type of a packet mirrored without its Ethernet header.
 const ERSPAN_FRAME_IP: u8 = 2;
 
-const UDP_HEADER: usize = 8;
+const UDP_HEADER_LEN: usize = 8;
 
-/// Whether a protocol is a tunnel, or may hold one.
-pub(super) fn may_be(number: IpNumber) -> bool {
+/// Whether an IP protocol is a tunnel or may carry one.
+pub(super) fn may_be_tunnel(protocol: IpNumber) -> bool {
     matches!(
-        number,
+        protocol,
         ip_number::IPV4 | ip_number::IPV6 | ip_number::GRE | ip_number::UDP | ETHERIP | MPLS_IN_IP
     )
 }
 
-/// Reads the packet inside of `bytes`, which start where `frame` does.
+/// Reads the packet encapsulated in `bytes`, the IP payload at the start of `frame`.
 pub(super) fn read(
-    reader: &mut Reader,
-    number: IpNumber,
+    parser: &mut SegmentParser,
+    protocol: IpNumber,
     frame: Frame<'_>,
     bytes: &[u8],
 ) -> Option<Segment> {
-    match number {
-        ip_number::IPV4 | ip_number::IPV6 => ip::read(reader, frame.tunnel(0)?),
-        ip_number::GRE => gre(reader, frame, bytes),
-        ip_number::UDP => udp(reader, frame, bytes),
-        // The version and twelve bits that are zero (RFC 3378).
+    match protocol {
+        ip_number::IPV4 | ip_number::IPV6 => ip::read(parser, frame.tunnel(0)?),
+        ip_number::GRE => gre(parser, frame, bytes),
+        ip_number::UDP => udp(parser, frame, bytes),
+        // Version 3 and twelve reserved bits (RFC 3378).
         ETHERIP => match bytes {
-            [0x30, 0x00, ..] => link::ethernet(reader, frame.tunnel(2)?),
+            [0x30, 0x00, ..] => link::ethernet(parser, frame.tunnel(2)?),
             _ => None,
         },
-        MPLS_IN_IP => link::mpls(reader, frame.tunnel(0)?),
+        MPLS_IN_IP => link::mpls(parser, frame.tunnel(0)?),
         _ => None,
     }
 }
 
-/// GRE (RFC 2784, RFC 2890) with what it announces, and its other version for PPP (RFC 2637).
-fn gre(reader: &mut Reader, frame: Frame<'_>, bytes: &[u8]) -> Option<Segment> {
+/// Reads GRE (RFC 2784, RFC 2890) and the enhanced GRE of PPTP (RFC 2637).
+fn gre(parser: &mut SegmentParser, frame: Frame<'_>, bytes: &[u8]) -> Option<Segment> {
     let &[flags, version, high, low] = bytes.first_chunk::<4>()?;
     let ether_type = EtherType(u16::from_be_bytes([high, low]));
     let count = |byte: u8, bits: &[u8]| bits.iter().filter(|&&bit| byte & bit != 0).count();
-    // Checksum, key and sequence number take four bytes each; with routing (RFC 1701) it is not
-    // told where the payload starts.
+    // The checksum, key and sequence number take four bytes each. Source routing (RFC 1701) is not
+    // supported, as it makes the header length variable.
     let (header_len, sequenced) = match version & 0x07 {
         0 if flags & 0x40 == 0 => (4 + 4 * count(flags, &[0x80, 0x20, 0x10]), flags & 0x10 != 0),
         1 if ether_type == PPP => (
@@ -73,52 +75,56 @@ fn gre(reader: &mut Reader, frame: Frame<'_>, bytes: &[u8]) -> Option<Segment> {
         _ => return None,
     };
     match ether_type {
-        PPP => link::ppp(reader, frame.tunnel(header_len)?),
-        // Type II has a header of its own, and the sequence number that type I lacks.
+        PPP => link::ppp(parser, frame.tunnel(header_len)?),
+        // Type II has a sequence number and an ERSPAN header; type I has neither.
         ERSPAN_1_2 => {
-            let own = if sequenced { 8 } else { 0 };
-            link::ethernet(reader, frame.tunnel(header_len + own)?)
+            let erspan_len = if sequenced { 8 } else { 0 };
+            link::ethernet(parser, frame.tunnel(header_len + erspan_len)?)
         }
         ERSPAN_3 => {
-            // The last bit says that eight more bytes follow.
-            let more = bytes.get(header_len + 11)? & 1 == 1;
-            let own = if more { 20 } else { 12 };
-            let inner = frame.tunnel(header_len + own)?;
+            // The last bit signals an eight-byte subheader.
+            let has_subheader = bytes.get(header_len + 11)? & 1 == 1;
+            let erspan_len = if has_subheader { 20 } else { 12 };
+            let inner = frame.tunnel(header_len + erspan_len)?;
             let frame_type = (bytes.get(header_len + 10)? >> 2) & 0x1f;
             match frame_type {
-                ERSPAN_FRAME_IP => ip::read(reader, inner),
-                _ => link::ethernet(reader, inner),
+                ERSPAN_FRAME_IP => ip::read(parser, inner),
+                _ => link::ethernet(parser, inner),
             }
         }
-        _ => link::payload(reader, ether_type, frame.tunnel(header_len)?),
+        _ => link::payload(parser, ether_type, frame.tunnel(header_len)?),
     }
 }
 
-fn udp(reader: &mut Reader, frame: Frame<'_>, bytes: &[u8]) -> Option<Segment> {
+fn udp(parser: &mut SegmentParser, frame: Frame<'_>, bytes: &[u8]) -> Option<Segment> {
     let udp = UdpSlice::from_slice_lax(bytes).ok()?;
     match (udp.destination_port(), udp.payload()) {
         (VXLAN | VXLAN_OLD, [flags, ..]) if flags & 0x08 != 0 => {
-            link::ethernet(reader, frame.tunnel(UDP_HEADER + 8)?)
+            link::ethernet(parser, frame.tunnel(UDP_HEADER_LEN + 8)?)
         }
         (VXLAN_GPE, [flags, _, _, next, ..]) if flags & 0x08 != 0 => {
-            let inner = frame.tunnel(UDP_HEADER + 8)?;
+            let inner = frame.tunnel(UDP_HEADER_LEN + 8)?;
             match (flags & 0x04 != 0, next) {
-                (true, 1 | 2) => ip::read(reader, inner),
-                (true, 3) | (false, _) => link::ethernet(reader, inner),
+                (true, 1 | 2) => ip::read(parser, inner),
+                (true, 3) | (false, _) => link::ethernet(parser, inner),
                 _ => None,
             }
         }
         (GENEVE, &[version_len, _, high, low, ..]) if version_len >> 6 == 0 => {
             let header_len = 8 + usize::from(version_len & 0x3f) * 4;
             let ether_type = EtherType(u16::from_be_bytes([high, low]));
-            link::payload(reader, ether_type, frame.tunnel(UDP_HEADER + header_len)?)
+            link::payload(
+                parser,
+                ether_type,
+                frame.tunnel(UDP_HEADER_LEN + header_len)?,
+            )
         }
         (GTP_U, payload) => {
             let header_len = gtp_u(payload)?;
-            ip::read(reader, frame.tunnel(UDP_HEADER + header_len)?)
+            ip::read(parser, frame.tunnel(UDP_HEADER_LEN + header_len)?)
         }
-        (TZSP, payload) => link::ethernet(reader, frame.tunnel(UDP_HEADER + tzsp(payload)?)?),
-        (MPLS_OVER_UDP, _) => link::mpls(reader, frame.tunnel(UDP_HEADER)?),
+        (TZSP, payload) => link::ethernet(parser, frame.tunnel(UDP_HEADER_LEN + tzsp(payload)?)?),
+        (MPLS_OVER_UDP, _) => link::mpls(parser, frame.tunnel(UDP_HEADER_LEN)?),
         _ => None,
     }
 }
@@ -141,16 +147,16 @@ fn tzsp(bytes: &[u8]) -> Option<usize> {
     }
 }
 
-/// Length of a GTP-U header (3GPP TS 29.281 section 5) in front of a user's packet.
+/// Length of a GTP-U header (3GPP TS 29.281 section 5) that precedes user data.
 fn gtp_u(bytes: &[u8]) -> Option<usize> {
     let &[flags, 0xff, ..] = bytes else {
         return None;
     };
-    // Version 1, and not the other protocol of that number.
+    // Version 1, with the protocol type GTP rather than GTP'.
     if flags & 0xf0 != 0x30 {
         return None;
     }
-    // With any of the three, all of them are there.
+    // If any of the three flags is set, all three optional fields are present.
     if flags & 0x07 == 0 {
         return Some(8);
     }
