@@ -1,34 +1,32 @@
-//! One connection: segments of both directions in, runs and gaps in causal order out.
+//! Reassembles both directions of one connection and delivers them in causal order.
 
 use std::mem;
 
 use super::delivery::Outlet;
-use super::half::{self, Half, Syn, millis};
-use super::{Both, Close, Counts, End, Lost, Receiver, Sender, limits};
+use super::half_stream::{self, HalfStream, Syn, millis};
+use super::{Both, Close, End, GapCause, Receiver, Sender, StreamStats, limits};
 use crate::net::{Flags, Segment};
 
-/// One connection that segments may still come of.
+/// An open connection.
 #[derive(Debug, Default)]
 pub(super) struct Connection {
-    pub(super) halves: Both<Half>,
+    pub(super) halves: Both<HalfStream>,
     n_packets: u32,
-    /// Set apart, as few of thousands of connections lack anything.
-    stalled: Option<Box<Stalled>>,
-    /// Since when an end is waited for of which nothing was captured yet, if one is; see
-    /// [`millis`].
-    waits_since: u32,
-    /// When the last segment came that did not lie wholly in front of what was delivered; see
-    /// [`millis`].
-    pub(super) heard: u32,
-    /// Both directions were [steady](Half::is_steady) behind the last segment.
+    /// Boxed, because few of the thousands of connections have holes.
+    stalled: Option<Box<Stall>>,
+    /// When waiting for a direction without captured packets began, in [`millis`].
+    awaiting_since: u32,
+    /// Time of the last segment that was not entirely a duplicate, in [`millis`].
+    pub(super) last_active: u32,
+    /// Both directions were [steady](Half::is_steady) after the last segment.
     is_steady: bool,
-    /// The last segment whose numbers cannot be of this connection.
-    pub(super) stranger: Option<Box<(Segment, Sender)>>,
+    /// The last segment whose sequence numbers do not fit this connection.
+    pub(super) outlier: Option<Box<(Segment, Sender)>>,
 }
 
-/// When it was first seen that bytes are missing.
+/// When a hole first blocked delivery.
 #[derive(Clone, Copy, Debug)]
-struct Stalled {
+struct Stall {
     n_packets: u32,
     since: i64,
     /// The capture has paused since.
@@ -36,27 +34,27 @@ struct Stalled {
 }
 
 impl Connection {
-    pub(super) fn counts(&self) -> Both<Counts> {
+    pub(super) fn counts(&self) -> Both<StreamStats> {
         Both {
             a: self.halves.a.counts,
             b: self.halves.b.counts,
         }
     }
 
-    /// Whether both ends have said that nothing more comes, and all they sent was delivered.
-    pub(super) fn is_over(&self) -> bool {
-        let over = |half: &Half| half.close == Some(Close::Fin);
+    /// Whether both directions have been delivered up to their FIN.
+    pub(super) fn is_closed(&self) -> bool {
+        let over = |half: &HalfStream| half.close == Some(Close::Fin);
         over(&self.halves.a) && over(&self.halves.b)
     }
 
-    /// Whether one end has aborted it.
+    /// Whether either end has sent a RST.
     pub(super) fn is_reset(&self) -> bool {
-        let reset = |half: &Half| half.close == Some(Close::Reset);
+        let reset = |half: &HalfStream| half.close == Some(Close::Reset);
         reset(&self.halves.a) || reset(&self.halves.b)
     }
 
-    /// Whether a segment brings bytes behind the last ones that its sender had to say: another
-    /// connection has taken the ports, and how it began was not captured.
+    /// Whether a segment has payload after its sender's FIN. It then belongs to a new connection on
+    /// the same ports whose handshake was not captured.
     pub(super) fn is_past_end(&self, segment: &Segment, from: End) -> bool {
         let half = self.halves.of(from);
         half.close == Some(Close::Fin)
@@ -65,17 +63,17 @@ impl Connection {
             && half.offset(segment.seq) >= half.next
     }
 
-    /// Whether a segment is of the same connection played again: it comes late, brings what is
-    /// known, and knows less of the other end than its sender did. What a sender repeats says how
-    /// much it has got by now.
+    /// Whether a segment belongs to a replay of this connection: it is late, repeats known data,
+    /// and acknowledges less than its sender already has. A real retransmission carries the current
+    /// acknowledgment number.
     pub(super) fn is_replayed(&self, segment: &Segment, from: End) -> bool {
         let range = self.halves.of(from).range();
         let acked = self.halves.of(from.other()).acked_seq();
-        half::is_replayed(segment, range, acked, self.heard)
+        half_stream::is_replayed(segment, range, acked, self.last_active)
     }
 
-    /// Whether a segment neither opens nor ends anything and starts with the next byte of a
-    /// direction: it is of this connection beyond doubt.
+    /// Whether a segment starts at the next expected byte and has neither SYN nor RST, so that it
+    /// certainly belongs to this connection.
     pub(super) fn is_next(&self, segment: &Segment, from: End) -> bool {
         let half = self.halves.of(from);
         !segment.flags.has_any(Flags::SYN.with(Flags::RST))
@@ -90,13 +88,13 @@ impl Connection {
         self.halves.a.seen && self.halves.b.seen
     }
 
-    /// Nothing that answers `end` is delivered before it, for as long as anything may come late.
+    /// Holds back data that acknowledges `end` for as long as packets from `end` may still arrive.
     pub(super) fn wait_for(&mut self, end: End, time: i64) {
         self.halves.of_mut(end).awaited = true;
-        self.waits_since = millis(time);
+        self.awaiting_since = millis(time);
     }
 
-    fn waits(&self) -> bool {
+    fn is_awaiting_peer(&self) -> bool {
         self.halves.a.awaited || self.halves.b.awaited
     }
 
@@ -105,10 +103,10 @@ impl Connection {
         self.halves.b.awaited = false;
     }
 
-    /// Takes a segment in if it only goes on with a connection that lacks nothing, as nearly all do:
-    /// the same as [`Connection::segment`] then, without its questions.
+    /// The fast path: accepts an in-order segment of a connection without holes, with the same
+    /// result as [`Connection::push`]. Returns `false` for any other segment.
     #[inline(always)]
-    pub(super) fn follow(
+    pub(super) fn try_push_in_order(
         &mut self,
         segment: &Segment,
         from: End,
@@ -120,7 +118,7 @@ impl Connection {
             End::B => (b, a),
         };
         let acked = peer.offset(segment.ack);
-        let follows = self.is_steady
+        let is_in_order = self.is_steady
             && segment.flags.has(Flags::ACK)
             && !segment
                 .flags
@@ -129,11 +127,11 @@ impl Connection {
             && (half.started || segment.payload.len == 0)
             && segment.seq == half.seq(half.next)
             && acked <= peer.next;
-        if !follows {
+        if !is_in_order {
             return false;
         }
         self.n_packets = self.n_packets.wrapping_add(1);
-        self.heard = millis(segment.payload.time);
+        self.last_active = millis(segment.payload.time);
         peer.acked = peer.acked.max(acked);
         half.counts.packets += 1;
         if segment.payload.len > 0 {
@@ -142,22 +140,29 @@ impl Connection {
         true
     }
 
-    /// Takes any segment in; returns by how many runs more are waiting.
-    pub(super) fn segment(
+    /// The general path: accepts any segment. Returns the change in the number of pending runs.
+    pub(super) fn push(
         &mut self,
         segment: &Segment,
         from: End,
         to: &mut Outlet<'_, impl Receiver>,
     ) -> isize {
-        let grown = self.take(segment, from, to);
+        let pending_delta = self.process(segment, from, to);
         self.is_steady =
             self.stalled.is_none() && self.halves.a.is_steady() && self.halves.b.is_steady();
-        grown
+        pending_delta
     }
 
-    fn take(&mut self, segment: &Segment, from: End, to: &mut Outlet<'_, impl Receiver>) -> isize {
+    fn process(
+        &mut self,
+        segment: &Segment,
+        from: End,
+        to: &mut Outlet<'_, impl Receiver>,
+    ) -> isize {
         self.n_packets = self.n_packets.wrapping_add(1);
-        if self.waits() && half::is_long_ago(self.waits_since, segment.payload.time) {
+        if self.is_awaiting_peer()
+            && half_stream::is_long_ago(self.awaiting_since, segment.payload.time)
+        {
             self.stop_waiting();
         }
         let mut seq = segment.seq;
@@ -166,14 +171,14 @@ impl Connection {
             let peer = self.halves.of_mut(from.other());
             peer.acknowledge(ack);
             if segment.flags.has(Flags::SYN) {
-                peer.begin_answered(ack, segment);
+                peer.begin_from_syn_ack(ack, segment);
             }
         }
-        let before = self.n_waiting();
-        let ready = self.halves.of(from.other()).has_passed(ack);
+        let before = self.n_pending();
+        let ready = self.halves.of(from.other()).has_delivered(ack);
         let half = self.halves.of_mut(from);
         if !segment.flags.has(Flags::SYN) {
-            half.arrive(seq);
+            half.begin_awaited(seq);
         }
         half.seen = true;
         half.counts.packets += 1;
@@ -182,13 +187,13 @@ impl Connection {
             seq = seq.wrapping_add(1);
             half.begin(seq);
         }
-        half.know(seq);
+        half.anchor(seq);
         let len = segment.payload.len.saturating_add(segment.missing);
         if half.offset(seq) + u64::from(len) >= half.next {
-            self.heard = millis(segment.payload.time);
+            self.last_active = millis(segment.payload.time);
         }
         if segment.flags.has(Flags::RST) {
-            // Whatever a reset carries is a text for people (RFC 9293 section 3.5.3).
+            // The payload of a RST is diagnostic text, not stream data (RFC 9293 section 3.5.3).
             if half.offset(seq) <= half.next {
                 half.counts.close = Some(Close::Reset);
             }
@@ -202,45 +207,45 @@ impl Connection {
         if segment.flags.has(Flags::FIN) {
             half.fin = Some(half.seq(at + u64::from(len)));
         }
-        let in_order = at == half.next && half.waiting.len() == 0;
+        let in_order = at == half.next && half.pending.len() == 0;
         if in_order && ready && self.stalled.is_none() {
             if segment.payload.len > 0 {
                 half.data(from, segment.payload, to);
             }
             if segment.missing > 0 {
-                half.gap(from, segment.missing.into(), Lost::SnapLength, to);
+                half.gap(from, segment.missing.into(), GapCause::SnapLength, to);
             }
-            half.end(from, to);
+            half.deliver_fin(from, to);
             if self.halves.of(from.other()).has_acked_hole() {
                 self.pump(segment.payload.time, to);
             }
             return 0;
         }
         if len > 0 {
-            half.wait(from, at, segment, ack, to);
+            half.enqueue(from, at, segment, ack, to);
         }
         self.pump(segment.payload.time, to);
-        self.n_waiting() as isize - before as isize
+        self.n_pending() as isize - before as isize
     }
 
-    /// Whether what was missed then will not come any more.
-    fn is_late(&self, stalled: Stalled, now: i64) -> bool {
-        self.n_packets.wrapping_sub(stalled.n_packets) >= limits::LATE_PACKETS
-            && now.saturating_sub(stalled.since) >= limits::LATE_TIME
+    /// Whether it is too late for the missing bytes to arrive.
+    fn is_late(&self, stalled: Stall, now: i64) -> bool {
+        self.n_packets.wrapping_sub(stalled.n_packets) >= limits::REORDER_PACKETS
+            && now.saturating_sub(stalled.since) >= limits::REORDER_TIMEOUT
     }
 
-    fn n_waiting(&self) -> usize {
-        self.halves.a.waiting.len() + self.halves.b.waiting.len()
+    fn n_pending(&self) -> usize {
+        self.halves.a.pending.len() + self.halves.b.pending.len()
     }
 
-    /// Delivers what can be delivered, and gives up holes that have waited long enough.
+    /// Delivers all it can, and turns holes that have waited long enough into gaps.
     fn pump(&mut self, time: i64, to: &mut Outlet<'_, impl Receiver>) {
         loop {
-            let mut moved = false;
+            let mut progressed = false;
             for end in [End::A, End::B] {
-                moved |= self.deliver(end, to);
+                progressed |= self.deliver(end, to);
             }
-            if moved {
+            if progressed {
                 self.stalled = None;
                 continue;
             }
@@ -250,7 +255,7 @@ impl Connection {
             }
             let n_packets = self.n_packets;
             let stalled = **self.stalled.get_or_insert_with(|| {
-                Box::new(Stalled {
+                Box::new(Stall {
                     n_packets,
                     since: time,
                     has_paused: false,
@@ -258,90 +263,95 @@ impl Connection {
             });
             let late = self.is_late(stalled, time);
             let full = [End::A, End::B].into_iter().any(|end| {
-                let waiting = &self.halves.of(end).waiting;
-                waiting.len() > limits::WAITING_RUNS || waiting.bytes() > limits::WAITING_BYTES
+                let pending = &self.halves.of(end).pending;
+                pending.len() > limits::MAX_PENDING_RUNS
+                    || pending.bytes() > limits::MAX_PENDING_BYTES
             });
             let acked = [End::A, End::B]
                 .into_iter()
                 .any(|end| self.halves.of(end).has_acked_hole());
-            let long_acked =
-                acked && n_packets.wrapping_sub(stalled.n_packets) >= limits::WAITING_RUNS as u32;
-            if !(full || long_acked || late && acked) || !self.give_up(to) {
+            let long_acked = acked
+                && n_packets.wrapping_sub(stalled.n_packets) >= limits::MAX_PENDING_RUNS as u32;
+            if !(full || long_acked || late && acked) || !self.skip_hole(to) {
                 return;
             }
             self.stalled = None;
         }
     }
 
-    /// A running capture has paused. The second time for the same hole that is given up, if its bytes
-    /// were acknowledged and later ones were captured. Returns by how many runs more are waiting.
+    /// Handles a pause in a live capture. At the second pause, a hole becomes a gap if it was
+    /// acknowledged and later bytes were captured. Returns the change in the number of pending
+    /// runs.
     pub(super) fn pause(&mut self, to: &mut Outlet<'_, impl Receiver>) -> isize {
         let Some(stalled) = &mut self.stalled else {
             return 0;
         };
         let (since, is_due) = (stalled.since, mem::replace(&mut stalled.has_paused, true));
-        let before = self.n_waiting();
-        let is_passed = |half: &Half| {
-            half.has_acked_hole() && half.waiting.first().is_some_and(|run| run.at > half.next)
+        let before = self.n_pending();
+        let is_overtaken = |half: &HalfStream| {
+            half.has_acked_hole() && half.pending.first().is_some_and(|run| run.at > half.next)
         };
-        while is_due && (is_passed(&self.halves.a) || is_passed(&self.halves.b)) && self.give_up(to)
+        while is_due
+            && (is_overtaken(&self.halves.a) || is_overtaken(&self.halves.b))
+            && self.skip_hole(to)
         {
             self.pump(since, to);
         }
-        self.n_waiting() as isize - before as isize
+        self.n_pending() as isize - before as isize
     }
 
     fn is_stalled(&self) -> bool {
-        self.n_waiting() > 0 || self.halves.a.has_acked_hole() || self.halves.b.has_acked_hole()
+        self.n_pending() > 0 || self.halves.a.has_acked_hole() || self.halves.b.has_acked_hole()
     }
 
-    /// Delivers everything; returns by how many runs fewer wait (as a negative number).
+    /// Delivers everything. Returns the change in the number of pending runs.
     pub(super) fn drain(&mut self, to: &mut Outlet<'_, impl Receiver>) -> isize {
-        let before = self.n_waiting();
+        let before = self.n_pending();
         self.stop_waiting();
         loop {
-            let moved = self.deliver(End::A, to) | self.deliver(End::B, to);
-            if !moved && !self.give_up(to) {
+            let progressed = self.deliver(End::A, to) | self.deliver(End::B, to);
+            if !progressed && !self.skip_hole(to) {
                 break;
             }
         }
         self.stalled = None;
-        self.n_waiting() as isize - before as isize
+        self.n_pending() as isize - before as isize
     }
 
-    /// Delivers runs of one direction up to its next hole, or up to one that answers bytes of the
-    /// other direction which have not been delivered.
+    /// Delivers one direction up to its next hole, or up to a run that acknowledges undelivered
+    /// bytes of the peer. Returns whether it made progress.
     fn deliver(&mut self, from: End, to: &mut Outlet<'_, impl Receiver>) -> bool {
-        let mut moved = false;
+        let mut progressed = false;
         loop {
             let peer = self.halves.of(from.other());
             let half = self.halves.of(from);
-            let Some(run) = half.waiting.first().filter(|run| run.at <= half.next) else {
+            let Some(run) = half.pending.first().filter(|run| run.at <= half.next) else {
                 break;
             };
-            if !peer.has_passed(run.ack) {
+            if !peer.has_delivered(run.ack) {
                 break;
             }
             let half = self.halves.of_mut(from);
-            half.waiting.pop();
-            moved = true;
+            half.pending.pop();
+            progressed = true;
             let Some(run) = run.part(half.next, run.end()) else {
                 continue;
             };
             match run.piece {
                 Some(piece) => half.data(from, piece, to),
-                None => half.gap(from, run.len.into(), Lost::SnapLength, to),
+                None => half.gap(from, run.len.into(), GapCause::SnapLength, to),
             }
         }
-        self.halves.of_mut(from).end(from, to) || moved
+        self.halves.of_mut(from).deliver_fin(from, to) || progressed
     }
 
-    /// Turns the hole that keeps the most from being delivered into a gap.
-    fn give_up(&mut self, to: &mut Outlet<'_, impl Receiver>) -> bool {
-        // A hole whose bytes were acknowledged is a fact; one that was not may still be filled.
+    /// Turns one hole into a gap, preferring acknowledged and then short ones. Returns whether it
+    /// made progress.
+    fn skip_hole(&mut self, to: &mut Outlet<'_, impl Receiver>) -> bool {
+        // An acknowledged hole is final, while an unacknowledged one may still be retransmitted.
         let hole = |end: End| {
             let half = self.halves.of(end);
-            half.behind_hole()
+            half.hole_end()
                 .map(|until| (!half.has_acked_hole(), until - half.next, end, until))
         };
         let holes = [hole(End::A), hole(End::B)];
@@ -352,13 +362,13 @@ impl Connection {
         {
             let half = self.halves.of_mut(end);
             let len = until - half.next;
-            half.gap(end, len, Lost::Segment, to);
+            half.gap(end, len, GapCause::Segment, to);
             return true;
         }
-        // No hole, and still something waits: for acknowledged bytes that never existed.
+        // Without a hole, a pending run must acknowledge bytes that were never sent.
         for end in [End::A, End::B] {
             let half = self.halves.of_mut(end);
-            if let Some(run) = half.waiting.pop() {
+            if let Some(run) = half.pending.pop() {
                 half.release(run, end, to);
                 return true;
             }

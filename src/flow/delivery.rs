@@ -1,14 +1,13 @@
-//! What one direction hands on: runs, gaps, its end, and retransmissions that differ.
-//!
-//! Not here: when it may do so, which depends on the other direction (`connection.rs`).
+//! Passes the data, gaps, FIN and conflicts of one direction to the receiver. `connection.rs`
+//! decides when, since that depends on both directions.
 
-use super::half::Half;
+use super::half_stream::HalfStream;
 use super::history::History;
-use super::waiting::Waiting;
-use super::{Close, End, FlowId, Lost, Piece, Place, Receiver, Run, limits};
+use super::pending::PendingRun;
+use super::{Close, End, FileOffset, FlowId, GapCause, Piece, Receiver, Run, limits};
 use crate::net::Segment;
 
-/// Where a connection delivers to.
+/// The destination of a connection's events.
 pub(super) struct Outlet<'o, R> {
     pub(super) flow: FlowId,
     pub(super) receiver: &'o mut R,
@@ -25,12 +24,13 @@ impl<'o, R> Outlet<'o, R> {
     }
 }
 
-impl Half {
+impl HalfStream {
     #[inline(always)]
     pub(super) fn data(&mut self, from: End, piece: Piece, to: &mut Outlet<'_, impl Receiver>) {
         if !self.started {
             self.started = true;
-            to.receiver.started(to.flow, from, self.starts_whole());
+            to.receiver
+                .started(to.flow, from, self.is_at_stream_start());
         }
         let run = Run {
             piece,
@@ -46,13 +46,13 @@ impl Half {
         &mut self,
         from: End,
         len: u64,
-        lost: Lost,
+        lost: GapCause,
         to: &mut Outlet<'_, impl Receiver>,
     ) {
-        // A FIN that was not captured takes a number but no byte.
         if !self.started {
             self.started = true;
-            to.receiver.started(to.flow, from, self.starts_whole());
+            to.receiver
+                .started(to.flow, from, self.is_at_stream_start());
         }
         self.next += len;
         self.counts.lost += len;
@@ -60,13 +60,13 @@ impl Half {
         to.receiver.gap(to.flow, from, len, lost);
     }
 
-    fn starts_whole(&self) -> bool {
+    fn is_at_stream_start(&self) -> bool {
         self.syn
             .is_some_and(|syn| self.seq(self.next) == syn.seq.wrapping_add(1))
     }
 
-    /// Passes the FIN if it is next.
-    pub(super) fn end(&mut self, from: End, to: &mut Outlet<'_, impl Receiver>) -> bool {
+    /// Delivers the FIN if it is next in the stream; returns whether it was.
+    pub(super) fn deliver_fin(&mut self, from: End, to: &mut Outlet<'_, impl Receiver>) -> bool {
         if self.close.is_some() || self.fin != Some(self.seq(self.next)) {
             return false;
         }
@@ -77,18 +77,24 @@ impl Half {
         true
     }
 
-    pub(super) fn release(&mut self, run: Waiting, from: End, to: &mut Outlet<'_, impl Receiver>) {
+    /// Delivers the part of a pending run that is new.
+    pub(super) fn release(
+        &mut self,
+        run: PendingRun,
+        from: End,
+        to: &mut Outlet<'_, impl Receiver>,
+    ) {
         let Some(run) = run.part(self.next, run.end()) else {
             return;
         };
         match run.piece {
             Some(piece) => self.data(from, piece, to),
-            None => self.gap(from, run.len.into(), Lost::SnapLength, to),
+            None => self.gap(from, run.len.into(), GapCause::SnapLength, to),
         }
     }
 
-    /// Puts the payload of a segment among what waits, as far as it is new.
-    pub(super) fn wait(
+    /// Queues the new part of a segment's payload, and checks the rest for conflicts.
+    pub(super) fn enqueue(
         &mut self,
         from: End,
         at: u64,
@@ -98,22 +104,22 @@ impl Half {
     ) {
         let payload = segment.payload;
         let end = at + u64::from(payload.len);
-        if at > self.next + limits::WINDOW {
+        if at > self.next + limits::MAX_WINDOW {
             return;
         }
         if at < self.next {
             if !self.started
                 && self.syn.is_none()
-                && self.waiting.first().is_none_or(|run| at < run.at)
+                && self.pending.first().is_none_or(|run| at < run.at)
             {
-                // The stream began before what was first seen of it.
+                // The stream began before the first byte seen so far.
                 self.next = at;
             } else {
-                self.repeat(from, at, payload, to);
+                self.check_retransmission(from, at, payload, to);
             }
         }
         let mut conflict = false;
-        let new = |at, len, piece| Waiting {
+        let new = |at, len, piece| PendingRun {
             at,
             len,
             piece,
@@ -121,15 +127,15 @@ impl Half {
         };
         let data = new(at, payload.len, Some(payload)).part(self.next, u64::MAX);
         if let Some(run) = data {
-            let grown = self.waiting.insert(run, |old, new| {
+            let n_added = self.pending.insert(run, |old, new| {
                 if let (Some(old), Some(new)) = (old.piece, new.piece) {
                     conflict |= differ(old.place, new.place, old.len, to.receiver);
                 }
             });
-            self.counts.retransmits += u32::from(grown == 0);
+            self.counts.retransmits += u32::from(n_added == 0);
         }
         if let Some(run) = new(end, segment.missing, None).part(self.next, u64::MAX) {
-            self.waiting.insert(run, |_, _| {});
+            self.pending.insert(run, |_, _| {});
         }
         if conflict {
             self.counts.conflicts += 1;
@@ -137,8 +143,14 @@ impl Half {
         }
     }
 
-    /// Looks at bytes that were delivered before.
-    fn repeat(&mut self, from: End, at: u64, payload: Piece, to: &mut Outlet<'_, impl Receiver>) {
+    /// Compares a retransmission with the bytes that were delivered.
+    fn check_retransmission(
+        &mut self,
+        from: End,
+        at: u64,
+        payload: Piece,
+        to: &mut Outlet<'_, impl Receiver>,
+    ) {
         // A keep-alive probe repeats the last byte, with any value (RFC 9293 section 3.8.4).
         if payload.len <= 1 && at + 1 == self.next {
             return;
@@ -147,7 +159,7 @@ impl Half {
             self.counts.retransmits += 1;
         }
         let conflict = self
-            .repeated(at, payload, to.history)
+            .overlaps(at, payload, to.history)
             .any(|(old, new, len)| differ(old, new, len, to.receiver));
         if conflict {
             self.counts.conflicts += 1;
@@ -156,6 +168,6 @@ impl Half {
     }
 }
 
-fn differ(old: Place, new: Place, len: u32, to: &impl Receiver) -> bool {
+fn differ(old: FileOffset, new: FileOffset, len: u32, to: &impl Receiver) -> bool {
     old != new && to.bytes(old, len) != to.bytes(new, len)
 }

@@ -1,61 +1,60 @@
-//! What was delivered lately, to be compared with retransmissions.
+//! Remembers recently delivered runs, to compare them with retransmissions.
 //!
-//! A sender repeats what lies as far back as its window is long, hundreds of segments; but there are
-//! thousands of connections, and few of them are busy at a time. So a direction keeps only its last
-//! run, which leads to the one before it in a ring that all connections share.
+//! A sender may retransmit a whole window of hundreds of segments, but few of thousands of
+//! connections are busy at a time. Each direction therefore stores only its last run, which links
+//! to its predecessors in a ring buffer shared by all connections.
 
-use std::{iter, slice};
+use std::iter;
 
-use super::{Place, limits};
-use crate::wire::prefetch_behind;
+use super::{FileOffset, limits};
 
-/// A run as it was delivered, in the least space that finds its bytes again.
+/// A compact reference to a delivered run.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Delivered {
-    pub(super) place: Place,
-    /// The low half of the offset of its first byte.
+pub(super) struct DeliveredRun {
+    pub(super) place: FileOffset,
+    /// The low 32 bits of its stream offset.
     pub(super) at: u32,
-    /// Zero in front of the first run of a direction.
+    /// Zero for the sentinel that precedes a direction's first run.
     pub(super) len: u32,
-    /// The number that the run before it has in the history.
-    pub(super) before: u64,
+    /// The history number of the previous run in the same direction.
+    pub(super) previous: u64,
 }
 
-/// The last runs of all connections.
+/// The most recent runs of all connections.
 #[derive(Debug, Default)]
 pub(super) struct History {
-    ring: Vec<Delivered>,
+    ring: Vec<DeliveredRun>,
     n_runs: u64,
 }
 
 impl History {
-    /// Keeps a run in place of the oldest; returns its number.
+    /// Adds a run, replacing the oldest if the ring is full, and returns its number.
     #[inline(always)]
-    pub(super) fn keep(&mut self, run: Delivered) -> u64 {
+    pub(super) fn push(&mut self, run: DeliveredRun) -> u64 {
         let number = self.n_runs;
         self.n_runs += 1;
         match self.ring.get_mut(slot(number)) {
-            Some(oldest) => {
-                *oldest = run;
-                prefetch_behind(slice::from_ref(oldest));
-            }
+            Some(oldest) => *oldest = run,
             None => self.ring.push(run),
         }
         number
     }
 
-    /// `last` and the runs of its direction before it, as far as they are known.
-    pub(super) fn back_from(&self, last: Delivered) -> impl Iterator<Item = Delivered> {
-        let before = |run: &Delivered| {
-            let is_kept = self.n_runs - run.before <= limits::REMEMBERED_RUNS;
-            self.ring.get(slot(run.before)).filter(|_| is_kept).copied()
+    /// `last` and its remembered predecessors, newest first.
+    pub(super) fn back_from(&self, last: DeliveredRun) -> impl Iterator<Item = DeliveredRun> {
+        let previous = |run: &DeliveredRun| {
+            let is_kept = self.n_runs - run.previous <= limits::MAX_HISTORY_RUNS;
+            self.ring
+                .get(slot(run.previous))
+                .filter(|_| is_kept)
+                .copied()
         };
-        iter::successors(Some(last), before)
+        iter::successors(Some(last), previous)
             .take_while(|run| run.len > 0)
-            .take(limits::COMPARED_RUNS)
+            .take(limits::MAX_COMPARED_RUNS)
     }
 }
 
 fn slot(number: u64) -> usize {
-    (number % limits::REMEMBERED_RUNS) as usize
+    (number % limits::MAX_HISTORY_RUNS) as usize
 }

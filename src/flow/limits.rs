@@ -1,39 +1,41 @@
-//! How long a hole may wait for its bytes, and how much may wait behind it.
+//! Limits on how long the reassembler waits for a hole, and how much it holds meanwhile.
 
-/// Captures on several queues or interfaces bring segments late by what the queues hold; senders
-/// bring lost ones back within a round trip, in which a fast network carries megabytes.
-pub(super) const WAITING_BYTES: u64 = 16 << 20;
+/// Pending bytes per direction. Multi-queue and multi-interface captures delay segments by the
+/// queue length, and a retransmission takes a round trip, in which a fast network carries
+/// megabytes.
+pub(super) const MAX_PENDING_BYTES: u64 = 16 << 20;
 
-/// The same bound for small segments: runs that wait in one direction.
-pub(super) const WAITING_RUNS: usize = 8192;
+/// Pending runs per direction, which is the tighter limit for small segments.
+pub(super) const MAX_PENDING_RUNS: usize = 8192;
 
-/// Over all connections, so that many of them with holes stay within tens of megabytes.
-pub(super) const WAITING_RUNS_IN_ALL: usize = 1 << 18;
+/// Pending runs of all connections, which keeps their memory within tens of megabytes.
+pub(super) const MAX_TOTAL_PENDING_RUNS: usize = 1 << 18;
 
-/// Once the other end has acknowledged the bytes of a hole nobody sends them again. They can only
-/// come late, and these many packets and nanoseconds of the connection are late enough.
-pub(super) const LATE_PACKETS: u32 = 16;
-pub(super) const LATE_TIME: i64 = 2_000_000_000;
+/// Acknowledged bytes are not retransmitted, so they can only have been captured late. Their hole
+/// becomes a gap after this many packets of the connection and this many nanoseconds.
+pub(super) const REORDER_PACKETS: u32 = 16;
+pub(super) const REORDER_TIMEOUT: i64 = 2_000_000_000;
 
-/// Nanoseconds by which the clocks of two taps may differ. What comes again later than this is a
-/// connection that somebody plays again.
-pub(super) const SKEW: i64 = 60_000_000_000;
+/// Nanoseconds by which the clocks of two taps may differ. A duplicate that is any later belongs to
+/// a replayed connection.
+pub(super) const MAX_CLOCK_SKEW: i64 = 60_000_000_000;
 
-/// Segments behind the first one of a direction among which earlier bytes of it are looked for: fewer
-/// than are read at a time on an Ethernet.
-pub(super) const OVERTAKEN: usize = 128;
+/// Segments after a direction's first one that are searched for earlier bytes. This is less than
+/// one batch of Ethernet packets.
+pub(super) const MAX_LOOKAHEAD_SEGMENTS: usize = 128;
 
-/// Bytes this near to those of a connection that is over are late copies of it; others belong to a
-/// new one on the same ports. Windows are rarely larger, and a new connection starts at random.
-pub(super) const NEAR: u32 = 16 << 20;
+/// Sequence numbers this close to a finished connection are late duplicates; others belong to a new
+/// connection on the same ports. Windows are rarely larger, and initial sequence numbers are
+/// random.
+pub(super) const MAX_SEQ_DISTANCE: u32 = 16 << 20;
 
-/// An acknowledgment or a sequence number further ahead than any window allows is not believed.
-pub(super) const WINDOW: u64 = 1 << 30;
+/// The largest TCP window. Sequence and acknowledgment numbers further ahead are ignored.
+pub(super) const MAX_WINDOW: u64 = 1 << 30;
 
-/// Runs of all connections whose bytes can be compared with a retransmission, beside the last of each
-/// direction: what a gigabit carries in a third of a second, in less than a megabyte.
-pub(super) const REMEMBERED_RUNS: u64 = 1 << 15;
+/// Runs of all connections that can be compared with a retransmission, besides the last of each
+/// direction. This covers a third of a second at 1 Gbit/s in less than a megabyte.
+pub(super) const MAX_HISTORY_RUNS: u64 = 1 << 15;
 
-/// Those of one direction that are gone through for a retransmission: a window of more than a
-/// megabyte, in a few microseconds.
-pub(super) const COMPARED_RUNS: usize = 1024;
+/// Runs of one direction that are searched per retransmission. This covers a window of more than a
+/// megabyte in a few microseconds.
+pub(super) const MAX_COMPARED_RUNS: usize = 1024;

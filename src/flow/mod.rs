@@ -1,39 +1,39 @@
-//! TCP segments in, the bytes of each direction in order out.
+//! Reassembles TCP segments into ordered byte streams.
 //!
-//! What comes in are segments as they were captured: retransmitted, overlapping, out of order,
-//! with holes. What goes out, to a [`Receiver`], are connections and for each of their two
-//! directions runs of payload ([`Piece`]s, references into the capture) and gaps.
+//! Segments may be retransmitted, overlapping, reordered or missing. For each direction of each
+//! connection, a [`Receiver`] gets [`Run`]s of payload, which refer into the capture, and gaps. A
+//! *hole* is a missing range that may still be filled; it becomes a *gap* once the reassembler
+//! stops waiting for it. Payload is read only to compare a retransmission with the original.
 //!
-//! Invariants: each byte of a stream is delivered at most once, and the first copy that was
-//! captured wins; a delivered direction never goes back. The two directions are delivered in
-//! causal order: bytes come after those of the other direction that their sender had
-//! acknowledged, so that an answer never comes before its question, however the capture was
-//! shuffled. What waits is a reference, its amount is bounded (see `limits.rs`).
-//!
-//! Not here: the bytes themselves, which are only looked at to compare a retransmission with what
-//! it repeats.
+//! Invariants:
+//! - Each byte is delivered at most once and in order, and the first captured copy wins.
+//! - The two directions are delivered in causal order: data follows the peer's data that it
+//!   acknowledges, so a response never precedes its request.
+//! - Pending data is held by reference, and its amount is bounded (see `limits.rs`).
 
+mod compat;
 mod connection;
 mod delivery;
-mod half;
+mod half_stream;
 mod history;
-mod key;
 mod limits;
 mod nat;
-mod overtaken;
-mod table;
-mod waiting;
+mod pairs;
+mod pending;
+mod reassembler;
+mod stream_start;
 
 #[cfg(test)]
 mod tests;
 
-pub use crate::net::{Endpoint, Piece, Place};
-pub use half::Counts;
-pub use key::{Pairs, Sender};
+pub use crate::net::{Endpoint, FileOffset, Piece};
+pub use compat::*;
+pub use half_stream::StreamStats;
 pub use nat::{Nat, Translation};
-pub use table::{Flows, Next};
+pub use pairs::{EndpointPairs, Sender};
+pub use reassembler::{NextBatch, Reassembler};
 
-/// A connection; they are numbered from 0 in the order in which they were first seen.
+/// Identifies a connection. Ids count from 0 in order of first appearance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct FlowId(pub u32);
 
@@ -44,7 +44,7 @@ impl FlowId {
     }
 }
 
-/// One of the two ends of a connection. Which is the client, nobody knows here.
+/// One end of a connection. This layer does not know which is the client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum End {
     A,
@@ -52,7 +52,7 @@ pub enum End {
 }
 
 impl End {
-    /// The one at the other end.
+    /// The opposite end.
     #[must_use]
     pub fn other(self) -> End {
         match self {
@@ -62,7 +62,7 @@ impl End {
     }
 }
 
-/// Something for each of the two ends.
+/// One value for each end of a connection.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Both<T> {
     pub a: T,
@@ -70,7 +70,7 @@ pub struct Both<T> {
 }
 
 impl<T> Both<T> {
-    /// What belongs to an end.
+    /// The value for `end`.
     pub fn of(&self, end: End) -> &T {
         match end {
             End::A => &self.a,
@@ -78,7 +78,7 @@ impl<T> Both<T> {
         }
     }
 
-    /// What belongs to an end, to be changed.
+    /// The value for `end`, mutably.
     pub fn of_mut(&mut self, end: End) -> &mut T {
         match end {
             End::A => &mut self.a,
@@ -90,50 +90,51 @@ impl<T> Both<T> {
 /// How a direction ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Close {
-    /// Its sender said that nothing more comes.
+    /// The sender closed it with a FIN.
     Fin,
-    /// Its sender aborted the connection.
+    /// The sender aborted the connection with a RST.
     Reset,
 }
 
 /// Why bytes are missing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Lost {
-    /// The capture does not hold the segment.
+pub enum GapCause {
+    /// The segment was not captured.
     Segment,
-    /// The capture holds the segment's head only.
+    /// The snap length truncated the segment.
     SnapLength,
 }
 
-/// A run of bytes of one direction.
+/// Consecutive bytes of one direction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Run {
-    /// Where they are.
+    /// Their location in the capture.
     pub piece: Piece,
-    /// Sequence number of the first.
+    /// Sequence number of the first byte.
     pub seq: u32,
 }
 
-/// Takes what [`Flows`] delivers.
+/// Consumes the output of a [`Reassembler`].
 pub trait Receiver {
-    /// A connection was seen for the first time; `initiator` asked for it, if that was captured.
+    /// A new connection. `initiator` sent the SYN, if the handshake was captured.
     fn opened(&mut self, flow: FlowId, ends: Both<Endpoint>, initiator: Option<End>);
-    /// The first bytes of a direction follow; `whole` if they are the first that were ever sent.
+    /// Precedes the first data or gap of a direction. `whole` is set if that is the start of the
+    /// stream.
     fn started(&mut self, flow: FlowId, from: End, whole: bool);
     /// The next bytes that `from` sent; never empty.
     fn data(&mut self, flow: FlowId, from: End, run: Run);
     /// The next `len` bytes that `from` sent are not in the capture.
-    fn gap(&mut self, flow: FlowId, from: End, len: u64, lost: Lost);
-    /// A retransmission brought other bytes than the first copy, which stays.
+    fn gap(&mut self, flow: FlowId, from: End, len: u64, lost: GapCause);
+    /// A retransmission differs from the first copy, which is kept.
     fn conflict(&mut self, flow: FlowId, from: End, piece: Piece);
-    /// `from` sends nothing more.
+    /// `from` has closed its direction.
     fn closed(&mut self, flow: FlowId, from: End, close: Close);
-    /// Nothing more comes of the connection.
-    fn finished(&mut self, flow: FlowId, counts: Both<Counts>);
-    /// A hint: `piece` will soon be delivered, if all goes as usual.
+    /// The last event of a connection.
+    fn finished(&mut self, flow: FlowId, counts: Both<StreamStats>);
+    /// Never called; kept for compatibility.
     fn expect_data(&self, _piece: &Piece) {}
-    /// A hint: something will soon come of a connection that is one of very many.
+    /// Never called; kept for compatibility.
     fn expect_flow(&mut self, _flow: FlowId) {}
-    /// Bytes of the capture.
-    fn bytes(&self, place: Place, len: u32) -> &[u8];
+    /// Returns the `len` bytes at `place` in the capture.
+    fn bytes(&self, place: FileOffset, len: u32) -> &[u8];
 }

@@ -1,85 +1,84 @@
-//! Copies of a packet before and behind network address translation (RFC 3022).
+//! Merges the copies of a packet from before and after network address translation (RFC 3022).
 //!
-//! A host of containers forwards packets with other addresses or ports than they came with, and a
-//! capture on `any` has all of them. What comes in are segments with their senders; what goes out are
-//! the same, under the ends by which their connection was known first.
+//! A container host forwards packets with rewritten addresses or ports, and a capture on `any`
+//! contains both copies. Two endpoint pairs are one connection if a packet with the same sequence
+//! numbers and [`Fingerprint`] is seen with each of them at different [`Stage`]s. A proxy sends its
+//! own packets, so it never matches.
 //!
-//! Two pairs of ends are one connection if a packet with the same numbers and [`Marks`] is seen with
-//! one at one [`Stage`] and with the other at another. A proxy sends packets of its own, and is never
-//! taken for this.
-//!
-//! Invariant: a pair that has carried payload joins no other, which would tear its streams. Where
-//! the proof comes too late a connection is there twice, and nothing is lost.
+//! Invariant: a pair that has carried payload never becomes an alias, which would split its
+//! streams. If the evidence comes too late, the connection appears twice and nothing is lost.
 
-use super::limits::NEAR;
-use super::{Both, End, Endpoint, Sender, key};
-use crate::net::{Ends, Flags, Hop, Marks, Segment, Stage};
+use super::limits::MAX_SEQ_DISTANCE;
+use super::{Both, End, Endpoint, Sender, pairs};
+use crate::net::{Ends, Fingerprint, Flags, Hop, Segment, Stage};
 
-/// Packets that are remembered: a host sends one on before it has looked at many others.
-const RECENT: usize = 256;
+/// Packets remembered. A host forwards a packet before it has handled many others.
+const MAX_RECENT_PACKETS: usize = 256;
 
-/// Undoes translation; one of them sees all segments of a walk.
+/// Reverses address translation. One instance must see all segments of a pass over the capture.
 #[derive(Debug, Default)]
 pub struct Nat {
-    /// By their numbers; empty until a packet tells of its way.
-    pairs: Vec<Pair>,
-    /// At the places that their sequence numbers lead to.
+    /// Indexed by pair number; empty until a packet has a [`Hop`].
+    pairs: Vec<PairState>,
+    /// Indexed by a hash of the sequence numbers.
     recent: Vec<Copies>,
     n_connections: u64,
-    /// Those that nobody has asked for yet.
+    /// Translations that have not been taken yet.
     translations: Vec<Translation>,
 }
 
-/// Ends that count as others.
+/// A detected address translation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Translation {
-    /// The packet that has shown it.
+    /// Number of the packet that revealed it.
     pub packet: u64,
+    /// The endpoints that are replaced.
     pub alias: Ends,
+    /// The endpoints under which the connection is reported.
     pub original: Ends,
 }
 
-/// The last connection between two ends.
+/// The latest connection of an endpoint pair.
 #[derive(Clone, Debug, Default)]
-struct Pair {
-    /// Counts connections from 1, as they are first seen.
+struct PairState {
+    /// Counts connections from 1 in order of first appearance.
     nth: u64,
     ends: Both<Endpoint>,
-    /// Sequence number of the SYN that has asked for it.
+    /// Sequence number of the opening SYN.
     syn: Option<u32>,
-    /// Where each direction was last heard to be.
+    /// The latest sequence number of each direction.
     seqs: Both<Option<u32>>,
     has_payload: bool,
-    /// Another one has packets that are just the same, as in captures that a program has made up.
+    /// Another pair has identical packets at the same stage, as in synthetic captures.
     has_twin: bool,
-    /// Whom its end A counts as, and in which connection of that pair.
+    /// The sender that end A is an alias of, and that pair's `nth` at the time.
     original: Option<(Sender, u64)>,
 }
 
 /// The copies of one packet.
 #[derive(Clone, Copy, Debug, Default)]
 struct Copies {
-    /// Sequence number, acknowledgment number and marks.
-    key: (u32, u32, Marks),
-    /// Number of the first.
+    /// Sequence number, acknowledgment number and fingerprint.
+    key: (u32, u32, Fingerprint),
+    /// Number of the first copy.
     packet: u64,
-    /// By [`Stage`].
+    /// Indexed by [`Stage`].
     senders: [Option<Sender>; 3],
 }
 
 impl Nat {
-    /// Whether segments without a [`Hop`] may be left out.
+    /// Whether [`Nat::undo`] can be skipped for segments without a [`Hop`].
     pub fn is_idle(&self) -> bool {
         self.pairs.is_empty()
     }
 
-    /// What was found out since this was last asked.
+    /// Takes the translations detected since the last call.
     pub fn take_translations(&mut self) -> Vec<Translation> {
         std::mem::take(&mut self.translations)
     }
 
-    /// Gives a segment the ends and the sender that it counts under. If its packet was there before
-    /// with other ends, returns the number of the first copy.
+    /// Rewrites a segment and its sender to the connection's original endpoints. If the packet was
+    /// seen before with other endpoints, returns the number of that first copy.
     #[inline]
     pub fn undo(
         &mut self,
@@ -87,10 +86,10 @@ impl Nat {
         sender: &mut Sender,
         hop: Option<Hop>,
     ) -> Option<u64> {
-        if sender.pair == key::UNNUMBERED || hop.is_none() && self.is_idle() {
+        if sender.pair == pairs::UNNUMBERED || hop.is_none() && self.is_idle() {
             return None;
         }
-        self.follow(segment, *sender);
+        self.track(segment, *sender);
         let first = hop.and_then(|hop| self.compare(segment, *sender, hop));
         let has_payload = segment.payload.len > 0 || segment.missing > 0;
         self.pair_mut(*sender)?.has_payload |= has_payload;
@@ -102,31 +101,34 @@ impl Nat {
         first
     }
 
-    /// Notes where a connection is; what was known of one before it on the same ports is forgotten.
-    fn follow(&mut self, segment: &Segment, Sender { pair, from }: Sender) -> Option<()> {
+    /// Tracks a pair's sequence numbers, and resets its state when a new connection reuses the
+    /// ports.
+    fn track(&mut self, segment: &Segment, Sender { pair, from }: Sender) -> Option<()> {
         if self.pairs.len() <= pair as usize {
-            self.pairs.resize(pair as usize + 1, Pair::default());
-            self.recent.resize(RECENT, Copies::default());
+            self.pairs.resize(pair as usize + 1, PairState::default());
+            self.recent.resize(MAX_RECENT_PACKETS, Copies::default());
         }
         let pair = self.pairs.get_mut(pair as usize)?;
         let ack = segment.flags.has(Flags::ACK).then_some(segment.ack);
         let syn = (segment.flags.has(Flags::SYN) && ack.is_none()).then_some(segment.seq);
         let is_near = |end: End, seq: u32| {
             let last = pair.seqs.of(end);
-            last.is_some_and(|last| (seq.wrapping_sub(last) as i32).unsigned_abs() <= NEAR)
+            last.is_some_and(|last| {
+                (seq.wrapping_sub(last) as i32).unsigned_abs() <= MAX_SEQ_DISTANCE
+            })
         };
-        let goes_on = match pair.syn.zip(syn) {
+        let continues = match pair.syn.zip(syn) {
             Some((before, now)) => before == now,
             None => is_near(from, segment.seq) || ack.is_some_and(|ack| is_near(from.other(), ack)),
         };
-        if !goes_on {
-            key::may_open(segment).then_some(())?;
+        if !continues {
+            pairs::may_open(segment).then_some(())?;
             self.n_connections += 1;
-            *pair = Pair {
+            *pair = PairState {
                 nth: self.n_connections,
-                ends: key::ends(segment.source, segment.destination, from),
+                ends: pairs::ends(segment.source, segment.destination, from),
                 syn,
-                ..Pair::default()
+                ..PairState::default()
             };
         }
         *pair.seqs.of_mut(from) = Some(segment.seq);
@@ -135,7 +137,7 @@ impl Nat {
         Some(())
     }
 
-    /// Holds a packet against those before it; returns what [`Nat::undo`] does.
+    /// Compares a packet with recent ones. Returns the same as [`Nat::undo`].
     fn compare(&mut self, segment: &Segment, sender: Sender, hop: Hop) -> Option<u64> {
         let (key, packet) = (
             (segment.seq, segment.ack, hop.marks),
@@ -143,7 +145,7 @@ impl Nat {
         );
         let copies = self
             .recent
-            .get_mut(segment.seq.wrapping_add(segment.ack) as usize % RECENT)?;
+            .get_mut(segment.seq.wrapping_add(segment.ack) as usize % MAX_RECENT_PACKETS)?;
         let is_first = copies.key != key;
         if is_first {
             *copies = Copies {
@@ -160,7 +162,7 @@ impl Nat {
             return None;
         }
         let copies = *copies;
-        // A bridge may translate between two interfaces that both send.
+        // A bridge may translate between two outgoing interfaces.
         if earlier.pair != sender.pair && hop.stage != Stage::Outgoing {
             self.pair_mut(earlier)?.has_twin = true;
             self.pair_mut(sender)?.has_twin = true;
@@ -171,7 +173,7 @@ impl Nat {
         Some(copies.packet)
     }
 
-    /// Lets the younger of two senders of one packet count as the other; `None` if it is too late.
+    /// Makes the newer of two senders of a packet an alias of the other; `None` if it is too late.
     fn join(&mut self, both: [Sender; 2], packet: u64) -> Option<()> {
         let [mut alias, mut original] = both.map(|sender| self.original(sender).unwrap_or(sender));
         if alias.pair == original.pair {
@@ -185,8 +187,8 @@ impl Nat {
             (alias, original) = (original, alias);
         }
         self.pair_mut(alias)?.original =
-            Some((turned(original, alias.from), self.pair(original)?.nth));
-        // It may have counted as one that is gone.
+            Some((oriented(original, alias.from), self.pair(original)?.nth));
+        // It may have been an alias of a finished connection.
         self.pair_mut(original)?.original = None;
         self.translations.push(Translation {
             packet,
@@ -196,13 +198,13 @@ impl Nat {
         Some(())
     }
 
-    /// Whom a sender counts as, if that is another.
+    /// The sender that `sender` is an alias of, if any.
     fn original(&self, sender: Sender) -> Option<Sender> {
         let pair = self.pair(sender)?;
         let (of_a, nth) = pair.original?;
         let original = self.pair(of_a)?;
-        let holds = original.nth == nth && original.original.is_none() && !pair.has_twin;
-        holds.then_some(turned(of_a, sender.from))
+        let is_valid = original.nth == nth && original.original.is_none() && !pair.has_twin;
+        is_valid.then_some(oriented(of_a, sender.from))
     }
 
     fn ends(&self, sender: Sender) -> Option<Ends> {
@@ -210,17 +212,17 @@ impl Nat {
         Some((*ends.of(sender.from), *ends.of(sender.from.other())))
     }
 
-    fn pair(&self, sender: Sender) -> Option<&Pair> {
+    fn pair(&self, sender: Sender) -> Option<&PairState> {
         self.pairs.get(sender.pair as usize)
     }
 
-    fn pair_mut(&mut self, sender: Sender) -> Option<&mut Pair> {
+    fn pair_mut(&mut self, sender: Sender) -> Option<&mut PairState> {
         self.pairs.get_mut(sender.pair as usize)
     }
 }
 
 /// The sender itself for end A, and its peer for B.
-fn turned(mut sender: Sender, end: End) -> Sender {
+fn oriented(mut sender: Sender, end: End) -> Sender {
     if end == End::B {
         sender.from = sender.from.other();
     }

@@ -1,19 +1,19 @@
-//! Running captures that bring nothing for a while.
+//! Live captures that go idle.
 
 use super::*;
 
 #[test]
-fn the_second_pause_gives_up_a_hole_that_was_acknowledged() {
+fn the_second_pause_turns_an_acknowledged_hole_into_a_gap() {
     for (acked, n_delivered) in [(106, 6), (102, 2)] {
-        let mut talk = Talk::new();
-        talk.send(End::A, 99, None, Flags::SYN, b"");
-        talk.send(End::B, 499, Some(100), Flags::SYN, b"");
-        talk.send(End::A, 100, Some(500), Flags::PSH, b"ab");
-        talk.send(End::A, 104, Some(500), Flags::PSH, b"ef");
-        talk.send(End::B, 500, Some(acked), Flags::ACK, b"");
+        let mut sim = Simulation::new();
+        sim.send(End::A, 99, None, Flags::SYN, b"");
+        sim.send(End::B, 499, Some(100), Flags::SYN, b"");
+        sim.send(End::A, 100, Some(500), Flags::PSH, b"ab");
+        sim.send(End::A, 104, Some(500), Flags::PSH, b"ef");
+        sim.send(End::B, 500, Some(acked), Flags::ACK, b"");
         for expected in [2, n_delivered] {
-            talk.flows.pause(&mut talk.log);
-            assert_eq!(talk.log.flows[0].a.bytes.len(), expected);
+            sim.flows.pause(&mut sim.log);
+            assert_eq!(sim.log.flows[0].a.bytes.len(), expected);
         }
     }
 }

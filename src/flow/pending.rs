@@ -6,31 +6,31 @@ use super::Piece;
 
 /// Bytes `at..at + len` of a stream.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Waiting {
+pub(super) struct PendingRun {
     pub(super) at: u64,
     pub(super) len: u32,
-    /// Where they are; `None` if the snap length cut them off.
+    /// Their location; `None` if they were lost to the snap length.
     pub(super) piece: Option<Piece>,
-    /// What the sender had acknowledged, as a sequence number of the other direction.
+    /// The segment's acknowledgment number.
     pub(super) ack: Option<u32>,
 }
 
-impl Waiting {
+impl PendingRun {
     pub(super) fn end(self) -> u64 {
         self.at + u64::from(self.len)
     }
 
-    /// The part of the run that lies in `from..to`.
-    pub(super) fn part(self, from: u64, to: u64) -> Option<Waiting> {
+    /// The part of the run within `from..to`.
+    pub(super) fn part(self, from: u64, to: u64) -> Option<PendingRun> {
         let from = from.max(self.at);
         let to = to.min(self.end());
         if from >= to {
             return None;
         }
-        // Both fit, as they lie inside the run.
+        // Both fit into 32 bits, as they lie within the run.
         let skip = (from - self.at) as u32;
         let len = (to - from) as u32;
-        Some(Waiting {
+        Some(PendingRun {
             at: from,
             len,
             piece: self.piece.map(|piece| piece.skip(skip).take(len)),
@@ -39,56 +39,57 @@ impl Waiting {
     }
 }
 
-/// The runs of one direction that wait. Holes are rare, so what they need is set apart, and given
-/// back: there are thousands of connections.
+/// The pending runs of one direction. Holes are rare and connections many, so the queue is
+/// allocated on demand and freed when empty.
 #[derive(Debug, Default)]
-pub(super) struct Queue(Option<Box<Runs>>);
+pub(super) struct PendingQueue(Option<Box<Runs>>);
 
 #[derive(Debug, Default)]
 struct Runs {
-    runs: VecDeque<Waiting>,
+    runs: VecDeque<PendingRun>,
     bytes: u64,
 }
 
-impl Queue {
+impl PendingQueue {
     pub(super) fn len(&self) -> usize {
-        self.0.as_ref().map_or(0, |waiting| waiting.runs.len())
+        self.0.as_ref().map_or(0, |pending| pending.runs.len())
     }
 
     pub(super) fn bytes(&self) -> u64 {
-        self.0.as_ref().map_or(0, |waiting| waiting.bytes)
+        self.0.as_ref().map_or(0, |pending| pending.bytes)
     }
 
-    pub(super) fn first(&self) -> Option<Waiting> {
+    pub(super) fn first(&self) -> Option<PendingRun> {
         self.0.as_ref()?.runs.front().copied()
     }
 
-    /// Offset behind the last byte that waits.
+    /// Offset just past the last pending byte.
     pub(super) fn end(&self) -> u64 {
-        let last = self.0.as_ref().and_then(|waiting| waiting.runs.back());
+        let last = self.0.as_ref().and_then(|pending| pending.runs.back());
         last.map_or(0, |run| run.end())
     }
 
-    pub(super) fn pop(&mut self) -> Option<Waiting> {
-        let waiting = self.0.as_mut()?;
-        let run = waiting.runs.pop_front()?;
-        waiting.bytes -= u64::from(run.len);
-        if waiting.runs.is_empty() {
+    pub(super) fn pop(&mut self) -> Option<PendingRun> {
+        let pending = self.0.as_mut()?;
+        let run = pending.runs.pop_front()?;
+        pending.bytes -= u64::from(run.len);
+        if pending.runs.is_empty() {
             self.0 = None;
         }
         Some(run)
     }
 
-    /// Adds what no earlier run has of `run`; returns by how many runs there are more now.
+    /// Adds the parts of `run` that are not queued yet, and calls `overlap` with the old and new
+    /// copy of the others. Returns the number of runs added.
     pub(super) fn insert(
         &mut self,
-        run: Waiting,
-        mut overlap: impl FnMut(Waiting, Waiting),
+        run: PendingRun,
+        mut overlap: impl FnMut(PendingRun, PendingRun),
     ) -> usize {
         let Runs { runs, bytes } = &mut **self.0.get_or_insert_default();
         let before = runs.len();
         let mut idx = match runs.back() {
-            // Most go behind all others.
+            // Most runs are appended.
             Some(last) if last.end() <= run.at => runs.len(),
             _ => runs.partition_point(|other| other.end() <= run.at),
         };

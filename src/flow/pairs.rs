@@ -1,7 +1,7 @@
-//! Finding the pair of ends that a segment is sent between.
+//! Assigns a number to each pair of endpoints.
 //!
-//! That needs nothing of what is known of connections, so it can be done by whoever reads the packets,
-//! while they are in the cache of that processor.
+//! This needs no connection state, so the thread that parses the packets does it while they are in
+//! its cache.
 
 use std::hash::Hash;
 use std::net::IpAddr;
@@ -11,32 +11,32 @@ use foldhash::HashMap;
 use super::{Both, End, Endpoint};
 use crate::net::{Flags, Segment};
 
-/// The numbers of pairs of ends. The tables are seeded at random, so that nobody can make a capture
-/// whose connections all collide.
+/// Numbers the endpoint pairs of a capture. The hash tables are randomly seeded, so a crafted
+/// capture cannot make all connections collide.
 #[derive(Debug, Default)]
-pub struct Pairs {
-    /// Apart, since address and port are one word then.
+pub struct EndpointPairs {
+    /// Separate, because an IPv4 address and port fit into one word.
     v4: HashMap<(u64, u64), u32>,
     v6: HashMap<([u64; 3], [u64; 3]), u32>,
 }
 
-/// One end of a pair.
+/// The sender of a segment: an endpoint pair and one of its ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Sender {
-    /// Counts from 0; [`UNNUMBERED`] before a segment has opened a connection.
+    /// Counts from 0; [`UNNUMBERED`] until a segment opens a connection.
     pub(super) pair: u32,
     pub(super) from: End,
 }
 
-/// No list of pairs is so long.
+/// The pair number of endpoints without a connection.
 pub(super) const UNNUMBERED: u32 = u32::MAX;
 
-impl Pairs {
-    /// Who has sent each of the next segments of a capture.
+impl EndpointPairs {
+    /// Looks up the senders of a batch of consecutive segments.
     #[inline(never)]
     pub fn senders(&mut self, segments: &[Segment]) -> Vec<Sender> {
-        // A connection mostly has several in a row, and is looked up once for those. Until then a
-        // sender has the index of its key.
+        // Consecutive segments of one connection share a lookup. Until then, `pair` holds an index
+        // into `keys`.
         let mut keys = Vec::with_capacity(segments.len());
         let keyed = |segment| {
             let Some((key, from)) = v4_key(segment) else {
@@ -52,7 +52,7 @@ impl Pairs {
             Sender { pair, from }
         };
         let mut senders: Vec<Sender> = segments.iter().map(keyed).collect();
-        // In a loop that does nothing else the processor waits for many entries at once.
+        // In a tight loop, the cache misses of the lookups overlap.
         let pairs = Vec::from_iter(keys.iter().map(|key| self.v4.get(key).copied()));
         for (sender, segment) in senders.iter_mut().zip(segments) {
             match pairs.get(sender.pair as usize) {
@@ -63,7 +63,7 @@ impl Pairs {
         senders
     }
 
-    /// Who has sent any segment.
+    /// Looks up the sender of one segment.
     #[inline(never)]
     pub fn sender(&mut self, segment: &Segment) -> Sender {
         let next = (self.v4.len() + self.v6.len()) as u32;
@@ -75,7 +75,7 @@ impl Pairs {
     }
 }
 
-/// A pair that is new gets the `next` number, if there is one.
+/// Looks up a pair. A new one gets the number `next`, if given.
 fn sender_in<K: Eq + Hash>(
     pairs: &mut HashMap<K, u32>,
     (key, from): (K, End),
@@ -89,8 +89,8 @@ fn sender_in<K: Eq + Hash>(
     Sender { pair, from }
 }
 
-/// Only the first word of a connection or payload makes one known: what else comes are echoes of one
-/// that is over.
+/// Whether a segment can open a connection. Without SYN or payload, it is a remnant of a finished
+/// one.
 pub(super) fn may_open(segment: &Segment) -> bool {
     segment.flags.has(Flags::SYN) || segment.payload.len > 0 || segment.missing > 0
 }
@@ -115,7 +115,7 @@ fn v6_key(segment: &Segment) -> (([u64; 3], [u64; 3]), End) {
     ordered(words(&segment.source), words(&segment.destination))
 }
 
-/// Two ends in an order that both directions share, and which of them is `source`.
+/// Orders two endpoints the same way for both directions, and returns which of them is `source`.
 fn ordered<T: Ord>(source: T, destination: T) -> ((T, T), End) {
     match source <= destination {
         true => ((source, destination), End::A),
@@ -123,7 +123,7 @@ fn ordered<T: Ord>(source: T, destination: T) -> ((T, T), End) {
     }
 }
 
-/// The ends in the order of the key.
+/// The endpoints in key order.
 #[inline]
 pub(super) fn ends(source: Endpoint, destination: Endpoint, from: End) -> Both<Endpoint> {
     match from {
