@@ -1,34 +1,33 @@
-//! The one reader of wire bytes.
+//! The bounds-checked reader that all decoders use.
 //!
-//! A [`Cursor`] walks a window of a buffer and remembers the buffer's own offsets, so that a
-//! window cut out of the middle of a message still reports places in the message. Each method
-//! either advances past exactly what it read or leaves the position and says why in a [`Fault`].
+//! A [`Cursor`] reads a window of a buffer but reports offsets relative to the entire buffer. Each
+//! read either advances past exactly what it consumed, or returns a [`Fault`] and does not move.
 
 use super::{BufferId, Span};
 
 /// Why a value could not be read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fault {
-    /// The value needs `needed` bytes, `found` are left.
+    /// The value needs `needed` bytes, but only `found` remain.
     Short { needed: u64, found: usize },
-    /// A varint goes on past the bytes that its type can have.
+    /// A varint is longer than the `limit` bytes that its type allows.
     LongVarint { limit: usize },
 }
 
 /// A position in a window of one buffer.
-// Only `at` changes while a window is read. Positions are kept and gone back to as numbers, for a
-// copy of the whole would have to wait until the last change has reached memory.
+// To backtrack, save `at` rather than the cursor: copying the struct right after `at` has changed
+// stalls until that store completes.
 #[derive(Clone, Copy, Debug)]
 pub struct Cursor<'a> {
     /// The buffer up to the end of the window.
     bytes: &'a [u8],
-    /// Never behind the end.
+    /// Never exceeds `bytes.len()`.
     at: usize,
     buffer: BufferId,
 }
 
 impl<'a> Cursor<'a> {
-    /// A cursor at the first byte of `bytes`, which is all of `buffer`.
+    /// Starts at the beginning of `bytes`, the entire content of `buffer`.
     pub fn new(bytes: &'a [u8], buffer: BufferId) -> Cursor<'a> {
         Cursor {
             bytes,
@@ -43,13 +42,13 @@ impl<'a> Cursor<'a> {
         self.at
     }
 
-    /// Offset behind the last byte of the window.
+    /// Offset just past the last byte of the window.
     #[inline]
     pub fn end(&self) -> usize {
         self.bytes.len()
     }
 
-    /// The buffer that the offsets count in.
+    /// The buffer that offsets refer to.
     #[inline]
     pub fn buffer(&self) -> BufferId {
         self.buffer
@@ -61,13 +60,13 @@ impl<'a> Cursor<'a> {
         self.end() - self.at
     }
 
-    /// The bytes left in the window, without moving.
+    /// The remaining bytes of the window, without advancing.
     #[inline]
     pub fn rest(&self) -> &'a [u8] {
         self.bytes.get(self.at..).unwrap_or_default()
     }
 
-    /// The span from `from` to the position.
+    /// The span from offset `from` to the current position.
     #[inline]
     pub fn since(&self, from: usize) -> Span {
         Span::new(self.buffer, from, self.at)
@@ -78,13 +77,13 @@ impl<'a> Cursor<'a> {
         self.at = self.end();
     }
 
-    /// Moves back to `at`, where the cursor has been.
+    /// Moves back to the earlier offset `at`.
     #[inline]
     pub fn back(&mut self, at: usize) {
         self.at = self.at.min(at);
     }
 
-    /// A cursor over the next `len` bytes; this one moves behind them.
+    /// Consumes the next `len` bytes and returns a cursor over them.
     #[inline]
     pub fn window(&mut self, len: usize) -> Result<Cursor<'a>, Fault> {
         let at = self.at;
@@ -96,7 +95,7 @@ impl<'a> Cursor<'a> {
         })
     }
 
-    /// The next `len` bytes.
+    /// Reads `len` bytes.
     #[inline]
     pub fn take(&mut self, len: usize) -> Result<&'a [u8], Fault> {
         let rest = self.bytes.get(self.at..);
@@ -105,11 +104,11 @@ impl<'a> Cursor<'a> {
                 self.at += len;
                 Ok(bytes)
             }
-            None => Err(self.short(len)),
+            None => Err(self.too_short(len)),
         }
     }
 
-    /// The next `N` bytes as an array.
+    /// Reads `N` bytes as an array.
     #[inline]
     pub fn array<const N: usize>(&mut self) -> Result<[u8; N], Fault> {
         let rest = self.bytes.get(self.at..);
@@ -118,88 +117,88 @@ impl<'a> Cursor<'a> {
                 self.at += N;
                 Ok(*bytes)
             }
-            None => Err(self.short(N)),
+            None => Err(self.too_short(N)),
         }
     }
 
     #[cold]
-    fn short(&self, needed: usize) -> Fault {
+    fn too_short(&self, needed: usize) -> Fault {
         Fault::Short {
             needed: needed as u64,
             found: self.left(),
         }
     }
 
-    /// One byte.
+    /// Reads an unsigned byte.
     #[inline]
     pub fn u8(&mut self) -> Result<u8, Fault> {
         self.array().map(u8::from_be_bytes)
     }
 
-    /// One byte, two's complement.
+    /// Reads an `INT8`.
     #[inline]
     pub fn i8(&mut self) -> Result<i8, Fault> {
         self.array().map(i8::from_be_bytes)
     }
 
-    /// Two bytes, big-endian.
+    /// Reads a big-endian `INT16`.
     #[inline]
     pub fn i16(&mut self) -> Result<i16, Fault> {
         self.array().map(i16::from_be_bytes)
     }
 
-    /// Two bytes, big-endian, unsigned.
+    /// Reads a big-endian `UINT16`.
     #[inline]
     pub fn u16(&mut self) -> Result<u16, Fault> {
         self.array().map(u16::from_be_bytes)
     }
 
-    /// Four bytes, big-endian.
+    /// Reads a big-endian `INT32`.
     #[inline]
     pub fn i32(&mut self) -> Result<i32, Fault> {
         self.array().map(i32::from_be_bytes)
     }
 
-    /// Four bytes, big-endian, unsigned.
+    /// Reads a big-endian `UINT32`.
     #[inline]
     pub fn u32(&mut self) -> Result<u32, Fault> {
         self.array().map(u32::from_be_bytes)
     }
 
-    /// Eight bytes, big-endian.
+    /// Reads a big-endian `INT64`.
     #[inline]
     pub fn i64(&mut self) -> Result<i64, Fault> {
         self.array().map(i64::from_be_bytes)
     }
 
-    /// Eight bytes, IEEE 754 double, big-endian.
+    /// Reads a big-endian IEEE 754 `FLOAT64`.
     #[inline]
     pub fn f64(&mut self) -> Result<f64, Fault> {
         self.array().map(f64::from_be_bytes)
     }
 
-    /// An unsigned varint of at most 32 bits: seven bits a byte, least significant first.
+    /// Reads an unsigned varint of at most 32 bits: seven bits per byte, least significant first.
     #[inline]
     pub fn uvarint(&mut self) -> Result<u32, Fault> {
-        // A fifth byte carries the top four bits; like Kafka's ByteUtils, bits above them are
-        // dropped, only a continuation bit is refused.
-        self.unsigned(5).map(|value| value as u32)
+        // The fifth byte carries the top four bits. As in Kafka's `ByteUtils`, higher bits are
+        // dropped and only a continuation bit is rejected.
+        self.unsigned_varint(5).map(|value| value as u32)
     }
 
-    /// An unsigned varint of at most 64 bits.
+    /// Reads an unsigned varint of at most 64 bits.
     #[inline]
     pub fn uvarlong(&mut self) -> Result<u64, Fault> {
-        self.unsigned(10)
+        self.unsigned_varint(10)
     }
 
-    /// A zigzag varint of at most 32 bits, as records use for lengths and offset deltas.
+    /// Reads a zigzag varint of at most 32 bits, which records use for lengths and offset deltas.
     #[inline]
     pub fn varint(&mut self) -> Result<i32, Fault> {
         self.uvarint()
             .map(|value| (value >> 1) as i32 ^ -((value & 1) as i32))
     }
 
-    /// A zigzag varint of at most 64 bits, as records use for timestamp deltas.
+    /// Reads a zigzag varint of at most 64 bits, which records use for timestamp deltas.
     #[inline]
     pub fn varlong(&mut self) -> Result<i64, Fault> {
         self.uvarlong()
@@ -207,19 +206,18 @@ impl<'a> Cursor<'a> {
     }
 
     #[inline]
-    fn unsigned(&mut self, limit: usize) -> Result<u64, Fault> {
-        // Most have one byte.
+    fn unsigned_varint(&mut self, limit: usize) -> Result<u64, Fault> {
+        // Most varints are a single byte.
         match self.bytes.get(self.at) {
             Some(&byte @ ..0x80) => {
                 self.at += 1;
                 Ok(byte.into())
             }
-            _ => self.long(limit),
+            _ => self.multi_byte_varint(limit),
         }
     }
 
-    /// An unsigned varint of some bytes.
-    fn long(&mut self, limit: usize) -> Result<u64, Fault> {
+    fn multi_byte_varint(&mut self, limit: usize) -> Result<u64, Fault> {
         let mut value = 0u64;
         for (idx, &byte) in self.rest().iter().take(limit).enumerate() {
             value |= u64::from(byte & 0x7f) << (7 * idx);
@@ -231,7 +229,7 @@ impl<'a> Cursor<'a> {
         if self.left() >= limit {
             return Err(Fault::LongVarint { limit });
         }
-        Err(self.short(self.left() + 1))
+        Err(self.too_short(self.left() + 1))
     }
 }
 
@@ -244,7 +242,7 @@ mod tests {
     }
 
     #[test]
-    fn varints_read_as_kafka_writes_them() {
+    fn reads_kafka_varints() {
         for (bytes, value) in [
             (&[0x00][..], 0),
             (&[0x7f], 127),

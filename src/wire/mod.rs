@@ -1,18 +1,17 @@
-//! Bytes in, integers and spans out.
+//! Reads Kafka's primitive encodings (big-endian integers, varints and length prefixes) from
+//! untrusted bytes, and records the [`Span`] of each.
 //!
-//! What comes in is a slice that nobody trusts; what goes out are Kafka's primitive encodings
-//! (big-endian integers, varints as Kafka spells them, length prefixes) and the [`Span`]s they
-//! were read from. A length read from the wire is compared with what is there before it is
-//! believed, so nothing here reserves memory or panics because of the bytes it is given.
+//! Invariant: every length is checked against the available bytes, so no input causes an allocation
+//! or a panic.
 
+mod compat;
 mod cursor;
 mod name;
 mod pieces;
-mod prefetch;
 mod span;
 
+pub use compat::*;
 pub use cursor::{Cursor, Fault};
 pub use name::{all_bytes, is_same_name};
 pub use pieces::Pieces;
-pub use prefetch::{prefetch, prefetch_behind, prefetch_front, prefetch_later};
 pub use span::{BufferId, Span};

@@ -1,12 +1,10 @@
-//! Bytes that lie in several pieces, as those of a message in several packets do.
-//!
-//! What is read in order need not be put together first: with megabytes of records that would take
-//! longer than to look at them.
+//! Reads a message that is scattered over several packets without copying it. With megabytes of
+//! records, concatenating would take longer than the sequential read itself.
 
-/// Bytes in order, in pieces.
+/// A byte sequence made of several slices.
 #[derive(Clone, Copy, Debug)]
 pub struct Pieces<'p> {
-    /// None of them is over before `at`.
+    /// The first slice is never exhausted.
     pieces: &'p [&'p [u8]],
     /// Offset of the next byte in the first piece.
     at: usize,
@@ -14,14 +12,14 @@ pub struct Pieces<'p> {
 }
 
 impl<'p> Pieces<'p> {
-    /// All bytes of `pieces`.
+    /// The concatenation of `pieces`.
     pub fn new(pieces: &'p [&'p [u8]]) -> Pieces<'p> {
         let mut all = Pieces {
             pieces,
             at: 0,
             len: pieces.iter().map(|piece| piece.len()).sum(),
         };
-        all.pass(0);
+        all.advance(0);
         all
     }
 
@@ -30,33 +28,33 @@ impl<'p> Pieces<'p> {
         self.len
     }
 
-    /// Whether there are none.
+    /// Whether there are no bytes.
     pub fn is_empty(&self) -> bool {
         self.len == 0
     }
 
-    /// Takes the first `len` bytes off; `None` if there are fewer.
+    /// Splits off the first `len` bytes; `None` if there are fewer.
     pub fn take(&mut self, len: usize) -> Option<Pieces<'p>> {
         let first = Pieces { len, ..*self };
         self.len = self.len.checked_sub(len)?;
-        self.pass(len);
+        self.advance(len);
         Some(first)
     }
 
-    /// Takes the first `N` bytes off.
+    /// Reads the first `N` bytes.
     pub fn array<const N: usize>(&mut self) -> Option<[u8; N]> {
         let mut array = [0; N];
         self.take(N)?.copy_to(&mut array);
         Some(array)
     }
 
-    /// An unsigned varint of at most 32 bits, as [`Cursor::uvarint`](super::Cursor::uvarint) reads
-    /// it.
+    /// Reads an unsigned varint of at most 32 bits, like
+    /// [`Cursor::uvarint`](super::Cursor::uvarint).
     pub fn uvarint(&mut self) -> Option<u32> {
         let mut value = 0;
         for shift in (0..35).step_by(7) {
             let [byte] = self.array()?;
-            // Of the fifth, bits above the top four are dropped.
+            // Only four bits of the fifth byte fit; the rest are dropped.
             value |= u32::from(byte & 0x7f) << shift;
             if byte & 0x80 == 0 {
                 return Some(value);
@@ -65,15 +63,15 @@ impl<'p> Pieces<'p> {
         None
     }
 
-    /// All bytes, if they lie in one piece.
-    pub fn together(&self) -> Option<&'p [u8]> {
+    /// All bytes as one slice, if they are contiguous.
+    pub fn as_contiguous(&self) -> Option<&'p [u8]> {
         if self.len == 0 {
             return Some(&[]);
         }
         self.pieces.first()?.get(self.at..)?.get(..self.len)
     }
 
-    /// The bytes, a slice a piece.
+    /// Iterates over the slices.
     pub fn slices(&self) -> impl Iterator<Item = &'p [u8]> + use<'p> {
         let (mut at, mut left) = (self.at, self.len);
         self.pieces.iter().map_while(move |piece| {
@@ -85,7 +83,7 @@ impl<'p> Pieces<'p> {
         })
     }
 
-    /// Copies the bytes to the front of `to`, as many as it has room for.
+    /// Copies as many bytes as fit to the start of `to`.
     pub fn copy_to(&self, mut to: &mut [u8]) {
         for slice in self.slices() {
             let n = slice.len().min(to.len());
@@ -95,8 +93,8 @@ impl<'p> Pieces<'p> {
         }
     }
 
-    /// Moves on by `len` bytes, to a piece that has more.
-    fn pass(&mut self, len: usize) {
+    /// Advances by `len` bytes and drops exhausted slices.
+    fn advance(&mut self, len: usize) {
         self.at += len;
         while let Some((first, rest)) = self.pieces.split_first()
             && self.at >= first.len()
@@ -113,7 +111,7 @@ mod tests {
     use crate::wire::{BufferId, Cursor};
 
     #[test]
-    fn varints_are_those_of_a_cursor() {
+    fn reads_varints_like_a_cursor() {
         for bytes in [
             &[0x00][..],
             &[0x7f],
@@ -133,12 +131,12 @@ mod tests {
     }
 
     #[test]
-    fn bytes_are_the_same_however_they_are_cut() {
+    fn result_does_not_depend_on_the_split_points() {
         let whole: Vec<u8> = (0..9).collect();
-        for cuts in 0..1 << 8 {
+        for splits in 0..1 << 8 {
             let mut pieces: Vec<&[u8]> = vec![&[]];
             let mut from = 0;
-            for at in (1..9).filter(|at| cuts >> (at - 1) & 1 == 1) {
+            for at in (1..9).filter(|at| splits >> (at - 1) & 1 == 1) {
                 pieces.extend([&whole[from..at], &[]]);
                 from = at;
             }
@@ -150,9 +148,9 @@ mod tests {
                 assert_eq!(rest.is_empty(), first == 9);
                 assert_eq!(taken.slices().collect::<Vec<_>>().concat(), whole[..first]);
                 assert_eq!(rest.slices().collect::<Vec<_>>().concat(), whole[first..]);
-                let together = taken.together();
-                assert!(together.is_none_or(|bytes| bytes == &whole[..first]));
-                assert!(together.is_some() || cuts > 0);
+                let contiguous = taken.as_contiguous();
+                assert!(contiguous.is_none_or(|bytes| bytes == &whole[..first]));
+                assert!(contiguous.is_some() || splits > 0);
                 let mut copy = vec![0xff; first + 1];
                 taken.copy_to(&mut copy);
                 assert_eq!(copy, [&whole[..first], &[0xff]].concat());

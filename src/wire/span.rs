@@ -1,7 +1,7 @@
-//! Places in a message: which buffer, from which byte, how many bytes.
+//! Byte ranges within the buffers of a message.
 
-/// Names a buffer of a message: [`BufferId::FRAME`] holds the bytes as they were captured, every
-/// further one the output of one decompression.
+/// Identifies a buffer of a message. [`BufferId::FRAME`] holds the captured bytes; each further
+/// buffer holds the output of one decompression.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct BufferId(pub u16);
 
@@ -10,10 +10,10 @@ impl BufferId {
     pub const FRAME: BufferId = BufferId(0);
 }
 
-/// A run of bytes in one buffer.
+/// A byte range in one buffer.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Span {
-    /// The buffer that `at` counts in.
+    /// The buffer that `at` refers to.
     pub buffer: BufferId,
     /// Offset of the first byte.
     pub at: usize,
@@ -32,17 +32,17 @@ impl Span {
         }
     }
 
-    /// Offset of the first byte behind the run.
+    /// Offset just past the last byte.
     pub fn end(self) -> usize {
         self.at + self.len
     }
 
-    /// Whether byte `at` of `buffer` lies in the run.
+    /// Whether the span contains byte `at` of `buffer`.
     pub fn contains(self, buffer: BufferId, at: usize) -> bool {
         self.buffer == buffer && self.at <= at && at < self.end()
     }
 
-    /// Whether `other` lies wholly in the run.
+    /// Whether the span contains all of `other`.
     pub fn covers(self, other: Span) -> bool {
         self.buffer == other.buffer && self.at <= other.at && other.end() <= self.end()
     }
