@@ -1,53 +1,45 @@
-//! The two byte streams of a connection in, Kafka messages out.
+//! Splits the two byte streams of a TCP connection into Kafka messages and matches each response
+//! to its request. The client is identified from the content, on any port.
 //!
-//! What comes in are the bytes of both directions as far as they were captured, behind a
-//! [`Window`] each; what goes out, one at a time from [`Conversation::next`], is what was
-//! [`Found`]: requests, responses with the request that they answer, raw SASL tokens, or the name
-//! of the other protocol that this is. Which end is the client is found from the content, on any
-//! port. Where bytes are missing, framing is taken up again at the next message whose boundary is
-//! certain: by its size if the hole lies inside a message, else by a search that the message
-//! definitions judge.
+//! [`Conversation`] reads each direction through a [`Window`] and yields [`StreamEvent`]s. It hands
+//! a stream to one of three stages:
 //!
-//! Invariant: no message is invented. A run of bytes is called a message because the sizes before
-//! it led there, or because a definition consumes it exactly and more speaks for it (see `judge.rs`, `candidate.rs`).
+//! - `stream_start` classifies the first bytes of a stream that was captured from its beginning;
+//! - `framing` follows size prefixes while the message boundary is known;
+//! - `resync` searches for a boundary after a gap, or when the capture starts mid-stream.
 //!
-//! Not here: what a message says beyond its header, and where its bytes lie in a file.
+//! The stages share a `state::ConnectionState`: the position in each `stream`, the protocol and
+//! roles established so far (`detect`), and the pending requests (`correlate`). `validate` holds
+//! the stateless checks against the message definitions.
+//!
+//! Invariant: no message is invented. Bytes are reported as a message only if the preceding size
+//! prefixes lead to them, or if a definition consumes them exactly and other evidence agrees.
 
-mod alone;
-mod answering;
-mod candidate;
-mod chain;
+mod compat;
 mod conversation;
-mod earlier;
+mod correlate;
+mod detect;
 mod framing;
-mod fresh;
-mod head;
-mod judge;
+mod header;
 mod limits;
-mod orphan;
-mod pairing;
-mod prelude;
-mod protocol;
-mod quiet;
-mod search;
-mod sense;
-mod standing;
-mod suspect;
-mod swallowed;
-mod turns;
+mod resync;
+mod state;
+mod stream;
+mod stream_start;
+mod validate;
 mod window;
 
 #[cfg(test)]
 mod tests;
 
-pub use conversation::{Conversation, Hints};
-pub use head::RequestHead;
-pub use prelude::Prelude;
-pub use protocol::Protocol;
-pub use standing::Standing;
+pub use compat::*;
+pub use conversation::Conversation;
+pub use correlate::MatchStatus;
+pub use detect::{Hints, Protocol, ProxyProtocolHeader};
+pub use header::RequestHeader;
 pub use window::Window;
 
-/// One of the two ends of a connection, as the sender of a stream.
+/// One end of a connection, and the stream that it sends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Side {
     A,
@@ -55,10 +47,10 @@ pub enum Side {
 }
 
 impl Side {
-    /// Both.
+    /// Both sides.
     pub const BOTH: [Side; 2] = [Side::A, Side::B];
 
-    /// The other one.
+    /// The opposite side.
     #[must_use]
     pub fn other(self) -> Side {
         match self {
@@ -68,82 +60,90 @@ impl Side {
     }
 }
 
-/// A whole frame in a stream: a size prefix and what belongs to it.
+/// The location of a size-prefixed frame in a stream.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Frame {
-    /// Who sent it.
+    /// The sender.
     pub side: Side,
-    /// Offset of the size prefix in the stream.
+    /// Stream offset of the size prefix.
     pub at: u64,
-    /// Number of bytes that it claims, with the prefix.
+    /// Declared length, including the size prefix.
     pub len: u32,
-    /// Number of bytes that the stream has of it; less than `len` where the stream ends inside.
-    /// Holes inside it count as had.
+    /// Length present in the stream: less than `len` if the frame is truncated. Gaps inside the
+    /// frame are included.
     pub had: u32,
 }
 
 impl Frame {
-    /// Offset behind the frame.
+    /// Stream offset just past the declared end of the frame.
     pub fn end(self) -> u64 {
         self.at + u64::from(self.len)
     }
+
+    /// Whether every byte of the frame was captured.
+    fn is_complete(self, window: &impl Window) -> bool {
+        self.had == self.len && window.lost(self.at..self.end()).is_none()
+    }
 }
 
-/// What the exchange of a request was called when it was found, handed back with its response.
+/// The caller's identifier for an exchange: assigned to a request and returned with its response.
+/// Identifiers must increase within a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Ticket(pub u32);
+pub struct ExchangeId(pub u32);
 
-/// Something that was found in a connection.
+/// A message found in a connection, or a change in what is known about the connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Found {
+pub enum StreamEvent {
     /// A request.
     Request {
         frame: Frame,
-        head: RequestHead,
-        /// Whether an answer is to be expected; produce requests without acks get none.
+        head: RequestHeader,
+        /// Whether a response is expected. Produce requests with `acks=0` get none.
         answered: bool,
     },
     /// A response.
     Response {
         frame: Frame,
         correlation_id: i32,
-        /// The request that it answers; `None` if that was not captured.
-        answers: Option<Answers>,
-        standing: Standing,
+        /// The matching request; `None` if it was not captured or cannot be identified.
+        answers: Option<MatchedRequest>,
+        standing: MatchStatus,
     },
-    /// A token of SASL as it was before Kafka framed it in requests, from the client.
+    /// A raw SASL token from the client, sent without a Kafka header after SaslHandshake v0.
     TokenFromClient {
         frame: Frame,
-        /// Whether an answer is to be expected; the last token of Kerberos gets none.
+        /// Whether a reply is expected. The final Kerberos token gets none.
         answered: bool,
     },
-    /// A token from the broker, and the one that it answers.
+    /// A raw SASL token from the broker.
     TokenFromServer {
         frame: Frame,
-        answers: Option<Ticket>,
+        /// The exchange of the client token that this one replies to.
+        answers: Option<ExchangeId>,
     },
-    /// This is Kafka, and this end is the client.
+    /// The connection is Kafka, and `side` is the client.
     Client { side: Side },
-    /// This is not Kafka. `first` are the first four bytes, which a broker would take for a size.
+    /// The connection is not Kafka.
     Other {
         side: Side,
         protocol: Protocol,
+        /// The first four bytes, which a broker would read as a size.
         first: Option<i32>,
     },
-    /// The first bytes that the capture has of this end were let go before it could be told
-    /// whether they are messages: so many of them.
+    /// The first `len` captured bytes of `side` were discarded before they could be classified.
     GivenUp { side: Side, len: u64 },
-    /// The boundary of messages was lost at this offset, and the next one is searched for.
+    /// The message boundary was lost at offset `at`, and resynchronisation has started.
     LostFraming { side: Side, at: u64 },
 }
 
-/// The request that a response answers.
+/// The request that a response was matched to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Answers {
-    pub ticket: Ticket,
+pub struct MatchedRequest {
+    /// The exchange that the request started.
+    pub ticket: ExchangeId,
     pub api_key: i16,
-    /// The version that was asked for.
+    /// The API version of the request.
     pub request_version: i16,
-    /// The version of the response's body, which is lower where a broker fell back (KIP-511).
+    /// The version of the response body, which is lower if the broker fell back (KIP-511).
     pub version: i16,
 }

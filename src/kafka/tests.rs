@@ -12,7 +12,7 @@ use std::cell::Cell;
 use std::ops::Range;
 use std::rc::Rc;
 
-use super::head::{Plausible, RequestHead};
+use super::header::{HeaderFit, RequestHeader};
 use super::*;
 use crate::schema::Catalogue;
 
@@ -106,7 +106,7 @@ struct Talk {
     a: Stream,
     b: Stream,
     hints: Hints,
-    found: Vec<Found>,
+    found: Vec<StreamEvent>,
     n_exchanges: u32,
 }
 
@@ -158,13 +158,13 @@ impl Talk {
             &mut self.a,
             &mut self.b,
             self.hints,
-            Ticket(self.n_exchanges),
+            ExchangeId(self.n_exchanges),
         ) {
             match found {
-                Found::Request { .. }
-                | Found::TokenFromClient { .. }
-                | Found::Response { answers: None, .. }
-                | Found::TokenFromServer { answers: None, .. } => self.n_exchanges += 1,
+                StreamEvent::Request { .. }
+                | StreamEvent::TokenFromClient { .. }
+                | StreamEvent::Response { answers: None, .. }
+                | StreamEvent::TokenFromServer { answers: None, .. } => self.n_exchanges += 1,
                 _ => {}
             }
             self.found.push(found);
@@ -183,9 +183,9 @@ impl Talk {
 }
 
 /// What was found in few words.
-fn name(found: Found) -> String {
+fn name(found: StreamEvent) -> String {
     match found {
-        Found::Request {
+        StreamEvent::Request {
             frame,
             head,
             answered,
@@ -198,7 +198,7 @@ fn name(found: Found) -> String {
             frame.len,
             if answered { "" } else { " unanswered" }
         ),
-        Found::Response {
+        StreamEvent::Response {
             frame,
             correlation_id,
             answers,
@@ -212,24 +212,24 @@ fn name(found: Found) -> String {
                 answers.ticket.0, answers.api_key, answers.version
             )),
             match standing {
-                Standing::InTurn | Standing::Unknown => String::new(),
+                MatchStatus::InTurn | MatchStatus::Unknown => String::new(),
                 standing => format!(" {standing:?}"),
             }
         ),
-        Found::TokenFromClient { frame, .. } => format!("token {}", frame.len),
-        Found::TokenFromServer { frame, answers } => {
+        StreamEvent::TokenFromClient { frame, .. } => format!("token {}", frame.len),
+        StreamEvent::TokenFromServer { frame, answers } => {
             format!(
                 "token {} to {:?}",
                 frame.len,
                 answers.map(|ticket| ticket.0)
             )
         }
-        Found::Client { side } => format!("client {side:?}"),
-        Found::Other {
+        StreamEvent::Client { side } => format!("client {side:?}"),
+        StreamEvent::Other {
             protocol, first, ..
         } => format!("{protocol} {first:?}"),
-        Found::GivenUp { side, len } => format!("gave up {len} of {side:?}"),
-        Found::LostFraming { side, .. } => format!("lost {side:?}"),
+        StreamEvent::GivenUp { side, len } => format!("gave up {len} of {side:?}"),
+        StreamEvent::LostFraming { side, .. } => format!("lost {side:?}"),
     }
 }
 
@@ -336,10 +336,10 @@ fn acks_of_zero_are_not_answered() {
             let body = [flexible, id, &acks.to_be_bytes(), &[0; 8]].concat();
             let frame = request(0, version, 1, "p", &body);
             let (head, plausible) =
-                RequestHead::read(Catalogue::current(), &frame, frame.len() as u32).unwrap();
-            assert_eq!(plausible, Plausible::Known);
+                RequestHeader::read(Catalogue::current(), &frame, frame.len() as u32).unwrap();
+            assert_eq!(plausible, HeaderFit::Known);
             assert_eq!(
-                judge::wants_no_answer(Catalogue::current(), &frame, head),
+                validate::is_acks_zero_produce(Catalogue::current(), &frame, head),
                 acks == 0,
                 "{version} {id:?} {acks}"
             );

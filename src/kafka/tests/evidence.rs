@@ -280,7 +280,7 @@ fn a_long_request_to_a_broker_is_waited_for_from_the_middle_of_a_stream_on() {
         body.extend(name.as_bytes());
     }
     let frame = request(3, 1, 7, "admin", &body);
-    assert!(frame.len() as u64 > limits::MAX_UNDECIDED);
+    assert!(frame.len() as u64 > limits::MAX_UNCLASSIFIED_BYTES);
     let found = |server| {
         let mut talk = Talk::joined();
         talk.hints.server = server;

@@ -175,7 +175,7 @@ fn crc_of_produce() -> u32 {
 fn requests_that_may_be_responses_are_no_responses() {
     let crc = crc_of_produce();
     let catalogue = Catalogue::current();
-    assert!(judge::any_response_fits(catalogue, &produce(4, crc)));
+    assert!(validate::any_response_fits(catalogue, &produce(4, crc)));
     for n_requests in 1..4 {
         let mut talk = Talk::joined();
         for id in 0..n_requests {

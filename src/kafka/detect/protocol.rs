@@ -1,14 +1,17 @@
-//! What a connection speaks that is not Kafka, told by its first bytes.
+//! Recognises other protocols by their first bytes.
 
 use std::fmt;
 
-/// A protocol that is met on Kafka's ports, or beside it.
+/// Number of leading bytes that suffice for [`Protocol::detect`].
+pub(in crate::kafka) const SIGNATURE_LEN: usize = 32;
+
+/// A protocol commonly found on or near Kafka's ports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Protocol {
     Http,
     Http2,
     Tls,
-    /// A TLS alert, which is what a TLS endpoint says to clear text.
+    /// A TLS alert, which is how a TLS endpoint replies to plaintext.
     TlsAlert,
     ZooKeeper,
     Redis,
@@ -23,12 +26,12 @@ pub enum Protocol {
     Bgp,
     Dns,
     Memcached,
-    /// None that is known here.
+    /// No signature matched.
     Unknown,
 }
 
 impl Protocol {
-    /// The name that people know.
+    /// The conventional name of the protocol.
     pub fn name(self) -> &'static str {
         match self {
             Protocol::Http => "HTTP",
@@ -52,12 +55,12 @@ impl Protocol {
         }
     }
 
-    /// The protocol of a stream that starts with `bytes`.
+    /// Identifies the protocol of a stream that starts with `bytes`.
     pub fn detect(bytes: &[u8]) -> Option<Protocol> {
         let starts = |words: &[&[u8]]| words.iter().any(|word| bytes.starts_with(word));
         Some(match bytes {
             [0x15, 0x03, 0x00..=0x04, 0x00, 0x02, ..] => Protocol::TlsAlert,
-            // A record header: handshake, change of cipher or data, a version, at most 2^14+2048.
+            // A record header: content type, version and a length of at most 2^14 + 2048.
             [0x14 | 0x16 | 0x17, 0x03, 0x00..=0x04, 0x00..=0x48, _, ..] => Protocol::Tls,
             _ if starts(&[b"PRI * HTTP/2.0"]) => Protocol::Http2,
             _ if starts(HTTP) => Protocol::Http,
@@ -67,7 +70,7 @@ impl Protocol {
             _ if is_zookeeper_connect(bytes) => Protocol::ZooKeeper,
             _ if is_redis(bytes) => Protocol::Redis,
             _ if is_smpp(bytes) => Protocol::Smpp,
-            // Connect: remaining length, then the protocol's name.
+            // CONNECT: the remaining length, then the protocol name.
             [0x10, _, 0x00, 0x04, b'M', b'Q', b'T', b'T', ..] => Protocol::Mqtt,
             [0x00, 0x00, 0x00, 0x08, 0x04, 0xd2, 0x16, 0x2f | 0x30, ..] => Protocol::Postgres,
             [
@@ -86,7 +89,7 @@ impl Protocol {
                 0,
                 ..,
             ] => Protocol::Postgres,
-            // The server's greeting: length, sequence 0, protocol 10, a version in digits.
+            // The server greeting: length, sequence 0, protocol 10, then a numeric version.
             [_, 0x00, 0x00, 0x00, 0x0a, b'0'..=b'9', ..] => Protocol::MySql,
             _ if starts(&[b"220 ", b"220-", b"EHLO ", b"HELO "]) => Protocol::Smtp,
             _ if bytes.starts_with(&[0xff; 16]) => Protocol::Bgp,
@@ -116,13 +119,13 @@ const HTTP: &[&[u8]] = &[
     b"HTTP/1.",
 ];
 
-/// The four-letter words of ZooKeeper's administrator guide.
+/// ZooKeeper's four-letter administration commands.
 const ZOOKEEPER_WORDS: &[&[u8]] = &[
     b"ruok", b"stat", b"srvr", b"mntr", b"conf", b"envi", b"cons", b"dump", b"wchs", b"wchc",
     b"wchp", b"isro", b"imok", b"dirs", b"crst", b"srst", b"gtmk", b"stmk", b"hash",
 ];
 
-/// A ConnectRequest: protocol version 0, a zxid, a timeout, a session, a password of 16 bytes.
+/// A ConnectRequest: protocol version 0, zxid, timeout, session id and a 16-byte password.
 fn is_zookeeper_connect(bytes: &[u8]) -> bool {
     matches!(bytes, [0, 0, 0, 44 | 45, 0, 0, 0, 0, ..]) && bytes.get(28..32) == Some(&[0, 0, 0, 16])
 }
@@ -147,8 +150,8 @@ fn is_redis(bytes: &[u8]) -> bool {
     }
 }
 
-/// A PDU whose length counts itself, with a command of SMPP 3.4 and a status of zero. Read as
-/// Kafka it would be a frame four bytes longer than what is there.
+/// An SMPP 3.4 PDU with status 0. Its length field includes itself, so as a Kafka frame it would be
+/// four bytes short.
 fn is_smpp(bytes: &[u8]) -> bool {
     let Some((head, _)) = bytes.split_first_chunk::<16>() else {
         return false;
@@ -156,15 +159,15 @@ fn is_smpp(bytes: &[u8]) -> bool {
     let [0, 0, _, len, response, 0, 0, command, 0, 0, 0, 0, ..] = *head else {
         return false;
     };
-    let binds = matches!(command, 0x01 | 0x02 | 0x09) && len > 16;
-    let plain = matches!(command, 0x06 | 0x15) && len == 16;
+    let is_bind = matches!(command, 0x01 | 0x02 | 0x09) && len > 16;
+    let is_bodyless = matches!(command, 0x06 | 0x15) && len == 16;
     matches!(response, 0x00 | 0x80)
-        && (binds || plain)
-        // A whole PDU ends where it says, which for Kafka would be too early.
-        && (bytes.len() == usize::from(len) || plain)
+        && (is_bind || is_bodyless)
+        // A complete PDU ends at its declared length, which is too early for a Kafka frame.
+        && (bytes.len() == usize::from(len) || is_bodyless)
 }
 
-/// A query or answer with one question, whose first label reads as a name (RFC 1035 section 4.2.2).
+/// A DNS message over TCP with one question and a valid first label (RFC 1035 section 4.2.2).
 fn is_dns(bytes: &[u8]) -> bool {
     let Some((&head, [label, name @ ..])) = bytes.split_first_chunk::<14>() else {
         return false;
@@ -174,11 +177,11 @@ fn is_dns(bytes: &[u8]) -> bool {
     };
     let is_standard = high & 0x78 == 0 && low & 0x70 == 0;
     let name = name.get(..usize::from(*label)).unwrap_or(name);
-    let reads = |byte: &u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_');
-    is_standard && (1..64).contains(label) && !name.is_empty() && name.iter().all(reads)
+    let is_label_byte = |byte: &u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_');
+    is_standard && (1..64).contains(label) && !name.is_empty() && name.iter().all(is_label_byte)
 }
 
-/// A packet of memcached's binary protocol: magic, a known opcode, a key and extras within the body.
+/// A memcached binary packet: magic, a known opcode, and a key and extras that fit in the body.
 fn is_memcached(bytes: &[u8]) -> bool {
     let Some((&head, _)) = bytes.split_first_chunk::<24>() else {
         return false;

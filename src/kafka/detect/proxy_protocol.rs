@@ -1,67 +1,66 @@
-//! The header of the PROXY protocol, which proxies put in front of what they pass on.
-//!
-//! What comes in is the start of a stream; what goes out is how long the header is, and which client it
-//! names. Versions 1 and 2, as HAProxy defines them.
+//! Parses the header of HAProxy's PROXY protocol, versions 1 and 2, which a proxy sends before the
+//! stream that it forwards.
 
 use std::net::{IpAddr, SocketAddr};
 
-const V1: &[u8] = b"PROXY ";
-const V2: &[u8] = b"\r\n\r\n\0\r\nQUIT\n";
+const V1_SIGNATURE: &[u8] = b"PROXY ";
+const V2_SIGNATURE: &[u8] = b"\r\n\r\n\0\r\nQUIT\n";
 
-/// The longest line of version 1.
-const MAX_V1: usize = 107;
+/// Longest version 1 header.
+const MAX_V1_LEN: usize = 107;
 
-/// A header that a proxy puts in front of the protocol proper.
+/// A PROXY protocol header at the start of a stream.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Prelude {
-    /// A PROXY protocol header of this many bytes.
+pub enum ProxyProtocolHeader {
+    /// A complete header of this length.
     Proxy(usize),
-    /// The start of one; more bytes are needed.
+    /// An incomplete header; more bytes are needed.
     ProxyCut,
 }
 
-impl Prelude {
-    /// Bytes that hold the longest one that anybody sends.
+impl ProxyProtocolHeader {
+    /// Longest header expected in practice.
     pub const MAX: usize = 16 + 1024;
 
-    /// A PROXY protocol header (version 1 or 2) at the start of a stream.
-    pub fn of(bytes: &[u8]) -> Option<Prelude> {
-        if bytes.starts_with(V1) {
-            let line = bytes.get(..MAX_V1).unwrap_or(bytes);
+    /// Detects a version 1 or 2 header at the start of `bytes`.
+    pub fn of(bytes: &[u8]) -> Option<ProxyProtocolHeader> {
+        if bytes.starts_with(V1_SIGNATURE) {
+            let line = bytes.get(..MAX_V1_LEN).unwrap_or(bytes);
             return match line.windows(2).position(|pair| pair == b"\r\n") {
-                Some(at) => Some(Prelude::Proxy(at + 2)),
-                None if bytes.len() < MAX_V1 => Some(Prelude::ProxyCut),
+                Some(at) => Some(ProxyProtocolHeader::Proxy(at + 2)),
+                None if bytes.len() < MAX_V1_LEN => Some(ProxyProtocolHeader::ProxyCut),
                 None => None,
             };
         }
-        if bytes.starts_with(V2) {
+        if bytes.starts_with(V2_SIGNATURE) {
             return match bytes.get(14..16) {
                 Some(&[high, low]) => {
                     let len = 16 + usize::from(u16::from_be_bytes([high, low]));
                     Some(if bytes.len() < len {
-                        Prelude::ProxyCut
+                        ProxyProtocolHeader::ProxyCut
                     } else {
-                        Prelude::Proxy(len)
+                        ProxyProtocolHeader::Proxy(len)
                     })
                 }
-                _ => Some(Prelude::ProxyCut),
+                _ => Some(ProxyProtocolHeader::ProxyCut),
             };
         }
-        let cut = !bytes.is_empty() && (V1.starts_with(bytes) || V2.starts_with(bytes));
-        cut.then_some(Prelude::ProxyCut)
+        let is_truncated = !bytes.is_empty()
+            && (V1_SIGNATURE.starts_with(bytes) || V2_SIGNATURE.starts_with(bytes));
+        is_truncated.then_some(ProxyProtocolHeader::ProxyCut)
     }
 
-    /// Whom a whole header names as the client: nobody where the proxy speaks for itself, or does not
-    /// know.
+    /// The client address in a complete header; `None` for the proxy's own connections and for
+    /// unknown addresses.
     pub fn client(header: &[u8]) -> Option<SocketAddr> {
-        match header.strip_prefix(V2) {
+        match header.strip_prefix(V2_SIGNATURE) {
             Some(rest) => client_of_v2(rest),
-            None => client_of_v1(header.strip_prefix(V1)?),
+            None => client_of_v1(header.strip_prefix(V1_SIGNATURE)?),
         }
     }
 }
 
-/// Source and destination address, then their ports: `TCP4 192.0.2.1 192.0.2.9 50000 9092`.
+/// Parses the source and destination addresses and ports: `TCP4 192.0.2.1 192.0.2.9 50000 9092`.
 fn client_of_v1(line: &[u8]) -> Option<SocketAddr> {
     let words: Vec<&str> = std::str::from_utf8(line)
         .ok()?
@@ -76,7 +75,8 @@ fn client_of_v1(line: &[u8]) -> Option<SocketAddr> {
     }
 }
 
-/// Version and command, family and protocol, the length of what follows, then as in the first version.
+/// Parses version and command, family and protocol, length, and then the addresses and ports in the
+/// same order as version 1.
 fn client_of_v2(rest: &[u8]) -> Option<SocketAddr> {
     const PROXY: u8 = 0x21;
     let (&[command, family, _, _], addresses) = rest.split_first_chunk()?;
@@ -100,25 +100,31 @@ mod tests {
     use super::*;
 
     fn client(header: &[u8]) -> Option<String> {
-        assert_eq!(Prelude::of(header), Some(Prelude::Proxy(header.len())));
+        assert_eq!(
+            ProxyProtocolHeader::of(header),
+            Some(ProxyProtocolHeader::Proxy(header.len()))
+        );
         for len in 1..header.len() {
-            assert_eq!(Prelude::of(&header[..len]), Some(Prelude::ProxyCut));
-            Prelude::client(&header[..len]);
+            assert_eq!(
+                ProxyProtocolHeader::of(&header[..len]),
+                Some(ProxyProtocolHeader::ProxyCut)
+            );
+            ProxyProtocolHeader::client(&header[..len]);
         }
-        Prelude::client(header).map(|client| client.to_string())
+        ProxyProtocolHeader::client(header).map(|client| client.to_string())
     }
 
     #[test]
-    fn a_header_names_the_client() {
-        let told = |client: &str| Some(client.to_owned());
+    fn extracts_client_address() {
+        let address = |client: &str| Some(client.to_owned());
         let v1 = |line: &str| client(format!("PROXY {line}\r\n").as_bytes());
         assert_eq!(
             v1("TCP4 192.0.2.1 192.0.2.9 50000 9092"),
-            told("192.0.2.1:50000")
+            address("192.0.2.1:50000")
         );
         assert_eq!(
             v1("TCP6 2001:db8::1 2001:db8::9 50000 9092"),
-            told("[2001:db8::1]:50000")
+            address("[2001:db8::1]:50000")
         );
         for line in [
             "UNKNOWN",
@@ -128,29 +134,29 @@ mod tests {
         ] {
             assert_eq!(v1(line), None, "{line}");
         }
-        let v2 = |head: [u8; 2], rest: &[u8]| {
+        let v2 = |header: [u8; 2], rest: &[u8]| {
             let len = (rest.len() as u16).to_be_bytes();
-            client(&[V2, &head, &len, rest].concat())
+            client(&[V2_SIGNATURE, &header, &len, rest].concat())
         };
         let v4 = [192, 0, 2, 1, 192, 0, 2, 9, 0xc3, 0x50, 0x23, 0x84];
-        assert_eq!(v2([0x21, 0x11], &v4), told("192.0.2.1:50000"));
-        // With more behind it, as the name of a host.
+        assert_eq!(v2([0x21, 0x11], &v4), address("192.0.2.1:50000"));
+        // Followed by an extension that holds a host name.
         assert_eq!(
             v2([0x21, 0x11], &[&v4[..], b"\x02\0\x01a"].concat()),
-            told("192.0.2.1:50000")
+            address("192.0.2.1:50000")
         );
         let v6 = [&[0x20; 16][..], &[0x30; 16], &v4[8..]].concat();
         assert_eq!(
             v2([0x21, 0x21], &v6),
-            told("[2020:2020:2020:2020:2020:2020:2020:2020]:50000")
+            address("[2020:2020:2020:2020:2020:2020:2020:2020]:50000")
         );
-        // A check of its own, a local socket, less than it says.
-        for (head, rest) in [
+        // A health check, a Unix socket, and truncated addresses.
+        for (header, rest) in [
             ([0x20, 0x11], &v4[..]),
             ([0x21, 0x31], &[b'/'; 216]),
             ([0x21, 0x11], &v4[..9]),
         ] {
-            assert_eq!(v2(head, rest), None, "{head:?}");
+            assert_eq!(v2(header, rest), None, "{header:?}");
         }
     }
 }
