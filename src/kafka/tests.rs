@@ -1,12 +1,12 @@
-//! Conversations without packets: streams in memory.
+//! Tests of [`Conversation`] on in-memory streams.
 
-mod decoys;
+mod bad_length;
 mod evidence;
-mod joined;
-mod remains;
-mod small;
-mod swallowed;
-mod turns;
+mod false_positives;
+mod heavy_loss;
+mod midstream;
+mod reused_ids;
+mod small_segments;
 
 use std::cell::Cell;
 use std::ops::Range;
@@ -16,41 +16,42 @@ use super::header::{HeaderFit, RequestHeader};
 use super::*;
 use crate::schema::Catalogue;
 
-/// A stream of bytes, some of them lost; segments start where they were pushed.
+/// A stream with gaps. Each push starts a segment.
 #[derive(Debug, Default)]
-struct Stream {
+struct TestStream {
     bytes: Vec<u8>,
     lost: Vec<Range<u64>>,
     segments: Vec<u64>,
     start: u64,
-    /// How often bytes were looked at, and how many.
-    n_looks: usize,
-    n_seen: usize,
-    /// How far this one and the other are known.
-    known: Rc<Cell<u64>>,
-    other: Rc<Cell<u64>>,
-    /// Where what was pushed or lost starts, and how far the other was known then.
+    /// Calls to `bytes`, and the total length that they returned.
+    n_reads: usize,
+    n_bytes_read: usize,
+    /// The current end of this stream and of the opposite one.
+    own_end: Rc<Cell<u64>>,
+    other_end: Rc<Cell<u64>>,
+    /// For each segment or gap: its start, and the end of the opposite stream when it arrived.
     met: Vec<(u64, u64)>,
 }
 
-impl Stream {
+impl TestStream {
     fn push(&mut self, bytes: &[u8]) {
         self.segments.push(self.bytes.len() as u64);
-        self.come(bytes);
+        self.append(bytes);
     }
     fn lose(&mut self, len: usize) {
         let at = self.bytes.len() as u64;
         self.lost.push(at..at + len as u64);
-        self.come(&vec![0; len]);
+        self.append(&vec![0; len]);
     }
-    fn come(&mut self, bytes: &[u8]) {
-        self.met.push((self.bytes.len() as u64, self.other.get()));
+    fn append(&mut self, bytes: &[u8]) {
+        self.met
+            .push((self.bytes.len() as u64, self.other_end.get()));
         self.bytes.extend_from_slice(bytes);
-        self.known.set(self.bytes.len() as u64);
+        self.own_end.set(self.bytes.len() as u64);
     }
 }
 
-impl Window for Stream {
+impl Window for TestStream {
     fn start(&self) -> u64 {
         self.start
     }
@@ -61,13 +62,13 @@ impl Window for Stream {
         assert!(at >= self.start, "{at} was released");
         let rest = self.bytes.get(at as usize..).unwrap_or_default();
         let seen = &rest[..len.min(rest.len())];
-        self.n_looks += 1;
-        self.n_seen += seen.len();
+        self.n_reads += 1;
+        self.n_bytes_read += seen.len();
         seen
     }
     fn segment(&self, at: u64) -> &[u8] {
-        let holes = self.lost.iter().map(|hole| hole.start);
-        let ends = holes
+        let gaps = self.lost.iter().map(|gap| gap.start);
+        let ends = gaps
             .filter(|&end| end > at)
             .chain(self.next_segment(at + 1));
         let end = ends.min().unwrap_or(self.end());
@@ -80,7 +81,7 @@ impl Window for Stream {
         }
     }
     fn lost(&self, range: Range<u64>) -> Option<Range<u64>> {
-        let overlaps = |hole: &&Range<u64>| hole.start < range.end && range.start < hole.end;
+        let overlaps = |gap: &&Range<u64>| gap.start < range.end && range.start < gap.end;
         self.lost.iter().find(overlaps).cloned()
     }
     fn starts_segment(&self, at: u64) -> bool {
@@ -101,90 +102,90 @@ impl Window for Stream {
 
 /// A client (A) and a broker (B).
 #[derive(Debug)]
-struct Talk {
+struct TestConnection {
     conversation: Conversation,
-    a: Stream,
-    b: Stream,
+    a: TestStream,
+    b: TestStream,
     hints: Hints,
-    found: Vec<StreamEvent>,
+    events: Vec<StreamEvent>,
     n_exchanges: u32,
 }
 
-impl Talk {
-    fn new() -> Talk {
-        let a = Stream::default();
-        let b = Stream {
-            known: a.other.clone(),
-            other: a.known.clone(),
-            ..Stream::default()
+impl TestConnection {
+    fn new() -> TestConnection {
+        let a = TestStream::default();
+        let b = TestStream {
+            own_end: a.other_end.clone(),
+            other_end: a.own_end.clone(),
+            ..TestStream::default()
         };
-        Talk {
+        TestConnection {
             conversation: Conversation::new(Catalogue::current()),
             a,
             b,
             hints: Hints::default(),
-            found: Vec::new(),
+            events: Vec::new(),
             n_exchanges: 0,
         }
     }
 
-    fn whole() -> Talk {
-        let mut talk = Talk::new();
-        talk.conversation.start(Side::A, 0, true);
-        talk.conversation.start(Side::B, 0, true);
-        talk.hints.initiator = Some(Side::A);
-        talk
+    fn from_start() -> TestConnection {
+        let mut conn = TestConnection::new();
+        conn.conversation.start(Side::A, 0, true);
+        conn.conversation.start(Side::B, 0, true);
+        conn.hints.initiator = Some(Side::A);
+        conn
     }
 
-    fn joined() -> Talk {
-        let mut talk = Talk::new();
-        talk.conversation.start(Side::A, 0, false);
-        talk.conversation.start(Side::B, 0, false);
-        talk
+    fn midstream() -> TestConnection {
+        let mut conn = TestConnection::new();
+        conn.conversation.start(Side::A, 0, false);
+        conn.conversation.start(Side::B, 0, false);
+        conn
     }
 
-    fn ask(&mut self, bytes: &[u8]) {
+    fn client_sends(&mut self, bytes: &[u8]) {
         self.a.push(bytes);
         self.drive();
     }
 
-    fn answer(&mut self, bytes: &[u8]) {
+    fn broker_sends(&mut self, bytes: &[u8]) {
         self.b.push(bytes);
         self.drive();
     }
 
     fn drive(&mut self) {
-        while let Some(found) = self.conversation.next(
+        while let Some(events) = self.conversation.next(
             &mut self.a,
             &mut self.b,
             self.hints,
             ExchangeId(self.n_exchanges),
         ) {
-            match found {
+            match events {
                 StreamEvent::Request { .. }
                 | StreamEvent::TokenFromClient { .. }
                 | StreamEvent::Response { answers: None, .. }
                 | StreamEvent::TokenFromServer { answers: None, .. } => self.n_exchanges += 1,
                 _ => {}
             }
-            self.found.push(found);
+            self.events.push(events);
         }
     }
 
-    fn end(mut self) -> Vec<String> {
+    fn finish(mut self) -> Vec<String> {
         self.conversation.close(Side::A);
         self.conversation.close(Side::B);
         self.drive();
-        while let Some(found) = self.conversation.finish() {
-            self.found.push(found);
+        while let Some(events) = self.conversation.finish() {
+            self.events.push(events);
         }
-        self.found.into_iter().map(name).collect()
+        self.events.into_iter().map(describe).collect()
     }
 }
 
-/// What was found in few words.
-fn name(found: StreamEvent) -> String {
-    match found {
+/// A one-line description of an event.
+fn describe(events: StreamEvent) -> String {
+    match events {
         StreamEvent::Request {
             frame,
             head,
@@ -258,7 +259,7 @@ fn sized(frame: &[u8]) -> Vec<u8> {
     [&(frame.len() as u32).to_be_bytes(), frame].concat()
 }
 
-/// Heartbeat version 0: group, generation, member.
+/// Heartbeat v0: group, generation, member.
 fn heartbeat(correlation_id: i32) -> Vec<u8> {
     request(
         12,
@@ -270,22 +271,22 @@ fn heartbeat(correlation_id: i32) -> Vec<u8> {
 }
 
 #[test]
-fn requests_and_responses_in_any_pieces() {
-    let asked = [heartbeat(1), heartbeat(2)].concat();
+fn framing_is_independent_of_segment_size() {
+    let requests = [heartbeat(1), heartbeat(2)].concat();
     let answered = [response(1, &[0, 0]), response(2, &[0, 27])].concat();
     let mut expected = None;
     for pieces in [1, 2, 3, 7, 1000] {
-        let mut talk = Talk::whole();
-        for piece in asked.chunks(pieces) {
-            talk.ask(piece);
+        let mut conn = TestConnection::from_start();
+        for piece in requests.chunks(pieces) {
+            conn.client_sends(piece);
         }
         for piece in answered.chunks(pieces) {
-            talk.answer(piece);
+            conn.broker_sends(piece);
         }
-        let found = talk.end();
+        let events = conn.finish();
         assert_eq!(
-            expected.get_or_insert_with(|| found.clone()),
-            &found,
+            expected.get_or_insert_with(|| events.clone()),
+            &events,
             "pieces of {pieces}"
         );
     }
@@ -302,28 +303,28 @@ fn requests_and_responses_in_any_pieces() {
 }
 
 #[test]
-fn every_prefix_of_a_conversation_is_harmless() {
-    let asked = [
+fn handles_every_truncation_of_a_stream() {
+    let requests = [
         heartbeat(1),
         request(3, 1, 2, "app", &[0, 0, 0, 0]),
         heartbeat(3),
     ]
     .concat();
-    for len in 0..asked.len() {
-        for mut talk in [Talk::whole(), Talk::joined()] {
-            talk.ask(&asked[..len]);
-            let found = talk.end();
-            let n_requests = found
+    for len in 0..requests.len() {
+        for mut conn in [TestConnection::from_start(), TestConnection::midstream()] {
+            conn.client_sends(&requests[..len]);
+            let events = conn.finish();
+            let n_requests = events
                 .iter()
                 .filter(|name| name.starts_with("request"))
                 .count();
-            assert!(n_requests <= 3, "{found:?}");
+            assert!(n_requests <= 3, "{events:?}");
         }
     }
 }
 
 #[test]
-fn acks_of_zero_are_not_answered() {
+fn produce_with_acks_zero_expects_no_response() {
     for (version, id) in [
         (0, &b""[..]),
         (3, b"\xff\xff"),
@@ -348,26 +349,29 @@ fn acks_of_zero_are_not_answered() {
 }
 
 #[test]
-fn a_broker_that_does_not_know_the_version_falls_back() {
-    let mut talk = Talk::whole();
+fn detects_api_versions_fallback_to_v0() {
+    let mut conn = TestConnection::from_start();
     let body = b"\0\x04app\x041.0\0";
-    talk.ask(&request(18, 4, 7, "app", body));
-    // Error 35 and one range, as version 0 writes it.
-    talk.answer(&response(7, b"\0\x23\0\0\0\x01\0\x12\0\0\0\x03"));
-    assert_eq!(talk.end().last().unwrap(), "response #7 20/20 to 0 as 18:0");
+    conn.client_sends(&request(18, 4, 7, "app", body));
+    // Error 35 and one version range, encoded as v0.
+    conn.broker_sends(&response(7, b"\0\x23\0\0\0\x01\0\x12\0\0\0\x03"));
+    assert_eq!(
+        conn.finish().last().unwrap(),
+        "response #7 20/20 to 0 as 18:0"
+    );
 }
 
 #[test]
-fn tokens_follow_an_old_handshake() {
-    let mut talk = Talk::whole();
-    talk.ask(&request(17, 0, 1, "app", b"\0\x05PLAIN"));
-    talk.answer(&response(1, b"\0\0\0\0\0\x01\0\x05PLAIN"));
-    talk.ask(&sized(b"\0user\0secret"));
-    talk.answer(&sized(b""));
-    talk.ask(&heartbeat(2));
-    talk.answer(&response(2, &[0, 0]));
+fn raw_sasl_tokens_follow_handshake_v0() {
+    let mut conn = TestConnection::from_start();
+    conn.client_sends(&request(17, 0, 1, "app", b"\0\x05PLAIN"));
+    conn.broker_sends(&response(1, b"\0\0\0\0\0\x01\0\x05PLAIN"));
+    conn.client_sends(&sized(b"\0user\0secret"));
+    conn.broker_sends(&sized(b""));
+    conn.client_sends(&heartbeat(2));
+    conn.broker_sends(&response(2, &[0, 0]));
     assert_eq!(
-        talk.end()[1..],
+        conn.finish()[1..],
         [
             "request 17:0 #1 24/24",
             "response #1 21/21 to 0 as 17:0",
@@ -380,16 +384,16 @@ fn tokens_follow_an_old_handshake() {
 }
 
 #[test]
-fn a_hole_inside_a_message_costs_only_its_bytes() {
-    let mut talk = Talk::whole();
-    talk.ask(&heartbeat(1));
+fn gap_inside_message_keeps_framing() {
+    let mut conn = TestConnection::from_start();
+    conn.client_sends(&heartbeat(1));
     let second = heartbeat(2);
-    talk.ask(&second[..20]);
-    talk.a.lose(10);
-    talk.ask(&second[30..]);
-    talk.ask(&heartbeat(3));
+    conn.client_sends(&second[..20]);
+    conn.a.lose(10);
+    conn.client_sends(&second[30..]);
+    conn.client_sends(&heartbeat(3));
     assert_eq!(
-        talk.end()[1..],
+        conn.finish()[1..],
         [
             "request 12:0 #1 36/36",
             "request 12:0 #2 36/36",
@@ -399,17 +403,17 @@ fn a_hole_inside_a_message_costs_only_its_bytes() {
 }
 
 #[test]
-fn behind_a_hole_over_a_boundary_the_next_message_is_found() {
-    let mut talk = Talk::whole();
-    talk.ask(&heartbeat(1));
-    talk.ask(&heartbeat(2)[..20]);
-    talk.a.lose(36);
-    talk.ask(&[&heartbeat(3)[20..], &heartbeat(4)[..]].concat());
-    talk.answer(&response(1, &[0, 0]));
-    talk.b.lose(20);
-    talk.answer(&response(4, &[0, 0]));
+fn resynchronises_after_gap_across_boundary() {
+    let mut conn = TestConnection::from_start();
+    conn.client_sends(&heartbeat(1));
+    conn.client_sends(&heartbeat(2)[..20]);
+    conn.a.lose(36);
+    conn.client_sends(&[&heartbeat(3)[20..], &heartbeat(4)[..]].concat());
+    conn.broker_sends(&response(1, &[0, 0]));
+    conn.b.lose(20);
+    conn.broker_sends(&response(4, &[0, 0]));
     assert_eq!(
-        talk.end()[1..],
+        conn.finish()[1..],
         [
             "request 12:0 #1 36/36",
             "request 12:0 #2 20/36",
@@ -422,14 +426,14 @@ fn behind_a_hole_over_a_boundary_the_next_message_is_found() {
 }
 
 #[test]
-fn a_stream_joined_in_the_middle_is_read_from_the_next_boundary() {
+fn midstream_capture_starts_at_next_boundary() {
     for skip in 0..36 {
-        let mut talk = Talk::joined();
-        talk.answer(&response(0, &[0, 0])[4..]);
-        talk.ask(&[&heartbeat(1)[skip..], &heartbeat(2)[..], &heartbeat(3)[..]].concat());
-        talk.answer(&response(2, &[0, 0]));
-        talk.answer(&response(3, &[0, 0]));
-        let found = talk.end();
+        let mut conn = TestConnection::midstream();
+        conn.broker_sends(&response(0, &[0, 0])[4..]);
+        conn.client_sends(&[&heartbeat(1)[skip..], &heartbeat(2)[..], &heartbeat(3)[..]].concat());
+        conn.broker_sends(&response(2, &[0, 0]));
+        conn.broker_sends(&response(3, &[0, 0]));
+        let events = conn.finish();
         let expected = [
             "client A",
             "request 12:0 #2 36/36",
@@ -438,15 +442,15 @@ fn a_stream_joined_in_the_middle_is_read_from_the_next_boundary() {
             "response #3 10/10 to 1 as 12:0",
         ];
         if skip > 0 {
-            assert_eq!(found, expected, "without {skip} bytes");
+            assert_eq!(events, expected, "without {skip} bytes");
         } else {
-            assert_eq!(found[1], "request 12:0 #1 36/36");
+            assert_eq!(events[1], "request 12:0 #1 36/36");
         }
     }
 }
 
 #[test]
-fn other_protocols_are_named_and_left_alone() {
+fn identifies_other_protocols() {
     for (bytes, name) in [
         (
             &b"GET / HTTP/1.1\r\nHost: x\r\n\r\n"[..],
@@ -465,37 +469,41 @@ fn other_protocols_are_named_and_left_alone() {
         ),
         (b"SSH-2.0-OpenSSH_9.9\r\n", "SSH Some(1397966893)"),
         (
-            b"\xde\xad\xbe\xef and nothing that anybody knows of",
+            b"\xde\xad\xbe\xef and bytes of an unknown protocol.",
             "unknown Some(-559038737)",
         ),
     ] {
-        let mut talk = Talk::whole();
-        talk.ask(bytes);
-        assert_eq!(talk.end(), [name]);
+        let mut conn = TestConnection::from_start();
+        conn.client_sends(bytes);
+        assert_eq!(conn.finish(), [name]);
     }
 }
 
 #[test]
-fn a_proxy_may_say_who_it_speaks_for() {
+fn skips_proxy_protocol_header() {
     let v2 = b"\r\n\r\n\0\r\nQUIT\n\x21\x11\0\x0c\x0a\0\0\x01\x0a\0\0\x02\x30\x39\x23\x84";
     for proxy in [&b"PROXY TCP4 10.0.0.1 10.0.0.2 12345 9092\r\n"[..], v2] {
         for len in 0..proxy.len() {
-            let mut talk = Talk::whole();
-            talk.ask(&proxy[..len]);
-            talk.ask(&[&proxy[len..], &heartbeat(1)].concat());
-            assert_eq!(talk.end(), ["client A", "request 12:0 #1 36/36"], "{len}");
+            let mut conn = TestConnection::from_start();
+            conn.client_sends(&proxy[..len]);
+            conn.client_sends(&[&proxy[len..], &heartbeat(1)].concat());
+            assert_eq!(
+                conn.finish(),
+                ["client A", "request 12:0 #1 36/36"],
+                "{len}"
+            );
         }
     }
 }
 
 #[test]
-fn unknown_apis_are_believed_when_they_are_answered() {
-    let mut talk = Talk::whole();
-    talk.ask(&request(999, 3, 1, "app", b"whatever"));
-    talk.answer(&response(1, b"something"));
-    talk.ask(&request(999, 3, 2, "app", b"else"));
+fn accepts_unknown_api_if_answered() {
+    let mut conn = TestConnection::from_start();
+    conn.client_sends(&request(999, 3, 1, "app", b"whatever"));
+    conn.broker_sends(&response(1, b"something"));
+    conn.client_sends(&request(999, 3, 2, "app", b"else"));
     assert_eq!(
-        talk.end(),
+        conn.finish(),
         [
             "client A",
             "request 999:3 #1 25/25",
@@ -503,13 +511,13 @@ fn unknown_apis_are_believed_when_they_are_answered() {
             "request 999:3 #2 21/21",
         ]
     );
-    let mut talk = Talk::whole();
-    talk.ask(&request(999, 3, 1, "app", b"whatever"));
-    assert_eq!(talk.end(), ["unknown Some(21)"]);
+    let mut conn = TestConnection::from_start();
+    conn.client_sends(&request(999, 3, 1, "app", b"whatever"));
+    assert_eq!(conn.finish(), ["unknown Some(21)"]);
 }
 
 #[test]
-fn requests_with_a_wrong_header_are_kept() {
+fn keeps_requests_with_malformed_header() {
     let mut control = heartbeat(2);
     control[15] = 0x07;
     let mut negative = heartbeat(2);
@@ -518,8 +526,8 @@ fn requests_with_a_wrong_header_are_kept() {
     compact.remove(12);
     compact[3] -= 1;
     compact[12] = 4;
-    for (wrong, version) in [(control, 0), (negative, -256), (compact, 0)] {
-        let len = wrong.len();
+    for (malformed, version) in [(control, 0), (negative, -256), (compact, 0)] {
+        let len = malformed.len();
         let expected = [
             "request 12:0 #1 36/36".to_owned(),
             format!("request 12:{version} #2 {len}/{len}"),
@@ -528,33 +536,37 @@ fn requests_with_a_wrong_header_are_kept() {
             format!("response #2 10/10 to 1 as 12:{version}"),
             "response #3 10/10 to 2 as 12:0".to_owned(),
         ];
-        // In segments of their own, and all in one, cut anywhere.
+        // One segment per request, then segments of fixed sizes.
         for pieces in [0, 1, 7, 1000] {
-            let mut talk = Talk::whole();
-            let asked = [&heartbeat(1), &wrong, &heartbeat(3)];
+            let mut conn = TestConnection::from_start();
+            let requests = [&heartbeat(1), &malformed, &heartbeat(3)];
             if pieces == 0 {
-                asked.into_iter().for_each(|frame| talk.ask(frame));
+                requests
+                    .into_iter()
+                    .for_each(|frame| conn.client_sends(frame));
             } else {
-                let asked: Vec<u8> = asked.into_iter().flatten().copied().collect();
-                asked.chunks(pieces).for_each(|piece| talk.ask(piece));
+                let requests: Vec<u8> = requests.into_iter().flatten().copied().collect();
+                requests
+                    .chunks(pieces)
+                    .for_each(|piece| conn.client_sends(piece));
             }
             for id in 1..=3 {
-                talk.answer(&response(id, &[0, 0]));
+                conn.broker_sends(&response(id, &[0, 0]));
             }
-            assert_eq!(talk.end()[1..], expected, "pieces of {pieces}");
+            assert_eq!(conn.finish()[1..], expected, "pieces of {pieces}");
         }
     }
 }
 
 #[test]
-fn the_first_request_may_be_the_wrong_one() {
-    let mut talk = Talk::whole();
-    let mut wrong = heartbeat(1);
-    wrong[15] = 0x07;
-    talk.ask(&wrong);
-    talk.answer(&response(1, &[0, 0]));
+fn first_request_may_be_malformed() {
+    let mut conn = TestConnection::from_start();
+    let mut malformed = heartbeat(1);
+    malformed[15] = 0x07;
+    conn.client_sends(&malformed);
+    conn.broker_sends(&response(1, &[0, 0]));
     assert_eq!(
-        talk.end(),
+        conn.finish(),
         [
             "client A",
             "request 12:0 #1 36/36",
@@ -564,15 +576,15 @@ fn the_first_request_may_be_the_wrong_one() {
 }
 
 #[test]
-fn a_wrong_size_makes_no_request_of_what_is_left_over() {
-    let mut talk = Talk::whole();
+fn bytes_after_short_size_are_not_a_request() {
+    let mut conn = TestConnection::from_start();
     let mut short = heartbeat(2);
     short[3] -= 6;
     for frame in [&heartbeat(1), &short, &heartbeat(3), &heartbeat(4)] {
-        talk.ask(frame);
+        conn.client_sends(frame);
     }
     assert_eq!(
-        talk.end()[1..],
+        conn.finish()[1..],
         [
             "request 12:0 #1 36/36",
             "request 12:0 #2 30/30",
@@ -584,58 +596,58 @@ fn a_wrong_size_makes_no_request_of_what_is_left_over() {
 }
 
 #[test]
-fn a_lost_response_does_not_shift_the_others() {
-    // One question at a time, always with the same id.
-    let mut talk = Talk::whole();
+fn lost_response_does_not_shift_matching() {
+    // One request in flight, always with the same id.
+    let mut conn = TestConnection::from_start();
     for n in 0..6 {
-        talk.ask(&heartbeat(7));
+        conn.client_sends(&heartbeat(7));
         if n == 2 {
-            talk.b.lose(10);
-            talk.drive();
+            conn.b.lose(10);
+            conn.drive();
         } else {
-            talk.answer(&response(7, &[0, n]));
+            conn.broker_sends(&response(7, &[0, n]));
         }
     }
-    let answered: Vec<String> = talk
-        .end()
+    let answered: Vec<String> = conn
+        .finish()
         .into_iter()
         .filter(|name| name.starts_with("response"))
         .collect();
     let to = |n| format!("response #7 10/10 to {n} as 12:0");
     assert_eq!(answered, [to(0), to(1), to(3), to(4), to(5)]);
 
-    // Three at a time.
-    let mut talk = Talk::whole();
+    // Three requests in flight.
+    let mut conn = TestConnection::from_start();
     for round in 0..3 {
         for _ in 0..3 {
-            talk.ask(&heartbeat(7));
+            conn.client_sends(&heartbeat(7));
         }
         for n in 0..3 {
             if (round, n) == (1, 0) {
-                talk.b.lose(10);
-                talk.drive();
+                conn.b.lose(10);
+                conn.drive();
             } else {
-                talk.answer(&response(7, &[0, n]));
+                conn.broker_sends(&response(7, &[0, n]));
             }
         }
     }
-    let answered: Vec<String> = talk
-        .end()
+    let answered: Vec<String> = conn
+        .finish()
         .into_iter()
         .filter(|name| name.starts_with("response"))
         .collect();
     assert_eq!(answered, [0, 1, 2, 4, 5, 6, 7, 8].map(to));
 
-    // Ids in a circle, and a request that the broker never answers.
-    let mut talk = Talk::whole();
+    // Cycling ids, and a request that the broker never answers.
+    let mut conn = TestConnection::from_start();
     for id in [1, 2, 3, 1, 2, 3] {
-        talk.ask(&heartbeat(id));
-        if talk.n_exchanges != 2 {
-            talk.answer(&response(id, &[0, 0]));
+        conn.client_sends(&heartbeat(id));
+        if conn.n_exchanges != 2 {
+            conn.broker_sends(&response(id, &[0, 0]));
         }
     }
-    let answered: Vec<String> = talk
-        .end()
+    let answered: Vec<String> = conn
+        .finish()
         .into_iter()
         .filter(|name| name.starts_with("response"))
         .map(|name| name[21..].to_owned())

@@ -29,7 +29,6 @@ struct Hypothesis {
 /// Where requests were lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::kafka) enum RequestLoss {
-    /// Before the capture began.
     BeforeCapture,
     /// Starting at this offset of the client's stream.
     From(u64),
@@ -128,10 +127,10 @@ impl OrderTracker {
     ) -> Option<ExchangeId> {
         let (min_skipped, max_skipped) = match self.response_loss.take() {
             Some(from) if from < at => {
-                let max_lost_before = usize::try_from((at - from) / MIN_RESPONSE_LEN);
+                let n_lost = usize::try_from((at - from) / MIN_RESPONSE_LEN);
                 (
                     1,
-                    max_lost_before.map_or(MAX_HYPOTHESES, |n| n.clamp(1, MAX_HYPOTHESES)),
+                    n_lost.map_or(MAX_HYPOTHESES, |n| n.clamp(1, MAX_HYPOTHESES)),
                 )
             }
             _ => (0, 0),

@@ -368,7 +368,7 @@ pub(in crate::kafka) fn check_chain(
     ChainWalk::new(at).advance(state, side, context, window)
 }
 
-/// The run that the frames up to `end` context, if they can only be classified with later frames.
+/// The run that the frames up to `end` begin, if they can only be classified with later frames.
 fn as_run(tally: &Tally, context: ChainContext, end: u64) -> Option<ChainOutcome> {
     let last = tally.last?;
     if tally.is_status_only(context) {
@@ -418,8 +418,8 @@ fn are_responses(
                 && !tally.has_id_jump
                 && tally.n_repeated_ids == 0
         }
-        // Constant ids are rare and zeros are common, so they need a conclusive frame.
         _ if tally.may_be_requests() && !is_broker_tail => false,
+        // Constant ids are rare and zeros are common, so they need a conclusive frame.
         2 | 3
             if tally.n_repeated_ids > 0
                 && all_fit

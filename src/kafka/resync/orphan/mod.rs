@@ -1,6 +1,6 @@
 //! Recognises a broker from orphan responses, when its client's requests are missing or unreadable.
 //!
-//! `chain` follows frames from each segment context, `status_only` handles long runs of Heartbeat
+//! `chain` follows frames from each segment start, `status_only` handles long runs of Heartbeat
 //! responses, and `offset_scan` tries every other offset. An undecided chain is resumed when enough
 //! new bytes have arrived, so none of its frames is validated twice.
 
