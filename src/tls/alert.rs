@@ -1,18 +1,18 @@
-//! Alerts by the names of the registry (RFC 8446, 6; IANA "TLS Alerts").
+//! TLS alerts and their registered names (RFC 8446 section 6; IANA "TLS Alerts").
 
 use std::fmt;
 
-/// What one end says to the other about the connection.
+/// An alert message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Alert {
-    /// 1 for a warning, 2 for a fatal one. TLS 1.3 takes every alert but two for fatal.
+    /// 1 for warning, 2 for fatal. TLS 1.3 treats all but the two closure alerts as fatal.
     pub level: u8,
-    /// The number of the registry.
+    /// The registered description code.
     pub description: u8,
 }
 
 impl Alert {
-    /// The alert in the content of a record.
+    /// Parses the content of an alert record.
     pub fn read(content: &[u8]) -> Option<Alert> {
         match *content {
             [level @ 1..=2, description] => Some(Alert { level, description }),
@@ -20,12 +20,12 @@ impl Alert {
         }
     }
 
-    /// Whether it ends the connection as both ends expect: nothing is wrong.
+    /// Whether this is a closure alert (`close_notify` or `user_canceled`) rather than an error.
     pub fn is_close(self) -> bool {
         matches!(self.description, 0 | 90)
     }
 
-    /// The name of its description.
+    /// The registered name of the description.
     pub fn name(self) -> Option<&'static str> {
         Some(match self.description {
             0 => "close_notify",
@@ -85,7 +85,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_alert_has_two_bytes_and_a_name() {
+    fn parses_and_names_alerts() {
         let alert = Alert::read(&[2, 48]).unwrap();
         assert_eq!(alert.to_string(), "fatal alert unknown_ca");
         assert!(!alert.is_close() && Alert::read(&[1, 0]).unwrap().is_close());

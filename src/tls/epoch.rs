@@ -1,70 +1,71 @@
-//! Which keys are in use, and which may come next: what the hellos agree on, the secrets of a key
-//! log, and the order in which both versions change keys.
+//! The negotiated parameters of a connection, and the sequence of keys (epochs) that follows from
+//! them and from the key log.
 
 use super::handshake::ServerHello;
 use super::keylog::{KeyLog, Label, Random, Secrets};
-use super::protect::{MacOrder, Opener};
+use super::record_cipher::{MacOrder, RecordCipher};
 use super::suite::{Hash, Suite, Version};
-use super::{Peer, Refusal, derive};
+use super::{DecryptionFailure, Peer, key_schedule};
 
-/// What is known of a connection's protection.
+/// The parameters established by the handshake so far.
 #[derive(Default)]
-pub(super) struct Agreed {
-    /// Of the client's last hello.
-    pub(super) random: Option<Random>,
-    /// The host that it names.
+pub(super) struct Negotiated {
+    /// The random of the latest ClientHello.
+    pub(super) client_random: Option<Random>,
+    /// The server name (SNI) in that ClientHello.
     pub(super) server_name: Option<Box<str>>,
-    /// The answer to it.
-    pub(super) hello: Option<ServerHello>,
-    /// Hellos of the server so far; TLS 1.2 may negotiate again.
+    /// The ServerHello that answers it.
+    pub(super) server_hello: Option<ServerHello>,
+    /// ServerHello messages seen. There is more than one after a TLS 1.2 renegotiation.
     pub(super) n_hellos: u32,
-    /// Version and suite of the first record that was opened.
-    pub(super) opened: Option<(Version, Suite)>,
+    /// Version and cipher suite of the first decrypted record.
+    pub(super) decrypted_with: Option<(Version, Suite)>,
 }
 
-/// Records under one set of keys.
+/// One direction's records under one set of keys.
 pub(super) struct Epoch {
-    pub(super) opener: Opener,
-    /// The number of the next record, if none is lost.
+    pub(super) cipher: RecordCipher,
+    /// The sequence number of the next record, assuming that none is lost.
     pub(super) seq: u64,
     pub(super) phase: Phase,
 }
 
-/// What keys are for.
+/// The part of a connection that a set of keys protects.
 #[derive(Clone, PartialEq, Eq)]
 pub(super) enum Phase {
-    /// TLS 1.2 after its handshake number so and so, which is another one with each renegotiation.
+    /// TLS 1.2 after the `n_hellos`-th handshake.
     Tls12 { n_hellos: u32 },
-    /// The rest of the handshake of TLS 1.3.
+    /// The encrypted part of the TLS 1.3 handshake.
     Handshake,
-    /// Application data of TLS 1.3, under this secret.
+    /// TLS 1.3 application data under this traffic secret.
     Application { secret: Vec<u8> },
 }
 
-impl Agreed {
-    /// The client says hello. It does so twice with one random if it is asked for another key share.
-    pub(super) fn greet(&mut self, random: Random) {
-        if self.random != Some(random) {
-            self.random = Some(random);
-            self.hello = None;
+impl Negotiated {
+    /// Records a ClientHello. After a HelloRetryRequest, the client sends a second one with the
+    /// same random.
+    pub(super) fn set_client_random(&mut self, random: Random) {
+        if self.client_random != Some(random) {
+            self.client_random = Some(random);
+            self.server_hello = None;
         }
     }
 
-    /// Whether the hello of this end is known.
+    /// Whether the hello message of `peer` has been seen.
     pub(super) fn has_hello(&self, peer: Peer) -> bool {
         match peer {
-            Peer::Client => self.random.is_some(),
-            Peer::Server => self.hello.is_some(),
+            Peer::Client => self.client_random.is_some(),
+            Peer::Server => self.server_hello.is_some(),
         }
     }
 
-    /// Version and suite, as the server has chosen them.
-    pub(super) fn chosen(&self) -> Option<(Version, Suite)> {
-        let hello = self.hello.as_ref()?;
+    /// Version and cipher suite in the ServerHello.
+    pub(super) fn selected(&self) -> Option<(Version, Suite)> {
+        let hello = self.server_hello.as_ref()?;
         Some((hello.version, hello.suite))
     }
 
-    /// The keys that may come after those in use, each with version and suite.
+    /// The epochs that may follow `phase`, each with its version and cipher suite.
     pub(super) fn next_epochs(
         &self,
         from: Peer,
@@ -75,20 +76,21 @@ impl Agreed {
         if self.is_tls13() == Some(false) {
             let n_hellos = self.n_hellos;
             if phase != Some(&Phase::Tls12 { n_hellos })
-                && let (Some(epoch), Some(chosen)) = (self.tls12(from, keys), self.chosen())
+                && let (Some(epoch), Some(selected)) =
+                    (self.tls12_epoch(from, keys), self.selected())
             {
-                next.push((epoch, chosen));
+                next.push((epoch, selected));
             }
             return next;
         }
-        let suites: &[Suite] = match (self.opened, self.chosen()) {
+        let suites: &[Suite] = match (self.decrypted_with, self.selected()) {
             (Some((_, suite)), _) | (None, Some((_, suite))) => &[suite],
-            // The hello of the server is missing: a suite that fits will prove itself.
+            // Without a ServerHello, try each supported suite. Only the right one authenticates.
             (None, None) => &[Suite(0x1301), Suite(0x1302), Suite(0x1303)],
         };
         for &suite in suites {
             let mut push = |secret: Option<&[u8]>, phase: fn(&[u8]) -> Phase| {
-                let epoch = secret.and_then(|secret| tls13(suite, secret, phase(secret)));
+                let epoch = secret.and_then(|secret| tls13_epoch(suite, secret, phase(secret)));
                 next.extend(epoch.map(|epoch| (epoch, (Version::TLS13, suite))));
             };
             let application = |secret: &[u8]| Phase::Application {
@@ -98,7 +100,7 @@ impl Agreed {
                 Some(Phase::Application { secret }) => {
                     if let Some((_, hash)) = suite.protection() {
                         let updated =
-                            derive::expand_label(hash, secret, "traffic upd", secret.len());
+                            key_schedule::expand_label(hash, secret, "traffic upd", secret.len());
                         push(updated.as_deref(), application);
                     }
                 }
@@ -116,17 +118,17 @@ impl Agreed {
         next
     }
 
-    pub(super) fn tls12(&self, from: Peer, keys: &KeyLog) -> Option<Epoch> {
-        let hello = self.hello.as_ref()?;
+    pub(super) fn tls12_epoch(&self, from: Peer, keys: &KeyLog) -> Option<Epoch> {
+        let hello = self.server_hello.as_ref()?;
         let (protection, hash) = hello.suite.protection()?;
         let order = match hello.encrypt_then_mac {
             true => MacOrder::EncryptThenMac,
             false => MacOrder::MacThenEncrypt,
         };
-        let randoms = (self.random.as_ref()?, &hello.random);
+        let randoms = (self.client_random.as_ref()?, &hello.random);
         let master = self.secrets(keys)?.of(Label::Master)?;
         (hello.version == Version::TLS12).then_some(Epoch {
-            opener: Opener::tls12(protection, hash, order, master, randoms, from)?,
+            cipher: RecordCipher::tls12(protection, hash, order, master, randoms, from)?,
             seq: 0,
             phase: Phase::Tls12 {
                 n_hellos: self.n_hellos,
@@ -135,36 +137,36 @@ impl Agreed {
     }
 
     fn secrets<'k>(&self, keys: &'k KeyLog) -> Option<&'k Secrets> {
-        keys.session(self.random.as_ref()?)
+        keys.session(self.client_random.as_ref()?)
     }
 
-    /// Whether this is TLS 1.3, once something tells.
+    /// Whether the connection uses TLS 1.3; `None` while the version is unknown.
     pub(super) fn is_tls13(&self) -> Option<bool> {
-        let version = self.chosen().or(self.opened)?.0;
+        let version = self.selected().or(self.decrypted_with)?.0;
         Some(version == Version::TLS13)
     }
 
-    /// Why there are no keys for what comes next.
-    pub(super) fn reason(&self, from: Peer, keys: &KeyLog) -> Refusal {
-        if self.random.is_none() {
-            return Refusal::NoClientHello;
+    /// Explains why there are no keys for the next record from `from`.
+    pub(super) fn missing_keys_cause(&self, from: Peer, keys: &KeyLog) -> DecryptionFailure {
+        if self.client_random.is_none() {
+            return DecryptionFailure::NoClientHello;
         }
         let Some(secrets) = self.secrets(keys) else {
-            return Refusal::NoSession;
+            return DecryptionFailure::NoSession;
         };
         let label = match self.is_tls13() {
-            None => return Refusal::NoServerHello,
+            None => return DecryptionFailure::NoServerHello,
             Some(true) => labels(from).1,
             Some(false) => Label::Master,
         };
         match secrets.of(label) {
-            Some(_) => Refusal::Unauthentic,
-            None => Refusal::NoSecret { label },
+            Some(_) => DecryptionFailure::Unauthentic,
+            None => DecryptionFailure::NoSecret { label },
         }
     }
 }
 
-/// The labels of the secrets by which `sender` protects.
+/// The key log labels of the handshake and application traffic secrets of `sender`.
 fn labels(sender: Peer) -> (Label, Label) {
     match sender {
         Peer::Client => (Label::ClientHandshake, Label::ClientTraffic),
@@ -172,10 +174,10 @@ fn labels(sender: Peer) -> (Label, Label) {
     }
 }
 
-fn tls13(suite: Suite, secret: &[u8], phase: Phase) -> Option<Epoch> {
+fn tls13_epoch(suite: Suite, secret: &[u8], phase: Phase) -> Option<Epoch> {
     let (protection, hash): (_, Hash) = suite.protection()?;
     Some(Epoch {
-        opener: Opener::tls13(protection, hash, secret)?,
+        cipher: RecordCipher::tls13(protection, hash, secret)?,
         seq: 0,
         phase,
     })

@@ -1,61 +1,68 @@
-//! Why records cannot be read.
+//! The reasons why a connection cannot be decrypted, and their messages.
 
 use std::fmt;
 
 use super::keylog::Label;
 use super::suite::{Suite, Version};
 
-/// Why a connection, or a direction of it, is not decrypted.
+/// Why a connection, or one direction of it, cannot be decrypted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Refusal {
-    /// The hello of the client was not captured, by which a key log knows sessions.
+pub enum DecryptionFailure {
+    /// The ClientHello, which identifies the session in a key log, was not captured.
     NoClientHello,
-    /// The hello of the server was not captured, which says the version and the suite.
+    /// The ServerHello, which selects the version and cipher suite, was not captured.
     NoServerHello,
-    /// The hello of the other end had not come when too many records waited for it.
+    /// Too many records were buffered before the peer's hello message arrived.
     LateHello,
-    /// No line of the key log is of this session.
+    /// The key log has no entry for this session.
     NoSession,
-    /// The key log has other secrets of this session, but not this one.
+    /// The key log has secrets for this session, but not this one.
     NoSecret { label: Label },
-    /// Neither TLS 1.2 nor TLS 1.3.
+    /// The version is neither TLS 1.2 nor TLS 1.3.
     Version(Version),
-    /// A suite that is not implemented.
+    /// The cipher suite is not supported.
     Suite(Suite),
-    /// Records are compressed before they are encrypted.
+    /// The connection uses TLS compression.
     Compressed,
-    /// Records do not fit the secrets.
+    /// Records fail authentication with the logged secrets.
     Unauthentic,
-    /// What one end says is no TLS.
+    /// One direction stopped being valid TLS.
     NotTls,
 }
 
-impl fmt::Display for Refusal {
+impl fmt::Display for DecryptionFailure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Refusal::NoClientHello => f.write_str(
-                "the handshake was not captured (no ClientHello); start the capture first, then make the client reconnect",
+            DecryptionFailure::NoClientHello => f.write_str(
+                "the handshake was not captured (no ClientHello); start the capture first, then \
+                 make the client reconnect",
             ),
-            Refusal::NoServerHello => f.write_str(
-                "the hello of the server, which says version and suite, was not captured",
+            DecryptionFailure::NoServerHello => f.write_str(
+                "the ServerHello, which selects the version and cipher suite, was not captured",
             ),
-            Refusal::LateHello => f.write_str(
-                "too much waited for the hello of the other end, which was captured late or not at all",
+            DecryptionFailure::LateHello => f.write_str(
+                "too much data arrived before the peer's hello message, which was captured late \
+                 or not at all",
             ),
-            Refusal::NoSession => f.write_str("no line of the key log is of this session"),
-            Refusal::NoSecret { label } => {
+            DecryptionFailure::NoSession => {
+                f.write_str("the key log has no entry for this session")
+            }
+            DecryptionFailure::NoSecret { label } => {
                 let label = label.name();
-                write!(f, "the key log has no {label} of this session")
+                write!(f, "the key log has no {label} for this session")
             }
-            Refusal::Version(version) => {
-                write!(f, "{version} is not read, only TLS 1.2 and TLS 1.3")
+            DecryptionFailure::Version(version) => {
+                write!(
+                    f,
+                    "{version} is not supported (only TLS 1.2 and TLS 1.3 are)"
+                )
             }
-            Refusal::Suite(suite) => write!(f, "{suite} is not read"),
-            Refusal::Compressed => f.write_str("records are compressed"),
-            Refusal::Unauthentic => {
-                f.write_str("records do not fit the secrets of the key log, or too many were lost")
-            }
-            Refusal::NotTls => f.write_str("what it says stopped being TLS"),
+            DecryptionFailure::Suite(suite) => write!(f, "{suite} is not supported"),
+            DecryptionFailure::Compressed => f.write_str("TLS compression is not supported"),
+            DecryptionFailure::Unauthentic => f.write_str(
+                "records fail authentication with the key log's secrets, or too many were lost",
+            ),
+            DecryptionFailure::NotTls => f.write_str("the stream stopped being valid TLS"),
         }
     }
 }

@@ -1,11 +1,12 @@
-//! Handshake messages (RFC 8446, 4; RFC 5246, 7.4): cut out of records, of which one may hold
-//! several and one message may need several; and what the two hellos say.
+//! Reassembles handshake messages from records and parses ClientHello and ServerHello (RFC 8446
+//! section 4; RFC 5246 section 7.4). A record may hold several messages, and a message may span
+//! several records.
 
 use super::limits;
 use super::suite::{Suite, Version};
 use crate::wire::{BufferId, Cursor, Fault};
 
-/// What a message is.
+/// The type of a handshake message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct HandshakeType(pub(super) u8);
 
@@ -15,28 +16,28 @@ impl HandshakeType {
     pub(super) const FINISHED: HandshakeType = HandshakeType(20);
     pub(super) const KEY_UPDATE: HandshakeType = HandshakeType(24);
 
-    /// Whether it is one of those that the versions define.
+    /// Whether any TLS version defines this type.
     fn is_known(self) -> bool {
         matches!(self.0, 0..=5 | 8 | 11..=16 | 20..=25 | 67 | 254)
     }
 }
 
-/// A message, or as much of it as is of interest here: hellos whole, of others the type.
+/// A handshake message. Only hello messages are parsed; the others are reduced to their type.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Message {
+pub(super) enum HandshakeMessage {
     ClientHello(ClientHello),
     ServerHello(ServerHello),
-    /// The client is asked to start again with another key share.
+    /// The server asks for a new ClientHello with another key share.
     HelloRetryRequest,
     Other(HandshakeType),
-    /// A hello that cannot be read.
-    Broken(HandshakeType),
+    /// A hello message that could not be parsed.
+    Malformed(HandshakeType),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct ClientHello {
     pub(super) random: [u8; 32],
-    /// The host that it wants to reach (RFC 6066, 3), if that reads as a name.
+    /// The server name (RFC 6066 section 3), if it is printable.
     pub(super) server_name: Option<Box<str>>,
 }
 
@@ -46,12 +47,12 @@ pub(super) struct ServerHello {
     pub(super) random: [u8; 32],
     pub(super) suite: Suite,
     pub(super) compressed: bool,
-    /// RFC 7366.
+    /// The encrypt_then_mac extension (RFC 7366) was negotiated.
     pub(super) encrypt_then_mac: bool,
 }
 
-/// SHA-256 of "HelloRetryRequest", the random that marks one (RFC 8446, 4.1.3).
-const RETRY: [u8; 32] = [
+/// The random that marks a HelloRetryRequest: the SHA-256 of that name (RFC 8446 section 4.1.3).
+const HELLO_RETRY_RANDOM: [u8; 32] = [
     0xcf, 0x21, 0xad, 0x74, 0xe5, 0x9a, 0x61, 0x11, 0xbe, 0x1d, 0x8c, 0x02, 0x1e, 0x65, 0xb8, 0x91,
     0xc2, 0xa2, 0x11, 0x16, 0x7a, 0xbb, 0x8c, 0x5e, 0x07, 0x9e, 0x09, 0xe2, 0xc8, 0xa8, 0x33, 0x9c,
 ];
@@ -60,62 +61,62 @@ const SERVER_NAME: u16 = 0;
 const ENCRYPT_THEN_MAC: u16 = 22;
 const SUPPORTED_VERSIONS: u16 = 43;
 
-/// The messages of one direction, as records bring them.
+/// Reassembles the handshake messages of one direction.
 #[derive(Debug, Default)]
-pub(super) struct Messages {
-    /// Type and length of a message, as far as they have come.
-    head: Vec<u8>,
-    /// Bytes of the message that are still to come, once its head is there.
+pub(super) struct HandshakeReassembler {
+    /// The received part of the message's type and length.
+    header: Vec<u8>,
+    /// Body bytes still expected, once the header is complete.
     left: Option<usize>,
-    /// What has come of a hello.
+    /// The received part of the body, kept only for hello messages.
     body: Vec<u8>,
 }
 
-impl Messages {
-    /// Takes the content of a record; calls `found` for each message that it completes.
-    pub(super) fn push(&mut self, content: &[u8], mut found: impl FnMut(Message)) {
+impl HandshakeReassembler {
+    /// Consumes the content of a record and calls `on_message` for each message that it completes.
+    pub(super) fn push(&mut self, content: &[u8], mut on_message: impl FnMut(HandshakeMessage)) {
         let mut rest = content;
         loop {
             let left = match self.left {
                 Some(left) => left,
                 None => {
-                    let wanted = 4usize.saturating_sub(self.head.len());
-                    let (head, behind) = rest.split_at(wanted.min(rest.len()));
-                    self.head.extend_from_slice(head);
-                    rest = behind;
-                    let &[_, high, middle, low] = self.head.as_slice() else {
+                    let wanted = 4usize.saturating_sub(self.header.len());
+                    let (header, after) = rest.split_at(wanted.min(rest.len()));
+                    self.header.extend_from_slice(header);
+                    rest = after;
+                    let &[_, high, middle, low] = self.header.as_slice() else {
                         return;
                     };
                     u32::from_be_bytes([0, high, middle, low]) as usize
                 }
             };
-            let kind = HandshakeType(self.head.first().copied().unwrap_or_default());
-            let (body, behind) = rest.split_at(left.min(rest.len()));
-            rest = behind;
+            let kind = HandshakeType(self.header.first().copied().unwrap_or_default());
+            let (body, after) = rest.split_at(left.min(rest.len()));
+            rest = after;
             let is_hello = matches!(
                 kind,
                 HandshakeType::CLIENT_HELLO | HandshakeType::SERVER_HELLO
             );
-            if is_hello && self.body.len() + body.len() <= limits::MAX_HELLO {
+            if is_hello && self.body.len() + body.len() <= limits::MAX_HELLO_LEN {
                 self.body.extend_from_slice(body);
             }
             if body.len() < left {
                 self.left = Some(left - body.len());
                 return;
             }
-            found(Message::read(kind, &self.body));
-            self.forget();
+            on_message(HandshakeMessage::read(kind, &self.body));
+            self.reset();
         }
     }
 
-    /// What is left of a message will not come.
-    pub(super) fn forget(&mut self) {
-        self.head.clear();
+    /// Discards any partial message.
+    pub(super) fn reset(&mut self) {
+        self.header.clear();
         self.left = None;
         self.body = Vec::new();
     }
 
-    /// Whether `content` can be the start of a record of messages in clear.
+    /// Whether `content` could be the start of a plaintext handshake record.
     pub(super) fn may_start(content: &[u8]) -> bool {
         match content {
             &[kind, 0, high, low, ..] => {
@@ -128,21 +129,21 @@ impl Messages {
     }
 }
 
-impl Message {
-    fn read(kind: HandshakeType, body: &[u8]) -> Message {
+impl HandshakeMessage {
+    fn read(kind: HandshakeType, body: &[u8]) -> HandshakeMessage {
         let cursor = Cursor::new(body, BufferId::FRAME);
         let hello = match kind {
-            HandshakeType::CLIENT_HELLO => client_hello(cursor).map(Message::ClientHello),
+            HandshakeType::CLIENT_HELLO => client_hello(cursor).map(HandshakeMessage::ClientHello),
             HandshakeType::SERVER_HELLO => server_hello(cursor).map(|hello| {
-                if hello.random == RETRY {
-                    Message::HelloRetryRequest
+                if hello.random == HELLO_RETRY_RANDOM {
+                    HandshakeMessage::HelloRetryRequest
                 } else {
-                    Message::ServerHello(hello)
+                    HandshakeMessage::ServerHello(hello)
                 }
             }),
-            _ => return Message::Other(kind),
+            _ => return HandshakeMessage::Other(kind),
         };
-        hello.unwrap_or(Message::Broken(kind))
+        hello.unwrap_or(HandshakeMessage::Malformed(kind))
     }
 }
 
@@ -151,12 +152,12 @@ fn client_hello(mut cursor: Cursor<'_>) -> Result<ClientHello, Fault> {
     let random = cursor.array()?;
     Ok(ClientHello {
         random,
-        // Nothing depends on it, so a hello without one, or that is broken behind, is one as well.
+        // The name is optional, so a missing or malformed extension does not invalidate the hello.
         server_name: server_name(cursor).ok().flatten(),
     })
 }
 
-/// The name in the extensions of a client's hello, of which everything up to the random was read.
+/// Extracts the server name from a ClientHello, with `cursor` just past the random.
 fn server_name(mut cursor: Cursor<'_>) -> Result<Option<Box<str>>, Fault> {
     let session_id = usize::from(cursor.u8()?);
     cursor.take(session_id)?;
@@ -173,14 +174,14 @@ fn server_name(mut cursor: Cursor<'_>) -> Result<Option<Box<str>>, Fault> {
         if kind != SERVER_NAME {
             continue;
         }
-        // A list, of which there has only ever been one entry, of one type.
+        // A list that in practice has one entry, of the only defined name type.
         content.u16()?;
         content.u8()?;
         let len = usize::from(content.u16()?);
         let name = std::str::from_utf8(content.take(len)?).ok();
-        let reads =
+        let is_printable =
             |name: &&str| (1..=255).contains(&name.len()) && !name.contains(char::is_control);
-        return Ok(name.filter(reads).map(Into::into));
+        return Ok(name.filter(is_printable).map(Into::into));
     }
     Ok(None)
 }
@@ -197,7 +198,7 @@ fn server_hello(mut cursor: Cursor<'_>) -> Result<ServerHello, Fault> {
         compressed: cursor.u8()? != 0,
         encrypt_then_mac: false,
     };
-    // TLS 1.2 may end here.
+    // Extensions are optional in TLS 1.2.
     if cursor.left() == 0 {
         return Ok(hello);
     }
@@ -222,8 +223,8 @@ fn server_hello(mut cursor: Cursor<'_>) -> Result<ServerHello, Fault> {
 mod tests {
     use super::*;
 
-    fn messages(records: &[&[u8]]) -> Vec<Message> {
-        let mut messages = Messages::default();
+    fn messages(records: &[&[u8]]) -> Vec<HandshakeMessage> {
+        let mut messages = HandshakeReassembler::default();
         let mut found = Vec::new();
         for record in records {
             messages.push(record, |message| found.push(message));
@@ -231,7 +232,7 @@ mod tests {
         found
     }
 
-    /// A ServerHello by hand: TLS 1.3 in the extension, a session id of three bytes.
+    /// A ServerHello with TLS 1.3 in `supported_versions` and a three-byte session id.
     fn hello() -> Vec<u8> {
         let mut body = vec![3, 3];
         body.extend([7; 32]);
@@ -243,34 +244,38 @@ mod tests {
     }
 
     #[test]
-    fn messages_are_found_however_records_cut_them() {
+    fn reassembles_messages_across_any_record_split() {
         let mut stream = hello();
         stream.extend([8, 0, 0, 2, 0, 0]);
         stream.extend([20, 0, 0, 0]);
-        let whole = messages(&[&stream]);
+        let full = messages(&[&stream]);
         assert_eq!(
-            whole,
+            full,
             [
-                Message::ServerHello(ServerHello {
+                HandshakeMessage::ServerHello(ServerHello {
                     version: Version::TLS13,
                     random: [7; 32],
                     suite: Suite(0x1301),
                     compressed: false,
                     encrypt_then_mac: true,
                 }),
-                Message::Other(HandshakeType(8)),
-                Message::Other(HandshakeType::FINISHED),
+                HandshakeMessage::Other(HandshakeType(8)),
+                HandshakeMessage::Other(HandshakeType::FINISHED),
             ]
         );
-        for cut in 0..=stream.len() {
-            assert_eq!(messages(&[&stream[..cut], &stream[cut..]]), whole, "{cut}");
+        for split in 0..=stream.len() {
+            assert_eq!(
+                messages(&[&stream[..split], &stream[split..]]),
+                full,
+                "{split}"
+            );
         }
         let bytes: Vec<&[u8]> = stream.chunks(1).collect();
-        assert_eq!(messages(&bytes), whole);
+        assert_eq!(messages(&bytes), full);
     }
 
-    /// A ClientHello by hand: a session id of one byte, one suite, key shares, and then a name.
-    fn named(name: &[u8]) -> Vec<u8> {
+    /// A ClientHello with a one-byte session id, one suite, `key_share` and then `server_name`.
+    fn client_hello_with_name(name: &[u8]) -> Vec<u8> {
         let mut body = vec![3, 3];
         body.extend([9; 32]);
         body.extend([1, 5, 0, 2, 0x13, 0x01, 1, 0]);
@@ -286,45 +291,45 @@ mod tests {
     }
 
     #[test]
-    fn the_host_that_a_client_names_is_read_if_it_is_there() {
+    fn reads_server_name_if_present_and_printable() {
         let name_in = |message: &[u8]| match messages(&[message]).as_slice() {
-            [Message::ClientHello(hello)] => {
+            [HandshakeMessage::ClientHello(hello)] => {
                 assert_eq!(hello.random, [9; 32]);
                 hello.server_name.as_deref().map(str::to_owned)
             }
             other => panic!("{other:?}"),
         };
-        let whole = named(b"broker-1.example");
-        assert_eq!(name_in(&whole).as_deref(), Some("broker-1.example"));
-        assert_eq!(name_in(&named(b"\x1b[31m")), None);
-        assert_eq!(name_in(&named(b"")), None);
-        for len in 34..whole.len() - 4 {
-            let mut cut = whole[..4 + len].to_vec();
-            cut[3] = len as u8;
-            assert_eq!(name_in(&cut), None, "{len}");
+        let full = client_hello_with_name(b"broker-1.example");
+        assert_eq!(name_in(&full).as_deref(), Some("broker-1.example"));
+        assert_eq!(name_in(&client_hello_with_name(b"\x1b[31m")), None);
+        assert_eq!(name_in(&client_hello_with_name(b"")), None);
+        for len in 34..full.len() - 4 {
+            let mut truncated = full[..4 + len].to_vec();
+            truncated[3] = len as u8;
+            assert_eq!(name_in(&truncated), None, "{len}");
         }
     }
 
     #[test]
-    fn a_hello_that_is_cut_or_endless_is_broken() {
-        let whole = hello();
-        for len in 0..whole.len() - 4 {
-            let mut cut = whole[..4 + len].to_vec();
-            cut[3] = len as u8;
-            let found = messages(&[&cut]);
+    fn truncated_hello_is_malformed_and_buffering_is_bounded() {
+        let full = hello();
+        for len in 0..full.len() - 4 {
+            let mut truncated = full[..4 + len].to_vec();
+            truncated[3] = len as u8;
+            let found = messages(&[&truncated]);
             assert_eq!(found.len(), 1, "{len}");
-            // TLS 1.2 hellos may end before the extensions.
-            let complete =
-                matches!(&found[0], Message::ServerHello(hello) if hello.version == Version::TLS12);
+            // A TLS 1.2 hello may end before the extensions.
+            let complete = matches!(&found[0], HandshakeMessage::ServerHello(hello) if hello.version == Version::TLS12);
             assert!(
-                complete == (len == 41) && (complete || matches!(found[0], Message::Broken(_))),
+                complete == (len == 41)
+                    && (complete || matches!(found[0], HandshakeMessage::Malformed(_))),
                 "{len}"
             );
         }
         let mut long = vec![1, 0xff, 0xff, 0xff];
         long.resize(1 << 20, 3);
-        let mut messages = Messages::default();
-        messages.push(&long, |_| panic!("it has not ended"));
-        assert!(messages.body.len() <= limits::MAX_HELLO);
+        let mut messages = HandshakeReassembler::default();
+        messages.push(&long, |_| panic!("the message is incomplete"));
+        assert!(messages.body.len() <= limits::MAX_HELLO_LEN);
     }
 }

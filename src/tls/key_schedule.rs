@@ -1,5 +1,5 @@
-//! Secrets in, keys out: the PRF of TLS 1.2 (RFC 5246, 5) and the key schedule of TLS 1.3
-//! (RFC 8446, 7).
+//! Key derivation: the TLS 1.2 PRF (RFC 5246 section 5) and the TLS 1.3 key schedule (RFC 8446
+//! section 7).
 
 use hkdf::Hkdf;
 use hmac::{KeyInit, Mac, SimpleHmac};
@@ -25,7 +25,7 @@ pub(super) fn prf(hash: Hash, secret: &[u8], label: &str, seed: &[&[u8]], len: u
 
 fn hmac(hash: Hash, key: &[u8], parts: &[&[u8]]) -> Vec<u8> {
     fn with<M: Mac + KeyInit>(key: &[u8], parts: &[&[u8]]) -> Vec<u8> {
-        // A MAC over a hash takes a key of any length.
+        // HMAC accepts keys of any length, so this cannot fail.
         let Ok(mut mac) = <M as KeyInit>::new_from_slice(key) else {
             return Vec::new();
         };
@@ -40,7 +40,7 @@ fn hmac(hash: Hash, key: &[u8], parts: &[&[u8]]) -> Vec<u8> {
     }
 }
 
-/// HKDF-Expand-Label(secret, label, "", len); `None` where the secret is shorter than the hash.
+/// HKDF-Expand-Label(secret, label, "", len); `None` if the secret is shorter than the hash output.
 pub(super) fn expand_label(hash: Hash, secret: &[u8], label: &str, len: usize) -> Option<Vec<u8>> {
     let [high, low] = u16::try_from(len).ok()?.to_be_bytes();
     let label_len = u8::try_from("tls13 ".len() + label.len()).ok()?;
@@ -48,7 +48,7 @@ pub(super) fn expand_label(hash: Hash, secret: &[u8], label: &str, len: usize) -
         &[high, low, label_len],
         b"tls13 ",
         label.as_bytes(),
-        // No context.
+        // Empty context.
         &[0],
         &[],
     ];

@@ -1,98 +1,99 @@
-//! Key logs: the lines that TLS libraries write for those who debug (RFC 9850, before that the
-//! "NSS Key Log Format").
+//! Parses key logs (RFC 9850, formerly the NSS Key Log Format): lines of `LABEL CLIENT_RANDOM
+//! SECRET`, the last two in hex.
 //!
-//! What comes in is text, in pieces if it grows: `LABEL CLIENT_RANDOM SECRET`, the last two in hex.
-//! What goes out are the secrets of a session by the random of its ClientHello. Lines with other
-//! labels are passed over, as the format asks for; what is no such line is told with its number
-//! and never with its content, which may be a secret.
+//! Lines with unknown labels are skipped, as the format requires. Invalid lines are reported by
+//! number and never by content, which may be secret.
 
 use std::collections::HashMap;
 use std::fmt;
 
 use super::limits;
 
-/// The secrets of sessions.
+/// Session secrets, indexed by the ClientHello random.
 #[derive(Default)]
 pub struct KeyLog {
     sessions: HashMap<Random, Secrets>,
     n_lines: u64,
-    /// The start of a line whose end has not come.
-    rest: Vec<u8>,
+    /// The start of an unterminated line.
+    partial_line: Vec<u8>,
     bad_lines: Vec<BadLine>,
     n_bad: u64,
 }
 
-/// The 32 bytes by which a ClientHello is known.
+/// The ClientHello random, which identifies a session.
 pub(super) type Random = [u8; 32];
 
-/// What a log has of one session.
+/// The logged secrets of one session.
 #[derive(Clone, Default)]
 pub(super) struct Secrets {
     secrets: [Option<Box<[u8]>>; Label::ALL.len()],
 }
 
-/// Which secret a line holds.
+/// The kind of secret in a key log line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Label {
-    /// The master secret of TLS 1.2.
+    /// The TLS 1.2 master secret.
     Master,
-    /// What the client protects its part of the handshake of TLS 1.3 with, and so on.
+    /// The TLS 1.3 client handshake traffic secret.
     ClientHandshake,
+    /// The TLS 1.3 server handshake traffic secret.
     ServerHandshake,
+    /// The first TLS 1.3 client application traffic secret.
     ClientTraffic,
+    /// The first TLS 1.3 server application traffic secret.
     ServerTraffic,
 }
 
-/// A line that is none of a key log.
+/// An invalid key log line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BadLine {
-    /// Counts from 1.
+    /// The line number, starting at 1.
     pub line: u64,
-    /// What is wrong: what was found and what was expected.
-    pub fault: Fault,
+    /// Why the line is invalid.
+    pub fault: KeyLogFault,
 }
 
-/// What is wrong with a line.
+/// Why a key log line is invalid.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Fault {
-    /// Not three words.
+pub enum KeyLogFault {
+    /// The line does not have exactly three words.
     Words { found: usize },
     /// The client random is not 64 hexadecimal digits.
     Random { found: usize },
-    /// The secret is not of this many hexadecimal digits.
+    /// The secret has `found` characters instead of the `expected` number of hexadecimal digits.
     Secret {
         label: &'static str,
         found: usize,
         expected: &'static str,
     },
-    /// A character that is no hexadecimal digit; counts from 1.
+    /// The character in this column, starting at 1, is not a hexadecimal digit.
     Digit { column: usize },
 }
 
-impl fmt::Display for Fault {
+impl fmt::Display for KeyLogFault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Fault::Words { found } => write!(
+            KeyLogFault::Words { found } => write!(
                 f,
                 "found {found} word{}, expected a label, a client random and a secret",
                 if *found == 1 { "" } else { "s" }
             ),
-            Fault::Random { found } => write!(
+            KeyLogFault::Random { found } => write!(
                 f,
                 "found a client random of {found} characters, expected 64 hexadecimal digits"
             ),
-            Fault::Secret {
+            KeyLogFault::Secret {
                 label,
                 found,
                 expected,
             } => write!(
                 f,
-                "found a secret of {found} characters for {label}, expected {expected} hexadecimal digits"
+                "found a secret of {found} characters for {label}, expected {expected} \
+                 hexadecimal digits"
             ),
-            Fault::Digit { column } => write!(
-                f,
-                "found a character that is no hexadecimal digit in column {column}"
-            ),
+            KeyLogFault::Digit { column } => {
+                write!(f, "invalid hexadecimal digit in column {column}")
+            }
         }
     }
 }
@@ -103,49 +104,49 @@ impl KeyLog {
         KeyLog::default()
     }
 
-    /// Reads the next bytes of a log. A line without its end waits for the next ones.
+    /// Parses the next bytes of a log. An unterminated last line is buffered for the next call.
     pub fn extend(&mut self, text: &[u8]) {
         let mut lines = text.split(|&byte| byte == b'\n').peekable();
         while let Some(line) = lines.next() {
             if lines.peek().is_none() {
-                let room = (limits::MAX_LINE + 1).saturating_sub(self.rest.len());
-                self.rest
-                    .extend_from_slice(line.get(..room).unwrap_or(line));
-            } else if self.rest.is_empty() {
-                self.line(line);
+                let capacity = (limits::MAX_LINE_LEN + 1).saturating_sub(self.partial_line.len());
+                self.partial_line
+                    .extend_from_slice(line.get(..capacity).unwrap_or(line));
+            } else if self.partial_line.is_empty() {
+                self.add_line(line);
             } else {
-                let mut whole = std::mem::take(&mut self.rest);
-                whole.extend_from_slice(line);
-                self.line(&whole);
+                let mut joined = std::mem::take(&mut self.partial_line);
+                joined.extend_from_slice(line);
+                self.add_line(&joined);
             }
         }
     }
 
-    /// Takes what is there of a last line without an end as all of it. A block of secrets ends so,
-    /// and a file whose writer was interrupted.
+    /// Parses any buffered unterminated line. A pcapng secrets block may end without a newline, as
+    /// may a file whose writer was interrupted.
     pub fn end(&mut self) {
-        let rest = std::mem::take(&mut self.rest);
-        if !rest.is_empty() {
-            self.line(&rest);
+        let partial_line = std::mem::take(&mut self.partial_line);
+        if !partial_line.is_empty() {
+            self.add_line(&partial_line);
         }
     }
 
-    /// Number of sessions that it has a secret of.
+    /// Number of sessions with at least one secret.
     pub fn n_sessions(&self) -> usize {
         self.sessions.len()
     }
 
-    /// Number of lines so far.
+    /// Number of lines read so far.
     pub fn n_lines(&self) -> u64 {
         self.n_lines
     }
 
-    /// The first lines that are none, and how many there are in all.
+    /// The first few invalid lines, and the total number of invalid lines.
     pub fn bad_lines(&self) -> (&[BadLine], u64) {
         (&self.bad_lines, self.n_bad)
     }
 
-    /// Whether it has a secret of the session that started with this random.
+    /// Whether the log has any secret for the session with this ClientHello random.
     pub fn has(&self, random: &[u8; 32]) -> bool {
         self.sessions.contains_key(random)
     }
@@ -158,13 +159,13 @@ impl KeyLog {
         self.sessions.keys()
     }
 
-    fn line(&mut self, line: &[u8]) {
+    fn add_line(&mut self, line: &[u8]) {
         self.n_lines += 1;
         let line = line.strip_suffix(b"\r").unwrap_or(line);
         if line.first() == Some(&b'#') || line.trim_ascii().is_empty() {
             return;
         }
-        if let Err(fault) = self.read(line) {
+        if let Err(fault) = self.parse_line(line) {
             self.n_bad += 1;
             if self.bad_lines.len() < limits::MAX_BAD_LINES {
                 self.bad_lines.push(BadLine {
@@ -175,7 +176,7 @@ impl KeyLog {
         }
     }
 
-    fn read(&mut self, line: &[u8]) -> Result<(), Fault> {
+    fn parse_line(&mut self, line: &[u8]) -> Result<(), KeyLogFault> {
         let mut words = line
             .split(u8::is_ascii_whitespace)
             .filter(|word| !word.is_empty());
@@ -186,7 +187,7 @@ impl KeyLog {
                 .split(u8::is_ascii_whitespace)
                 .filter(|word| !word.is_empty())
                 .count();
-            return Err(Fault::Words { found });
+            return Err(KeyLogFault::Words { found });
         };
         let Some(label) = Label::ALL
             .into_iter()
@@ -194,21 +195,21 @@ impl KeyLog {
         else {
             return Ok(());
         };
-        // Where a word starts in its line; words come in order, so the search finds the right one.
+        // The column at which `word`, a subslice of `line`, starts.
         let column = |word: &[u8]| word.as_ptr() as usize - line.as_ptr() as usize + 1;
         let random_bytes: Random = unhex(random)
-            .map_err(|at| Fault::Digit {
+            .map_err(|at| KeyLogFault::Digit {
                 column: column(random) + at,
             })?
             .try_into()
-            .map_err(|_| Fault::Random {
+            .map_err(|_| KeyLogFault::Random {
                 found: random.len(),
             })?;
-        let secret_bytes = unhex(secret).map_err(|at| Fault::Digit {
+        let secret_bytes = unhex(secret).map_err(|at| KeyLogFault::Digit {
             column: column(secret) + at,
         })?;
         if secret.len() % 2 != 0 || !label.lengths().contains(&secret_bytes.len()) {
-            return Err(Fault::Secret {
+            return Err(KeyLogFault::Secret {
                 label: label.name(),
                 found: secret.len(),
                 expected: label.digits(),
@@ -241,7 +242,7 @@ impl Label {
         }
     }
 
-    /// Bytes that the secret has: those of a hash, but for the master secret.
+    /// Valid secret lengths in bytes: 48 for a master secret, otherwise the length of a hash.
     fn lengths(self) -> &'static [usize] {
         match self {
             Label::Master => &[48],
@@ -263,8 +264,8 @@ impl Secrets {
     }
 }
 
-/// Bytes of hexadecimal digits; a digit without its other half is left out. The error is where
-/// something else is, from 0.
+/// Decodes hexadecimal digits, ignoring an unpaired last one. The error is the index of the first
+/// invalid character.
 fn unhex(digits: &[u8]) -> Result<Vec<u8>, usize> {
     let value = |digit: u8| char::from(digit).to_digit(16);
     if let Some(at) = digits.iter().position(|&digit| value(digit).is_none()) {
@@ -280,7 +281,7 @@ fn unhex(digits: &[u8]) -> Result<Vec<u8>, usize> {
         .collect())
 }
 
-/// Nothing of the secrets.
+/// Omits the secrets.
 impl fmt::Debug for KeyLog {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("KeyLog")
@@ -306,9 +307,9 @@ mod tests {
     }
 
     #[test]
-    fn lines_are_read_with_comments_other_labels_and_either_end() {
+    fn accepts_comments_unknown_labels_and_crlf() {
         let text = format!(
-            "# made by a test\r\n\r\nCLIENT_RANDOM {} {}\r\nEXPORTER_SECRET {} {}\nECH_SECRET x y\n\
+            "# a comment\r\n\r\nCLIENT_RANDOM {} {}\r\nEXPORTER_SECRET {} {}\nECH_SECRET x y\n\
              SERVER_TRAFFIC_SECRET_0  {} {}",
             random('A'),
             "0f".repeat(48),
@@ -328,23 +329,23 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_line_is_told_with_its_number() {
+    fn reports_invalid_lines_by_number() {
         let text = format!(
             "CLIENT_RANDOM {r}\nCLIENT_RANDOM {short} {s}\nCLIENT_RANDOM {r} {s}00\n\
-             CLIENT_RANDOM {r} {s}0\nCLIENT_RANDOM {r} {odd}\n\u{7f}ELF\nCLIENT_RANDOM {r} {s} x\n",
+             CLIENT_RANDOM {r} {s}0\nCLIENT_RANDOM {r} {invalid}\n\u{7f}ELF\nCLIENT_RANDOM {r} {s} x\n",
             r = random('1'),
             s = "ab".repeat(48),
             short = "1".repeat(62),
-            odd = "ab".repeat(47) + "xy",
+            invalid = "ab".repeat(47) + "xy",
         );
         let log = log(&text);
         assert_eq!(log.n_sessions(), 0);
-        let secret = |found| Fault::Secret {
+        let secret = |found| KeyLogFault::Secret {
             label: "CLIENT_RANDOM",
             found,
             expected: "96",
         };
-        let faults: Vec<(u64, Fault)> = log
+        let faults: Vec<(u64, KeyLogFault)> = log
             .bad_lines()
             .0
             .iter()
@@ -353,24 +354,24 @@ mod tests {
         assert_eq!(
             faults,
             [
-                (1, Fault::Words { found: 2 }),
-                (2, Fault::Random { found: 62 }),
+                (1, KeyLogFault::Words { found: 2 }),
+                (2, KeyLogFault::Random { found: 62 }),
                 (3, secret(98)),
                 (4, secret(97)),
-                (5, Fault::Digit { column: 174 }),
-                (6, Fault::Words { found: 1 }),
-                (7, Fault::Words { found: 4 }),
+                (5, KeyLogFault::Digit { column: 174 }),
+                (6, KeyLogFault::Words { found: 1 }),
+                (7, KeyLogFault::Words { found: 4 }),
             ]
         );
     }
 
     #[test]
-    fn a_log_may_come_in_pieces() {
+    fn accepts_input_split_at_any_offset() {
         let text = format!("CLIENT_RANDOM {} {}\n", random('c'), "ab".repeat(48)).repeat(2);
-        for cut in 0..text.len() {
+        for split in 0..text.len() {
             let mut log = KeyLog::new();
-            log.extend(&text.as_bytes()[..cut]);
-            log.extend(&text.as_bytes()[cut..]);
+            log.extend(&text.as_bytes()[..split]);
+            log.extend(&text.as_bytes()[split..]);
             assert_eq!(
                 (log.n_sessions(), log.n_lines(), log.bad_lines().1),
                 (1, 2, 0)
@@ -380,6 +381,6 @@ mod tests {
         for _ in 0..100 {
             endless.extend(&[b'a'; 1000]);
         }
-        assert!(endless.rest.len() <= limits::MAX_LINE + 1);
+        assert!(endless.partial_line.len() <= limits::MAX_LINE_LEN + 1);
     }
 }

@@ -1,41 +1,41 @@
-//! How much is kept and tried, however much the bytes ask for it.
+//! Bounds on the memory and work that TLS decryption may use, whatever the input.
 
-/// The longest fragment of a record: 2^14 bytes and what compression and ciphers of TLS 1.2 may add
-/// (RFC 5246, 6.2.3). TLS 1.3 allows less.
-pub(super) const MAX_FRAGMENT: usize = (1 << 14) + 2048;
+/// Longest record fragment: 2^14 bytes plus the expansion that TLS 1.2 allows for compression and
+/// encryption (RFC 5246 section 6.2.3). TLS 1.3 allows less.
+pub(super) const MAX_FRAGMENT_LEN: usize = (1 << 14) + 2048;
 
-/// The longest ClientHello or ServerHello that is read. Key shares that no quantum computer breaks
-/// and tickets fill a few kilobytes.
-pub(super) const MAX_HELLO: usize = 1 << 16;
+/// Longest ClientHello or ServerHello that is parsed. Post-quantum key shares and session tickets
+/// take a few kilobytes.
+pub(super) const MAX_HELLO_LEN: usize = 1 << 16;
 
-/// Sequence numbers that are tried for one record: so many may have been lost before it.
-pub(super) const MAX_TRIES: u64 = 4096;
+/// Sequence numbers tried for one record, and so the number of consecutive records that may be
+/// lost.
+pub(super) const MAX_SEQUENCE_TRIALS: u64 = 4096;
 
-/// Sessions of a key log that are tried where the hello of the client is missing: some hundredths of
-/// a second, for each connection of the kind.
-pub(super) const MAX_SESSIONS: usize = 1024;
+/// Key log sessions tried when the ClientHello is missing. This takes tens of milliseconds per
+/// connection.
+pub(super) const MAX_SESSION_TRIALS: usize = 1024;
 
-/// Sequence numbers that are tried with each of them.
-pub(super) const MAX_SESSION_TRIES: u64 = 8;
+/// Sequence numbers tried with each of those sessions.
+pub(super) const MAX_SEQUENCE_TRIALS_PER_SESSION: u64 = 8;
 
-/// Bytes that could be authenticated in the time in which the keys of a session are derived.
-pub(super) const DERIVING: usize = 1 << 14;
+/// Cost of deriving a session's keys, as the number of bytes authenticated in the same time.
+pub(super) const KEY_DERIVATION_COST: usize = 1 << 14;
 
-/// Bytes that are authenticated in tries that fail, for each byte of the connection and at least:
-/// noise that looks like records everywhere costs no more than a second for a megabyte.
-pub(super) const TRIED_PER_BYTE: u64 = 256;
-pub(super) const MIN_TRIED_BYTES: u64 = 64 << 20;
+/// Budget of bytes spent on failed authentication: a rate per input byte, plus a base amount. Noise
+/// that resembles records at every offset then costs at most a second per megabyte.
+pub(super) const WORK_BUDGET_PER_BYTE: u64 = 256;
+pub(super) const BASE_WORK_BUDGET: u64 = 64 << 20;
 
-/// Records in a row that no secret fits, until the direction is given up. The secrets are then
-/// those of another connection, or more was lost than sequence numbers are tried.
-pub(super) const MAX_FAILED: u32 = 32;
+/// Consecutive undecryptable records after which a direction is abandoned. Either the secrets
+/// belong to another connection, or more than [`MAX_SEQUENCE_TRIALS`] records were lost.
+pub(super) const MAX_CONSECUTIVE_FAILURES: u32 = 32;
 
-/// The smallest protected record on the wire: a header, a tag, and a byte. A hole of some bytes
-/// has swallowed no more records than fit in it.
-pub(super) const MIN_RECORD: u64 = 5 + 16 + 1;
+/// Shortest protected record: header, tag and one byte. It bounds the number of records in a gap.
+pub(super) const MIN_RECORD_LEN: u64 = 5 + 16 + 1;
 
-/// Broken lines of a key log that are told one by one.
+/// Invalid key log lines that are reported individually.
 pub(super) const MAX_BAD_LINES: usize = 20;
 
-/// The longest line of a key log that is looked at. A session needs two hundred characters.
-pub(super) const MAX_LINE: usize = 1 << 12;
+/// Longest key log line that is buffered. A valid line has about 200 characters.
+pub(super) const MAX_LINE_LEN: usize = 1 << 12;

@@ -1,45 +1,44 @@
-//! TLS records and a key log in, application data in clear out (TLS 1.2 and 1.3).
+//! Decrypts TLS 1.2 and 1.3 connections with the secrets of a [`KeyLog`].
 //!
-//! What comes in are the bytes of both directions of a connection that began with a hello, in
-//! causal order, with the lengths of what is missing ([`Tls::push`], [`Tls::lost`]), and the secrets
-//! of a [`KeyLog`]. What goes out is an [`Output`]: what each record held and where in its stream
-//! the record lay, what was lost, and alerts; and from the connection why it cannot be read
-//! ([`Refusal`]), or how it was protected.
+//! Feed both directions to [`Tls::push`] and [`Tls::lost`] in causal order. The [`Output`] holds
+//! the application data, the location of each record, losses and alerts. [`DecryptionFailure`]
+//! explains why a connection cannot be decrypted. Early data (0-RTT) is not decrypted and is
+//! treated as lost.
 //!
-//! Invariants: content comes out only if it was authenticated. Where bytes are missing, the next
-//! record is taken for one when it is authentic under one of the next sequence numbers, so no
-//! boundary is guessed. Work and memory are bounded (see `limits.rs`).
-//!
-//! Not here: where the bytes lie in a capture, what the content means, and early data (0-RTT),
-//! which is left out as lost.
+//! Invariants: only authenticated content is output. After a gap, a record is accepted only if it
+//! authenticates under one of the next sequence numbers, so no boundary is guessed. Work and memory
+//! are bounded (see `limits`).
 
 mod alert;
+mod compat;
 mod connection;
-mod derive;
+mod decryptor;
 mod epoch;
-mod half;
+mod failure;
 mod handshake;
+mod key_schedule;
 mod keylog;
 mod limits;
-mod opening;
-mod protect;
 mod record;
-mod refusal;
+mod record_cipher;
+mod record_stream;
+mod state;
 mod suite;
 
 #[cfg(test)]
 mod tests;
 
 pub use alert::Alert;
+pub use compat::*;
 pub use connection::Tls;
-pub use keylog::{BadLine, Fault, KeyLog, Label};
-pub use record::{LEAD, Start};
-pub use refusal::Refusal;
+pub use failure::DecryptionFailure;
+pub use keylog::{BadLine, KeyLog, KeyLogFault, Label};
+pub use record::{DETECTION_LEN, StreamStart};
 pub use suite::{Suite, Version};
 
 use std::ops::Range;
 
-/// One of the two ends.
+/// The client or the server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Peer {
     Client,
@@ -47,7 +46,7 @@ pub enum Peer {
 }
 
 impl Peer {
-    /// The one at the other end.
+    /// The opposite peer.
     #[must_use]
     pub fn other(self) -> Peer {
         match self {
@@ -57,39 +56,39 @@ impl Peer {
     }
 }
 
-/// Something that was found in the records.
+/// An event in the record stream of one peer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Event {
     /// Application data.
     Data {
         from: Peer,
-        /// The record, header included: offsets in the stream, from the first byte that was pushed.
+        /// Stream offsets of the record including its header, counted from the first byte pushed.
         record: Range<u64>,
-        /// Its content: a range of [`Output::plain`], never empty.
+        /// The plaintext, as a non-empty range of [`Output::plain`].
         plain: Range<usize>,
     },
-    /// Application data between what came before and what comes next is missing.
+    /// Application data is missing at this point.
     Lost {
         from: Peer,
-        /// How many bytes, if every record that is missing held data without padding, and at most so
-        /// many where records cannot be opened; `None` where the lengths of records do not tell.
+        /// The number of bytes: exact if every missing record held unpadded data, and an upper
+        /// bound for undecryptable records. `None` if it cannot be derived from record lengths.
         len: Option<u64>,
     },
-    /// An alert other than the one that ends every connection.
+    /// An alert other than a closure alert.
     Alert { from: Peer, alert: Alert },
 }
 
-/// What bytes have led to.
+/// The events and plaintext produced from the input.
 #[derive(Debug, Default)]
 pub struct Output {
-    /// In order.
+    /// The events, in order.
     pub events: Vec<Event>,
-    /// The content that the events refer to.
+    /// The plaintext that the events refer to.
     pub plain: Vec<u8>,
 }
 
 impl Output {
-    /// Makes room for the next.
+    /// Empties the output for reuse.
     pub fn clear(&mut self) {
         self.events.clear();
         self.plain.clear();

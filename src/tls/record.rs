@@ -1,9 +1,10 @@
-//! The header of a record (RFC 8446, 5.1; RFC 5246, 6.2.1), and how a stream is known to be TLS.
+//! The record header (RFC 8446 section 5.1; RFC 5246 section 6.2.1), and detection of TLS at the
+//! start of a stream.
 
 use super::Peer;
 use super::limits;
 
-/// What a record holds.
+/// The content type of a record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct ContentType(pub(super) u8);
 
@@ -14,62 +15,61 @@ impl ContentType {
     pub(super) const APPLICATION_DATA: ContentType = ContentType(23);
 }
 
-/// The five bytes in front of a fragment.
+/// The five bytes before a record's fragment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Header {
+pub(super) struct RecordHeader {
     pub(super) kind: ContentType,
-    /// What the record says; no more than a legacy in TLS 1.3.
+    /// The record version, a legacy field in TLS 1.3.
     pub(super) version: u16,
-    /// Bytes of the fragment that follows.
+    /// Length of the fragment.
     pub(super) len: usize,
 }
 
-impl Header {
-    /// Bytes that it has.
+impl RecordHeader {
+    /// Encoded length of the header.
     pub(super) const LEN: usize = 5;
 
-    /// The header at the start of `bytes`; `None` if there are fewer than five, or no record
-    /// starts so.
-    pub(super) fn read(bytes: &[u8]) -> Option<Header> {
+    /// Parses the header at the start of `bytes`; `None` if it is incomplete or invalid.
+    pub(super) fn read(bytes: &[u8]) -> Option<RecordHeader> {
         let &[kind, major, minor, high, low] = bytes.first_chunk::<5>()?;
-        let header = Header {
+        let header = RecordHeader {
             kind: ContentType(kind),
             version: u16::from_be_bytes([major, minor]),
             len: usize::from(u16::from_be_bytes([high, low])),
         };
-        let fits = matches!(kind, 20..=23)
+        let is_valid = matches!(kind, 20..=23)
             && major == 3
             && minor <= 4
-            && header.len <= limits::MAX_FRAGMENT
+            && header.len <= limits::MAX_FRAGMENT_LEN
             && (header.len > 0 || kind == 23);
-        fits.then_some(header)
+        is_valid.then_some(header)
     }
 
-    /// The header as it stands in the stream.
-    pub(super) fn bytes(self) -> [u8; Header::LEN] {
+    /// The encoded header.
+    pub(super) fn bytes(self) -> [u8; RecordHeader::LEN] {
         let [major, minor] = self.version.to_be_bytes();
         let [high, low] = (self.len as u16).to_be_bytes();
         [self.kind.0, major, minor, high, low]
     }
 }
 
-/// What the first bytes of a stream say.
+/// Whether the first bytes of a stream are TLS.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Start {
-    /// A hello, by which it is TLS and this peer's.
+pub enum StreamStart {
+    /// The stream starts with the hello message of this peer.
     Hello(Peer),
-    /// The beginning of one, as far as the bytes go.
+    /// The bytes so far match a hello message, but more are needed.
     Cut,
-    /// Something else.
+    /// The stream does not start with a hello message.
     Other,
 }
 
-/// Bytes of a stream that tell whether it is TLS.
-pub const LEAD: usize = 9;
+/// Number of leading bytes that [`StreamStart::of`] needs.
+pub const DETECTION_LEN: usize = 9;
 
-impl Start {
-    /// Looks at the first bytes of a stream.
-    pub fn of(bytes: &[u8]) -> Start {
+impl StreamStart {
+    /// Classifies the first bytes of a stream.
+    pub fn of(bytes: &[u8]) -> StreamStart {
         let peer = match bytes.get(5) {
             Some(1) => Some(Peer::Client),
             Some(2) => Some(Peer::Server),
@@ -81,20 +81,20 @@ impl Start {
             2 => byte <= 4,
             3 => byte <= 0x40,
             5 => peer.is_some(),
-            // The length of the hello, three bytes.
+            // The high byte of the hello message's 24-bit length.
             6 => byte == 0,
             _ => true,
         };
-        if !bytes.iter().enumerate().take(LEAD).all(byte_fits) {
-            return Start::Other;
+        if !bytes.iter().enumerate().take(DETECTION_LEN).all(byte_fits) {
+            return StreamStart::Other;
         }
         match (peer, bytes.get(7..9)) {
-            // The version and the random are there at least.
+            // The message must at least hold the version and the random.
             (Some(peer), Some(&[high, low])) if u16::from_be_bytes([high, low]) >= 38 => {
-                Start::Hello(peer)
+                StreamStart::Hello(peer)
             }
-            (_, None) => Start::Cut,
-            _ => Start::Other,
+            (_, None) => StreamStart::Cut,
+            _ => StreamStart::Other,
         }
     }
 }
@@ -104,18 +104,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_stream_is_known_by_its_first_nine_bytes() {
+    fn detects_tls_from_first_nine_bytes() {
         let client = [22, 3, 1, 2, 0, 1, 0, 1, 0xfc, 3, 3];
-        assert_eq!(Start::of(&client), Start::Hello(Peer::Client));
-        for cut in 0..9 {
-            assert_eq!(Start::of(&client[..cut]), Start::Cut, "{cut}");
+        assert_eq!(StreamStart::of(&client), StreamStart::Hello(Peer::Client));
+        for len in 0..9 {
+            assert_eq!(StreamStart::of(&client[..len]), StreamStart::Cut, "{len}");
         }
         assert_eq!(
-            Start::of(&[22, 3, 3, 0, 122, 2, 0, 0, 118]),
-            Start::Hello(Peer::Server)
+            StreamStart::of(&[22, 3, 3, 0, 122, 2, 0, 0, 118]),
+            StreamStart::Hello(Peer::Server)
         );
-        assert_eq!(Start::of(&[22, 3, 3, 0, 4, 1, 0, 0, 0]), Start::Other);
-        assert_eq!(Start::of(&[0, 0, 0, 22, 3, 3, 0]), Start::Other);
-        assert_eq!(Start::of(&[23, 3, 3, 0, 122]), Start::Other);
+        assert_eq!(
+            StreamStart::of(&[22, 3, 3, 0, 4, 1, 0, 0, 0]),
+            StreamStart::Other
+        );
+        assert_eq!(StreamStart::of(&[0, 0, 0, 22, 3, 3, 0]), StreamStart::Other);
+        assert_eq!(StreamStart::of(&[23, 3, 3, 0, 122]), StreamStart::Other);
     }
 }

@@ -1,7 +1,8 @@
-//! Protected records in, their content out: AEAD ciphers of both versions, and AES-CBC with an HMAC
-//! before or after it (RFC 5246, 6.2.3; RFC 5288; RFC 7366; RFC 7905; RFC 8446, 5.2).
+//! Authenticates and decrypts single records: AEAD ciphers in both TLS versions, and AES-CBC with
+//! HMAC in either order (RFC 5246 section 6.2.3; RFC 5288; RFC 7366; RFC 7905; RFC 8446 section
+//! 5.2).
 //!
-//! Invariant: nothing comes out that was not authenticated, with the sequence number that is told.
+//! Invariant: plaintext is returned only after it authenticates under the reported sequence number.
 
 use std::ops::RangeInclusive;
 
@@ -15,34 +16,34 @@ use sha1::Sha1;
 use sha2::{Sha256, Sha384};
 
 use super::Peer;
-use super::derive;
-use super::record::{ContentType, Header};
+use super::key_schedule;
+use super::record::{ContentType, RecordHeader};
 use super::suite::{Hash, Mac, Protection};
 
-/// Opens the records of one direction under one set of keys.
-pub(super) struct Opener {
+/// Decrypts the records of one direction under one set of keys.
+pub(super) struct RecordCipher {
     cipher: Cipher,
-    scheme: Scheme,
+    layout: RecordLayout,
 }
 
-/// How a record is laid out around the cipher.
-enum Scheme {
-    /// TLS 1.2, GCM: half of the nonce is in the record.
+/// How nonce, content type and MAC are arranged in a record.
+enum RecordLayout {
+    /// TLS 1.2 with GCM: the record carries the last eight bytes of the nonce.
     ExplicitNonce { salt: [u8; 4] },
-    /// The nonce is made of the sequence number; the type is said in the header.
+    /// The nonce derives from the sequence number; the content type is in the header.
     Tls12 { iv: [u8; 12] },
-    /// The nonce is made of the sequence number; the type is behind the content.
+    /// The nonce derives from the sequence number; the content type follows the content.
     Tls13 { iv: [u8; 12] },
-    /// A cipher that needs an HMAC.
+    /// A block cipher with a separate HMAC.
     Cbc { mac: Box<MacKey>, order: MacOrder },
 }
 
-/// What the HMAC is of.
+/// What the HMAC covers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum MacOrder {
-    /// The content, and both are encrypted.
+    /// The plaintext; the MAC is encrypted with it.
     MacThenEncrypt,
-    /// The encrypted content.
+    /// The ciphertext.
     EncryptThenMac,
 }
 
@@ -60,16 +61,16 @@ enum MacKey {
     Sha384(Hmac<Sha384>),
 }
 
-/// What was in a record.
+/// The content type and sequence number of a decrypted record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Opened {
+pub(super) struct DecryptedRecord {
     pub(super) kind: ContentType,
-    /// The number of the record in its direction, under its keys.
+    /// Sequence numbers count per direction and restart with each change of keys.
     pub(super) seq: u64,
 }
 
-const TAG: usize = 16;
-const BLOCK: usize = 16;
+const TAG_LEN: usize = 16;
+const BLOCK_LEN: usize = 16;
 
 impl Protection {
     fn key_len(self) -> usize {
@@ -103,10 +104,10 @@ impl Protection {
     }
 }
 
-impl Opener {
-    /// For what `sender` sends in TLS 1.3 under a traffic secret; `None` where the secret is none
-    /// of this suite's.
-    pub(super) fn tls13(protection: Protection, hash: Hash, secret: &[u8]) -> Option<Opener> {
+impl RecordCipher {
+    /// Derives TLS 1.3 keys from a traffic secret; `None` if the secret does not suit the cipher
+    /// suite.
+    pub(super) fn tls13(protection: Protection, hash: Hash, secret: &[u8]) -> Option<RecordCipher> {
         let hash_len = match hash {
             Hash::Sha256 => 32,
             Hash::Sha384 => 48,
@@ -114,17 +115,18 @@ impl Opener {
         if secret.len() != hash_len || protection.mac().is_some() {
             return None;
         }
-        let key = derive::expand_label(hash, secret, "key", protection.key_len())?;
-        let iv = derive::expand_label(hash, secret, "iv", 12)?;
-        Some(Opener {
+        let key = key_schedule::expand_label(hash, secret, "key", protection.key_len())?;
+        let iv = key_schedule::expand_label(hash, secret, "iv", 12)?;
+        Some(RecordCipher {
             cipher: protection.cipher(&key)?,
-            scheme: Scheme::Tls13 {
+            layout: RecordLayout::Tls13 {
                 iv: iv.try_into().ok()?,
             },
         })
     }
 
-    /// For what `sender` sends in TLS 1.2 under a master secret and the randoms of both hellos.
+    /// Derives the TLS 1.2 keys of `sender` from the master secret and the client and server
+    /// randoms.
     pub(super) fn tls12(
         protection: Protection,
         hash: Hash,
@@ -132,7 +134,7 @@ impl Opener {
         master: &[u8],
         randoms: (&[u8; 32], &[u8; 32]),
         sender: Peer,
-    ) -> Option<Opener> {
+    ) -> Option<RecordCipher> {
         let mac_len = match protection.mac() {
             Some(Mac::Sha1) => 20,
             Some(Mac::Sha256) => 32,
@@ -145,7 +147,7 @@ impl Opener {
             Protection::ChaCha20Poly1305 => 12,
             _ => 0,
         };
-        let block = derive::prf(
+        let block = key_schedule::prf(
             hash,
             master,
             "key expansion",
@@ -154,134 +156,147 @@ impl Opener {
         );
         let mut rest = block.as_slice();
         let mut part = |len: usize| -> Option<&[u8]> {
-            let (client, behind) = rest.split_at_checked(len)?;
-            let (server, behind) = behind.split_at_checked(len)?;
-            rest = behind;
+            let (client, after) = rest.split_at_checked(len)?;
+            let (server, after) = after.split_at_checked(len)?;
+            rest = after;
             Some(match sender {
                 Peer::Client => client,
                 Peer::Server => server,
             })
         };
         let (mac_key, key, iv) = (part(mac_len)?, part(key_len)?, part(iv_len)?);
-        let scheme = match protection.mac() {
-            Some(mac) => Scheme::Cbc {
+        let layout = match protection.mac() {
+            Some(mac) => RecordLayout::Cbc {
                 mac: Box::new(MacKey::new(mac, mac_key)?),
                 order,
             },
-            None if iv_len == 4 => Scheme::ExplicitNonce {
+            None if iv_len == 4 => RecordLayout::ExplicitNonce {
                 salt: iv.try_into().ok()?,
             },
-            None => Scheme::Tls12 {
+            None => RecordLayout::Tls12 {
                 iv: iv.try_into().ok()?,
             },
         };
-        Some(Opener {
+        Some(RecordCipher {
             cipher: protection.cipher(key)?,
-            scheme,
+            layout,
         })
     }
 
-    /// Bytes that a record has on the wire beside its content; `None` where padding makes it vary.
+    /// Bytes that a record adds to its content; `None` if padding makes that vary.
     pub(super) fn overhead(&self) -> Option<u64> {
-        let around = match self.scheme {
-            Scheme::ExplicitNonce { .. } => 8 + TAG,
-            Scheme::Tls12 { .. } => TAG,
-            // The type; padding is allowed, and nobody is known to use it.
-            Scheme::Tls13 { .. } => 1 + TAG,
-            Scheme::Cbc { .. } => return None,
+        let expansion = match self.layout {
+            RecordLayout::ExplicitNonce { .. } => 8 + TAG_LEN,
+            RecordLayout::Tls12 { .. } => TAG_LEN,
+            // One byte for the content type. Padding is allowed but not known to be used.
+            RecordLayout::Tls13 { .. } => 1 + TAG_LEN,
+            RecordLayout::Cbc { .. } => return None,
         };
-        Some((Header::LEN + around) as u64)
+        Some((RecordHeader::LEN + expansion) as u64)
     }
 
-    /// Opens a record that has one of the numbers, and appends its content to `plain`.
-    pub(super) fn open(
+    /// Tries each sequence number in `seqs`. If one authenticates the record, appends its content
+    /// to `plain`.
+    pub(super) fn decrypt(
         &self,
-        header: Header,
+        header: RecordHeader,
         fragment: &[u8],
         seqs: RangeInclusive<u64>,
         plain: &mut Vec<u8>,
-    ) -> Option<Opened> {
+    ) -> Option<DecryptedRecord> {
         let from = plain.len();
-        let opened = match &self.scheme {
-            Scheme::Cbc { mac, order } => self.open_cbc(mac, *order, header, fragment, seqs, plain),
-            _ => self.open_aead(header, fragment, seqs, plain),
+        let decrypted = match &self.layout {
+            RecordLayout::Cbc { mac, order } => {
+                self.decrypt_cbc_record(mac, *order, header, fragment, seqs, plain)
+            }
+            _ => self.decrypt_aead(header, fragment, seqs, plain),
         };
-        if opened.is_none() {
+        if decrypted.is_none() {
             plain.truncate(from);
         }
-        opened
+        decrypted
     }
 
-    fn open_aead(
+    fn decrypt_aead(
         &self,
-        header: Header,
+        header: RecordHeader,
         fragment: &[u8],
         mut seqs: RangeInclusive<u64>,
         plain: &mut Vec<u8>,
-    ) -> Option<Opened> {
-        let (explicit, sealed) = match self.scheme {
-            Scheme::ExplicitNonce { .. } => fragment.split_first_chunk::<8>()?,
+    ) -> Option<DecryptedRecord> {
+        let (explicit, ciphertext) = match self.layout {
+            RecordLayout::ExplicitNonce { .. } => fragment.split_first_chunk::<8>()?,
             _ => (&[0; 8], fragment),
         };
-        let (sealed, tag) = sealed.split_last_chunk::<TAG>()?;
+        let (ciphertext, tag) = ciphertext.split_last_chunk::<TAG_LEN>()?;
         let from = plain.len();
-        plain.extend_from_slice(sealed);
+        plain.extend_from_slice(ciphertext);
         let buffer = plain.get_mut(from..)?;
         let seq = seqs.find(|&seq| {
-            let nonce = match self.scheme {
-                Scheme::ExplicitNonce { salt } => {
+            let nonce = match self.layout {
+                RecordLayout::ExplicitNonce { salt } => {
                     let mut nonce = [0; 12];
                     for (to, byte) in nonce.iter_mut().zip(salt.iter().chain(explicit)) {
                         *to = *byte;
                     }
                     nonce
                 }
-                Scheme::Tls12 { iv } | Scheme::Tls13 { iv } => numbered(iv, seq),
-                Scheme::Cbc { .. } => return false,
+                RecordLayout::Tls12 { iv } | RecordLayout::Tls13 { iv } => record_nonce(iv, seq),
+                RecordLayout::Cbc { .. } => return false,
             };
-            match self.scheme {
-                Scheme::Tls13 { .. } => self.cipher.open(nonce, &header.bytes(), buffer, tag),
-                _ => self
-                    .cipher
-                    .open(nonce, &prefix(seq, header, sealed.len()), buffer, tag),
+            match self.layout {
+                RecordLayout::Tls13 { .. } => {
+                    self.cipher.decrypt(nonce, &header.bytes(), buffer, tag)
+                }
+                _ => self.cipher.decrypt(
+                    nonce,
+                    &additional_data(seq, header, ciphertext.len()),
+                    buffer,
+                    tag,
+                ),
             }
         })?;
         let mut kind = header.kind;
-        if matches!(self.scheme, Scheme::Tls13 { .. }) {
-            // Content, its type, any number of zeros.
+        if matches!(self.layout, RecordLayout::Tls13 { .. }) {
+            // TLSInnerPlaintext: the content, its type, then any number of zeros.
             let content = plain.get(from..)?;
             let at = content.iter().rposition(|&byte| byte != 0)?;
             kind = ContentType(*content.get(at)?);
             plain.truncate(from + at);
         }
-        Some(Opened { kind, seq })
+        Some(DecryptedRecord { kind, seq })
     }
 
-    fn open_cbc(
+    fn decrypt_cbc_record(
         &self,
         mac: &MacKey,
         order: MacOrder,
-        header: Header,
+        header: RecordHeader,
         fragment: &[u8],
         mut seqs: RangeInclusive<u64>,
         plain: &mut Vec<u8>,
-    ) -> Option<Opened> {
+    ) -> Option<DecryptedRecord> {
         let from = plain.len();
-        let (sealed, outer) = match order {
+        let (ciphertext, verified_seq) = match order {
             MacOrder::MacThenEncrypt => (fragment, None),
             MacOrder::EncryptThenMac => {
-                let (sealed, tag) =
+                let (ciphertext, tag) =
                     fragment.split_at_checked(fragment.len().checked_sub(mac.len())?)?;
-                let seq =
-                    seqs.find(|&seq| mac.fits(&prefix(seq, header, sealed.len()), sealed, tag))?;
-                (sealed, Some(seq))
+                let seq = seqs.find(|&seq| {
+                    mac.verify(
+                        &additional_data(seq, header, ciphertext.len()),
+                        ciphertext,
+                        tag,
+                    )
+                })?;
+                (ciphertext, Some(seq))
             }
         };
-        let (iv, sealed) = sealed.split_first_chunk::<BLOCK>()?;
-        if sealed.is_empty() || sealed.len() % BLOCK != 0 {
+        let (iv, ciphertext) = ciphertext.split_first_chunk::<BLOCK_LEN>()?;
+        if ciphertext.is_empty() || ciphertext.len() % BLOCK_LEN != 0 {
             return None;
         }
-        plain.extend_from_slice(sealed);
+        plain.extend_from_slice(ciphertext);
         self.cipher.decrypt_cbc(iv, plain.get_mut(from..)?)?;
         let content = plain.get(from..)?;
         let n_padding = usize::from(*content.last()?) + 1;
@@ -292,18 +307,19 @@ impl Opener {
         {
             return None;
         }
-        let (len, seq) = match outer {
+        let (len, seq) = match verified_seq {
             Some(seq) => (content.len(), seq),
             None => {
                 let (content, tag) =
                     content.split_at_checked(content.len().checked_sub(mac.len())?)?;
-                let seq =
-                    seqs.find(|&seq| mac.fits(&prefix(seq, header, content.len()), content, tag))?;
+                let seq = seqs.find(|&seq| {
+                    mac.verify(&additional_data(seq, header, content.len()), content, tag)
+                })?;
                 (content.len(), seq)
             }
         };
         plain.truncate(from + len);
-        Some(Opened {
+        Some(DecryptedRecord {
             kind: header.kind,
             seq,
         })
@@ -311,8 +327,14 @@ impl Opener {
 }
 
 impl Cipher {
-    /// Decrypts `buffer` in place if the tag is its own; else `buffer` stays what it is.
-    fn open(&self, nonce: [u8; 12], data: &[u8], buffer: &mut [u8], tag: &[u8; TAG]) -> bool {
+    /// Decrypts `buffer` in place if the tag is valid, and otherwise leaves it unchanged.
+    fn decrypt(
+        &self,
+        nonce: [u8; 12],
+        data: &[u8],
+        buffer: &mut [u8],
+        tag: &[u8; TAG_LEN],
+    ) -> bool {
         let (nonce, tag) = (nonce.into(), (*tag).into());
         match self {
             Cipher::Aes128Gcm(cipher) => {
@@ -329,7 +351,7 @@ impl Cipher {
         .is_ok()
     }
 
-    fn decrypt_cbc(&self, iv: &[u8; BLOCK], buffer: &mut [u8]) -> Option<()> {
+    fn decrypt_cbc(&self, iv: &[u8; BLOCK_LEN], buffer: &mut [u8]) -> Option<()> {
         let (blocks, _) = aes::Block::slice_as_chunks_mut(buffer);
         match self {
             Cipher::Aes128Cbc(key) => {
@@ -361,7 +383,7 @@ impl MacKey {
         }
     }
 
-    fn fits(&self, prefix: &[u8], content: &[u8], tag: &[u8]) -> bool {
+    fn verify(&self, prefix: &[u8], content: &[u8], tag: &[u8]) -> bool {
         match self {
             MacKey::Sha1(mac) => mac
                 .clone()
@@ -383,8 +405,8 @@ impl MacKey {
     }
 }
 
-/// The nonce of record `seq` (RFC 8446, 5.3).
-fn numbered(iv: [u8; 12], seq: u64) -> [u8; 12] {
+/// The per-record nonce (RFC 8446 section 5.3).
+fn record_nonce(iv: [u8; 12], seq: u64) -> [u8; 12] {
     let mut nonce = iv;
     let [.., a, b, c, d, e, f, g, h] = &mut nonce;
     for (to, byte) in [a, b, c, d, e, f, g, h].into_iter().zip(seq.to_be_bytes()) {
@@ -393,9 +415,9 @@ fn numbered(iv: [u8; 12], seq: u64) -> [u8; 12] {
     nonce
 }
 
-/// What TLS 1.2 authenticates in front of a content of `len` bytes.
-fn prefix(seq: u64, header: Header, len: usize) -> [u8; 13] {
+/// The additional data that TLS 1.2 authenticates along with `len` bytes of content.
+fn additional_data(seq: u64, header: RecordHeader, len: usize) -> [u8; 13] {
     let [a, b, c, d, e, f, g, h] = seq.to_be_bytes();
-    let [kind, major, minor, high, low] = Header { len, ..header }.bytes();
+    let [kind, major, minor, high, low] = RecordHeader { len, ..header }.bytes();
     [a, b, c, d, e, f, g, h, kind, major, minor, high, low]
 }

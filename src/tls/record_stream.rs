@@ -1,104 +1,102 @@
-//! One direction of a connection: bytes in pieces and holes in, whole records out.
+//! Splits one direction of a connection into records, and searches for the next record after a gap.
 
-use std::ops::Range;
+use super::epoch::{Epoch, Phase};
+use super::handshake::HandshakeReassembler;
+use super::record::{ContentType, RecordHeader};
+use super::{Event, Peer, limits};
 
-use super::epoch::Epoch;
-use super::handshake::Messages;
-use super::limits;
-use super::record::{ContentType, Header};
-
-/// What one end sends.
+/// The record-layer state of one direction.
 #[derive(Default)]
-pub(super) struct Half {
-    /// What has come of the next record, or while that is searched for, what may hold it.
+pub(super) struct RecordStream {
+    /// The received part of the next record or, during a search, the bytes that may contain it.
     buffer: Vec<u8>,
-    /// Offset of the buffer's first byte in the stream.
-    at: u64,
-    step: Step,
-    /// A part of the buffer is a hole, filled with zeros.
-    has_hole: bool,
-    pub(super) messages: Messages,
-    /// The keys that are in use; `None` while records are in clear.
+    /// Stream offset of the first byte of `buffer`.
+    position: u64,
+    framing: Framing,
+    /// Part of the buffered record is a gap, filled with zeros.
+    has_gap: bool,
+    pub(super) handshake: HandshakeReassembler,
+    /// The current keys; `None` while records are plaintext.
     pub(super) epoch: Option<Epoch>,
-    pub(super) loss: Loss,
-    /// Offset behind the last record that was opened.
-    pub(super) opened_to: u64,
-    /// Application data has come out.
+    pub(super) loss: LostRecords,
+    /// Offset just past the last decrypted record.
+    pub(super) decrypted_end: u64,
+    /// Application data has been decrypted.
     pub(super) has_data: bool,
-    /// Records in a row that could not be opened.
+    /// Consecutive records that could not be decrypted.
     pub(super) n_failed: u32,
-    /// Nothing of what comes can be read.
-    pub(super) ended: bool,
-    /// What is in the buffer waits for the hello of the other end.
-    pub(super) waits: bool,
-    pub(super) patience: Patience,
+    /// Decryption of this direction has been abandoned.
+    pub(super) is_abandoned: bool,
+    /// The buffered record is waiting for the peer's hello message.
+    pub(super) is_waiting: bool,
+    pub(super) hello_wait: HelloWait,
 }
 
-/// Whether records wait for the hello of the other end.
+/// Whether records may wait for the peer's hello message.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) enum Patience {
-    /// If they have to.
+pub(super) enum HelloWait {
+    /// They have not waited yet.
     #[default]
-    Some,
-    /// They have waited, until it came or could come no more.
-    Over,
-    /// They have waited, until too much did.
-    Lost,
+    Allowed,
+    /// They waited until the hello arrived or no longer could.
+    Finished,
+    /// They stopped waiting because too much data was buffered.
+    Overflowed,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-enum Step {
-    /// The buffer starts with a record.
+enum Framing {
+    /// The buffer starts at a record boundary.
     #[default]
     Boundary,
-    /// A record starts somewhere.
+    /// The next record boundary is unknown.
     Search,
 }
 
-/// Records that are missing since the last one that was opened.
+/// The number of records lost since the last decrypted one.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Loss {
-    /// So many at least.
-    pub(super) sure: u64,
-    /// And at most so many more.
+pub(super) struct LostRecords {
+    /// Records that are certainly lost.
+    pub(super) certain: u64,
+    /// Upper bound on further lost records.
     pub(super) possible: u64,
 }
 
-/// The next thing in the buffer.
-pub(super) enum Next<'a> {
-    /// The record that has to be there.
-    Record(Whole<'a>),
-    /// What looks like a record, in a search.
-    Candidate(Whole<'a>),
-    /// A record of which bytes are missing.
+/// The next item in the buffer.
+pub(super) enum StreamItem<'a> {
+    /// A record at a known boundary.
+    Record(Record<'a>),
+    /// A possible record found by a search.
+    Candidate(Record<'a>),
+    /// A record with missing bytes.
     Damaged { kind: ContentType, len: usize },
-    /// So many bytes that no record starts in; `lost_step` if a record had to.
-    Noise { len: usize, lost_step: bool },
-    /// Nothing before more bytes come.
-    Wait,
+    /// `len` bytes in which no record starts. `lost_sync` is set if a record was expected there.
+    Noise { len: usize, lost_sync: bool },
+    /// More bytes are needed.
+    NeedMore,
 }
 
-/// A record of which everything is there.
+/// A complete record.
 #[derive(Clone, Copy)]
-pub(super) struct Whole<'a> {
-    pub(super) header: Header,
+pub(super) struct Record<'a> {
+    pub(super) header: RecordHeader,
     pub(super) fragment: &'a [u8],
 }
 
-impl Whole<'_> {
+impl Record<'_> {
     pub(super) fn len(&self) -> usize {
-        Header::LEN + self.fragment.len()
+        RecordHeader::LEN + self.fragment.len()
     }
 }
 
-impl Half {
-    /// Takes the buffer out, to be looked at while the rest of the half changes.
-    pub(super) fn take(&mut self) -> Vec<u8> {
+impl RecordStream {
+    /// Takes the buffer so that it can be read while the other fields change.
+    pub(super) fn take_buffer(&mut self) -> Vec<u8> {
         std::mem::take(&mut self.buffer)
     }
 
-    /// Puts the buffer back without its first `n` bytes, which were passed.
-    pub(super) fn put_back(&mut self, mut buffer: Vec<u8>, n: usize) {
+    /// Restores the buffer without its first `n` bytes, which have been consumed.
+    pub(super) fn restore_buffer(&mut self, mut buffer: Vec<u8>, n: usize) {
         buffer.drain(..n.min(buffer.len()));
         self.buffer = buffer;
     }
@@ -107,123 +105,163 @@ impl Half {
         self.buffer.extend_from_slice(bytes);
     }
 
-    /// Offset of the next byte that was not passed.
-    pub(super) fn at(&self) -> u64 {
-        self.at
+    /// Offset of the first unconsumed byte.
+    pub(super) fn position(&self) -> u64 {
+        self.position
     }
 
-    /// Nothing of it was passed or is missing.
+    /// Whether nothing has been consumed or lost yet.
     pub(super) fn is_at_start(&self) -> bool {
-        self.at == 0 && self.step == Step::Boundary && !self.has_hole
+        self.position == 0 && self.framing == Framing::Boundary && !self.has_gap
     }
 
-    /// Whether records may be missing, or are closed, behind the last one that was opened.
-    pub(super) fn is_untold(&self) -> bool {
-        self.loss != Loss::default() || self.has_hole || self.ended
+    /// Whether records after the last decrypted one may be lost or undecryptable.
+    pub(super) fn is_tail_uncertain(&self) -> bool {
+        self.loss != LostRecords::default() || self.has_gap || self.is_abandoned
     }
 
-    /// Moves over `n` bytes of the buffer; where the next record starts, unless a search goes on.
-    pub(super) fn pass(&mut self, n: usize) -> Range<u64> {
-        let from = self.at;
-        self.at += n as u64;
-        from..self.at
+    /// Advances the stream offset by `n` bytes.
+    pub(super) fn consume(&mut self, n: usize) {
+        self.position += n as u64;
     }
 
-    /// The next bytes start a record.
-    pub(super) fn found(&mut self) {
-        self.step = Step::Boundary;
-        self.has_hole = false;
+    /// Records that the next byte starts a record.
+    pub(super) fn set_boundary(&mut self) {
+        self.framing = Framing::Boundary;
+        self.has_gap = false;
     }
 
-    /// Nobody knows where the next record starts.
-    pub(super) fn search(&mut self) {
-        self.step = Step::Search;
-        self.has_hole = false;
-        self.messages.forget();
+    /// Starts searching for the next record boundary.
+    pub(super) fn start_search(&mut self) {
+        self.framing = Framing::Search;
+        self.has_gap = false;
+        self.handshake.reset();
     }
 
-    /// The next `len` bytes of the stream are missing.
+    /// Records that the next `len` bytes of the stream are missing.
     pub(super) fn lost(&mut self, len: u64) {
-        if self.step == Step::Boundary
-            && let Some(header) = Header::read(&self.buffer)
+        if self.framing == Framing::Boundary
+            && let Some(header) = RecordHeader::read(&self.buffer)
         {
-            let missing = (Header::LEN + header.len).saturating_sub(self.buffer.len()) as u64;
+            let missing = (RecordHeader::LEN + header.len).saturating_sub(self.buffer.len()) as u64;
             if len <= missing {
                 self.buffer.resize(self.buffer.len() + len as usize, 0);
-                self.has_hole = true;
+                self.has_gap = true;
                 return;
             }
         }
         self.loss.possible = self
             .loss
             .possible
-            .saturating_add(len / limits::MIN_RECORD)
+            .saturating_add(len / limits::MIN_RECORD_LEN)
             .saturating_add(2);
-        self.at = self.at.saturating_add(self.buffer.len() as u64);
-        self.at = self.at.saturating_add(len);
+        self.position = self.position.saturating_add(self.buffer.len() as u64);
+        self.position = self.position.saturating_add(len);
         self.buffer.clear();
-        self.search();
+        self.start_search();
     }
 
-    /// What is next in `rest`, which is what of the buffer was not passed.
-    pub(super) fn next<'a>(&self, rest: &'a [u8]) -> Next<'a> {
-        match self.step {
-            Step::Boundary => self.boundary(rest),
-            Step::Search => search(rest),
+    /// The event for any data lost before the record with number `seq` at offset `start`,
+    /// given that number `expected` was due. `new_phase` is set if the record is the first under
+    /// new keys.
+    pub(super) fn loss_before(
+        &self,
+        from: Peer,
+        expected: u64,
+        seq: u64,
+        start: u64,
+        new_phase: Option<Phase>,
+    ) -> Option<Event> {
+        let n_lost = seq.saturating_sub(expected);
+        let before = self.epoch.as_ref();
+        let len = match (new_phase, before) {
+            (None, Some(epoch)) if n_lost > 0 => match epoch.phase {
+                Phase::Handshake => return None,
+                // Record 0 is the TLS 1.2 Finished message.
+                Phase::Tls12 { .. } if expected == 0 && n_lost == 1 => return None,
+                // A TLS 1.3 server sends session tickets first, so the lost records may not be
+                // data.
+                _ if !self.has_data => None,
+                // Under unchanged keys, the plaintext length follows from the ciphertext length.
+                _ => epoch.cipher.overhead().and_then(|overhead| {
+                    let lost = start.checked_sub(self.decrypted_end)?;
+                    lost.checked_sub(overhead.checked_mul(n_lost)?)
+                }),
+            },
+            (None, _) | (Some(Phase::Handshake), _) => return None,
+            (Some(Phase::Tls12 { .. }), None) if n_lost <= 1 => return None,
+            (Some(Phase::Tls12 { .. }), _) => None,
+            // No record under the new keys is missing.
+            (Some(Phase::Application { .. }), Some(before))
+                if before.phase == Phase::Handshake && n_lost == 0 =>
+            {
+                return None;
+            }
+            (Some(Phase::Application { .. }), None) if n_lost == 0 => return None,
+            (Some(Phase::Application { .. }), _) => None,
+        };
+        (len != Some(0)).then_some(Event::Lost { from, len })
+    }
+
+    /// The next item in `rest`, the unconsumed part of the buffer.
+    pub(super) fn next<'a>(&self, rest: &'a [u8]) -> StreamItem<'a> {
+        match self.framing {
+            Framing::Boundary => self.next_at_boundary(rest),
+            Framing::Search => find_candidate(rest),
         }
     }
 
-    fn boundary<'a>(&self, rest: &'a [u8]) -> Next<'a> {
-        if rest.len() < Header::LEN {
-            return Next::Wait;
+    fn next_at_boundary<'a>(&self, rest: &'a [u8]) -> StreamItem<'a> {
+        if rest.len() < RecordHeader::LEN {
+            return StreamItem::NeedMore;
         }
-        let Some(header) = Header::read(rest) else {
-            return Next::Noise {
+        let Some(header) = RecordHeader::read(rest) else {
+            return StreamItem::Noise {
                 len: 0,
-                lost_step: true,
+                lost_sync: true,
             };
         };
-        let len = Header::LEN + header.len;
-        match rest.get(Header::LEN..len) {
-            None => Next::Wait,
-            Some(_) if self.has_hole => Next::Damaged {
+        let len = RecordHeader::LEN + header.len;
+        match rest.get(RecordHeader::LEN..len) {
+            None => StreamItem::NeedMore,
+            Some(_) if self.has_gap => StreamItem::Damaged {
                 kind: header.kind,
                 len,
             },
-            Some(fragment) => Next::Record(Whole { header, fragment }),
+            Some(fragment) => StreamItem::Record(Record { header, fragment }),
         }
     }
 }
 
-/// The first place where a record may start.
-fn search(rest: &[u8]) -> Next<'_> {
-    // Since TLS 1.2 every record but the first carries this version.
+/// Finds the first offset at which a record may start.
+fn find_candidate(rest: &[u8]) -> StreamItem<'_> {
+    // Since TLS 1.2, every record except the first carries this version.
     const VERSION: u16 = 0x0303;
-    let start = rest
-        .windows(Header::LEN)
-        .position(|bytes| Header::read(bytes).is_some_and(|header| header.version == VERSION));
-    let Some(at) = start else {
-        // The last bytes may start a header.
-        let len = rest.len().saturating_sub(Header::LEN - 1);
+    let start = rest.windows(RecordHeader::LEN).position(|bytes| {
+        RecordHeader::read(bytes).is_some_and(|header| header.version == VERSION)
+    });
+    let Some(position) = start else {
+        // The last bytes may be the start of a header.
+        let len = rest.len().saturating_sub(RecordHeader::LEN - 1);
         return match len {
-            0 => Next::Wait,
-            len => Next::Noise {
+            0 => StreamItem::NeedMore,
+            len => StreamItem::Noise {
                 len,
-                lost_step: false,
+                lost_sync: false,
             },
         };
     };
-    if at > 0 {
-        return Next::Noise {
-            len: at,
-            lost_step: false,
+    if position > 0 {
+        return StreamItem::Noise {
+            len: position,
+            lost_sync: false,
         };
     }
-    let Some(header) = Header::read(rest) else {
-        return Next::Wait;
+    let Some(header) = RecordHeader::read(rest) else {
+        return StreamItem::NeedMore;
     };
-    match rest.get(Header::LEN..Header::LEN + header.len) {
-        Some(fragment) => Next::Candidate(Whole { header, fragment }),
-        None => Next::Wait,
+    match rest.get(RecordHeader::LEN..RecordHeader::LEN + header.len) {
+        Some(fragment) => StreamItem::Candidate(Record { header, fragment }),
+        None => StreamItem::NeedMore,
     }
 }

@@ -1,8 +1,8 @@
-//! Versions and cipher suites by number (RFC 5246, RFC 8446; IANA "TLS Cipher Suites").
+//! Protocol versions and cipher suites (RFC 5246; RFC 8446; IANA "TLS Cipher Suites").
 
 use std::fmt;
 
-/// A protocol version as hellos carry it.
+/// A protocol version, as encoded in hello messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Version(pub u16);
 
@@ -28,14 +28,14 @@ impl fmt::Display for Version {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Suite(pub u16);
 
-/// The hash that keys are derived with.
+/// The hash function used for key derivation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Hash {
     Sha256,
     Sha384,
 }
 
-/// What authenticates the records of a suite whose cipher does not.
+/// The HMAC of a CBC cipher suite.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Mac {
     Sha1,
@@ -43,7 +43,7 @@ pub(super) enum Mac {
     Sha384,
 }
 
-/// How records are protected.
+/// The record protection algorithm of a cipher suite.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Protection {
     Aes128Gcm,
@@ -54,18 +54,18 @@ pub(super) enum Protection {
 }
 
 impl Suite {
-    /// Its name in the registry; `None` for one that is not in the table below.
+    /// The IANA name; `None` if the suite is unknown.
     pub fn name(self) -> Option<&'static str> {
-        self.row().map(|row| row.1)
+        self.entry().map(|entry| entry.1)
     }
 
-    /// How it protects records; `None` where that cannot be undone here.
+    /// The record protection and hash; `None` if the suite is not supported.
     pub(super) fn protection(self) -> Option<(Protection, Hash)> {
-        self.row()?.2
+        self.entry()?.2
     }
 
-    fn row(self) -> Option<&'static Row> {
-        SUITES.iter().find(|row| row.0 == self.0)
+    fn entry(self) -> Option<&'static SuiteEntry> {
+        SUITES.iter().find(|entry| entry.0 == self.0)
     }
 }
 
@@ -78,7 +78,7 @@ impl fmt::Display for Suite {
     }
 }
 
-type Row = (u16, &'static str, Option<(Protection, Hash)>);
+type SuiteEntry = (u16, &'static str, Option<(Protection, Hash)>);
 
 const GCM128: Option<(Protection, Hash)> = Some((Protection::Aes128Gcm, Hash::Sha256));
 const GCM256: Option<(Protection, Hash)> = Some((Protection::Aes256Gcm, Hash::Sha384));
@@ -94,8 +94,8 @@ const CBC256_SHA256: Option<(Protection, Hash)> =
 const CBC256_SHA384: Option<(Protection, Hash)> =
     Some((Protection::Aes256Cbc(Mac::Sha384), Hash::Sha384));
 
-/// The suites that JVMs, OpenSSL, Go and rustls offer or have offered, and how they protect.
-const SUITES: &[Row] = &[
+/// The suites that JVMs, OpenSSL, Go and rustls offer or have offered.
+const SUITES: &[SuiteEntry] = &[
     (0x1301, "TLS_AES_128_GCM_SHA256", GCM128),
     (0x1302, "TLS_AES_256_GCM_SHA384", GCM256),
     (0x1303, "TLS_CHACHA20_POLY1305_SHA256", CHACHA),
@@ -229,11 +229,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_and_what_they_stand_for_agree() {
+    fn suite_names_agree_with_their_algorithms() {
         for (at, &(number, name, protection)) in SUITES.iter().enumerate() {
             assert!(
-                SUITES.iter().skip(at + 1).all(|row| row.0 != number),
-                "{number:04x} stands twice"
+                SUITES.iter().skip(at + 1).all(|entry| entry.0 != number),
+                "{number:04x} is listed twice"
             );
             let Some((protection, hash)) = protection else {
                 continue;

@@ -1,12 +1,12 @@
-//! Sessions of OpenSSL with every suite, cut, damaged and with holes: what comes out is what was
-//! said, or less of it with the rest said to be lost.
+//! Recorded OpenSSL sessions for every cipher suite, split, corrupted and with gaps. The output
+//! must be the plaintext that was sent, with any missing part reported as lost.
 
 use std::ops::Range;
 use std::sync::OnceLock;
 
 use serde_json::Value as Json;
 
-use super::{Event, KeyLog, Label, Output, Peer, Refusal, Suite, Tls, Version};
+use super::{DecryptionFailure, Event, KeyLog, Label, Output, Peer, Suite, Tls, Version};
 
 struct Session {
     name: String,
@@ -57,7 +57,7 @@ fn session(name: &str) -> &'static Session {
     sessions().iter().find(|it| it.name == name).unwrap()
 }
 
-fn readable() -> impl Iterator<Item = &'static Session> {
+fn supported() -> impl Iterator<Item = &'static Session> {
     sessions().iter().filter(|it| !it.name.starts_with("ccm"))
 }
 
@@ -76,9 +76,9 @@ fn keys(text: &str) -> KeyLog {
     keys
 }
 
-/// What came out of a connection, by who said it.
+/// The output of a connection, by sender.
 #[derive(Default)]
-struct Heard {
+struct Decrypted {
     tls: Tls,
     client: Vec<Part>,
     server: Vec<Part>,
@@ -91,7 +91,7 @@ enum Part {
     Lost(Option<u64>),
 }
 
-impl Heard {
+impl Decrypted {
     fn push(&mut self, from: Peer, bytes: &[u8], keys: &KeyLog) {
         let mut output = Output::default();
         self.tls.push(from, bytes, keys, &mut output);
@@ -150,42 +150,41 @@ impl Heard {
 }
 
 impl Session {
-    fn said(&self, from: Peer) -> &[u8] {
+    fn sent(&self, from: Peer) -> &[u8] {
         match from {
             Peer::Client => &self.client,
             Peer::Server => &self.server,
         }
     }
 
-    /// The connection, each flight changed by `change`.
-    fn hear(&self, keys: &KeyLog, mut change: impl FnMut(&mut Heard, Peer, &[u8])) -> Heard {
-        let mut heard = Heard::default();
+    /// Replays the connection, passing each flight through `deliver`.
+    fn replay(&self, mut deliver: impl FnMut(&mut Decrypted, Peer, &[u8])) -> Decrypted {
+        let mut decrypted = Decrypted::default();
         for (from, bytes) in &self.flights {
-            change(&mut heard, *from, bytes);
+            deliver(&mut decrypted, *from, bytes);
         }
-        let _ = keys;
-        heard
+        decrypted
     }
 
-    /// The connection without the bytes `hole` of what `from` sent.
-    fn with_hole(&self, keys: &KeyLog, from: Peer, hole: Range<usize>) -> Heard {
+    /// Replays the connection without the range `gap` of the stream of `from`.
+    fn with_gap(&self, keys: &KeyLog, from: Peer, gap: Range<usize>) -> Decrypted {
         let mut at = 0;
-        self.hear(keys, |heard, sender, bytes| {
+        self.replay(|decrypted, sender, bytes| {
             if sender != from {
-                heard.push(sender, bytes, keys);
+                decrypted.push(sender, bytes, keys);
                 return;
             }
-            let cut = |offset: usize| offset.saturating_sub(at).min(bytes.len());
-            let (start, end) = (cut(hole.start), cut(hole.end));
+            let clamp = |offset: usize| offset.saturating_sub(at).min(bytes.len());
+            let (start, end) = (clamp(gap.start), clamp(gap.end));
             at += bytes.len();
             if start > 0 {
-                heard.push(sender, &bytes[..start], keys);
+                decrypted.push(sender, &bytes[..start], keys);
             }
             if end > start {
-                heard.lost(sender, end - start, keys);
+                decrypted.lost(sender, end - start, keys);
             }
             if end < bytes.len() {
-                heard.push(sender, &bytes[end..], keys);
+                decrypted.push(sender, &bytes[end..], keys);
             }
         })
     }
@@ -195,107 +194,113 @@ impl Session {
         flights.map(|(_, bytes)| bytes.len()).sum()
     }
 
-    /// Asserts that `heard` is what was said, in order, where something is missing with a loss
-    /// in between, of the right size if it has one. Returns how many bytes are there.
-    fn check(&self, heard: &Heard, from: Peer) -> usize {
-        let said = self.said(from);
+    /// Asserts that `output` is the sent plaintext in order, with every missing part reported as a
+    /// loss of the right length if one is given. Returns the number of bytes decrypted.
+    fn check(&self, decrypted: &Decrypted, from: Peer) -> usize {
+        let sent = self.sent(from);
         let mut at = 0;
-        let mut n_heard = 0;
-        let mut anywhere = false;
-        for part in heard.of(from) {
+        let mut n_decrypted = 0;
+        let mut may_skip = false;
+        for part in decrypted.of(from) {
             match part {
-                // In a renegotiation, handshake records are among those that are lost.
+                // In a renegotiation, the lost records include handshake records.
                 Part::Lost(Some(len)) if !self.name.starts_with("reneg") => at += *len as usize,
-                Part::Lost(Some(_)) => anywhere = true,
-                Part::Lost(None) => anywhere = true,
+                Part::Lost(Some(_)) => may_skip = true,
+                Part::Lost(None) => may_skip = true,
                 Part::Data { plain, .. } => {
-                    let rest = &said[at.min(said.len())..];
-                    let skip = match anywhere {
+                    let rest = &sent[at.min(sent.len())..];
+                    let skip = match may_skip {
                         false => 0,
                         true => rest
                             .windows(plain.len())
                             .position(|window| window == plain.as_slice())
-                            .unwrap_or_else(|| panic!("{}: not said after {at}", self.name)),
+                            .unwrap_or_else(|| {
+                                panic!("{}: plaintext not found after offset {at}", self.name)
+                            }),
                     };
-                    anywhere = false;
+                    may_skip = false;
                     assert!(
                         rest[skip..].starts_with(plain),
-                        "{}: something else at {at}",
+                        "{}: wrong plaintext at offset {at}",
                         self.name
                     );
                     at += skip + plain.len();
-                    n_heard += plain.len();
+                    n_decrypted += plain.len();
                 }
             }
         }
-        n_heard
+        n_decrypted
     }
 }
 
 const BOTH: [Peer; 2] = [Peer::Client, Peer::Server];
 
 #[test]
-fn every_session_is_read_to_the_last_byte() {
-    for session in readable() {
+fn decrypts_every_session_completely() {
+    for session in supported() {
         let keys = keys(&session.keylog);
-        let heard = session.hear(&keys, |heard, from, bytes| heard.push(from, bytes, &keys));
+        let decrypted = session.replay(|decrypted, from, bytes| decrypted.push(from, bytes, &keys));
         for from in BOTH {
             assert!(
-                heard.plain(from) == session.said(from),
+                decrypted.plain(from) == session.sent(from),
                 "{}: {from:?} {:?} {}",
                 session.name,
-                heard.tls.refusal(),
-                String::from_utf8_lossy(&heard.plain(from))
+                decrypted.tls.failure(),
+                String::from_utf8_lossy(&decrypted.plain(from))
             );
-            for part in heard.of(from) {
+            for part in decrypted.of(from) {
                 let Part::Data { plain, record } = part else {
-                    panic!("{}: nothing is lost", session.name);
+                    panic!("{}: unexpected loss", session.name);
                 };
                 assert!(record.end - record.start > plain.len() as u64);
             }
         }
-        let (version, suite) = heard.tls.opened().unwrap();
+        let (version, suite) = decrypted.tls.decrypted_with().unwrap();
         assert_eq!(version.to_string().replace(' ', "v"), session.version);
         assert!(suite.name().is_some(), "{}", session.name);
-        assert_eq!(heard.tls.refusal(), None);
+        assert_eq!(decrypted.tls.failure(), None);
     }
 }
 
 #[test]
-fn pieces_of_any_size_give_the_same() {
-    for session in readable() {
+fn output_is_independent_of_chunk_size() {
+    for session in supported() {
         let keys = keys(&session.keylog);
         for size in [1, 2, 3, 5, 7, 64, 1460] {
-            let heard = session.hear(&keys, |heard, from, bytes| {
+            let decrypted = session.replay(|decrypted, from, bytes| {
                 for piece in bytes.chunks(size) {
-                    heard.push(from, piece, &keys);
+                    decrypted.push(from, piece, &keys);
                 }
             });
             for from in BOTH {
-                assert!(heard.plain(from) == session.said(from), "{}", session.name);
+                assert!(
+                    decrypted.plain(from) == session.sent(from),
+                    "{}",
+                    session.name
+                );
             }
         }
     }
 }
 
 #[test]
-fn behind_a_hole_reading_goes_on_with_the_next_record() {
-    for session in readable() {
+fn resumes_at_next_record_after_gap() {
+    for session in supported() {
         let keys = keys(&session.keylog);
         for from in BOTH {
             let len = session.len(from);
             for size in [1, 30, 100, 700] {
                 for start in (0..len).step_by(13.max(len / 60)) {
-                    let heard = session.with_hole(&keys, from, start..start + size);
-                    session.check(&heard, from);
-                    session.check(&heard, from.other());
+                    let decrypted = session.with_gap(&keys, from, start..start + size);
+                    session.check(&decrypted, from);
+                    session.check(&decrypted, from.other());
                 }
             }
         }
     }
 }
 
-/// The offsets of the records of a direction.
+/// The ranges of the records in one direction.
 fn records(bytes: &[u8]) -> Vec<Range<usize>> {
     let mut found = Vec::new();
     let mut at = 0;
@@ -308,8 +313,8 @@ fn records(bytes: &[u8]) -> Vec<Range<usize>> {
 }
 
 #[test]
-fn records_that_are_lost_cost_no_others() {
-    for session in readable() {
+fn lost_records_do_not_affect_others() {
+    for session in supported() {
         let keys = keys(&session.keylog);
         for from in BOTH {
             let stream: Vec<u8> = session
@@ -318,35 +323,35 @@ fn records_that_are_lost_cost_no_others() {
                 .filter(|(sender, _)| *sender == from)
                 .flat_map(|(_, bytes)| bytes.clone())
                 .collect();
-            let whole = session.with_hole(&keys, from, 0..0);
-            let parts: Vec<(Range<u64>, usize)> = whole
+            let intact = session.with_gap(&keys, from, 0..0);
+            let parts: Vec<(Range<u64>, usize)> = intact
                 .of(from)
                 .iter()
                 .map(|part| match part {
                     Part::Data { record, plain } => (record.clone(), plain.len()),
-                    Part::Lost(_) => panic!("nothing is lost"),
+                    Part::Lost(_) => panic!("unexpected loss"),
                 })
                 .collect();
             let records = records(&stream);
             for (idx, first) in records.iter().enumerate() {
                 for last in records.iter().skip(idx).take(3) {
                     // From the middle of one record to the middle of another.
-                    let hole = first.start + first.len() / 2..last.start + last.len() / 2 + 1;
-                    let heard = session.with_hole(&keys, from, hole.clone());
+                    let gap = first.start + first.len() / 2..last.start + last.len() / 2 + 1;
+                    let decrypted = session.with_gap(&keys, from, gap.clone());
                     let expected: usize = parts
                         .iter()
                         .filter(|(record, _)| {
-                            record.end <= hole.start as u64 || record.start >= hole.end as u64
+                            record.end <= gap.start as u64 || record.start >= gap.end as u64
                         })
                         .map(|(_, len)| len)
                         .sum();
-                    let n_heard = session.check(&heard, from);
-                    // What was lost before any keys can be more than what was missing.
-                    let only_data = hole.start as u64 >= parts[0].0.start
+                    let n_decrypted = session.check(&decrypted, from);
+                    // A gap in the handshake can make later records undecryptable too.
+                    let only_data = gap.start as u64 >= parts[0].0.start
                         && !session.name.starts_with("reneg")
                         && !session.name.starts_with("update");
                     if only_data {
-                        assert_eq!(n_heard, expected, "{} {from:?} {hole:?}", session.name);
+                        assert_eq!(n_decrypted, expected, "{} {from:?} {gap:?}", session.name);
                     }
                 }
             }
@@ -355,7 +360,7 @@ fn records_that_are_lost_cost_no_others() {
 }
 
 #[test]
-fn lost_records_have_their_size_where_the_cipher_tells() {
+fn reports_exact_length_of_lost_aead_records() {
     let session = session("gcm256-13");
     let keys = keys(&session.keylog);
     let stream: Vec<u8> = session
@@ -365,11 +370,11 @@ fn lost_records_have_their_size_where_the_cipher_tells() {
         .flat_map(|(_, bytes)| bytes.clone())
         .collect();
     let records = records(&stream);
-    // The second and the third answer, before a large one in two records and a goodbye.
+    // The second and third responses. A large one in two records and close_notify follow.
     let n = records.len();
-    let hole = records[n - 6].start + 3..records[n - 5].start + 9;
-    let heard = session.with_hole(&keys, Peer::Server, hole);
-    let lost: Vec<_> = heard
+    let gap = records[n - 6].start + 3..records[n - 5].start + 9;
+    let decrypted = session.with_gap(&keys, Peer::Server, gap);
+    let lost: Vec<_> = decrypted
         .server
         .iter()
         .filter_map(|part| match part {
@@ -377,18 +382,18 @@ fn lost_records_have_their_size_where_the_cipher_tells() {
             Part::Data { .. } => None,
         })
         .collect();
-    assert_eq!(lost, [Some(48)], "{:?}", heard.server);
+    assert_eq!(lost, [Some(48)], "{:?}", decrypted.server);
 }
 
 #[test]
-fn nothing_comes_out_that_was_not_said() {
-    for session in readable().filter(|it| it.server.len() < 10_000) {
+fn corruption_never_yields_wrong_plaintext() {
+    for session in supported().filter(|it| it.server.len() < 10_000) {
         let keys = keys(&session.keylog);
         for from in BOTH {
             let len = session.len(from);
             for position in (0..len).step_by(7) {
                 let mut at = 0;
-                let heard = session.hear(&keys, |heard, sender, bytes| {
+                let decrypted = session.replay(|decrypted, sender, bytes| {
                     let mut bytes = bytes.to_vec();
                     if sender == from {
                         if (at..at + bytes.len()).contains(&position) {
@@ -396,195 +401,220 @@ fn nothing_comes_out_that_was_not_said() {
                         }
                         at += bytes.len();
                     }
-                    heard.push(sender, &bytes, &keys);
+                    decrypted.push(sender, &bytes, &keys);
                 });
-                session.check(&heard, from);
-                session.check(&heard, from.other());
+                session.check(&decrypted, from);
+                session.check(&decrypted, from.other());
             }
         }
     }
 }
 
 #[test]
-fn a_direction_alone_is_read_in_tls_13() {
+fn decrypts_single_direction_in_tls_13() {
     for name in ["gcm128-13", "gcm256-13", "chacha-13", "update-13"] {
         let session = session(name);
         let keys = keys(&session.keylog);
-        let heard = session.hear(&keys, |heard, from, bytes| {
+        let decrypted = session.replay(|decrypted, from, bytes| {
             if from == Peer::Client {
-                heard.push(from, bytes, &keys);
+                decrypted.push(from, bytes, &keys);
             }
         });
-        assert!(heard.plain(Peer::Client) == session.client, "{name}");
-        let heard = session.hear(&keys, |heard, from, bytes| {
+        assert!(decrypted.plain(Peer::Client) == session.client, "{name}");
+        let decrypted = session.replay(|decrypted, from, bytes| {
             if from == Peer::Server {
-                heard.push(from, bytes, &keys);
+                decrypted.push(from, bytes, &keys);
             }
         });
-        // Which session it is, its secrets tell.
-        assert!(heard.plain(Peer::Server) == session.server, "{name}");
+        // The session is identified by trying its secrets.
+        assert!(decrypted.plain(Peer::Server) == session.server, "{name}");
     }
     let session = session("gcm128-12");
     let keys = keys(&session.keylog);
-    let heard = session.hear(&keys, |heard, from, bytes| {
-        if from == Peer::Client && !heard.tls.waits(from) {
-            heard.push(from, bytes, &keys);
+    let decrypted = session.replay(|decrypted, from, bytes| {
+        if from == Peer::Client && !decrypted.tls.is_waiting(from) {
+            decrypted.push(from, bytes, &keys);
         }
     });
-    let mut heard = heard;
-    assert!(heard.tls.waits(Peer::Client) && heard.tls.refusal().is_none());
+    let mut decrypted = decrypted;
+    assert!(decrypted.tls.is_waiting(Peer::Client) && decrypted.tls.failure().is_none());
     let mut output = Output::default();
-    heard.tls.resume(Peer::Client, false, &keys, &mut output);
-    assert_eq!(heard.tls.refusal(), Some(Refusal::NoServerHello));
+    decrypted
+        .tls
+        .resume(Peer::Client, false, &keys, &mut output);
+    assert_eq!(
+        decrypted.tls.failure(),
+        Some(DecryptionFailure::NoServerHello)
+    );
 }
 
 #[test]
-fn without_the_hello_of_the_client_its_session_is_found() {
+fn identifies_session_without_client_hello() {
     let all: String = sessions().iter().map(|it| it.keylog.as_str()).collect();
     let all = keys(&all);
-    for session in readable() {
+    for session in supported() {
         let len = records(&session.flights[0].1)[0].len();
-        let heard = session.with_hole(&all, Peer::Client, 0..len);
+        let decrypted = session.with_gap(&all, Peer::Client, 0..len);
         for from in BOTH {
-            // The second hello after a retry is there.
-            assert!(heard.plain(from) == session.said(from), "{}", session.name);
+            // After a HelloRetryRequest, the second ClientHello is still captured.
+            assert!(
+                decrypted.plain(from) == session.sent(from),
+                "{}",
+                session.name
+            );
         }
-        let none = session.with_hole(&keys(""), Peer::Client, 0..len);
+        let none = session.with_gap(&keys(""), Peer::Client, 0..len);
         if session.name != "retry-13" {
-            assert_eq!(none.tls.refusal(), Some(Refusal::NoClientHello));
+            assert_eq!(none.tls.failure(), Some(DecryptionFailure::NoClientHello));
         }
     }
 }
 
 #[test]
-fn the_secrets_of_the_handshake_may_be_missing() {
-    for session in readable().filter(|it| it.version == "TLSv1.3") {
+fn decrypts_without_handshake_secrets() {
+    for session in supported().filter(|it| it.version == "TLSv1.3") {
         let lines = session.keylog.lines();
         let keylog: String = lines
             .filter(|line| !line.contains("HANDSHAKE"))
             .map(|line| format!("{line}\n"))
             .collect();
         let keys = keys(&keylog);
-        let heard = session.hear(&keys, |heard, from, bytes| heard.push(from, bytes, &keys));
+        let decrypted = session.replay(|decrypted, from, bytes| decrypted.push(from, bytes, &keys));
         for from in BOTH {
-            assert!(heard.plain(from) == session.said(from), "{}", session.name);
+            assert!(
+                decrypted.plain(from) == session.sent(from),
+                "{}",
+                session.name
+            );
         }
     }
 }
 
 #[test]
-fn why_nothing_can_be_read_is_said() {
-    let hear = |session: &Session, keylog: &str| {
+fn reports_why_decryption_fails() {
+    let replay = |session: &Session, keylog: &str| {
         let keys = keys(keylog);
-        session.hear(&keys, |heard, from, bytes| heard.push(from, bytes, &keys))
+        session.replay(|decrypted, from, bytes| decrypted.push(from, bytes, &keys))
     };
     for session in sessions() {
-        let heard = hear(session, "");
+        let decrypted = replay(session, "");
         let expected = match session.name.as_str() {
-            "ccm-12" => Refusal::Suite(Suite(0xc0ac)),
-            "ccm-13" => Refusal::Suite(Suite(0x1304)),
-            _ => Refusal::NoSession,
+            "ccm-12" => DecryptionFailure::Suite(Suite(0xc0ac)),
+            "ccm-13" => DecryptionFailure::Suite(Suite(0x1304)),
+            _ => DecryptionFailure::NoSession,
         };
-        assert_eq!(heard.tls.refusal(), Some(expected), "{}", session.name);
-        assert_eq!(heard.tls.opened(), None);
-        assert!(heard.client.is_empty() && heard.server.is_empty());
+        assert_eq!(decrypted.tls.failure(), Some(expected), "{}", session.name);
+        assert_eq!(decrypted.tls.decrypted_with(), None);
+        assert!(decrypted.client.is_empty() && decrypted.server.is_empty());
     }
-    // A secret of another session under the random of this one.
+    // Another session's secret under this session's random.
     let session12 = session("gcm128-12");
     let other = session("chacha-12").keylog.lines().nth(1).unwrap();
     let other = other.rsplit(' ').next().unwrap();
     let random = session12.keylog.lines().nth(1).unwrap();
     let random = random.split(' ').nth(1).unwrap();
-    let mut heard = hear(session12, &format!("CLIENT_RANDOM {random} {other}"));
-    assert!(heard.client.is_empty() && heard.server.is_empty());
-    assert_eq!(heard.tls.refusal(), None);
-    heard.tls.finish();
-    assert_eq!(heard.tls.refusal(), Some(Refusal::Unauthentic));
-    // One direction has a secret.
+    let mut decrypted = replay(session12, &format!("CLIENT_RANDOM {random} {other}"));
+    assert!(decrypted.client.is_empty() && decrypted.server.is_empty());
+    assert_eq!(decrypted.tls.failure(), None);
+    decrypted.tls.finish();
+    assert_eq!(
+        decrypted.tls.failure(),
+        Some(DecryptionFailure::Unauthentic)
+    );
+    // Only one direction has secrets.
     let session13 = session("gcm128-13");
     let lines = session13.keylog.lines();
-    let half: String = lines
+    let client_only: String = lines
         .filter(|line| !line.contains("SERVER"))
         .map(|line| format!("{line}\n"))
         .collect();
-    let heard = hear(session13, &half);
-    assert!(heard.plain(Peer::Client) == session13.client);
-    // What the server says stays closed, but is not left unsaid.
+    let decrypted = replay(session13, &client_only);
+    assert!(decrypted.plain(Peer::Client) == session13.client);
+    // The server's data is not decrypted, but is reported as lost.
     let lost = |part: &Part| matches!(part, Part::Lost(Some(_)));
-    assert!(!heard.server.is_empty() && heard.server.iter().all(lost));
+    assert!(!decrypted.server.is_empty() && decrypted.server.iter().all(lost));
     assert_eq!(
-        heard.tls.refusal(),
-        Some(Refusal::NoSecret {
+        decrypted.tls.failure(),
+        Some(DecryptionFailure::NoSecret {
             label: Label::ServerTraffic
         })
     );
-    assert_eq!(heard.tls.chosen(), Some((Version(0x304), Suite(0x1301))));
+    assert_eq!(
+        decrypted.tls.selected(),
+        Some((Version(0x304), Suite(0x1301)))
+    );
 }
 
 #[test]
-fn bytes_that_look_like_records_cost_little() {
+fn record_like_noise_exhausts_work_budget() {
     let session = session("gcm256-13");
     let keys = keys(&session.keylog);
-    let mut heard = session.hear(&keys, |heard, from, bytes| {
-        if heard.client.len() < 2 {
-            heard.push(from, bytes, &keys);
+    let mut decrypted = session.replay(|decrypted, from, bytes| {
+        if decrypted.client.len() < 2 {
+            decrypted.push(from, bytes, &keys);
         }
     });
-    let before = heard.plain(Peer::Client);
-    heard.lost(Peer::Client, 1 << 30, &keys);
+    let before = decrypted.plain(Peer::Client);
+    decrypted.lost(Peer::Client, 1 << 30, &keys);
     let noise = [23, 3, 3, 0x3f, 0xff].repeat(200_000);
     for piece in noise.chunks(1460) {
-        heard.push(Peer::Client, piece, &keys);
+        decrypted.push(Peer::Client, piece, &keys);
     }
-    assert_eq!(heard.plain(Peer::Client), before);
-    assert_eq!(heard.tls.refusal(), Some(Refusal::Unauthentic));
+    assert_eq!(decrypted.plain(Peer::Client), before);
+    assert_eq!(
+        decrypted.tls.failure(),
+        Some(DecryptionFailure::Unauthentic)
+    );
 }
 
-/// One end's bytes in front of all of the other's, as two taps with different clocks have them.
-fn one_end_first(session: &Session, keys: &KeyLog, first: Peer, is_early: bool) -> Heard {
-    let mut heard = Heard::default();
+/// Replays all of one peer's bytes before the other's, as two taps with different clocks might.
+fn one_peer_first(session: &Session, keys: &KeyLog, first: Peer, is_early: bool) -> Decrypted {
+    let mut decrypted = Decrypted::default();
     let mut output = Output::default();
     let mut held: Vec<u8> = Vec::new();
     for from in [first, first.other()] {
         for (_, bytes) in session.flights.iter().filter(|(sender, _)| *sender == from) {
-            if heard.tls.waits(from) {
+            if decrypted.tls.is_waiting(from) {
                 held.extend(bytes);
             } else {
-                heard.push(from, bytes, keys);
+                decrypted.push(from, bytes, keys);
             }
-            let is_due = heard.tls.is_due(first);
-            if is_due || is_early && heard.tls.waits(first) {
+            let can_resume = decrypted.tls.can_resume(first);
+            if can_resume || is_early && decrypted.tls.is_waiting(first) {
                 output.clear();
-                heard.tls.resume(first, !is_due, keys, &mut output);
-                heard.take(&output);
-                heard.push(first, &std::mem::take(&mut held), keys);
+                decrypted.tls.resume(first, !can_resume, keys, &mut output);
+                decrypted.take(&output);
+                decrypted.push(first, &std::mem::take(&mut held), keys);
             }
         }
     }
-    heard
+    decrypted
 }
 
 #[test]
-fn what_comes_before_the_hello_of_the_other_end_waits_for_it() {
+fn records_wait_for_late_peer_hello() {
     for name in ["gcm128-12", "gcm256-12", "chacha-12", "gcm128-13"] {
         let session = session(name);
         let keys = keys(&session.keylog);
         for first in BOTH {
-            let heard = one_end_first(session, &keys, first, false);
+            let decrypted = one_peer_first(session, &keys, first, false);
             for from in BOTH {
-                assert!(heard.plain(from) == session.said(from), "{name} {first:?}");
+                assert!(
+                    decrypted.plain(from) == session.sent(from),
+                    "{name} {first:?}"
+                );
             }
-            assert_eq!(heard.tls.refusal(), None);
+            assert_eq!(decrypted.tls.failure(), None);
         }
     }
 }
 
 #[test]
-fn what_cannot_wait_any_longer_is_given_up_and_this_is_said() {
+fn reports_late_hello_when_waiting_is_cut_short() {
     let session = session("gcm128-12");
     let keys = keys(&session.keylog);
-    let heard = one_end_first(session, &keys, Peer::Client, true);
-    assert_eq!(heard.tls.refusal(), Some(Refusal::LateHello));
-    assert!(heard.client.is_empty() && heard.tls.is_untold(Peer::Client));
-    assert!(heard.plain(Peer::Server) == session.server);
+    let decrypted = one_peer_first(session, &keys, Peer::Client, true);
+    assert_eq!(decrypted.tls.failure(), Some(DecryptionFailure::LateHello));
+    assert!(decrypted.client.is_empty() && decrypted.tls.is_tail_uncertain(Peer::Client));
+    assert!(decrypted.plain(Peer::Server) == session.server);
 }
