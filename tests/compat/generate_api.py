@@ -44,6 +44,8 @@ UNSTABLE_TRAITS = {"Freeze", "StructuralPartialEq", "UnsafeUnpin", "TrivialClone
 
 
 class Generator:
+    """Prints rustdoc's items as Rust source."""
+
     def __init__(self, doc: Json) -> None:
         self.doc = doc
         self.exports = list(self.walk(self.item(doc["root"]), "k"))
@@ -51,9 +53,11 @@ class Generator:
         self.self_type = "Self"
 
     def item(self, item_id: int) -> Json:
+        """Looks up an item by id."""
         return self.doc["index"][str(item_id)]
 
     def walk(self, module: Json, prefix: str) -> Iterator[tuple[str, Json]]:
+        """Yields the path and item of everything that a module exports."""
         for item in map(self.item, module["inner"]["module"]["items"]):
             name = item["name"]
             if use := item["inner"].get("use"):
@@ -64,6 +68,7 @@ class Generator:
                 yield f"{prefix}::{name}", item
 
     def path(self, path: Json) -> str:
+        """A public path for a type or trait, with its arguments."""
         name = self.paths.get(path["id"])
         if name is None:
             summary = self.doc["paths"].get(str(path["id"]))
@@ -75,6 +80,7 @@ class Generator:
         return name + self.arguments(path["args"] or {})
 
     def arguments(self, args: Json) -> str:
+        """Generic arguments, in angle brackets or parentheses."""
         if call := args.get("parenthesized"):
             return self.parameters(call["inputs"], call["output"])
         angle = args.get("angle_bracketed", {"args": [], "constraints": []})
@@ -85,12 +91,15 @@ class Generator:
         return f"<{', '.join(parts)}>" if parts else ""
 
     def parameters(self, inputs: list[Json], output: Json) -> str:
+        """The signature of a function type."""
         return f"({', '.join(map(self.type, inputs))})" + self.returns(output)
 
     def returns(self, output: Json) -> str:
+        """The return clause, if any."""
         return f" -> {self.type(output)}" if output else ""
 
     def type(self, node: Json) -> str:
+        """A type in Rust syntax."""
         ((kind, value),) = node.items()
         match kind:
             case "resolved_path":
@@ -118,11 +127,15 @@ class Generator:
         raise ValueError(f"unsupported type: {node}")
 
     def bounds(self, bounds: list[Json]) -> str:
+        """A list of trait and lifetime bounds."""
+
         def bound(node: Json) -> str:
             trait = node["trait_bound"]
-            return "?" * (trait["modifier"] == "maybe") + self.path(trait["trait"])
+            return ("?" if trait["modifier"] == "maybe" else "") + self.path(trait["trait"])
 
-        return " + ".join(node.get("outlives") or bound(node) for node in bounds if "use" not in node)
+        return " + ".join(
+            node.get("outlives") or bound(node) for node in bounds if "use" not in node
+        )
 
     def generics(self, *scopes: Json) -> tuple[str, str]:
         """The parameter list and the where clause of nested generic scopes."""
@@ -142,6 +155,7 @@ class Generator:
         return f"<{names}>" if names else "", f" where {', '.join(clauses)}" if clauses else ""
 
     def function(self, path: str, function: Json, *outer: Json) -> str:
+        """A wrapper that calls the function with its released signature."""
         generics, where = self.generics(*outer, function["generics"])
         inputs, output = function["sig"]["inputs"], function["sig"]["output"]
         parameters = ", ".join(f"a{n}: {self.type(each)}" for n, (_, each) in enumerate(inputs))
@@ -171,6 +185,7 @@ class Generator:
         return f"{path} {{ {', '.join(patterns)} }} => {{ {checks}}}"
 
     def data_type(self, path: str, definition: Json) -> Iterator[str]:
+        """Checks for a struct or enum, its traits and its associated items."""
         if "variants" in definition:
             variants = map(self.item, definition["variants"])
             arms = [
@@ -196,10 +211,12 @@ class Generator:
                     yield self.constant(name, member["inner"]["assoc_const"])
 
     def constant(self, path: str, constant: Json) -> str:
+        """A check of a constant's type."""
         line = f"const _: () = {{ fn f() {{ let _: {self.type(constant['type'])} = {path}; }} }};"
         return re.sub(r"'\w+", "'static", line)
 
     def trait_impls(self, impls: list[Json]) -> Iterator[str]:
+        """Checks that a type still implements its traits."""
         traits: dict[str, list[str]] = {}
         for impl in impls:
             is_generic = any("type" in each["kind"] for each in impl["generics"]["params"])
@@ -221,7 +238,8 @@ class Generator:
         declared, _ = self.generics(trait["generics"])
         names = ", ".join(parameter["name"] for parameter in trait["generics"]["params"])
         for with_defaults in (False, True):
-            yield f"const _: () = {{ #[derive(Debug)] struct T; impl{declared} {path}<{names}> for T {{"
+            header = f"impl{declared} {path}<{names}> for T"
+            yield f"const _: () = {{ #[derive(Debug)] struct T; {header} {{"
             for member in members:
                 function = member["inner"]["function"]
                 if with_defaults or not function["has_body"]:
@@ -233,6 +251,7 @@ class Generator:
             yield "} };"
 
     def lines(self) -> Iterator[str]:
+        """The whole generated file."""
         yield HEADER
         for path, item in sorted(self.exports, key=lambda export: export[0]):
             ((kind, definition),) = item["inner"].items()
