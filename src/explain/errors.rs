@@ -115,7 +115,7 @@ impl ErrorCode {
         if text.parse::<i64>().is_ok() {
             let most = ErrorCode::all().map(|code| code.0).max();
             return format!(
-                "{text}: no Kafka error has this code; codes go from -1 to {}",
+                "{text}: no Kafka error has this code; codes range from -1 to {}",
                 most.unwrap_or_default()
             );
         }

@@ -83,7 +83,7 @@ fn of_number(meaning: Meaning, number: i64) -> Option<Cow<'static, str>> {
             Some(name) => Some(name.into()),
             None => match (time(number), time::of_seconds(number)) {
                 (Some(time), Some(right)) => {
-                    Some(format!("{time}; in seconds {right}, and milliseconds belong here").into())
+                    Some(format!("{time}; {right} if read as seconds, but milliseconds are expected").into())
                 }
                 (time, _) => time.map(Cow::from),
             },
@@ -244,7 +244,7 @@ mod tests {
     fn operations_are_named_by_bit() {
         let operations = Meaning::Bits(Names::AclOperations);
         assert_eq!(plain(operations, 0b1_0000_1000), "read, describe");
-        assert_eq!(plain(operations, -2_147_483_648), "not asked for");
+        assert_eq!(plain(operations, -2_147_483_648), "not requested");
         assert_eq!(plain(operations, 0), "none");
         assert_eq!(plain(operations, 1 << 20), "bit 20");
     }
@@ -379,7 +379,7 @@ mod tests {
                 "MetadataResponse",
                 "ClusterAuthorizedOperations",
                 i32::MIN.into(),
-                "not asked for",
+                "not requested",
             ),
             ("MetadataResponse", "LeaderId", -1, "no leader known"),
             ("ElectLeadersRequest", "ElectionType", 0, "preferred"),

@@ -233,7 +233,7 @@ mod tests {
                 around,
             )
         };
-        assert!(join(3, &[]).unwrap().contains("at once"));
+        assert!(join(3, &[]).unwrap().contains("immediately"));
         assert!(join(4, &[]).unwrap().contains("two rounds"));
         assert!(join(5, &[("GroupInstanceId", Seen::Null)]).is_some());
         assert_eq!(join(5, &[("GroupInstanceId", Seen::Text(b"i"))]), None);
@@ -281,7 +281,7 @@ mod tests {
         };
         assert!(partitions(3, -1, 0).unwrap().contains("KIP-464"));
         assert!(partitions(3, -1, 2).unwrap().contains("assignments below"));
-        assert!(partitions(7, 5, 2).unwrap().contains("refused"));
+        assert!(partitions(7, 5, 2).unwrap().contains("rejected"));
         assert_eq!((partitions(4, -1, 0), partitions(4, 3, 0)), (None, None));
     }
 }

@@ -8,13 +8,13 @@ use super::state_notes::{
 /// Up to the newest version.
 const ALL: i16 = i16::MAX;
 
-pub(super) const VOID: &str = "means nothing beside an error";
+pub(super) const VOID: &str = "not meaningful on error";
 
 /// Brokers held responses back in versions that did not ask the client to wait.
 pub(super) const HELD_BACK: &str =
-    "brokers before 2.0 delay the response this long; newer ones answer at once (KIP-219)";
+    "brokers before 2.0 delay the response this long; newer ones respond at once (KIP-219)";
 
-const ANY_BROKER: &str = "in a KRaft cluster any live broker, not the controller";
+const ANY_BROKER: &str = "in a KRaft cluster, an arbitrary live broker, not the controller";
 
 macro_rules! rules {
     ($($message:ident => $($field:literal $versions:expr, $when:expr, $note:expr;)*)*) => {
@@ -30,36 +30,36 @@ macro_rules! rules {
 
 rules! {
     ProduceRequest =>
-        "TimeoutMs" 0..=ALL, [Is("Acks", 0)], "not waited for: with acks 0 there is no response";
-        "TimeoutMs" 0..=ALL, [Is("Acks", 1)], "not waited for: with acks 1 the leader answers at once";
+        "TimeoutMs" 0..=ALL, [Is("Acks", 0)], "unused: with acks 0 there is no response";
+        "TimeoutMs" 0..=ALL, [Is("Acks", 1)], "unused: with acks 1 the leader responds immediately";
 
     ProduceResponse =>
         "ThrottleTimeMs" 0..=5, [OwnAbove(0)], HELD_BACK;
         "BaseOffset" 0..=ALL, [Not("ErrorCode", 0)], VOID;
         "LogAppendTimeMs" 2..=ALL, [Not("ErrorCode", 0)], VOID;
-        "LogStartOffset" 5..=ALL, [Is("ErrorCode", 59)], "tells the producer whether retention deleted its last records";
+        "LogStartOffset" 5..=ALL, [Is("ErrorCode", 59)], "lets the producer check whether retention deleted its last records";
         "LogStartOffset" 5..=ALL, [Not("ErrorCode", 0)], VOID;
 
     FetchRequest =>
         "IsolationLevel" 4..=14, [Above("ReplicaId", -1)], "ignored: followers read up to the end of the log";
         "LogStartOffset" 5..=14, [Is("ReplicaId", -1), OwnAbove(-1)], "ignored: only followers report it";
-        "Topics" 7..=ALL, [OwnEmpty, Above("SessionEpoch", 0)], "the partitions of the session, as they were before";
-        "ForgottenTopicsData" 7..=ALL, [OwnAbove(0), Is("SessionEpoch", 0)], "ignored: a new session has nothing to forget";
-        "ForgottenTopicsData" 7..=ALL, [OwnAbove(0), Is("SessionEpoch", -1)], "ignored: there is no session to forget it";
+        "Topics" 7..=ALL, [OwnEmpty, Above("SessionEpoch", 0)], "the session's partitions are unchanged";
+        "ForgottenTopicsData" 7..=ALL, [OwnAbove(0), Is("SessionEpoch", 0)], "ignored: a new session has no partitions to remove";
+        "ForgottenTopicsData" 7..=ALL, [OwnAbove(0), Is("SessionEpoch", -1)], "ignored: there is no session to remove partitions from";
 
     FetchResponse =>
         "ThrottleTimeMs" 0..=7, [OwnAbove(0)], HELD_BACK;
         "Responses" 1..=ALL, [OwnEmpty, Above("ThrottleTimeMs", 0)], "throttled: the response is empty even if records are available";
-        "Responses" 7..=ALL, [OwnEmpty, Not("SessionId", 0), Is("ErrorCode", 0)], "no partition of the session has news";
+        "Responses" 7..=ALL, [OwnEmpty, Not("SessionId", 0), Is("ErrorCode", 0)], "no partition in the session has changed";
         "HighWatermark" 0..=ALL, [Not("ErrorCode", 0)], VOID;
         "LastStableOffset" 4..=ALL, [Not("ErrorCode", 0)], VOID;
-        "PreferredReadReplica" 11..=ALL, [OwnAbove(-1)], "no records: the consumer is to fetch from this replica (KIP-392)";
+        "PreferredReadReplica" 11..=ALL, [OwnAbove(-1)], "no records: the consumer should fetch from this replica (KIP-392)";
 
     ListOffsetsRequest =>
-        "Timestamp" 0..=6, [Own(-3)], "not known to this version: needs version 7 (KIP-734)";
-        "Timestamp" 0..=7, [Own(-4)], "not known to this version: needs version 8 (KIP-405)";
-        "Timestamp" 0..=8, [Own(-5)], "not known to this version: needs version 9 (KIP-1005)";
-        "IsolationLevel" 2..=ALL, [Above("ReplicaId", -1)], "ignored: consumers alone are kept from open transactions";
+        "Timestamp" 0..=6, [Own(-3)], "unsupported in this version: requires version 7 (KIP-734)";
+        "Timestamp" 0..=7, [Own(-4)], "unsupported in this version: requires version 8 (KIP-405)";
+        "Timestamp" 0..=8, [Own(-5)], "unsupported in this version: requires version 9 (KIP-1005)";
+        "IsolationLevel" 2..=ALL, [Above("ReplicaId", -1)], "ignored: only consumers are isolated from open transactions";
 
     ListOffsetsResponse =>
         "ThrottleTimeMs" 0..=2, [OwnAbove(0)], HELD_BACK;
@@ -69,9 +69,9 @@ rules! {
 
     MetadataRequest =>
         "Topics" 0..=0, [OwnEmpty], "empty means all topics in version 0";
-        "Topics" 1..=ALL, [Own(0)], "no topics: brokers only; null would be all";
-        "AllowAutoTopicCreation" 4..=ALL, [Own(1), Null("Topics")], "ignored: asking for all topics creates none";
-        "AllowAutoTopicCreation" 4..=ALL, [Own(1), Empty("Topics")], "ignored: no topic is asked for";
+        "Topics" 1..=ALL, [Own(0)], "no topics: brokers only; null would select all topics";
+        "AllowAutoTopicCreation" 4..=ALL, [Own(1), Null("Topics")], "ignored: a request for all topics creates none";
+        "AllowAutoTopicCreation" 4..=ALL, [Own(1), Empty("Topics")], "ignored: no topics are requested";
 
     MetadataResponse =>
         "ThrottleTimeMs" 0..=5, [OwnAbove(0)], HELD_BACK;
@@ -97,12 +97,12 @@ rules! {
         "Port" 0..=ALL, [Not("ErrorCode", 0)], VOID;
 
     JoinGroupRequest =>
-        "MemberId" 0..=3, [OwnEmpty], "new member: the broker names it and lets it join at once";
-        "MemberId" 4..=ALL, [OwnEmpty, Null("GroupInstanceId")], "first of two rounds: the broker answers with an id to join with (KIP-394)";
+        "MemberId" 0..=3, [OwnEmpty], "new member: the broker assigns an id and admits it immediately";
+        "MemberId" 4..=ALL, [OwnEmpty, Null("GroupInstanceId")], "first of two rounds: the broker returns an id to rejoin with (KIP-394)";
 
     JoinGroupResponse =>
         "ThrottleTimeMs" 0..=2, [OwnAbove(0)], HELD_BACK;
-        "MemberId" 4..=ALL, [Is("ErrorCode", 79)], "the id to join with in the second round (KIP-394)";
+        "MemberId" 4..=ALL, [Is("ErrorCode", 79)], "the id to rejoin with in the second round (KIP-394)";
         "GenerationId" 0..=ALL, [Not("ErrorCode", 0)], VOID;
         "Leader" 0..=ALL, [Not("ErrorCode", 0)], VOID;
         "ProtocolName" 0..=ALL, [Not("ErrorCode", 0)], VOID;
@@ -126,25 +126,25 @@ rules! {
 
     ApiVersionsResponse =>
         "ThrottleTimeMs" 0..=1, [OwnAbove(0)], HELD_BACK;
-        "ApiKeys" 0..=ALL, [Is("ErrorCode", 35)], "with this error, at most the versions of ApiVersions itself (KIP-511)";
-        "FinalizedFeatures" 3..=ALL, [Is("FinalizedFeaturesEpoch", -1)], "means nothing while the epoch is -1";
-        "FinalizedFeatures" 3..=ALL, [Null("FinalizedFeaturesEpoch")], "means nothing without an epoch";
+        "ApiKeys" 0..=ALL, [Is("ErrorCode", 35)], "with this error, lists at most the versions of ApiVersions itself (KIP-511)";
+        "FinalizedFeatures" 3..=ALL, [Is("FinalizedFeaturesEpoch", -1)], "not meaningful while the epoch is -1";
+        "FinalizedFeatures" 3..=ALL, [Null("FinalizedFeaturesEpoch")], "not meaningful without an epoch";
 
     CreateTopicsRequest =>
-        "NumPartitions" 0..=ALL, [Own(-1), Above("Assignments", 0)], "as many as the assignments below";
-        "NumPartitions" 0..=3, [Own(-1)], "a default needs version 4; older brokers refuse this (KIP-464)";
-        "ReplicationFactor" 0..=ALL, [Own(-1), Above("Assignments", 0)], "as many as the assignments below have";
-        "ReplicationFactor" 0..=3, [Own(-1)], "a default needs version 4; older brokers refuse this (KIP-464)";
-        "NumPartitions" 0..=ALL, [OwnAbove(-1), Above("Assignments", 0)], "refused: with assignments it has to be -1";
-        "ReplicationFactor" 0..=ALL, [OwnAbove(-1), Above("Assignments", 0)], "refused: with assignments it has to be -1";
+        "NumPartitions" 0..=ALL, [Own(-1), Above("Assignments", 0)], "determined by the assignments below";
+        "NumPartitions" 0..=3, [Own(-1)], "using the default requires version 4; older brokers reject this (KIP-464)";
+        "ReplicationFactor" 0..=ALL, [Own(-1), Above("Assignments", 0)], "determined by the assignments below";
+        "ReplicationFactor" 0..=3, [Own(-1)], "using the default requires version 4; older brokers reject this (KIP-464)";
+        "NumPartitions" 0..=ALL, [OwnAbove(-1), Above("Assignments", 0)], "rejected: must be -1 when assignments are given";
+        "ReplicationFactor" 0..=ALL, [OwnAbove(-1), Above("Assignments", 0)], "rejected: must be -1 when assignments are given";
 
     CreateTopicsResponse =>
         "ThrottleTimeMs" 0..=2, [OwnAbove(0)], HELD_BACK;
         "NumPartitions" 5..=ALL, [Not("ErrorCode", 0)], VOID;
         "ReplicationFactor" 5..=ALL, [Not("ErrorCode", 0)], VOID;
         "Configs" 5..=ALL, [Not("ErrorCode", 0)], VOID;
-        "NumPartitions" 5..=ALL, [Own(-1), Not("TopicConfigErrorCode", 0)], "not told: the client may not describe the topic's configs";
-        "ReplicationFactor" 5..=ALL, [Own(-1), Not("TopicConfigErrorCode", 0)], "not told: the client may not describe the topic's configs";
+        "NumPartitions" 5..=ALL, [Own(-1), Not("TopicConfigErrorCode", 0)], "withheld: the client is not authorised to describe the topic's configs";
+        "ReplicationFactor" 5..=ALL, [Own(-1), Not("TopicConfigErrorCode", 0)], "withheld: the client is not authorised to describe the topic's configs";
 
     DeleteTopicsResponse =>
         "ThrottleTimeMs" 0..=1, [OwnAbove(0)], HELD_BACK;
@@ -185,7 +185,7 @@ rules! {
 
     DescribeConfigsResponse =>
         "ThrottleTimeMs" 0..=1, [OwnAbove(0)], HELD_BACK;
-        "Value" 0..=ALL, [OwnNull, Is("IsSensitive", 1)], "kept back, as it is sensitive";
+        "Value" 0..=ALL, [OwnNull, Is("IsSensitive", 1)], "withheld: the value is sensitive";
 
     AlterConfigsResponse =>
         "ThrottleTimeMs" 0..=0, [OwnAbove(0)], HELD_BACK;
@@ -215,7 +215,7 @@ rules! {
         "ThrottleTimeMs" 0..=0, [OwnAbove(0)], HELD_BACK;
 
     IncrementalAlterConfigsRequest =>
-        "Value" 0..=ALL, [Is("ConfigOperation", 1)], "ignored: the config goes back to its default";
+        "Value" 0..=ALL, [Is("ConfigOperation", 1)], "ignored: the config reverts to its default";
 
     ConsumerGroupHeartbeatResponse =>
         "MemberEpoch" 0..=ALL, [Not("ErrorCode", 0)], VOID;

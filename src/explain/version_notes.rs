@@ -139,7 +139,7 @@ const NOTES: &[VersionNote] = &[
         76,
         7,
         "KIP-110",
-        "means that the batch is compressed with zstd, which needs version 7",
+        "means that the batch is compressed with zstd, which requires version 7",
     ),
     stands_in(
         "Produce",
@@ -170,7 +170,7 @@ const NOTES: &[VersionNote] = &[
         76,
         10,
         "KIP-110",
-        "means that the topic holds batches compressed with zstd, which need version 10",
+        "means that the topic holds batches compressed with zstd, which require version 10",
     ),
     legal("Fetch", 100, 13, "KIP-516"),
     legal("Fetch", 103, 13, "KIP-516"),
@@ -184,7 +184,7 @@ const NOTES: &[VersionNote] = &[
         5,
         5,
         "KIP-207",
-        "may mean that the new leader cannot yet vouch for its offsets, which newer versions call \
+        "may mean that the new leader cannot yet guarantee its offsets, which newer versions call \
          OFFSET_NOT_AVAILABLE",
     ),
     legal("Metadata", 72, 6, "Kafka 2.0"),
@@ -193,7 +193,7 @@ const NOTES: &[VersionNote] = &[
         5,
         6,
         "Kafka 2.0",
-        "may mean that the leader lacks the listener that the client uses, which newer versions \
+        "may mean that the leader does not have the client's listener, which newer versions \
          call LISTENER_NOT_FOUND",
     ),
     legal("Metadata", 100, 10, "KIP-516"),
