@@ -1,8 +1,7 @@
-//! What each API is for, who calls it, and what its versions changed: one file an API, in our words.
+//! The purpose, callers and version history of each API, embedded from `apis/*.json`.
 //!
-//! What comes in is an API key; what goes out are sentences and the releases and proposals (KIPs) that
-//! they are known from. What is not known for sure is left open. The byte layouts of versions are
-//! not here: the definitions have them.
+//! The text is original to this project. A release or KIP is omitted where it is uncertain. Wire
+//! layouts are in the message definitions.
 
 use std::sync::OnceLock;
 
@@ -10,51 +9,56 @@ use serde::Deserialize;
 
 use crate::schema::ApiKey;
 
-/// What there is to say of an API.
+/// The reference documentation of one API.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ApiFacts {
-    /// Its name.
+    /// The API name, such as `Fetch`.
     pub api: String,
     /// One short sentence.
     pub summary: String,
-    /// A few sentences: what it does, what surprises people.
+    /// A paragraph on what the API does and its common pitfalls.
     pub purpose: String,
-    /// Client methods, tools or nodes that send the request, most usual first.
+    /// Client methods, tools or nodes that send the request, most common first.
     pub callers: Vec<String>,
-    /// The release that first had it.
+    /// The Kafka release that introduced the API.
     pub since: Option<String>,
-    /// The release that had it no more.
+    /// The Kafka release that removed the API.
     pub removed: Option<String>,
+    /// The KIPs that changed the API, in ascending order.
     pub kips: Vec<KipFact>,
-    /// Every version that was ever on the wire, ascending.
+    /// Every version ever released, in ascending order.
     pub versions: Vec<VersionFact>,
-    /// What holds for several versions at once.
+    /// Notes that apply to several versions.
     pub history: Option<String>,
 }
 
-/// A proposal that has changed an API.
+/// A Kafka Improvement Proposal (KIP) that changed an API.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct KipFact {
+    /// The KIP number.
     pub kip: u16,
-    /// What it did, as a phrase that goes on from its number.
+    /// The change, as a phrase that follows the number: `KIP-405` `adds tiered storage`.
     pub what: String,
 }
 
-/// What a version changed.
+/// The changes in one version of an API.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct VersionFact {
+    /// The API version.
     pub version: i16,
-    /// The release that first had it as a stable version.
+    /// The first Kafka release in which this version was stable.
     pub kafka: Option<String>,
+    /// The KIP that introduced this version.
     pub kip: Option<u16>,
+    /// The changes, in full sentences.
     pub what: String,
 }
 
 impl VersionFact {
-    /// Where the fact is from, as `Kafka 2.8, KIP-516`; empty when that is not known.
+    /// The release and KIP, such as `Kafka 2.8, KIP-516`; empty if neither is known.
     pub fn source(&self) -> String {
         let release = self
             .kafka
@@ -66,11 +70,11 @@ impl VersionFact {
     }
 }
 
-/// The facts of an API; `None` for one that only another release has.
+/// The documentation of `api`, or `None` if it is not in the embedded release.
 pub fn api_facts(api: ApiKey) -> Option<&'static ApiFacts> {
     static FACTS: OnceLock<Vec<Option<ApiFacts>>> = OnceLock::new();
     let facts = FACTS.get_or_init(|| {
-        // A file that is none would be missing, and a test looks for that.
+        // A file that fails to parse is skipped here and caught by the tests.
         let all: Vec<ApiFacts> = FILES
             .iter()
             .filter_map(|text| serde_json::from_str(text).ok())
@@ -205,7 +209,7 @@ mod tests {
     use crate::schema::{Catalogue, Direction, Versions};
 
     #[test]
-    fn every_api_has_its_facts_with_every_version() {
+    fn every_api_documents_every_version() {
         let catalogue = Catalogue::current();
         for api in ApiKey::all() {
             let facts = api_facts(api).unwrap_or_else(|| panic!("{api} has no facts"));
@@ -213,13 +217,13 @@ mod tests {
                 .map(|direction| catalogue.api(api, direction).unwrap().ever)
                 .into_iter()
                 .fold(Versions::NONE, Versions::hull);
-            let told = facts.versions.iter().map(|fact| fact.version);
-            assert!(told.eq(ever.iter()), "{api}");
+            let documented = facts.versions.iter().map(|fact| fact.version);
+            assert!(documented.eq(ever.iter()), "{api}");
         }
     }
 
     #[test]
-    fn facts_are_sentences_in_plain_text() {
+    fn descriptions_are_ascii_sentences() {
         for api in ApiKey::all() {
             let facts = api_facts(api).unwrap();
             let versions = facts.versions.iter().map(|fact| &fact.what);
@@ -240,7 +244,7 @@ mod tests {
     }
 
     #[test]
-    fn a_source_names_what_is_known() {
+    fn source_lists_release_and_kip_if_known() {
         let fact = |kafka: Option<&str>, kip| VersionFact {
             version: 0,
             kafka: kafka.map(str::to_owned),

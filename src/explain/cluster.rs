@@ -1,9 +1,8 @@
-//! What traffic says of the cluster that it comes from: names of topics by their ids, addresses of
-//! nodes by theirs.
+//! Cluster metadata learned from traffic: topic names by topic id, and addresses by node id.
 //!
-//! What comes in are fields in reading order; what goes out is a name or an address for a number.
-//! A topic id has one name for ever (KIP-516). A node has an address for each of its listeners and
-//! gets others when it moves, so all that were seen are kept. Nothing here knows a message.
+//! A topic id never changes its name (KIP-516). A node has one address per listener and may move,
+//! so all its observed addresses are kept. Collection depends only on field roles, not on message
+//! types.
 
 use std::{fmt, net::IpAddr};
 
@@ -20,7 +19,7 @@ pub struct Cluster {
     nodes: HashMap<i32, Vec<Address>>,
 }
 
-/// Where a node listens.
+/// A host and port on which a node listens.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Address {
     pub host: Box<str>,
@@ -36,30 +35,32 @@ impl fmt::Display for Address {
     }
 }
 
-/// Something that fields beside each other say.
+/// A mapping learned from adjacent fields of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Fact<'a> {
+pub enum ClusterFact<'a> {
+    /// The name of a topic id.
     Topic { id: Uuid, name: &'a str },
+    /// An address of a node.
     Node { node: i32, host: &'a str, port: u16 },
 }
 
 impl Cluster {
-    /// The KRaft metadata log, whose records name topics and nodes.
+    /// The topic name of the KRaft metadata log, whose records name topics and nodes.
     pub(crate) const METADATA_LOG: &str = "__cluster_metadata";
 
-    /// Its id, which is the same in all clusters.
+    /// The topic id of the metadata log, which is the same in all clusters.
     pub(crate) const METADATA_LOG_ID: Uuid = Uuid::from_u128(1);
 
-    /// How many topic names are kept.
-    pub(crate) const MAX_TOPICS: usize = limits::TOPICS;
+    /// Maximum number of topic names stored.
+    pub(crate) const MAX_TOPICS: usize = limits::MAX_TOPICS;
 
     /// Whether `name` has the length and characters that brokers allow.
     pub(crate) fn is_topic_name(name: &str) -> bool {
         let is_legal = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
-        (1..=limits::TOPIC_NAME).contains(&name.len()) && name.bytes().all(is_legal)
+        (1..=limits::MAX_TOPIC_NAME_LEN).contains(&name.len()) && name.bytes().all(is_legal)
     }
 
-    /// The name of a topic.
+    /// The name of the topic with this id.
     pub fn topic(&self, id: Uuid) -> Option<&str> {
         if id == Cluster::METADATA_LOG_ID {
             return Some(Cluster::METADATA_LOG);
@@ -67,12 +68,12 @@ impl Cluster {
         self.topics.get(&id).map(AsRef::as_ref)
     }
 
-    /// The addresses of a node, in the order in which they were seen.
+    /// The addresses of a node, in the order observed.
     pub fn addresses(&self, node: i32) -> &[Address] {
         self.nodes.get(&node).map(Vec::as_slice).unwrap_or_default()
     }
 
-    /// The node that listens at this address; one that is only known by a host name is not found.
+    /// The id of the node that listens on this address. Host names are not resolved.
     pub fn node(&self, addr: IpAddr, port: u16) -> Option<i32> {
         let listens = |address: &Address| address.port == port && address.host.parse() == Ok(addr);
         let nodes = self.nodes.iter();
@@ -80,16 +81,16 @@ impl Cluster {
         found.map(|(&node, _)| node).min()
     }
 
-    /// Whether `fact` is new, and there is room for it.
-    pub fn lacks(&self, fact: Fact<'_>) -> bool {
+    /// Whether [`Cluster::learn`] would store `fact`: it is new and no limit has been reached.
+    pub fn would_learn(&self, fact: ClusterFact<'_>) -> bool {
         match fact {
-            Fact::Topic { id, .. } => {
-                self.topics.len() < limits::TOPICS && !self.topics.contains_key(&id)
+            ClusterFact::Topic { id, .. } => {
+                self.topics.len() < limits::MAX_TOPICS && !self.topics.contains_key(&id)
             }
-            Fact::Node { node, host, port } => match self.nodes.get(&node) {
-                None => self.nodes.len() < limits::NODES,
+            ClusterFact::Node { node, host, port } => match self.nodes.get(&node) {
+                None => self.nodes.len() < limits::MAX_NODES,
                 Some(known) => {
-                    known.len() < limits::ADDRESSES
+                    known.len() < limits::MAX_NODE_ADDRESSES
                         && !known
                             .iter()
                             .any(|known| known.port == port && *known.host == *host)
@@ -98,16 +99,16 @@ impl Cluster {
         }
     }
 
-    /// Takes in a fact.
-    pub fn learn(&mut self, fact: Fact<'_>) {
-        if !self.lacks(fact) {
+    /// Stores `fact`, unless it is already known or a limit has been reached.
+    pub fn learn(&mut self, fact: ClusterFact<'_>) {
+        if !self.would_learn(fact) {
             return;
         }
         match fact {
-            Fact::Topic { id, name } => {
+            ClusterFact::Topic { id, name } => {
                 self.topics.insert(id, name.into());
             }
-            Fact::Node { node, host, port } => {
+            ClusterFact::Node { node, host, port } => {
                 let host = host.into();
                 self.nodes
                     .entry(node)
@@ -118,35 +119,37 @@ impl Cluster {
     }
 }
 
-/// What is known where something is shown: what the message says itself, then what the capture
-/// around it does.
+/// Resolves topic and node ids for display, from the current message first and then from the rest
+/// of the capture.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Known<'a> {
+pub struct ClusterLookup<'a> {
+    /// Metadata from the message being displayed.
     pub here: Option<&'a Cluster>,
+    /// Metadata from the rest of the capture.
     pub elsewhere: Option<&'a Cluster>,
 }
 
-impl<'a> Known<'a> {
-    /// The name of a topic.
+impl<'a> ClusterLookup<'a> {
+    /// The name of the topic with this id.
     pub fn topic(self, id: Uuid) -> Option<&'a str> {
         let here = self.here.and_then(|here| here.topic(id));
         here.or_else(|| self.elsewhere?.topic(id))
     }
 
-    /// The address of a node, or all that it was seen with, in a few words.
+    /// The addresses of a node as a comma-separated list, abbreviated if there are many.
     pub fn address(self, node: i32) -> Option<String> {
-        let of = |cluster: Option<&'a Cluster>| {
+        let addresses_in = |cluster: Option<&'a Cluster>| {
             let addresses = cluster?.addresses(node);
             (!addresses.is_empty()).then_some(addresses)
         };
-        let addresses = of(self.here).or_else(|| of(self.elsewhere))?;
+        let addresses = addresses_in(self.here).or_else(|| addresses_in(self.elsewhere))?;
         let mut text = addresses
             .iter()
-            .take(limits::SHOWN_ADDRESSES)
+            .take(limits::MAX_SHOWN_ADDRESSES)
             .map(Address::to_string)
             .collect::<Vec<_>>()
             .join(", ");
-        let more = addresses.len().saturating_sub(limits::SHOWN_ADDRESSES);
+        let more = addresses.len().saturating_sub(limits::MAX_SHOWN_ADDRESSES);
         if more > 0 {
             text.push_str(&format!(", +{more}"));
         }
@@ -154,29 +157,31 @@ impl<'a> Known<'a> {
     }
 }
 
-/// Puts fields together that say something only beside each other. Names and ids of topics stand
-/// in one struct, in either order; hosts and ports stand behind the id of their node, in its struct
-/// or in a list in there.
+/// Combines fields, fed in wire order, into [`ClusterFact`]s. Each method that takes a field returns the
+/// fact that it completes, if any.
+///
+/// A topic's name and id are in the same struct, in either order. A host and port follow their node
+/// id, in the same struct or in an array nested in it.
 #[derive(Debug, Default)]
-pub struct Listener {
-    /// Empty when there is none.
+pub struct FactCollector {
+    /// Empty if unset.
     topic: String,
-    /// Nil when there is none.
+    /// Nil if unset.
     id: Uuid,
     node: Option<i32>,
-    /// Empty when there is none.
+    /// Empty if unset.
     host: String,
     port: Option<u16>,
 }
 
-impl Listener {
-    /// A message begins.
+impl FactCollector {
+    /// Resets all state at the start of a message.
     pub fn clear(&mut self) {
         self.boundary();
         self.node = None;
     }
 
-    /// A struct or a list begins or ends.
+    /// Marks the start or end of a struct or array. Only the node id is retained.
     pub fn boundary(&mut self) {
         self.topic.clear();
         self.id = Uuid::nil();
@@ -184,8 +189,8 @@ impl Listener {
         self.port = None;
     }
 
-    /// A value of any role; most say nothing.
-    pub fn value(&mut self, role: Role, value: Value<'_>) -> Option<Fact<'_>> {
+    /// Records a value according to its role; most roles are ignored.
+    pub fn value(&mut self, role: Role, value: Value<'_>) -> Option<ClusterFact<'_>> {
         let text = |bytes| std::str::from_utf8(bytes).unwrap_or_default();
         match (role, value) {
             (Role::TopicName, Value::String(name, _)) => self.topic(text(name)),
@@ -201,54 +206,54 @@ impl Listener {
         }
     }
 
-    /// The name of a topic.
-    pub fn topic(&mut self, name: &str) -> Option<Fact<'_>> {
+    /// Records a topic name.
+    pub fn topic(&mut self, name: &str) -> Option<ClusterFact<'_>> {
         self.topic.clear();
-        if name.len() <= limits::TOPIC_NAME {
+        if name.len() <= limits::MAX_TOPIC_NAME_LEN {
             self.topic.push_str(name);
         }
         self.topic_fact()
     }
 
-    /// The id of a topic. The name that stands beside it, if any did so far.
-    pub fn topic_id(&mut self, id: Uuid) -> Option<Fact<'_>> {
+    /// Records a topic id.
+    pub fn topic_id(&mut self, id: Uuid) -> Option<ClusterFact<'_>> {
         self.id = id;
         self.topic_fact()
     }
 
-    /// The id of a node.
+    /// Records a node id.
     pub fn node(&mut self, node: i32) {
         self.node = Some(node);
     }
 
-    /// The host of a node.
-    pub fn host(&mut self, host: &str) -> Option<Fact<'_>> {
+    /// Records a node's host.
+    pub fn host(&mut self, host: &str) -> Option<ClusterFact<'_>> {
         self.host.clear();
-        if host.len() <= limits::HOST {
+        if host.len() <= limits::MAX_HOST_LEN {
             self.host.push_str(host);
         }
         self.node_fact()
     }
 
-    /// The port of a node.
-    pub fn port(&mut self, port: i64) -> Option<Fact<'_>> {
+    /// Records a node's port.
+    pub fn port(&mut self, port: i64) -> Option<ClusterFact<'_>> {
         self.port = u16::try_from(port).ok();
         self.node_fact()
     }
 
-    fn topic_fact(&self) -> Option<Fact<'_>> {
-        (!self.topic.is_empty() && !self.id.is_nil()).then_some(Fact::Topic {
+    fn topic_fact(&self) -> Option<ClusterFact<'_>> {
+        (!self.topic.is_empty() && !self.id.is_nil()).then_some(ClusterFact::Topic {
             id: self.id,
             name: &self.topic,
         })
     }
 
-    fn node_fact(&self) -> Option<Fact<'_>> {
-        // Below zero is what stands for none.
+    fn node_fact(&self) -> Option<ClusterFact<'_>> {
+        // A negative id means "no node".
         let node = self.node.filter(|&node| node >= 0)?;
         let port = self.port.filter(|_| !self.host.is_empty())?;
         let host = &self.host;
-        Some(Fact::Node { node, host, port })
+        Some(ClusterFact::Node { node, host, port })
     }
 }
 
@@ -256,12 +261,12 @@ impl Listener {
 mod tests {
     use super::*;
 
-    fn node(node: i32, host: &str, port: u16) -> Fact<'_> {
-        Fact::Node { node, host, port }
+    fn node(node: i32, host: &str, port: u16) -> ClusterFact<'_> {
+        ClusterFact::Node { node, host, port }
     }
 
     #[test]
-    fn the_message_itself_is_asked_first_and_all_addresses_are_told() {
+    fn lookup_prefers_current_message_and_lists_addresses() {
         let (mut here, mut elsewhere) = (Cluster::default(), Cluster::default());
         for port in 1..=5 {
             elsewhere.learn(node(1, "b", port));
@@ -269,7 +274,7 @@ mod tests {
         }
         elsewhere.learn(node(2, "fe80::1", 9092));
         here.learn(node(1, "a", 9092));
-        let known = Known {
+        let known = ClusterLookup {
             here: Some(&here),
             elsewhere: Some(&elsewhere),
         };
@@ -279,7 +284,7 @@ mod tests {
         let node = |host: &str, port| elsewhere.node(host.parse().unwrap(), port);
         assert_eq!(node("fe80::1", 9092), Some(2));
         assert_eq!((node("fe80::1", 9093), node("10.0.0.1", 1)), (None, None));
-        let known = Known {
+        let known = ClusterLookup {
             here: None,
             ..known
         };
@@ -287,11 +292,11 @@ mod tests {
     }
 
     #[test]
-    fn fields_are_put_together_in_either_order() {
-        let mut fields = Listener::default();
+    fn combines_fields_in_either_order() {
+        let mut fields = FactCollector::default();
         let id = Uuid::from_u128(7);
         assert_eq!(fields.topic("t"), None);
-        let fact = Fact::Topic { id, name: "t" };
+        let fact = ClusterFact::Topic { id, name: "t" };
         assert_eq!(fields.topic_id(id), Some(fact));
         fields.boundary();
         assert_eq!(fields.topic_id(id), None);
@@ -310,14 +315,14 @@ mod tests {
     }
 
     #[test]
-    fn what_is_kept_is_bounded() {
+    fn storage_is_bounded() {
         let mut cluster = Cluster::default();
         for port in 0..1000 {
             cluster.learn(node(1, "h", port));
         }
-        assert_eq!(cluster.addresses(1).len(), limits::ADDRESSES);
-        let mut fields = Listener::default();
-        fields.topic(&"x".repeat(limits::TOPIC_NAME + 1));
+        assert_eq!(cluster.addresses(1).len(), limits::MAX_NODE_ADDRESSES);
+        let mut fields = FactCollector::default();
+        fields.topic(&"x".repeat(limits::MAX_TOPIC_NAME_LEN + 1));
         assert_eq!(fields.topic_id(Uuid::from_u128(7)), None);
     }
 }

@@ -1,23 +1,23 @@
-//! Every error code, with what it means and what to do about it.
+//! The table of error codes, with the meaning of each and advice on handling it.
 
-/// What is known of one error.
+/// The documentation of one error code.
 #[derive(Debug)]
-pub(super) struct Row {
+pub(super) struct ErrorInfo {
     pub code: i16,
     pub name: &'static str,
     pub retriable: bool,
-    /// One sentence.
+    /// What the error means, in one or two sentences.
     pub meaning: &'static str,
-    /// One sentence on what to do.
+    /// How to handle the error, in one or two sentences.
     pub advice: &'static str,
-    /// The improvement proposal or release that brought it; may be empty.
+    /// The KIP or release that introduced the error; may be empty.
     pub since: &'static str,
 }
 
 macro_rules! errors {
     ($($code:literal $name:ident $retriable:literal $meaning:literal $advice:literal $since:literal)*) => {
         /// Sorted by code, without gaps from -1.
-        pub(super) const ERRORS: &[Row] = &[$(Row {
+        pub(super) const ERRORS: &[ErrorInfo] = &[$(ErrorInfo {
             code: $code,
             name: stringify!($name),
             retriable: $retriable,
@@ -219,7 +219,7 @@ errors! {
         "KIP-98"
     46 DUPLICATE_SEQUENCE_NUMBER false
         "The batch has already been written."
-        "No action is needed: the original write stands."
+        "No action is needed: the first write is kept."
         "KIP-98"
     47 INVALID_PRODUCER_EPOCH false
         "The producer's epoch is stale: the coordinator aborted its transaction after a timeout, or another producer took over the transactional id."

@@ -3,53 +3,53 @@
 use std::fmt;
 
 use super::{
-    api_errors,
-    error_table::{ERRORS, Row},
+    api_error_table::API_ERRORS,
+    error_table::{ERRORS, ErrorInfo},
 };
 use crate::schema::ApiKey;
 
-/// A Kafka error code as it travels: an int16, of which 0 is no error.
+/// A Kafka error code: an int16 on the wire, where 0 means no error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ErrorCode(pub i16);
 
-/// What the names begin with that codes have here which no release knows.
+/// Prefix of the name displayed for an unrecognised error code.
 pub const UNKNOWN_ERROR: &str = "UNKNOWN_ERROR_CODE_";
 
-/// Names that are suggested for one that is unknown; more would say nothing.
-const SUGGESTIONS: usize = 5;
+/// Maximum number of names suggested for an unrecognised name.
+const MAX_SUGGESTIONS: usize = 5;
 
 impl ErrorCode {
     /// No error.
     pub const NONE: ErrorCode = ErrorCode(0);
 
-    /// The name in Kafka's `Errors`; `None` for a code that no release has.
+    /// The name in Kafka's `Errors` enum; `None` for an unrecognised code.
     pub fn name(self) -> Option<&'static str> {
-        self.row().map(|row| row.name)
+        self.info().map(|info| info.name)
     }
 
-    /// Whether sending the same request again can succeed.
+    /// Whether retrying the same request can succeed.
     pub fn is_retriable(self) -> Option<bool> {
-        self.row().map(|row| row.retriable)
+        self.info().map(|info| info.retriable)
     }
 
-    /// One sentence on what the error means.
+    /// A short description of the error.
     pub fn meaning(self) -> Option<&'static str> {
-        self.row().map(|row| row.meaning)
+        self.info().map(|info| info.meaning)
     }
 
-    /// One sentence on what to do about it.
+    /// Brief advice on how to handle the error.
     pub fn advice(self) -> Option<&'static str> {
-        self.row().map(|row| row.advice)
+        self.info().map(|info| info.advice)
     }
 
-    /// The improvement proposal or release that brought it.
+    /// The KIP or release that introduced the error.
     pub fn since(self) -> Option<&'static str> {
-        self.row()
-            .map(|row| row.since)
+        self.info()
+            .map(|info| info.since)
             .filter(|since| !since.is_empty())
     }
 
-    /// What older releases called it.
+    /// The names used by older releases.
     pub fn former_names(self) -> impl Iterator<Item = &'static str> {
         FORMER_NAMES
             .iter()
@@ -57,50 +57,53 @@ impl ErrorCode {
             .map(|&(name, _)| name)
     }
 
-    /// The APIs that are known to return it, by key.
+    /// The APIs known to return this error, sorted by key.
     pub fn apis(self) -> impl Iterator<Item = ApiKey> {
-        api_errors::apis(self.0)
+        API_ERRORS
+            .iter()
+            .filter(move |(_, codes)| codes.contains(&self.0))
+            .filter_map(|(name, _)| ApiKey::parse(name))
     }
 
-    /// The code of that name or number. Names are taken in any case, with blanks or hyphens for
-    /// underscores, as class names of exceptions in a log, and as older releases had them.
+    /// Parses an error name or number. Names ignore case and separators, and may also be Java
+    /// exception class names or names from older releases.
     pub fn parse(text: &str) -> Option<ErrorCode> {
         let text = text.trim();
         if let Ok(code) = text.parse() {
-            return ErrorCode(code).row().map(|row| ErrorCode(row.code));
+            return ErrorCode(code).info().map(|info| ErrorCode(info.code));
         }
-        let wanted = normal(text);
-        let by_name = |wanted: &str| ErrorCode::all().find(|code| code.normal_name() == wanted);
-        let is_former = |wanted: &str| {
+        let wanted = normalise(text);
+        let by_name = |wanted: &str| ErrorCode::all().find(|code| code.normalised_name() == wanted);
+        let by_alias = |wanted: &str| {
             FORMER_NAMES
                 .iter()
                 .chain(EXCEPTIONS)
-                .find(|(name, _)| normal(name) == wanted)
+                .find(|(name, _)| normalise(name) == wanted)
                 .map(|&(_, code)| ErrorCode(code))
         };
-        // TopicExistsException and the like keep the rest of their name.
-        let bare = wanted.strip_suffix("EXCEPTION");
+        // Most exception classes are the error name plus "Exception".
+        let stem = wanted.strip_suffix("EXCEPTION");
         by_name(&wanted)
-            .or_else(|| is_former(&wanted))
-            .or_else(|| by_name(bare?))
-            .or_else(|| is_former(bare?))
+            .or_else(|| by_alias(&wanted))
+            .or_else(|| by_name(stem?))
+            .or_else(|| by_alias(stem?))
     }
 
-    /// Names that `text` may have been meant for, the likeliest first.
+    /// Error names that contain or resemble `text`, best match first.
     pub fn similar(text: &str) -> Vec<&'static str> {
-        let wanted = normal(text);
-        let bare = wanted.strip_suffix("EXCEPTION").unwrap_or(&wanted);
-        if bare.is_empty() {
+        let wanted = normalise(text);
+        let stem = wanted.strip_suffix("EXCEPTION").unwrap_or(&wanted);
+        if stem.is_empty() {
             return Vec::new();
         }
         let mut ranked: Vec<(usize, &str)> = ErrorCode::all()
             .filter_map(|code| {
-                let name = code.normal_name();
-                let distance = if name.contains(bare) {
+                let name = code.normalised_name();
+                let distance = if name.contains(stem) {
                     0
                 } else {
-                    Some(strsim::damerau_levenshtein(bare, &name))
-                        .filter(|&far| far <= 2.max(bare.len() / 3))?
+                    Some(strsim::damerau_levenshtein(stem, &name))
+                        .filter(|&distance| distance <= 2.max(stem.len() / 3))?
                 };
                 Some((distance, code.name()?))
             })
@@ -109,38 +112,37 @@ impl ErrorCode {
         ranked.into_iter().map(|(_, name)| name).collect()
     }
 
-    /// Why `text`, which [`ErrorCode::parse`] does not know, is no error, with names that it may have been
-    /// meant for.
-    pub fn unknown(text: &str) -> String {
+    /// The error message for `text` that [`ErrorCode::parse`] rejected, with suggested names.
+    pub fn not_found_message(text: &str) -> String {
         if text.parse::<i64>().is_ok() {
-            let most = ErrorCode::all().map(|code| code.0).max();
+            let max_code = ErrorCode::all().map(|code| code.0).max();
             return format!(
                 "{text}: no Kafka error has this code; codes range from -1 to {}",
-                most.unwrap_or_default()
+                max_code.unwrap_or_default()
             );
         }
         let similar = ErrorCode::similar(text);
-        let named = similar.get(..SUGGESTIONS).unwrap_or(&similar);
-        let no_error = format!("{text}: no Kafka error has this name");
-        match named.split_last() {
-            None => no_error,
-            Some((only, [])) => format!("{no_error}; did you mean {only}?"),
+        let suggestions = similar.get(..MAX_SUGGESTIONS).unwrap_or(&similar);
+        let message = format!("{text}: no Kafka error has this name");
+        match suggestions.split_last() {
+            None => message,
+            Some((only, [])) => format!("{message}; did you mean {only}?"),
             Some((last, rest)) => {
-                format!("{no_error}; did you mean {} or {last}?", rest.join(", "))
+                format!("{message}; did you mean {} or {last}?", rest.join(", "))
             }
         }
     }
 
-    /// Every code.
+    /// All known codes, in ascending order.
     pub fn all() -> impl Iterator<Item = ErrorCode> {
-        ERRORS.iter().map(|row| ErrorCode(row.code))
+        ERRORS.iter().map(|info| ErrorCode(info.code))
     }
 
-    fn normal_name(self) -> String {
-        normal(self.name().unwrap_or_default())
+    fn normalised_name(self) -> String {
+        normalise(self.name().unwrap_or_default())
     }
 
-    fn row(self) -> Option<&'static Row> {
+    fn info(self) -> Option<&'static ErrorInfo> {
         // The codes are consecutive from -1.
         ERRORS.get(usize::try_from(i32::from(self.0) + 1).ok()?)
     }
@@ -155,15 +157,23 @@ impl fmt::Display for ErrorCode {
     }
 }
 
-/// A name without what people and languages spell differently.
-fn normal(name: &str) -> String {
+/// The errors that `api` is known to return, sorted by code.
+pub fn errors_of(api: ApiKey) -> impl Iterator<Item = ErrorCode> {
+    API_ERRORS
+        .iter()
+        .filter(move |(name, _)| api.name() == Some(name))
+        .flat_map(|(_, codes)| codes.iter().copied().map(ErrorCode))
+}
+
+/// Converts a name to upper case and removes separators.
+fn normalise(name: &str) -> String {
     name.chars()
         .filter(char::is_ascii_alphanumeric)
         .map(|c| c.to_ascii_uppercase())
         .collect()
 }
 
-/// What older releases called a code.
+/// Error names used by older releases.
 const FORMER_NAMES: &[(&str, i16)] = &[
     ("INVALID_MESSAGE", 2),
     ("NOT_LEADER_FOR_PARTITION", 6),
@@ -176,7 +186,7 @@ const FORMER_NAMES: &[(&str, i16)] = &[
     ("NOT_COORDINATOR_FOR_GROUP", 16),
 ];
 
-/// Exceptions whose name is not that of their code.
+/// Exception classes, without the `Exception` suffix, whose name differs from the error name.
 const EXCEPTIONS: &[(&str, i16)] = &[
     ("Timeout", 7),
     ("RecordTooLarge", 10),
@@ -199,11 +209,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn codes_are_consecutive_and_found_both_ways() {
-        for (idx, row) in ERRORS.iter().enumerate() {
-            assert_eq!(usize::try_from(row.code + 1).unwrap(), idx);
-            assert_eq!(ErrorCode(row.code).name(), Some(row.name));
-            assert_eq!(ErrorCode::parse(row.name), Some(ErrorCode(row.code)));
+    fn codes_are_consecutive_and_round_trip_by_name() {
+        for (idx, info) in ERRORS.iter().enumerate() {
+            assert_eq!(usize::try_from(info.code + 1).unwrap(), idx);
+            assert_eq!(ErrorCode(info.code).name(), Some(info.name));
+            assert_eq!(ErrorCode::parse(info.name), Some(ErrorCode(info.code)));
         }
         assert_eq!(ErrorCode::parse("73"), Some(ErrorCode(73)));
         assert_eq!(ErrorCode::parse("-1"), Some(ErrorCode(-1)));
@@ -213,21 +223,21 @@ mod tests {
     }
 
     #[test]
-    fn every_error_says_what_it_means_and_what_to_do() {
-        for row in ERRORS {
-            for sentence in [row.meaning, row.advice] {
-                assert!(sentence.ends_with('.'), "{}: {sentence}", row.name);
+    fn meaning_and_advice_are_short_sentences() {
+        for info in ERRORS {
+            for sentence in [info.meaning, info.advice] {
+                assert!(sentence.ends_with('.'), "{}: {sentence}", info.name);
                 assert!(
                     sentence.is_ascii() && sentence.len() <= 180,
                     "{}: {sentence}",
-                    row.name
+                    info.name
                 );
             }
         }
     }
 
     #[test]
-    fn names_are_found_as_logs_and_older_releases_spell_them() {
+    fn parses_exception_classes_and_former_names() {
         let code = |text| ErrorCode::parse(text).map(|code| code.0);
         assert_eq!(code("UnknownTopicOrPartitionException"), Some(3));
         assert_eq!(code("NotLeaderForPartitionException"), Some(6));
@@ -241,7 +251,7 @@ mod tests {
     }
 
     #[test]
-    fn a_part_or_a_slip_finds_the_name() {
+    fn suggests_names_for_fragments_and_typos() {
         assert_eq!(ErrorCode::similar("UNKNOWN_TOPIC")[0], "UNKNOWN_TOPIC_ID");
         assert!(ErrorCode::similar("UNKNOWN_TOPIC").contains(&"UNKNOWN_TOPIC_OR_PARTITION"));
         assert_eq!(
@@ -252,7 +262,7 @@ mod tests {
     }
 
     #[test]
-    fn what_old_brokers_send_is_not_laid_to_clients_alone() {
+    fn network_exception_documents_its_use_by_old_brokers() {
         let meaning = ErrorCode(13).meaning().unwrap();
         assert!(meaning.contains("StaleLeaderEpochCode"), "{meaning}");
         assert!(
@@ -263,7 +273,7 @@ mod tests {
     }
 
     #[test]
-    fn the_apis_of_an_error_are_listed() {
+    fn lists_the_apis_that_return_an_error() {
         let names =
             |code| -> Vec<&str> { ErrorCode(code).apis().filter_map(ApiKey::name).collect() };
         assert_eq!(names(73), ["DeleteTopics"]);

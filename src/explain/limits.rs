@@ -1,20 +1,19 @@
-//! Bounds of this layer. Names come from the wire, so nobody is to be trusted with their number.
+//! Size limits. Topic names and addresses come from untrusted input, so their storage is bounded.
 
-/// Topic ids whose names are kept; a cluster has fewer, so more are somebody's garbage.
-pub(super) const TOPICS: usize = 100_000;
+/// Topic names stored; more than a real cluster has.
+pub(super) const MAX_TOPICS: usize = 100_000;
 
-/// Bytes of a topic name; brokers refuse longer ones.
-pub(super) const TOPIC_NAME: usize = 249;
+/// Length of a topic name in bytes; brokers reject longer ones.
+pub(super) const MAX_TOPIC_NAME_LEN: usize = 249;
 
-/// Nodes whose addresses are kept: more than any cluster has.
-pub(super) const NODES: usize = 10_000;
+/// Nodes whose addresses are stored; more than a real cluster has.
+pub(super) const MAX_NODES: usize = 10_000;
 
-/// Addresses that are kept of one node: one a listener, and a few moves.
-pub(super) const ADDRESSES: usize = 16;
+/// Addresses stored per node: one per listener, plus a few address changes.
+pub(super) const MAX_NODE_ADDRESSES: usize = 16;
 
-/// Bytes of a host; names in the domain name system are shorter.
-pub(super) const HOST: usize = 255;
+/// Length of a host name in bytes; DNS names are shorter.
+pub(super) const MAX_HOST_LEN: usize = 255;
 
-/// Addresses that are shown beside a node id before the rest is only counted: a line has no room
-/// for more.
-pub(super) const SHOWN_ADDRESSES: usize = 3;
+/// Addresses shown next to a node id. The rest are only counted, to keep the line short.
+pub(super) const MAX_SHOWN_ADDRESSES: usize = 3;

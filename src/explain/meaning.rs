@@ -1,15 +1,11 @@
-//! The few words that stand beside a value.
-//!
-//! What comes in is a node, which carries how its value reads, and the value; what goes out is text
-//! for people, or nothing where the value says it all. Longer things, such as what to do about an
-//! error, are not here.
+//! The short annotation shown next to a decoded value, such as an enumeration name or a duration.
 
 use std::borrow::Cow;
 
 use uuid::Uuid;
 
 use super::{
-    ErrorCode, Known, base64,
+    ClusterLookup, ErrorCode, base64,
     names::{by_field, names},
     time,
 };
@@ -18,9 +14,14 @@ use crate::{
     schema::ApiKey,
 };
 
-/// What `value` stands for at `node`, as `read_committed` or `2024-11-01T10:00:00.000Z`. Names and
-/// hosts of a cluster are in it as they came from the wire.
-pub fn meaning(node: &Node, value: &Value<'_>, known: Known<'_>) -> Option<Cow<'static, str>> {
+/// The annotation for `value` at `node`, such as `read_committed` or `2024-11-01T10:00:00.000Z`;
+/// `None` if the value needs none. Topic and host names are included unescaped, as read from the
+/// wire.
+pub fn meaning(
+    node: &Node,
+    value: &Value<'_>,
+    known: ClusterLookup<'_>,
+) -> Option<Cow<'static, str>> {
     let number = match *value {
         Value::Uuid(uuid) => return self::uuid(node, uuid, known),
         Value::Bool(value) => i64::from(value),
@@ -56,7 +57,7 @@ pub fn meaning(node: &Node, value: &Value<'_>, known: Known<'_>) -> Option<Cow<'
     {
         return Some(name.into());
     }
-    let meaning = of_number(node.meaning, number);
+    let meaning = number_meaning(node.meaning, number);
     if meaning.is_some() || node.role != Role::BrokerId {
         return meaning;
     }
@@ -64,7 +65,7 @@ pub fn meaning(node: &Node, value: &Value<'_>, known: Known<'_>) -> Option<Cow<'
     known.address(node).map(Cow::from)
 }
 
-/// What it stands for that the value, list or struct at `node` is null.
+/// The meaning of a null value, array or struct at `node`.
 pub fn null_meaning(node: &Node) -> Option<&'static str> {
     match node.meaning {
         Meaning::Null(list) => name(list, -1),
@@ -74,17 +75,20 @@ pub fn null_meaning(node: &Node) -> Option<&'static str> {
 
 const UNKNOWN: &str = "unknown";
 
-fn of_number(meaning: Meaning, number: i64) -> Option<Cow<'static, str>> {
+fn number_meaning(meaning: Meaning, number: i64) -> Option<Cow<'static, str>> {
     match meaning {
         Meaning::Plain | Meaning::Directory | Meaning::Null(_) => None,
         Meaning::Choice(list) => Some(name(list, number).unwrap_or(UNKNOWN).into()),
         Meaning::Number(list) => name(list, number).map(Cow::from),
         Meaning::Time(list) => match name(list, number) {
             Some(name) => Some(name.into()),
-            None => match (time(number), time::of_seconds(number)) {
-                (Some(time), Some(right)) => {
-                    Some(format!("{time}; {right} if read as seconds, but milliseconds are expected").into())
-                }
+            None => match (time(number), time::time_if_seconds(number)) {
+                (Some(time), Some(as_seconds)) => Some(
+                    format!(
+                        "{time}; {as_seconds} if read as seconds, but milliseconds are expected"
+                    )
+                    .into(),
+                ),
                 (time, _) => time.map(Cow::from),
             },
         },
@@ -112,7 +116,7 @@ fn lookup(names: &[(i64, &'static str)], number: i64) -> Option<&'static str> {
         .map(|&(_, name)| name)
 }
 
-/// The names of the set bits; the sign bit alone says that nobody asked.
+/// The names of the set bits. A value with only the sign bit set means "not requested".
 fn bits(list: Names, number: i64) -> Cow<'static, str> {
     match number {
         0 => return "none".into(),
@@ -157,7 +161,7 @@ fn attributes(layout: Attributes, number: i64) -> String {
     text
 }
 
-/// Whole numbers of the largest unit that divides them, at least one KiB.
+/// Formats a size of at least 1 KiB in the largest unit that fits, rounding if it is not exact.
 fn size(bytes: i64) -> Option<String> {
     const UNITS: [(i64, &str); 4] = [
         (1 << 40, "TiB"),
@@ -169,15 +173,15 @@ fn size(bytes: i64) -> Option<String> {
         return None;
     }
     let (unit, name) = UNITS.iter().find(|&&(unit, _)| bytes >= unit)?;
-    let (whole, rest) = (bytes / unit, bytes % unit);
-    if rest == 0 {
-        return Some(format!("{whole} {name}"));
+    let (quotient, remainder) = (bytes / unit, bytes % unit);
+    if remainder == 0 {
+        return Some(format!("{quotient} {name}"));
     }
-    // In floating point only to be rounded for the eye.
+    // Floating point is precise enough, since the result is rounded for display.
     Some(format!("about {:.1} {name}", bytes as f64 / *unit as f64))
 }
 
-fn uuid(node: &Node, uuid: Uuid, known: Known<'_>) -> Option<Cow<'static, str>> {
+fn uuid(node: &Node, uuid: Uuid, known: ClusterLookup<'_>) -> Option<Cow<'static, str>> {
     let name = match (node.meaning, node.role, uuid.as_u128()) {
         (_, _, 0) => return None,
         (Meaning::Directory, _, 1) => Some("lost"),
@@ -211,7 +215,7 @@ mod tests {
             section: Section::Request,
             about: "",
         };
-        super::meaning(&node, &value, Known::default())
+        super::meaning(&node, &value, ClusterLookup::default())
             .unwrap_or_default()
             .into_owned()
     }
@@ -221,7 +225,7 @@ mod tests {
     }
 
     #[test]
-    fn enumerations_name_zero_and_say_what_is_unknown() {
+    fn enumerations_name_zero_and_flag_unknown_values() {
         let level = Meaning::Choice(Names::IsolationLevel);
         assert_eq!(plain(level, 0), "read_uncommitted");
         assert_eq!(plain(level, 1), "read_committed");
@@ -231,7 +235,7 @@ mod tests {
     }
 
     #[test]
-    fn errors_and_api_keys_are_known_by_role() {
+    fn errors_and_api_keys_are_named_by_role() {
         let error = |code| text(Role::ErrorCode, Meaning::Plain, Value::Int16(code));
         assert_eq!(error(0), "");
         assert_eq!(error(3), "UNKNOWN_TOPIC_OR_PARTITION");
@@ -250,7 +254,7 @@ mod tests {
     }
 
     #[test]
-    fn special_values_come_before_the_unit() {
+    fn special_values_take_precedence_over_units() {
         let listed = Meaning::Time(Names::ListedTime);
         assert_eq!(plain(listed, -2), "earliest");
         assert_eq!(plain(listed, 1_730_455_200_000), "2024-11-01T10:00:00.000Z");
@@ -301,7 +305,7 @@ mod tests {
         );
     }
 
-    /// The field of that name in the newest version of a message, wherever it stands.
+    /// Finds a field at any depth, in the newest version of `message` that has it.
     fn field(message: &str, name: &str) -> Node {
         fn find(plan: &StructPlan, name: &str) -> Option<Node> {
             let tagged = plan.tagged.iter().map(|(_, field)| field);
@@ -330,7 +334,7 @@ mod tests {
     }
 
     #[test]
-    fn fields_of_real_messages_are_read_as_kafka_means_them() {
+    fn annotates_fields_of_real_messages() {
         let samples: &[(&str, &str, i64, &str)] = &[
             ("FetchRequest", "IsolationLevel", 1, "read_committed"),
             ("FetchRequest", "ReplicaId", -1, "consumer"),
@@ -426,14 +430,20 @@ mod tests {
         ];
         for &(message, name, number, expected) in samples {
             let node = field(message, name);
-            let found = meaning(&node, &Value::Int64(number), Known::default()).unwrap_or_default();
+            let found =
+                meaning(&node, &Value::Int64(number), ClusterLookup::default()).unwrap_or_default();
             assert_eq!(found, expected, "{message} {name} {number}");
         }
         let committed = field("EndTxnRequest", "Committed");
-        let found = meaning(&committed, &Value::Bool(false), Known::default()).unwrap();
+        let found = meaning(&committed, &Value::Bool(false), ClusterLookup::default()).unwrap();
         assert_eq!(found, "abort");
         let instance = field("JoinGroupRequest", "GroupInstanceId");
-        let found = meaning(&instance, &Value::Null(Prefix::Compact), Known::default()).unwrap();
+        let found = meaning(
+            &instance,
+            &Value::Null(Prefix::Compact),
+            ClusterLookup::default(),
+        )
+        .unwrap();
         assert_eq!(found, "dynamic member");
     }
 }

@@ -1,14 +1,14 @@
-//! Numbers → meaning: what a code, a key or a bit says to people who know Kafka.
+//! Human-readable explanations of protocol values: enumerations, times, error codes and APIs.
 //!
-//! What comes in is a node with its value, or an error code; what goes out is text. [`meaning`] is
-//! the few words beside a value, with what is [`Known`] of the cluster, [`ErrorCode`] knows what an error is and what to do about it, and
-//! [`version_note`] finds errors that their API's version gives another sense, and [`state_note`]
-//! fields that the state of their message does. Everything here is
-//! pure, is asked when something is shown, and costs a decoder nothing.
+//! [`meaning`] gives the short annotation shown next to a value, and [`ErrorCode`] describes an
+//! error and how to handle it. [`version_note`] and [`state_note`] flag values whose meaning
+//! depends on the API version or on other fields. Explanations are computed on demand, at display
+//! time, and add no cost to decoding.
 
-mod api_errors;
+mod api_error_table;
 mod api_facts;
 mod cluster;
+mod compat;
 mod error_table;
 mod errors;
 mod limits;
@@ -21,13 +21,13 @@ mod time;
 mod uuid_text;
 mod version_notes;
 
-pub use api_errors::errors_of;
 pub use api_facts::{ApiFacts, KipFact, VersionFact, api_facts};
-pub use cluster::{Address, Cluster, Fact, Known, Listener};
-pub use errors::{ErrorCode, UNKNOWN_ERROR};
+pub use cluster::{Address, Cluster, ClusterFact, ClusterLookup, FactCollector};
+pub use compat::*;
+pub use errors::{ErrorCode, UNKNOWN_ERROR, errors_of};
 pub use meaning::{meaning, null_meaning};
-pub use state_notes::{Field, Seen, state_note};
-pub use throttle::holds_back;
+pub use state_notes::{FieldContext, FieldValue, state_note};
+pub use throttle::may_delay_response;
 pub use time::time;
 pub use uuid_text::base64;
 pub use version_notes::{VersionNote, version_note, version_notes, version_notes_of};

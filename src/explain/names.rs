@@ -1,11 +1,12 @@
-//! The words behind [`Names`]: what each value of an enumeration is called, what each special value
-//! of an ordinary number stands for.
+//! The display names for each [`Names`] list: enumeration values, and sentinel values of numeric
+//! fields.
 //!
-//! Enumerations are spelled as Kafka's documentation and tools do, special values in plain words.
+//! Enumerations follow the spelling of Kafka's documentation and tools; sentinels are described in
+//! plain words.
 
 use crate::event::Names;
 
-/// Value and name, in no particular order.
+/// The `(value, name)` pairs of a list, in no particular order.
 pub(super) fn names(names: Names) -> &'static [(i64, &'static str)] {
     const INT32_MAX: i64 = i32::MAX as i64;
     match names {

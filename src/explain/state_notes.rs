@@ -1,36 +1,33 @@
-//! Fields whose value says something else, or nothing, in one state of their message: beside an
-//! error, in some versions, with another field set.
-//!
-//! What comes in is a field by name with its value, and a way to ask for the values of the fields
-//! around it; what goes out is a few words. Only what Kafka's definitions, proposals or brokers say
-//! is listed. Errors have rules of their own.
+//! Notes on fields whose meaning depends on the rest of the message: on an error code, the version
+//! or another field. Error codes themselves are covered by `version_notes`.
 
-use std::ops::RangeInclusive;
+use super::state_rules::{RULES, When};
 
-use super::state_rules::RULES;
-
-/// What a field has, as far as rules ask for it.
+/// A field's value, reduced to the forms that rules can test.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Seen<'a> {
-    /// A number, a bool as 0 or 1, or the length of a list.
+pub enum FieldValue<'a> {
+    /// A number, a bool as 0 or 1, or the length of an array.
     Number(i64),
     Text(&'a [u8]),
     Null,
 }
 
-/// A field with what is around it.
-pub struct Field<'a> {
-    /// Name of the definition, as `FetchRequest`.
+/// A field, with access to the fields around it.
+pub struct FieldContext<'a> {
+    /// The name of the message definition, such as `FetchRequest`.
     pub message: &'a str,
+    /// The message version.
     pub version: i16,
+    /// The field name.
     pub name: &'a str,
-    pub value: Option<Seen<'a>>,
-    /// The value of the field of a name in the same struct, else in the structs around it.
-    pub around: &'a dyn Fn(&str) -> Option<Seen<'a>>,
+    /// The field's value, if it has a form that rules can test.
+    pub value: Option<FieldValue<'a>>,
+    /// Looks up another field by name, in the same struct and then in the enclosing structs.
+    pub around: &'a dyn Fn(&str) -> Option<FieldValue<'a>>,
 }
 
-/// What is to be said of a field in its state.
-pub fn state_note(field: &Field<'_>) -> Option<&'static str> {
+/// The note of the first rule that matches `field`, if any.
+pub fn state_note(field: &FieldContext<'_>) -> Option<&'static str> {
     let (_, rules) = RULES
         .iter()
         .find(|&&(message, _)| message == field.message)?;
@@ -38,57 +35,36 @@ pub fn state_note(field: &Field<'_>) -> Option<&'static str> {
         .iter()
         .filter(|rule| rule.field == field.name)
         .filter(|rule| rule.versions.contains(&field.version))
-        .find(|rule| rule.when.iter().all(|when| when.holds(field)))
+        .find(|rule| rule.when.iter().all(|when| holds(when, field)))
         .map(|rule| rule.note)
 }
 
-pub(super) struct Rule {
-    pub field: &'static str,
-    pub versions: RangeInclusive<i16>,
-    /// All of them have to hold.
-    pub when: &'static [When],
-    /// A few words.
-    pub note: &'static str,
-}
-
-/// A condition on the field itself or on another one.
-pub(super) enum When {
-    Own(i64),
-    OwnAbove(i64),
-    OwnNull,
-    OwnEmpty,
-    Is(&'static str, i64),
-    Not(&'static str, i64),
-    Above(&'static str, i64),
-    Null(&'static str),
-    Empty(&'static str),
-}
-
-impl When {
-    fn holds(&self, field: &Field<'_>) -> bool {
-        let (name, own) = match *self {
-            When::Is(name, _)
-            | When::Not(name, _)
-            | When::Above(name, _)
-            | When::Null(name)
-            | When::Empty(name) => (Some(name), None),
-            _ => (None, field.value),
-        };
-        let seen = name.map_or(own, |name| (field.around)(name));
-        match *self {
-            When::Own(wanted) | When::Is(_, wanted) => seen == Some(Seen::Number(wanted)),
-            When::Not(_, other) => matches!(seen, Some(Seen::Number(seen)) if seen != other),
-            When::OwnAbove(bound) | When::Above(_, bound) => {
-                matches!(seen, Some(Seen::Number(seen)) if seen > bound)
-            }
-            // A field that this version does not have is as good as null.
-            When::Null(_) => matches!(seen, None | Some(Seen::Null)),
-            When::OwnNull => seen == Some(Seen::Null),
-            When::OwnEmpty | When::Empty(_) => matches!(
-                seen,
-                Some(Seen::Number(0) | Seen::Null) | Some(Seen::Text([]))
-            ),
+/// Evaluates a rule's condition for `field`.
+fn holds(when: &When, field: &FieldContext<'_>) -> bool {
+    let (name, own) = match *when {
+        When::Is(name, _)
+        | When::Not(name, _)
+        | When::Above(name, _)
+        | When::Null(name)
+        | When::Empty(name) => (Some(name), None),
+        _ => (None, field.value),
+    };
+    let actual = name.map_or(own, |name| (field.around)(name));
+    match *when {
+        When::Own(wanted) | When::Is(_, wanted) => actual == Some(FieldValue::Number(wanted)),
+        When::Not(_, other) => {
+            matches!(actual, Some(FieldValue::Number(actual)) if actual != other)
         }
+        When::OwnAbove(bound) | When::Above(_, bound) => {
+            matches!(actual, Some(FieldValue::Number(actual)) if actual > bound)
+        }
+        // A field that is absent from this version counts as null.
+        When::Null(_) => matches!(actual, None | Some(FieldValue::Null)),
+        When::OwnNull => actual == Some(FieldValue::Null),
+        When::OwnEmpty | When::Empty(_) => matches!(
+            actual,
+            Some(FieldValue::Number(0) | FieldValue::Null) | Some(FieldValue::Text([]))
+        ),
     }
 }
 
@@ -98,29 +74,29 @@ mod tests {
         When::{Above, Empty, Is, Not, Null},
         *,
     };
-    use crate::explain::state_rules::VOID;
+    use crate::explain::state_rules::NOT_MEANINGFUL;
     use crate::schema::{Catalogue, StructPlan, TypePlan};
 
     fn note(
         message: &str,
         version: i16,
         name: &str,
-        value: Seen<'static>,
-        around: &[(&str, Seen<'static>)],
+        value: FieldValue<'static>,
+        around: &[(&str, FieldValue<'static>)],
     ) -> Option<&'static str> {
-        state_note(&Field {
+        state_note(&FieldContext {
             message,
             version,
             name,
             value: Some(value),
             around: &|wanted| {
                 let found = around.iter().find(|(name, _)| *name == wanted);
-                found.map(|&(_, seen)| seen)
+                found.map(|&(_, actual)| actual)
             },
         })
     }
 
-    /// Whether a field of that name is anywhere in the plan.
+    /// Whether the plan has a field with this name at any depth.
     fn has(plan: &StructPlan, name: &str) -> bool {
         let tagged = plan.tagged.iter().map(|(_, field)| field);
         plan.fields.iter().chain(tagged).any(|field| {
@@ -136,13 +112,13 @@ mod tests {
     }
 
     #[test]
-    fn every_rule_is_on_fields_that_there_are() {
+    fn rules_refer_to_existing_fields() {
         let catalogue = Catalogue::current();
         for (message, rules) in RULES {
             let definition = catalogue.definition(message).unwrap().unwrap();
             for rule in *rules {
-                let what = format!("{message} {}", rule.field);
-                let fits = |name: &str, all: bool| {
+                let context = format!("{message} {}", rule.field);
+                let exists = |name: &str, all: bool| {
                     let mut versions = definition
                         .ever
                         .iter()
@@ -153,14 +129,14 @@ mod tests {
                         false => versions.any(|has| has),
                     }
                 };
-                // A rule for some version on is for all that have the field.
-                assert!(fits(rule.field, false), "{what}");
-                assert!(*rule.versions.start() <= definition.ever.max, "{what}");
+                // A rule applies to whichever versions in its range have the field.
+                assert!(exists(rule.field, false), "{context}");
+                assert!(*rule.versions.start() <= definition.ever.max, "{context}");
                 for when in rule.when {
                     if let Is(name, _) | Not(name, _) | Above(name, _) | Null(name) | Empty(name) =
                         when
                     {
-                        assert!(fits(name, false), "{what}: {name}");
+                        assert!(exists(name, false), "{context}: {name}");
                     }
                 }
             }
@@ -180,45 +156,60 @@ mod tests {
                 ("SessionId", 7),
                 ("ErrorCode", 0),
             ];
-            let around = around.map(|(name, value)| (name, Seen::Number(value)));
-            note("FetchResponse", 12, "Responses", Seen::Number(0), &around).unwrap()
+            let around = around.map(|(name, value)| (name, FieldValue::Number(value)));
+            note(
+                "FetchResponse",
+                12,
+                "Responses",
+                FieldValue::Number(0),
+                &around,
+            )
+            .unwrap()
         };
         assert!(empty(900).starts_with("throttled"));
         assert!(empty(0).starts_with("no partition"));
     }
 
     #[test]
-    fn the_log_start_offset_matters_to_an_unknown_producer() {
+    fn log_start_offset_is_meaningful_with_unknown_producer_id() {
         let with = |code| {
-            let around = [("ErrorCode", Seen::Number(code))];
+            let around = [("ErrorCode", FieldValue::Number(code))];
             note(
                 "ProduceResponse",
                 9,
                 "LogStartOffset",
-                Seen::Number(5),
+                FieldValue::Number(5),
                 &around,
             )
             .unwrap()
         };
         assert!(with(59).contains("retention"));
-        assert_eq!(with(6), VOID);
+        assert_eq!(with(6), NOT_MEANINGFUL);
     }
 
     #[test]
-    fn states_and_versions_decide() {
+    fn notes_depend_on_version_and_other_fields() {
         let (ok, failed) = (
-            [("ErrorCode", Seen::Number(0))],
-            [("ErrorCode", Seen::Number(6))],
+            [("ErrorCode", FieldValue::Number(0))],
+            [("ErrorCode", FieldValue::Number(6))],
         );
-        let offset = |around| note("ProduceResponse", 9, "BaseOffset", Seen::Number(-1), around);
-        assert_eq!(offset(&failed), Some(VOID));
+        let offset = |around| {
+            note(
+                "ProduceResponse",
+                9,
+                "BaseOffset",
+                FieldValue::Number(-1),
+                around,
+            )
+        };
+        assert_eq!(offset(&failed), Some(NOT_MEANINGFUL));
         assert_eq!(offset(&ok), None);
         let throttle = |version, ms| {
             note(
                 "FetchResponse",
                 version,
                 "ThrottleTimeMs",
-                Seen::Number(ms),
+                FieldValue::Number(ms),
                 &[],
             )
         };
@@ -229,24 +220,31 @@ mod tests {
                 "JoinGroupRequest",
                 version,
                 "MemberId",
-                Seen::Text(b""),
+                FieldValue::Text(b""),
                 around,
             )
         };
         assert!(join(3, &[]).unwrap().contains("immediately"));
         assert!(join(4, &[]).unwrap().contains("two rounds"));
-        assert!(join(5, &[("GroupInstanceId", Seen::Null)]).is_some());
-        assert_eq!(join(5, &[("GroupInstanceId", Seen::Text(b"i"))]), None);
-        let topics = |version, seen| note("MetadataRequest", version, "Topics", seen, &[]);
-        assert!(topics(0, Seen::Number(0)).unwrap().contains("all"));
-        assert!(topics(1, Seen::Number(0)).unwrap().contains("brokers only"));
-        assert_eq!(topics(1, Seen::Null), None);
+        assert!(join(5, &[("GroupInstanceId", FieldValue::Null)]).is_some());
+        assert_eq!(
+            join(5, &[("GroupInstanceId", FieldValue::Text(b"i"))]),
+            None
+        );
+        let topics = |version, actual| note("MetadataRequest", version, "Topics", actual, &[]);
+        assert!(topics(0, FieldValue::Number(0)).unwrap().contains("all"));
+        assert!(
+            topics(1, FieldValue::Number(0))
+                .unwrap()
+                .contains("brokers only")
+        );
+        assert_eq!(topics(1, FieldValue::Null), None);
         let listed = |version, at| {
             note(
                 "ListOffsetsRequest",
                 version,
                 "Timestamp",
-                Seen::Number(at),
+                FieldValue::Number(at),
                 &[],
             )
         };
@@ -256,7 +254,7 @@ mod tests {
             (None, None, None)
         );
         let controller = |version, around| {
-            let node = Seen::Number(1);
+            let node = FieldValue::Number(1);
             note(
                 "DescribeClusterResponse",
                 version,
@@ -265,17 +263,20 @@ mod tests {
                 around,
             )
         };
-        // Version 0 is always of brokers, and does not say so.
+        // Version 0 has no EndpointType and always describes brokers.
         assert!(controller(0, &[]).is_some());
-        assert!(controller(1, &[("EndpointType", Seen::Number(1))]).is_some());
-        assert_eq!(controller(1, &[("EndpointType", Seen::Number(2))]), None);
+        assert!(controller(1, &[("EndpointType", FieldValue::Number(1))]).is_some());
+        assert_eq!(
+            controller(1, &[("EndpointType", FieldValue::Number(2))]),
+            None
+        );
         let partitions = |version, n, assigned| {
-            let around = [("Assignments", Seen::Number(assigned))];
+            let around = [("Assignments", FieldValue::Number(assigned))];
             note(
                 "CreateTopicsRequest",
                 version,
                 "NumPartitions",
-                Seen::Number(n),
+                FieldValue::Number(n),
                 &around,
             )
         };

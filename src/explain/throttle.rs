@@ -1,21 +1,21 @@
-//! Who waits when a quota is exceeded: the broker before it answers, or the client after it.
+//! Determines whether a broker may have delayed a response to enforce a quota.
 //!
-//! Until KIP-219 (Kafka 2.0) a broker kept the response for the throttle time. Since then it sends
-//! the response at once and reads nothing more from the connection for that time; the version of
-//! the response from which a client knows that it is to wait by itself is what
-//! `AbstractResponse.shouldClientThrottle` says. In a lower version either may have happened, as
-//! newer brokers answer old versions at once as well.
+//! Before KIP-219 (Kafka 2.0), a broker delayed the response by the throttle time. It now responds
+//! immediately and stops reading from the connection for that time.
+//! `AbstractResponse.shouldClientThrottle` defines the response version from which clients throttle
+//! themselves. Below that version either behaviour is possible, because newer brokers also respond
+//! immediately to old versions.
 
-use super::state_rules::{HELD_BACK, RULES};
+use super::state_rules::{RESPONSE_DELAYED, RULES};
 
-/// Whether a broker may have kept a response of this definition and version for the throttle time
-/// that it states.
-pub fn holds_back(message: &str, version: i16) -> bool {
+/// Whether a broker may have delayed a response with this definition name and version by the
+/// throttle time that it reports.
+pub fn may_delay_response(message: &str, version: i16) -> bool {
     RULES
         .iter()
         .filter(|&&(name, _)| name == message)
         .flat_map(|(_, rules)| *rules)
-        .any(|rule| rule.note == HELD_BACK && rule.versions.contains(&version))
+        .any(|rule| rule.note == RESPONSE_DELAYED && rule.versions.contains(&version))
 }
 
 #[cfg(test)]
@@ -23,7 +23,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn brokers_hold_back_below_the_version_that_tells_clients_to_wait() {
+    fn responses_may_be_delayed_before_client_side_throttling() {
         for (message, first) in [
             ("ProduceResponse", 6),
             ("FetchResponse", 8),
@@ -34,12 +34,16 @@ mod tests {
             ("DeleteTopicsResponse", 2),
             ("ApiVersionsResponse", 2),
             ("InitProducerIdResponse", 1),
-            // Younger than KIP-219.
+            // Introduced after KIP-219.
             ("DescribeClusterResponse", 0),
         ] {
             for version in 0..20 {
-                let what = format!("{message} {version}");
-                assert_eq!(holds_back(message, version), version < first, "{what}");
+                let context = format!("{message} {version}");
+                assert_eq!(
+                    may_delay_response(message, version),
+                    version < first,
+                    "{context}"
+                );
             }
         }
     }

@@ -1,11 +1,11 @@
-//! Times and lengths of time as people read them.
+//! Formats Kafka's millisecond timestamps and durations.
 //!
-//! What comes in is milliseconds as Kafka counts them; what goes out is short text, or nothing
-//! where the number already says it: zero, what is out of range, what is shorter than a second.
+//! Each function returns `None` if the text would add nothing to the number: for zero, values out
+//! of range and durations under a second.
 
 use jiff::Timestamp;
 
-/// Milliseconds since 1970 as `2024-11-01T10:00:00.000Z`.
+/// Formats milliseconds since the Unix epoch, such as `2024-11-01T10:00:00.000Z`.
 pub fn time(ms: i64) -> Option<String> {
     if ms <= 0 {
         return None;
@@ -14,16 +14,16 @@ pub fn time(ms: i64) -> Option<String> {
     Some(format!("{time:.3}"))
 }
 
-/// The time that `ms` is where it was meant as seconds: in 1970 as milliseconds, and of these years
-/// as seconds.
-pub(super) fn of_seconds(ms: i64) -> Option<String> {
+/// Formats `ms` as seconds since the epoch, if that gives a plausible date. This detects timestamps
+/// written in the wrong unit, which fall in 1970 when read as milliseconds.
+pub(super) fn time_if_seconds(ms: i64) -> Option<String> {
     /// 2005 to 2099.
-    const YEARS: std::ops::Range<i64> = 1_104_537_600..4_102_444_800;
+    const PLAUSIBLE_SECONDS: std::ops::Range<i64> = 1_104_537_600..4_102_444_800;
     let time = Timestamp::from_second(ms).ok()?;
-    YEARS.contains(&ms).then(|| time.to_string())
+    PLAUSIBLE_SECONDS.contains(&ms).then(|| time.to_string())
 }
 
-/// Milliseconds as `30 s`, `1 h 30 min`, `7 d`.
+/// Formats a duration in milliseconds, such as `30 s`, `1 h 30 min` or `7 d`.
 pub(super) fn duration(ms: i64) -> Option<String> {
     /// Days, hours, minutes in milliseconds.
     const UNITS: [(i64, &str); 3] = [(86_400_000, "d"), (3_600_000, "h"), (60_000, "min")];
@@ -65,9 +65,9 @@ mod tests {
     }
 
     #[test]
-    fn seconds_are_told_from_milliseconds() {
+    fn detects_timestamps_written_in_seconds() {
         assert_eq!(
-            of_seconds(1_730_455_200).unwrap_or_default(),
+            time_if_seconds(1_730_455_200).unwrap_or_default(),
             "2024-11-01T10:00:00Z"
         );
         for ms in [
@@ -78,7 +78,7 @@ mod tests {
             1_730_455_200_000,
             i64::MAX,
         ] {
-            assert_eq!(of_seconds(ms), None);
+            assert_eq!(time_if_seconds(ms), None);
         }
     }
 

@@ -1,4 +1,4 @@
-//! Uuids as Kafka's tools and logs print them: URL-safe base64 without padding, 22 characters.
+//! Formats UUIDs as Kafka's tools and logs do: URL-safe Base64 without padding, 22 characters.
 
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use uuid::Uuid;
@@ -13,7 +13,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_text_is_what_kafka_prints() {
+    fn matches_kafka_format() {
         assert_eq!(base64(Uuid::nil()), "AAAAAAAAAAAAAAAAAAAAAA");
         assert_eq!(base64(Uuid::from_u128(1)), "AAAAAAAAAAAAAAAAAAAAAQ");
         assert_eq!(base64(Uuid::max()), "_____________________w");

@@ -1,27 +1,27 @@
-//! Errors to which the version of an API gives another sense: those that may only be returned from
-//! some version on, and those that stand in for them before it.
+//! Errors whose meaning depends on the API version: those that are legal only from a certain
+//! version, and those that brokers substitute for them in older versions.
 //!
-//! What comes in is a message by name and version, and the code of one of its error fields; what
-//! goes out is a sentence. Only what Kafka's own definitions, proposals or brokers say is listed.
+//! The table lists only behaviour established by Kafka's message definitions, KIPs or brokers.
 
 use super::ErrorCode;
 use crate::schema::ApiKey;
 
-/// A rule on one error in the responses of one API.
+/// A version rule for one error code in the responses of one API.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct VersionNote {
-    /// Name of the API.
+    /// The API name.
     pub api: &'static str,
+    /// The error code that the rule applies to.
     pub code: ErrorCode,
-    /// The first version in which a broker may send it, or that means no more than it says.
+    /// The first version in which the code is legal or, for a substitute, no longer ambiguous.
     pub since: i16,
-    /// What that is known from.
+    /// The KIP or release that establishes the rule.
     pub source: &'static str,
-    /// What the error stands for before that version; empty when it has no business there.
+    /// What the code can mean before `since`; empty if it is not legal there.
     pub stands_for: &'static str,
 }
 
-/// What is to be said of `code` in version `version` of the definition named `message`.
+/// The note for `code` in this version of the definition named `message`, if a rule applies.
 pub fn version_note(message: &str, version: i16, code: ErrorCode) -> Option<String> {
     let api = message.strip_suffix("Response")?;
     NOTES
@@ -30,12 +30,12 @@ pub fn version_note(message: &str, version: i16, code: ErrorCode) -> Option<Stri
         .map(|note| note.text(version))
 }
 
-/// The rules on an error, for any API.
+/// The rules for `code` across all APIs.
 pub fn version_notes(code: ErrorCode) -> impl Iterator<Item = &'static VersionNote> {
     NOTES.iter().filter(move |note| note.code == code)
 }
 
-/// The rules on errors of an API.
+/// The rules for the errors of `api`.
 pub fn version_notes_of(api: ApiKey) -> impl Iterator<Item = &'static VersionNote> {
     NOTES
         .iter()
@@ -43,7 +43,7 @@ pub fn version_notes_of(api: ApiKey) -> impl Iterator<Item = &'static VersionNot
 }
 
 impl VersionNote {
-    /// The sentence, without a full stop.
+    /// The note for a response of this version, without a final full stop.
     fn text(&self, version: i16) -> String {
         let VersionNote {
             api,
@@ -84,7 +84,12 @@ impl std::fmt::Display for VersionNote {
     }
 }
 
-const fn legal(api: &'static str, code: i16, since: i16, source: &'static str) -> VersionNote {
+const fn legal_since(
+    api: &'static str,
+    code: i16,
+    since: i16,
+    source: &'static str,
+) -> VersionNote {
     VersionNote {
         api,
         code: ErrorCode(code),
@@ -94,7 +99,7 @@ const fn legal(api: &'static str, code: i16, since: i16, source: &'static str) -
     }
 }
 
-const fn stands_in(
+const fn substitute_before(
     api: &'static str,
     code: i16,
     since: i16,
@@ -110,10 +115,10 @@ const fn stands_in(
     }
 }
 
-/// By API.
+/// Grouped by API.
 const NOTES: &[VersionNote] = &[
-    legal("DeleteTopics", 73, 3, "KIP-322"),
-    stands_in(
+    legal_since("DeleteTopics", 73, 3, "KIP-322"),
+    substitute_before(
         "DeleteTopics",
         42,
         3,
@@ -121,12 +126,12 @@ const NOTES: &[VersionNote] = &[
         "may mean that topic deletion is disabled, which newer versions call \
          TOPIC_DELETION_DISABLED",
     ),
-    legal("DeleteTopics", 89, 5, "KIP-599"),
-    legal("DeleteTopics", 100, 6, "KIP-516"),
-    legal("CreateTopics", 89, 6, "KIP-599"),
-    legal("CreatePartitions", 89, 3, "KIP-599"),
-    legal("Produce", 56, 4, "KIP-112"),
-    stands_in(
+    legal_since("DeleteTopics", 89, 5, "KIP-599"),
+    legal_since("DeleteTopics", 100, 6, "KIP-516"),
+    legal_since("CreateTopics", 89, 6, "KIP-599"),
+    legal_since("CreatePartitions", 89, 3, "KIP-599"),
+    legal_since("Produce", 56, 4, "KIP-112"),
+    substitute_before(
         "Produce",
         6,
         4,
@@ -134,14 +139,14 @@ const NOTES: &[VersionNote] = &[
         "may also mean that the broker's disk has failed, which newer versions call \
          KAFKA_STORAGE_ERROR",
     ),
-    stands_in(
+    substitute_before(
         "Produce",
         76,
         7,
         "KIP-110",
         "means that the batch is compressed with zstd, which requires version 7",
     ),
-    stands_in(
+    substitute_before(
         "Produce",
         19,
         12,
@@ -149,11 +154,11 @@ const NOTES: &[VersionNote] = &[
         "may also mean, in a transaction, that the previous one is still completing, which newer \
          versions call CONCURRENT_TRANSACTIONS",
     ),
-    legal("Produce", 53, 3, "KIP-98"),
-    legal("Produce", 100, 13, "KIP-516"),
-    legal("Produce", 120, 11, "KIP-890"),
-    legal("Fetch", 56, 6, "KIP-112"),
-    stands_in(
+    legal_since("Produce", 53, 3, "KIP-98"),
+    legal_since("Produce", 100, 13, "KIP-516"),
+    legal_since("Produce", 120, 11, "KIP-890"),
+    legal_since("Fetch", 56, 6, "KIP-112"),
+    substitute_before(
         "Fetch",
         6,
         6,
@@ -161,25 +166,25 @@ const NOTES: &[VersionNote] = &[
         "may also mean that the broker's disk has failed, which newer versions call \
          KAFKA_STORAGE_ERROR",
     ),
-    legal("Fetch", 70, 7, "KIP-227"),
-    legal("Fetch", 71, 7, "KIP-227"),
-    legal("Fetch", 74, 9, "KIP-320"),
-    legal("Fetch", 75, 9, "KIP-320"),
-    stands_in(
+    legal_since("Fetch", 70, 7, "KIP-227"),
+    legal_since("Fetch", 71, 7, "KIP-227"),
+    legal_since("Fetch", 74, 9, "KIP-320"),
+    legal_since("Fetch", 75, 9, "KIP-320"),
+    substitute_before(
         "Fetch",
         76,
         10,
         "KIP-110",
         "means that the topic holds batches compressed with zstd, which require version 10",
     ),
-    legal("Fetch", 100, 13, "KIP-516"),
-    legal("Fetch", 103, 13, "KIP-516"),
-    legal("Fetch", 106, 13, "KIP-516"),
-    legal("Fetch", 109, 14, "KIP-405"),
-    legal("ListOffsets", 74, 4, "KIP-320"),
-    legal("ListOffsets", 75, 4, "KIP-320"),
-    legal("ListOffsets", 78, 5, "KIP-207"),
-    stands_in(
+    legal_since("Fetch", 100, 13, "KIP-516"),
+    legal_since("Fetch", 103, 13, "KIP-516"),
+    legal_since("Fetch", 106, 13, "KIP-516"),
+    legal_since("Fetch", 109, 14, "KIP-405"),
+    legal_since("ListOffsets", 74, 4, "KIP-320"),
+    legal_since("ListOffsets", 75, 4, "KIP-320"),
+    legal_since("ListOffsets", 78, 5, "KIP-207"),
+    substitute_before(
         "ListOffsets",
         5,
         5,
@@ -187,8 +192,8 @@ const NOTES: &[VersionNote] = &[
         "may mean that the new leader cannot yet guarantee its offsets, which newer versions call \
          OFFSET_NOT_AVAILABLE",
     ),
-    legal("Metadata", 72, 6, "Kafka 2.0"),
-    stands_in(
+    legal_since("Metadata", 72, 6, "Kafka 2.0"),
+    substitute_before(
         "Metadata",
         5,
         6,
@@ -196,32 +201,32 @@ const NOTES: &[VersionNote] = &[
         "may mean that the leader does not have the client's listener, which newer versions \
          call LISTENER_NOT_FOUND",
     ),
-    legal("Metadata", 100, 10, "KIP-516"),
-    legal("Metadata", 129, 13, "KIP-1102"),
-    legal("OffsetForLeaderEpoch", 74, 2, "KIP-320"),
-    legal("OffsetForLeaderEpoch", 75, 2, "KIP-320"),
-    legal("JoinGroup", 79, 4, "KIP-394"),
-    legal("JoinGroup", 82, 5, "KIP-345"),
-    legal("SyncGroup", 82, 3, "KIP-345"),
-    legal("Heartbeat", 82, 3, "KIP-345"),
-    legal("LeaveGroup", 82, 3, "KIP-345"),
-    stands_in(
+    legal_since("Metadata", 100, 10, "KIP-516"),
+    legal_since("Metadata", 129, 13, "KIP-1102"),
+    legal_since("OffsetForLeaderEpoch", 74, 2, "KIP-320"),
+    legal_since("OffsetForLeaderEpoch", 75, 2, "KIP-320"),
+    legal_since("JoinGroup", 79, 4, "KIP-394"),
+    legal_since("JoinGroup", 82, 5, "KIP-345"),
+    legal_since("SyncGroup", 82, 3, "KIP-345"),
+    legal_since("Heartbeat", 82, 3, "KIP-345"),
+    legal_since("LeaveGroup", 82, 3, "KIP-345"),
+    substitute_before(
         "OffsetCommit",
         22,
         9,
         "KIP-848",
         "may also mean that the group does not exist, which newer versions call GROUP_ID_NOT_FOUND",
     ),
-    legal("OffsetCommit", 69, 9, "KIP-848"),
-    legal("OffsetCommit", 82, 7, "KIP-345"),
-    legal("OffsetCommit", 100, 10, "KIP-848"),
-    legal("OffsetCommit", 113, 9, "KIP-848"),
-    legal("OffsetFetch", 25, 9, "KIP-848"),
-    legal("OffsetFetch", 88, 7, "KIP-447"),
-    legal("OffsetFetch", 100, 10, "KIP-848"),
-    legal("OffsetFetch", 113, 9, "KIP-848"),
-    legal("TxnOffsetCommit", 22, 3, "KIP-447"),
-    stands_in(
+    legal_since("OffsetCommit", 69, 9, "KIP-848"),
+    legal_since("OffsetCommit", 82, 7, "KIP-345"),
+    legal_since("OffsetCommit", 100, 10, "KIP-848"),
+    legal_since("OffsetCommit", 113, 9, "KIP-848"),
+    legal_since("OffsetFetch", 25, 9, "KIP-848"),
+    legal_since("OffsetFetch", 88, 7, "KIP-447"),
+    legal_since("OffsetFetch", 100, 10, "KIP-848"),
+    legal_since("OffsetFetch", 113, 9, "KIP-848"),
+    legal_since("TxnOffsetCommit", 22, 3, "KIP-447"),
+    substitute_before(
         "TxnOffsetCommit",
         22,
         6,
@@ -229,14 +234,14 @@ const NOTES: &[VersionNote] = &[
         "may also mean that the group does not exist or the member epoch is stale, which newer \
          versions call GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH",
     ),
-    legal("TxnOffsetCommit", 25, 3, "KIP-447"),
-    legal("TxnOffsetCommit", 82, 3, "KIP-447"),
-    legal("TxnOffsetCommit", 69, 6, "KIP-1319"),
-    legal("TxnOffsetCommit", 100, 6, "KIP-1319"),
-    legal("TxnOffsetCommit", 113, 6, "KIP-1319"),
-    legal("TxnOffsetCommit", 120, 4, "KIP-890"),
-    legal("DeleteGroups", 134, 3, "KIP-1331"),
-    stands_in(
+    legal_since("TxnOffsetCommit", 25, 3, "KIP-447"),
+    legal_since("TxnOffsetCommit", 82, 3, "KIP-447"),
+    legal_since("TxnOffsetCommit", 69, 6, "KIP-1319"),
+    legal_since("TxnOffsetCommit", 100, 6, "KIP-1319"),
+    legal_since("TxnOffsetCommit", 113, 6, "KIP-1319"),
+    legal_since("TxnOffsetCommit", 120, 4, "KIP-890"),
+    legal_since("DeleteGroups", 134, 3, "KIP-1331"),
+    substitute_before(
         "DeleteGroups",
         -1,
         3,
@@ -244,61 +249,61 @@ const NOTES: &[VersionNote] = &[
         "may mean that the topology description plugin failed, which newer versions call \
          GROUP_DELETION_FAILED",
     ),
-    legal("FindCoordinator", 53, 1, "KIP-98"),
-    legal("FindCoordinator", 120, 5, "KIP-890"),
-    legal("ApiVersions", 42, 3, "KIP-511"),
-    legal("ApiVersions", 129, 5, "KIP-1242"),
-    stands_in(
+    legal_since("FindCoordinator", 53, 1, "KIP-98"),
+    legal_since("FindCoordinator", 120, 5, "KIP-890"),
+    legal_since("ApiVersions", 42, 3, "KIP-511"),
+    legal_since("ApiVersions", 129, 5, "KIP-1242"),
+    substitute_before(
         "InitProducerId",
         47,
         4,
         "KIP-588",
         "may also mean that another producer took over, which newer versions call PRODUCER_FENCED",
     ),
-    legal("InitProducerId", 90, 4, "KIP-588"),
-    legal("InitProducerId", 120, 5, "KIP-890"),
-    stands_in(
+    legal_since("InitProducerId", 90, 4, "KIP-588"),
+    legal_since("InitProducerId", 120, 5, "KIP-890"),
+    substitute_before(
         "AddPartitionsToTxn",
         47,
         2,
         "KIP-588",
         "may also mean that another producer took over, which newer versions call PRODUCER_FENCED",
     ),
-    legal("AddPartitionsToTxn", 90, 2, "KIP-588"),
-    legal("AddPartitionsToTxn", 120, 5, "KIP-890"),
-    stands_in(
+    legal_since("AddPartitionsToTxn", 90, 2, "KIP-588"),
+    legal_since("AddPartitionsToTxn", 120, 5, "KIP-890"),
+    substitute_before(
         "AddOffsetsToTxn",
         47,
         2,
         "KIP-588",
         "may also mean that another producer took over, which newer versions call PRODUCER_FENCED",
     ),
-    legal("AddOffsetsToTxn", 90, 2, "KIP-588"),
-    legal("AddOffsetsToTxn", 120, 4, "KIP-890"),
-    stands_in(
+    legal_since("AddOffsetsToTxn", 90, 2, "KIP-588"),
+    legal_since("AddOffsetsToTxn", 120, 4, "KIP-890"),
+    substitute_before(
         "EndTxn",
         47,
         2,
         "KIP-588",
         "may also mean that another producer took over, which newer versions call PRODUCER_FENCED",
     ),
-    legal("EndTxn", 90, 2, "KIP-588"),
-    legal("EndTxn", 120, 4, "KIP-890"),
-    legal("ControlledShutdown", 77, 2, "KIP-380"),
-    legal("LeaderAndIsr", 77, 2, "KIP-380"),
-    legal("StopReplica", 74, 3, "KIP-570"),
-    legal("StopReplica", 77, 1, "KIP-380"),
-    legal("UpdateMetadata", 77, 5, "KIP-380"),
-    legal("ConsumerGroupHeartbeat", 128, 1, "KIP-848"),
-    legal("DescribeGroups", 69, 6, "KIP-1043"),
-    legal("Vote", 125, 1, "KIP-853"),
-    legal("BeginQuorumEpoch", 125, 1, "KIP-853"),
-    legal("AlterPartition", 100, 2, "KIP-841"),
-    legal("AlterPartition", 107, 2, "KIP-841"),
-    legal("AlterPartition", 108, 2, "KIP-841"),
-    legal("DescribeCluster", 114, 1, "KIP-919"),
-    legal("DescribeCluster", 115, 1, "KIP-919"),
-    legal("ListTransactions", 128, 2, "KIP-1152"),
+    legal_since("EndTxn", 90, 2, "KIP-588"),
+    legal_since("EndTxn", 120, 4, "KIP-890"),
+    legal_since("ControlledShutdown", 77, 2, "KIP-380"),
+    legal_since("LeaderAndIsr", 77, 2, "KIP-380"),
+    legal_since("StopReplica", 74, 3, "KIP-570"),
+    legal_since("StopReplica", 77, 1, "KIP-380"),
+    legal_since("UpdateMetadata", 77, 5, "KIP-380"),
+    legal_since("ConsumerGroupHeartbeat", 128, 1, "KIP-848"),
+    legal_since("DescribeGroups", 69, 6, "KIP-1043"),
+    legal_since("Vote", 125, 1, "KIP-853"),
+    legal_since("BeginQuorumEpoch", 125, 1, "KIP-853"),
+    legal_since("AlterPartition", 100, 2, "KIP-841"),
+    legal_since("AlterPartition", 107, 2, "KIP-841"),
+    legal_since("AlterPartition", 108, 2, "KIP-841"),
+    legal_since("DescribeCluster", 114, 1, "KIP-919"),
+    legal_since("DescribeCluster", 115, 1, "KIP-919"),
+    legal_since("ListTransactions", 128, 2, "KIP-1152"),
 ];
 
 #[cfg(test)]
@@ -307,7 +312,7 @@ mod tests {
     use crate::schema::{ApiKey, Catalogue, Direction};
 
     #[test]
-    fn every_note_is_on_versions_that_there_are() {
+    fn notes_refer_to_existing_versions() {
         for note in NOTES {
             let api = ApiKey::parse(note.api).unwrap();
             assert_eq!(api.name(), Some(note.api));
@@ -321,7 +326,7 @@ mod tests {
     }
 
     #[test]
-    fn deletion_disabled_is_told_from_version_3() {
+    fn deletion_disabled_is_reported_from_version_3() {
         let note = |version, code| version_note("DeleteTopicsResponse", version, ErrorCode(code));
         assert_eq!(
             note(2, 73).unwrap(),
@@ -350,9 +355,9 @@ mod tests {
         }
     }
 
-    /// An error that an API is not known to return at all has no version to be legal from.
+    /// A version rule makes no sense for an error that the API never returns.
     #[test]
-    fn every_note_is_on_an_error_that_its_api_returns() {
+    fn notes_refer_to_errors_that_their_api_returns() {
         for note in NOTES {
             let mut apis = note.code.apis();
             assert!(apis.any(|api| api.name() == Some(note.api)), "{note:?}");

@@ -1,27 +1,8 @@
-//! Which errors an API is known to return. The lists are long, not complete: brokers differ, and
-//! any request may meet errors such as UNKNOWN_SERVER_ERROR.
+//! The error codes that each API is known to return. The lists are not exhaustive: brokers differ,
+//! and any request can fail with a generic error such as `UNKNOWN_SERVER_ERROR`.
 
-use super::ErrorCode;
-use crate::schema::ApiKey;
-
-/// The APIs that are known to return the error, by key.
-pub(super) fn apis(code: i16) -> impl Iterator<Item = ApiKey> {
-    API_ERRORS
-        .iter()
-        .filter(move |(_, codes)| codes.contains(&code))
-        .filter_map(|(name, _)| ApiKey::parse(name))
-}
-
-/// The errors that an API is known to return, by code.
-pub fn errors_of(api: ApiKey) -> impl Iterator<Item = ErrorCode> {
-    API_ERRORS
-        .iter()
-        .filter(move |(name, _)| api.name() == Some(name))
-        .flat_map(|(_, codes)| codes.iter().copied().map(ErrorCode))
-}
-
-/// API and error codes, by API key.
-const API_ERRORS: &[(&str, &[i16])] = &[
+/// API names with their error codes, sorted by API key.
+pub(super) const API_ERRORS: &[(&str, &[i16])] = &[
     (
         "Produce",
         &[
@@ -196,9 +177,10 @@ const API_ERRORS: &[(&str, &[i16])] = &[
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::{explain::ErrorCode, schema::ApiKey};
 
     #[test]
-    fn every_row_names_an_api_and_known_codes_in_order() {
+    fn rows_are_sorted_and_name_known_apis_and_codes() {
         for (name, codes) in API_ERRORS {
             assert!(ApiKey::parse(name).is_some(), "{name}");
             assert!(codes.is_sorted_by(|a, b| a < b), "{name}");
