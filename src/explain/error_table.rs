@@ -142,7 +142,7 @@ errors! {
         "Keep it between group.min.session.timeout.ms and group.max.session.timeout.ms."
         ""
     27 REBALANCE_IN_PROGRESS false
-        "The group is rebalancing, so the member must rejoin."
+        "A rebalance has started, and the member must rejoin to take part."
         "Rejoin the group; consumers do this automatically."
         ""
     28 INVALID_COMMIT_OFFSET_SIZE false
@@ -298,7 +298,7 @@ errors! {
         "Grant the ACL on the token or the user, or request only the principal's own tokens."
         "KIP-48"
     66 DELEGATION_TOKEN_EXPIRED false
-        "The delegation token has expired."
+        "The token is past its expiry time."
         "Create a new token, and renew it before it expires."
         "KIP-48"
     67 INVALID_PRINCIPAL_TYPE false
@@ -310,7 +310,7 @@ errors! {
         "Stop all members first."
         "KIP-229"
     69 GROUP_ID_NOT_FOUND false
-        "The group does not exist."
+        "The coordinator has no group with this id."
         "Check the group id; the group may have expired or been deleted."
         "KIP-229"
     70 FETCH_SESSION_ID_NOT_FOUND true
