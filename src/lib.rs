@@ -16,6 +16,7 @@ pub mod flow;
 pub mod hextext;
 pub mod kafka;
 mod log_segment;
+mod model;
 pub mod net;
 mod paste;
 pub mod payload;

@@ -1,50 +1,30 @@
-//! Choosing exchanges and what to show of them: filters, columns, order.
+//! Selects exchanges and the values to show for them: CEL filters, column lists and sort orders.
+//! Names are those of the JSON output, with message fields under `body`; see docs/FILTER.md.
 //!
-//! What comes in are texts that people type (an expression in CEL, names of columns) and the index
-//! of a session; what goes out are answers to whether an exchange is wanted, numbers of exchanges in
-//! the order that was asked for, and lines of the chosen columns. All names are those of the JSON
-//! contract, with the fields of messages under `body`; docs/FILTER.md tells of them.
-//!
-//! Invariant: a text that can never work is a [`Mistake`] before anything is read. Afterwards
-//! nothing fails: what a message lacks makes an expression false and leaves a cell empty. Messages
-//! are decoded only where the answer hangs on what is in them.
+//! Invariant: input that can never work is a [`QueryError`] before any capture is read. Evaluation
+//! never fails: a missing value makes a filter false and leaves a cell empty. Messages are decoded
+//! only when the result depends on their content.
 
-mod cells;
-mod check;
+mod body;
 mod column;
-mod constants;
-mod csv;
-mod doubt;
+mod compat;
+mod error;
 mod filter;
-mod functions;
-mod limits;
-mod line;
-mod literal;
-mod message;
-mod mistake;
-mod occurring;
-mod parquet;
+mod observed;
 mod path;
-mod places;
-mod re2;
-mod row;
 mod selection;
 mod sort;
-mod table;
-mod ty;
-mod value;
+mod types;
 
-pub use cells::ColumnCells;
 pub use column::{Column, column_names, columns};
-pub use csv::ColumnCsv;
-pub use filter::Filter;
-pub use line::ColumnLine;
-pub use literal::{narrowed, text_literal, time_literal};
-pub use mistake::Mistake;
-pub use occurring::{Occurrences, Occurring};
-pub use parquet::{ParquetColumns, ParquetFile, ParquetRows};
-pub use path::paths_from;
+pub(crate) use column::{ColumnSource, columns_from, dated_columns, default_columns};
+pub use compat::*;
+pub use error::QueryError;
+pub use filter::{Filter, conjunction, text_literal, time_literal};
+pub use observed::{ObservedValues, ValueCounter};
+pub use path::complete_path;
+pub(crate) use path::{Bodies, BodyPath};
 pub use selection::Selection;
-pub use sort::{Keyed, Sort};
-pub use table::ColumnTable;
-pub use ty::filter_names;
+pub use sort::{Sort, SortKeys};
+pub(crate) use types::Ty;
+pub use types::filter_names;

@@ -1,35 +1,31 @@
-//! A field of a message by its path, as `body.Topics[].Name`.
+//! Paths into message bodies, such as `body.Topics[].Name`.
 //!
-//! The names are those of filters. A list on the way stands for all of its elements, with `[]` or
-//! without; `[0]` is one of them. `body` is the request's and the response's, in this order;
-//! `request.body` and `response.body` are one of them.
+//! Names are the same as in filters. A list expands to all of its elements, with or without `[]`,
+//! and `[0]` selects one. `body` searches the request and then the response; `request.body` and
+//! `response.body` search only one.
 
 use serde_json::Value as Json;
 
 use super::{
-    message::{json, may_have, plan},
-    mistake::{Mistake, suggestion},
-    row::Row,
-    ty::Ty,
+    body::{body_plan, decode_to_json, may_have},
+    error::{QueryError, suggestion},
+    types::Ty,
 };
-use crate::{
-    schema::Direction,
-    session::{Exchange, Index, Session},
-};
+use crate::{model::ExchangeFields, schema::Direction};
 
-/// A path that some message has.
+/// A path that exists in at least one message definition.
 #[derive(Clone, Debug)]
-pub(super) struct Path {
+pub(crate) struct BodyPath {
     directions: &'static [Direction],
     steps: Vec<Step>,
-    /// Whether it can lead to more than one value.
-    pub(super) is_list: bool,
-    /// Whether requests and responses have it, so that an exchange has two.
-    pub(super) is_in_both: bool,
-    /// Whether what it leads to are numbers.
-    pub(super) is_number: bool,
-    /// What it leads to, behind all lists.
-    pub(super) ty: Ty,
+    /// Whether it can yield more than one value.
+    pub(crate) is_list: bool,
+    /// Whether it exists in both requests and responses, so that an exchange can have two values.
+    pub(crate) is_in_both: bool,
+    /// Whether it yields a single number per message.
+    pub(crate) is_number: bool,
+    /// The type of its values, with lists flattened.
+    pub(crate) ty: Ty,
 }
 
 #[derive(Clone, Debug)]
@@ -38,22 +34,23 @@ enum Step {
     Element(usize),
 }
 
-/// What paths start with, and whose bodies those are.
+/// The path prefixes, and the messages that each refers to.
 const ROOTS: [(&str, &[Direction]); 3] = [
-    ("body", EITHER),
+    ("body", BOTH_DIRECTIONS),
     ("request.body", &[Direction::Request]),
     ("response.body", &[Direction::Response]),
 ];
 
-const EITHER: &[Direction] = &[Direction::Request, Direction::Response];
-const ONE: [&[Direction]; 2] = [&[Direction::Request], &[Direction::Response]];
+const BOTH_DIRECTIONS: &[Direction] = &[Direction::Request, Direction::Response];
+const EACH_DIRECTION: [&[Direction]; 2] = [&[Direction::Request], &[Direction::Response]];
 
-impl Path {
-    /// Reads the path that stands in `text` from character `at` to `end`; `None` if it is none.
+impl BodyPath {
+    /// Parses `path`, which starts at character `at` of `text`. Returns `None` if it does not start
+    /// with a body prefix.
     ///
     /// # Errors
-    /// A name that no message has at its place.
-    pub(super) fn parse(text: &str, at: usize, path: &str) -> Option<Result<Path, Mistake>> {
+    /// No message has the named field at that position.
+    pub(super) fn parse(text: &str, at: usize, path: &str) -> Option<Result<BodyPath, QueryError>> {
         ROOTS.iter().find_map(|&(root, directions)| {
             let rest = path.strip_prefix(root)?;
             let rest = match rest.chars().next() {
@@ -62,11 +59,13 @@ impl Path {
                 _ => return None,
             };
             let at = at + path.chars().count() - rest.chars().count();
-            let is_in = |directions| Path::steps(text, at, rest, directions).is_ok();
-            Some(Path::steps(text, at, rest, directions).map(|path| Path {
-                is_in_both: directions.len() > 1 && ONE.into_iter().all(is_in),
-                ..path
-            }))
+            let is_in = |directions| BodyPath::steps(text, at, rest, directions).is_ok();
+            Some(
+                BodyPath::steps(text, at, rest, directions).map(|path| BodyPath {
+                    is_in_both: directions.len() > 1 && EACH_DIRECTION.into_iter().all(is_in),
+                    ..path
+                }),
+            )
         })
     }
 
@@ -75,9 +74,9 @@ impl Path {
         at: usize,
         rest: &str,
         directions: &'static [Direction],
-    ) -> Result<Path, Mistake> {
+    ) -> Result<BodyPath, QueryError> {
         let mut ty = Ty::Bodies(directions);
-        let mut path = Path {
+        let mut path = BodyPath {
             directions,
             steps: Vec::new(),
             is_list: false,
@@ -89,25 +88,25 @@ impl Path {
         for part in rest.split('.').filter(|_| !rest.is_empty()) {
             let (name, index) = part.split_once('[').unwrap_or((part, "]"));
             let n_chars = name.chars().count();
-            let mistake = |sentence: String| Mistake::new(text, at..at + n_chars, sentence);
+            let error = |message: String| QueryError::new(text, at..at + n_chars, message);
             ty = into_elements(ty, &mut path.is_list);
             ty = ty.select(name).map_err(|names| {
-                let near = suggestion(name, names.into_iter());
-                mistake(format!("no message has a field {name} here{near}"))
+                let hint = suggestion(name, names.into_iter());
+                error(format!("no message has a field {name} here{hint}"))
             })?;
             path.steps.push(Step::Member(name.to_owned()));
             match (index, index.trim_end_matches(']').parse()) {
                 ("]", _) => {}
                 (_, Ok(idx)) => {
                     let Some(element) = ty.element() else {
-                        return Err(mistake(format!("{name} is no list")));
+                        return Err(error(format!("{name} is not a list")));
                     };
                     path.steps.push(Step::Element(idx));
                     ty = element;
                 }
                 _ => {
-                    return Err(mistake(format!(
-                        "{part}: a list is followed by [] or by a number as in {name}[0]"
+                    return Err(error(format!(
+                        "invalid index in {part}; expected [] or a number, as in {name}[0]"
                     )));
                 }
             }
@@ -119,25 +118,25 @@ impl Path {
         Ok(path)
     }
 
-    /// What an exchange has there, in the order of the bytes.
-    pub(super) fn values<'b>(&self, row: &mut Bodies<'b>) -> Vec<Json> {
+    /// The values at this path, in wire order.
+    pub(crate) fn values(&self, bodies: &mut Bodies<'_>) -> Vec<Json> {
         let mut found = Vec::new();
         for &direction in self.directions {
             if let Some(Step::Member(first)) = self.steps.first()
-                && !may_have(plan(&row.row, direction), first)
+                && !may_have(body_plan(bodies.fields, direction), first)
             {
                 continue;
             }
-            if let Some(body) = row.body(direction) {
+            if let Some(body) = bodies.body(direction) {
                 walk(body, &self.steps, &mut found);
             }
         }
         found
     }
 
-    /// The same as one value: null for none, a list where there may be several.
-    pub(super) fn value(&self, row: &mut Bodies<'_>) -> Json {
-        let mut values = self.values(row);
+    /// The values as one JSON value: null if there are none, an array if there can be several.
+    pub(crate) fn value(&self, bodies: &mut Bodies<'_>) -> Json {
+        let mut values = self.values(bodies);
         match (self.is_list, values.len()) {
             (false, 0) => Json::Null,
             (false, 1) => values.pop().unwrap_or_default(),
@@ -146,15 +145,15 @@ impl Path {
     }
 }
 
-/// The paths that one which ends at a dot, or in a part of a name, can go on with.
-pub fn paths_from(start: &str) -> Vec<String> {
+/// Completion candidates for a partial path.
+pub fn complete_path(start: &str) -> Vec<String> {
     let Some((parent, _)) = start.rsplit_once('.') else {
         return ROOTS.map(|(root, _)| format!("{root}.")).to_vec();
     };
-    let Some(Ok(Path { ty, .. })) = Path::parse(parent, 0, parent) else {
+    let Some(Ok(BodyPath { ty, .. })) = BodyPath::parse(parent, 0, parent) else {
         return ROOTS.map(|(root, _)| format!("{root}.")).to_vec();
     };
-    // No field has no name, so that this tells all that there are.
+    // No field has an empty name, so the error lists all field names.
     let names = ty.select("").err().unwrap_or_default();
     names
         .into_iter()
@@ -162,7 +161,7 @@ pub fn paths_from(start: &str) -> Vec<String> {
         .collect()
 }
 
-/// Goes into lists, and notes that there was one.
+/// Unwraps nested list types, setting `is_list` if there were any.
 fn into_elements(ty: Ty, is_list: &mut bool) -> Ty {
     match ty {
         Ty::List(element) => {
@@ -199,17 +198,17 @@ fn walk(json: &Json, steps: &[Step], found: &mut Vec<Json>) {
     }
 }
 
-/// The bodies of an exchange, each decoded once for all paths that lead into it.
-pub(super) struct Bodies<'s> {
-    row: Row<'s>,
+/// The bodies of an exchange, each decoded at most once for all paths.
+pub(crate) struct Bodies<'s> {
+    pub(crate) fields: ExchangeFields<'s>,
     request: Option<Option<Json>>,
     response: Option<Option<Json>>,
 }
 
 impl<'s> Bodies<'s> {
-    pub(super) fn new(session: &'s Session, index: &'s Index, exchange: &'s Exchange) -> Self {
+    pub(crate) fn new(fields: ExchangeFields<'s>) -> Self {
         Bodies {
-            row: Row::new(session, index, exchange),
+            fields,
             request: None,
             response: None,
         }
@@ -220,8 +219,8 @@ impl<'s> Bodies<'s> {
             Direction::Request => &mut self.request,
             Direction::Response => &mut self.response,
         };
-        let row = &self.row;
-        slot.get_or_insert_with(|| json(row, direction)?.remove("value"))
+        let fields = self.fields;
+        slot.get_or_insert_with(|| decode_to_json(fields, direction)?.remove("value"))
             .as_ref()
     }
 }
@@ -231,13 +230,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn paths_go_on_with_what_messages_have_there() {
-        assert!(paths_from("re").contains(&"response.body.".to_owned()));
-        assert!(paths_from("request.bo").contains(&"request.body.".to_owned()));
-        let topics = paths_from("response.body.To");
+    fn completes_paths_from_the_definitions() {
+        assert!(complete_path("re").contains(&"response.body.".to_owned()));
+        assert!(complete_path("request.bo").contains(&"request.body.".to_owned()));
+        let topics = complete_path("response.body.To");
         assert!(topics.contains(&"response.body.Topics".to_owned()));
-        let inside = paths_from("response.body.Topics[0].");
+        let inside = complete_path("response.body.Topics[0].");
         assert!(inside.contains(&"response.body.Topics[0].Name".to_owned()));
-        assert!(paths_from("response.body.ThrottleTimeMs.").is_empty());
+        assert!(complete_path("response.body.ThrottleTimeMs.").is_empty());
     }
 }

@@ -1,119 +1,118 @@
-//! The order of a list: by a column, up or down.
+//! Sorts exchanges by a column.
 
 use std::cmp::Ordering;
 
 use serde_json::Value as Json;
 
 use super::{
-    column::{Column, Source},
-    mistake::Mistake,
+    column::{Column, ColumnSource},
+    error::QueryError,
     path::Bodies,
 };
 use crate::{
-    render::{ExchangeField as F, FieldValue, Fields},
+    model::{ExchangeField as F, ExchangeFields, FieldValue},
     schema::ApiKey,
     session::{Exchange, Index, Session},
 };
 
-/// An order of exchanges. Those that are equal stay as they were, and those without a value come
-/// last, up or down.
+/// A sort order. The sort is stable, and exchanges without a value come last in either direction.
 #[derive(Clone, Debug)]
 pub struct Sort {
     column: Column,
     descends: bool,
 }
 
-/// Exchanges with what they are compared by, while an order is being made.
+/// Exchange numbers with their sort keys, collected before sorting.
 #[derive(Debug, Default)]
-pub struct Keyed(Vec<(Key, usize)>);
+pub struct SortKeys(Vec<(Key, usize)>);
 
-/// What exchanges are compared by.
+/// A sort key.
 #[derive(Clone, Debug, PartialEq)]
 enum Key {
     Number(i64),
     Real(f64),
     Text(String),
-    /// One after the other.
+    /// Compared lexicographically.
     Group(Vec<Key>),
     Missing,
 }
 
 impl Sort {
-    /// Reads a column with its direction: `latency`, `-latency` or `latency:desc`.
+    /// Parses a column and direction: `latency`, `-latency` or `latency:desc`.
     ///
     /// # Errors
-    /// A name that no column has, or a direction that is none.
-    pub fn parse(text: &str) -> Result<Sort, Mistake> {
+    /// An unknown column or direction.
+    pub fn parse(text: &str) -> Result<Sort, QueryError> {
         let (bare, at, minus) = match text.strip_prefix('-') {
             Some(bare) => (bare, 1, true),
             None => (text, 0, false),
         };
         let (name, direction) = bare.rsplit_once(':').unwrap_or((bare, "asc"));
-        let down = match direction {
+        let is_descending = match direction {
             "asc" => false,
             "desc" => true,
             other => {
                 let from = at + name.chars().count() + 1;
-                let place = from..from + other.chars().count();
-                return Err(Mistake::new(
+                let span = from..from + other.chars().count();
+                return Err(QueryError::new(
                     text,
-                    place,
+                    span,
                     format!("found {other}, expected asc or desc"),
                 ));
             }
         };
         Ok(Sort {
             column: Column::parse(text, at, name)?,
-            descends: down != minus,
+            descends: is_descending != minus,
         })
     }
 
-    /// Adds the exchanges of these numbers to those that are put in order.
-    pub fn add(&self, session: &Session, index: &Index, numbers: &[usize], keyed: &mut Keyed) {
+    /// Computes the keys of these exchanges and adds them to `keys`.
+    pub fn add(&self, session: &Session, index: &Index, numbers: &[usize], keys: &mut SortKeys) {
         let exchanges = numbers
             .iter()
             .filter_map(|&n| Some((n, index.exchange(n)?)));
         let with_keys = exchanges.map(|(n, exchange)| (self.key(session, index, &exchange), n));
-        keyed.0.extend(with_keys);
+        keys.0.extend(with_keys);
     }
 
-    /// The numbers of all that were added, in order.
-    pub fn order(&self, keyed: Keyed) -> Vec<usize> {
-        let Keyed(mut keyed) = keyed;
-        keyed.sort_by(|(a, _), (b, _)| self.compare(a, b));
-        keyed.into_iter().map(|(_, n)| n).collect()
+    /// Returns the numbers of all added exchanges in sorted order.
+    pub fn order(&self, keys: SortKeys) -> Vec<usize> {
+        let SortKeys(mut keys) = keys;
+        keys.sort_by(|(a, _), (b, _)| self.compare(a, b));
+        keys.into_iter().map(|(_, n)| n).collect()
     }
 
-    /// Whether messages have to be decoded for it.
+    /// Whether sorting requires decoding messages.
     pub fn is_decoded(&self) -> bool {
         self.column.is_decoded()
     }
 
-    /// What `exchange` is compared by.
+    /// The sort key of `exchange`.
     fn key(&self, session: &Session, index: &Index, exchange: &Exchange) -> Key {
-        let field = match &self.column.source {
-            Source::Field(field) => *field,
-            Source::Path(path) => {
-                let mut bodies = Bodies::new(session, index, exchange);
-                return path
-                    .values(&mut bodies)
-                    .first()
-                    .map_or(Key::Missing, Key::of);
-            }
-        };
-        let fields = Fields {
+        let fields = ExchangeFields {
             session,
             index,
             exchange,
         };
+        let field = match &self.column.source {
+            ColumnSource::Field(field) => *field,
+            ColumnSource::BodyPath(path) => {
+                let mut bodies = Bodies::new(fields);
+                return path
+                    .values(&mut bodies)
+                    .first()
+                    .map_or(Key::Missing, Key::from_json);
+            }
+        };
         match field {
-            // It is the same everywhere.
+            // The same for every exchange.
             F::Type => Key::Missing,
-            // A list shows the keys that no definition has.
+            // Sort by the displayed text, which also exists for unknown API keys.
             F::Api => exchange
                 .api
                 .map_or(Key::Missing, |(key, _)| Key::Text(ApiKey(key).to_string())),
-            // By their codes.
+            // Sort by the first error's numeric code.
             F::Errors => {
                 let first = index.errors(exchange).first();
                 first.map_or(Key::Missing, |&code| Key::Number(code.into()))
@@ -122,7 +121,7 @@ impl Sort {
         }
     }
 
-    /// How two keys are ordered.
+    /// Compares two keys in this order's direction.
     fn compare(&self, a: &Key, b: &Key) -> Ordering {
         match (a, b) {
             (Key::Missing, Key::Missing) => Ordering::Equal,
@@ -135,7 +134,7 @@ impl Sort {
 }
 
 impl Key {
-    fn of_field(fields: Fields<'_>, field: F) -> Key {
+    fn of_field(fields: ExchangeFields<'_>, field: F) -> Key {
         match fields.value(field) {
             FieldValue::Null => Key::Missing,
             FieldValue::Bool(value) => Key::Number(value.into()),
@@ -150,12 +149,16 @@ impl Key {
                 .map_or(Key::Missing, |text| Key::Text(text.into_owned())),
             FieldValue::Group(members) => {
                 let members = members.iter();
-                Key::Group(members.map(|&of| Key::of_field(fields, of)).collect())
+                Key::Group(
+                    members
+                        .map(|&member| Key::of_field(fields, member))
+                        .collect(),
+                )
             }
         }
     }
 
-    fn of(json: &Json) -> Key {
+    fn from_json(json: &Json) -> Key {
         match json {
             Json::Null => Key::Missing,
             Json::Bool(value) => Key::Number((*value).into()),
@@ -168,7 +171,7 @@ impl Key {
         }
     }
 
-    /// Numbers come before texts.
+    /// Numbers sort before strings.
     fn compare(&self, other: &Key) -> Ordering {
         match (self, other) {
             (Key::Number(a), Key::Number(b)) => a.cmp(b),
@@ -194,7 +197,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn directions_are_read_and_what_is_missing_comes_last() {
+    fn parses_directions_and_sorts_missing_values_last() {
         let (low, high) = (Key::Number(1), Key::Real(1.5));
         for (text, first) in [
             ("latency", &low),

@@ -1,94 +1,48 @@
-//! What people and programs read: object trees, hex grids, JSON.
+//! All output formats: terminal text, JSON, CSV, Parquet, HTML, SVG and Markdown.
 //!
-//! What comes in is a [`Tree`](crate::tree::Tree) or a list; what goes out is text into any
-//! `fmt::Write` or `io::Write`. Text from the wire passes through [`escape`] before it is shown, so
-//! that no byte of a capture can steer a terminal. Nothing here decodes.
+//! Invariant: text from the wire passes through [`escape`] or a format's own quoting before it is
+//! shown, so no byte of a capture can control a terminal or inject markup.
 
-mod api_facts;
-mod backward;
-mod batches;
-mod check;
-mod columns;
-mod comparison;
-mod definition_text;
-mod escape;
-mod escape_json;
-mod exchange;
-mod exchange_cells;
-mod exchange_field;
-mod exchange_json;
-mod exchange_problems;
-mod exchange_table;
-mod grid;
-pub mod html;
-mod json;
-mod json_number;
-mod json_records;
-mod json_tree;
-mod json_value;
-mod kept;
-pub mod markdown;
+mod compat;
+mod document;
+mod list;
 mod message;
-mod notation;
-mod notes;
-mod object_tree;
-mod page;
-mod palette;
-mod problems;
-pub mod provenance;
-mod quote;
-mod runs;
-mod sample;
-mod sheet;
-mod state;
-mod stats;
-pub mod svg;
-mod version_diff;
-mod width;
-mod wire;
-mod wire_diagram;
-mod wrap;
+mod reference;
+mod report;
+mod text;
 
-pub use api_facts::{api_purpose, related_errors, version_fact, version_history};
-pub use backward::push_spaces;
-pub use batches::{batch_head, batch_json, batch_row};
-pub use check::{finding_json, findings_summary, findings_text};
-pub use columns::{Columns, Cut, Wording, columns, range};
-pub use comparison::{
-    changes_text, differences_text, encoding_changes, encoding_text, facts_text, places_text,
+pub use compat::*;
+pub use document::{
+    Fact, MessageSection, exchange_facts, exchange_title, html, markdown, message_facts, svg,
 };
-pub use definition_text::definition_text;
-pub use escape::{escape, escape_sentence, escape_str, escape_typed};
-pub use escape_json::write_json;
-pub use exchange::{ExchangeRow, date, error_text, latency_text, time_of_day};
-pub use exchange_cells::{ERROR_WORDS, push_cell};
-pub use exchange_field::{
-    DecidedBy, ExchangeField, FieldType, FieldValue, Fields, PROBLEM, Standing, USUAL_COLUMNS,
+pub use list::{
+    CellCache, ColumnCells, ColumnCsv, ColumnLine, ColumnTable, ExchangeJson, ExchangeRow,
+    ExchangeTable, ParquetColumns, ParquetFile, ParquetRows, batch_head, batch_json, batch_row,
+    cell_cache_key, push_cell,
 };
-pub use exchange_json::{ExchangeJson, push_json, push_name};
-pub use exchange_problems::exchange_problems;
-pub use exchange_table::{ExchangeTable, indent, width_of};
-pub use grid::{BYTES_PER_ROW, LOST, ascii, grid, label_width, sections};
-pub use json::{Head, JsonLine, json_message, json_problems, place};
-pub use json_value::hex;
-pub use kept::{Kept, cell_number};
-pub use message::{Parts, message};
-pub use notation::{notations, schema_notation, value_notation};
-pub use notes::{ErrorNote, error_notes, notes};
-pub use object_tree::object_tree;
-pub use page::{layout, layout_facts, layout_intro, schema_text};
-pub use palette::{LEGEND, Palette, legend};
-pub use problems::problems;
-pub use quote::{Markup, csv_text};
-pub use sample::{framed_tree, smallest_frame, smallest_tree};
-pub use sheet::{Fact, Sheet, exchange_facts, exchange_title, message_facts};
-pub use stats::{
-    Extent, Marks, Room, StatsLine, encrypted_json, encrypted_text, group_json, group_text,
-    row_json, segment_json, segment_text, stats_lines, stats_text, total_json, transactions_json,
-    transactions_text,
+pub use message::{
+    BYTES_PER_ROW, LEGEND, Parts, UNCAPTURED_BYTE, ascii, grid, label_width, legend, message,
+    notes, object_tree, problems, provenance, sections,
 };
-pub use version_diff::{Sides, VersionDiff, VersionDiffPart};
-pub use width::cut_to_width;
-pub use wire::wire;
-pub use wire_diagram::{WireDiagram, WireField, WireGroup};
-pub use wrap::wrap;
+pub use reference::{
+    PlanPair, VersionDiff, VersionDiffPart, WireDiagram, WireField, WireGroup, api_purpose,
+    definition_text, framed_tree, layout, layout_facts, layout_intro, notations, related_errors,
+    schema_notation, schema_text, smallest_frame, smallest_tree, value_notation, version_fact,
+    version_history, wire,
+};
+pub use report::{
+    Glyphs, LineWidth, RowLimit, StatsLine, changes_text, differences_text, encoding_changes,
+    encoding_text, encrypted_json, encrypted_text, facts_text, finding_json, findings_summary,
+    findings_text, group_json, group_text, row_json, segment_json, segment_text, side_by_side_text,
+    stats_lines, stats_text, total_json, transactions_json, transactions_text,
+};
+pub use text::{
+    Markup, Palette, csv_text, cut_to_width, indent, latency_text, push_json, push_name,
+    push_spaces, time_of_day, width_of, wrap, write_json,
+};
+
+// `model` is private, so its public items are exported here and in `compat`.
+pub use crate::model::{
+    DEFAULT_COLUMNS, DecodedAs, ExchangeFields, NodeText, PROBLEM_MEMBERS, Presence, Truncation,
+    escape_unquoted, escape_user_input, node_text, problem_position,
+};

@@ -1,0 +1,13 @@
+//! The named fields of an exchange, which columns, filters and JSON output all refer to.
+
+mod errors;
+mod fields;
+mod problems;
+
+pub use errors::{ERROR_WORDS, error_text};
+pub(crate) use errors::{has_only_error_codes, push_error};
+pub use fields::{
+    DEFAULT_COLUMNS, DecidedBy, ExchangeField, ExchangeFields, FieldType, FieldValue,
+    PROBLEM_MEMBERS, Presence,
+};
+pub use problems::exchange_problems;

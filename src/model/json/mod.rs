@@ -1,0 +1,358 @@
+//! The JSON line of a message, as specified in docs/JSON.md.
+
+mod records;
+mod tree;
+mod value;
+
+use serde::ser::{Serialize, SerializeMap, Serializer};
+use serde_json::{Map, Value as Json, json};
+
+use self::{
+    records::Batches,
+    value::{JsonObject, Member, UNDECODED},
+};
+use super::error_notes::error_notes;
+use crate::{
+    decode::Decoded,
+    event::{Node, Role, Shape, Value},
+    hextext::Place,
+    schema::{ApiKey, Direction, Kind, Plan},
+    tree::{Found, NodeId, Tree},
+    wire::BufferId,
+};
+
+/// What a tree was decoded as.
+pub enum DecodedAs<'a> {
+    /// A request or response with its header.
+    Message(&'a Decoded),
+    /// A raw SASL token.
+    SaslToken,
+    /// A standalone message body or structure.
+    Structure(&'a Plan),
+    /// Standalone record batches.
+    Records,
+    /// The standalone content of a bytes field, with the format name that the user gave.
+    Content(&'static str),
+}
+
+/// The JSON line of a message. It is serialised while walking the tree, never built in memory.
+pub struct JsonLine<'a> {
+    pub tree: &'a Tree,
+    pub head: &'a DecodedAs<'a>,
+    /// The line and column of each byte in pasted text.
+    pub places: Option<&'a [Place]>,
+    /// The packets that the bytes came from.
+    pub provenance: Option<Json>,
+    /// Capture comments on those packets.
+    pub comments: Option<Json>,
+    /// Whether to include the object tree.
+    pub shows_tree: bool,
+}
+
+impl<'a> JsonLine<'a> {
+    /// A line without any of the optional members.
+    pub fn new(tree: &'a Tree, head: &'a DecodedAs<'a>) -> JsonLine<'a> {
+        JsonLine {
+            tree,
+            head,
+            places: None,
+            provenance: None,
+            comments: None,
+            shows_tree: false,
+        }
+    }
+}
+
+/// The int16 that precedes a standalone structure, if it was decoded with one.
+fn lead(tree: &Tree) -> Option<i16> {
+    if !matches!(tree.node(NodeId::ROOT)?.shape, Shape::Message { .. }) {
+        return None;
+    }
+    match tree.value(tree.children(NodeId::ROOT).next()?)? {
+        Value::Int16(lead) => Some(lead),
+        _ => None,
+    }
+}
+
+/// Builds the JSON line of a message in memory, for callers that inspect it.
+pub fn json_message(tree: &Tree, head: &DecodedAs<'_>) -> Map<String, Json> {
+    match serde_json::to_value(JsonLine::new(tree, head)) {
+        Ok(Json::Object(line)) => line,
+        _ => Map::new(),
+    }
+}
+
+impl Serialize for JsonLine<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let tree = self.tree;
+        let mut line = serializer.serialize_map(None)?;
+        for (name, value) in identity(tree, self.head) {
+            line.serialize_entry(&name, &value)?;
+        }
+        line.serialize_entry("value", &value(tree, self.head))?;
+        if embedded(tree).next().is_some() {
+            line.serialize_entry("embedded", &EmbeddedList(tree))?;
+        }
+        if !tree.hidden().is_empty() {
+            line.serialize_entry("secrets_hidden", &true)?;
+        }
+        line.serialize_entry("problems", &Problems(tree, self.places))?;
+        let errors = errors(tree);
+        if !errors.is_empty() {
+            line.serialize_entry("error_codes", &errors)?;
+        }
+        if let Some(comments) = &self.comments {
+            line.serialize_entry("comments", comments)?;
+        }
+        if let Some(provenance) = &self.provenance {
+            line.serialize_entry("provenance", provenance)?;
+        }
+        if self.shows_tree {
+            line.serialize_entry("tree", &tree::Subtree(tree, NodeId::ROOT))?;
+        }
+        line.end()
+    }
+}
+
+/// The leading members, which identify the message.
+fn identity(tree: &Tree, head: &DecodedAs<'_>) -> Map<String, Json> {
+    let mut line = Map::new();
+    line.insert("type".into(), "message".into());
+    match head {
+        DecodedAs::Message(decoded) => {
+            line.insert("kind".into(), decoded.direction.name().into());
+            // The API of a response without a matching request is unknown.
+            let is_known =
+                decoded.direction == Direction::Request || decoded.api != ApiKey::UNKNOWN;
+            line.insert("api_key".into(), is_known.then_some(decoded.api.0).into());
+            line.insert("api".into(), decoded.api.name().into());
+            line.insert("version".into(), is_known.then_some(decoded.version).into());
+            line.insert("header_version".into(), decoded.header_version.into());
+            line.insert("correlation_id".into(), decoded.correlation_id.into());
+            line.insert("client_id".into(), decoded.client_id.clone().into());
+        }
+        DecodedAs::SaslToken => {
+            line.insert("kind".into(), "sasl-token".into());
+        }
+        DecodedAs::Structure(plan) => {
+            line.insert("kind".into(), plan.kind.name().into());
+            line.insert("name".into(), plan.name.into());
+            if matches!(plan.kind, Kind::Request | Kind::Response) {
+                line.insert("api_key".into(), plan.api_key.into());
+                line.insert("api".into(), plan.api().and_then(ApiKey::name).into());
+            }
+            line.insert("version".into(), plan.version.into());
+            if let Some(lead) = lead(tree) {
+                line.insert("lead".into(), lead.into());
+            }
+        }
+        DecodedAs::Records => {
+            line.insert("kind".into(), "records".into());
+        }
+        DecodedAs::Content(name) => {
+            line.insert("kind".into(), "data".into());
+            let (found, version) = structure(tree, NodeId::ROOT);
+            line.insert("name".into(), found.map_or(*name, |node| node.name).into());
+            if let Some(version) = version {
+                line.insert("version".into(), version.into());
+            }
+        }
+    }
+    let size = tree
+        .buffers()
+        .first()
+        .map_or(0, |buffer| buffer.bytes.len());
+    line.insert("size".into(), size.into());
+    line
+}
+
+/// The `value` member of a message.
+enum MessageValue<'t> {
+    Object(JsonObject<'t>),
+    Batches(Batches<'t>),
+    Null,
+}
+
+impl Serialize for MessageValue<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match self {
+            MessageValue::Object(members) => members.serialize(serializer),
+            MessageValue::Batches(batches) => batches.serialize(serializer),
+            MessageValue::Null => serializer.serialize_unit(),
+        }
+    }
+}
+
+/// The body, keyed by field name. Undecoded bytes appear in hex under `_undecoded`.
+fn value<'t>(tree: &'t Tree, head: &DecodedAs<'_>) -> MessageValue<'t> {
+    if matches!(head, DecodedAs::Content(_)) {
+        return MessageValue::Object(content(tree, NodeId::ROOT));
+    }
+    let root = tree.node(NodeId::ROOT);
+    if root.is_some_and(|root| root.role == Role::Records) {
+        return MessageValue::Batches(Batches(tree, NodeId::ROOT));
+    }
+    let body = tree.nodes().find(|&id| {
+        tree.node(id)
+            .is_some_and(|node| matches!(node.shape, Shape::Body { .. }))
+    });
+    let mut members = body.map(|body| JsonObject::of(tree, body));
+    let undecoded = undecoded(tree, NodeId::ROOT).filter(|_| body != Some(NodeId::ROOT));
+    if let Some(undecoded) = undecoded {
+        members
+            .get_or_insert_with(|| JsonObject::new(tree))
+            .set(UNDECODED, Member::Bytes(vec![undecoded]));
+    }
+    members.map_or(MessageValue::Null, MessageValue::Object)
+}
+
+/// The first undecoded child of a node that is not hidden.
+fn undecoded(tree: &Tree, id: NodeId) -> Option<NodeId> {
+    tree.children(id).find(|&child| {
+        tree.node(child)
+            .is_some_and(|node| node.role == Role::Undecoded || node.name == "undecoded")
+            && !tree.is_hidden(child)
+    })
+}
+
+/// The structures embedded in bytes fields, in wire order.
+fn embedded(tree: &Tree) -> impl Iterator<Item = NodeId> {
+    tree.nodes().filter(|&id| {
+        id != NodeId::ROOT
+            && tree.node(id).is_some_and(|node| {
+                matches!(node.shape, Shape::Content { .. })
+                    && !matches!(node.role, Role::Records | Role::Compressed)
+            })
+    })
+}
+
+struct EmbeddedList<'a>(&'a Tree);
+
+impl Serialize for EmbeddedList<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_seq(embedded(self.0).map(|id| Embedded(self.0, id)))
+    }
+}
+
+struct Embedded<'a>(&'a Tree, NodeId);
+
+impl Serialize for Embedded<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let &Embedded(tree, id) = self;
+        let mut entry = serializer.serialize_map(None)?;
+        entry.serialize_entry("path", &tree.path(id))?;
+        let (found, version) = structure(tree, id);
+        let ty = match (found, tree.node(id).map(|node| node.shape)) {
+            (Some(node), _) => node.name,
+            (None, Some(Shape::Content { ty, .. })) => ty,
+            _ => "",
+        };
+        entry.serialize_entry("as", ty)?;
+        if let Some(version) = version {
+            entry.serialize_entry("version", &version)?;
+        }
+        entry.serialize_entry("value", &content(tree, id))?;
+        entry.end()
+    }
+}
+
+/// The schema-defined structure inside a bytes field, with its version.
+fn structure(tree: &Tree, id: NodeId) -> (Option<&Node>, Option<i16>) {
+    let node = body(tree, id).and_then(|body| tree.node(body));
+    match node.map(|node| node.shape) {
+        Some(Shape::Body { version }) => (node, Some(version)),
+        _ => (None, None),
+    }
+}
+
+fn body(tree: &Tree, id: NodeId) -> Option<NodeId> {
+    tree.children(id).find(|&child| {
+        tree.node(child)
+            .is_some_and(|node| matches!(node.shape, Shape::Body { .. }))
+    })
+}
+
+/// The members of embedded content: the fields of its structure, or else its children.
+fn content(tree: &Tree, id: NodeId) -> JsonObject<'_> {
+    let is_compressed = |&child: &NodeId| {
+        tree.node(child)
+            .is_some_and(|node| node.role == Role::Compressed)
+    };
+    // Decompressed content is a sibling of the compressed bytes.
+    let inner = tree.children(id).find(is_compressed).and_then(|packed| {
+        let is_inner = |&child: &NodeId| tree.node(child).map(|n| n.role) != Some(Role::Encoding);
+        tree.children(packed).find(is_inner)
+    });
+    let holder = body(tree, id).or(inner).unwrap_or(id);
+    let mut fields = JsonObject::of(tree, holder);
+    if let Some(rest) = undecoded(tree, id) {
+        fields.set(UNDECODED, Member::Bytes(vec![rest]));
+    }
+    fields
+}
+
+/// Explains each distinct error code, at the first field that has it.
+fn errors(tree: &Tree) -> Vec<Json> {
+    error_notes(tree)
+        .iter()
+        .map(|note| {
+            let span = tree.span(note.node);
+            json!({
+                "code": note.code.0,
+                "name": note.code.name(),
+                "retriable": note.code.is_retriable(),
+                "path": tree.path(note.node),
+                "offset": span.at,
+                "count": note.count,
+                "meaning": note.code.meaning(),
+                "advice": note.code.advice(),
+            })
+        })
+        .collect()
+}
+
+/// The problems of a message as a JSON array.
+pub fn json_problems(tree: &Tree) -> Json {
+    let problems = tree.problems().iter();
+    problems.map(|found| problem(tree, found, None)).collect()
+}
+
+struct Problems<'a>(&'a Tree, Option<&'a [Place]>);
+
+impl Serialize for Problems<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let &Problems(tree, places) = self;
+        let problems = tree.problems().iter();
+        serializer.collect_seq(problems.map(|found| problem(tree, found, places)))
+    }
+}
+
+fn problem(tree: &Tree, found: &Found, places: Option<&[Place]>) -> Json {
+    let problem = &found.problem;
+    let mut json = json!({
+        "severity": problem.severity.name(),
+        "code": problem.code.name(),
+        "offset": problem.span.at,
+        "size": problem.span.len,
+        "path": tree.problem_path(found),
+        "message": problem.message,
+    });
+    if let Some(object) = json.as_object_mut() {
+        if problem.span.buffer != BufferId::FRAME {
+            object.insert("buffer".into(), problem.span.buffer.0.into());
+        }
+        if let Some(place) = problem_position(found, places) {
+            object.insert("line".into(), place.line.into());
+            object.insert("column".into(), place.column.into());
+        }
+    }
+    json
+}
+
+/// The position in pasted text of a problem's first byte, or of the last byte if the problem is
+/// past the end.
+pub fn problem_position(found: &Found, places: Option<&[Place]>) -> Option<Place> {
+    let span = found.problem.span;
+    let places = places.filter(|_| span.buffer == BufferId::FRAME)?;
+    places.get(span.at).or(places.last()).copied()
+}

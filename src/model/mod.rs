@@ -1,0 +1,28 @@
+//! The values that filters and output formats share: the fields of an exchange, and the JSON form
+//! and display text of a decoded message.
+//!
+//! Both `query` and `render` build on this layer, so a filter sees exactly what `--json` prints.
+
+mod error_notes;
+mod escape;
+mod exchange;
+mod field_context;
+mod hex;
+mod json;
+mod node_text;
+mod time;
+
+pub use error_notes::{ErrorNote, error_notes};
+pub use escape::{escape, escape_str, escape_unquoted, escape_user_input};
+pub(crate) use escape::{is_hidden, is_plain};
+pub use exchange::{
+    DEFAULT_COLUMNS, DecidedBy, ERROR_WORDS, ExchangeField, ExchangeFields, FieldType, FieldValue,
+    PROBLEM_MEMBERS, Presence, error_text, exchange_problems,
+};
+pub(crate) use exchange::{has_only_error_codes, push_error};
+pub use hex::hex;
+pub use json::{DecodedAs, JsonLine, json_message, json_problems, problem_position};
+pub use node_text::{NodeText, Truncation, Wording, node_text, range};
+pub(crate) use node_text::{fit_meaning, full_meaning};
+pub use time::date;
+pub(crate) use time::{NANOS_PER_DAY, timestamp};

@@ -1,0 +1,48 @@
+//! Decodes message bodies on demand, for filters and body paths.
+
+use serde_json::{Map, Value as Json};
+
+use crate::{
+    model::{DecodedAs, ExchangeFields, json_message},
+    schema::{ApiKey, Catalogue, Direction, Plan},
+    session::Kind,
+};
+
+/// Decodes a message into its `show --json` line, without diagnosis. Returns `None` if the message
+/// was not captured, or is a response to an unknown API and so could only be guessed at.
+pub(super) fn decode_to_json(
+    row: ExchangeFields<'_>,
+    direction: Direction,
+) -> Option<Map<String, Json>> {
+    let exchange = row.exchange;
+    if exchange.kind == Kind::Api && exchange.api.is_none() {
+        return None;
+    }
+    let opened = row
+        .session
+        .decode_message(Catalogue::current(), exchange, direction)?;
+    let head = match &opened.decoded {
+        Some(decoded) => DecodedAs::Message(decoded),
+        None => DecodedAs::SaslToken,
+    };
+    Some(json_message(&opened.tree, &head))
+}
+
+/// The plan of a message body, if the index knows its API and version.
+pub(super) fn body_plan(row: ExchangeFields<'_>, direction: Direction) -> Option<&'static Plan> {
+    let (key, version) = row.exchange.api?;
+    let version = match direction {
+        Direction::Request => version,
+        Direction::Response => row.exchange.response_version.unwrap_or(version),
+    };
+    Catalogue::current().api_plan(ApiKey(key), direction, version)
+}
+
+/// Whether a body with this plan can have a member `name`.
+pub(super) fn may_have(plan: Option<&Plan>, name: &str) -> bool {
+    let Some(plan) = plan else {
+        return true;
+    };
+    // Synthetic members, such as `_undecoded`, start with an underscore.
+    name.starts_with('_') || plan.field_name(name).is_some()
+}

@@ -1,0 +1,143 @@
+//! Exchange filters in CEL, the Common Expression Language.
+//!
+//! A filter is first evaluated on the index alone, with decoded values unknown. In CEL, `false &&
+//! unknown` is false and `true || unknown` is true, so this often decides the result. Only
+//! otherwise are the messages decoded and the filter evaluated again.
+
+mod constants;
+mod convert;
+mod functions;
+mod limits;
+mod lint;
+mod literal;
+mod objects;
+mod re2;
+mod source_map;
+mod syntax;
+mod typecheck;
+mod variables;
+
+pub use literal::{conjunction, text_literal, time_literal};
+
+use std::sync::Arc;
+
+use cel::{Context, Env, IdedExpr, Value, common::types::CelBool, context::VariableResolver};
+
+use self::{
+    constants::fold,
+    limits::{check_depth, with_evaluator_stack, with_parser_stack},
+    source_map::SourceMap,
+    syntax::syntax_error,
+    typecheck::{Dependencies, check},
+    variables::{EvalState, Variables},
+};
+use super::error::QueryError;
+use crate::{
+    model::ExchangeFields,
+    schema::Direction,
+    session::{Exchange, Index, Session},
+};
+
+/// A compiled, type-checked filter.
+pub struct Filter {
+    expr: IdedExpr,
+    depth: usize,
+    /// The functions and constants of the expression.
+    context: Context<'static, 'static>,
+    dependencies: Dependencies,
+    warnings: Vec<QueryError>,
+}
+
+impl Filter {
+    /// Compiles a filter.
+    ///
+    /// # Errors
+    /// A syntax error, an unknown name, a type mismatch, or excessive length or depth.
+    pub fn parse(text: &str) -> Result<Filter, QueryError> {
+        with_parser_stack(text, || Filter::compile(text))
+    }
+
+    fn compile(text: &str) -> Result<Filter, QueryError> {
+        let env = Env::stdlib().with_optional_support(false);
+        let program = env
+            .compile(text)
+            .map_err(|errors| syntax_error(text, &errors))?;
+        let depth = check_depth(text, program.expression())?;
+        let (dependencies, warnings) = check(text, program.expression(), program.source_info())?;
+        let source_map = SourceMap {
+            text,
+            info: program.source_info(),
+        };
+        let mut context = Context::with_env(Arc::new(env));
+        let mut expr = program.expression().clone();
+        fold(&mut expr, &source_map, &mut context)?;
+        Ok(Filter {
+            expr,
+            depth,
+            context,
+            dependencies,
+            warnings,
+        })
+    }
+
+    /// Warnings about conditions that no exchange can meet.
+    pub fn warnings(&self) -> &[QueryError] {
+        &self.warnings
+    }
+
+    /// Whether the filter uses `topics`.
+    pub(crate) fn uses_topics(&self) -> bool {
+        self.dependencies.topics
+    }
+
+    /// Whether resolving a topic id can change its result. The name also decides whether records
+    /// are decoded as those of an internal topic.
+    pub(crate) fn depends_on_names(&self) -> bool {
+        self.dependencies.topics || self.dependencies.decoded
+    }
+
+    /// Whether `exchange` matches. A missing value makes the expression false.
+    pub fn matches(&self, session: &Session, index: &Index, exchange: &Exchange) -> bool {
+        with_evaluator_stack(self.depth, || self.decide(session, index, exchange))
+    }
+
+    fn decide(&self, session: &Session, index: &Index, exchange: &Exchange) -> bool {
+        let mut state = EvalState::new(ExchangeFields {
+            session,
+            index,
+            exchange,
+        });
+        if let Some(is_match) = self.evaluate(&state, None) {
+            return is_match;
+        }
+        if !self.dependencies.decoded {
+            return false;
+        }
+        state.decodes = true;
+        if !self.dependencies.either_message {
+            return self.evaluate(&state, None) == Some(true);
+        }
+        // Try `body` as the request's, then as the response's.
+        [Direction::Request, Direction::Response]
+            .into_iter()
+            .filter(|&direction| exchange.message(direction).is_some())
+            .any(|direction| self.evaluate(&state, Some(direction)) == Some(true))
+    }
+
+    /// Evaluates the expression; `None` if the result is unknown or an error.
+    fn evaluate(&self, state: &EvalState<'_>, body: Option<Direction>) -> Option<bool> {
+        let variables = Variables { state, body };
+        evaluate(&self.expr, &self.context, &variables)
+    }
+}
+
+fn evaluate<'r>(
+    expr: &IdedExpr,
+    context: &Context<'_, 'r>,
+    variables: &'r dyn VariableResolver,
+) -> Option<bool> {
+    let mut scope = context.new_inner_scope();
+    scope.set_variable_resolver(variables);
+    let value = Value::resolve_val(expr, &scope).ok()?;
+    value.downcast_ref::<CelBool>().map(|value| *value.inner())
+}

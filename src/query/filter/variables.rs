@@ -1,0 +1,122 @@
+//! Exposes the fields of an exchange as CEL variables.
+
+use cel::{
+    common::{
+        types::{CelBool, CelDouble, CelInt, CelList, CelNull, CelString, CelTimestamp},
+        value::{CowVal, Val},
+    },
+    context::VariableResolver,
+};
+
+use super::{
+    convert::to_cel,
+    objects::{BodyVal, DecodedContent, GroupVal, LazyContent},
+};
+use crate::{
+    model::{ExchangeField, ExchangeFields, FieldType, FieldValue, error_text, exchange_problems},
+    schema::Direction,
+};
+
+/// The evaluation state of one exchange.
+#[derive(Debug)]
+pub(super) struct EvalState<'s> {
+    pub(super) fields: ExchangeFields<'s>,
+    /// Whether messages may be decoded. While false, values that need decoding are unknown.
+    pub(super) decodes: bool,
+    request: LazyContent,
+    response: LazyContent,
+}
+
+impl<'s> EvalState<'s> {
+    pub(super) fn new(fields: ExchangeFields<'s>) -> EvalState<'s> {
+        EvalState {
+            fields,
+            decodes: false,
+            request: LazyContent::default(),
+            response: LazyContent::default(),
+        }
+    }
+
+    /// The decoded content of the request or response.
+    pub(super) fn content(&self, direction: Direction) -> &DecodedContent {
+        let content = match direction {
+            Direction::Request => &self.request,
+            Direction::Response => &self.response,
+        };
+        content.decoded(self, direction)
+    }
+}
+
+/// Resolves variables, binding `body` and `embedded` to one of the messages.
+pub(super) struct Variables<'r> {
+    pub(super) state: &'r EvalState<'r>,
+    /// `None` leaves them unknown.
+    pub(super) body: Option<Direction>,
+}
+
+impl VariableResolver for Variables<'_> {
+    fn resolve<'b>(&'b self, name: &str) -> Option<CowVal<'b, 'b>> {
+        let state = self.state;
+        Some(match name {
+            "error" => {
+                let text = error_text(state.fields.index, state.fields.exchange);
+                CowVal::owned(CelString::from(text))
+            }
+            "body" => {
+                let direction = self.body?;
+                state
+                    .fields
+                    .exchange
+                    .message(direction)
+                    .filter(|_| state.decodes)?;
+                CowVal::owned(BodyVal { state, direction })
+            }
+            "embedded" if state.decodes => {
+                let direction = self.body?;
+                CowVal::Borrowed(&*state.content(direction).embedded)
+            }
+            name => state.field(ExchangeField::named(name)?)?,
+        })
+    }
+}
+
+impl<'r> EvalState<'r> {
+    /// The value of a field, or `None` if it is unknown without decoding.
+    pub(super) fn field(&'r self, field: ExchangeField) -> Option<CowVal<'r, 'r>> {
+        Some(match self.fields.value(field) {
+            FieldValue::Null => CowVal::Borrowed(&CelNull),
+            FieldValue::Bool(value) => CowVal::owned(CelBool::from(value)),
+            FieldValue::Int(number) | FieldValue::Millis(number) => {
+                CowVal::owned(CelInt::from(number))
+            }
+            FieldValue::Span(nanos) => CowVal::owned(CelDouble::from(nanos as f64 / 1e6)),
+            FieldValue::Time(nanos) => CowVal::owned(time(nanos)),
+            FieldValue::Text(text) => CowVal::owned(CelString::from(text)),
+            FieldValue::Texts(texts) => list(texts.map(CelString::from)),
+            FieldValue::Group(members) => CowVal::owned(GroupVal {
+                state: self,
+                members,
+                direction: match field.ty() {
+                    FieldType::Message(direction) => Some(direction),
+                    _ => None,
+                },
+            }),
+            FieldValue::Problems(0) => list(std::iter::empty::<CelString<'_>>()),
+            FieldValue::Problems(_) if !self.decodes => return None,
+            FieldValue::Problems(_) => {
+                let problems = exchange_problems(self.fields.session, self.fields.exchange);
+                CowVal::Owned(to_cel(problems.unwrap_or_default()))
+            }
+        })
+    }
+}
+
+/// Converts nanoseconds since the Unix epoch to a CEL timestamp.
+fn time(nanos: i64) -> CelTimestamp {
+    CelTimestamp::from(chrono::DateTime::from_timestamp_nanos(nanos).fixed_offset())
+}
+
+fn list<'b, T: Val + 'b>(items: impl Iterator<Item = T>) -> CowVal<'b, 'b> {
+    let boxed = items.map(|item| Box::new(item) as Box<dyn Val + 'b>);
+    CowVal::owned(CelList::from(boxed.collect::<Vec<_>>()))
+}

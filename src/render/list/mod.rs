@@ -1,0 +1,23 @@
+//! Lists of exchanges in every format (table, JSON lines, CSV, Parquet), and of record batches.
+//!
+//! Lists can have millions of rows, so the writers resolve their columns once, append to a buffer
+//! that the caller reuses, and cache cells that repeat. Each thread uses its own writer.
+
+mod batches;
+mod cache;
+mod cells;
+mod csv;
+mod json;
+mod parquet;
+mod row;
+mod table;
+
+pub(super) use batches::codec_name;
+pub use batches::{batch_head, batch_json, batch_row};
+pub use cache::{CellCache, cell_cache_key};
+pub use cells::{ColumnCells, push_cell};
+pub use csv::ColumnCsv;
+pub use json::{ColumnLine, ExchangeJson};
+pub use parquet::{ParquetColumns, ParquetFile, ParquetRows};
+pub use row::ExchangeRow;
+pub use table::{ColumnTable, ExchangeTable};

@@ -1,0 +1,17 @@
+//! Writes exchanges as a Parquet file, with one row per exchange.
+//!
+//! Worker threads fill [`ParquetRows`] for the same [`ParquetColumns`]. One [`ParquetFile`]
+//! collects them and flushes a row group at a time, so memory use is bounded.
+//!
+//! Invariant: a cell has the same value as in `list --json`, except that times are timestamps
+//! instead of strings.
+
+mod columns;
+mod file;
+mod leaf;
+mod rows;
+mod shape;
+
+pub use columns::ParquetColumns;
+pub use file::ParquetFile;
+pub use rows::ParquetRows;

@@ -1,0 +1,90 @@
+//! The legend of a hex grid, which names the sections that its colours stand for.
+
+use std::fmt::Write;
+
+use crate::{
+    event::Section,
+    render::text::Palette,
+    tree::Tree,
+    wire::{BufferId, Span},
+};
+
+/// The sections in the order of the legend.
+pub const LEGEND: [Section; 7] = [
+    Section::Frame,
+    Section::Header,
+    Section::Request,
+    Section::RecordBatch,
+    Section::Record,
+    Section::Response,
+    Section::TaggedFields,
+];
+
+/// A one-line legend of the sections in a buffer. Without colour, it lists their byte ranges.
+pub fn legend(tree: &Tree, buffer: BufferId, palette: Palette) -> String {
+    let runs = section_runs(tree, buffer);
+    let mut line = String::new();
+    for section in LEGEND {
+        let mut spans = runs.iter().filter(|run| run.0 == section).peekable();
+        if spans.peek().is_none() {
+            continue;
+        }
+        if !line.is_empty() {
+            line.push_str("  ");
+        }
+        let style = palette.section(section);
+        match palette {
+            Palette::Ansi => {
+                let _ = write!(line, "{style}■ {}{style:#}", section.name());
+            }
+            Palette::Plain => {
+                line.push_str(section.name());
+                for (idx, (_, span)) in spans.enumerate() {
+                    // The tree has the remaining ranges.
+                    if idx == 12 {
+                        line.push_str(" ...");
+                        break;
+                    }
+                    let _ = match span.len {
+                        1 => write!(line, " {:04x}", span.at),
+                        _ => write!(line, " {:04x}-{:04x}", span.at, span.end() - 1),
+                    };
+                }
+            }
+        }
+    }
+    line
+}
+
+/// The maximal runs of bytes that belong to one section.
+fn section_runs(tree: &Tree, buffer: BufferId) -> Vec<(Section, Span)> {
+    let mut runs: Vec<(Section, Span)> = Vec::new();
+    for id in tree.nodes_in(buffer) {
+        let span = tree.span(id);
+        let (Some(node), Some(_)) = (tree.node(id), tree.value(id)) else {
+            continue;
+        };
+        if span.len == 0 {
+            continue;
+        }
+        match runs.last_mut() {
+            Some((section, run)) if *section == node.section && run.end() == span.at => {
+                run.len += span.len;
+            }
+            _ => runs.push((node.section, span)),
+        }
+    }
+    runs
+}
+
+/// The sections present in a buffer, in legend order.
+pub(in crate::render) fn legend_sections(tree: &Tree, buffer: BufferId) -> Vec<Section> {
+    let present = |section: &Section| {
+        tree.nodes_in(buffer).any(|id| {
+            tree.value(id).is_some()
+                && tree.span(id).len > 0
+                && tree.node(id).is_some_and(|node| node.section == *section)
+        })
+    };
+    LEGEND.into_iter().filter(present).collect()
+}

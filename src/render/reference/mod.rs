@@ -1,0 +1,20 @@
+//! Protocol documentation generated from the message definitions: layouts, wire diagrams, schemas
+//! and version comparisons.
+
+mod api_facts;
+mod definition_text;
+mod layout;
+mod notation;
+mod sample;
+mod version_diff;
+mod wire_diagram;
+mod wire_text;
+
+pub use api_facts::{api_purpose, related_errors, version_fact, version_history};
+pub use definition_text::definition_text;
+pub use layout::{layout, layout_facts, layout_intro, schema_text};
+pub use notation::{notations, schema_notation, value_notation};
+pub use sample::{framed_tree, smallest_frame, smallest_tree};
+pub use version_diff::{PlanPair, VersionDiff, VersionDiffPart};
+pub use wire_diagram::{WireDiagram, WireField, WireGroup};
+pub use wire_text::wire;

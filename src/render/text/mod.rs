@@ -1,0 +1,20 @@
+//! Text primitives for all formats: colours, widths, wrapping, quoting, numbers and times.
+
+mod json;
+mod number;
+mod palette;
+mod quote;
+mod time;
+mod width;
+mod wrap;
+
+pub(super) use json::{compact_json, push_string};
+pub use json::{push_json, push_name, write_json};
+pub(super) use number::{push_integer, push_json_millis};
+pub use palette::Palette;
+pub use quote::{Markup, csv_text};
+pub(super) use quote::{markdown_block, markdown_cell, markdown_code};
+pub use time::{latency_text, time_of_day};
+pub(super) use time::{push_latency, push_time_of_day};
+pub use width::{cut_to_width, indent, push_spaces, width_of};
+pub use wrap::wrap;
