@@ -1,9 +1,8 @@
-//! How `list` and `show` grow with the capture: time and peak memory for captures of 10 MB to
-//! 10 GB, in one run, and beside them the time of a bare walk, which shows how the machine itself
-//! grows with the file.
+//! Measures how the time and peak memory of `list` and `show` grow with captures from 10 MB to 10
+//! GB. A minimal packet walk is the control for the machine's own scaling.
 //!
-//! `cargo bench --bench scaling [-- MEGABYTES]`, with the size of the largest capture. The captures
-//! are written to `target/bench`, and those of more than a gigabyte are removed again.
+//! Run `cargo bench --bench scaling [-- MEGABYTES]`, giving the largest size. Captures are written
+//! to `target/bench`; those over 1 GB are deleted afterwards.
 
 #![allow(
     clippy::expect_used,
@@ -33,20 +32,24 @@ use traffic::Workload;
 /// Sizes in megabytes.
 const SIZES: [u64; 4] = [10, 100, 1_000, 10_000];
 
-/// All sizes take turns so often, and the median counts. The fastest run would favour short ones: a
-/// machine that others share is quiet for a second now and then, but not for ten.
+/// Rounds over all sizes; the median is reported. The minimum would favour short runs, because a
+/// shared machine is often idle for one second but rarely for ten.
 const ROUNDS: usize = 5;
 
-/// Runs in a row, of which a round takes the mean. One more in front of them is not counted: it brings
-/// the file into the page cache, and has a virtual machine fetch the memory from its host.
+/// Consecutive runs that a round averages. They follow an untimed warm-up run, which loads
+/// the file into the page cache and makes a virtual machine fault in its memory.
 fn n_runs(megabytes: u64) -> u32 {
-    if megabytes > KEPT { 1 } else { 10 }
+    if megabytes > MAX_CACHED_MEGABYTES {
+        1
+    } else {
+        10
+    }
 }
 
 const KAFSCOPE: &str = env!("CARGO_BIN_EXE_kafscope");
 
-/// What is kept for the next run.
-const KEPT: u64 = 1_000;
+/// Captures up to this size are kept for the next run.
+const MAX_CACHED_MEGABYTES: u64 = 1_000;
 
 fn main() {
     if walk::is_walker() {
@@ -71,7 +74,7 @@ fn main() {
         let files: Vec<_> = sizes
             .map(|size| (size, workload.file(size, size * 1_000_000)))
             .collect();
-        let round = |_| Vec::from_iter(files.iter().map(|(size, file)| turn(*size, file)));
+        let round = |_| Vec::from_iter(files.iter().map(|(size, file)| time_commands(*size, file)));
         let rounds: Vec<_> = (0..ROUNDS).map(round).collect();
         for (nth, (megabytes, file)) in files.iter().enumerate() {
             let median =
@@ -82,15 +85,15 @@ fn main() {
             println!(
                 "{megabytes:>9} {list:>12.0} {each:>9.2} {memory:>12} {show:>12.1} {walk:>12.0}"
             );
-            if *megabytes > KEPT {
+            if *megabytes > MAX_CACHED_MEGABYTES {
                 fs::remove_file(file).unwrap();
             }
         }
     }
 }
 
-/// The times of `list`, of `show` to its first byte and of a bare walk.
-fn turn(megabytes: u64, file: &str) -> [Duration; 3] {
+/// Times `list`, `show` up to its first byte of output, and the packet walk.
+fn time_commands(megabytes: u64, file: &str) -> [Duration; 3] {
     let list = || time(KAFSCOPE, &["list", file]);
     let n_runs = n_runs(megabytes);
     let mean = |run: &dyn Fn() -> Duration| (0..n_runs).map(|_| run()).sum::<Duration>() / n_runs;
@@ -111,7 +114,7 @@ fn first_output(file: &str) -> Duration {
         .spawn()
         .unwrap();
     child.stdout.take().unwrap().read_exact(&mut [0]).unwrap();
-    let taken = start.elapsed();
+    let elapsed = start.elapsed();
     child.wait().unwrap();
-    taken
+    elapsed
 }

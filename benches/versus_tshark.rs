@@ -1,9 +1,7 @@
-//! kafscope beside tshark and beside a bare walk on the same generated captures, in one run: time,
-//! peak memory, ratios.
+//! Compares the time and peak memory of kafscope and tshark on the same generated captures.
 //!
-//! `cargo bench --bench versus_tshark [-- MEGABYTES]`; tshark must be installed. The captures are
-//! written to `target/bench` once and kept. The bare walk finds the packets with pcap-parser and the
-//! TCP payload in each of them with etherparse, in a process of its own, and does nothing else.
+//! Run `cargo bench --bench versus_tshark [-- MEGABYTES]` with tshark installed. The captures are
+//! cached in `target/bench`.
 
 #![allow(
     clippy::expect_used,
@@ -14,27 +12,23 @@
     unreachable_pub
 )]
 
+#[allow(dead_code, reason = "shared with other benchmarks")]
 #[path = "traffic/command.rs"]
 mod command;
 mod traffic;
-#[path = "traffic/walk.rs"]
-mod walk;
 
 use std::fs;
 
-use command::{Taken, least_and_median, measure, time};
+use command::{Taken, measure};
 use traffic::Workload;
 
-/// Runs of each command; the fastest counts, as the one least disturbed.
+/// Runs per kafscope command. The fastest, which had the least interference, is reported.
 const RUNS: usize = 25;
 
-/// Runs of the commands that take minutes.
-const SLOW_RUNS: usize = 1;
+/// Runs per tshark command; each can take minutes.
+const TSHARK_RUNS: usize = 1;
 
 fn main() {
-    if walk::is_walker() {
-        return;
-    }
     let megabytes = std::env::args()
         .skip(1)
         .find_map(|argument| argument.parse().ok())
@@ -50,30 +44,17 @@ fn main() {
             fs::metadata(&file).unwrap().len() >> 20
         );
         let list = measure(RUNS, kafscope, &["list", &file]);
-        beside_walk(kafscope, &file);
         let tshark = |more: &[&str], runs| {
             let args = ["-r", &file, "-d", "tcp.port==9092,kafka", "-Y", "kafka"];
             measure(runs, "tshark", &[&args, more].concat())
         };
-        let fields = tshark(&["-T", "fields", "-e", "kafka.api_key"], SLOW_RUNS);
+        let fields = tshark(&["-T", "fields", "-e", "kafka.api_key"], TSHARK_RUNS);
         report("list", "tshark -T fields -e kafka.api_key", &list, &fields);
         let chosen = measure(RUNS, kafscope, &["list", "--columns", "+date", &file]);
         report("list --columns +date", "the same", &chosen, &fields);
         let list = measure(RUNS, kafscope, &["list", "--json", &file]);
-        let json = tshark(&["-T", "json"], SLOW_RUNS);
+        let json = tshark(&["-T", "json"], TSHARK_RUNS);
         report("list --json", "tshark -T json", &list, &json);
-    }
-}
-
-/// In turns, so that both meet the same states of a machine that others share.
-fn beside_walk(kafscope: &str, file: &str) {
-    let turn = |_| [time(kafscope, &["list", file]), walk::bare_walk(file)];
-    let turns: Vec<_> = (0..RUNS).map(turn).collect();
-    let [list, walk] = [0, 1].map(|idx| least_and_median(turns.iter().map(|turn| turn[idx])));
-    for (idx, name) in ["fastest", "median"].into_iter().enumerate() {
-        let (list, walk) = (list[idx], walk[idx]);
-        let ratio = list / walk;
-        println!("  {name}: list {list:.0} ms, bare walk {walk:.0} ms, {ratio:.1} times as long");
     }
 }
 

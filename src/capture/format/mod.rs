@@ -10,5 +10,5 @@ pub(super) mod pcap;
 pub(super) mod pcapng;
 pub(super) mod recovery;
 
-pub(super) use detect::{LeadingBytes, zstd_decoder};
 pub use detect::{Compression, Format, may_be_capture};
+pub(super) use detect::{LeadingBytes, zstd_decoder};
