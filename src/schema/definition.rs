@@ -1,4 +1,4 @@
-//! A message definition as its JSON file says it, before a version is chosen.
+//! A parsed message definition, covering all of its versions.
 
 use serde_json::Value;
 
@@ -11,9 +11,9 @@ pub enum Kind {
     Response,
     /// A request or response header.
     Header,
-    /// A structure by itself: consumer protocol, control records, snapshots.
+    /// A standalone structure, such as the consumer protocol, a control record or a snapshot.
     Data,
-    /// The key of a record in an internal topic of a coordinator.
+    /// The key of a record in a coordinator's internal topic.
     CoordinatorKey,
     /// The value of such a record.
     CoordinatorValue,
@@ -22,7 +22,7 @@ pub enum Kind {
 }
 
 impl Kind {
-    /// The word in the definition's `type`.
+    /// The value of the definition's `type` member.
     pub fn name(self) -> &'static str {
         match self {
             Kind::Request => "request",
@@ -35,7 +35,7 @@ impl Kind {
         }
     }
 
-    /// The kind of that name.
+    /// The inverse of [`Kind::name`].
     pub fn from_name(name: &str) -> Option<Kind> {
         [
             Kind::Request,
@@ -51,7 +51,7 @@ impl Kind {
     }
 }
 
-/// A type as a definition spells it.
+/// A field type in a definition.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Type {
     Bool,
@@ -73,7 +73,7 @@ pub enum Type {
 }
 
 impl Type {
-    /// Reads a type name; any capitalised name is a struct.
+    /// Parses a type name. Any capitalised name is a struct.
     pub fn parse(text: &str) -> Option<Type> {
         if let Some(element) = text.strip_prefix("[]") {
             return Type::parse(element).map(|element| Type::Array(Box::new(element)));
@@ -106,7 +106,7 @@ impl Type {
         )
     }
 
-    /// The struct that the type or its elements are, if any.
+    /// The name of the struct, if this is a struct or an array of structs.
     pub fn struct_name(&self) -> Option<&str> {
         match self {
             Type::Struct(name) => Some(name),
@@ -121,7 +121,7 @@ impl Type {
 pub struct Field {
     pub name: String,
     pub ty: Type,
-    /// The type as spelled.
+    /// The type as written in the definition.
     pub ty_name: String,
     /// Versions that have the field.
     pub versions: Versions,
@@ -129,15 +129,15 @@ pub struct Field {
     pub nullable: Versions,
     /// Versions in which it is a tagged field, with its tag.
     pub tagged: Option<(Versions, u32)>,
-    /// Versions in which its length is compact, where they are not the message's.
+    /// Versions in which its length is compact, if it overrides the message's `flexibleVersions`.
     pub flexible: Option<Versions>,
-    /// The default as the file has it; zero, empty or false when absent.
+    /// The default as written in the definition. If absent, the default is zero, empty or false.
     pub default: Option<Value>,
-    /// What the value identifies, as `topicName` or `brokerId`.
+    /// The `entityType`, such as `topicName` or `brokerId`.
     pub entity: Option<String>,
-    /// One sentence; empty when the file has none.
+    /// A one-sentence description; empty if the definition has none.
     pub about: String,
-    /// The fields of a struct that is defined at this place.
+    /// The fields of the struct, if it is defined inline.
     pub fields: Vec<Field>,
 }
 
@@ -149,18 +149,18 @@ pub struct StructDefinition {
     pub fields: Vec<Field>,
 }
 
-/// A whole definition.
+/// The definition of a message, header or record.
 #[derive(Clone, Debug)]
 pub struct Definition {
     pub name: String,
     pub kind: Kind,
     /// API key, or the record type for records.
     pub api_key: Option<i16>,
-    /// Who answers the request: `broker`, `controller`.
+    /// The listener types that serve the request, such as `broker` and `controller`.
     pub listeners: Vec<String>,
-    /// What the newest release speaks.
+    /// Versions that the definition's release supports (`validVersions`).
     pub valid: Versions,
-    /// Every version that was ever on the wire.
+    /// All versions, including those that have since been removed (`allVersions`).
     pub ever: Versions,
     /// Versions with compact lengths and tagged fields.
     pub flexible: Versions,
@@ -171,7 +171,7 @@ pub struct Definition {
 }
 
 impl Definition {
-    /// The fields of struct `name`, wherever the definition has them.
+    /// The fields of struct `name`, whether it is defined inline or under `commonStructs`.
     pub fn struct_fields(&self, name: &str) -> Option<&[Field]> {
         fn inline<'a>(fields: &'a [Field], name: &str) -> Option<&'a [Field]> {
             fields.iter().find_map(|field| {
@@ -194,7 +194,7 @@ impl Definition {
             })
     }
 
-    /// The newest version that was ever on the wire.
+    /// The highest version ever defined.
     pub fn newest(&self) -> i16 {
         self.ever.max
     }

@@ -1,4 +1,4 @@
-//! The definitions that the program carries: every message of Kafka 0.8 to 4.4.
+//! The embedded definitions: every message of Kafka 0.8 to 4.4.
 
 macro_rules! messages {
     ($($name:literal)*) => {

@@ -1,5 +1,5 @@
-//! JSON text in Kafka's definition format → [`Definition`], or a complaint that names the file,
-//! the field and the rule it breaks.
+//! Parses Kafka's JSON definition format into a [`Definition`]. Errors name the file, the field and
+//! the rule that was violated.
 
 use serde::Deserialize;
 use serde_json::{Deserializer, Map, Value};
@@ -10,7 +10,7 @@ use super::{Definition, Field, Kind, StructDefinition, Type, Versions};
 /// Why a definition could not be read.
 #[derive(Clone, Debug, Error, PartialEq, Eq)]
 pub enum LoadError {
-    /// The text is not JSON, comments aside.
+    /// The text is not valid JSON, ignoring comments.
     #[error("{file}: line {line}, column {column}: {message}")]
     Syntax {
         file: String,
@@ -18,25 +18,25 @@ pub enum LoadError {
         column: usize,
         message: String,
     },
-    /// The text is JSON, but no definition.
+    /// The text is valid JSON but not a valid definition.
     #[error("{file}: {place}: {rule}")]
     Rule {
         file: String,
-        /// The field by its path, or `definition`.
+        /// The path of the field, or `definition` for the top level.
         place: String,
         rule: String,
     },
 }
 
-/// Reads the definition in `text`, which was found in `file`.
+/// Parses the definition in `text`. `file` names the source in errors.
 ///
 /// # Errors
-/// What the text says is no definition.
+/// Fails if `text` is not valid JSON or violates a rule of the format.
 pub fn load(file: &str, text: &str) -> Result<Definition, LoadError> {
     let json = parse(file, text)?;
     let loader = Loader { file };
     let Value::Object(object) = &json else {
-        return Err(loader.broken("definition", "must be a JSON object".into()));
+        return Err(loader.rule_error("definition", "must be a JSON object".into()));
     };
     loader.definition(object)
 }
@@ -109,54 +109,55 @@ fn list(value: Option<&Value>) -> &[Value] {
     }
 }
 
-/// Versions of one message at most: a table has a slot for each, the reference a page, and in fifteen
-/// years Kafka came to 18. An open range is more.
-const MOST_VERSIONS: i16 = 1000;
+/// Maximum number of versions of a message, since each gets a plan slot and a reference page. Kafka
+/// reached 18 in fifteen years. An open range exceeds the limit.
+const MAX_VERSIONS: i16 = 1000;
 
 struct Loader<'a> {
     file: &'a str,
 }
 
 impl Loader<'_> {
-    fn broken(&self, place: &str, rule: String) -> LoadError {
+    fn rule_error(&self, path: &str, rule: String) -> LoadError {
         LoadError::Rule {
             file: self.file.to_owned(),
-            place: place.to_owned(),
+            place: path.to_owned(),
             rule,
         }
     }
 
     fn definition(&self, object: &Map<String, Value>) -> Result<Definition, LoadError> {
-        let place = "definition";
-        let name = self.text(object, "name", place)?;
-        let ty = self.text(object, "type", place)?;
-        let kind = Kind::from_name(ty)
-            .ok_or_else(|| self.broken(place, format!("type \"{ty}\" is no kind of message")))?;
+        let path = "definition";
+        let name = self.string(object, "name", path)?;
+        let ty = self.string(object, "type", path)?;
+        let kind = Kind::from_name(ty).ok_or_else(|| {
+            self.rule_error(path, format!("type \"{ty}\" is not a known message type"))
+        })?;
         // Kafka declares tiered storage records as "metadata" too, but they belong to another topic
         // and their type numbers overlap those of the metadata log.
         let kind = match kind {
             Kind::Metadata if name.starts_with("Remote") => Kind::Data,
             kind => kind,
         };
-        let valid = self.versions(object, "validVersions", place)?;
+        let valid = self.versions(object, "validVersions", path)?;
         let valid =
-            valid.ok_or_else(|| self.broken(place, "needs \"validVersions\"".to_owned()))?;
-        if !valid.is_empty() && valid.max - valid.min >= MOST_VERSIONS {
-            let rule = format!("\"validVersions\" has more than {MOST_VERSIONS} versions: {valid}");
-            return Err(self.broken(place, rule));
+            valid.ok_or_else(|| self.rule_error(path, "missing \"validVersions\"".to_owned()))?;
+        if !valid.is_empty() && valid.max - valid.min >= MAX_VERSIONS {
+            let rule = format!("\"validVersions\" has more than {MAX_VERSIONS} versions: {valid}");
+            return Err(self.rule_error(path, rule));
         }
-        let flexible = self.versions(object, "flexibleVersions", place)?;
+        let flexible = self.versions(object, "flexibleVersions", path)?;
         let api_key = match object.get("apiKey") {
             None => None,
             Some(key) => Some(
                 scalar(key)
                     .parse()
-                    .map_err(|_| self.broken(place, "\"apiKey\" must be an int16".into()))?,
+                    .map_err(|_| self.rule_error(path, "\"apiKey\" must be an int16".into()))?,
             ),
         };
         let mut structs = Vec::new();
-        for common in self.objects(object, "commonStructs", place)? {
-            let name = self.text(common, "name", "commonStructs")?;
+        for common in self.objects(object, "commonStructs", path)? {
+            let name = self.string(common, "name", "commonStructs")?;
             structs.push(StructDefinition {
                 name: name.to_owned(),
                 versions: self
@@ -171,9 +172,7 @@ impl Loader<'_> {
             api_key,
             listeners: list(object.get("listeners")).iter().map(scalar).collect(),
             valid,
-            ever: self
-                .versions(object, "allVersions", place)?
-                .unwrap_or(valid),
+            ever: self.versions(object, "allVersions", path)?.unwrap_or(valid),
             flexible: flexible.unwrap_or(Versions::NONE),
             latest_version_unstable: object
                 .get("latestVersionUnstable")
@@ -196,25 +195,26 @@ impl Loader<'_> {
     }
 
     fn field(&self, object: &Map<String, Value>, parent: &str) -> Result<Field, LoadError> {
-        let name = self.text(object, "name", &format!("a field of {parent}"))?;
-        let place = &join(parent, name);
-        let ty_name = self.text(object, "type", place)?;
+        let name = self.string(object, "name", &format!("a field of {parent}"))?;
+        let path = &join(parent, name);
+        let ty_name = self.string(object, "type", path)?;
         let ty = Type::parse(ty_name)
-            .ok_or_else(|| self.broken(place, format!("type \"{ty_name}\" is unknown")))?;
-        let tagged = self.tagged(object, place)?;
-        let versions = match self.versions(object, "versions", place)? {
+            .ok_or_else(|| self.rule_error(path, format!("type \"{ty_name}\" is unknown")))?;
+        let tagged = self.tagged(object, path)?;
+        let versions = match self.versions(object, "versions", path)? {
             Some(versions) => versions,
-            // A field that is nothing but tagged may leave its versions to the tag's.
+            // A field that is always tagged may omit `versions`, which defaults to
+            // `taggedVersions`.
             None => match tagged {
                 Some((versions, _)) => versions,
-                None => return Err(self.broken(place, "needs \"versions\"".to_owned())),
+                None => return Err(self.rule_error(path, "missing \"versions\"".to_owned())),
             },
         };
         let nullable = self
-            .versions(object, "nullableVersions", place)?
+            .versions(object, "nullableVersions", path)?
             .unwrap_or(Versions::NONE);
         if !nullable.is_empty() && !ty.can_be_null() {
-            return Err(self.broken(place, format!("type \"{ty_name}\" cannot be null")));
+            return Err(self.rule_error(path, format!("type \"{ty_name}\" cannot be null")));
         }
         Ok(Field {
             name: name.to_owned(),
@@ -223,7 +223,7 @@ impl Loader<'_> {
             versions,
             nullable,
             tagged,
-            flexible: self.versions(object, "flexibleVersions", place)?,
+            flexible: self.versions(object, "flexibleVersions", path)?,
             default: object.get("default").cloned(),
             entity: object
                 .get("entityType")
@@ -234,22 +234,24 @@ impl Loader<'_> {
                 .and_then(Value::as_str)
                 .unwrap_or_default()
                 .to_owned(),
-            fields: self.fields(object, place)?,
+            fields: self.fields(object, path)?,
         })
     }
 
     fn tagged(
         &self,
         object: &Map<String, Value>,
-        place: &str,
+        path: &str,
     ) -> Result<Option<(Versions, u32)>, LoadError> {
-        let Some(versions) = self.versions(object, "taggedVersions", place)? else {
+        let Some(versions) = self.versions(object, "taggedVersions", path)? else {
             return Ok(None);
         };
         let tag = object
             .get("tag")
             .and_then(|tag| scalar(tag).parse().ok())
-            .ok_or_else(|| self.broken(place, "\"taggedVersions\" needs a \"tag\"".to_owned()))?;
+            .ok_or_else(|| {
+                self.rule_error(path, "\"taggedVersions\" requires a \"tag\"".to_owned())
+            })?;
         Ok(Some((versions, tag)))
     }
 
@@ -260,41 +262,42 @@ impl Loader<'_> {
         parent: &str,
     ) -> Result<(), LoadError> {
         for field in fields {
-            let place = join(parent, &field.name);
+            let path = join(parent, &field.name);
             if let Some(name) = field.ty.struct_name()
                 && definition.struct_fields(name).is_none()
             {
-                return Err(self.broken(&place, format!("struct \"{name}\" is defined nowhere")));
+                return Err(self.rule_error(&path, format!("struct \"{name}\" is not defined")));
             }
-            self.check_structs(definition, &field.fields, &place)?;
+            self.check_structs(definition, &field.fields, &path)?;
         }
         Ok(())
     }
 
-    fn text<'v>(
+    fn string<'v>(
         &self,
         object: &'v Map<String, Value>,
         key: &str,
-        place: &str,
+        path: &str,
     ) -> Result<&'v str, LoadError> {
         object
             .get(key)
             .and_then(Value::as_str)
-            .ok_or_else(|| self.broken(place, format!("needs a text \"{key}\"")))
+            .ok_or_else(|| self.rule_error(path, format!("\"{key}\" is missing or not a string")))
     }
 
     fn versions(
         &self,
         object: &Map<String, Value>,
         key: &str,
-        place: &str,
+        path: &str,
     ) -> Result<Option<Versions>, LoadError> {
         let Some(value) = object.get(key) else {
             return Ok(None);
         };
         Versions::parse(&scalar(value)).map(Some).ok_or_else(|| {
-            let rule = format!("\"{key}\" must be versions like \"0-3\" or \"2+\", not {value}");
-            self.broken(place, rule)
+            let rule =
+                format!("\"{key}\" must be a version range like \"0-3\" or \"2+\", not {value}");
+            self.rule_error(path, rule)
         })
     }
 
@@ -302,13 +305,13 @@ impl Loader<'_> {
         &self,
         object: &'v Map<String, Value>,
         key: &str,
-        place: &str,
+        path: &str,
     ) -> Result<Vec<&'v Map<String, Value>>, LoadError> {
         list(object.get(key))
             .iter()
             .map(Value::as_object)
             .collect::<Option<_>>()
-            .ok_or_else(|| self.broken(place, format!("\"{key}\" must be a list of objects")))
+            .ok_or_else(|| self.rule_error(path, format!("\"{key}\" must be a list of objects")))
     }
 }
 
@@ -324,12 +327,12 @@ fn join(parent: &str, name: &str) -> String {
 mod tests {
     use super::*;
 
-    fn complaint(text: &str) -> String {
+    fn error_text(text: &str) -> String {
         load("X.json", text).unwrap_err().to_string()
     }
 
     #[test]
-    fn upstream_comments_are_read_over() {
+    fn skips_comments() {
         let text = r#"{ // a "comment" with quotes
           "name": "X", "type": "data", "validVersions": "0", // trailing
           "flexibleVersions": "none",
@@ -339,7 +342,7 @@ mod tests {
     }
 
     #[test]
-    fn what_kafkas_reader_accepts_is_accepted() {
+    fn accepts_the_same_lenient_syntax_as_kafka() {
         let text = r#"/*/ a "licence
           // header **/ { "name": "X", "type": "request", "apiKey": "7", "listeners": "broker",
           "validVersions": 0, "flexibleVersions": "0+", "latestVersionUnstable": "true", /**/
@@ -351,13 +354,13 @@ mod tests {
         assert!(definition.latest_version_unstable);
         assert_eq!(definition.fields[0].tagged.unwrap().1, 3);
         assert_eq!(definition.fields[0].about, "/* kept */");
-        assert!(complaint("/*\n*/ { /* open").starts_with("X.json: line 2, column 6: "));
+        assert!(error_text("/*\n*/ { /* open").starts_with("X.json: line 2, column 6: "));
     }
 
     #[test]
-    fn complaints_name_file_place_and_rule() {
+    fn errors_name_the_file_field_and_rule() {
         assert_eq!(
-            complaint(
+            error_text(
                 r#"{"name":"X","type":"data","validVersions":"0","fields":[
                 {"name":"A","type":"[]B","versions":"0","fields":[
                     {"name":"C","type":"int33","versions":"0"}]}]}"#
@@ -365,23 +368,23 @@ mod tests {
             "X.json: A.C: type \"int33\" is unknown"
         );
         assert_eq!(
-            complaint(
+            error_text(
                 r#"{"name":"X","type":"data","validVersions":"0","fields":[
                 {"name":"A","type":"B","versions":"0"}]}"#
             ),
-            "X.json: A: struct \"B\" is defined nowhere"
+            "X.json: A: struct \"B\" is not defined"
         );
         assert_eq!(
-            complaint(
+            error_text(
                 r#"{"name":"X","type":"data","validVersions":"0","fields":[
                 {"name":"A","type":"int8","versions":"x"}]}"#
             ),
-            "X.json: A: \"versions\" must be versions like \"0-3\" or \"2+\", not \"x\""
+            "X.json: A: \"versions\" must be a version range like \"0-3\" or \"2+\", not \"x\""
         );
         assert_eq!(
-            complaint(r#"{"name":"X","type":"data","validVersions":"3+","fields":[]}"#),
+            error_text(r#"{"name":"X","type":"data","validVersions":"3+","fields":[]}"#),
             "X.json: definition: \"validVersions\" has more than 1000 versions: 3+"
         );
-        assert!(complaint("{\n  // hm\n  nope }").starts_with("X.json: line 3, column 3: "));
+        assert!(error_text("{\n  // hm\n  nope }").starts_with("X.json: line 3, column 3: "));
     }
 }

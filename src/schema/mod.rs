@@ -1,41 +1,36 @@
-//! Message definitions: what Kafka's messages are made of, as data.
+//! Kafka's message definitions, and the per-version plans compiled from them.
 //!
-//! What comes in is the JSON format in which Apache Kafka keeps its message definitions, embedded
-//! for every message from 0.8 to 4.4 or read from files; what goes out is a [`Plan`] per message
-//! and version, in which nothing is left to decide by version. Definitions are parsed on first
-//! use. Nothing here reads wire bytes except [`Plan::measure`], which only finds where they end.
+//! Definitions use Apache Kafka's JSON format. Those of Kafka 0.8 to 4.4 are embedded and parsed on
+//! first use; [`load_release`] reads others from disk. Each version of a message compiles to a
+//! [`Plan`], in which all version conditions are resolved.
 
 mod api;
 mod catalogue;
-mod contents;
+mod compat;
 mod definition;
 mod embedded;
 mod load;
-mod meanings;
-mod measure;
-mod narrowed;
+mod narrow;
 mod nearest;
 mod plan;
 mod release;
 mod renames;
 pub(crate) mod secrets;
-mod shapes;
-mod survey;
 mod versions;
 
 pub use api::{
-    ApiKey, fallback_version, produce_starts_with_transactional_id, record_format,
-    request_header_version, response_header_version,
+    ApiKey, fallback_version, produce_starts_with_transactional_id, request_header_version,
+    response_header_version,
 };
-pub use catalogue::{Catalogue, Direction};
-pub use contents::{Inside, Tells};
+pub use catalogue::{Catalogue, Direction, ResponseShape};
+pub use compat::*;
 pub use definition::{Definition, Field, Kind, StructDefinition, Type};
 pub use load::{LoadError, load};
-pub use narrowed::narrowed;
+pub use narrow::narrowed;
 pub use nearest::nearest;
-pub use plan::{FieldPlan, Plan, StructPlan, TypePlan};
-pub use release::{ReleaseError, Released, release};
+pub use plan::{
+    ContextField, FieldContent, FieldPlan, Plan, StructPlan, Surveyor, TypePlan, record_format,
+};
+pub use release::{ReleaseDefinition, ReleaseError, load_release};
 pub(crate) use renames::Rename;
-pub use shapes::ResponseShape;
-pub use survey::Surveyor;
 pub use versions::Versions;

@@ -1,13 +1,13 @@
-//! Which name somebody meant who misspelt it.
+//! Suggestions for misspelt names.
 
-/// The candidate that `name` is most likely a misspelling or the beginning of; `None` when all are
-/// too different.
+/// The candidate that `name` is most likely a misspelling or prefix of, or `None` if no candidate
+/// is close enough.
 pub fn nearest<'a>(name: &str, candidates: impl Iterator<Item = &'a str>) -> Option<&'a str> {
     let name = name.to_ascii_lowercase();
     candidates
         .map(|candidate| {
             let lower = candidate.to_ascii_lowercase();
-            // A beginning is what people type who do not know how it ends.
+            // Treat a prefix as a near match, however much of the name is missing.
             let distance = match lower.starts_with(&name) {
                 true => 1,
                 false => strsim::damerau_levenshtein(&name, &lower),
@@ -24,7 +24,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn slips_and_beginnings_are_recognised() {
+    fn suggests_for_typos_and_prefixes() {
         let names = ["Fetch", "FetchSnapshot", "Metadata"];
         let near = |name| nearest(name, names.into_iter());
         assert_eq!(near("ftech"), Some("Fetch"));

@@ -1,10 +1,9 @@
-//! The message definitions of another Kafka release: a folder or a jar → definitions.
+//! Loads the message definitions of another Kafka release from a directory of JSON files, a source
+//! checkout, a kafka-clients jar or a binary distribution.
 //!
-//! What comes in is a folder with definitions, a source checkout, a kafka-clients jar, or the folder
-//! of a distribution with its jars; what goes out is every definition found, read and checked. The
-//! first one that breaks a rule ends it all, as half a release would be read wrongly without a word.
-//! Files are told by where they lie (Kafka keeps definitions in folders called `message` and
-//! `metadata`), never by trying whether they parse. Nothing is written and nothing installed.
+//! Files are selected by location (Kafka keeps definitions in directories named `message` and
+//! `metadata`), never by whether they parse. One invalid definition fails the load, because a
+//! partially loaded release would silently misdecode messages.
 
 use std::{
     borrow::Cow,
@@ -19,11 +18,11 @@ use zip::ZipArchive;
 
 use super::{Definition, LoadError, load};
 
-/// A definition of a release.
+/// A definition loaded from a release.
 #[derive(Debug)]
-pub struct Released {
+pub struct ReleaseDefinition {
     pub definition: Definition,
-    /// The JSON text that it was read from.
+    /// Its JSON source.
     pub text: String,
 }
 
@@ -32,16 +31,16 @@ pub struct Released {
 pub enum ReleaseError {
     #[error("{place}: {error}")]
     Io { place: String, error: io::Error },
-    #[error("{place} is neither a folder nor a jar: {reason}")]
+    #[error("{place} is neither a directory nor a jar: {reason}")]
     NoJar { place: String, reason: String },
     #[error(
-        "{place} holds no message definitions; expected Kafka's JSON files, in folders called \
-         message or metadata if not in this one, or kafka-*.jar files with them"
+        "{place} contains no message definitions; expected Kafka's JSON files (in this directory, \
+         or in subdirectories named message or metadata) or kafka-*.jar files that contain them"
     )]
     Empty { place: String },
-    #[error("{place}: has {size} bytes, and no definition of Kafka comes near {MAX_DEFINITION}")]
+    #[error("{place}: too large for a definition ({size} bytes, limit {MAX_DEFINITION_BYTES})")]
     TooLong { place: String, size: u64 },
-    #[error("{place}: is not text in UTF-8")]
+    #[error("{place}: not valid UTF-8")]
     NoText { place: String },
     #[error("{name} is defined twice, in {first} and in {second}")]
     Twice {
@@ -53,95 +52,100 @@ pub enum ReleaseError {
     Load(#[from] LoadError),
 }
 
-/// Bytes of a definition at most; Kafka's longest has 30 kB, and what a jar claims is not believed.
-const MAX_DEFINITION: u64 = 4 << 20;
+/// Size limit for a definition; Kafka's largest is 30 kB. It is enforced while reading, because the
+/// size declared in a jar is not trusted.
+const MAX_DEFINITION_BYTES: u64 = 4 << 20;
 
-/// Folders below the one given at most; a checkout of Kafka has its definitions eight deep.
+/// Maximum directory depth to search. A Kafka checkout has its definitions at depth eight.
 const MAX_DEPTH: usize = 12;
 
-/// Folders of a checkout that hold copies, or definitions made for tests.
-const PASSED_OVER: [&str; 4] = ["build", "out", "target", "test"];
+/// Directories of a checkout that contain build output or test definitions.
+const SKIPPED_DIRECTORIES: [&str; 4] = ["build", "out", "target", "test"];
 
-/// Every definition in the folder or jar at `path`, in the order of their places.
+/// Loads every definition in the directory or jar at `path`, in path order. The definitions are not
+/// installed.
 ///
 /// # Errors
-/// There is none, one breaks a rule of the format, one of that name came before, or something could
-/// not be read.
-pub fn release(path: &Path) -> Result<Vec<Released>, ReleaseError> {
-    let mut texts = Vec::new();
+/// Fails if there are no definitions, or if one is unreadable, invalid or a duplicate.
+pub fn load_release(path: &Path) -> Result<Vec<ReleaseDefinition>, ReleaseError> {
+    let mut sources = Vec::new();
     if path.is_dir() {
-        folder(path, &mut texts)?;
+        read_directory(path, &mut sources)?;
     } else {
-        jar(path, &mut texts)?;
+        read_jar(path, &mut sources)?;
     }
-    if texts.is_empty() {
+    if sources.is_empty() {
         return Err(ReleaseError::Empty {
             place: path.display().to_string(),
         });
     }
-    let mut places: HashMap<String, String> = HashMap::new();
-    let mut definitions = Vec::with_capacity(texts.len());
-    for (place, text) in texts {
+    let mut locations: HashMap<String, String> = HashMap::new();
+    let mut definitions = Vec::with_capacity(sources.len());
+    for (place, text) in sources {
         let definition = load(&place, &text)?;
-        if let Some(first) = places.insert(definition.name.clone(), place.clone()) {
+        if let Some(first) = locations.insert(definition.name.clone(), place.clone()) {
             return Err(ReleaseError::Twice {
                 name: definition.name,
                 first,
                 second: place,
             });
         }
-        definitions.push(Released { definition, text });
+        definitions.push(ReleaseDefinition { definition, text });
     }
     Ok(definitions)
 }
 
-/// Where each text was, and the text.
-type Texts = Vec<(String, String)>;
+/// The location and JSON source of each definition.
+type Sources = Vec<(String, String)>;
 
-/// Definitions in or below a folder, else those in the jars of a distribution.
-fn folder(path: &Path, texts: &mut Texts) -> Result<(), ReleaseError> {
-    let mut found = Found::default();
-    search(path, 0, &mut found)?;
-    let Found {
-        mut kept,
-        mut loose,
+/// Reads the definitions in or below a directory or, if there are none, those in its Kafka jars.
+fn read_directory(path: &Path, sources: &mut Sources) -> Result<(), ReleaseError> {
+    let mut found = CandidateFiles::default();
+    find_candidates(path, 0, &mut found)?;
+    let CandidateFiles {
+        mut standard,
+        mut top_level,
         mut jars,
     } = found;
-    let files = if kept.is_empty() {
-        &mut loose
+    let files = if standard.is_empty() {
+        &mut top_level
     } else {
-        &mut kept
+        &mut standard
     };
     files.sort();
     for file in files.iter() {
         let place = file.display().to_string();
         let reader = File::open(file).map_err(|error| io_error(&place, error))?;
         let size = reader.metadata().map_or(0, |metadata| metadata.len());
-        texts.push((place.clone(), text(&place, reader, size)?));
+        sources.push((place.clone(), read_text(&place, reader, size)?));
     }
-    if texts.is_empty() {
+    if sources.is_empty() {
         jars.sort();
         for file in &jars {
-            jar(file, texts)?;
+            read_jar(file, sources)?;
         }
     }
     Ok(())
 }
 
-/// Files of a folder that may be or hold definitions.
+/// Files that may be or contain definitions.
 #[derive(Default)]
-struct Found {
-    /// JSON files where Kafka keeps definitions.
-    kept: Vec<PathBuf>,
-    /// JSON files called like a message, in the folder itself.
-    loose: Vec<PathBuf>,
-    /// Kafka's jars, in the folder itself or its `libs`.
+struct CandidateFiles {
+    /// JSON files in a `message` or `metadata` directory.
+    standard: Vec<PathBuf>,
+    /// Capitalised JSON files in the top directory.
+    top_level: Vec<PathBuf>,
+    /// Kafka jars in the top directory or its `libs`.
     jars: Vec<PathBuf>,
 }
 
-fn search(folder: &Path, depth: usize, found: &mut Found) -> Result<(), ReleaseError> {
-    let place = || folder.display().to_string();
-    let entries = fs::read_dir(folder).map_err(|error| io_error(&place(), error))?;
+fn find_candidates(
+    directory: &Path,
+    depth: usize,
+    found: &mut CandidateFiles,
+) -> Result<(), ReleaseError> {
+    let place = || directory.display().to_string();
+    let entries = fs::read_dir(directory).map_err(|error| io_error(&place(), error))?;
     for entry in entries {
         let entry = entry.map_err(|error| io_error(&place(), error))?;
         let name = entry.file_name();
@@ -150,19 +154,19 @@ fn search(folder: &Path, depth: usize, found: &mut Found) -> Result<(), ReleaseE
             .file_type()
             .map_err(|error| io_error(&place(), error))?;
         if kind.is_dir() {
-            let is_passed = name.starts_with('.') || PASSED_OVER.contains(&name.as_ref());
-            if !is_passed && depth < MAX_DEPTH {
-                search(&entry.path(), depth + 1, found)?;
+            let is_skipped = name.starts_with('.') || SKIPPED_DIRECTORIES.contains(&name.as_ref());
+            if !is_skipped && depth < MAX_DEPTH {
+                find_candidates(&entry.path(), depth + 1, found)?;
             }
         } else if name.ends_with(".json") {
-            if is_kept(&entry.path()) {
-                found.kept.push(entry.path());
+            if is_in_definition_directory(&entry.path()) {
+                found.standard.push(entry.path());
             } else if depth == 0 && name.starts_with(|first: char| first.is_ascii_uppercase()) {
-                found.loose.push(entry.path());
+                found.top_level.push(entry.path());
             }
         } else if name.starts_with("kafka-") && name.ends_with(".jar") {
-            let is_near = depth == 0 || depth == 1 && folder.ends_with("libs");
-            if is_near {
+            let is_distribution_jar = depth == 0 || depth == 1 && directory.ends_with("libs");
+            if is_distribution_jar {
                 found.jars.push(entry.path());
             }
         }
@@ -170,26 +174,26 @@ fn search(folder: &Path, depth: usize, found: &mut Found) -> Result<(), ReleaseE
     Ok(())
 }
 
-/// Whether a file lies where Kafka keeps definitions.
-fn is_kept(path: &Path) -> bool {
+/// Whether a file is in a directory where Kafka keeps definitions.
+fn is_in_definition_directory(path: &Path) -> bool {
     path.parent()
-        .is_some_and(|folder| folder.ends_with("message") || folder.ends_with("metadata"))
+        .is_some_and(|directory| directory.ends_with("message") || directory.ends_with("metadata"))
 }
 
-fn jar(path: &Path, texts: &mut Texts) -> Result<(), ReleaseError> {
+fn read_jar(path: &Path, sources: &mut Sources) -> Result<(), ReleaseError> {
     let place = path.display().to_string();
     let file = File::open(path).map_err(|error| io_error(&place, error))?;
-    let no_jar = |reason: zip::result::ZipError| ReleaseError::NoJar {
+    let not_a_jar = |reason: zip::result::ZipError| ReleaseError::NoJar {
         place: place.clone(),
         reason: reason.to_string(),
     };
-    let mut archive = ZipArchive::new(BufReader::new(file)).map_err(no_jar)?;
+    let mut archive = ZipArchive::new(BufReader::new(file)).map_err(not_a_jar)?;
     let mut names: Vec<String> = archive
         .file_names()
         .map(|name| name.map(Cow::into_owned))
         .collect::<Result<_, _>>()
-        .map_err(no_jar)?;
-    names.retain(|name| name.ends_with(".json") && is_kept(Path::new(name)));
+        .map_err(not_a_jar)?;
+    names.retain(|name| name.ends_with(".json") && is_in_definition_directory(Path::new(name)));
     names.sort();
     for name in names {
         let place = format!("{place}: {name}");
@@ -197,19 +201,19 @@ fn jar(path: &Path, texts: &mut Texts) -> Result<(), ReleaseError> {
             .by_name(&name)
             .map_err(|error| io_error(&place, error.into()))?;
         let size = entry.size();
-        texts.push((place.clone(), text(&place, entry, size)?));
+        sources.push((place.clone(), read_text(&place, entry, size)?));
     }
     Ok(())
 }
 
-/// The text of a definition, which is said to have `size` bytes.
-fn text(place: &str, reader: impl Read, size: u64) -> Result<String, ReleaseError> {
+/// Reads a definition whose declared length is `size` bytes.
+fn read_text(place: &str, reader: impl Read, size: u64) -> Result<String, ReleaseError> {
     let mut bytes = Vec::new();
     reader
-        .take(MAX_DEFINITION)
+        .take(MAX_DEFINITION_BYTES)
         .read_to_end(&mut bytes)
         .map_err(|error| io_error(place, error))?;
-    if size.max(bytes.len() as u64) >= MAX_DEFINITION {
+    if size.max(bytes.len() as u64) >= MAX_DEFINITION_BYTES {
         return Err(ReleaseError::TooLong {
             place: place.to_owned(),
             size,

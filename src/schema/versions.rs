@@ -1,8 +1,8 @@
-//! Version ranges as definitions spell them: `3`, `0-5`, `2+`, `none`.
+//! Version ranges in the definitions' notation: `3`, `0-5`, `2+`, `none`.
 
 use std::fmt;
 
-/// An inclusive range of versions; empty when nothing is in it.
+/// An inclusive range of versions; empty if `min > max`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Versions {
     /// Lowest version.
@@ -12,10 +12,10 @@ pub struct Versions {
 }
 
 impl Versions {
-    /// The empty range, spelled `none`.
+    /// The empty range, written `none`.
     pub const NONE: Versions = Versions { min: 0, max: -1 };
 
-    /// Reads a range as a definition spells it.
+    /// Parses a range in the definitions' notation.
     pub fn parse(text: &str) -> Option<Versions> {
         let number = |text: &str| text.parse::<i16>().ok().filter(|&version| version >= 0);
         if text == "none" {
@@ -41,7 +41,7 @@ impl Versions {
         self.min > self.max
     }
 
-    /// The versions in both ranges.
+    /// The intersection of both ranges.
     pub fn and(self, other: Versions) -> Versions {
         let both = Versions {
             min: self.min.max(other.min),
@@ -54,7 +54,7 @@ impl Versions {
         }
     }
 
-    /// The smallest range that has all versions of both.
+    /// The smallest range that contains both ranges.
     pub fn hull(self, other: Versions) -> Versions {
         match (self.is_empty(), other.is_empty()) {
             (true, _) => other,
@@ -88,7 +88,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ranges_read_and_print_as_spelled() {
+    fn ranges_round_trip_through_text() {
         for text in ["0", "3", "0-5", "2+", "none"] {
             assert_eq!(Versions::parse(text).unwrap().to_string(), text);
         }
@@ -98,7 +98,7 @@ mod tests {
     }
 
     #[test]
-    fn intersections_are_empty_where_ranges_do_not_meet() {
+    fn computes_intersection_and_hull() {
         let parse = |text| Versions::parse(text).unwrap();
         assert_eq!(parse("0-5").and(parse("3+")), parse("3-5"));
         assert!(parse("0-2").and(parse("3+")).is_empty());

@@ -1,95 +1,94 @@
-//! A plan boiled down to what a survey does.
+//! Compiles a plan into the flat list of steps that a survey runs.
 //!
-//! Most fields are numbers that nobody wants: they become a count of bytes in front of the next step.
-//! Structs become the steps of their fields, arrays those of an element between two jumps. So a step
-//! asks nothing about types or roles.
+//! Fixed-size fields that are not reported become a skip count on the next step. Structs are
+//! inlined, and arrays become loops, so no step inspects a type or role at run time.
 
 use std::mem;
 
 use crate::event::Role;
 use crate::schema::{FieldPlan, StructPlan, TypePlan};
 
-/// The steps over a body.
+/// The steps for one message body.
 #[derive(Debug)]
-pub(in crate::schema) struct Steps {
+pub(in crate::schema::plan) struct Steps {
     pub(super) all: Box<[Step]>,
-    pub(super) describe_cluster: bool,
+    pub(super) describes_cluster: bool,
 }
 
 #[derive(Debug)]
 pub(super) struct Step {
-    /// Bytes in front of it that may be any.
+    /// Bytes to skip before the action.
     pub(super) skip: usize,
     pub(super) action: Action,
 }
 
-/// What is read, and told if a [`Surveyor`](super::Surveyor) has a word for it.
+/// The value that a step reads, and reports if [`Surveyor`](super::Surveyor) has a method for it.
 #[derive(Debug)]
 #[repr(u8)]
 pub(super) enum Action {
-    Nothing,
+    Skip,
     Boundary,
     Bool,
     Error,
     Throttle,
     Node,
     Port,
-    /// A port of 16 bits.
-    ShortPort,
+    /// A `uint16` port.
+    Port16,
     TopicId,
-    Topic(Length),
-    Host(Length),
+    Topic(LengthPrefix),
+    Host(LengthPrefix),
     /// Any other string.
-    Text(Length),
-    Records(Length),
-    /// Elements of so many bytes that may be any.
-    Row(Length, usize),
-    /// An array whose elements take the steps that follow.
-    Array(Length, Element),
-    /// The last of them, with the tagged fields in which a struct ends.
-    Next(Element, Option<Tags>),
-    /// A struct that may be null, with the marker that says so.
-    Optional(i8, Box<[Step]>),
-    /// What only the decoder can judge.
-    Refuse,
-    /// Tagged fields.
+    String(LengthPrefix),
+    Records(LengthPrefix),
+    /// An array of elements of the given size, skipped without validation.
+    FixedArray(LengthPrefix, usize),
+    /// The start of an array. The steps for one element follow.
+    Array(LengthPrefix, ArrayLoop),
+    /// The end of an array element, with its tagged fields. Jumps back if elements remain.
+    EndElement(ArrayLoop, Option<Tags>),
+    /// A nullable struct: its null marker and its steps.
+    NullableStruct(i8, Box<[Step]>),
+    /// A construct that needs the full decoder.
+    Unsupported,
+    /// A tagged fields section.
     Tagged(Tags),
 }
 
-/// The steps for the tags that are known.
+/// The steps for each known tag.
 pub(super) type Tags = Box<[(u32, Box<[Step]>)]>;
 
-/// The steps over an element of an array.
+/// The loop over an array's elements.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Element {
+pub(super) struct ArrayLoop {
     pub(super) n_steps: u16,
-    /// Arrays around its own.
+    /// The number of enclosing arrays.
     pub(super) depth: u8,
 }
 
-/// What stands in front of a string, bytes or an array.
+/// The length prefix of a string, byte sequence or array.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Length {
-    pub(super) prefix: Prefix,
+pub(super) struct LengthPrefix {
+    pub(super) prefix: PrefixEncoding,
     pub(super) is_nullable: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Prefix {
+pub(super) enum PrefixEncoding {
     Compact,
     Int16,
     Int32,
 }
 
 impl Steps {
-    pub(in crate::schema) fn of(body: &StructPlan) -> Steps {
-        let outermost = Builder {
+    pub(in crate::schema::plan) fn compile(body: &StructPlan) -> Steps {
+        let outermost = StepBuilder {
             has_boundaries: describes_cluster(body),
-            ..Builder::default()
+            ..StepBuilder::default()
         };
         Steps {
-            all: outermost.inner(|inner| inner.fields(body)),
-            describe_cluster: outermost.has_boundaries,
+            all: outermost.nested(|inner| inner.fields(body)),
+            describes_cluster: outermost.has_boundaries,
         }
     }
 }
@@ -107,25 +106,25 @@ fn describes_cluster(structure: &StructPlan) -> bool {
 }
 
 #[derive(Default)]
-struct Builder {
+struct StepBuilder {
     steps: Vec<Step>,
-    /// Bytes behind the last step.
+    /// Bytes to skip since the last step.
     skip: usize,
-    /// Arrays around the next step.
+    /// The number of arrays that enclose the next step.
     depth: u8,
     has_boundaries: bool,
 }
 
-impl Builder {
-    /// The steps that `build` adds, by themselves.
-    fn inner(&self, build: impl FnOnce(&mut Builder)) -> Box<[Step]> {
-        let mut inner = Builder {
+impl StepBuilder {
+    /// Runs `build` on a new builder and returns its steps.
+    fn nested(&self, build: impl FnOnce(&mut StepBuilder)) -> Box<[Step]> {
+        let mut inner = StepBuilder {
             has_boundaries: self.has_boundaries,
-            ..Builder::default()
+            ..StepBuilder::default()
         };
         build(&mut inner);
         if inner.skip > 0 {
-            inner.push(Action::Nothing);
+            inner.push(Action::Skip);
         }
         inner.steps.into()
     }
@@ -139,16 +138,16 @@ impl Builder {
 
     fn tags(&self, structure: &StructPlan) -> Option<Tags> {
         let known = structure.tagged.iter();
-        let known = known.map(|(tag, field)| (*tag, self.inner(|inner| inner.field(field))));
+        let known = known.map(|(tag, field)| (*tag, self.nested(|inner| inner.field(field))));
         structure.flexible.then(|| known.collect())
     }
 
     fn field(&mut self, field: &FieldPlan) {
-        let length = Length {
+        let length = LengthPrefix {
             prefix: match field.ty {
-                _ if field.compact => Prefix::Compact,
-                TypePlan::String => Prefix::Int16,
-                _ => Prefix::Int32,
+                _ if field.compact => PrefixEncoding::Compact,
+                TypePlan::String => PrefixEncoding::Int16,
+                _ => PrefixEncoding::Int32,
             },
             is_nullable: field.nullable,
         };
@@ -158,17 +157,17 @@ impl Builder {
             (TypePlan::Int32, Role::Throttle) => self.push(Action::Throttle),
             (TypePlan::Int32, Role::BrokerId) if self.has_boundaries => self.push(Action::Node),
             (TypePlan::Int32, Role::Port) => self.push(Action::Port),
-            (TypePlan::Uint16, Role::Port) => self.push(Action::ShortPort),
+            (TypePlan::Uint16, Role::Port) => self.push(Action::Port16),
             (TypePlan::Uuid, Role::TopicId) => self.push(Action::TopicId),
             (TypePlan::String, Role::TopicName) => self.push(Action::Topic(length)),
             (TypePlan::String, Role::Host) => self.push(Action::Host(length)),
-            (TypePlan::String, _) => self.push(Action::Text(length)),
-            (TypePlan::Bytes, _) => self.push(Action::Row(length, 1)),
+            (TypePlan::String, _) => self.push(Action::String(length)),
+            (TypePlan::Bytes, _) => self.push(Action::FixedArray(length, 1)),
             (TypePlan::Records, _) => self.push(Action::Records(length)),
             (TypePlan::Struct(structure), _) if field.nullable => {
-                self.push(Action::Optional(
+                self.push(Action::NullableStruct(
                     field.null_marker(),
-                    self.inner(|inner| inner.structure(structure)),
+                    self.nested(|inner| inner.structure(structure)),
                 ));
             }
             (TypePlan::Struct(structure), _) => self.structure(structure),
@@ -183,31 +182,31 @@ impl Builder {
         self.boundary();
     }
 
-    fn array(&mut self, length: Length, element: &FieldPlan) {
+    fn array(&mut self, length: LengthPrefix, element: &FieldPlan) {
         if let Some(size) = fixed_size(&element.ty) {
-            // Numbers and ids in rows have no role that matters.
+            // Elements of fixed-size arrays are never reported, whatever their role.
             self.boundary();
-            return self.push(Action::Row(length, size));
+            return self.push(Action::FixedArray(length, size));
         }
-        let mut inner = Builder {
+        let mut inner = StepBuilder {
             depth: self.depth.saturating_add(1),
             has_boundaries: self.has_boundaries,
-            ..Builder::default()
+            ..StepBuilder::default()
         };
         let tags = inner.element(element);
         let Ok(n_steps) = u16::try_from(inner.steps.len() + 1) else {
-            return self.push(Action::Refuse);
+            return self.push(Action::Unsupported);
         };
         let depth = self.depth;
-        inner.push(Action::Next(Element { n_steps, depth }, tags));
-        self.push(Action::Array(length, Element { n_steps, depth }));
+        inner.push(Action::EndElement(ArrayLoop { n_steps, depth }, tags));
+        self.push(Action::Array(length, ArrayLoop { n_steps, depth }));
         self.steps.extend(inner.steps);
     }
 
-    /// Adds the steps of an element up to its tagged fields, which are returned.
+    /// Adds the steps for an element, except for its tagged fields, which are returned.
     fn element(&mut self, element: &FieldPlan) -> Option<Tags> {
         match &element.ty {
-            _ if element.takes_nothing() => self.push(Action::Refuse),
+            _ if element.is_zero_sized() => self.push(Action::Unsupported),
             TypePlan::Struct(structure) if !element.nullable => {
                 structure.fields.iter().for_each(|field| self.field(field));
                 return self.tags(structure);
@@ -230,7 +229,7 @@ impl Builder {
     }
 }
 
-/// Size of a value that may have any bytes.
+/// The size of a fixed-size type for which every bit pattern is valid.
 fn fixed_size(ty: &TypePlan) -> Option<usize> {
     Some(match ty {
         TypePlan::Int8 => 1,

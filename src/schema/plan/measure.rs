@@ -1,59 +1,58 @@
-//! Finding where a structure ends without telling anyone what is in it.
+//! Finds the end of a structure without decoding its values.
 //!
-//! This is the judge of recognition and resynchronisation: bytes that a plan consumes exactly are
-//! very likely what the plan describes. It follows the same rules as the decoder and stops at the
-//! first byte that cannot be right.
+//! Protocol detection and resynchronisation rely on this: bytes that a plan consumes exactly are
+//! very likely that message. It follows the decoder's rules and stops at the first invalid byte.
 
 use super::{FieldPlan, Plan, StructPlan, TypePlan};
 use crate::wire::{BufferId, Cursor, Fault};
 
-/// Why bytes are no structure, or not yet.
+/// Why a structure could not be measured.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Stop {
-    /// They end before it does.
-    Short,
-    Wrong,
+enum MeasureError {
+    /// The input ends before the structure does.
+    Truncated,
+    Invalid,
 }
 
-impl From<Fault> for Stop {
-    fn from(fault: Fault) -> Stop {
+impl From<Fault> for MeasureError {
+    fn from(fault: Fault) -> MeasureError {
         match fault {
-            Fault::Short { .. } => Stop::Short,
-            Fault::LongVarint { .. } => Stop::Wrong,
+            Fault::Short { .. } => MeasureError::Truncated,
+            Fault::LongVarint { .. } => MeasureError::Invalid,
         }
     }
 }
 
 impl Plan {
-    /// Whether a body of this version takes exactly all of `bytes`.
+    /// Whether `bytes` is exactly one body of this version.
     pub fn fits(&self, bytes: &[u8]) -> bool {
         let mut cursor = Cursor::new(bytes, BufferId::FRAME);
         self.measure(&mut cursor).is_some() && cursor.left() == 0
     }
 
-    /// Whether `front` can begin a body of this version of which `n_missing` more bytes follow.
-    pub fn begins(&self, front: &[u8], n_missing: usize) -> bool {
-        let mut cursor = Cursor::new(front, BufferId::FRAME);
+    /// Whether `prefix`, followed by `n_missing` more bytes, can be a body of this version.
+    pub fn accepts_prefix(&self, prefix: &[u8], n_missing: usize) -> bool {
+        let mut cursor = Cursor::new(prefix, BufferId::FRAME);
         match self.body.walk(&mut cursor, n_missing) {
             Ok(()) => cursor.left() == 0 && n_missing == 0,
-            Err(stop) => stop == Stop::Short && n_missing > 0,
+            Err(error) => error == MeasureError::Truncated && n_missing > 0,
         }
     }
 
-    /// Moves `cursor` behind a body of this version; `None` where one cannot be.
+    /// Advances `cursor` past a body of this version, or returns `None` if there is no valid one.
     pub fn measure(&self, cursor: &mut Cursor<'_>) -> Option<()> {
         self.body.measure(cursor)
     }
 }
 
 impl StructPlan {
-    /// Moves `cursor` behind the struct.
+    /// Advances `cursor` past the struct, or returns `None` if there is no valid one.
     pub fn measure(&self, cursor: &mut Cursor<'_>) -> Option<()> {
         self.walk(cursor, 0).ok()
     }
 
-    /// The same, where `n_missing` more bytes follow those of the cursor.
-    fn walk(&self, cursor: &mut Cursor<'_>, n_missing: usize) -> Result<(), Stop> {
+    /// Like `measure`, for an input that continues for `n_missing` bytes beyond the cursor's end.
+    fn walk(&self, cursor: &mut Cursor<'_>, n_missing: usize) -> Result<(), MeasureError> {
         for field in &self.fields {
             field.walk(cursor, n_missing)?;
         }
@@ -63,9 +62,10 @@ impl StructPlan {
         Ok(())
     }
 
-    /// The number of leading fields that take exactly all of `bytes`, where the last ones are not
-    /// there: not all writers of a structure know them. Structs with tagged fields are never short.
-    pub fn short(&self, bytes: &[u8]) -> Option<usize> {
+    /// If `bytes` holds exactly the first few fields of the struct but not all, returns their
+    /// number. Some writers omit trailing fields that they do not know. Always `None` for a
+    /// flexible struct.
+    pub fn count_leading_fields(&self, bytes: &[u8]) -> Option<usize> {
         let mut cursor = Cursor::new(bytes, BufferId::FRAME);
         for (n_read, field) in self.fields.iter().enumerate() {
             if cursor.left() == 0 && n_read > 0 {
@@ -76,21 +76,27 @@ impl StructPlan {
         None
     }
 
-    fn walk_tagged_fields(&self, cursor: &mut Cursor<'_>, n_missing: usize) -> Result<(), Stop> {
-        let mut lowest = 0;
+    fn walk_tagged_fields(
+        &self,
+        cursor: &mut Cursor<'_>,
+        n_missing: usize,
+    ) -> Result<(), MeasureError> {
+        let mut min_tag = 0;
         for _ in 0..cursor.uvarint()? {
             let tag = cursor.uvarint()?;
-            if tag < lowest {
-                return Err(Stop::Wrong);
+            if tag < min_tag {
+                return Err(MeasureError::Invalid);
             }
-            lowest = tag.saturating_add(1);
+            min_tag = tag.saturating_add(1);
             let size = cursor.uvarint()? as usize;
-            let short = short(cursor, size, n_missing);
-            let mut content = cursor.window(size).map_err(|_| short)?;
+            let overrun = overrun_error(cursor, size, n_missing);
+            let mut content = cursor.window(size).map_err(|_| overrun)?;
             if let Some((_, field)) = self.tagged.iter().find(|&&(known, _)| known == tag) {
-                field.walk(&mut content, 0).map_err(|_| Stop::Wrong)?;
+                field
+                    .walk(&mut content, 0)
+                    .map_err(|_| MeasureError::Invalid)?;
                 if content.left() > 0 {
-                    return Err(Stop::Wrong);
+                    return Err(MeasureError::Invalid);
                 }
             }
         }
@@ -98,16 +104,17 @@ impl StructPlan {
     }
 }
 
-/// What it is if `len` bytes are not left in `cursor`.
-fn short(cursor: &Cursor<'_>, len: usize, n_missing: usize) -> Stop {
+/// The error for reading `len` bytes past the cursor's end: `Truncated` if the missing bytes could
+/// cover them, otherwise `Invalid`.
+fn overrun_error(cursor: &Cursor<'_>, len: usize, n_missing: usize) -> MeasureError {
     match len > cursor.left().saturating_add(n_missing) {
-        true => Stop::Wrong,
-        false => Stop::Short,
+        true => MeasureError::Invalid,
+        false => MeasureError::Truncated,
     }
 }
 
 impl FieldPlan {
-    fn walk(&self, cursor: &mut Cursor<'_>, n_missing: usize) -> Result<(), Stop> {
+    fn walk(&self, cursor: &mut Cursor<'_>, n_missing: usize) -> Result<(), MeasureError> {
         let fixed = match &self.ty {
             TypePlan::Bool | TypePlan::Int8 => 1,
             TypePlan::Int16 | TypePlan::Uint16 => 2,
@@ -124,7 +131,7 @@ impl FieldPlan {
                     match cursor.i8()? {
                         marker if marker == self.null_marker() => return Ok(()),
                         1 => {}
-                        _ => return Err(Stop::Wrong),
+                        _ => return Err(MeasureError::Invalid),
                     }
                 }
                 return structure.walk(cursor, n_missing);
@@ -132,12 +139,12 @@ impl FieldPlan {
             TypePlan::Array(element) => {
                 let length = self.int32_length(cursor)?;
                 let count = self.length(length)?;
-                // Every element takes at least a byte, save for those of structs without fields.
-                if element.takes_nothing() {
+                // Every element occupies at least one byte, unless it is a struct without fields.
+                if element.is_zero_sized() {
                     return Ok(());
                 }
-                if short(cursor, count, n_missing) == Stop::Wrong {
-                    return Err(Stop::Wrong);
+                if overrun_error(cursor, count, n_missing) == MeasureError::Invalid {
+                    return Err(MeasureError::Invalid);
                 }
                 for _ in 0..count {
                     element.walk(cursor, n_missing)?;
@@ -145,12 +152,12 @@ impl FieldPlan {
                 return Ok(());
             }
         };
-        let short = short(cursor, fixed, n_missing);
-        cursor.take(fixed).map(|_| ()).map_err(|_| short)
+        let overrun = overrun_error(cursor, fixed, n_missing);
+        cursor.take(fixed).map(|_| ()).map_err(|_| overrun)
     }
 
-    /// Whether values of this type are empty on the wire.
-    pub fn takes_nothing(&self) -> bool {
+    /// Whether values of this type occupy no bytes on the wire.
+    pub fn is_zero_sized(&self) -> bool {
         match &self.ty {
             TypePlan::Struct(structure) => {
                 !self.nullable && !structure.flexible && structure.fields.is_empty()
@@ -159,7 +166,7 @@ impl FieldPlan {
         }
     }
 
-    pub(super) fn int32_length(&self, cursor: &mut Cursor<'_>) -> Result<i64, Fault> {
+    fn int32_length(&self, cursor: &mut Cursor<'_>) -> Result<i64, Fault> {
         if self.compact {
             compact_length(cursor)
         } else {
@@ -167,16 +174,16 @@ impl FieldPlan {
         }
     }
 
-    fn length(&self, length: i64) -> Result<usize, Stop> {
+    fn length(&self, length: i64) -> Result<usize, MeasureError> {
         match usize::try_from(length) {
             Ok(length) => Ok(length),
             Err(_) if length == -1 && self.nullable => Ok(0),
-            Err(_) => Err(Stop::Wrong),
+            Err(_) => Err(MeasureError::Invalid),
         }
     }
 }
 
-pub(super) fn compact_length(cursor: &mut Cursor<'_>) -> Result<i64, Fault> {
+fn compact_length(cursor: &mut Cursor<'_>) -> Result<i64, Fault> {
     cursor.uvarint().map(|length| i64::from(length) - 1)
 }
 
@@ -185,22 +192,22 @@ mod tests {
     use crate::schema::{ApiKey, Catalogue, Direction};
 
     #[test]
-    fn a_front_begins_a_body_that_has_room_for_it() {
+    fn accepts_a_prefix_only_if_the_missing_bytes_can_complete_it() {
         // DeleteGroups: an array of names.
         let plan = Catalogue::current()
             .api_plan(ApiKey(42), Direction::Request, 2)
             .unwrap();
         let body = [3, 4, b'o', b'n', b'e', 4, b't', b'w', b'o', 0];
         for len in 0..body.len() {
-            let (front, rest) = body.split_at(len);
-            assert!(plan.begins(front, rest.len()), "{len}");
-            assert!(!plan.begins(front, 0), "{len}");
+            let (prefix, rest) = body.split_at(len);
+            assert!(plan.accepts_prefix(prefix, rest.len()), "{len}");
+            assert!(!plan.accepts_prefix(prefix, 0), "{len}");
         }
-        assert!(plan.begins(&body, 0));
-        assert!(!plan.begins(&body, 1));
-        // Neither a name nor an array is longer than what is left.
-        assert!(!plan.begins(&body[..3], 0x01));
-        assert!(!plan.begins(&[0x7f], 0x7d));
+        assert!(plan.accepts_prefix(&body, 0));
+        assert!(!plan.accepts_prefix(&body, 1));
+        // A string or array cannot be longer than the rest of the body.
+        assert!(!plan.accepts_prefix(&body[..3], 0x01));
+        assert!(!plan.accepts_prefix(&[0x7f], 0x7d));
     }
 
     #[test]
@@ -212,7 +219,7 @@ mod tests {
         assert!(!plan.fits(&[2, 1]));
         assert!(!plan.fits(&[2, 1, 0, 0]));
         assert!(!plan.fits(&[0xff, 0xff, 0xff, 0xff, 0x0f]));
-        // An unknown tagged field is read over by its size.
+        // An unknown tagged field is skipped using its size.
         assert!(plan.fits(&[1, 1, 7, 2, 0xaa, 0xbb]));
         assert!(!plan.fits(&[1, 2, 7, 0, 7, 0]));
     }

@@ -1,13 +1,17 @@
-//! A definition compiled for one version: what to read, in order, with every question about
-//! versions answered.
+//! Plans: definitions compiled for one version, listing the fields to read in wire order.
 
-use super::{
-    ApiKey, Definition, Field, Inside, Kind, Tells, Type,
-    contents::{inside, tells},
-    meanings::meaning,
-    survey,
-};
+mod contents;
+mod meanings;
+mod measure;
+mod survey;
+
+use super::{ApiKey, Definition, Field, Kind, Type};
 use crate::event::{Node, Role, Section, Shape};
+use contents::{context_field, field_content};
+use meanings::meaning;
+
+pub use contents::{ContextField, FieldContent};
+pub use survey::Surveyor;
 
 /// One version of one message.
 #[derive(Debug)]
@@ -21,29 +25,30 @@ pub struct Plan {
     pub version: i16,
     /// The top-level struct.
     pub body: StructPlan,
-    /// What a survey does with it.
-    pub(super) steps: survey::Steps,
+    /// The precompiled steps for [`Plan::survey`].
+    steps: survey::Steps,
 }
 
 /// The fields of a struct in one version.
 #[derive(Debug)]
 pub struct StructPlan {
     pub name: &'static str,
-    /// Fields on the wire, in order.
+    /// Untagged fields, in wire order.
     pub fields: Box<[FieldPlan]>,
     /// Tagged fields, by ascending tag.
     pub tagged: Box<[(u32, FieldPlan)]>,
-    /// Whether tagged fields end the struct.
+    /// Whether the struct ends with a tagged fields section.
     pub flexible: bool,
 }
 
 impl StructPlan {
-    /// All fields as the definition orders them, tagged ones with their tags.
+    /// All fields in definition order, each with its tag if it is tagged.
     pub fn in_order(&self) -> Vec<(&FieldPlan, Option<u32>)> {
-        let plain = self.fields.iter().map(|field| (field, None));
+        let untagged = self.fields.iter().map(|field| (field, None));
         let tagged = self.tagged.iter().map(|(tag, field)| (field, Some(*tag)));
-        let mut fields: Vec<_> = plain.chain(tagged).collect();
-        // The fields of a struct lie in one list of the definition: their places tell the order.
+        let mut fields: Vec<_> = untagged.chain(tagged).collect();
+        // The definition stores a struct's fields in one `Vec`, so address order is definition
+        // order.
         fields.sort_by_key(|(field, _)| std::ptr::from_ref(field.field));
         fields
     }
@@ -52,7 +57,7 @@ impl StructPlan {
 /// One field in one version.
 #[derive(Debug)]
 pub struct FieldPlan {
-    /// How outputs are told of it; arrays and structs complete the shape when they are read.
+    /// The node reported to sinks. For arrays and structs, the decoder completes its shape.
     pub node: Node,
     pub ty: TypePlan,
     /// Whether the length is an unsigned varint of n+1. For a nullable struct: whether its presence
@@ -60,10 +65,10 @@ pub struct FieldPlan {
     pub compact: bool,
     /// Whether null is legal.
     pub nullable: bool,
-    /// What is inside, for bytes that hold more than bytes.
-    pub inside: Option<Inside>,
-    /// What the value says of later fields.
-    pub tells: Option<Tells>,
+    /// The payload nested in the field, if any.
+    pub inside: Option<FieldContent>,
+    /// The context that the value provides for decoding later fields, if any.
+    pub tells: Option<ContextField>,
     /// The definition that it was compiled from.
     pub field: &'static Field,
 }
@@ -75,7 +80,7 @@ impl FieldPlan {
     }
 }
 
-/// A type with what its content needs.
+/// A field type, with the plans of its members or elements.
 #[derive(Debug)]
 pub enum TypePlan {
     Bool,
@@ -96,7 +101,7 @@ pub enum TypePlan {
 }
 
 impl TypePlan {
-    /// A type as definitions spell it; for structs and arrays the word for what they are.
+    /// The type name used in definitions, or `struct` or `array`.
     pub fn name(&self) -> &'static str {
         match self {
             TypePlan::Bool => "bool",
@@ -136,7 +141,7 @@ impl Plan {
             kind: definition.kind,
             api_key: definition.api_key,
             version,
-            steps: survey::Steps::of(&body),
+            steps: survey::Steps::compile(&body),
             body,
         }
     }
@@ -147,6 +152,17 @@ impl Plan {
             Kind::Request | Kind::Response => self.api_key.map(ApiKey),
             _ => None,
         }
+    }
+}
+
+/// The record format (magic) for this message version: 0 until KIP-32 added timestamps, then 1
+/// until KIP-98 added record batches with magic 2. Producers must use this format (see Kafka's
+/// `ProduceRequest.validateRecords`), but fetched data can be older.
+pub fn record_format(plan: &Plan) -> i8 {
+    match (plan.name, plan.version) {
+        ("ProduceRequest", 0..=1) | ("FetchResponse", 0..=1) => 0,
+        ("ProduceRequest", 2) | ("FetchResponse", 2..=3) => 1,
+        _ => 2,
     }
 }
 
@@ -163,7 +179,7 @@ impl Compiler {
         fields: &'static [Field],
         section: Section,
     ) -> StructPlan {
-        let mut plain = Vec::new();
+        let mut untagged = Vec::new();
         let mut tagged = Vec::new();
         for field in fields {
             if !field.versions.contains(self.version) {
@@ -173,13 +189,13 @@ impl Compiler {
                 Some((versions, tag)) if versions.contains(self.version) => {
                     tagged.push((tag, self.field(field, Section::TaggedFields)));
                 }
-                _ => plain.push(self.field(field, section)),
+                _ => untagged.push(self.field(field, section)),
             }
         }
         tagged.sort_by_key(|&(tag, _)| tag);
         StructPlan {
             name,
-            fields: plain.into(),
+            fields: untagged.into(),
             tagged: tagged.into(),
             flexible: self.flexible,
         }
@@ -199,8 +215,8 @@ impl Compiler {
             ty: self.ty(field, &field.ty, section),
             compact: self.compact(field),
             nullable: field.nullable.contains(self.version),
-            inside: inside(&self.definition.name, field),
-            tells: tells(&self.definition.name, field),
+            inside: field_content(&self.definition.name, field),
+            tells: context_field(&self.definition.name, field),
             field,
         }
     }
@@ -220,7 +236,7 @@ impl Compiler {
             Type::Bytes => TypePlan::Bytes,
             Type::Records => TypePlan::Records,
             Type::Struct(name) => {
-                // The loader refuses definitions with undefined structs.
+                // The loader rejects definitions with undefined structs.
                 let fields = self.definition.struct_fields(name).unwrap_or_default();
                 TypePlan::Struct(Box::new(self.structure(name, fields, section)))
             }
@@ -274,8 +290,8 @@ fn shape(ty: &'static str) -> Shape {
     }
 }
 
-/// Ids of nodes that some definitions do not call so.
-const NODES: [&str; 7] = [
+/// Fields that hold node IDs, even where a definition omits `entityType`.
+const NODE_ID_FIELDS: [&str; 7] = [
     "BrokerId",
     "ControllerId",
     "Isr",
@@ -285,18 +301,18 @@ const NODES: [&str; 7] = [
     "VoterId",
 ];
 
-const HOSTS: [&str; 3] = ["Host", "HostName", "V0Host"];
+const HOST_FIELDS: [&str; 3] = ["Host", "HostName", "V0Host"];
 
-const PORTS: [&str; 2] = ["Port", "V0Port"];
+const PORT_FIELDS: [&str; 2] = ["Port", "V0Port"];
 
-/// Whether a field of one of these names says where the node listens that was named before it. In
-/// EndQuorumEpoch that would be a candidate, and the addresses are those of the leader.
+/// Whether `field` is one of `names` and gives the address of the preceding node ID. In
+/// EndQuorumEpoch requests the preceding node is a candidate, while the addresses are the leader's.
 fn is_address(message: &str, field: &Field, names: &[&str]) -> bool {
     names.contains(&field.name.as_str()) && message != "EndQuorumEpochRequest"
 }
 
-/// What definitions call the number of a partition, or a list of such numbers.
-const PARTITIONS: [&str; 5] = [
+/// Fields that hold a partition index or a list of them.
+const PARTITION_FIELDS: [&str; 5] = [
     "Index",
     "Partition",
     "PartitionId",
@@ -304,24 +320,23 @@ const PARTITIONS: [&str; 5] = [
     "PartitionIndexes",
 ];
 
-/// Whether a field holds numbers of partitions. Of those called `Partitions` these are the lists; the
-/// others count.
+/// Whether a field holds partition indexes. `Partitions` does so only as an array; as a scalar it
+/// is a count.
 fn is_partition(field: &Field) -> bool {
     let name = field.name.as_str();
-    PARTITIONS.contains(&name) || name == "Partitions" && field.ty_name == "[]int32"
+    PARTITION_FIELDS.contains(&name) || name == "Partitions" && field.ty_name == "[]int32"
 }
 
-/// What a field is for: the definitions say it of names and ids, the rest goes by the naming that
-/// all of Kafka's definitions keep to.
+/// A field's role, from its `entityType` or otherwise from Kafka's naming conventions.
 fn role(message: &str, field: &Field, ty: &Type) -> Role {
     match (ty, field.entity.as_deref()) {
         (Type::String, Some("topicName")) => Role::TopicName,
         (Type::String, Some("groupId")) => Role::GroupId,
         (Type::String, Some("transactionalId")) => Role::TransactionalId,
         (Type::Int32, Some("brokerId")) => Role::BrokerId,
-        (Type::Int32, _) if NODES.contains(&field.name.as_str()) => Role::BrokerId,
-        (Type::String, _) if is_address(message, field, &HOSTS) => Role::Host,
-        (Type::Int32 | Type::Uint16, _) if is_address(message, field, &PORTS) => Role::Port,
+        (Type::Int32, _) if NODE_ID_FIELDS.contains(&field.name.as_str()) => Role::BrokerId,
+        (Type::String, _) if is_address(message, field, &HOST_FIELDS) => Role::Host,
+        (Type::Int32 | Type::Uint16, _) if is_address(message, field, &PORT_FIELDS) => Role::Port,
         (Type::Int32, _) if is_partition(field) => Role::Partition,
         (Type::Int32, _) if field.name == "ThrottleTimeMs" => Role::Throttle,
         (Type::Int16, _) if field.name.ends_with("ErrorCode") => Role::ErrorCode,

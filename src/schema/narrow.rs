@@ -1,4 +1,4 @@
-//! A definition as one version sees it: its JSON without what other versions have.
+//! Reduces a definition's JSON to a single version.
 
 use serde_json::{Map, Value as Json};
 
@@ -7,18 +7,19 @@ use super::{
     load::{parse, scalar},
 };
 
-/// The definition in `text`, which was found in `file`, narrowed to `version`: fields of other
-/// versions are gone, and all versions that are left are this one. `None` if it is no JSON object.
+/// Narrows the definition in `text` to `version`: fields of other versions are removed, and the
+/// remaining ranges contain only `version`. `file` names the source. Returns `None` if `text` is
+/// not a JSON object.
 pub fn narrowed(file: &str, text: &str, version: i16) -> Option<Json> {
     let Ok(Json::Object(mut definition)) = parse(file, text) else {
         return None;
     };
-    let only = || Json::from(version.to_string());
-    definition.insert("validVersions".into(), only());
+    let single_version = || Json::from(version.to_string());
+    definition.insert("validVersions".into(), single_version());
     definition.shift_remove("allVersions");
     if definition.contains_key("flexibleVersions") {
-        let flexible = match holds(&definition, "flexibleVersions", version) {
-            true => only(),
+        let flexible = match range_contains(&definition, "flexibleVersions", version) {
+            true => single_version(),
             false => "none".into(),
         };
         definition.insert("flexibleVersions".into(), flexible);
@@ -39,28 +40,28 @@ fn narrow_list(object: &mut Map<String, Json>, list: &str, version: i16) {
     });
 }
 
-/// Narrows a field or struct; `false` when the version does not have it.
+/// Narrows a field or struct. Returns `false` if it does not exist in `version`.
 fn narrow(object: &mut Map<String, Json>, version: i16) -> bool {
-    let own = match object.contains_key("versions") {
+    let range_key = match object.contains_key("versions") {
         true => "versions",
         false => "taggedVersions",
     };
-    if !holds(object, own, version) {
+    if !range_contains(object, range_key, version) {
         return false;
     }
-    if !holds(object, "taggedVersions", version) {
+    if !range_contains(object, "taggedVersions", version) {
         object.shift_remove("tag");
     }
     for key in ["versions", "nullableVersions", "taggedVersions"] {
-        if holds(object, key, version) {
+        if range_contains(object, key, version) {
             object.insert(key.into(), version.to_string().into());
         } else {
             object.shift_remove(key);
         }
     }
-    // That of a field stands against that of the message, so that "none" says something.
+    // A field's `flexibleVersions` overrides the message's, so "none" must be kept.
     if object.contains_key("flexibleVersions") {
-        let flexible = match holds(object, "flexibleVersions", version) {
+        let flexible = match range_contains(object, "flexibleVersions", version) {
             true => version.to_string(),
             false => "none".to_owned(),
         };
@@ -70,7 +71,7 @@ fn narrow(object: &mut Map<String, Json>, version: i16) -> bool {
     true
 }
 
-fn holds(object: &Map<String, Json>, key: &str, version: i16) -> bool {
+fn range_contains(object: &Map<String, Json>, key: &str, version: i16) -> bool {
     object
         .get(key)
         .and_then(|value| Versions::parse(&scalar(value)))
@@ -83,18 +84,18 @@ mod tests {
     use crate::schema::{Catalogue, load};
 
     #[test]
-    fn a_narrowed_definition_is_one_and_has_the_fields_of_the_version() {
+    fn narrowed_definition_loads_with_the_fields_of_its_version() {
         fn names(fields: &[crate::schema::Field], version: i16, all: &mut Vec<String>) {
             for field in fields
                 .iter()
                 .filter(|field| field.versions.contains(version))
             {
-                let is_null = field.nullable.contains(version);
+                let is_nullable = field.nullable.contains(version);
                 let tag = field
                     .tagged
                     .filter(|(versions, _)| versions.contains(version));
                 let tag = tag.map(|(_, tag)| tag);
-                all.push(format!("{} {is_null} {tag:?}", field.name));
+                all.push(format!("{} {is_nullable} {tag:?}", field.name));
                 names(&field.fields, version, all);
             }
         }
@@ -103,15 +104,15 @@ mod tests {
             let definition = catalogue.definition(name).unwrap().unwrap();
             for version in definition.ever.iter() {
                 let json = narrowed(name, catalogue.text(name).unwrap(), version).unwrap();
-                let alone = load(name, &json.to_string()).unwrap();
-                assert_eq!(alone.valid.to_string(), version.to_string());
+                let reloaded = load(name, &json.to_string()).unwrap();
+                assert_eq!(reloaded.valid.to_string(), version.to_string());
                 assert_eq!(
-                    alone.flexible.contains(version),
+                    reloaded.flexible.contains(version),
                     definition.flexible.contains(version)
                 );
                 let mut fields = [Vec::new(), Vec::new()];
                 names(&definition.fields, version, &mut fields[0]);
-                names(&alone.fields, version, &mut fields[1]);
+                names(&reloaded.fields, version, &mut fields[1]);
                 assert_eq!(fields[0], fields[1], "{name} {version}");
             }
         }

@@ -1,32 +1,32 @@
-//! Where a survey reads: bytes that lie together, or in pieces.
+//! The input of a survey: a contiguous slice or a sequence of pieces.
 
 use std::borrow::Cow;
 
 use super::Surveyor;
 use crate::wire::{BufferId, Cursor, Pieces};
 
-/// What is left of a body. It is handed on by value, so that a slice stays in registers.
+/// The unread part of a body. It is passed by value so that a slice stays in registers.
 pub(super) trait Source<'b>: Copy {
-    /// Number of bytes.
-    fn left(self) -> usize;
+    /// The number of unread bytes.
+    fn remaining(self) -> usize;
 
-    /// Takes the first `len` bytes off.
+    /// Splits off the first `len` bytes.
     fn take(&mut self, len: usize) -> Option<Self>;
 
-    /// Takes as many bytes off as an array has.
+    /// Reads the next `N` bytes.
     fn array<const N: usize>(&mut self) -> Option<[u8; N]>;
 
     fn uvarint(&mut self) -> Option<u32>;
 
-    /// All bytes, together.
+    /// All unread bytes, copied if they are not contiguous.
     fn bytes(self) -> Cow<'b, [u8]>;
 
-    /// Takes `len` bytes off, and tells of them as records.
-    fn take_records(&mut self, len: usize, to: &mut impl Surveyor) -> Option<()>;
+    /// Reads `len` bytes and reports them to `surveyor` as records.
+    fn take_records(&mut self, len: usize, surveyor: &mut impl Surveyor) -> Option<()>;
 }
 
 impl<'b> Source<'b> for &'b [u8] {
-    fn left(self) -> usize {
+    fn remaining(self) -> usize {
         self.len()
     }
 
@@ -52,17 +52,17 @@ impl<'b> Source<'b> for &'b [u8] {
         Cow::Borrowed(self)
     }
 
-    fn take_records(&mut self, len: usize, to: &mut impl Surveyor) -> Option<()> {
+    fn take_records(&mut self, len: usize, surveyor: &mut impl Surveyor) -> Option<()> {
         let Some(records) = self.split_off(..len) else {
-            to.cut_records(self, len);
+            surveyor.cut_records(self, len);
             return None;
         };
-        to.records(records);
+        surveyor.records(records);
         Some(())
     }
 }
 
-/// The varint that `bytes` start with, and what is behind it.
+/// Reads a multi-byte varint and returns it with the remaining bytes.
 #[inline(never)]
 fn long_uvarint(bytes: &[u8]) -> Option<(u32, &[u8])> {
     let mut cursor = Cursor::new(bytes, BufferId::FRAME);
@@ -70,7 +70,7 @@ fn long_uvarint(bytes: &[u8]) -> Option<(u32, &[u8])> {
 }
 
 impl<'b> Source<'b> for Pieces<'b> {
-    fn left(self) -> usize {
+    fn remaining(self) -> usize {
         self.len()
     }
 
@@ -93,11 +93,11 @@ impl<'b> Source<'b> for Pieces<'b> {
         }
     }
 
-    fn take_records(&mut self, len: usize, to: &mut impl Surveyor) -> Option<()> {
+    fn take_records(&mut self, len: usize, surveyor: &mut impl Surveyor) -> Option<()> {
         let records = self.take(len)?;
         match records.together() {
-            Some(mut bytes) => bytes.take_records(len, to),
-            None => to.records_in_pieces(records),
+            Some(mut bytes) => bytes.take_records(len, surveyor),
+            None => surveyor.records_in_pieces(records),
         }
     }
 }

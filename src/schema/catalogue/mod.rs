@@ -1,12 +1,17 @@
-//! All known definitions, by name and by API key; parsed and compiled when first asked for.
+//! All known definitions, indexed by name and API key. They are parsed and compiled on first use.
+
+mod api_names;
+mod response_shapes;
 
 use std::{borrow::Cow, sync::OnceLock};
 
 use super::{
-    ApiKey, Definition, Kind, LoadError, Plan, Released, ResponseShape, Versions, embedded, load,
+    ApiKey, Definition, Kind, LoadError, Plan, ReleaseDefinition, Versions, embedded, load,
 };
 
-/// Who sends a message.
+pub use response_shapes::ResponseShape;
+
+/// Whether a message is a request or a response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Direction {
     /// Client to broker.
@@ -16,7 +21,7 @@ pub enum Direction {
 }
 
 impl Direction {
-    /// What definition names end in.
+    /// The suffix of definition names in this direction.
     pub fn suffix(self) -> &'static str {
         match self {
             Direction::Request => "Request",
@@ -24,7 +29,7 @@ impl Direction {
         }
     }
 
-    /// The word in outputs.
+    /// The lower-case name used in output.
     pub fn name(self) -> &'static str {
         match self {
             Direction::Request => "request",
@@ -33,15 +38,15 @@ impl Direction {
     }
 }
 
-/// A set of definitions. Plans borrow from it for as long as the program runs.
+/// A set of definitions. Plans borrow from it for the lifetime of the process.
 #[derive(Debug)]
 pub struct Catalogue {
     /// Sorted by name.
     entries: Vec<Entry>,
-    /// Indexes of request and response by API key.
+    /// Indexes into `entries` of the request and the response, by API key.
     apis: Vec<[Option<usize>; 2]>,
-    /// What its responses look like, found when first asked for.
-    pub(super) shapes: OnceLock<Vec<ResponseShape>>,
+    /// Cache for [`Catalogue::response_shapes`].
+    shapes: OnceLock<Vec<ResponseShape>>,
 }
 
 static CURRENT: OnceLock<Catalogue> = OnceLock::new();
@@ -51,11 +56,11 @@ struct Entry {
     name: Cow<'static, str>,
     text: Cow<'static, str>,
     definition: OnceLock<Result<Definition, LoadError>>,
-    /// One slot a version, from the lowest that ever was.
+    /// One slot per version, starting at `Definition::ever.min`.
     plans: OnceLock<Box<[OnceLock<Plan>]>>,
-    /// The definition that the program carries, where another release's took its place: it has the
-    /// versions that the release does not speak.
-    carried: Option<Box<Entry>>,
+    /// The embedded definition that this one replaced. It supplies the versions that the loaded
+    /// release does not support.
+    embedded: Option<Box<Entry>>,
 }
 
 impl Entry {
@@ -65,31 +70,31 @@ impl Entry {
             text,
             definition: OnceLock::new(),
             plans: OnceLock::new(),
-            carried: None,
+            embedded: None,
         }
     }
 
-    /// The entry of a definition that was read from a release, in place of `self`.
-    fn replaced(self, released: Released) -> Entry {
+    /// Replaces `self` with a definition from a release, keeping `self` as the fallback.
+    fn replace_with(self, released: ReleaseDefinition) -> Entry {
         let mut definition = released.definition;
-        if let Ok(carried) = self.definition() {
-            // Of what a release has removed, it keeps a name without fields.
+        if let Ok(embedded) = self.definition() {
+            // A release keeps a removed message as a stub without fields.
             if definition.valid.is_empty() {
                 let listeners = definition.listeners;
                 definition = Definition {
                     valid: Versions::NONE,
                     listeners,
-                    ..carried.clone()
+                    ..embedded.clone()
                 };
             }
-            definition.ever = definition.ever.hull(carried.ever);
+            definition.ever = definition.ever.hull(embedded.ever);
         }
         Entry {
             name: self.name.clone(),
             text: released.text.into(),
             definition: Ok(definition).into(),
             plans: OnceLock::new(),
-            carried: Some(Box::new(self)),
+            embedded: Some(Box::new(self)),
         }
     }
 
@@ -102,9 +107,9 @@ impl Entry {
 
     fn plan(&'static self, version: i16) -> Option<&'static Plan> {
         let definition = self.definition().ok()?;
-        if let Some(carried) = &self.carried
+        if let Some(embedded) = &self.embedded
             && !definition.valid.contains(version)
-            && let Some(plan) = carried.plan(version)
+            && let Some(plan) = embedded.plan(version)
         {
             return Some(plan);
         }
@@ -118,53 +123,54 @@ impl Entry {
 }
 
 impl Catalogue {
-    /// The definitions that the program works with: those it carries, unless others were
+    /// The process-wide catalogue: the embedded definitions, unless another catalogue was
     /// [installed](Catalogue::install).
     pub fn current() -> &'static Catalogue {
-        CURRENT.get_or_init(Catalogue::carried)
+        CURRENT.get_or_init(Catalogue::embedded)
     }
 
-    /// Makes `self` what the program works with; `false` when that has been settled before.
+    /// Makes `self` the process-wide catalogue. Returns `false` if that is already initialised.
     pub fn install(self) -> bool {
         CURRENT.set(self).is_ok()
     }
 
-    /// The definitions that the program carries.
-    fn carried() -> Catalogue {
+    fn embedded() -> Catalogue {
         let entries = embedded::MESSAGES
             .iter()
             .map(|&(name, text)| Entry::new(name.into(), text.into()))
             .collect();
-        Catalogue::of(entries)
+        Catalogue::from_entries(entries)
     }
 
-    /// The definitions of `release`, and those that the program carries for all that the release does
-    /// not have: messages, and versions of messages.
+    /// The definitions of `release`, with the embedded ones as a fallback for the messages and
+    /// versions that it does not define.
     ///
-    /// A definition takes the place of the one of its name, else of the one of its kind and API key:
-    /// some messages have changed their names. One whose kind or key contradicts the carried one of
-    /// the same name, as records of internal topics did before they had types, is left out.
-    pub fn with(release: Vec<Released>) -> Catalogue {
-        let mut entries = Catalogue::carried().entries;
+    /// A definition replaces the embedded one with the same name or, since some messages have been
+    /// renamed, with the same kind and API key. It is skipped if its kind or key conflicts with the
+    /// embedded definition of the same name, as for internal topic records before they had types.
+    pub fn with(release: Vec<ReleaseDefinition>) -> Catalogue {
+        let mut entries = Catalogue::embedded().entries;
         for released in release {
-            let of = |entry: &Entry| {
-                entry.definition().is_ok_and(|carried| {
-                    carried.api_key == released.definition.api_key
-                        && carried.kind == released.definition.kind
+            let same_message = |entry: &Entry| {
+                entry.definition().is_ok_and(|embedded| {
+                    embedded.api_key == released.definition.api_key
+                        && embedded.kind == released.definition.kind
                 })
             };
             let name = &released.definition.name;
             let named = entries.binary_search_by(|entry| entry.name.as_ref().cmp(name));
             let idx = match named {
-                Ok(idx) if entries.get(idx).is_some_and(of) => Some(idx),
+                Ok(idx) if entries.get(idx).is_some_and(same_message) => Some(idx),
                 Ok(_) => continue,
-                Err(_) if released.definition.api_key.is_some() => entries.iter().position(of),
+                Err(_) if released.definition.api_key.is_some() => {
+                    entries.iter().position(same_message)
+                }
                 Err(_) => None,
             };
             match (idx, named) {
                 (Some(idx), _) => {
-                    let carried = entries.remove(idx);
-                    entries.insert(idx, carried.replaced(released));
+                    let embedded = entries.remove(idx);
+                    entries.insert(idx, embedded.replace_with(released));
                 }
                 (None, Err(idx)) => {
                     let mut entry = Entry::new(name.clone().into(), released.text.into());
@@ -174,11 +180,11 @@ impl Catalogue {
                 (None, Ok(_)) => {}
             }
         }
-        Catalogue::of(entries)
+        Catalogue::from_entries(entries)
     }
 
-    /// `entries`, sorted by name, with the way to them by API key.
-    fn of(entries: Vec<Entry>) -> Catalogue {
+    /// Builds the API key index. `entries` must be sorted by name.
+    fn from_entries(entries: Vec<Entry>) -> Catalogue {
         let find = |name: String| {
             entries
                 .binary_search_by(|entry| entry.name.as_ref().cmp(&name))
@@ -191,7 +197,8 @@ impl Catalogue {
                     .map(|direction| find(format!("{name}{}", direction.suffix())))
             })
             .collect();
-        // APIs that a release has beyond those; definitions that nobody has read have none.
+        // Index the APIs that only the loaded release has. Unparsed entries are embedded ones,
+        // which are already indexed.
         for (idx, entry) in entries.iter().enumerate() {
             let Some(Ok(definition)) = entry.definition.get() else {
                 continue;
@@ -221,64 +228,65 @@ impl Catalogue {
         }
     }
 
-    /// API keys, from 0 on, up to the highest that has a definition.
-    pub(super) fn n_apis(&self) -> usize {
+    /// One more than the highest API key that has a definition.
+    fn n_apis(&self) -> usize {
         self.apis.len()
     }
 
-    /// Every name, sorted.
+    /// The names of all definitions, sorted.
     pub fn names(&self) -> impl Iterator<Item = &str> {
         self.entries.iter().map(|entry| entry.name.as_ref())
     }
 
-    /// The definition of that name; `Err` when its text breaks a rule of the format.
+    /// The definition called `name`, or `Err` if its JSON is not a valid definition.
     pub fn definition(&self, name: &str) -> Option<Result<&Definition, &LoadError>> {
         self.entry(name).map(Entry::definition)
     }
 
-    /// The JSON text of the definition of that name, as its file has it.
+    /// The JSON source of the definition called `name`.
     pub fn text(&self, name: &str) -> Option<&str> {
         self.entry(name).map(|entry| entry.text.as_ref())
     }
 
-    /// The JSON text that has `version` of the definition of that name.
+    /// The JSON source that defines `version` of `name`. This is the embedded one if the loaded
+    /// release does not support that version.
     pub fn text_with(&self, name: &str, version: i16) -> Option<&str> {
         let mut entry = self.entry(name)?;
-        if let Some(carried) = &entry.carried
+        if let Some(embedded) = &entry.embedded
             && entry
                 .definition()
-                .is_ok_and(|read| !read.valid.contains(version))
+                .is_ok_and(|loaded| !loaded.valid.contains(version))
         {
-            entry = carried;
+            entry = embedded;
         }
         Some(entry.text.as_ref())
     }
 
-    /// The plan of one version of the definition of that name.
+    /// The plan for `version` of the definition called `name`.
     pub fn plan(&'static self, name: &str, version: i16) -> Option<&'static Plan> {
         self.entry(name)?.plan(version)
     }
 
-    /// The name of an API that only another release has.
-    pub(super) fn api_name(&self, api: ApiKey) -> Option<&str> {
+    /// The name of an API, derived from its request definition.
+    fn api_name(&self, api: ApiKey) -> Option<&str> {
         let entry = self.api_entry(api, Direction::Request)?;
         entry.name.strip_suffix(Direction::Request.suffix())
     }
 
-    /// The definition of one direction of an API.
+    /// The request or response definition of an API.
     #[inline(always)]
     pub fn api(&self, api: ApiKey, direction: Direction) -> Option<&Definition> {
         self.api_entry(api, direction)?.definition().ok()
     }
 
-    /// The JSON text of one direction of an API.
+    /// The JSON source of an API's request or response definition.
     pub fn api_text(&self, api: ApiKey, direction: Direction) -> Option<&str> {
         self.api_entry(api, direction)
             .map(|entry| entry.text.as_ref())
     }
 
-    /// The plan of one version of one direction of an API. This is the decoder's way in and costs
-    /// two index steps once a version has been compiled.
+    /// The plan for one version of an API's request or response. This is the decoder's hot path:
+    /// once the version is compiled, it costs two index lookups.
     pub fn api_plan(
         &'static self,
         api: ApiKey,
@@ -325,7 +333,7 @@ mod tests {
     }
 
     #[test]
-    fn every_field_says_what_it_is_about() {
+    fn every_field_has_a_description() {
         fn check(message: &str, fields: &[crate::schema::Field]) {
             for field in fields {
                 let about = &field.about;
@@ -348,9 +356,9 @@ mod tests {
     }
 
     #[test]
-    fn the_list_is_the_folder() {
-        let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/src/schema/messages");
-        let mut files: Vec<String> = std::fs::read_dir(folder)
+    fn embedded_list_matches_the_messages_directory() {
+        let directory = concat!(env!("CARGO_MANIFEST_DIR"), "/src/schema/messages");
+        let mut files: Vec<String> = std::fs::read_dir(directory)
             .unwrap()
             .map(|file| file.unwrap().file_name().into_string().unwrap())
             .collect();

@@ -1,43 +1,42 @@
-//! Which field has which meaning: the definitions do not say it, so this table does.
+//! Maps fields to their [`Meaning`] (enumeration, time, size, sentinel values), which Kafka's
+//! definitions do not specify.
 //!
-//! What comes in is a message and a field by name; what goes out is the [`Meaning`] that a plan
-//! gives to its nodes. The first row that fits wins, so the special comes before the general. A row
-//! that no field of any definition fits is a mistake, and a test finds it. The words that people
-//! read are not here.
+//! The first matching binding wins, so specific ones must precede general ones. The display text
+//! for each meaning is in `explain`.
 
-use super::{Field, Type};
 use crate::event::{
     Meaning::{self, Bits, Choice, Duration, Null, Number, Size, Time},
     Names,
 };
+use crate::schema::{Field, Type};
 
-/// The meaning of the values of `field` in the message of that name.
+/// The meaning of the values of `field` in `message`.
 pub(super) fn meaning(message: &str, field: &Field) -> Meaning {
     BINDINGS
         .iter()
-        .find(|row| row.fits(message, field))
-        .map_or(Meaning::Plain, |row| row.meaning)
+        .find(|binding| binding.applies_to(message, field))
+        .map_or(Meaning::Plain, |binding| binding.meaning)
 }
 
-struct Row {
-    /// Name of the message; a star at its end or start stands for anything.
+struct Binding {
+    /// Message name; a leading or trailing `*` is a wildcard.
     message: &'static str,
-    /// Name of the field, in the same way.
+    /// Field name, with the same wildcards.
     field: &'static str,
     meaning: Meaning,
 }
 
-impl Row {
-    fn fits(&self, message: &str, field: &Field) -> bool {
+impl Binding {
+    fn applies_to(&self, message: &str, field: &Field) -> bool {
         matches(self.field, &field.name)
             && matches(self.message, message)
-            && takes(self.meaning, &field.ty)
+            && is_compatible(self.meaning, &field.ty)
     }
 }
 
-/// Whether values of a type can have the meaning; so `*Ms` never catches a string.
-fn takes(meaning: Meaning, whole: &Type) -> bool {
-    let mut ty = whole;
+/// Whether `meaning` can apply to a type. This keeps `*Ms` from matching a string, for example.
+fn is_compatible(meaning: Meaning, field_type: &Type) -> bool {
+    let mut ty = field_type;
     while let Type::Array(element) = ty {
         ty = element;
     }
@@ -48,11 +47,11 @@ fn takes(meaning: Meaning, whole: &Type) -> bool {
     match meaning {
         Meaning::Plain => true,
         Time(_) => *ty == Type::Int64,
-        Null(_) => whole.can_be_null(),
+        Null(_) => field_type.can_be_null(),
         Meaning::Directory => *ty == Type::Uuid,
         Choice(Names::TransactionResult) => *ty == Type::Bool,
-        // Counts of partitions share their name with lists of partition numbers.
-        Number(Names::ZeroPartitions) => *whole == Type::Int32,
+        // Partition counts have the same name as lists of partition indexes.
+        Number(Names::ZeroPartitions) => *field_type == Type::Int32,
         _ => is_integer,
     }
 }
@@ -68,8 +67,8 @@ fn matches(pattern: &str, name: &str) -> bool {
 macro_rules! bindings {
     ($($message:literal $field:literal => $meaning:expr;)*) => {
         /// Message, field, meaning.
-        const BINDINGS: &[Row] = &[
-            $(Row { message: $message, field: $field, meaning: $meaning },)*
+        const BINDINGS: &[Binding] = &[
+            $(Binding { message: $message, field: $field, meaning: $meaning },)*
         ];
     };
 }
@@ -129,7 +128,7 @@ bindings! {
     "*" "ZkMigrationState" => Choice(Names::ZkMigration);
     "SubscriptionInfoData" "errorCode" => Choice(Names::AssignorError);
     "StreamsAssignmentInfo" "AssignorError" => Choice(Names::AssignorError);
-    // The values of these are named by field, in `explain::names::by_field`.
+    // `explain` looks up the value names of these by field name.
     "StreamsGroup*" "NodeType" => Choice(Names::Nothing);
     "StreamsGroup*" "TopologyDescriptionStatus" => Choice(Names::Nothing);
     "StreamsGroup*" "StoredDescriptionTopologyEpoch" => Number(Names::Nothing);
@@ -148,7 +147,7 @@ bindings! {
     "*" "TransactionStart*" => Time(Names::Unstarted);
     "*" "*TimestampMs" => Time(Names::Absent);
     "*" "*Timestamp" => Time(Names::Absent);
-    // Lengths of time.
+    // Durations.
     "ExpireDelegationTokenRequest" "ExpiryTimePeriodMs" => Duration(Names::AtOnce);
     "RenewDelegationTokenRequest" "RenewPeriodMs" => Duration(Names::BrokerDefault);
     "CreateDelegationTokenRequest" "MaxLifetimeMs" => Duration(Names::TokenLifetime);
@@ -160,7 +159,7 @@ bindings! {
     "*" "sessionTimeout" => Duration(Names::NoLimit);
     "ListTransactionsRequest" "DurationFilter" => Duration(Names::NoTimeLimit);
     "SaslAuthenticateResponse" "SessionLifetimeMs" => Duration(Names::NoReauthentication);
-    // Clients that shall wait for ever are given the largest int32.
+    // Clients use the maximum int32 for an unlimited wait.
     "*" "*imeoutMs" => Duration(Names::NoLimit);
     "*" "MaxWaitMs" => Duration(Names::NoLimit);
     "*" "*Ms" => Duration(Names::Nothing);
@@ -256,7 +255,7 @@ bindings! {
     "EndTxnResponse" "Producer*" => Number(Names::OnError);
     "*" "*ProducerId" => Number(Names::Absent);
     "*" "*ProducerEpoch" => Number(Names::Absent);
-    // Topics, features, the rest.
+    // Topics, features and miscellaneous.
     "CreateTopicsRequest" "NumPartitions" => Number(Names::DefaultOrAssigned);
     "CreateTopicsRequest" "ReplicationFactor" => Number(Names::DefaultOrAssigned);
     "CreateTopicsResponse" "NumPartitions" => Number(Names::Unknown);
@@ -266,7 +265,7 @@ bindings! {
     "UpdateFeaturesRequest" "MaxVersionLevel" => Number(Names::DeletedFeature);
     "FeatureLevelRecord" "FeatureLevel" => Number(Names::ZeroFeature);
     "SubscriptionInfoData" "latestSupportedVersion" => Number(Names::Unknown);
-    // What null stands for, where that is more than "there is none".
+    // Fields where null means more than "absent".
     "AlterPartitionReassignmentsRequest" "Replicas" => Null(Names::NullCancels);
     "CreatePartitionsRequest" "Assignments" => Null(Names::NullPlaced);
     "*" "EntityName" => Null(Names::NullDefaultEntity);
@@ -332,17 +331,24 @@ mod tests {
     }
 
     #[test]
-    fn every_row_is_the_first_to_fit_some_field() {
+    fn every_binding_is_the_first_match_for_some_field() {
         let fields = fields();
-        for (idx, row) in BINDINGS.iter().enumerate() {
+        for (idx, binding) in BINDINGS.iter().enumerate() {
             let used = fields.iter().any(|(message, field)| {
-                BINDINGS.iter().position(|row| row.fits(message, field)) == Some(idx)
+                BINDINGS
+                    .iter()
+                    .position(|binding| binding.applies_to(message, field))
+                    == Some(idx)
             });
-            assert!(used, "{} {} fits nothing", row.message, row.field);
+            assert!(
+                used,
+                "{} {} is never the first match",
+                binding.message, binding.field
+            );
         }
     }
 
-    /// What the definitions call an enumeration in their own words has names.
+    /// A description that lists numeric values indicates an enumeration, which needs value names.
     #[test]
     fn fields_that_list_their_values_have_a_meaning() {
         let list = |about: &str| {
@@ -369,9 +375,9 @@ mod tests {
         }
     }
 
-    /// What a definition says of a special value in its own words is said beside the value as well.
+    /// A sentinel mentioned in a description must also be explained next to the value.
     #[test]
-    fn fields_that_speak_of_minus_one_have_a_meaning() {
+    fn fields_that_mention_minus_one_have_a_meaning() {
         for (message, field) in fields() {
             if field.about.contains("-1") && !matches!(field.ty, Type::String | Type::Bytes) {
                 assert_ne!(
@@ -385,9 +391,9 @@ mod tests {
         }
     }
 
-    /// An int8 is hardly ever a plain number in this protocol.
+    /// Almost every int8 in the protocol is an enumeration.
     #[test]
-    fn every_int8_is_bound_but_for_plain_numbers() {
+    fn int8_fields_have_a_meaning_unless_exempt() {
         const PLAIN: [&str; 2] = ["TransactionVersion", "uniqueField"];
         for (message, field) in fields() {
             if field.ty == Type::Int8 && !PLAIN.contains(&field.name.as_str()) {

@@ -1,29 +1,28 @@
-//! How the responses of all APIs and versions look on the wire, each way once.
+//! The distinct wire layouts of all responses.
 //!
-//! Whoever has a frame and does not know what it answers has to try them all. Most versions of an API
-//! look like the one before, and many APIs answer with the same few numbers.
+//! Identifying a response without its request means trying every API and version. Many of them
+//! share a layout, which then needs to be tried only once.
 
 use std::collections::HashMap;
 
-use super::{
-    ApiKey, Catalogue, Direction, FieldPlan, Plan, StructPlan, TypePlan, response_header_version,
-};
+use super::{Catalogue, Direction};
 use crate::event::Role;
+use crate::schema::{ApiKey, FieldPlan, Plan, StructPlan, TypePlan, response_header_version};
 
-/// What responses look like, and whose.
+/// A response layout and the APIs that use it.
 #[derive(Debug)]
 pub struct ResponseShape {
     pub header_version: i16,
-    /// One of the plans that look so.
+    /// One of the plans with this layout.
     pub plan: &'static Plan,
-    /// Bytes that a body has at least.
+    /// The minimum size of a body, in bytes.
     pub least: usize,
-    /// The APIs, in ascending order.
+    /// The APIs that use this layout in some version, in ascending order.
     pub apis: Vec<ApiKey>,
 }
 
 impl Catalogue {
-    /// What the responses of all versions of all APIs look like, the same shape once.
+    /// The distinct response layouts across all APIs and versions.
     pub fn response_shapes(&'static self) -> &'static [ResponseShape] {
         self.shapes.get_or_init(|| shapes(self))
     }
@@ -31,9 +30,9 @@ impl Catalogue {
 
 fn shapes(catalogue: &'static Catalogue) -> Vec<ResponseShape> {
     let mut shapes: Vec<ResponseShape> = Vec::new();
-    let mut by_form: HashMap<(i16, Vec<Token>), usize> = HashMap::new();
-    let keys = 0..i16::try_from(catalogue.n_apis()).unwrap_or(i16::MAX);
-    for api in keys.map(ApiKey) {
+    let mut by_layout: HashMap<(i16, Vec<LayoutToken>), usize> = HashMap::new();
+    let api_keys = 0..i16::try_from(catalogue.n_apis()).unwrap_or(i16::MAX);
+    for api in api_keys.map(ApiKey) {
         let Some(definition) = catalogue.api(api, Direction::Response) else {
             continue;
         };
@@ -42,10 +41,10 @@ fn shapes(catalogue: &'static Catalogue) -> Vec<ResponseShape> {
                 continue;
             };
             let header_version = response_header_version(definition, version);
-            let mut form = Vec::new();
-            plan.body.spell(&mut form);
-            let idx = *by_form
-                .entry((header_version, form))
+            let mut key = Vec::new();
+            plan.body.append_layout(&mut key);
+            let idx = *by_layout
+                .entry((header_version, key))
                 .or_insert(shapes.len());
             match shapes.get_mut(idx) {
                 Some(shape) if shape.apis.last() == Some(&api) => {}
@@ -53,7 +52,7 @@ fn shapes(catalogue: &'static Catalogue) -> Vec<ResponseShape> {
                 None => shapes.push(ResponseShape {
                     header_version,
                     plan,
-                    least: plan.body.least(),
+                    least: plan.body.min_size(),
                     apis: vec![api],
                 }),
             }
@@ -62,61 +61,61 @@ fn shapes(catalogue: &'static Catalogue) -> Vec<ResponseShape> {
     shapes
 }
 
-/// A part of the form of a structure.
+/// An element of the key by which layouts are compared.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-enum Token {
+enum LayoutToken {
     Value {
         ty: &'static str,
         compact: bool,
         nullable: bool,
-        /// It is read as something else than a number or a text.
+        /// Included because it changes how the value is interpreted.
         role: Role,
     },
-    /// Tagged fields follow the plain ones.
+    /// A tagged fields section follows the regular fields.
     Flexible,
     Tag(u32),
     End,
 }
 
 impl StructPlan {
-    /// Writes down all that tells its bytes from those of others.
-    fn spell(&self, form: &mut Vec<Token>) {
+    /// Appends everything that distinguishes this struct's wire layout to `key`.
+    fn append_layout(&self, key: &mut Vec<LayoutToken>) {
         for field in &self.fields {
-            field.spell(form);
+            field.append_layout(key);
         }
         if self.flexible {
-            form.push(Token::Flexible);
+            key.push(LayoutToken::Flexible);
         }
         for (tag, field) in &self.tagged {
-            form.push(Token::Tag(*tag));
-            field.spell(form);
+            key.push(LayoutToken::Tag(*tag));
+            field.append_layout(key);
         }
-        form.push(Token::End);
+        key.push(LayoutToken::End);
     }
 
-    /// Bytes that it has at least.
-    fn least(&self) -> usize {
-        let fields: usize = self.fields.iter().map(FieldPlan::least).sum();
+    /// The minimum encoded size, in bytes.
+    fn min_size(&self) -> usize {
+        let fields: usize = self.fields.iter().map(FieldPlan::min_size).sum();
         fields + usize::from(self.flexible)
     }
 }
 
 impl FieldPlan {
-    fn spell(&self, form: &mut Vec<Token>) {
-        form.push(Token::Value {
+    fn append_layout(&self, key: &mut Vec<LayoutToken>) {
+        key.push(LayoutToken::Value {
             ty: self.ty.name(),
             compact: self.compact,
             nullable: self.nullable,
             role: self.node.role,
         });
         match &self.ty {
-            TypePlan::Struct(structure) => structure.spell(form),
-            TypePlan::Array(element) => element.spell(form),
+            TypePlan::Struct(structure) => structure.append_layout(key),
+            TypePlan::Array(element) => element.append_layout(key),
             _ => {}
         }
     }
 
-    fn least(&self) -> usize {
+    fn min_size(&self) -> usize {
         match &self.ty {
             TypePlan::Bool | TypePlan::Int8 => 1,
             TypePlan::Int16 | TypePlan::Uint16 => 2,
@@ -124,7 +123,7 @@ impl FieldPlan {
             TypePlan::Int64 | TypePlan::Float64 => 8,
             TypePlan::Uuid => 16,
             TypePlan::Struct(_) if self.nullable => 1,
-            TypePlan::Struct(structure) => structure.least(),
+            TypePlan::Struct(structure) => structure.min_size(),
             _ if self.compact => 1,
             TypePlan::String => 2,
             TypePlan::Bytes | TypePlan::Records | TypePlan::Array(_) => 4,
@@ -137,14 +136,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_response_has_its_shape() {
+    fn every_response_has_a_shape() {
         let catalogue = Catalogue::current();
         let shapes = catalogue.response_shapes();
         let n_versions: usize = ApiKey::all()
             .filter_map(|api| catalogue.api(api, Direction::Response))
             .map(|definition| definition.ever.iter().count())
             .sum();
-        // Many versions differ from the one before in nothing but their number.
+        // Many versions have the same layout as the previous one.
         assert!(shapes.len() * 3 < n_versions * 2);
         for api in ApiKey::all() {
             assert!(
@@ -155,7 +154,7 @@ mod tests {
     }
 
     #[test]
-    fn no_body_is_shorter_than_the_least() {
+    fn no_body_is_shorter_than_the_minimum_size() {
         for shape in Catalogue::current().response_shapes() {
             let zeros = vec![0; shape.least];
             assert!(!shape.plan.fits(&zeros[1.min(zeros.len())..]) || shape.least == 0);
