@@ -1,4 +1,4 @@
-//! Connections to a port that speaks Kafka, which do not.
+//! Reports non-Kafka connections to a broker's port.
 
 use std::collections::HashSet;
 
@@ -8,99 +8,100 @@ use super::{
 };
 use crate::session::{Endpoint, Index, Protocol};
 
-pub(super) fn check(index: &Index, found: &mut Findings) {
-    // In TLS and in clear: what stays encrypted beside what was decrypted is no other protocol.
+pub(super) fn check(index: &Index, findings: &mut Findings) {
+    // TLS and plaintext are tracked separately: an undecrypted connection to a port whose other TLS
+    // connections were decrypted is not a foreign protocol.
     let servers: HashSet<(Endpoint, bool)> = index
         .connections()
         .iter()
         .filter(|connection| connection.protocol.is_none() && connection.n_exchanges > 0)
         .map(|connection| (connection.server, connection.tls.is_some()))
         .collect();
-    let mut all: Vec<Met> = Vec::new();
+    let mut groups: Vec<ConnectionGroup> = Vec::new();
     for (connection, n) in index.connections().iter().zip(1..) {
         let Some(protocol) = connection.protocol else {
             continue;
         };
-        // Which end is the server, nobody knows of a protocol that is not Kafka.
+        // For a non-Kafka protocol, either endpoint may be the server.
         let ends = [
             (connection.server, connection.client),
             (connection.client, connection.server),
         ];
         let is_tls = protocol == Protocol::Tls;
-        let speaks = |end: Endpoint| {
+        let is_broker = |end: Endpoint| {
             servers.contains(&(end, false)) || !is_tls && servers.contains(&(end, true))
         };
-        let Some((server, client)) = ends.into_iter().find(|(end, _)| speaks(*end)) else {
+        let Some((server, client)) = ends.into_iter().find(|(end, _)| is_broker(*end)) else {
             continue;
         };
-        let is_all_there = connection.from_start
+        let is_complete = connection.from_start
             && connection.counts.a.lost == 0
             && connection.counts.a.packets > 0;
-        if protocol == Protocol::Unknown && !is_all_there {
-            undetermined(client, n, found);
+        if protocol == Protocol::Unknown && !is_complete {
+            report_undetermined(client, n, findings);
             continue;
         }
-        let what = match protocol {
-            Protocol::Unknown => "something else than Kafka".to_owned(),
+        let description = match protocol {
+            Protocol::Unknown => "non-Kafka traffic".to_owned(),
             protocol => protocol.to_string(),
         };
-        let subject = format!("{what} from {} to {server}", client.addr);
-        // Of a protocol in which the server speaks first, a broker reads nothing of the kind.
-        let own = connection
+        let subject = format!("{description} from {} to {server}", client.addr);
+        // The broker reads a size prefix only if the client sent the first bytes.
+        let client_size = connection
             .first
             .filter(|first| first.sender(connection) == client);
-        let own: Vec<i32> = own.map(|first| first.size).into_iter().collect();
+        let client_size: Vec<i32> = client_size.map(|first| first.size).into_iter().collect();
         let occurrence = Occurrence {
             connection: Some(n),
-            detail: format!("from {client}{}", taken_for(&own)),
+            detail: format!("from {client}{}", describe_sizes(&client_size)),
             ..Occurrence::default()
         };
-        match all.iter_mut().find(|met| met.subject == subject) {
-            Some(met) => met.add(occurrence, &own),
-            None => all.push(Met {
+        match groups.iter_mut().find(|group| group.subject == subject) {
+            Some(group) => group.add(occurrence, &client_size),
+            None => groups.push(ConnectionGroup {
                 subject,
                 occurrences: vec![occurrence],
-                sizes: own,
+                sizes: client_size,
             }),
         }
     }
-    for met in all {
-        let sizes = taken_for(&met.sizes);
-        for occurrence in met.occurrences {
+    for group in groups {
+        let sizes = describe_sizes(&group.sizes);
+        for occurrence in group.occurrences {
             let (severity, kind) = (Severity::Warning, Kind::NotKafka);
-            found.add(severity, kind, met.subject.clone(), occurrence, || {
-                format!("others speak Kafka on that port{sizes}")
+            findings.add(severity, kind, group.subject.clone(), occurrence, || {
+                format!("other connections to this port use Kafka{sizes}")
             });
         }
     }
 }
 
-/// The middle of a long message looks like no protocol at all.
-fn undetermined(client: Endpoint, n: u32, found: &mut Findings) {
+/// Reports a partly captured connection, which may hold only the middle of a long message.
+fn report_undetermined(client: Endpoint, n: u32, findings: &mut Findings) {
     let occurrence = Occurrence {
         connection: Some(n),
-        detail: format!("no message was found between {client} and a broker"),
+        detail: format!("no Kafka message found between {client} and a broker"),
         ..Occurrence::default()
     };
-    let what = "no message was found in what was captured of a connection to a broker";
-    found.add_one_of(
+    let description = "no Kafka message found in the captured part of a connection to a broker";
+    findings.add_with_cause(
         Severity::Note,
         Kind::GivenUp,
         client.addr.to_string(),
         occurrence,
-        what,
+        description,
     );
 }
 
-/// Connections of which the same is to be said.
-struct Met {
+/// Connections that share one finding.
+struct ConnectionGroup {
     subject: String,
     occurrences: Vec<Occurrence>,
-    /// What their first bytes would be as a size, each once.
+    /// The distinct values of their first four bytes, read as a size prefix.
     sizes: Vec<i32>,
 }
 
-impl Met {
+impl ConnectionGroup {
     fn add(&mut self, occurrence: Occurrence, sizes: &[i32]) {
         self.occurrences.push(occurrence);
         for &size in sizes {
@@ -111,10 +112,14 @@ impl Met {
     }
 }
 
-/// What a broker makes of the first bytes of connections.
-fn taken_for(sizes: &[i32]) -> String {
-    const NAMED: usize = 3;
-    let texts: Vec<String> = sizes.iter().take(NAMED).map(i32::to_string).collect();
+/// Describes the message sizes that a broker would read from the connections' first bytes.
+fn describe_sizes(sizes: &[i32]) -> String {
+    const MAX_LISTED_SIZES: usize = 3;
+    let texts: Vec<String> = sizes
+        .iter()
+        .take(MAX_LISTED_SIZES)
+        .map(i32::to_string)
+        .collect();
     let sizes = match (texts.as_slice(), sizes.len() - texts.len()) {
         ([], _) => return String::new(),
         ([only], _) => format!("a size of {only}"),
@@ -122,7 +127,7 @@ fn taken_for(sizes: &[i32]) -> String {
         (texts, 1) => format!("sizes of {} and another", texts.join(", ")),
         (texts, more) => format!("sizes of {} and {more} others", texts.join(", ")),
     };
-    format!("; a broker takes the first four bytes for {sizes}")
+    format!("; a broker reads the first four bytes as {sizes}")
 }
 
 #[cfg(test)]
@@ -130,15 +135,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_size_is_told_or_counted() {
-        let told = |sizes: &[i32]| {
-            taken_for(sizes).split_off("; a broker takes the first four bytes for ".len())
+    fn lists_the_first_sizes_and_counts_the_rest() {
+        let describe = |sizes: &[i32]| {
+            describe_sizes(sizes).split_off("; a broker reads the first four bytes as ".len())
         };
-        assert_eq!(taken_for(&[]), "");
-        assert_eq!(told(&[7]), "a size of 7");
-        assert_eq!(told(&[7, -5]), "sizes of 7 and -5");
-        assert_eq!(told(&[7, -5, 9]), "sizes of 7, -5 and 9");
-        assert_eq!(told(&[7, -5, 9, 8]), "sizes of 7, -5, 9 and another");
-        assert_eq!(told(&[7, -5, 9, 8, 1]), "sizes of 7, -5, 9 and 2 others");
+        assert_eq!(describe_sizes(&[]), "");
+        assert_eq!(describe(&[7]), "a size of 7");
+        assert_eq!(describe(&[7, -5]), "sizes of 7 and -5");
+        assert_eq!(describe(&[7, -5, 9]), "sizes of 7, -5 and 9");
+        assert_eq!(describe(&[7, -5, 9, 8]), "sizes of 7, -5, 9 and another");
+        assert_eq!(
+            describe(&[7, -5, 9, 8, 1]),
+            "sizes of 7, -5, 9 and 2 others"
+        );
     }
 }

@@ -27,7 +27,7 @@ struct Queue {
 }
 
 impl Deadlines {
-    /// Takes the next exchange; if it is unanswered, returns the time at which its response is due.
+    /// Processes the next exchange. If it is unanswered, returns the time its response is due.
     pub(super) fn advance(
         &mut self,
         session: &Session,

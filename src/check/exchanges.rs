@@ -1,5 +1,5 @@
-//! Requests and responses against each other: what has no answer, what nobody asked for, what was
-//! refused, what took long.
+//! Checks each exchange for a missing, unexpected or slow response, error codes, and an unknown API
+//! or version.
 
 use std::collections::HashMap;
 
@@ -7,26 +7,26 @@ use super::{
     Severity,
     deadlines::Deadlines,
     findings::{Findings, Kind, Occurrence},
-    messages::place,
+    messages::occurrence_at,
 };
 use crate::{
     explain::ErrorCode,
     schema::{ApiKey, Catalogue, Direction},
     session::{Connection, Exchange, Index, Kind as ExchangeKind, Session, Status},
-    stats::Keep,
+    stats::ExchangeFilter,
 };
 
 /// Nanoseconds allowed for processing and transit after a response is due.
-const IN_FLIGHT: i64 = 1_000_000_000;
+const GRACE_NANOS: i64 = 1_000_000_000;
 
 pub(super) fn check(
     session: &Session,
     index: &Index,
-    keep: Keep<'_>,
+    keep: ExchangeFilter<'_>,
     slow: Option<i64>,
-    found: &mut Findings,
+    findings: &mut Findings,
 ) {
-    let spans = Spans::of(index);
+    let activity = Activity::of(index);
     let mut deadlines = Deadlines::default();
     for exchange in index.exchanges() {
         // Exchanges that the filter drops still delay the ones after them.
@@ -34,27 +34,34 @@ pub(super) fn check(
         if !keep(&exchange) {
             continue;
         }
-        unknown(&exchange, found);
+        check_api_known(&exchange, findings);
         if let Some(due) = due {
-            unanswered(index, &spans, &exchange, due, found);
+            report_unanswered(index, &activity, &exchange, due, findings);
         }
-        let odd = match exchange.status {
-            Status::Duplicate => Some("a second answer to a request that was answered before"),
-            Status::Late => {
-                Some("an answer behind that to a later request, which brokers never do")
-            }
+        let anomaly = match exchange.status {
+            Status::Duplicate => Some("duplicate response to a request that was already answered"),
+            Status::Late => Some(
+                "response arrived after the response to a later request; brokers never \
+                     reorder responses",
+            ),
             Status::Unexpected if exchange.request.is_some() => {
-                Some("an answer to a request that asks for none")
+                Some("response to a request that expects none")
             }
             _ => None,
         };
-        match odd {
-            Some(what) => {
+        match anomaly {
+            Some(detail) => {
                 let (severity, kind) = (Severity::Warning, Kind::UnexpectedResponse);
-                found.add_one_of(severity, kind, api(&exchange), place(&exchange), what);
+                findings.add_with_cause(
+                    severity,
+                    kind,
+                    api(&exchange),
+                    occurrence_at(&exchange),
+                    detail,
+                );
             }
             None if exchange.request.is_none() => {
-                unexpected(index, &spans, &exchange, found);
+                report_orphan_response(index, &activity, &exchange, findings);
             }
             None => {}
         }
@@ -62,74 +69,83 @@ pub(super) fn check(
             let code = ErrorCode(code);
             let subject = format!("{}: {code}", api(&exchange));
             let kind = Kind::ErrorResponse;
-            found.add(Severity::Note, kind, subject, place(&exchange), || {
-                code.meaning()
-                    .unwrap_or("no release of Kafka has it")
-                    .to_owned()
-            });
+            findings.add(
+                Severity::Note,
+                kind,
+                subject,
+                occurrence_at(&exchange),
+                || {
+                    code.meaning()
+                        .unwrap_or("no known Kafka release has this error code")
+                        .to_owned()
+                },
+            );
         }
         if let (Some(slow), Some(latency)) = (slow, exchange.latency())
             && latency >= slow
         {
             let occurrence = Occurrence {
                 detail: format!("{} ms", latency / 1_000_000),
-                ..place(&exchange)
+                ..occurrence_at(&exchange)
             };
-            found.add(
+            findings.add(
                 Severity::Warning,
                 Kind::Slow,
                 api(&exchange),
                 occurrence,
-                || format!("answers took {} ms or more", slow / 1_000_000),
+                || format!("responses took {} ms or more", slow / 1_000_000),
             );
         }
     }
 }
 
-/// When each connection was heard.
-struct Spans {
-    of: HashMap<u32, Span>,
-    /// The last message of the capture.
+/// When messages were seen, per connection and for the whole capture.
+struct Activity {
+    by_connection: HashMap<u32, ConnectionActivity>,
+    /// Time of the last message in the capture.
     end: i64,
     has_responses: bool,
 }
 
-/// When one was.
+/// When messages were seen on one connection.
 #[derive(Clone, Copy, Default)]
-struct Span {
+struct ConnectionActivity {
     first_request: Option<i64>,
-    /// The number of the last exchange whose request has an answer.
+    /// Number of the last exchange that has both a request and a response.
     last_answered: Option<u32>,
 }
 
-impl Spans {
-    fn of(index: &Index) -> Spans {
-        let mut spans = Spans {
-            of: HashMap::new(),
+impl Activity {
+    fn of(index: &Index) -> Activity {
+        let mut activity = Activity {
+            by_connection: HashMap::new(),
             end: i64::MIN,
             has_responses: false,
         };
         for exchange in index.exchanges() {
-            let span = spans.of.entry(exchange.connection).or_default();
+            let seen = activity
+                .by_connection
+                .entry(exchange.connection)
+                .or_default();
             if let Some(request) = exchange.request {
-                let first = span.first_request;
+                let first = seen.first_request;
                 let earlier = first.map_or(request.time, |first| first.min(request.time));
-                span.first_request = Some(earlier);
-                spans.end = spans.end.max(request.last_time);
+                seen.first_request = Some(earlier);
+                activity.end = activity.end.max(request.last_time);
             }
             if let Some(response) = exchange.response {
-                spans.has_responses = true;
-                spans.end = spans.end.max(response.last_time);
+                activity.has_responses = true;
+                activity.end = activity.end.max(response.last_time);
                 if exchange.request.is_some() {
-                    span.last_answered = span.last_answered.max(Some(exchange.n));
+                    seen.last_answered = seen.last_answered.max(Some(exchange.n));
                 }
             }
         }
-        spans
+        activity
     }
 }
 
-/// The API by name.
+/// The API name to use as a finding's subject.
 fn api(exchange: &Exchange) -> String {
     match (exchange.kind, exchange.api) {
         (ExchangeKind::SaslToken, _) => "SASL token".to_owned(),
@@ -138,59 +154,75 @@ fn api(exchange: &Exchange) -> String {
     }
 }
 
-fn unanswered(index: &Index, spans: &Spans, exchange: &Exchange, due: i64, found: &mut Findings) {
+fn report_unanswered(
+    index: &Index,
+    activity: &Activity,
+    exchange: &Exchange,
+    due: i64,
+    findings: &mut Findings,
+) {
     let sent = exchange.request.map_or(0, |request| request.last_time);
     let connection = index.connection(exchange.connection);
-    let is_lost = connection.is_some_and(|connection| connection.counts.b.lost > 0);
+    let has_gaps = connection.is_some_and(|connection| connection.counts.b.lost > 0);
     let is_closed = connection.is_some_and(Connection::is_closed_by_server);
     let is_api_versions = exchange
         .api
         .is_some_and(|(key, _)| ApiKey(key) == ApiKey::API_VERSIONS);
-    let is_left = connection.is_some_and(Connection::is_closed_by_client);
-    let span = spans.of.get(&exchange.connection).copied();
-    let span = span.unwrap_or_default();
-    let is_waiting = spans.end - sent < IN_FLIGHT;
-    let (severity, what) = if !spans.has_responses {
+    let is_closed_by_client = connection.is_some_and(Connection::is_closed_by_client);
+    let seen = activity.by_connection.get(&exchange.connection).copied();
+    let seen = seen.unwrap_or_default();
+    let is_waiting = activity.end - sent < GRACE_NANOS;
+    let (severity, detail) = if !activity.has_responses {
         (
             Severity::Note,
-            "no answer; the capture holds no response at all",
+            "no response; the capture contains no responses at all",
         )
-    } else if may_want_none(index, exchange) {
-        let what = "no answer, and too little of the request was captured to be sure of its acks";
-        (Severity::Note, what)
-    } else if is_lost {
-        let what = "no answer in the capture, which lacks bytes from that broker";
-        (Severity::Note, what)
-    } else if span.last_answered.is_some_and(|last| last > exchange.n) {
-        let what = "no answer, though later requests of the connection have theirs";
-        (Severity::Warning, what)
-    } else if is_left {
-        let what = "no answer: the client closed the connection behind it";
-        (Severity::Note, what)
+    } else if may_have_acks_zero(index, exchange) {
+        let detail = "no response, but the request is truncated and may have had acks=0";
+        (Severity::Note, detail)
+    } else if has_gaps {
+        let detail = "no response in the capture, which is missing bytes from this broker";
+        (Severity::Note, detail)
+    } else if seen.last_answered.is_some_and(|last| last > exchange.n) {
+        let detail = "no response, although later requests on the connection were answered";
+        (Severity::Warning, detail)
+    } else if is_closed_by_client {
+        let detail = "no response: the client closed the connection after the request";
+        (Severity::Note, detail)
     } else if is_closed {
-        let what = match is_api_versions {
+        let detail = match is_api_versions {
             true => {
-                "no answer: the broker closed the connection, as those before 0.10 do when they do not know a request"
+                "no response: the broker closed the connection, as brokers before 0.10 do on an \
+                 unknown request"
             }
-            false => "no answer: the broker closed the connection",
+            false => "no response: the broker closed the connection",
         };
-        (Severity::Warning, what)
+        (Severity::Warning, detail)
     } else if is_waiting {
-        let what = "no answer yet, less than a second before the capture ends";
-        (Severity::Note, what)
-    } else if spans.end.saturating_sub(due) < IN_FLIGHT {
-        let what = "no answer yet: the capture ends while the broker may still hold the request";
-        (Severity::Note, what)
+        let detail =
+            "no response yet: the request was sent less than a second before the capture ends";
+        (Severity::Note, detail)
+    } else if activity.end.saturating_sub(due) < GRACE_NANOS {
+        let detail =
+            "no response yet: the capture ends while the broker may still be holding the request";
+        (Severity::Note, detail)
     } else {
-        let what = "no answer, and none to anything after it on the connection";
-        (Severity::Warning, what)
+        let detail = "no response to this or any later request on the connection";
+        (Severity::Warning, detail)
     };
     let subject = api(exchange);
-    found.add_one_of(severity, Kind::Unanswered, subject, place(exchange), what);
+    findings.add_with_cause(
+        severity,
+        Kind::Unanswered,
+        subject,
+        occurrence_at(exchange),
+        detail,
+    );
 }
 
-/// Whether it is a request to produce that is cut before its first topic, in front of which acks are.
-fn may_want_none(index: &Index, exchange: &Exchange) -> bool {
+/// Whether this is a Produce request truncated before its first topic, so that `acks`, which
+/// precedes the topics, may be missing.
+fn may_have_acks_zero(index: &Index, exchange: &Exchange) -> bool {
     exchange
         .api
         .is_some_and(|(key, _)| ApiKey(key) == ApiKey::PRODUCE)
@@ -200,60 +232,74 @@ fn may_want_none(index: &Index, exchange: &Exchange) -> bool {
         && index.topics(exchange).next().is_none()
 }
 
-fn unexpected(index: &Index, spans: &Spans, exchange: &Exchange, found: &mut Findings) {
+fn report_orphan_response(
+    index: &Index,
+    activity: &Activity,
+    exchange: &Exchange,
+    findings: &mut Findings,
+) {
     let Some(response) = exchange.response else {
         return;
     };
     let connection = index.connection(exchange.connection);
-    let first = spans.of.get(&exchange.connection);
-    let first = first.and_then(|span| span.first_request);
+    let first = activity.by_connection.get(&exchange.connection);
+    let first = first.and_then(|seen| seen.first_request);
     let is_early = first.is_none_or(|first| response.time < first);
-    let is_lost = connection.is_some_and(|connection| connection.counts.a.lost > 0);
+    let has_gaps = connection.is_some_and(|connection| connection.counts.a.lost > 0);
     let is_from_start = connection.is_some_and(|connection| connection.from_start);
     let is_one_sided = connection.is_some_and(|connection| connection.counts.a.packets == 0);
-    let (severity, what) = if is_one_sided {
-        let what = "only what the broker sent is in the capture";
-        (Severity::Note, what)
-    } else if is_lost {
-        let what = "the capture lacks bytes of that client, the request may be in them";
-        (Severity::Note, what)
+    let (severity, detail) = if is_one_sided {
+        let detail = "only the broker's side of the connection was captured";
+        (Severity::Note, detail)
+    } else if has_gaps {
+        let detail = "the request may be in bytes from this client that were not captured";
+        (Severity::Note, detail)
     } else if is_early && !is_from_start {
-        let what = "the request came before the capture, or only one direction was captured";
-        (Severity::Note, what)
+        let detail =
+            "the request was sent before the capture began, or only one direction was captured";
+        (Severity::Note, detail)
     } else if exchange.status != Status::Unexpected {
-        let what = "the request may be in what could not be read of that client";
-        (Severity::Note, what)
+        let detail = "the request may be in bytes from this client that could not be decoded";
+        (Severity::Note, detail)
     } else {
-        let what = "no request of the connection has its correlation id";
-        (Severity::Warning, what)
+        let detail = "no request on the connection has this correlation id";
+        (Severity::Warning, detail)
     };
     let occurrence = Occurrence {
         detail: format!("correlation id {}", exchange.correlation_id),
-        ..place(exchange)
+        ..occurrence_at(exchange)
     };
     let subject = "response".to_owned();
     let kind = Kind::UnexpectedResponse;
-    found.add_one_of(severity, kind, subject, occurrence, what);
+    findings.add_with_cause(severity, kind, subject, occurrence, detail);
 }
 
-/// Requests that no definition is for.
-fn unknown(exchange: &Exchange, found: &mut Findings) {
+/// Reports a request whose API key or version has no definition.
+fn check_api_known(exchange: &Exchange, findings: &mut Findings) {
     let Some((key, version)) = exchange.api else {
         return;
     };
     let definition = Catalogue::current().api(ApiKey(key), Direction::Request);
     let Some(definition) = definition else {
         let (kind, subject) = (Kind::UnknownApi, ApiKey(key).to_string());
-        found.add(Severity::Warning, kind, subject, place(exchange), || {
-            "no known Kafka release has this API key".to_owned()
-        });
+        findings.add(
+            Severity::Warning,
+            kind,
+            subject,
+            occurrence_at(exchange),
+            || "no known Kafka release has this API key".to_owned(),
+        );
         return;
     };
     if !definition.ever.contains(version) {
         let subject = format!("{} {version}", ApiKey(key));
         let kind = Kind::UnknownVersion;
-        found.add(Severity::Warning, kind, subject, place(exchange), || {
-            format!("versions {} were ever there", definition.ever)
-        });
+        findings.add(
+            Severity::Warning,
+            kind,
+            subject,
+            occurrence_at(exchange),
+            || format!("known versions are {}", definition.ever),
+        );
     }
 }

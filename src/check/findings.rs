@@ -1,63 +1,62 @@
-//! Findings under construction: the same kind and subject again is counted, and the first places
-//! are kept.
+//! The finding types, and the collector that merges repeated occurrences into one finding.
 
 use std::collections::HashMap;
 
-use super::{Severity, clients::Removed};
+use super::{Severity, client::RemovedVersions};
 
 /// The kinds of findings. Their names are part of the JSON contract.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Kind {
-    /// An input is damaged.
+    /// A capture file is damaged.
     Capture,
-    /// Bytes that one end sent are not in the capture.
+    /// Bytes that an endpoint sent were not captured.
     Gap,
-    /// The capture holds the heads of packets only.
+    /// Packets were truncated by the snap length.
     SnapCut,
-    /// A retransmission brought other bytes than the first copy.
+    /// A retransmission differs from the original segment.
     Conflict,
-    /// The boundary of messages was lost.
+    /// The message boundary was lost.
     LostFraming,
-    /// Bytes were let go before it could be told what they are.
+    /// Bytes were discarded before their protocol could be identified.
     GivenUp,
-    /// More of the kinds above than are kept.
+    /// There are more findings of the kinds above than the index stores.
     Unlisted,
-    /// A connection to a port of Kafka that is none.
+    /// A non-Kafka connection to a broker's port.
     NotKafka,
-    /// A connection that a proxy makes for somebody else.
+    /// A connection that starts with a PROXY protocol header.
     Proxied,
-    /// TLS that ends with an alert, or that cannot be decrypted although there are secrets.
+    /// A TLS alert, or TLS that cannot be decrypted although secrets were supplied.
     Tls,
-    /// A message that is not what the protocol says.
+    /// A message that violates the protocol.
     Malformed,
-    /// A checksum that does not fit its bytes.
+    /// A checksum mismatch.
     Checksum,
-    /// Against the protocol, but readable.
+    /// A message that violates the protocol but can still be decoded.
     Irregular,
-    /// A message of which bytes are missing.
+    /// A message with missing bytes.
     Incomplete,
-    /// An API key that no definition has.
+    /// An API key that has no definition.
     UnknownApi,
     /// A version that its API never had.
     UnknownVersion,
-    /// A version that Kafka 4 does not speak any more.
+    /// A version that Kafka 4 no longer supports.
     RemovedVersion,
-    /// A request without the answer that it asks for.
+    /// A request that expects a response and has none.
     Unanswered,
-    /// A response that no captured request asked for.
+    /// A response without a matching request, or a duplicate or out-of-order one.
     UnexpectedResponse,
-    /// An answer that took long.
+    /// A response whose latency reaches the threshold.
     Slow,
-    /// An answer with an error code.
+    /// A response with an error code.
     ErrorResponse,
-    /// Offsets of a log segment that do not rise.
+    /// Offsets in a log segment that do not increase.
     OffsetOrder,
-    /// Offsets of a log segment that are in no batch.
+    /// Offsets missing between the batches of a log segment.
     OffsetGap,
 }
 
 impl Kind {
-    /// The name in outputs.
+    /// The name used in text and JSON output.
     pub fn name(self) -> &'static str {
         match self {
             Kind::Capture => "capture",
@@ -94,58 +93,58 @@ pub enum Extent {
     All,
 }
 
-/// Something that is wrong, as often as it was met.
+/// A problem, with all its occurrences merged.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Finding {
     pub severity: Severity,
     pub kind: Kind,
-    /// What it is about: an API, a client, an end of a connection.
+    /// The affected API, client or endpoint.
     pub subject: String,
-    /// What is wrong, in words that hold for all occurrences, or for the first.
+    /// A description that applies to all occurrences, or else to the first.
     pub detail: String,
     pub count: u64,
-    /// The first of them.
+    /// The first occurrences, up to the limit set by [`Extent`].
     pub occurrences: Vec<Occurrence>,
-    /// Of [`Kind::RemovedVersion`], what the words say for programs.
-    pub removed: Option<Removed>,
+    /// For [`Kind::RemovedVersion`], the versions and clients in structured form.
+    pub removed: Option<RemovedVersions>,
 }
 
-/// Where a finding was met.
+/// The location of one occurrence of a finding.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Occurrence {
-    /// The exchange, and the connection, where there is one; both count from 1.
+    /// The exchange number, from 1.
     pub n: Option<u32>,
+    /// The connection number, from 1.
     pub connection: Option<u32>,
-    /// The batch of a log segment, which counts from 1.
+    /// The batch number in a log segment, from 1.
     pub batch: Option<u64>,
     /// Nanoseconds since 1970.
     pub time: Option<i64>,
-    /// What is to be said of this one alone; may be empty.
+    /// A description specific to this occurrence; may be empty.
     pub detail: String,
 }
 
-/// All findings so far.
+/// Collects occurrences and merges those with the same key.
 #[derive(Debug)]
 pub(super) struct Findings {
     extent: Extent,
-    found: Vec<Finding>,
-    known: HashMap<Key, usize>,
+    findings: Vec<Finding>,
+    by_key: HashMap<FindingKey, usize>,
 }
 
-/// What findings are told apart by: severity, kind, subject, and what is wrong with it where that
-/// can be one of several things.
-pub(super) type Key = (Severity, Kind, String, &'static str);
+/// Identifies a finding: severity, kind, subject, and the detail if one subject can have several.
+pub(super) type FindingKey = (Severity, Kind, String, &'static str);
 
 impl Findings {
     pub(super) fn new(extent: Extent) -> Findings {
         Findings {
             extent,
-            found: Vec::new(),
-            known: HashMap::new(),
+            findings: Vec::new(),
+            by_key: HashMap::new(),
         }
     }
 
-    /// Adds an occurrence; `detail` is asked for the first one of its kind and subject.
+    /// Adds an occurrence. `detail` is called only for the first one with this key.
     pub(super) fn add(
         &mut self,
         severity: Severity,
@@ -157,26 +156,25 @@ impl Findings {
         self.add_as((severity, kind, subject, ""), occurrence, detail);
     }
 
-    /// The same of a kind whose subjects can have several things wrong with them: `what` is the
-    /// detail.
-    pub(super) fn add_one_of(
+    /// Like [`Self::add`], but keeps a separate finding for each distinct `cause`.
+    pub(super) fn add_with_cause(
         &mut self,
         severity: Severity,
         kind: Kind,
         subject: String,
         occurrence: Occurrence,
-        what: &'static str,
+        cause: &'static str,
     ) {
-        let detail = || what.to_owned();
-        self.add_as((severity, kind, subject, what), occurrence, detail);
+        let detail = || cause.to_owned();
+        self.add_as((severity, kind, subject, cause), occurrence, detail);
     }
 
-    fn add_as(&mut self, key: Key, occurrence: Occurrence, detail: impl FnOnce() -> String) {
+    fn add_as(&mut self, key: FindingKey, occurrence: Occurrence, detail: impl FnOnce() -> String) {
         let (severity, kind, ..) = key;
-        let at = match self.known.get(&key) {
+        let at = match self.by_key.get(&key) {
             Some(&at) => at,
             None => {
-                self.found.push(Finding {
+                self.findings.push(Finding {
                     severity,
                     kind,
                     subject: key.2.clone(),
@@ -185,46 +183,46 @@ impl Findings {
                     occurrences: Vec::new(),
                     removed: None,
                 });
-                self.known.insert(key, self.found.len() - 1);
-                self.found.len() - 1
+                self.by_key.insert(key, self.findings.len() - 1);
+                self.findings.len() - 1
             }
         };
-        let Some(finding) = self.found.get_mut(at) else {
+        let Some(finding) = self.findings.get_mut(at) else {
             return;
         };
         finding.count += 1;
-        let has_room = match self.extent {
+        let is_below_limit = match self.extent {
             Extent::All => true,
-            Extent::First(most) => finding.occurrences.len() < most,
+            Extent::First(limit) => finding.occurrences.len() < limit,
         };
-        if has_room {
+        if is_below_limit {
             finding.occurrences.push(occurrence);
         }
     }
 
-    /// Adds to a finding of removed versions which these are and who uses them.
-    pub(super) fn tell_removed(&mut self, key: Key, removed: Removed) {
-        let at = self.known.get(&key);
-        if let Some(finding) = at.and_then(|&at| self.found.get_mut(at)) {
+    /// Attaches the versions and clients to a removed-version finding.
+    pub(super) fn set_removed(&mut self, key: FindingKey, removed: RemovedVersions) {
+        let at = self.by_key.get(&key);
+        if let Some(finding) = at.and_then(|&at| self.findings.get_mut(at)) {
             finding.removed = Some(removed);
         }
     }
 
-    /// Whether there is one of this kind and subject already.
+    /// Whether a finding with this severity, kind and subject exists.
     pub(super) fn has(&self, severity: Severity, kind: Kind, subject: &str) -> bool {
-        self.known
+        self.by_key
             .contains_key(&(severity, kind, subject.into(), ""))
     }
 
-    /// All findings, the worst first, then by kind and by how often they were met.
+    /// Returns the findings sorted by descending severity, then kind, then descending count.
     pub(super) fn finish(mut self) -> Vec<Finding> {
-        self.found.sort_by(|a, b| {
+        self.findings.sort_by(|a, b| {
             let order = |finding: &Finding| (std::cmp::Reverse(finding.severity), finding.kind);
             order(a)
                 .cmp(&order(b))
                 .then(b.count.cmp(&a.count))
                 .then(a.subject.cmp(&b.subject))
         });
-        self.found
+        self.findings
     }
 }

@@ -1,15 +1,12 @@
-//! What is wrong in a capture: with the messages, with how they follow each other, with the capture
-//! itself.
+//! Finds problems in a capture or log segment: malformed messages, unmatched requests and
+//! responses, and capture defects.
 //!
-//! What comes in is an indexed [`Session`] and a filter; what goes out are
-//! [`Finding`]s, each a kind and a subject with how often it was met and where first. Texts are as
-//! they were on the wire, to be escaped by whoever shows them.
-//!
-//! Invariant: what is found here can be pointed at, in an exchange, a connection or an input; nothing
-//! is found because of what is not in the capture, unless the finding says so. Not here: printing,
-//! and which severity is a failure.
+//! Every [`Finding`] refers to an exchange, connection, batch or input, and one that may be an
+//! artefact of uncaptured data says so. Strings from the wire are not escaped. The caller prints
+//! the findings and decides which severity is a failure.
 
-mod clients;
+mod client;
+mod compat;
 mod connections;
 mod deadlines;
 mod exchanges;
@@ -17,11 +14,14 @@ mod findings;
 mod messages;
 mod notes;
 mod outline;
+mod problems;
 mod proxied;
+mod removed_versions;
 mod segment;
 mod tolerated;
 
-pub use clients::{Client, Removed, User};
+pub use client::{Client, ClientUsage, RemovedVersions};
+pub use compat::*;
 pub use findings::{Extent, Finding, Kind, Occurrence};
 pub use segment::check_segment;
 
@@ -29,27 +29,32 @@ pub use crate::event::Severity;
 
 use crate::{
     session::{Index, Session},
-    stats::Keep,
+    stats::ExchangeFilter,
 };
 
-/// What is looked for beyond what is always wrong.
+/// Options for [`check`].
 #[derive(Clone, Copy, Debug)]
 pub struct Options {
     /// How many occurrences of each finding are kept.
     pub extent: Extent,
-    /// Nanoseconds from which on an answer is slow; `None` to leave that alone.
+    /// Latency in nanoseconds at which a response is reported as slow; `None` disables the check.
     pub slow: Option<i64>,
 }
 
-/// Everything that is wrong with the exchanges that `keep` lets through, with their connections, and
-/// with the capture that they are from; the worst first.
-pub fn check(session: &Session, index: &Index, keep: Keep<'_>, options: Options) -> Vec<Finding> {
-    let mut found = findings::Findings::new(options.extent);
-    notes::check(index, keep, &mut found);
-    connections::check(index, &mut found);
-    proxied::check(index, &mut found);
-    messages::check(session, index, keep, &mut found);
-    exchanges::check(session, index, keep, options.slow, &mut found);
-    clients::check(session, index, keep, &mut found);
-    found.finish()
+/// Checks the exchanges that `keep` selects, their connections and the capture itself. Returns the
+/// findings, most severe first.
+pub fn check(
+    session: &Session,
+    index: &Index,
+    keep: ExchangeFilter<'_>,
+    options: Options,
+) -> Vec<Finding> {
+    let mut findings = findings::Findings::new(options.extent);
+    notes::check(index, keep, &mut findings);
+    connections::check(index, &mut findings);
+    proxied::check(index, &mut findings);
+    messages::check(session, index, keep, &mut findings);
+    exchanges::check(session, index, keep, options.slow, &mut findings);
+    removed_versions::check(session, index, keep, &mut findings);
+    findings.finish()
 }

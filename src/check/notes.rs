@@ -1,4 +1,5 @@
-//! What indexing noted: damaged inputs, lost bytes, retransmissions that contradict each other.
+//! Converts the notes recorded during indexing (damaged inputs, gaps, conflicting retransmissions)
+//! into findings.
 
 use std::{borrow::Cow, collections::HashSet};
 
@@ -8,31 +9,31 @@ use super::{
 };
 use crate::{
     session::{Index, Lost, Note, Subject, Trouble},
-    stats::Keep,
+    stats::ExchangeFilter,
 };
 
-pub(super) fn check(index: &Index, keep: Keep<'_>, found: &mut Findings) {
-    let left_out = left_out(index, keep);
-    let is_wanted = |note: &&Note| note.connection.is_none_or(|n| !left_out.contains(&n));
+pub(super) fn check(index: &Index, keep: ExchangeFilter<'_>, findings: &mut Findings) {
+    let filtered_out = filtered_out(index, keep);
+    let is_wanted = |note: &&Note| note.connection.is_none_or(|n| !filtered_out.contains(&n));
     for note in index.notes().iter().filter(is_wanted) {
-        let text = words(note);
-        let What {
+        let text = note_text(note);
+        let Classification {
             severity,
             kind,
             subject,
             detail,
-        } = what(index, note);
+        } = classify(index, note);
         let occurrence = Occurrence {
             connection: note.connection,
             detail: text.clone(),
             ..Occurrence::default()
         };
         let detail = || detail.map_or(text, Cow::into_owned);
-        found.add(severity, kind, subject, occurrence, detail);
+        findings.add(severity, kind, subject, occurrence, detail);
     }
     if index.n_more_notes() > 0 {
-        let detail = || format!("{} more notes on the capture", index.n_more_notes());
-        found.add(
+        let detail = || format!("{} more capture notes are not listed", index.n_more_notes());
+        findings.add(
             Severity::Warning,
             Kind::Unlisted,
             "capture".to_owned(),
@@ -42,28 +43,28 @@ pub(super) fn check(index: &Index, keep: Keep<'_>, found: &mut Findings) {
     }
 }
 
-/// Connections with notes that have exchanges, of which `keep` lets none through.
-fn left_out(index: &Index, keep: Keep<'_>) -> HashSet<u32> {
+/// Connections that have notes and exchanges, but no exchange that `keep` selects.
+fn filtered_out(index: &Index, keep: ExchangeFilter<'_>) -> HashSet<u32> {
     let noted = index.notes().iter().filter_map(|note| note.connection);
     let has_exchanges = |&n: &u32| {
         index
             .connection(n)
-            .is_some_and(|found| found.n_exchanges > 0)
+            .is_some_and(|connection| connection.n_exchanges > 0)
     };
-    let mut left_out: HashSet<u32> = noted.filter(has_exchanges).collect();
+    let mut filtered_out: HashSet<u32> = noted.filter(has_exchanges).collect();
     let mut exchanges = index.exchanges();
-    while !left_out.is_empty()
+    while !filtered_out.is_empty()
         && let Some(exchange) = exchanges.next()
     {
-        if left_out.contains(&exchange.connection) && keep(&exchange) {
-            left_out.remove(&exchange.connection);
+        if filtered_out.contains(&exchange.connection) && keep(&exchange) {
+            filtered_out.remove(&exchange.connection);
         }
     }
-    left_out
+    filtered_out
 }
 
-/// What a note says, without what stands beside it in a finding: its connection, its input.
-fn words(note: &Note) -> String {
+/// The note's text without its connection or input, which a finding shows separately.
+fn note_text(note: &Note) -> String {
     match &note.subject {
         Subject::Capture { note, .. } => note.to_string(),
         _ => Note {
@@ -74,19 +75,19 @@ fn words(note: &Note) -> String {
     }
 }
 
-/// What a note is as a finding.
-struct What {
+/// How a note is reported.
+struct Classification {
     severity: Severity,
     kind: Kind,
     subject: String,
-    /// What holds for all notes of its kind and subject; `None` if that is what the first of them says.
+    /// A description of all notes with this kind and subject; `None` uses the first note's text.
     detail: Option<Cow<'static, str>>,
 }
 
-fn what(index: &Index, note: &Note) -> What {
+fn classify(index: &Index, note: &Note) -> Classification {
     let (severity, kind, subject, detail) = match &note.subject {
         Subject::Capture { input, note } => {
-            // A capture program that is killed leaves half a packet.
+            // A killed capture program commonly leaves a truncated last packet.
             let severity = match note.trouble {
                 Trouble::Cut { .. } | Trouble::NoTime { .. } => Severity::Warning,
                 Trouble::Comment { .. } => Severity::Note,
@@ -96,16 +97,16 @@ fn what(index: &Index, note: &Note) -> What {
         }
         Subject::Gap { from, lost, .. } => {
             let (kind, detail) = match lost {
-                Lost::Segment => (Kind::Gap, "bytes that it sent were not captured"),
+                Lost::Segment => (Kind::Gap, "bytes sent by this host were not captured"),
                 Lost::SnapLength => (
                     Kind::SnapCut,
-                    "packets were cut by the snap length of the capture",
+                    "packets were truncated by the capture's snap length",
                 ),
             };
             (Severity::Warning, kind, host(from), Some(detail.into()))
         }
         Subject::Conflict { from, .. } => {
-            let detail = "retransmissions bring other bytes than the first copy";
+            let detail = "retransmitted bytes differ from the original segment";
             let detail = Some(detail.into());
             (Severity::Warning, Kind::Conflict, host(from), detail)
         }
@@ -121,14 +122,14 @@ fn what(index: &Index, note: &Note) -> What {
         Subject::BadKeyLog { .. } => (Severity::Note, Kind::Tls, "key log".to_owned(), None),
         Subject::NotKept { .. } => (Severity::Warning, Kind::Tls, "TLS".to_owned(), None),
         Subject::Disorder(_) => {
-            let detail = Some("packets were not written in the order of their times".into());
+            let detail = Some("packets are not in timestamp order".into());
             let subject = "capture".to_owned();
             (Severity::Warning, Kind::Capture, subject, detail)
         }
         Subject::Unread(_) => (Severity::Warning, Kind::Capture, "capture".to_owned(), None),
         Subject::Translated(_) => (Severity::Note, Kind::Capture, "NAT".to_owned(), None),
         Subject::GivenUp { from, .. } => {
-            let detail = "bytes were given up before it could be told what they are";
+            let detail = "bytes were discarded before their protocol could be identified";
             let detail = Some(detail.into());
             (Severity::Note, Kind::GivenUp, host(from), detail)
         }
@@ -137,7 +138,7 @@ fn what(index: &Index, note: &Note) -> What {
             (severity, Kind::LostFraming, host(from), Some(detail.into()))
         }
     };
-    What {
+    Classification {
         severity,
         kind,
         subject,
@@ -145,24 +146,24 @@ fn what(index: &Index, note: &Note) -> What {
     }
 }
 
-/// Behind lost bytes a boundary has to be searched for; without them, what was sent is at fault.
+/// Lost framing is expected after a gap; without one, the sender is at fault.
 fn lost_framing(index: &Index, note: &Note) -> (Severity, &'static str) {
     let connection = note.connection.and_then(|n| index.connection(n));
-    let is_lost = connection
+    let has_gaps = connection
         .is_some_and(|connection| connection.counts.a.lost + connection.counts.b.lost > 0);
-    match is_lost {
+    match has_gaps {
         true => (
             Severity::Warning,
-            "behind bytes that were not captured, the next message had to be searched for",
+            "had to resynchronise on the next message after uncaptured bytes",
         ),
         false => (
             Severity::Error,
-            "the bytes that it sent stopped being messages",
+            "the data sent by this host stopped being valid Kafka messages",
         ),
     }
 }
 
-/// The address without the port, which clients change with every connection.
+/// Strips the port, which differs for each client connection.
 fn host(endpoint: &str) -> String {
     let host = endpoint.rsplit_once(':').map_or(endpoint, |(host, _)| host);
     host.to_owned()

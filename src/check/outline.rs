@@ -1,6 +1,6 @@
 //! The top-level numbers, flags and array lengths of a request body.
 //!
-//! Strings and bytes are left out, so an outline never contains a secret.
+//! Strings and bytes are omitted, so an outline never contains a secret.
 
 use std::fmt;
 

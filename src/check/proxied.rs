@@ -1,4 +1,4 @@
-//! Connections that a proxy makes for others: who sends their requests, only its header says.
+//! Reports connections that start with a PROXY protocol header, which names the real client.
 
 use super::{
     Severity,
@@ -6,7 +6,7 @@ use super::{
 };
 use crate::session::{Index, ProxyHeader};
 
-pub(super) fn check(index: &Index, found: &mut Findings) {
+pub(super) fn check(index: &Index, findings: &mut Findings) {
     for (connection, n) in index.connections().iter().zip(1..) {
         let Some(ProxyHeader { client, size }) = index.proxy_header(n) else {
             continue;
@@ -15,17 +15,19 @@ pub(super) fn check(index: &Index, found: &mut Findings) {
         let occurrence = Occurrence {
             connection: Some(n),
             detail: match client {
-                Some(client) => format!("{proxy} speaks for {client}"),
-                None => format!("{proxy} names no client"),
+                Some(client) => format!("{proxy} is a proxy for {client}"),
+                None => format!("{proxy} sent a PROXY header without a client address"),
             },
             ..Occurrence::default()
         };
         let detail = || {
             format!(
-                "its connections begin with a PROXY header, whose client is proxied_client; a broker that gets it takes its first bytes for a size of {size}"
+                "connections start with a PROXY protocol header (the client is in \
+                 proxied_client); a broker that receives the header reads its first bytes as a \
+                 size of {size}"
             )
         };
         let (severity, kind) = (Severity::Note, Kind::Proxied);
-        found.add(severity, kind, proxy.addr.to_string(), occurrence, detail);
+        findings.add(severity, kind, proxy.addr.to_string(), occurrence, detail);
     }
 }

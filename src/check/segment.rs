@@ -1,9 +1,9 @@
-//! What is wrong in a log segment: its batches down to their records, and how their offsets follow.
+//! Checks a log segment: its batches, their records, and the order of their offsets.
 
 use super::{
     Extent, Severity,
     findings::{Finding, Findings, Kind, Occurrence},
-    messages::Problems,
+    problems::ProblemCollector,
 };
 use crate::{
     event::n_bytes,
@@ -11,30 +11,30 @@ use crate::{
     session::Plain,
 };
 
-/// Everything that is wrong with a log segment, the worst first, and the number of its batches.
+/// Checks a log segment. Returns the findings, most severe first, and the number of batches.
 pub fn check_segment(file: &Plain, extent: Extent) -> (Vec<Finding>, u64) {
-    let mut found = Findings::new(extent);
+    let mut findings = Findings::new(extent);
     let mut segment = Segment::new(file);
-    let mut order = Order::default();
+    let mut order = OffsetOrder::default();
     while let Some(batch) = segment.step() {
         match Offsets::of(&batch).filter(|_| batch.is_batch()) {
-            Some(offsets) => order.add(offsets, &mut found),
+            Some(offsets) => order.add(offsets, &mut findings),
             None => order.skip(),
         }
-        content(&batch, file, &mut found);
+        check_batch(&batch, file, &mut findings);
     }
-    order.finish(&mut found);
-    (found.finish(), segment.n())
+    order.finish(&mut findings);
+    (findings.finish(), segment.n())
 }
 
-/// The offsets of a batch, which no checksum covers.
+/// The offset range of a batch. The CRC does not cover the base offset.
 #[derive(Clone, Copy, Debug)]
 struct Offsets {
     batch: Batch,
     first: i64,
     last: i64,
-    /// The first one is known.
-    is_based: bool,
+    /// Whether `first` is known; a compressed legacy message stores only its last offset.
+    has_base_offset: bool,
 }
 
 impl Offsets {
@@ -44,145 +44,164 @@ impl Offsets {
             batch: *batch,
             first: overview.base_offset.unwrap_or(overview.last_offset),
             last: overview.last_offset,
-            is_based: overview.base_offset.is_some(),
+            has_base_offset: overview.base_offset.is_some(),
         })
     }
 }
 
-/// How offsets follow from batch to batch. One that is wrong is told by those around it, and nothing
-/// behind it is compared with it.
+/// Checks that offsets increase from batch to batch. A corrupt offset is identified from its
+/// neighbours, and later batches are not compared with it.
 #[derive(Debug, Default)]
-struct Order {
-    /// The last offset that is believed.
-    before: Option<i64>,
-    /// A batch that leaves offsets out, until the next one tells whether it is right.
-    leap: Option<Offsets>,
-    /// The last offset of a batch that came too early, in case those behind it go on from there.
-    early: Option<i64>,
+struct OffsetOrder {
+    /// The last trusted offset.
+    trusted: Option<i64>,
+    /// A batch that skips offsets; the next batch shows whether that is a gap or corruption.
+    jump: Option<Offsets>,
+    /// The last offset of a batch that went backwards, in case later batches continue from it.
+    rewound: Option<i64>,
 }
 
-impl Order {
-    fn add(&mut self, next: Offsets, found: &mut Findings) {
-        if let Some(leap) = self.leap.take() {
-            let is_between = self.before.is_some_and(|before| next.first > before);
-            if next.first <= leap.first && is_between {
-                // The leap was none.
-                let detail = format!("offset {} comes before {}", leap.first, next.first);
-                disorder(&leap.batch, detail, found);
-                // What lies between are its own.
-                self.before = Some(next.last);
+impl OffsetOrder {
+    fn add(&mut self, next: Offsets, findings: &mut Findings) {
+        if let Some(jump) = self.jump.take() {
+            let is_between = self.trusted.is_some_and(|trusted| next.first > trusted);
+            if next.first <= jump.first && is_between {
+                // The forward jump was a corrupt offset, not a gap.
+                let detail = format!("offset {} comes before {}", jump.first, next.first);
+                report_out_of_order(&jump.batch, detail, findings);
+                // The skipped offsets belong to the corrupt batch, so there is no gap to report.
+                self.trusted = Some(next.last);
                 return;
             }
-            self.gap(leap, found);
+            self.report_gap(jump, findings);
         }
-        match self.before {
-            Some(before) if next.first <= before => {
-                let goes_on = self.early.is_some_and(|early| next.first > early);
-                if goes_on {
-                    self.before = Some(next.last);
-                    self.early = None;
+        match self.trusted {
+            Some(trusted) if next.first <= trusted => {
+                let continues = self.rewound.is_some_and(|rewound| next.first > rewound);
+                if continues {
+                    self.trusted = Some(next.last);
+                    self.rewound = None;
                     return;
                 }
-                let detail = format!("offset {} comes behind {before}", next.first);
-                disorder(&next.batch, detail, found);
-                self.early = Some(next.last);
+                let detail = format!("offset {} comes after {trusted}", next.first);
+                report_out_of_order(&next.batch, detail, findings);
+                self.rewound = Some(next.last);
             }
-            Some(before) if self.early.is_none() && next.first > before.saturating_add(1) => {
-                self.leap = Some(next);
+            Some(trusted) if self.rewound.is_none() && next.first > trusted.saturating_add(1) => {
+                self.jump = Some(next);
             }
             Some(_) | None => {
-                self.before = Some(next.last);
-                self.early = None;
+                self.trusted = Some(next.last);
+                self.rewound = None;
             }
         }
     }
 
-    /// A batch of which the offsets are not known: they may be those that the next one leaves out.
+    /// Skips a batch with unknown offsets, which may account for a gap before the next batch.
     fn skip(&mut self) {
-        self.early = self.early.or(self.before);
+        self.rewound = self.rewound.or(self.trusted);
     }
 
-    /// Notes the offsets in front of a batch that are in none.
-    fn gap(&mut self, leap: Offsets, found: &mut Findings) {
-        if let Some(before) = self.before
-            && leap.is_based
+    /// Reports the offsets missing before a batch.
+    fn report_gap(&mut self, jump: Offsets, findings: &mut Findings) {
+        if let Some(trusted) = self.trusted
+            && jump.has_base_offset
         {
-            let (from, to) = (before.saturating_add(1), leap.first.saturating_sub(1));
-            let detail = format!("offsets {from} to {to} are in no batch");
-            let what = "offsets are in no batch: compacted away, or lost";
+            let (from, to) = (trusted.saturating_add(1), jump.first.saturating_sub(1));
+            let detail = format!("offsets {from} to {to} are missing");
+            let cause = "offsets are missing between batches: removed by compaction, or lost";
             let subject = "offsets".to_owned();
-            let place = place(&leap.batch, detail);
-            found.add_one_of(Severity::Note, Kind::OffsetGap, subject, place, what);
+            let occurrence = occurrence_at(&jump.batch, detail);
+            findings.add_with_cause(Severity::Note, Kind::OffsetGap, subject, occurrence, cause);
         }
-        self.before = Some(leap.last);
-        self.early = None;
+        self.trusted = Some(jump.last);
+        self.rewound = None;
     }
 
-    /// No other batch comes.
-    fn finish(mut self, found: &mut Findings) {
-        if let Some(leap) = self.leap.take() {
-            self.gap(leap, found);
+    /// Reports a gap that is still pending at the end of the segment.
+    fn finish(mut self, findings: &mut Findings) {
+        if let Some(jump) = self.jump.take() {
+            self.report_gap(jump, findings);
         }
     }
 }
 
-fn disorder(batch: &Batch, detail: String, found: &mut Findings) {
-    let (kind, what) = (Kind::OffsetOrder, "offsets do not rise from batch to batch");
+fn report_out_of_order(batch: &Batch, detail: String, findings: &mut Findings) {
+    let (kind, cause) = (
+        Kind::OffsetOrder,
+        "offsets do not increase from batch to batch",
+    );
     let subject = "offsets".to_owned();
-    found.add_one_of(Severity::Error, kind, subject, place(batch, detail), what);
+    findings.add_with_cause(
+        Severity::Error,
+        kind,
+        subject,
+        occurrence_at(batch, detail),
+        cause,
+    );
 }
 
-/// What is in a batch, records included.
-fn content(batch: &Batch, file: &Plain, found: &mut Findings) {
+/// Reports the problems in a batch and its records.
+fn check_batch(batch: &Batch, file: &Plain, findings: &mut Findings) {
     if let Some(ending) = batch.ending {
-        end(batch, ending, found);
+        report_bad_ending(batch, ending, findings);
         return;
     }
-    let mut problems = Problems::default();
+    let mut problems = ProblemCollector::default();
     batch.decode_into(file, &mut problems);
-    for seen in problems.found {
-        let subject = match seen.path.is_empty() {
+    for problem in problems.list {
+        let subject = match problem.path.is_empty() {
             true => "batch".to_owned(),
-            false => format!("batch at {}", seen.path),
+            false => format!("batch at {}", problem.path),
         };
-        let detail = format!("[{}] {}", seen.code, seen.message);
-        let occurrence = place(batch, detail.clone());
-        found.add(seen.severity, seen.kind(), subject, occurrence, || detail);
+        let detail = format!("[{}] {}", problem.code, problem.message);
+        let occurrence = occurrence_at(batch, detail.clone());
+        findings.add(
+            problem.severity,
+            problem.kind(),
+            subject,
+            occurrence,
+            || detail,
+        );
     }
 }
 
-/// Its size does not lead from a batch to the next one.
-fn end(batch: &Batch, ending: Ending, found: &mut Findings) {
+/// Reports an entry whose size does not lead to the next batch.
+fn report_bad_ending(batch: &Batch, ending: Ending, findings: &mut Findings) {
     let len = n_bytes(batch.len as u64);
     let detail = match ending {
         Ending::Cut => {
             let (kind, subject) = (Kind::Incomplete, "last batch".to_owned());
-            let detail = format!("{} bytes of it are there", batch.len);
-            let what = "the file ends inside it";
-            found.add_one_of(Severity::Warning, kind, subject, place(batch, detail), what);
+            let detail = format!("only {} bytes are present", batch.len);
+            let cause = "the file ends in the middle of the batch";
+            findings.add_with_cause(
+                Severity::Warning,
+                kind,
+                subject,
+                occurrence_at(batch, detail),
+                cause,
+            );
             return;
         }
         Ending::Size { next } => format!(
-            "its size is wrong, a batch begins inside it at byte {next}; {len} from byte {} on are not \
-             read",
+            "wrong batch size: another batch starts inside it at byte {next}; skipped {len} \
+             from byte {}",
             batch.at
         ),
-        Ending::NoBatch { next: None } => format!(
-            "no batch starts here; {len} from byte {} on are not read",
-            batch.at
-        ),
+        Ending::NoBatch { next: None } => {
+            format!("no batch starts here; skipped {len} from byte {}", batch.at)
+        }
         Ending::NoBatch { next: Some(next) } => format!(
-            "no batch starts here, the next one begins at byte {next}; {len} from byte {} on are not \
-             read",
+            "no batch starts here, the next one starts at byte {next}; skipped {len} from byte {}",
             batch.at
         ),
     };
     let (kind, subject) = (Kind::Malformed, "batch".to_owned());
-    let occurrence = place(batch, detail.clone());
-    found.add(Severity::Error, kind, subject, occurrence, || detail);
+    let occurrence = occurrence_at(batch, detail.clone());
+    findings.add(Severity::Error, kind, subject, occurrence, || detail);
 }
 
-fn place(batch: &Batch, detail: String) -> Occurrence {
+fn occurrence_at(batch: &Batch, detail: String) -> Occurrence {
     let ms = batch.overview.and_then(|overview| overview.max_timestamp);
     Occurrence {
         batch: Some(batch.n),

@@ -5,7 +5,7 @@
 
 use std::collections::HashSet;
 
-use super::{messages::Seen, outline::Outline};
+use super::{outline::Outline, problems::PathProblem};
 use crate::{
     event::Code,
     session::{Connection, Exchange, Index, Session},
@@ -28,14 +28,14 @@ impl Tolerated {
         &mut self,
         index: &Index,
         exchange: &Exchange,
-        problems: &[Seen],
+        problems: &[PathProblem],
     ) -> bool {
-        if !problems.iter().all(|seen| leniency(seen).is_some()) {
+        if !problems.iter().all(|problem| leniency(problem).is_some()) {
             return false;
         }
         let mut keys = problems
             .iter()
-            .map(|seen| (exchange.api, seen.path.clone(), seen.message.clone()));
+            .map(|problem| (exchange.api, problem.path.clone(), problem.message.clone()));
         if exchange.response.is_none() {
             let connection = index.connection(exchange.connection);
             return !connection.is_some_and(Connection::is_closed_by_server)
@@ -53,9 +53,16 @@ impl Tolerated {
     }
 }
 
-/// Says how the broker read an accepted request.
-pub(super) fn explanation(session: &Session, exchange: &Exchange, seen: &Seen) -> Option<String> {
-    let accepted = format!("the broker accepted the request: Kafka {}", leniency(seen)?);
+/// Explains how the broker parsed an accepted request.
+pub(super) fn explanation(
+    session: &Session,
+    exchange: &Exchange,
+    problem: &PathProblem,
+) -> Option<String> {
+    let accepted = format!(
+        "the broker accepted the request: Kafka {}",
+        leniency(problem)?
+    );
     let outline = Outline::of_request(session, exchange);
     Some(match outline.is_empty() {
         true => accepted,
@@ -63,14 +70,14 @@ pub(super) fn explanation(session: &Session, exchange: &Exchange, seen: &Seen) -
     })
 }
 
-/// What Kafka's parser does about a problem, if it tolerates it.
-fn leniency(seen: &Seen) -> Option<&'static str> {
-    match seen.code {
-        Code::TrailingBytes if seen.path.is_empty() => Some("ignores trailing bytes"),
+/// How Kafka's parser handles a problem, if it tolerates it.
+fn leniency(problem: &PathProblem) -> Option<&'static str> {
+    match problem.code {
+        Code::TrailingBytes if problem.path.is_empty() => Some("ignores trailing bytes"),
         Code::InvalidByte => {
-            Some("takes any non-zero bool as true and any negative presence byte as null")
+            Some("treats any non-zero bool as true and any negative presence byte as null")
         }
-        Code::TagOrder => Some("takes tagged fields in any order"),
+        Code::TagOrder => Some("accepts tagged fields in any order"),
         _ => None,
     }
 }

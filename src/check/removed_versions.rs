@@ -1,70 +1,24 @@
-//! Clients that use API versions which some or all Kafka 4 releases reject.
+//! Reports clients that use API versions rejected by some or all Kafka 4 releases.
 //!
-//! Forty consumers of one program ask for the same versions: those that do are one finding, which names
-//! the versions and the clients.
+//! Clients that use the same set of versions share one finding, so that many instances of one
+//! application are reported once.
 
-use std::{
-    collections::{BTreeMap, HashMap},
-    fmt,
-    net::IpAddr,
-};
+use std::collections::{BTreeMap, HashMap};
 
 use super::{
     Severity,
+    client::{Client, ClientUsage, RemovedVersions},
     findings::{Findings, Kind, Occurrence},
-    messages::place,
+    messages::occurrence_at,
 };
 use crate::{
     schema::{ApiKey, Catalogue, Direction},
     session::{Index, Session},
-    stats::{Keep, Software, software},
+    stats::{ExchangeFilter, software},
 };
 
-/// Clients that the words of a finding name.
-const NAMED: usize = 5;
-
-/// Versions that Kafka 4 does not speak any more, and who uses them.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Removed {
-    /// API, version, and how many requests ask for it.
-    pub versions: Vec<(ApiKey, i16, u64)>,
-    /// The client that uses them most comes first.
-    pub users: Vec<User>,
-}
-
-/// A client that uses such versions.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct User {
-    pub client: Client,
-    /// How many of its requests are in such a version.
-    pub count: u64,
-}
-
-/// One that connects from an address under a client id with a software.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Client {
-    /// `None` where it is null or cannot be read.
-    pub client_id: Option<String>,
-    pub software: Option<Software>,
-    pub address: Option<IpAddr>,
-}
-
-impl fmt::Display for Client {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.client_id.as_deref() {
-            Some("") => f.write_str("client with an empty id")?,
-            Some(id) => write!(f, "client {id}")?,
-            None => f.write_str("client without a readable id")?,
-        }
-        if let Some(software) = &self.software {
-            write!(f, " ({} {})", software.name, software.version)?;
-        }
-        match self.address {
-            Some(address) => write!(f, " from {address}"),
-            None => Ok(()),
-        }
-    }
-}
+/// Number of clients listed by name in a finding's message.
+const MAX_LISTED_CLIENTS: usize = 5;
 
 /// Why brokers reject a version that once existed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -88,10 +42,7 @@ impl Removal {
 
     fn describe(self) -> (Severity, &'static str) {
         match self {
-            Removal::Obsolete => (
-                Severity::Warning,
-                "Kafka 4 does not speak this any more (KIP-896)",
-            ),
+            Removal::Obsolete => (Severity::Warning, "removed in Kafka 4 (KIP-896)"),
             Removal::EarlyAccess => (
                 Severity::Warning,
                 "only Kafka 4.0 supports this early access version of share groups (KIP-932)",
@@ -104,48 +55,53 @@ impl Removal {
     }
 }
 
-/// How often versions are used, and where.
+/// Request counts by API key and version, and where the requests occur.
 #[derive(Default)]
-struct Uses {
+struct Usage {
     counts: BTreeMap<(i16, i16), u64>,
     occurrences: Vec<Occurrence>,
 }
 
-pub(super) fn check(session: &Session, index: &Index, keep: Keep<'_>, found: &mut Findings) {
-    for (removal, clients) in clients(session, index, keep) {
-        report(removal, clients, found);
+pub(super) fn check(
+    session: &Session,
+    index: &Index,
+    keep: ExchangeFilter<'_>,
+    findings: &mut Findings,
+) {
+    for (removal, clients) in usage_by_client(session, index, keep) {
+        report(removal, clients, findings);
     }
 }
 
-fn report(removal: Removal, clients: HashMap<Client, Uses>, found: &mut Findings) {
+fn report(removal: Removal, clients: HashMap<Client, Usage>, findings: &mut Findings) {
     let (severity, why) = removal.describe();
-    for (subject, (mut uses, mut users)) in alike(clients) {
+    for (subject, (mut uses, mut users)) in group_by_versions(clients) {
         users.sort_by(|a, b| b.count.cmp(&a.count).then(a.client.cmp(&b.client)));
-        let named = named(&users);
+        let names = list_clients(&users);
         uses.occurrences.sort_by_key(|occurrence| occurrence.n);
         for occurrence in uses.occurrences {
             let (kind, subject) = (Kind::RemovedVersion, subject.clone());
-            found.add(severity, kind, subject, occurrence, || {
-                format!("{why}; used by {named}")
+            findings.add(severity, kind, subject, occurrence, || {
+                format!("{why}; used by {names}")
             });
         }
         let versions = uses.counts.into_iter();
-        let removed = Removed {
+        let removed = RemovedVersions {
             versions: versions.map(|((key, v), n)| (ApiKey(key), v, n)).collect(),
             users,
         };
-        found.tell_removed((severity, Kind::RemovedVersion, subject, ""), removed);
+        findings.set_removed((severity, Kind::RemovedVersion, subject, ""), removed);
     }
 }
 
-/// What each client uses.
-fn clients(
+/// Collects each client's use of removed versions, by reason for removal.
+fn usage_by_client(
     session: &Session,
     index: &Index,
-    keep: Keep<'_>,
-) -> BTreeMap<Removal, HashMap<Client, Uses>> {
+    keep: ExchangeFilter<'_>,
+) -> BTreeMap<Removal, HashMap<Client, Usage>> {
     let software = software(session, index, &|_| true);
-    let mut clients: BTreeMap<Removal, HashMap<Client, Uses>> = BTreeMap::new();
+    let mut clients: BTreeMap<Removal, HashMap<Client, Usage>> = BTreeMap::new();
     for exchange in index.exchanges().filter(|exchange| keep(exchange)) {
         let Some(((key, version), removal)) = exchange.api.zip(exchange.api.and_then(Removal::of))
         else {
@@ -158,8 +114,8 @@ fn clients(
             address: connection.map(|connection| connection.client.addr),
         };
         let occurrence = Occurrence {
-            detail: format!("{client} asks for {} {version}", ApiKey(key)),
-            ..place(&exchange)
+            detail: format!("{client} uses {} {version}", ApiKey(key)),
+            ..occurrence_at(&exchange)
         };
         let uses = clients
             .entry(removal)
@@ -172,12 +128,14 @@ fn clients(
     clients
 }
 
-/// The clients that use the same versions, by what these are called.
-fn alike(clients: HashMap<Client, Uses>) -> BTreeMap<String, (Uses, Vec<User>)> {
-    let mut alike: BTreeMap<String, (Uses, Vec<User>)> = BTreeMap::new();
+/// Groups clients that use the same versions, keyed by the formatted version list.
+fn group_by_versions(
+    clients: HashMap<Client, Usage>,
+) -> BTreeMap<String, (Usage, Vec<ClientUsage>)> {
+    let mut groups: BTreeMap<String, (Usage, Vec<ClientUsage>)> = BTreeMap::new();
     for (client, uses) in clients {
-        let (all, users) = alike.entry(list(&uses)).or_default();
-        users.push(User {
+        let (all, users) = groups.entry(list_versions(&uses)).or_default();
+        users.push(ClientUsage {
             client,
             count: uses.occurrences.len() as u64,
         });
@@ -186,11 +144,11 @@ fn alike(clients: HashMap<Client, Uses>) -> BTreeMap<String, (Uses, Vec<User>)> 
         }
         all.occurrences.extend(uses.occurrences);
     }
-    alike
+    groups
 }
 
-/// `Fetch 2, Metadata 0`.
-fn list(uses: &Uses) -> String {
+/// Formats the versions, as in `Fetch 2, Metadata 0`.
+fn list_versions(uses: &Usage) -> String {
     let versions = uses.counts.keys();
     let texts: Vec<String> = versions
         .map(|&(key, version)| format!("{} {version}", ApiKey(key)))
@@ -198,12 +156,12 @@ fn list(uses: &Uses) -> String {
     texts.join(", ")
 }
 
-/// The first clients, and how many more there are.
-fn named(users: &[User]) -> String {
-    // One more is as long as the words that there is one more.
+/// Lists the first clients and counts the rest.
+fn list_clients(users: &[ClientUsage]) -> String {
+    // "and 1 more" would be no shorter than naming that client.
     let shown = match users.len() {
-        n if n <= NAMED + 1 => n,
-        _ => NAMED,
+        n if n <= MAX_LISTED_CLIENTS + 1 => n,
+        _ => MAX_LISTED_CLIENTS,
     };
     let names: Vec<String> = users
         .iter()
@@ -216,7 +174,7 @@ fn named(users: &[User]) -> String {
     }
 }
 
-/// Whether a version that was once there is below those that are.
+/// Whether a version once existed and is older than every supported version.
 fn is_removed((key, version): (i16, i16)) -> bool {
     let definition = Catalogue::current().api(ApiKey(key), Direction::Request);
     definition.is_some_and(|definition| {
@@ -230,8 +188,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn removed_is_what_was_there_and_is_older_than_what_is() {
-        // Fetch speaks 4 and later, LeaderAndIsr nothing any more, ApiVersions all that it ever did.
+    fn only_former_versions_below_the_supported_range_are_removed() {
+        // Fetch supports 4 and later, LeaderAndIsr is removed, ApiVersions keeps all its versions.
         assert!(is_removed((1, 3)) && !is_removed((1, 4)));
         assert!(is_removed((4, 0)));
         assert!(!is_removed((18, 0)));
@@ -247,8 +205,8 @@ mod tests {
     }
 
     #[test]
-    fn clients_of_the_same_versions_are_together() {
-        let uses = |counts: &[((i16, i16), u64)]| Uses {
+    fn groups_clients_that_use_the_same_versions() {
+        let uses = |counts: &[((i16, i16), u64)]| Usage {
             counts: counts.iter().copied().collect(),
             occurrences: Vec::new(),
         };
@@ -257,26 +215,26 @@ mod tests {
             (client("b".into()), uses(&[((3, 0), 2), ((1, 2), 1)])),
             (client("c".into()), uses(&[((1, 2), 1)])),
         ]);
-        let alike = alike(clients);
-        let subjects: Vec<&String> = alike.keys().collect();
+        let groups = group_by_versions(clients);
+        let subjects: Vec<&String> = groups.keys().collect();
         assert_eq!(subjects, ["Fetch 2", "Fetch 2, Metadata 0"]);
-        let (all, users) = &alike["Fetch 2, Metadata 0"];
+        let (all, users) = &groups["Fetch 2, Metadata 0"];
         assert_eq!(all.counts, BTreeMap::from([((1, 2), 13), ((3, 0), 3)]));
         assert_eq!(users.len(), 2);
     }
 
     #[test]
-    fn the_first_clients_are_named() {
-        let users = |n: usize| -> Vec<User> {
-            let user = |n| User {
+    fn lists_the_first_clients_and_counts_the_rest() {
+        let users = |n: usize| -> Vec<ClientUsage> {
+            let user = |n| ClientUsage {
                 client: client(format!("c{n}")),
                 count: 1,
             };
             (0..n).map(user).collect()
         };
-        assert_eq!(named(&users(2)), "client c0, client c1");
-        assert!(named(&users(6)).ends_with("client c5"));
-        let many = named(&users(40));
+        assert_eq!(list_clients(&users(2)), "client c0, client c1");
+        assert!(list_clients(&users(6)).ends_with("client c5"));
+        let many = list_clients(&users(40));
         assert!(many.ends_with("client c4 and 35 more"), "{many}");
     }
 }
