@@ -1,33 +1,34 @@
-//! Connections in TLS that nobody could look into: what of them shows without keys.
+//! Summarises TLS connections that were not decrypted, from what is visible without keys.
 
 use crate::session::{Endpoint, Index, Protocol, Refusal, Suite, Version};
 
-/// A connection in TLS that is not decrypted.
+/// A TLS connection that was not decrypted.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Encrypted {
-    /// Its number, from 1.
+    /// The connection number, from 1.
     pub connection: u32,
     pub client: Endpoint,
     pub server: Endpoint,
-    /// Version and suite, if the hello of the server was captured.
+    /// The negotiated version and cipher suite, if the ServerHello was captured.
     pub chosen: Option<(Version, Suite)>,
-    /// The host that the client names in its hello, as it was on the wire.
+    /// The server name (SNI) in the ClientHello, unescaped.
     pub server_name: Option<Box<str>>,
-    /// Captured bytes of each end, TLS included.
+    /// Bytes captured from the client, including TLS overhead.
     pub client_bytes: u64,
+    /// Bytes captured from the server, including TLS overhead.
     pub server_bytes: u64,
-    /// Why it is not decrypted, if that is known.
+    /// Why it was not decrypted, if known.
     pub refusal: Option<Refusal>,
 }
 
-/// Those of a capture, in the order of their numbers.
+/// Returns the undecrypted TLS connections, ordered by connection number.
 pub fn encrypted(index: &Index) -> Vec<Encrypted> {
     let numbered = (1..).zip(index.connections());
-    let is_closed = |tls: Option<Protocol>| matches!(tls, Some(Protocol::Tls | Protocol::TlsAlert));
+    let is_tls = |tls: Option<Protocol>| matches!(tls, Some(Protocol::Tls | Protocol::TlsAlert));
     numbered
         .filter(|(_, connection)| match connection.tls {
             Some(tls) => !tls.is_decrypted,
-            None => is_closed(connection.protocol),
+            None => is_tls(connection.protocol),
         })
         .map(|(n, connection)| Encrypted {
             connection: n,

@@ -1,20 +1,21 @@
-//! Error codes on a timeline: the same one in a row is one event that counts.
+//! Error events on a timeline. Consecutive identical errors are merged and counted.
 
 use crate::session::Exchange;
 
-/// An error code that answers to an API have, one after the other.
+/// A run of consecutive responses to one API with the same error code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Failure {
     pub api: i16,
     pub code: i16,
     pub count: u64,
-    /// Number of the last exchange with it, and the time of its answer.
+    /// Number of the last exchange in the run.
     pub last: u32,
+    /// Time of that exchange's response, in nanoseconds since 1970.
     pub last_time: i64,
 }
 
 impl Failure {
-    /// The first with this code; `None` for what has no answer or whose API is not known.
+    /// Starts a run; `None` if the exchange has no response or no known API.
     pub(super) fn of(exchange: &Exchange, code: i16) -> Option<Failure> {
         Some(Failure {
             api: exchange.api?.0,
@@ -25,8 +26,8 @@ impl Failure {
         })
     }
 
-    /// Counts one more, if it is the same; returns whether it is.
-    pub(super) fn again(&mut self, next: &Failure) -> bool {
+    /// Merges `next` into the run if its API and code match, and returns whether they did.
+    pub(super) fn merge(&mut self, next: &Failure) -> bool {
         let is_same = (self.api, self.code) == (next.api, next.code);
         if is_same {
             *self = Failure {

@@ -1,9 +1,7 @@
-//! The fields of a message by their names in its definition: for those who know which API they
-//! look at and want a few of its fields.
+//! Decodes a message into nested [`Fields`] that can be looked up by their Kafka names.
 //!
-//! What comes in are events; what goes out is a nest of [`Fields`]. Framing, headers, opaque bytes
-//! and the records of clients are passed over; of control records, what they mark is kept, and of
-//! bytes that hold a structure its fields.
+//! Framing, headers, opaque bytes and data records are skipped. Control records and structures
+//! embedded in bytes fields are kept.
 
 use uuid::Uuid;
 
@@ -14,23 +12,22 @@ use crate::{
     wire::{BufferId, Span},
 };
 
-/// The fields of one message of an exchange; `None` where the capture does not hold it or nothing
-/// says what it is.
+/// Decodes one message of an exchange; `None` if it was not captured or its API is unknown.
 pub(super) fn fields(
     session: &Session,
     exchange: &Exchange,
     direction: Direction,
 ) -> Option<Fields> {
-    let mut keeper = Keeper::default();
-    session.decode_into(Catalogue::current(), exchange, direction, &mut keeper)?;
-    Some(keeper.root)
+    let mut collector = FieldCollector::default();
+    session.decode_into(Catalogue::current(), exchange, direction, &mut collector)?;
+    Some(collector.root)
 }
 
-/// The fields of a struct, in the order of the bytes.
+/// The fields of a struct, in wire order.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Fields(Vec<(&'static str, Field)>);
 
-/// What a field holds.
+/// The value of a field.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Field {
     Null,
@@ -38,19 +35,19 @@ pub(super) enum Field {
     Int(i64),
     Text(Box<str>),
     Id(Uuid),
-    /// Bytes of which there are none; others are not kept.
-    NoBytes,
+    /// An empty bytes field. Non-empty opaque bytes are not kept.
+    EmptyBytes,
     Struct(Fields),
     Array(Vec<Field>),
 }
 
 impl Fields {
     fn get(&self, name: &str) -> Option<&Field> {
-        let found = self.0.iter().find(|(field, _)| *field == name);
-        found.map(|(_, field)| field)
+        let matched = self.0.iter().find(|(field, _)| *field == name);
+        matched.map(|(_, field)| field)
     }
 
-    /// Whether the bytes reach to a field.
+    /// Whether decoding reached the field.
     pub(super) fn has(&self, name: &str) -> bool {
         self.get(name).is_some()
     }
@@ -70,7 +67,7 @@ impl Fields {
         }
     }
 
-    /// A text that is not null.
+    /// A non-null string.
     pub(super) fn text(&self, name: &str) -> Option<&str> {
         match self.get(name)? {
             Field::Text(text) => Some(text),
@@ -85,7 +82,7 @@ impl Fields {
         }
     }
 
-    /// A struct, or what a bytes field holds.
+    /// A nested struct, or the structure embedded in a bytes field.
     pub(super) fn inner(&self, name: &str) -> Option<&Fields> {
         match self.get(name)? {
             Field::Struct(fields) => Some(fields),
@@ -93,12 +90,12 @@ impl Fields {
         }
     }
 
-    /// Whether it is a bytes field without a byte.
+    /// Whether the field is an empty bytes field.
     pub(super) fn is_empty(&self, name: &str) -> bool {
-        self.get(name) == Some(&Field::NoBytes)
+        self.get(name) == Some(&Field::EmptyBytes)
     }
 
-    /// The elements of an array; `None` for one that is null or not there.
+    /// The elements of an array; `None` if it is null or absent.
     pub(super) fn array(&self, name: &str) -> Option<&[Field]> {
         match self.get(name)? {
             Field::Array(elements) => Some(elements),
@@ -106,7 +103,7 @@ impl Fields {
         }
     }
 
-    /// The structs of an array; none where it is null or not there.
+    /// The structs in an array; empty if it is null or absent.
     pub(super) fn rows(&self, name: &str) -> impl Iterator<Item = &Fields> {
         let elements = self.array(name).unwrap_or_default();
         elements.iter().filter_map(|element| match element {
@@ -115,7 +112,7 @@ impl Fields {
         })
     }
 
-    /// The texts of an array.
+    /// The strings in an array.
     pub(super) fn texts(&self, name: &str) -> impl Iterator<Item = &str> {
         let elements = self.array(name).unwrap_or_default();
         elements.iter().filter_map(|element| match element {
@@ -124,7 +121,7 @@ impl Fields {
         })
     }
 
-    /// The integers of an array.
+    /// The integers in an array.
     pub(super) fn ints(&self, name: &str) -> impl Iterator<Item = i64> {
         let elements = self.array(name).unwrap_or_default();
         elements.iter().filter_map(|element| match element {
@@ -133,7 +130,7 @@ impl Fields {
         })
     }
 
-    /// The structs of that name that stand beside each other, as batches do.
+    /// All struct fields with this name; record batches repeat this way.
     pub(super) fn siblings(&self, name: &str) -> impl Iterator<Item = &Fields> {
         self.0.iter().filter_map(move |(field, value)| match value {
             Field::Struct(fields) if *field == name => Some(fields),
@@ -141,27 +138,27 @@ impl Fields {
         })
     }
 
-    /// Error codes other than zero, each once, however deep they lie.
+    /// The distinct non-zero error codes at any depth.
     pub(super) fn errors(&self) -> Vec<i16> {
-        let mut found = Vec::new();
-        self.collect_errors(&mut found);
-        found
+        let mut matched = Vec::new();
+        self.collect_errors(&mut matched);
+        matched
     }
 
-    fn collect_errors(&self, found: &mut Vec<i16>) {
+    fn collect_errors(&self, matched: &mut Vec<i16>) {
         for (name, field) in &self.0 {
             match field {
                 Field::Int(code) if name.ends_with("ErrorCode") => {
                     let code = i16::try_from(*code).unwrap_or_default();
-                    if code != 0 && !found.contains(&code) {
-                        found.push(code);
+                    if code != 0 && !matched.contains(&code) {
+                        matched.push(code);
                     }
                 }
-                Field::Struct(fields) => fields.collect_errors(found),
+                Field::Struct(fields) => fields.collect_errors(matched),
                 Field::Array(elements) => {
                     for element in elements {
                         if let Field::Struct(fields) = element {
-                            fields.collect_errors(found);
+                            fields.collect_errors(matched);
                         }
                     }
                 }
@@ -171,38 +168,38 @@ impl Fields {
     }
 }
 
-/// The sink that keeps fields.
+/// The sink that builds [`Fields`].
 #[derive(Debug, Default)]
-struct Keeper {
+struct FieldCollector {
     root: Fields,
-    open: Vec<Open>,
+    open: Vec<OpenNode>,
 }
 
-/// A compound that was entered.
+/// A node that has been entered and not yet left.
 #[derive(Debug)]
-enum Open {
-    /// Its fields belong to the compound around it.
-    Through,
+enum OpenNode {
+    /// Its fields are added to the enclosing node.
+    Transparent,
     Struct(&'static str, Fields),
     Array(&'static str, Vec<Field>),
 }
 
-impl Keeper {
+impl FieldCollector {
     fn put(&mut self, name: &'static str, field: Field) {
-        let around = self.open.iter_mut().rev();
-        let mut around = around.filter(|open| !matches!(open, Open::Through));
-        match around.next() {
-            Some(Open::Struct(_, fields)) => fields.0.push((name, field)),
-            Some(Open::Array(_, elements)) => elements.push(field),
+        let parents = self.open.iter_mut().rev();
+        let mut parents = parents.filter(|open| !matches!(open, OpenNode::Transparent));
+        match parents.next() {
+            Some(OpenNode::Struct(_, fields)) => fields.0.push((name, field)),
+            Some(OpenNode::Array(_, elements)) => elements.push(field),
             _ => self.root.0.push((name, field)),
         }
     }
 
-    /// Whether the batch that is being read marks something.
+    /// Whether the batch being decoded is a control batch.
     fn is_control(&self) -> bool {
         const CONTROL: i64 = 0x20;
         self.open.iter().rev().any(|open| match open {
-            Open::Struct(_, fields) => fields
+            OpenNode::Struct(_, fields) => fields
                 .int("attributes")
                 .is_some_and(|attributes| attributes & CONTROL != 0),
             _ => false,
@@ -210,27 +207,28 @@ impl Keeper {
     }
 }
 
-impl Sink for Keeper {
+impl Sink for FieldCollector {
     fn enter(&mut self, node: &Node, _: BufferId, _: usize) -> Descend {
         let (open, descend) = match node.shape {
-            Shape::Frame | Shape::Header { .. } => (Open::Through, Descend::Skip),
+            Shape::Frame | Shape::Header { .. } => (OpenNode::Transparent, Descend::Skip),
             Shape::Array { of: "Record", .. } if !self.is_control() => {
-                (Open::Through, Descend::Skip)
+                (OpenNode::Transparent, Descend::Skip)
             }
             Shape::Array { len: None, .. } => {
                 self.put(node.name, Field::Null);
-                (Open::Through, Descend::Skip)
+                (OpenNode::Transparent, Descend::Skip)
             }
             Shape::Struct { present: false, .. } => {
                 self.put(node.name, Field::Null);
-                (Open::Through, Descend::Skip)
+                (OpenNode::Transparent, Descend::Skip)
             }
-            _ if node.role == Role::Message => (Open::Through, Descend::Skip),
-            Shape::Array { .. } => (Open::Array(node.name, Vec::new()), Descend::Into),
-            Shape::Struct { .. } | Shape::Content { .. } => {
-                (Open::Struct(node.name, Fields::default()), Descend::Into)
-            }
-            _ => (Open::Through, Descend::Into),
+            _ if node.role == Role::Message => (OpenNode::Transparent, Descend::Skip),
+            Shape::Array { .. } => (OpenNode::Array(node.name, Vec::new()), Descend::Into),
+            Shape::Struct { .. } | Shape::Content { .. } => (
+                OpenNode::Struct(node.name, Fields::default()),
+                Descend::Into,
+            ),
+            _ => (OpenNode::Transparent, Descend::Into),
         };
         self.open.push(open);
         descend
@@ -254,7 +252,7 @@ impl Sink for Keeper {
             Value::Uuid(id) => Field::Id(id),
             Value::String(text, _) => Field::Text(String::from_utf8_lossy(text).into()),
             Value::Null(_) => Field::Null,
-            Value::Bytes([], ..) => Field::NoBytes,
+            Value::Bytes([], ..) => Field::EmptyBytes,
             Value::Float64(_) | Value::Bytes(..) => return,
         };
         self.put(node.name, field);
@@ -262,9 +260,9 @@ impl Sink for Keeper {
 
     fn leave(&mut self, _: usize) {
         match self.open.pop() {
-            Some(Open::Struct(name, fields)) => self.put(name, Field::Struct(fields)),
-            Some(Open::Array(name, elements)) => self.put(name, Field::Array(elements)),
-            Some(Open::Through) | None => {}
+            Some(OpenNode::Struct(name, fields)) => self.put(name, Field::Struct(fields)),
+            Some(OpenNode::Array(name, elements)) => self.put(name, Field::Array(elements)),
+            Some(OpenNode::Transparent) | None => {}
         }
     }
 

@@ -1,4 +1,4 @@
-//! The partitions that an exchange is about, with their records and errors.
+//! Attributes the records and errors of an exchange to its partitions.
 
 use std::collections::HashMap;
 
@@ -12,9 +12,9 @@ use crate::{
     wire::{BufferId, Span},
 };
 
-/// APIs that do something with the partitions they name, by key. Others describe partitions, and an
-/// answer to Metadata names all that there are.
-const APIS: &[i16] = &[
+/// Keys of the APIs that operate on the partitions they name. APIs that only describe partitions
+/// are excluded: a Metadata response can list every partition.
+const PARTITION_APIS: &[i16] = &[
     0,  // Produce
     1,  // Fetch
     2,  // ListOffsets
@@ -33,64 +33,64 @@ const APIS: &[i16] = &[
     79, // ShareAcknowledge
 ];
 
-/// Whether exchanges of an API count for the partitions that they name.
+/// Whether the API's exchanges count towards the partitions they name.
 pub(super) fn names_partitions(api: ApiKey) -> bool {
-    APIS.contains(&api.0)
+    PARTITION_APIS.contains(&api.0)
 }
 
-/// A partition as an exchange names it.
+/// A topic name and partition index.
 pub(super) type Partition = (Box<str>, i32);
 
-/// What an exchange says of a partition.
+/// One partition's part of an exchange.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Share {
+pub(super) struct PartitionCounts {
     pub(super) records: u64,
-    /// Bytes of its batches, compressed as they are.
+    /// Size of its batches on the wire, without decompression.
     pub(super) record_bytes: u64,
     pub(super) has_error: bool,
 }
 
-/// The partitions of both messages of an exchange.
-pub(super) fn shares(
+/// Collects the counts for each partition in the request and the response.
+pub(super) fn count_by_partition(
     session: &Session,
     cluster: &Cluster,
     exchange: &Exchange,
-) -> HashMap<Partition, Share> {
-    let mut sink = Partitions {
+) -> HashMap<Partition, PartitionCounts> {
+    let mut sink = PartitionCounter {
         cluster,
         topic: None,
-        at: None,
+        current: None,
         depth: 0,
-        found: HashMap::new(),
+        by_partition: HashMap::new(),
     };
     for direction in [Direction::Request, Direction::Response] {
         sink.topic = None;
-        sink.at = None;
+        sink.current = None;
         sink.depth = 0;
         session.decode_into(Catalogue::current(), exchange, direction, &mut sink);
     }
-    sink.found
+    sink.by_partition
 }
 
-/// The sink: a partition belongs to the topic named last, records and errors to the partition named
-/// last in the struct around them.
-struct Partitions<'c> {
+/// A sink that attributes each partition to the most recent topic, and records and errors to the
+/// most recent partition in the enclosing struct.
+struct PartitionCounter<'c> {
     cluster: &'c Cluster,
     topic: Option<Box<str>>,
-    /// The partition, and the number of compounds around it.
-    at: Option<(Partition, usize)>,
+    /// The current partition and its nesting depth.
+    current: Option<(Partition, usize)>,
     depth: usize,
-    found: HashMap<Partition, Share>,
+    by_partition: HashMap<Partition, PartitionCounts>,
 }
 
-impl Partitions<'_> {
-    fn share(&mut self) -> Option<&mut Share> {
-        let (partition, _) = self.at.as_ref()?;
-        self.found.get_mut(partition)
+impl PartitionCounter<'_> {
+    fn counts(&mut self) -> Option<&mut PartitionCounts> {
+        let (partition, _) = self.current.as_ref()?;
+        self.by_partition.get_mut(partition)
     }
 }
 
-/// A topic's name, or its id as Kafka prints it where the capture names it nowhere.
+/// Returns the topic's name or, if the capture does not contain it, the id in Kafka's base64 form.
 pub(super) fn topic_name(cluster: &Cluster, id: Uuid) -> Box<str> {
     match cluster.topic(id) {
         Some(name) => name.into(),
@@ -98,21 +98,21 @@ pub(super) fn topic_name(cluster: &Cluster, id: Uuid) -> Box<str> {
     }
 }
 
-impl Sink for Partitions<'_> {
+impl Sink for PartitionCounter<'_> {
     fn enter(&mut self, node: &Node, _: BufferId, _: usize) -> Descend {
         self.depth += 1;
         match (node.role, node.shape) {
             (Role::Records, Shape::Content { len, .. }) => {
-                if let Some(share) = self.share() {
-                    share.record_bytes += len as u64;
+                if let Some(counts) = self.counts() {
+                    counts.record_bytes += len as u64;
                 }
                 Descend::Into
             }
             (Role::Batch, _) => Descend::Into,
-            // A compressed set counts as one message; to know better it would be decompressed.
+            // A compressed message set counts as one record, to avoid decompressing it.
             (Role::Message, _) => {
-                if let Some(share) = self.share() {
-                    share.records += 1;
+                if let Some(counts) = self.counts() {
+                    counts.records += 1;
                 }
                 Descend::Skip
             }
@@ -126,27 +126,27 @@ impl Sink for Partitions<'_> {
         match (node.role, value) {
             (Role::TopicName, Value::String(name, _)) => {
                 self.topic = Some(String::from_utf8_lossy(name).into());
-                self.at = None;
+                self.current = None;
             }
             (Role::TopicId, Value::Uuid(id)) if !id.is_nil() => {
                 self.topic = Some(topic_name(self.cluster, id));
-                self.at = None;
+                self.current = None;
             }
             (Role::Partition, Value::Int32(partition)) => {
                 if let Some(topic) = &self.topic {
                     let partition = (topic.clone(), partition);
-                    self.found.entry(partition.clone()).or_default();
-                    self.at = Some((partition, self.depth));
+                    self.by_partition.entry(partition.clone()).or_default();
+                    self.current = Some((partition, self.depth));
                 }
             }
             (Role::ErrorCode, Value::Int16(code)) if code != 0 => {
-                if let Some(share) = self.share() {
-                    share.has_error = true;
+                if let Some(counts) = self.counts() {
+                    counts.has_error = true;
                 }
             }
             (Role::RecordsCount, Value::Int32(count)) => {
-                if let Some(share) = self.share() {
-                    share.records += u64::try_from(count).unwrap_or(0);
+                if let Some(counts) = self.counts() {
+                    counts.records += u64::try_from(count).unwrap_or(0);
                 }
             }
             _ => {}
@@ -156,15 +156,15 @@ impl Sink for Partitions<'_> {
     fn leave(&mut self, _: usize) {
         self.depth = self.depth.saturating_sub(1);
         if self
-            .at
+            .current
             .as_ref()
             .is_some_and(|&(_, depth)| depth > self.depth)
         {
-            self.at = None;
+            self.current = None;
         }
     }
 
-    // What bytes fields hold is not about partitions of this exchange.
+    // Embedded structures do not refer to this exchange's partitions.
     fn wants_content(&self) -> bool {
         false
     }

@@ -1,39 +1,39 @@
-//! What is in a log segment: batches counted, with their offsets, times and codecs.
+//! Statistics of a log segment: batch counts, offsets, timestamps and codecs.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::{log_segment::Segment, records::Overview, session::Plain};
 
-/// A log segment, counted. Offsets and times are those that headers say.
+/// Statistics of a log segment, taken from its batch headers.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SegmentStats {
     pub batches: u64,
-    /// Bytes of batches that are there.
+    /// Total size of the batch data present in the file.
     pub bytes: u64,
-    /// By the headers; those of compressed message sets are not counted.
+    /// Records according to the headers, excluding those in compressed message sets.
     pub records: u64,
-    /// Batches of which the number of records is not known without decompressing them.
+    /// Batches whose record count is unknown without decompressing them.
     pub uncounted: u64,
     /// The first and the last offset.
     pub offsets: Option<(i64, i64)>,
-    /// Offsets between the batches that are in none.
+    /// Number of offsets missing between batches.
     pub missing: u64,
     /// The earliest and the latest timestamp, milliseconds since 1970.
     pub times: Option<(i64, i64)>,
-    /// How much of it is compressed how, by the number of the codec.
+    /// Totals by compression codec id.
     pub codecs: BTreeMap<i16, CodecShare>,
     pub magics: BTreeSet<i8>,
     pub control: u64,
     pub transactional: u64,
     /// Ids of idempotent producers.
     pub producers: BTreeSet<i64>,
-    /// Batches outside of whose records something is wrong.
+    /// Batches with a problem outside their records, plus runs of bytes that are not a batch.
     pub malformed: u64,
-    /// Zeros behind the last batch.
+    /// Number of zero bytes after the last batch.
     pub preallocated: u64,
 }
 
-/// The batches of one codec.
+/// Totals for the batches of one compression codec.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct CodecShare {
     pub batches: u64,
@@ -41,7 +41,7 @@ pub struct CodecShare {
     pub bytes: u64,
 }
 
-/// Counts a log segment.
+/// Computes the statistics of a log segment.
 pub fn segment_stats(file: &Plain) -> SegmentStats {
     let mut stats = SegmentStats::default();
     let mut segment = Segment::new(file);
@@ -65,7 +65,7 @@ impl SegmentStats {
     fn add(&mut self, overview: &Overview, bytes: u64) {
         self.magics.insert(overview.magic);
         self.uncounted += u64::from(overview.count().is_none());
-        // A header that counts fewer than none is malformed, and counts none here.
+        // A negative record count is malformed and counts as zero.
         let records = overview.count().and_then(|n| u64::try_from(n).ok());
         let records = records.unwrap_or_default();
         self.records += records;
@@ -86,7 +86,7 @@ impl SegmentStats {
         self.offsets = Some(match self.offsets {
             None => (first, last),
             Some((start, end)) => {
-                // Of a compressed message, where it starts is not known.
+                // The base offset of a compressed legacy message is unknown.
                 let gap = base.and_then(|base| base.checked_sub(end)?.checked_sub(1));
                 self.missing += gap.map_or(0, |gap| u64::try_from(gap).unwrap_or(0));
                 (start.min(first), end.max(last))

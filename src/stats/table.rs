@@ -1,4 +1,4 @@
-//! Tables: exchanges counted by what they have in common.
+//! Aggregates exchanges into tables by API, client, topic and other dimensions.
 
 use std::{
     collections::{BTreeSet, HashMap},
@@ -6,18 +6,18 @@ use std::{
 };
 
 use super::{
-    Keep, Software, Tally,
-    partitions::{names_partitions, shares},
-    rate::Buckets,
+    ExchangeFilter, Software, Tally,
+    partitions::{count_by_partition, names_partitions},
     software,
     tally::{Records, has_error},
+    time_buckets::Buckets,
 };
 use crate::{
     schema::ApiKey,
     session::{Endpoint, Exchange, Index, Kind, NameId, Session},
 };
 
-/// What the rows of a table have in common.
+/// The dimension by which a table groups exchanges.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum By {
     Api,
@@ -31,7 +31,7 @@ pub enum By {
 }
 
 impl By {
-    /// All of them, in the order in which they are shown.
+    /// All dimensions, in display order.
     pub const ALL: [By; 8] = [
         By::Api,
         By::Client,
@@ -43,7 +43,7 @@ impl By {
         By::Time,
     ];
 
-    /// The word in arguments and outputs.
+    /// The name used in arguments and output.
     pub fn name(self) -> &'static str {
         match self {
             By::Api => "api",
@@ -58,7 +58,7 @@ impl By {
     }
 }
 
-/// What decides which rows come first; times keep their order.
+/// The row order, descending. The time table is always chronological.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Sort {
     /// Most exchanges.
@@ -66,13 +66,13 @@ pub enum Sort {
     Exchanges,
     /// Most bytes.
     Bytes,
-    /// Longest p99.
+    /// Highest p99 latency.
     Latency,
     /// Most errors, then most unanswered requests.
     Errors,
 }
 
-/// What a row stands for.
+/// The value by which a row's exchanges are grouped.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Key {
     /// API key and version.
@@ -85,9 +85,9 @@ pub enum Key {
     /// Responses whose request was not captured.
     Orphan,
     Client {
-        /// `None` where it is null, or unknown.
+        /// `None` if null or unknown.
         client_id: Option<Box<str>>,
-        /// Where a connection says it.
+        /// `None` unless the connection reported it.
         software: Option<Software>,
     },
     Topic(Box<str>),
@@ -99,7 +99,7 @@ pub enum Key {
         code: i16,
         api: Option<i16>,
     },
-    /// Nanoseconds since 1970 at which the bucket starts.
+    /// The start of the bucket, in nanoseconds since 1970.
     Time(i64),
 }
 
@@ -108,45 +108,45 @@ pub enum Key {
 pub struct Row {
     pub key: Key,
     pub tally: Tally,
-    /// Of a partition: bytes of its batches, compressed as they are.
+    /// For a partition row, the size of its batches on the wire, without decompression.
     pub record_bytes: u64,
-    /// Of a client: where it connected from.
+    /// For a client row, its source addresses.
     pub hosts: BTreeSet<IpAddr>,
-    /// Of a connection: its ends.
+    /// For a connection row, the client and server endpoints.
     pub ends: Option<(Endpoint, Endpoint)>,
-    /// Of a server: the id of the broker that listens there, if messages say it.
+    /// For a server row, the broker's node id, if the capture contains it.
     pub node: Option<i32>,
 }
 
-/// The rows of one kind, those that matter most first.
+/// The sorted rows for one dimension.
 #[derive(Clone, Debug)]
 pub struct Table {
     pub by: By,
     pub rows: Vec<Row>,
-    /// Of times: nanoseconds that a bucket is wide; else 0.
+    /// For the time table, the bucket width in nanoseconds; otherwise 0.
     pub width: i64,
 }
 
-/// All that was counted.
+/// The statistics of a capture.
 #[derive(Clone, Debug)]
 pub struct Stats {
     pub total: Tally,
     /// Times of the first and the last exchange, nanoseconds since 1970.
     pub span: Option<(i64, i64)>,
-    /// Connections with an exchange that counts.
+    /// Number of connections with at least one selected exchange.
     pub n_connections: usize,
     pub tables: Vec<Table>,
 }
 
-/// Counts the exchanges that `keep` lets through, in one table for each of `by`, with at most
-/// `most_buckets` buckets of time.
+/// Aggregates the exchanges that `keep` selects into one table for each dimension in `by`. The time
+/// table has at most `max_buckets` rows.
 pub fn stats(
     session: &Session,
     index: &Index,
-    keep: Keep<'_>,
+    keep: ExchangeFilter<'_>,
     by: &[By],
     sort: Sort,
-    most_buckets: usize,
+    max_buckets: usize,
 ) -> Stats {
     let mut total = Tally::default();
     let mut span: Option<(i64, i64)> = None;
@@ -161,16 +161,16 @@ pub fn stats(
             *seen = true;
         }
     }
-    let source = Source {
+    let builder = TableBuilder {
         session,
         index,
         keep,
     };
     let tables = by.iter().map(|&by| {
-        let buckets = span.map(|(first, last)| Buckets::covering(first, last, most_buckets));
-        let mut table = source.table(by, buckets);
+        let buckets = span.map(|(first, last)| Buckets::covering(first, last, max_buckets));
+        let mut table = builder.table(by, buckets);
         if by != By::Time {
-            arrange(&mut table.rows, sort);
+            sort_rows(&mut table.rows, sort);
         }
         table
     });
@@ -182,29 +182,32 @@ pub fn stats(
     }
 }
 
-/// Puts what matters most first; what is equal, in an order that is always the same.
-fn arrange(rows: &mut [Row], sort: Sort) {
+/// Sorts rows in descending order, breaking ties by key so that the output is deterministic.
+fn sort_rows(rows: &mut [Row], sort: Sort) {
     rows.sort_by_cached_key(|row| {
         let tally = &row.tally;
         let quantiles = tally.latency.quantiles();
-        let matters = match sort {
+        let rank = match sort {
             Sort::Exchanges => (tally.exchanges, tally.bytes()),
             Sort::Bytes => (tally.bytes(), tally.exchanges),
-            Sort::Latency => (quantiles.map_or(0, |found| found.p99), tally.exchanges),
+            Sort::Latency => (
+                quantiles.map_or(0, |quantiles| quantiles.p99),
+                tally.exchanges,
+            ),
             Sort::Errors => (tally.errors, tally.unanswered),
         };
-        (std::cmp::Reverse(matters), row.key.clone())
+        (std::cmp::Reverse(rank), row.key.clone())
     });
 }
 
-/// What is counted.
-struct Source<'s> {
+/// Builds tables from the selected exchanges.
+struct TableBuilder<'s> {
     session: &'s Session,
     index: &'s Index,
-    keep: Keep<'s>,
+    keep: ExchangeFilter<'s>,
 }
 
-impl Source<'_> {
+impl TableBuilder<'_> {
     fn table(&self, by: By, buckets: Option<Buckets>) -> Table {
         let rows = match by {
             By::Api => self.api(),
@@ -233,36 +236,36 @@ impl Source<'_> {
     }
 
     fn api(&self) -> Vec<Row> {
-        let mut found: HashMap<Key, Tally> = HashMap::new();
+        let mut by_key: HashMap<Key, Tally> = HashMap::new();
         for exchange in self.exchanges() {
             let key = match (exchange.kind, exchange.api) {
                 (Kind::SaslToken, _) => Key::SaslToken,
                 (_, Some((key, version))) => Key::Api { key, version },
                 (_, None) => Key::Orphan,
             };
-            found.entry(key).or_default().add(self.index, &exchange);
+            by_key.entry(key).or_default().add(self.index, &exchange);
         }
-        rows(found)
+        rows(by_key)
     }
 
     fn client(&self) -> Vec<Row> {
-        // What a connection says holds for its exchanges that are not kept as well.
+        // The software applies to the connection even if the filter drops its ApiVersions exchange.
         let software = software(self.session, self.index, &|_| true);
         type Client<'s> = (Option<NameId>, Option<&'s Software>);
-        let mut found: HashMap<Client<'_>, (Tally, BTreeSet<IpAddr>)> = HashMap::new();
+        let mut by_key: HashMap<Client<'_>, (Tally, BTreeSet<IpAddr>)> = HashMap::new();
         for exchange in self.exchanges() {
-            // A response alone does not name the client.
+            // Only requests carry a client id.
             if exchange.request.is_none() {
                 continue;
             }
             let key = (exchange.client_id, software.get(&exchange.connection));
-            let (tally, hosts) = found.entry(key).or_default();
+            let (tally, hosts) = by_key.entry(key).or_default();
             tally.add(self.index, &exchange);
             if let Some(connection) = self.index.connection(exchange.connection) {
                 hosts.insert(connection.client.addr);
             }
         }
-        let rows = found
+        let rows = by_key
             .into_iter()
             .map(|((id, software), (tally, hosts))| Row {
                 hosts,
@@ -277,11 +280,11 @@ impl Source<'_> {
         rows.collect()
     }
 
-    /// An exchange counts for each of its topics. Where there are several, which of them its records
-    /// and errors belong to is in the messages alone.
+    /// An exchange counts towards each of its topics. With several topics, the messages are decoded
+    /// to attribute records and errors.
     fn topic(&self) -> Vec<Row> {
         let cluster = self.session.cluster();
-        let mut found: HashMap<&str, Tally> = HashMap::new();
+        let mut by_key: HashMap<&str, Tally> = HashMap::new();
         for exchange in self.exchanges() {
             let topics: Vec<&str> = self.index.topics(&exchange).collect();
             let has_error = has_error(self.index, &exchange);
@@ -290,33 +293,33 @@ impl Source<'_> {
                 .is_some_and(|(key, _)| names_partitions(ApiKey(key)));
             if topics.len() < 2 || !is_split || (exchange.records == 0 && !has_error) {
                 for topic in topics {
-                    let tally = found.entry(topic).or_default();
+                    let tally = by_key.entry(topic).or_default();
                     tally.add_part(&exchange, Records::of(&exchange), has_error);
                 }
                 continue;
             }
             let mut parts: HashMap<&str, (u64, bool)> =
                 topics.iter().map(|&topic| (topic, (0, false))).collect();
-            for ((topic, _), share) in shares(self.session, &cluster, &exchange) {
+            for ((topic, _), counts) in count_by_partition(self.session, &cluster, &exchange) {
                 if let Some((records, has_error)) = parts.get_mut(topic.as_ref()) {
-                    *records += share.records;
-                    *has_error |= share.has_error;
+                    *records += counts.records;
+                    *has_error |= counts.has_error;
                 }
             }
             for (topic, (records, has_error)) in parts {
                 let records = Records::counted(&exchange, records);
-                let tally = found.entry(topic).or_default();
+                let tally = by_key.entry(topic).or_default();
                 tally.add_part(&exchange, records, has_error);
             }
         }
-        let rows = found.into_iter();
+        let rows = by_key.into_iter();
         rows.map(|(topic, tally)| row(Key::Topic(topic.into()), tally))
             .collect()
     }
 
     fn partition(&self) -> Vec<Row> {
         let cluster = self.session.cluster();
-        let mut found: HashMap<(Box<str>, i32), (Tally, u64)> = HashMap::new();
+        let mut by_key: HashMap<(Box<str>, i32), (Tally, u64)> = HashMap::new();
         for exchange in self.exchanges() {
             let Some((key, _)) = exchange.api else {
                 continue;
@@ -324,14 +327,14 @@ impl Source<'_> {
             if !names_partitions(ApiKey(key)) {
                 continue;
             }
-            for (partition, share) in shares(self.session, &cluster, &exchange) {
-                let (tally, bytes) = found.entry(partition).or_default();
-                let records = Records::counted(&exchange, share.records);
-                tally.add_part(&exchange, records, share.has_error);
-                *bytes += share.record_bytes;
+            for (partition, counts) in count_by_partition(self.session, &cluster, &exchange) {
+                let (tally, bytes) = by_key.entry(partition).or_default();
+                let records = Records::counted(&exchange, counts.records);
+                tally.add_part(&exchange, records, counts.has_error);
+                *bytes += counts.record_bytes;
             }
         }
-        let rows = found.into_iter();
+        let rows = by_key.into_iter();
         rows.map(|((topic, partition), (tally, record_bytes))| Row {
             record_bytes,
             ..row(Key::Partition(topic, partition), tally)
@@ -340,12 +343,12 @@ impl Source<'_> {
     }
 
     fn connection(&self) -> Vec<Row> {
-        let mut found: HashMap<u32, Tally> = HashMap::new();
+        let mut by_key: HashMap<u32, Tally> = HashMap::new();
         for exchange in self.exchanges() {
-            let tally = found.entry(exchange.connection).or_default();
+            let tally = by_key.entry(exchange.connection).or_default();
             tally.add(self.index, &exchange);
         }
-        let rows = found.into_iter().map(|(n, tally)| Row {
+        let rows = by_key.into_iter().map(|(n, tally)| Row {
             ends: self
                 .index
                 .connection(n)
@@ -357,14 +360,14 @@ impl Source<'_> {
 
     fn server(&self) -> Vec<Row> {
         let cluster = self.session.cluster();
-        let mut found: HashMap<Endpoint, Tally> = HashMap::new();
+        let mut by_key: HashMap<Endpoint, Tally> = HashMap::new();
         for exchange in self.exchanges() {
             if let Some(connection) = self.index.connection(exchange.connection) {
-                let tally = found.entry(connection.server).or_default();
+                let tally = by_key.entry(connection.server).or_default();
                 tally.add(self.index, &exchange);
             }
         }
-        let rows = found.into_iter().map(|(server, tally)| Row {
+        let rows = by_key.into_iter().map(|(server, tally)| Row {
             node: cluster.node(server.addr, server.port),
             ..row(Key::Server(server), tally)
         });
@@ -372,15 +375,15 @@ impl Source<'_> {
     }
 
     fn error(&self) -> Vec<Row> {
-        let mut found: HashMap<Key, Tally> = HashMap::new();
+        let mut by_key: HashMap<Key, Tally> = HashMap::new();
         for exchange in self.exchanges() {
             for &code in self.index.errors(&exchange) {
                 let api = exchange.api.map(|(key, _)| key);
-                let tally = found.entry(Key::Error { code, api }).or_default();
+                let tally = by_key.entry(Key::Error { code, api }).or_default();
                 tally.add(self.index, &exchange);
             }
         }
-        rows(found)
+        rows(by_key)
     }
 
     fn time(&self, buckets: Option<Buckets>) -> Vec<Row> {
@@ -405,8 +408,8 @@ impl Source<'_> {
     }
 }
 
-fn rows(found: HashMap<Key, Tally>) -> Vec<Row> {
-    let rows = found.into_iter();
+fn rows(by_key: HashMap<Key, Tally>) -> Vec<Row> {
+    let rows = by_key.into_iter();
     rows.map(|(key, tally)| row(key, tally)).collect()
 }
 

@@ -1,4 +1,4 @@
-//! What is counted of a set of exchanges.
+//! The counters kept for a set of exchanges.
 
 use super::Latencies;
 use crate::{
@@ -6,32 +6,33 @@ use crate::{
     session::{Exchange, Index},
 };
 
-/// Sums over the exchanges of a row.
+/// Totals for the exchanges of one row.
 #[derive(Clone, Debug, Default)]
 pub struct Tally {
     pub exchanges: u64,
-    /// Bytes of whole messages with their size prefixes, whether or not the capture holds all of
-    /// them.
+    /// Full size of the requests, including size prefixes and any uncaptured bytes.
     pub request_bytes: u64,
+    /// Full size of the responses, counted the same way.
     pub response_bytes: u64,
-    /// Records in produce requests.
+    /// Records in Produce requests.
     pub produced: u64,
-    /// Records in all other messages, which are fetched ones.
+    /// Records in all other messages.
     pub fetched: u64,
-    /// Requests that ask for an answer and have none in the capture.
+    /// Requests that expect a response and have none in the capture.
     pub unanswered: u64,
-    /// Exchanges whose response holds an error code.
+    /// Exchanges whose response has an error code.
     pub errors: u64,
-    /// Exchanges with a message that is not what the protocol says.
+    /// Exchanges with a message that violates the protocol.
     pub malformed: u64,
-    /// Numbers of the first and the last of the exchanges.
+    /// Number of the first exchange.
     pub first: u32,
+    /// Number of the last exchange.
     pub last: u32,
-    /// Of the exchanges whose request and response were captured.
+    /// Latencies of the exchanges whose request and response were both captured.
     pub latency: Latencies,
 }
 
-/// Records of an exchange that belong to a row.
+/// The records of an exchange that count towards a row.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Records {
     pub(super) produced: u64,
@@ -44,7 +45,7 @@ impl Records {
         Records::counted(exchange, exchange.records.into())
     }
 
-    /// So many records of an exchange.
+    /// `n` records of an exchange, classified as produced or fetched by its API.
     pub(super) fn counted(exchange: &Exchange, n: u64) -> Records {
         match exchange.api {
             Some((key, _)) if ApiKey(key) == ApiKey::PRODUCE => Records {
@@ -65,7 +66,7 @@ impl Tally {
         self.add_part(exchange, Records::of(exchange), has_error(index, exchange));
     }
 
-    /// Adds an exchange of which only some records, and maybe none of the errors, belong here.
+    /// Adds an exchange with only the records and error status that apply to this row.
     pub(super) fn add_part(&mut self, exchange: &Exchange, records: Records, has_error: bool) {
         if self.exchanges == 0 {
             self.first = exchange.n;
@@ -84,18 +85,18 @@ impl Tally {
         }
     }
 
-    /// Bytes of requests and responses.
+    /// Total size of requests and responses.
     pub fn bytes(&self) -> u64 {
         self.request_bytes + self.response_bytes
     }
 }
 
-/// Whether the request asks for an answer that the capture does not hold.
+/// Whether the request expects a response and the capture has none.
 pub fn is_unanswered(exchange: &Exchange) -> bool {
     exchange.request.is_some() && exchange.response.is_none() && exchange.answered
 }
 
-/// Whether the response holds an error code.
+/// Whether the response has an error code.
 pub(super) fn has_error(index: &Index, exchange: &Exchange) -> bool {
     !index.errors(exchange).is_empty()
 }

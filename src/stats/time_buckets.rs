@@ -1,6 +1,6 @@
-//! Buckets of time: how wide they are so that a given number of them covers a capture.
+//! Divides the time span of a capture into buckets of a round width.
 
-/// Widths that people count in, in nanoseconds: a microsecond to a day.
+/// Round bucket widths in nanoseconds, from one microsecond to one day.
 const WIDTHS: &[i64] = &{
     const US: i64 = 1_000;
     const MS: i64 = 1_000 * US;
@@ -47,7 +47,7 @@ const WIDTHS: &[i64] = &{
     ]
 };
 
-/// Buckets of equal width that start at multiples of it.
+/// Equal-width time buckets, aligned to multiples of the width.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Buckets {
     pub(super) start: i64,
@@ -56,17 +56,17 @@ pub(super) struct Buckets {
 }
 
 impl Buckets {
-    /// At most `most` buckets from the first time to the last, nanoseconds since 1970.
-    pub(super) fn covering(first: i64, last: i64, most: usize) -> Buckets {
-        let most = i64::try_from(most.max(2)).unwrap_or(i64::MAX);
+    /// Covers `first..=last` (nanoseconds since 1970) with at most `max_buckets` buckets.
+    pub(super) fn covering(first: i64, last: i64, max_buckets: usize) -> Buckets {
+        let max_buckets = i64::try_from(max_buckets.max(2)).unwrap_or(i64::MAX);
         let start = |width: i64| first - first.rem_euclid(width);
         let count = |width: i64| last.saturating_sub(start(width)) / width + 1;
         let mut widths = WIDTHS.iter().copied();
-        let found = widths.find(|&width| count(width) <= most);
-        // Years: as many days as it takes.
-        let width = found.unwrap_or_else(|| {
+        let round_width = widths.find(|&width| count(width) <= max_buckets);
+        // For very long spans, use a multiple of one day.
+        let width = round_width.unwrap_or_else(|| {
             let day = WIDTHS.last().copied().unwrap_or(1);
-            let days = (last.saturating_sub(first) / day + 2) / (most - 1) + 1;
+            let days = (last.saturating_sub(first) / day + 2) / (max_buckets - 1) + 1;
             days.saturating_mul(day)
         });
         Buckets {
@@ -76,7 +76,7 @@ impl Buckets {
         }
     }
 
-    /// The bucket of a time; the first or the last one for those outside.
+    /// The index of the bucket containing `time`, clamped to the valid range.
     pub(super) fn of(&self, time: i64) -> usize {
         let idx = time.saturating_sub(self.start).max(0) / self.width;
         usize::try_from(idx).map_or(0, |idx| idx.min(self.count.saturating_sub(1)))
@@ -88,14 +88,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn buckets_cover_any_span_with_no_more_than_asked_for() {
+    fn covers_any_span_within_the_bucket_limit() {
         let spans = [0, 1, 999, 1_000_000, 2_345_678_901, 86_400_000_000_000];
         for first in [0, -7, 1_793_000_000_123_456_789, i64::MAX - 3] {
             for span in spans.into_iter().chain([i64::MAX / 4, i64::MAX]) {
-                for most in [2, 3, 24, 1000] {
+                for max_buckets in [2, 3, 24, 1000] {
                     let last = first.saturating_add(span);
-                    let buckets = Buckets::covering(first, last, most);
-                    assert!(buckets.count <= most, "{first} {span} {most} {buckets:?}");
+                    let buckets = Buckets::covering(first, last, max_buckets);
+                    assert!(
+                        buckets.count <= max_buckets,
+                        "{first} {span} {max_buckets} {buckets:?}"
+                    );
                     assert_eq!(buckets.of(first), 0);
                     assert_eq!(buckets.of(last), buckets.count - 1, "{buckets:?}");
                     assert!(buckets.start <= first);
@@ -105,7 +108,7 @@ mod tests {
     }
 
     #[test]
-    fn widths_are_what_people_count_in() {
+    fn chooses_a_round_width() {
         let second = 1_000_000_000;
         let buckets = Buckets::covering(10 * second + 5, 69 * second, 24);
         assert_eq!((buckets.start, buckets.width), (10 * second, 5 * second));

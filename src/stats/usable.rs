@@ -1,9 +1,9 @@
-//! Which exchanges say enough for a timeline.
+//! Selects the exchanges that are complete enough for a timeline.
 //!
-//! A field that was not captured is not 0 or false: an EndTxn without its last byte is no abort. So a
-//! message counts if its version is known and it decodes at least up to the last field needed.
+//! An uncaptured field must not be read as 0 or false: an EndTxn without its last byte is not an
+//! abort. A message is usable if its version is known and it decodes up to the last field needed.
 
-use super::{Keep, fields::fields};
+use super::{ExchangeFilter, fields::fields};
 use crate::{
     event::{Code, Descend, Node, Problem, Severity, Sink, Value},
     schema::{ApiKey, Catalogue, Direction},
@@ -11,13 +11,11 @@ use crate::{
     wire::{BufferId, Span},
 };
 
-/// The exchange, without a response that says too little; `None` if its request does.
-pub(super) fn legible(session: &Session, exchange: &Exchange) -> Option<Exchange> {
-    let is_legible = |direction| is_legible(session, exchange, direction);
-    (!is_unknown_version(exchange) && is_legible(Direction::Request)).then(|| Exchange {
-        response: exchange
-            .response
-            .filter(|_| is_legible(Direction::Response)),
+/// Returns the exchange with any unusable response removed; `None` if the request is unusable.
+pub(super) fn usable_exchange(session: &Session, exchange: &Exchange) -> Option<Exchange> {
+    let is_usable = |direction| is_usable(session, exchange, direction);
+    (!is_unknown_version(exchange) && is_usable(Direction::Request)).then(|| Exchange {
+        response: exchange.response.filter(|_| is_usable(Direction::Response)),
         ..*exchange
     })
 }
@@ -29,15 +27,15 @@ fn is_unknown_version(exchange: &Exchange) -> bool {
     })
 }
 
-/// Whether all is there of a message that timelines read, but for batches.
-fn is_legible(session: &Session, exchange: &Exchange, direction: Direction) -> bool {
+/// Whether the message has every field that timelines read, apart from record batches.
+fn is_usable(session: &Session, exchange: &Exchange, direction: Direction) -> bool {
     if exchange.message(direction).is_none_or(Message::is_whole)
         && !stops_early(session, exchange, direction)
     {
         return true;
     }
     let api = exchange.api.and_then(|(key, _)| ApiKey(key).name());
-    let last = match (api.unwrap_or_default(), direction) {
+    let last_needed = match (api.unwrap_or_default(), direction) {
         ("Produce" | "Fetch", _) => return true,
         ("JoinGroup", Direction::Request) => "ProtocolType",
         ("JoinGroup", Direction::Response) | ("SyncGroup", Direction::Request) => "MemberId",
@@ -46,7 +44,7 @@ fn is_legible(session: &Session, exchange: &Exchange, direction: Direction) -> b
         ("EndTxn" | "AddOffsetsToTxn" | "Heartbeat", Direction::Response) => "ErrorCode",
         _ => return false,
     };
-    fields(session, exchange, direction).is_some_and(|fields| fields.has(last))
+    fields(session, exchange, direction).is_some_and(|fields| fields.has(last_needed))
 }
 
 /// Whether a message is so malformed that decoding stops before its last field.
@@ -82,9 +80,9 @@ impl Sink for Stopped {
     }
 }
 
-/// Says how many exchanges timelines omit for missing bytes or an unknown version.
-pub fn timeline_caveat(index: &Index, keep: Keep<'_>) -> Option<String> {
-    let lacks = |exchange: &Exchange| {
+/// Describes how many exchanges the timelines omit because of missing bytes or an unknown version.
+pub fn timeline_caveat(index: &Index, keep: ExchangeFilter<'_>) -> Option<String> {
+    let is_incomplete = |exchange: &Exchange| {
         exchange.kind == Kind::Api
             && (exchange.request.is_none_or(|request| !request.is_whole())
                 || exchange
@@ -98,12 +96,12 @@ pub fn timeline_caveat(index: &Index, keep: Keep<'_>) -> Option<String> {
             .count()
     };
     let causes: Vec<String> = [
-        ("bytes or the request are missing", count(&lacks)),
+        ("bytes or the request are missing", count(&is_incomplete)),
         ("the API version is unknown", count(&is_unknown_version)),
     ]
     .into_iter()
     .filter(|&(_, n)| n > 0)
     .map(|(cause, n)| format!("{cause} in {n} of {} exchanges", index.len()))
     .collect();
-    (!causes.is_empty()).then(|| format!("{}; timelines lack what those said", causes.join("; ")))
+    (!causes.is_empty()).then(|| format!("{}; timelines may be incomplete", causes.join("; ")))
 }

@@ -1,27 +1,27 @@
-//! Assignments in the forms that groups have.
+//! Reads partition assignments from the responses of each group protocol.
 
 use crate::{
     explain::Cluster,
     stats::{fields::Fields, partitions::topic_name},
 };
 
-/// Partitions of one thing that a member is to work on.
+/// The partitions of one topic or subtopology that are assigned to a member.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Assigned {
-    pub of: Share,
+    pub of: AssignmentTarget,
     pub partitions: Vec<i32>,
 }
 
-/// What the partitions are of.
+/// The topic or subtopology that assigned partitions belong to.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Share {
-    /// A topic by name, or by id where the capture names it nowhere.
+pub enum AssignmentTarget {
+    /// A topic name, or the topic id if the capture does not contain the name.
     Topic(Box<str>),
-    /// A part of a streams topology.
+    /// A subtopology of a Kafka Streams application.
     Subtopology { id: Box<str>, task: Task },
 }
 
-/// What a member of a streams group does with partitions.
+/// The type of a Kafka Streams task.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Task {
     Active,
@@ -30,7 +30,7 @@ pub enum Task {
 }
 
 impl Task {
-    /// The word in outputs.
+    /// The name used in text and JSON output.
     pub fn name(self) -> &'static str {
         match self {
             Task::Active => "active",
@@ -40,27 +40,27 @@ impl Task {
     }
 }
 
-/// A `ConsumerProtocolAssignment`; `None` for the fields of another structure.
+/// Reads a `ConsumerProtocolAssignment`; `None` for any other structure.
 pub(super) fn consumer_protocol(fields: &Fields) -> Option<Vec<Assigned>> {
     fields.array("AssignedPartitions")?;
     let topics = fields.rows("AssignedPartitions").map(|row| {
         let name = row.text("Topic").unwrap_or_default();
-        assigned(Share::Topic(name.into()), row)
+        assigned(AssignmentTarget::Topic(name.into()), row)
     });
     Some(topics.collect())
 }
 
-/// The topics of the assignment in a heartbeat response of a consumer or share group.
+/// Reads the assignment in a ConsumerGroupHeartbeat or ShareGroupHeartbeat response.
 pub(super) fn topic_partitions(fields: &Fields, cluster: &Cluster) -> Option<Vec<Assigned>> {
     let assignment = fields.inner("Assignment")?;
     let topics = assignment.rows("TopicPartitions").map(|row| {
         let name = topic_name(cluster, row.id("TopicId").unwrap_or_default());
-        assigned(Share::Topic(name), row)
+        assigned(AssignmentTarget::Topic(name), row)
     });
     Some(topics.collect())
 }
 
-/// The tasks in a heartbeat response of a streams group; `None` where none of them changes.
+/// Reads the tasks in a StreamsGroupHeartbeat response; `None` if they are unchanged.
 pub(super) fn tasks(fields: &Fields) -> Option<Vec<Assigned>> {
     const TASKS: [(&str, Task); 3] = [
         ("ActiveTasks", Task::Active),
@@ -73,13 +73,13 @@ pub(super) fn tasks(fields: &Fields) -> Option<Vec<Assigned>> {
     let tasks = TASKS.iter().flat_map(|&(name, task)| {
         fields.rows(name).map(move |row| {
             let id = row.text("SubtopologyId").unwrap_or_default().into();
-            assigned(Share::Subtopology { id, task }, row)
+            assigned(AssignmentTarget::Subtopology { id, task }, row)
         })
     });
     Some(tasks.collect())
 }
 
-fn assigned(of: Share, row: &Fields) -> Assigned {
+fn assigned(of: AssignmentTarget, row: &Fields) -> Assigned {
     let partitions = row.ints("Partitions");
     let mut partitions: Vec<i32> = partitions.filter_map(|int| int.try_into().ok()).collect();
     partitions.sort_unstable();

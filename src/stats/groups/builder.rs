@@ -1,8 +1,8 @@
-//! Groups under construction: where events are put and members are found by their ids.
+//! Accumulates group timelines and looks up groups, members and epochs by id.
 
 use std::collections::HashMap;
 
-use super::{Coordinator, Epoch, Event, Group, GroupKind, Member, What, silence};
+use super::{Coordinator, Epoch, Event, Group, GroupEventKind, GroupKind, Member, expiry};
 use crate::{
     explain::Cluster,
     session::{Exchange, Index, Session},
@@ -12,11 +12,11 @@ use crate::{
 /// Node ids by group, with the host and port that FindCoordinator gave for them.
 type Nodes = HashMap<Box<str>, Vec<(i32, Box<str>, u16)>>;
 
-/// Epochs of which a late answer may still come.
-const RECENT: usize = 2;
+/// Number of most recent epochs that a delayed response can still refer to.
+const MAX_RECENT_EPOCHS: usize = 2;
 
-/// All groups so far.
-pub(super) struct Record<'s> {
+/// The group timelines under construction.
+pub(super) struct GroupsBuilder<'s> {
     pub(super) session: &'s Session,
     pub(super) index: &'s Index,
     pub(super) cluster: std::sync::Arc<Cluster>,
@@ -26,9 +26,9 @@ pub(super) struct Record<'s> {
     nodes: Nodes,
 }
 
-impl<'s> Record<'s> {
-    pub(super) fn new(session: &'s Session, index: &'s Index) -> Record<'s> {
-        Record {
+impl<'s> GroupsBuilder<'s> {
+    pub(super) fn new(session: &'s Session, index: &'s Index) -> GroupsBuilder<'s> {
+        GroupsBuilder {
             session,
             index,
             cluster: session.cluster(),
@@ -39,10 +39,11 @@ impl<'s> Record<'s> {
         }
     }
 
-    /// The groups, with what only shows once all is known.
+    /// Completes the timelines: adds expired members, sorts events and resolves coordinator node
+    /// ids.
     pub(super) fn finish(mut self) -> Vec<Group> {
         for group in &mut self.groups {
-            silence::note(group);
+            expiry::add_expired_members(group);
             group.events.sort_by_key(|event| event.time);
             let nodes = self.nodes.get(&group.id).map_or(&[][..], Vec::as_slice);
             for coordinator in &mut group.coordinators {
@@ -52,7 +53,7 @@ impl<'s> Record<'s> {
         self.groups
     }
 
-    /// The number of a group, which is made if it is new.
+    /// Returns the index of a group, creating the group if needed.
     pub(super) fn group(&mut self, id: &str) -> usize {
         if let Some(&group) = self.by_id.get(id) {
             return group;
@@ -65,34 +66,32 @@ impl<'s> Record<'s> {
         self.groups.len() - 1
     }
 
-    /// The group that an exchange with its coordinator is about.
-    pub(super) fn asked(&mut self, id: &str, exchange: &Exchange) -> usize {
+    /// Like [`Self::group`], and also records the exchange's server as a coordinator of the group.
+    pub(super) fn coordinated_group(&mut self, id: &str, exchange: &Exchange) -> usize {
         let group = self.group(id);
         let server = self.index.connection(exchange.connection);
         let server = server.map(|connection| connection.server);
-        if let (Some(found), Some(endpoint)) = (self.groups.get_mut(group), server) {
-            let known = found.coordinators.iter();
+        if let (Some(entry), Some(endpoint)) = (self.groups.get_mut(group), server) {
+            let known = entry.coordinators.iter();
             if !known.clone().any(|known| known.endpoint == endpoint) {
                 let node = None;
-                found.coordinators.push(Coordinator { endpoint, node });
+                entry.coordinators.push(Coordinator { endpoint, node });
             }
         }
         group
     }
 
-    /// What is known of a group.
-    pub(super) fn of(&mut self, group: usize) -> Option<&mut Group> {
+    pub(super) fn group_mut(&mut self, group: usize) -> Option<&mut Group> {
         self.groups.get_mut(group)
     }
 
-    /// Notes what kind of group it is.
-    pub(super) fn is(&mut self, group: usize, kind: GroupKind) {
+    pub(super) fn set_kind(&mut self, group: usize, kind: GroupKind) {
         if let Some(group) = self.groups.get_mut(group) {
             group.kind = Some(kind);
         }
     }
 
-    /// The member of that id, who sent the request of `exchange`.
+    /// Like [`Self::member`], and also records that the member sent the exchange's request.
     pub(super) fn sender(&mut self, group: usize, id: &str, exchange: &Exchange) -> Option<usize> {
         let at = self.member(group, id, exchange.time())?;
         let (connection, index) = (self.index.connection(exchange.connection), self.index);
@@ -108,10 +107,11 @@ impl<'s> Record<'s> {
             .request
             .map_or(exchange.time(), |request| request.time);
         member.last = member.last.max(time);
-        // Requests are taken in the order in which they were sent, epochs begin with answers.
-        for epoch in group.epochs.iter_mut().rev().take(RECENT) {
-            let mut heard = epoch.heard.iter_mut();
-            if let Some((_, last)) = heard.find(|(member, _)| *member == at)
+        // Exchanges arrive in request order but an epoch starts at a response, so this request may
+        // predate an epoch that is already recorded.
+        for epoch in group.epochs.iter_mut().rev().take(MAX_RECENT_EPOCHS) {
+            let mut last_seen_before = epoch.last_seen_before.iter_mut();
+            if let Some((_, last)) = last_seen_before.find(|(member, _)| *member == at)
                 && time < epoch.start
             {
                 *last = time.max(*last);
@@ -120,7 +120,7 @@ impl<'s> Record<'s> {
         Some(at)
     }
 
-    /// The member of that id, who is made if it is new; `None` for no id.
+    /// Returns the index of a member, creating the member if needed; `None` for an empty id.
     pub(super) fn member(&mut self, group: usize, id: &str, time: i64) -> Option<usize> {
         if id.is_empty() {
             return None;
@@ -139,13 +139,12 @@ impl<'s> Record<'s> {
         Some(members.len() - 1)
     }
 
-    /// Adds an event.
     pub(super) fn event(
         &mut self,
         group: usize,
         (time, n): (i64, u32),
         member: Option<usize>,
-        what: What,
+        what: GroupEventKind,
     ) {
         let Some(group) = self.groups.get_mut(group) else {
             return;
@@ -162,14 +161,18 @@ impl<'s> Record<'s> {
         }
     }
 
-    /// What happened to the member last.
-    pub(super) fn last_event(&self, group: usize, member: Option<usize>) -> Option<&What> {
+    /// The member's most recent event.
+    pub(super) fn last_event(
+        &self,
+        group: usize,
+        member: Option<usize>,
+    ) -> Option<&GroupEventKind> {
         let group = self.groups.get(group)?;
         let at = group.members.get(member?)?.last_event?;
         group.events.get(at).map(|event| &event.what)
     }
 
-    /// Adds the error codes of an answer; one that the member just got before is only counted.
+    /// Adds an event for each error code, merging a repeat into the member's previous event.
     pub(super) fn errors(
         &mut self,
         group: usize,
@@ -178,31 +181,31 @@ impl<'s> Record<'s> {
         codes: &[i16],
     ) {
         for failure in codes.iter().filter_map(|&code| Failure::of(exchange, code)) {
-            let Some(found) = self.groups.get_mut(group) else {
+            let Some(entry) = self.groups.get_mut(group) else {
                 return;
             };
             let last = match member {
-                Some(member) => found.members.get(member).and_then(|found| found.last_event),
-                None => found.events.len().checked_sub(1),
+                Some(member) => entry.members.get(member).and_then(|entry| entry.last_event),
+                None => entry.events.len().checked_sub(1),
             };
-            let last = last.and_then(|at| found.events.get_mut(at));
+            let last = last.and_then(|at| entry.events.get_mut(at));
             if let Some(Event {
-                what: What::Failed(before),
-                member: whose,
+                what: GroupEventKind::Failed(before),
+                member: event_member,
                 ..
             }) = last
-                && *whose == member
-                && before.again(&failure)
+                && *event_member == member
+                && before.merge(&failure)
             {
                 continue;
             }
             let at = (failure.last_time, failure.last);
-            self.event(group, at, member, What::Failed(failure));
+            self.event(group, at, member, GroupEventKind::Failed(failure));
         }
     }
 
-    /// The epoch of that number, which begins with this exchange if it is new. Numbers start again
-    /// when a group is emptied and made anew.
+    /// Returns the epoch with this number, starting it at this exchange if it is new. Only recent
+    /// epochs match, because numbering restarts when a group is emptied and recreated.
     pub(super) fn epoch(
         &mut self,
         group: usize,
@@ -210,58 +213,62 @@ impl<'s> Record<'s> {
         (time, n): (i64, u32),
     ) -> Option<&mut Epoch> {
         let epochs = &self.groups.get(group)?.epochs;
-        let recent = epochs.iter().enumerate().rev().take(RECENT);
+        let recent = epochs.iter().enumerate().rev().take(MAX_RECENT_EPOCHS);
         let mut recent = recent.filter(|(_, epoch)| epoch.number == number);
         let at = match recent.next() {
             Some((at, _)) => at,
             None => {
-                let found = self.groups.get_mut(group)?;
-                let before = found.epochs.last().map_or(&[][..], |last| &last.members);
-                let heard = before
+                let entry = self.groups.get_mut(group)?;
+                let before = entry.epochs.last().map_or(&[][..], |last| &last.members);
+                let last_seen_before = before
                     .iter()
-                    .filter_map(|&member| Some((member, found.members.get(member)?.last)))
+                    .filter_map(|&member| Some((member, entry.members.get(member)?.last)))
                     .collect();
-                found.epochs.push(Epoch {
+                entry.epochs.push(Epoch {
                     number,
                     start: time,
                     n,
-                    heard,
+                    last_seen_before,
                     ..Epoch::default()
                 });
-                let epoch = found.epochs.len() - 1;
-                self.event(group, (time, n), None, What::Began { epoch });
+                let epoch = entry.epochs.len() - 1;
+                self.event(group, (time, n), None, GroupEventKind::Began { epoch });
                 epoch
             }
         };
         self.groups.get_mut(group)?.epochs.get_mut(at)
     }
 
-    /// A member of that instance id, the last one that had it.
+    /// The most recent member with this group instance id.
     pub(super) fn instance(&self, group: usize, instance_id: &str) -> Option<usize> {
         let members = &self.groups.get(group)?.members;
         let has = |member: &Member| member.instance_id.as_deref() == Some(instance_id);
         members.iter().rposition(has)
     }
 
-    /// Notes where FindCoordinator says that a group is coordinated.
-    pub(super) fn placed(&mut self, group: &str, node: i32, host: &str, port: u16) {
+    /// Records a group's coordinator from a FindCoordinator response.
+    pub(super) fn add_coordinator(&mut self, group: &str, node: i32, host: &str, port: u16) {
         let known = self.nodes.entry(group.into()).or_default();
-        let place = (node, host.into(), port);
-        if !known.contains(&place) {
-            known.push(place);
+        let location = (node, host.into(), port);
+        if !known.contains(&location) {
+            known.push(location);
         }
     }
 }
 
-/// The node id of a coordinator: that of the same port and the same address. A host name is taken
-/// for any address, as the capture does not resolve it.
+/// Finds a coordinator's node id by address and port. A host name matches any address, since the
+/// capture does not resolve names.
 fn node(coordinator: &Coordinator, nodes: &[(i32, Box<str>, u16)]) -> Option<i32> {
     let endpoint = coordinator.endpoint;
-    let fits = |(_, host, port): &&(i32, Box<str>, u16)| {
+    let matches_endpoint = |(_, host, port): &&(i32, Box<str>, u16)| {
         *port == endpoint.port
             && host
                 .parse()
                 .map_or(true, |addr: std::net::IpAddr| addr == endpoint.addr)
     };
-    nodes.iter().rev().find(fits).map(|(node, ..)| *node)
+    nodes
+        .iter()
+        .rev()
+        .find(matches_endpoint)
+        .map(|(node, ..)| *node)
 }

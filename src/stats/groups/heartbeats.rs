@@ -1,11 +1,13 @@
-//! Groups that are all heartbeats: consumer groups of KIP-848, share groups (KIP-932) and streams
-//! groups (KIP-1071). A member sends what it wants and has, the coordinator answers with an epoch
-//! and, when it changes, an assignment.
+//! Handles the heartbeat-based protocols: consumer groups (KIP-848), share groups (KIP-932) and
+//! streams groups (KIP-1071).
+//!
+//! A member sends its subscription and current assignment. The coordinator responds with the member
+//! epoch and, when it changes, a new assignment.
 
 use super::{
-    GroupKind, Member, What,
+    GroupEventKind, GroupKind, Member,
     assignment::{tasks, topic_partitions},
-    record::Record,
+    builder::GroupsBuilder,
 };
 use crate::{
     schema::Direction,
@@ -13,139 +15,140 @@ use crate::{
     stats::fields::{Fields, fields},
 };
 
-/// Epochs with which members say that they join, leave, and leave for a short time. The first is
-/// also the answer to who joined and is in no epoch of the group yet.
-const JOINS: i64 = 0;
-const LEAVES: i64 = -1;
-const COMES_BACK: i64 = -2;
+/// Special member epochs in requests: join, leave, and temporary leave by a static member. A
+/// response with epoch 0 means that the member has not been given an epoch yet.
+const JOIN_EPOCH: i64 = 0;
+const LEAVE_EPOCH: i64 = -1;
+const STATIC_LEAVE_EPOCH: i64 = -2;
 
-pub(super) fn heartbeat(record: &mut Record<'_>, exchange: &Exchange, kind: GroupKind) {
-    let Some(request) = fields(record.session, exchange, Direction::Request) else {
+pub(super) fn heartbeat(builder: &mut GroupsBuilder<'_>, exchange: &Exchange, kind: GroupKind) {
+    let Some(request) = fields(builder.session, exchange, Direction::Request) else {
         return;
     };
-    let response = fields(record.session, exchange, Direction::Response);
-    let group = record.asked(request.text("GroupId").unwrap_or_default(), exchange);
-    record.is(group, kind);
+    let response = fields(builder.session, exchange, Direction::Response);
+    let group = builder.coordinated_group(request.text("GroupId").unwrap_or_default(), exchange);
+    builder.set_kind(group, kind);
     let given = response
         .as_ref()
         .and_then(|response| response.text("MemberId"));
     let given = given.filter(|id| !id.is_empty());
     let member_id = given.or_else(|| request.text("MemberId"));
-    let member = record.sender(group, member_id.unwrap_or_default(), exchange);
-    let asked_epoch = request.int("MemberEpoch").unwrap_or(JOINS);
+    let member = builder.sender(group, member_id.unwrap_or_default(), exchange);
+    let request_epoch = request.int("MemberEpoch").unwrap_or(JOIN_EPOCH);
     let errors = response.as_ref().map(Fields::errors).unwrap_or_default();
-    let leaves = matches!(asked_epoch, LEAVES | COMES_BACK) && errors.is_empty();
-    let mut before = None;
-    if let Some(group) = record.of(group) {
+    let leaves = matches!(request_epoch, LEAVE_EPOCH | STATIC_LEAVE_EPOCH) && errors.is_empty();
+    let mut previous_epoch = None;
+    if let Some(group) = builder.group_mut(group) {
         group.heartbeats += 1;
         if let Some(member) = member.and_then(|member| group.members.get_mut(member)) {
-            before = member
+            previous_epoch = member
                 .epoch
-                .or((asked_epoch > JOINS).then_some(asked_epoch));
-            note(member, &request);
+                .or((request_epoch > JOIN_EPOCH).then_some(request_epoch));
+            update_member(member, &request);
             if leaves {
                 member.left = Some(exchange.time());
                 member.epoch = None;
             }
         }
     }
-    let asked = Asked {
+    let sent = HeartbeatRequest {
         group,
         kind,
         member,
-        epoch: asked_epoch,
-        before,
+        epoch: request_epoch,
+        previous_epoch,
     };
     if leaves {
-        let what = What::Left {
+        let what = GroupEventKind::Left {
             reason: None,
-            comes_back: asked_epoch == COMES_BACK,
+            comes_back: request_epoch == STATIC_LEAVE_EPOCH,
         };
-        record.event(group, (exchange.time(), exchange.n), member, what);
+        builder.event(group, (exchange.time(), exchange.n), member, what);
     }
     let (Some(response), Some(message)) = (response, exchange.response) else {
-        if asked_epoch == JOINS {
+        if request_epoch == JOIN_EPOCH {
             let at = (exchange.time(), exchange.n);
-            record.event(group, at, member, What::Asked { reason: None });
+            builder.event(group, at, member, GroupEventKind::Asked { reason: None });
         }
         return;
     };
     if !errors.is_empty() {
-        record.errors(group, exchange, member, &errors);
+        builder.errors(group, exchange, member, &errors);
         return;
     }
     let waited = exchange.latency().unwrap_or(0);
-    answered(
-        record,
-        &asked,
+    handle_response(
+        builder,
+        &sent,
         &response,
         (message.time, exchange.n),
         waited,
     );
 }
 
-/// What a heartbeat asked for.
-struct Asked {
+/// The parts of a heartbeat request needed to interpret its response.
+struct HeartbeatRequest {
     group: usize,
     kind: GroupKind,
     member: Option<usize>,
-    /// The epoch that it named, and the one that the member was in.
+    /// The member epoch in the request.
     epoch: i64,
-    before: Option<i64>,
+    /// The member's epoch before this heartbeat.
+    previous_epoch: Option<i64>,
 }
 
-/// What the coordinator made of a heartbeat: the member waits, or has another epoch or assignment.
-fn answered(
-    record: &mut Record<'_>,
-    asked: &Asked,
+/// Adds an event if the response leaves the member waiting or changes its epoch or assignment.
+fn handle_response(
+    builder: &mut GroupsBuilder<'_>,
+    sent: &HeartbeatRequest,
     response: &Fields,
     at: (i64, u32),
     waited: i64,
 ) {
-    let &Asked {
+    let &HeartbeatRequest {
         group,
         member,
-        before,
+        previous_epoch,
         ..
-    } = asked;
+    } = sent;
     let epoch = response.int("MemberEpoch").unwrap_or(0);
-    if asked.epoch < JOINS || epoch < 0 {
+    if sent.epoch < JOIN_EPOCH || epoch < 0 {
         return;
     }
-    if epoch == JOINS {
-        let waits = record.last_event(group, member) == Some(&What::Waits);
+    if epoch == JOIN_EPOCH {
+        let waits = builder.last_event(group, member) == Some(&GroupEventKind::Waits);
         if !waits {
-            record.event(group, at, member, What::Waits);
+            builder.event(group, at, member, GroupEventKind::Waits);
         }
         return;
     }
-    let assignment = match asked.kind {
+    let assignment = match sent.kind {
         GroupKind::Streams => tasks(response),
-        _ => topic_partitions(response, &record.cluster),
+        _ => topic_partitions(response, &builder.cluster),
     };
-    if before != Some(epoch) {
-        reached(record, group, epoch, at, member);
+    if previous_epoch != Some(epoch) {
+        enter_epoch(builder, group, epoch, at, member);
     }
-    let what = match (asked.epoch, before) {
-        (JOINS, _) => What::Joined {
+    let what = match (sent.epoch, previous_epoch) {
+        (JOIN_EPOCH, _) => GroupEventKind::Joined {
             epoch,
             is_leader: false,
             waited,
             reason: None,
             assignment,
         },
-        (_, from) if from != Some(epoch) || assignment.is_some() => What::Moved {
+        (_, from) if from != Some(epoch) || assignment.is_some() => GroupEventKind::Moved {
             from,
             to: epoch,
             assignment,
         },
         _ => return,
     };
-    record.event(group, at, member, what);
+    builder.event(group, at, member, what);
 }
 
-/// What the request says of the member; what it leaves out is as it was.
-fn note(member: &mut Member, request: &Fields) {
+/// Updates a member from its heartbeat request. Null fields mean "unchanged".
+fn update_member(member: &mut Member, request: &Fields) {
     if let Some(instance_id) = request.text("InstanceId") {
         member.instance_id = Some(instance_id.into());
     }
@@ -170,23 +173,23 @@ fn note(member: &mut Member, request: &Fields) {
     member.left = None;
 }
 
-/// A member got an epoch that it did not have.
-fn reached(
-    record: &mut Record<'_>,
+/// Records that a member moved to a new epoch.
+fn enter_epoch(
+    builder: &mut GroupsBuilder<'_>,
     group: usize,
     epoch: i64,
     at: (i64, u32),
     member: Option<usize>,
 ) {
-    if let Some(found) = record.epoch(group, epoch, at) {
-        found.settled = found.settled.max(Some(at.0));
-        if let Some(member) = member.filter(|member| !found.members.contains(member)) {
-            found.members.push(member);
+    if let Some(entry) = builder.epoch(group, epoch, at) {
+        entry.settled = entry.settled.max(Some(at.0));
+        if let Some(member) = member.filter(|member| !entry.members.contains(member)) {
+            entry.members.push(member);
         }
     }
-    let members = record.of(group).map(|group| &mut group.members);
-    let found = member.and_then(|member| members?.get_mut(member));
-    if let Some(found) = found {
-        found.epoch = Some(epoch);
+    let members = builder.group_mut(group).map(|group| &mut group.members);
+    let entry = member.and_then(|member| members?.get_mut(member));
+    if let Some(entry) = entry {
+        entry.epoch = Some(epoch);
     }
 }

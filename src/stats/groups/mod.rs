@@ -1,28 +1,26 @@
-//! Timelines of groups: who joined, who left and why, what was assigned to whom, what went wrong.
+//! Builds a timeline for each group: joins, leaves, rebalances, assignments and errors.
 //!
-//! What comes in are the exchanges of group APIs, in the order of their times; what goes out is a
-//! [`Group`] for each group id with its members, its epochs and its [`Event`]s in order of time.
-//! Classic groups count generations, the groups of KIP-848 (consumer), KIP-932 (share) and KIP-1071
-//! (streams) epochs; both are an [`Epoch`] here. What the capture does not hold is not made up: a
-//! group is as complete as the connections that were captured.
+//! [`Epoch`] represents both the generations of classic groups and the epochs of consumer
+//! (KIP-848), share (KIP-932) and streams (KIP-1071) groups. A timeline covers only the connections
+//! that were captured.
 
 mod assignment;
+mod builder;
 mod classic;
+mod expiry;
 mod heartbeats;
-mod record;
-mod silence;
 
 use std::net::IpAddr;
 
-use super::{Failure, Keep, legible::legible};
+use super::{ExchangeFilter, Failure, usable::usable_exchange};
 use crate::{
     schema::ApiKey,
     session::{Endpoint, Index, Session},
 };
 
-pub use assignment::{Assigned, Share, Task};
+pub use assignment::{Assigned, AssignmentTarget, Task};
 
-/// What kind of group it is, as its members' requests say.
+/// The group protocol, as determined from the members' requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum GroupKind {
     /// JoinGroup, SyncGroup, Heartbeat.
@@ -36,7 +34,7 @@ pub enum GroupKind {
 }
 
 impl GroupKind {
-    /// The word in outputs.
+    /// The name used in text and JSON output.
     pub fn name(self) -> &'static str {
         match self {
             GroupKind::Classic => "classic",
@@ -47,20 +45,20 @@ impl GroupKind {
     }
 }
 
-/// What the capture says of a group.
+/// The timeline of one group.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Group {
     pub id: Box<str>,
-    /// `None` where nobody in the capture is a member: commits alone need no membership. The last
-    /// kind, where a group was converted.
+    /// `None` if no member was seen, since offset commits do not require membership. For a group
+    /// that was converted, the latest kind.
     pub kind: Option<GroupKind>,
-    /// The protocol type of a classic group, as `consumer`.
+    /// The protocol type of a classic group, such as `consumer`.
     pub protocol_type: Option<Box<str>>,
-    /// The brokers that took requests about it, in order.
+    /// The brokers that received requests for the group, in order of first appearance.
     pub coordinators: Vec<Coordinator>,
     pub members: Vec<Member>,
     pub epochs: Vec<Epoch>,
-    /// In order of time.
+    /// Sorted by time.
     pub events: Vec<Event>,
     pub heartbeats: u64,
     pub commits: u64,
@@ -71,169 +69,170 @@ pub struct Group {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Coordinator {
     pub endpoint: Endpoint,
-    /// Its node id, where FindCoordinator said it.
+    /// The node id, if a FindCoordinator response gave it.
     pub node: Option<i32>,
 }
 
-/// A member, as long as it keeps its id.
+/// A group member, identified by its member id.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Member {
     pub id: Box<str>,
     pub client_id: Option<Box<str>>,
-    /// Of a static member (KIP-345).
+    /// The group instance id of a static member (KIP-345).
     pub instance_id: Option<Box<str>>,
-    /// Where its last request came from; `None` for a member that others only tell of.
+    /// The source address of its last request; `None` if only other members' messages mention it.
     pub host: Option<IpAddr>,
     pub session_timeout_ms: Option<i64>,
-    /// Topics that it subscribes to by name, as it last said.
+    /// The topic names in its latest subscription.
     pub topics: Vec<Box<str>>,
-    /// Regular expressions that it subscribes to, as it last said.
+    /// The regular expressions in its latest subscription.
     pub(crate) topic_patterns: Vec<Box<str>>,
-    /// When it was first and last heard, nanoseconds since 1970.
+    /// When it was first seen, in nanoseconds since 1970.
     pub first: i64,
+    /// When it was last seen.
     pub last: i64,
     /// When it left.
     pub left: Option<i64>,
-    /// The capture lacks bytes of its last connection, so that its silence proves nothing.
+    /// Its last connection has uncaptured bytes, so missing heartbeats prove nothing.
     pub(super) has_gaps: bool,
-    /// The epoch that it last got.
+    /// Its current member epoch.
     pub(super) epoch: Option<i64>,
-    /// Its last event, to which a repeated error is added.
+    /// Index of its last event, into which a repeated error is merged.
     pub(super) last_event: Option<usize>,
 }
 
-/// A generation of a classic group, an epoch of another.
+/// A generation of a classic group, or an epoch of any other group.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Epoch {
     pub number: i64,
-    /// When the first member got it, and in which exchange.
+    /// When the first member received it, in nanoseconds since 1970.
     pub start: i64,
+    /// The exchange in which the first member received it.
     pub n: u32,
-    /// Index of the leader, where a JoinGroup response names one that is known.
+    /// Index into [`Group::members`] of the leader named in a JoinGroup response.
     pub leader: Option<usize>,
-    /// The assignor or other protocol that was chosen.
+    /// The selected protocol; for consumers, the assignor.
     pub protocol: Option<Box<str>>,
-    /// Indexes of members.
+    /// Indexes into [`Group::members`].
     pub members: Vec<usize>,
-    /// Whether `members` are all: the leader was told who they are.
+    /// Whether `members` is complete, which requires the leader's JoinGroup response.
     pub is_complete: bool,
-    /// When the first member that got this generation asked to join.
+    /// Time of the earliest JoinGroup request of this generation.
     pub asked: Option<i64>,
-    /// When the last member got its assignment, or the epoch.
+    /// When the last member received its assignment or this epoch.
     pub settled: Option<i64>,
-    /// When members of the epoch before were last heard before this one began.
-    pub(super) heard: Vec<(usize, i64)>,
+    /// When each member of the previous epoch was last seen before this one began.
+    pub(super) last_seen_before: Vec<(usize, i64)>,
 }
 
 impl Epoch {
-    /// Nanoseconds from the first request to join to the last assignment; `None` where the capture
-    /// has not both.
+    /// The rebalance time in nanoseconds, from the first JoinGroup request to the last assignment;
+    /// `None` unless both were captured.
     pub fn took(&self) -> Option<i64> {
         Some(self.settled? - self.asked?)
     }
 }
 
-/// Something that happened to a group.
+/// An event on a group's timeline.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Event {
     /// Nanoseconds since 1970.
     pub time: i64,
-    /// The exchange.
+    /// The exchange number.
     pub n: u32,
-    /// Index of the member.
+    /// Index into [`Group::members`].
     pub member: Option<usize>,
-    pub what: What,
+    pub what: GroupEventKind,
 }
 
-/// The kinds of events.
+/// The kind of a group event, with its details.
 #[derive(Clone, Debug, PartialEq)]
-pub enum What {
-    /// The coordinator gave the member its id, with which it is to join (KIP-394).
+pub enum GroupEventKind {
+    /// The coordinator assigned a member id, with which the member must rejoin (KIP-394).
     Named,
-    /// A request to join that the capture holds no answer to.
+    /// A join request whose response is not in the capture.
     Asked { reason: Option<Box<str>> },
-    /// A request to join was accepted without an epoch: the member has to ask again, until others
-    /// have given up what it is to get.
+    /// A join was accepted without an epoch. The member retries until other members have revoked
+    /// the partitions it is to receive.
     Waits,
-    /// The member is in.
+    /// The member joined the group.
     Joined {
         epoch: i64,
         is_leader: bool,
-        /// Nanoseconds that it waited for the answer.
+        /// Latency of the response in nanoseconds.
         waited: i64,
         reason: Option<Box<str>>,
-        /// Of groups that are not classic, which join and get an assignment at once.
+        /// Set for heartbeat-based groups, whose join response can carry an assignment.
         assignment: Option<Vec<Assigned>>,
     },
-    /// The first member got a new epoch; index of it.
+    /// The first member received a new epoch; `epoch` is an index into [`Group::epochs`].
     Began { epoch: usize },
-    /// A member of a classic group got its assignment.
+    /// A member of a classic group received its assignment.
     Assigned {
         epoch: i64,
-        /// `None` where it is not of the consumer protocol.
+        /// `None` if the assignment does not use the consumer protocol.
         assignment: Option<Vec<Assigned>>,
     },
-    /// The same, without a byte in it.
+    /// A member of a classic group received a zero-length assignment.
     AssignedNothing { epoch: i64 },
-    /// A heartbeat was answered with another epoch or another assignment.
+    /// A heartbeat response changed the member's epoch or assignment.
     Moved {
         from: Option<i64>,
         to: i64,
-        /// `None` where it stays as it was.
+        /// `None` if unchanged.
         assignment: Option<Vec<Assigned>>,
     },
-    /// The member left by itself, or somebody removed it.
+    /// The member left, or an administrator removed it.
     Left {
         reason: Option<Box<str>>,
-        /// A static member that means to come back.
+        /// Whether this is a temporary leave by a static member.
         comes_back: bool,
     },
-    /// The group went on without the member, which did not leave.
+    /// The group continued without the member, which never sent a leave request.
     Gone {
-        /// When it was last heard.
+        /// When the member was last seen.
         since: i64,
-        /// How long it may be silent; `None` where the capture does not say.
+        /// The session timeout, if known.
         timeout_ms: Option<i64>,
     },
-    /// Error codes to the same request of the same member in a row.
+    /// Consecutive responses to the member with the same API and error code.
     Failed(Failure),
 }
 
 impl Group {
-    /// Nanoseconds in which members were between asking to join and being assigned; of classic
-    /// groups.
+    /// The total rebalance time of a classic group in nanoseconds; see [`Epoch::took`].
     pub fn rebalancing(&self) -> i64 {
         self.epochs.iter().filter_map(Epoch::took).sum()
     }
 }
 
-/// The groups of a capture, those first that were first seen.
-pub fn groups(session: &Session, index: &Index, keep: Keep<'_>) -> Vec<Group> {
-    let mut record = record::Record::new(session, index);
+/// Builds the timelines of all groups, in order of first appearance.
+pub fn groups(session: &Session, index: &Index, keep: ExchangeFilter<'_>) -> Vec<Group> {
+    let mut builder = builder::GroupsBuilder::new(session, index);
     let kept = index.exchanges_by_time().filter(|exchange| keep(exchange));
-    for exchange in kept.filter_map(|exchange| legible(session, &exchange)) {
+    for exchange in kept.filter_map(|exchange| usable_exchange(session, &exchange)) {
         let Some((key, _)) = exchange.api else {
             continue;
         };
         match ApiKey(key).name().unwrap_or_default() {
-            "OffsetCommit" => classic::offset_commit(&mut record, &exchange),
-            "OffsetFetch" => classic::offset_fetch(&mut record, &exchange),
-            "FindCoordinator" => classic::find_coordinator(&mut record, &exchange),
-            "JoinGroup" => classic::join(&mut record, &exchange),
-            "SyncGroup" => classic::sync(&mut record, &exchange),
-            "Heartbeat" => classic::heartbeat(&mut record, &exchange),
-            "LeaveGroup" => classic::leave(&mut record, &exchange),
+            "OffsetCommit" => classic::offset_commit(&mut builder, &exchange),
+            "OffsetFetch" => classic::offset_fetch(&mut builder, &exchange),
+            "FindCoordinator" => classic::find_coordinator(&mut builder, &exchange),
+            "JoinGroup" => classic::join(&mut builder, &exchange),
+            "SyncGroup" => classic::sync(&mut builder, &exchange),
+            "Heartbeat" => classic::heartbeat(&mut builder, &exchange),
+            "LeaveGroup" => classic::leave(&mut builder, &exchange),
             "ConsumerGroupHeartbeat" => {
-                heartbeats::heartbeat(&mut record, &exchange, GroupKind::Consumer);
+                heartbeats::heartbeat(&mut builder, &exchange, GroupKind::Consumer);
             }
             "ShareGroupHeartbeat" => {
-                heartbeats::heartbeat(&mut record, &exchange, GroupKind::Share);
+                heartbeats::heartbeat(&mut builder, &exchange, GroupKind::Share);
             }
             "StreamsGroupHeartbeat" => {
-                heartbeats::heartbeat(&mut record, &exchange, GroupKind::Streams);
+                heartbeats::heartbeat(&mut builder, &exchange, GroupKind::Streams);
             }
             _ => {}
         }
     }
-    record.finish()
+    builder.finish()
 }

@@ -1,11 +1,13 @@
-//! Transactions under construction: found by transactional id, producers by producer id.
+//! Accumulates transaction timelines, indexed by transactional id and producer id.
 
 use std::{
     collections::{BTreeSet, HashMap, HashSet},
     sync::Arc,
 };
 
-use super::{Event, Outcome, Producer, Transaction, Transactional, Transactions, What};
+use super::{
+    Event, Outcome, Producer, Transaction, TransactionEventKind, Transactional, Transactions,
+};
 use crate::{
     explain::Cluster,
     schema::ApiKey,
@@ -16,89 +18,90 @@ use crate::{
 const INVALID_PRODUCER_EPOCH: i16 = 47;
 const PRODUCER_FENCED: i16 = 90;
 
-/// A producer id with the epoch that it was used in.
-pub(super) type Whose = (i64, i64);
+/// A producer id and its epoch.
+pub(super) type ProducerIdAndEpoch = (i64, i64);
 
 /// Producer index, epoch, topic and partition.
 type SequenceKey = (usize, i64, Box<str>, i32);
 
-/// All of it so far.
-pub(super) struct Record<'s> {
+/// The transaction timelines under construction.
+pub(super) struct TransactionsBuilder<'s> {
     pub(super) session: &'s Session,
     pub(super) index: &'s Index,
     cluster: Arc<Cluster>,
-    found: Transactions,
+    result: Transactions,
     by_id: HashMap<Box<str>, usize>,
     by_producer: HashMap<i64, usize>,
-    /// The ids whose coordinator is asked on a connection, and that were named since its last loss.
+    /// By coordinator connection, the transactional ids used since the connection's last gap.
     by_coordinator: HashMap<u32, BTreeSet<usize>>,
-    /// Topic, partition and offset of markers that were fetched, as often as it was.
+    /// Topic, partition and offset of each marker fetched so far.
     pub(super) markers: HashSet<(Box<str>, i32, i64)>,
-    /// Where in `sequences` of a producer those of a partition in an epoch are.
+    /// Index into [`Producer::sequences`] for each partition and epoch.
     pub(super) sequences: HashMap<SequenceKey, usize>,
     /// Base sequences of batches that got an error and have not been counted yet.
-    pub(super) refused: HashSet<(SequenceKey, i32)>,
+    pub(super) rejected: HashSet<(SequenceKey, i32)>,
 }
 
-impl<'s> Record<'s> {
-    pub(super) fn new(session: &'s Session, index: &'s Index) -> Record<'s> {
-        Record {
+impl<'s> TransactionsBuilder<'s> {
+    pub(super) fn new(session: &'s Session, index: &'s Index) -> TransactionsBuilder<'s> {
+        TransactionsBuilder {
             session,
             index,
             cluster: session.cluster(),
-            found: Transactions::default(),
+            result: Transactions::default(),
             by_id: HashMap::new(),
             by_producer: HashMap::new(),
             by_coordinator: HashMap::new(),
             markers: HashSet::new(),
             sequences: HashMap::new(),
-            refused: HashSet::new(),
+            rejected: HashSet::new(),
         }
     }
 
     pub(super) fn finish(mut self) -> Transactions {
-        for found in &mut self.found.ids {
-            found.events.sort_by_key(|event| event.time);
+        for entry in &mut self.result.ids {
+            entry.events.sort_by_key(|event| event.time);
         }
-        for producer in &mut self.found.producers {
+        for producer in &mut self.result.producers {
             producer.faults.sort_by_key(|fault| fault.time);
         }
-        self.found
+        self.result
     }
 
-    /// The transactional id, which is made if it is new.
+    /// Returns the index of a transactional id, creating it if needed.
     pub(super) fn id(&mut self, id: &str, exchange: &Exchange) -> usize {
         let at = match self.by_id.get(id) {
             Some(&at) => at,
             None => {
-                self.found.ids.push(Transactional {
+                self.result.ids.push(Transactional {
                     id: id.into(),
                     ..Transactional::default()
                 });
-                self.by_id.insert(id.into(), self.found.ids.len() - 1);
-                self.found.ids.len() - 1
+                self.by_id.insert(id.into(), self.result.ids.len() - 1);
+                self.result.ids.len() - 1
             }
         };
         let index = self.index;
-        if let (Some(found), Some(client)) = (self.found.ids.get_mut(at), exchange.client_id) {
-            found.clients.insert(index.name(client).into());
+        if let (Some(entry), Some(client)) = (self.result.ids.get_mut(at), exchange.client_id) {
+            entry.clients.insert(index.name(client).into());
         }
         let api = exchange.api.and_then(|(key, _)| ApiKey(key).name());
-        // These go to other brokers, and AddPartitionsToTxn comes from them from version 4 on.
-        let is_elsewhere = match (api, exchange.api) {
+        // These do not use the producer's coordinator connection: Produce and TxnOffsetCommit go to
+        // other brokers, and AddPartitionsToTxn v4+ is sent by brokers.
+        let bypasses_coordinator = match (api, exchange.api) {
             (Some("AddPartitionsToTxn"), Some((_, version))) => version >= 4,
             _ => matches!(api, Some("Produce" | "TxnOffsetCommit")),
         };
-        if let Some(found) = self.found.ids.get_mut(at) {
+        if let Some(entry) = self.result.ids.get_mut(at) {
             match (api, exchange.api) {
-                (Some("EndTxn"), Some((_, version))) => found.bumps_epoch = version >= 5,
-                (Some("Produce"), Some((_, version))) => found.bumps_epoch = version >= 12,
+                (Some("EndTxn"), Some((_, version))) => entry.bumps_epoch = version >= 5,
+                (Some("Produce"), Some((_, version))) => entry.bumps_epoch = version >= 12,
                 _ => {}
             }
-            if !is_elsewhere {
-                found.coordinator = Some(exchange.connection);
+            if !bypasses_coordinator {
+                entry.coordinator = Some(exchange.connection);
             }
-            if let Some(connection) = found.coordinator {
+            if let Some(connection) = entry.coordinator {
                 self.by_coordinator
                     .entry(connection)
                     .or_default()
@@ -108,23 +111,24 @@ impl<'s> Record<'s> {
         at
     }
 
-    /// A request on this connection that is not known may have ended transactions.
-    pub(super) fn lose_ends(&mut self, connection: u32) {
+    /// Marks the open transactions on a coordinator connection as having an unknown outcome,
+    /// because an uncaptured request may have ended them.
+    pub(super) fn abandon_open_on(&mut self, connection: u32) {
         for at in self.by_coordinator.remove(&connection).unwrap_or_default() {
-            if let Some(found) = self
-                .of(at)
-                .filter(|found| found.coordinator == Some(connection))
+            if let Some(entry) = self
+                .transactional_mut(at)
+                .filter(|entry| entry.coordinator == Some(connection))
             {
-                found.lose_end();
+                entry.abandon_open();
             }
         }
     }
 
-    pub(super) fn of(&mut self, id: usize) -> Option<&mut Transactional> {
-        self.found.ids.get_mut(id)
+    pub(super) fn transactional_mut(&mut self, id: usize) -> Option<&mut Transactional> {
+        self.result.ids.get_mut(id)
     }
 
-    /// The producer, which is made if it is new; `None` for -1, which is no producer.
+    /// Returns the index of a producer, creating it if needed; `None` for -1 (no producer id).
     pub(super) fn producer(&mut self, producer_id: i64) -> Option<usize> {
         if producer_id < 0 {
             return None;
@@ -132,26 +136,31 @@ impl<'s> Record<'s> {
         if let Some(&at) = self.by_producer.get(&producer_id) {
             return Some(at);
         }
-        self.found.producers.push(Producer {
+        self.result.producers.push(Producer {
             producer_id,
             ..Producer::default()
         });
-        let at = self.found.producers.len() - 1;
+        let at = self.result.producers.len() - 1;
         self.by_producer.insert(producer_id, at);
         Some(at)
     }
 
     pub(super) fn producer_mut(&mut self, at: usize) -> Option<&mut Producer> {
-        self.found.producers.get_mut(at)
+        self.result.producers.get_mut(at)
     }
 
-    /// Notes that a client used a producer id, under a transactional id or without.
-    pub(super) fn uses(&mut self, producer_id: i64, id: Option<usize>, exchange: &Exchange) {
+    /// Records that a client used a producer id, with or without a transactional id.
+    pub(super) fn link_producer(
+        &mut self,
+        producer_id: i64,
+        id: Option<usize>,
+        exchange: &Exchange,
+    ) {
         let index = self.index;
-        let transactional_id = id.and_then(|id| self.found.ids.get(id));
-        let transactional_id = transactional_id.map(|found| found.id.clone());
+        let transactional_id = id.and_then(|id| self.result.ids.get(id));
+        let transactional_id = transactional_id.map(|entry| entry.id.clone());
         let producer = self.producer(producer_id);
-        let Some(producer) = producer.and_then(|at| self.found.producers.get_mut(at)) else {
+        let Some(producer) = producer.and_then(|at| self.result.producers.get_mut(at)) else {
             return;
         };
         producer.transactional_id = transactional_id.or(producer.transactional_id.take());
@@ -163,11 +172,11 @@ impl<'s> Record<'s> {
     /// The transactional id that a producer id belongs to.
     pub(super) fn id_of(&self, producer_id: i64) -> Option<usize> {
         let at = *self.by_producer.get(&producer_id)?;
-        let id = self.found.producers.get(at)?.transactional_id.as_ref()?;
+        let id = self.result.producers.get(at)?.transactional_id.as_ref()?;
         self.by_id.get(id).copied()
     }
 
-    /// The name of the topic of a row, which gives it by name or by id.
+    /// The topic of an array element, which identifies it by the field `name` or by topic id.
     pub(super) fn topic(&self, row: &Fields, name: &str) -> Box<str> {
         let text = row.text(name).filter(|text| !text.is_empty());
         match (text, row.id("TopicId")) {
@@ -177,24 +186,24 @@ impl<'s> Record<'s> {
         }
     }
 
-    /// The open transaction of an id; a new one where there is none.
+    /// Returns the index of the open transaction, starting one if there is none.
     pub(super) fn begin(
         &mut self,
         id: usize,
-        (producer_id, epoch): Whose,
+        (producer_id, epoch): ProducerIdAndEpoch,
         exchange: &Exchange,
     ) -> Option<usize> {
-        let found = self.found.ids.get_mut(id)?;
-        found.reach_epoch((producer_id, epoch));
-        // What somebody asked to end is over, though the capture lacks the answer.
-        let open = found.open.filter(|&open| {
-            let transaction = found.transactions.get(open);
+        let entry = self.result.ids.get_mut(id)?;
+        entry.reach_epoch((producer_id, epoch));
+        // Once EndTxn is sent the transaction is over, even if the response was not captured.
+        let open = entry.open.filter(|&open| {
+            let transaction = entry.transactions.get(open);
             transaction.is_some_and(|transaction| transaction.outcome == Outcome::Open)
         });
         let at = match open {
             Some(open) => open,
             None => {
-                found.transactions.push(Transaction {
+                entry.transactions.push(Transaction {
                     producer_id,
                     epoch,
                     begun: Some(exchange.time()),
@@ -202,20 +211,20 @@ impl<'s> Record<'s> {
                     last: exchange.n,
                     ..Transaction::default()
                 });
-                found.transactions.len() - 1
+                entry.transactions.len() - 1
             }
         };
-        found.open = Some(at);
-        if let Some(transaction) = found.transactions.get_mut(at) {
+        entry.open = Some(at);
+        if let Some(transaction) = entry.transactions.get_mut(at) {
             transaction.last = exchange.n;
         }
         Some(at)
     }
 
-    /// The open transaction of an id, to be changed.
+    /// The open transaction of a transactional id.
     pub(super) fn open(&mut self, id: usize) -> Option<&mut Transaction> {
-        let found = self.found.ids.get_mut(id)?;
-        found.transactions.get_mut(found.open?)
+        let entry = self.result.ids.get_mut(id)?;
+        entry.transactions.get_mut(entry.open?)
     }
 
     /// Ends the open transaction of an id.
@@ -227,21 +236,20 @@ impl<'s> Record<'s> {
             transaction.last = n;
             transaction.outcome = outcome;
         }
-        if let Some(found) = self.found.ids.get_mut(id) {
-            found.open = None;
+        if let Some(entry) = self.result.ids.get_mut(id) {
+            entry.open = None;
         }
     }
 
-    /// Adds an event.
     pub(super) fn event(
         &mut self,
         id: usize,
         (time, n): (i64, u32),
         transaction: Option<usize>,
-        what: What,
+        what: TransactionEventKind,
     ) {
-        if let Some(found) = self.found.ids.get_mut(id) {
-            found.events.push(Event {
+        if let Some(entry) = self.result.ids.get_mut(id) {
+            entry.events.push(Event {
                 time,
                 n,
                 transaction,
@@ -250,26 +258,32 @@ impl<'s> Record<'s> {
         }
     }
 
-    /// Adds the error codes of an answer; one that came just before is only counted. One that says
-    /// that the producer is fenced ends its transaction.
-    pub(super) fn errors(&mut self, id: usize, whose: Whose, exchange: &Exchange, codes: &[i16]) {
+    /// Adds an event for each error code, merging consecutive repeats. A fencing error also ends
+    /// the producer's transaction.
+    pub(super) fn errors(
+        &mut self,
+        id: usize,
+        producer_and_epoch: ProducerIdAndEpoch,
+        exchange: &Exchange,
+        codes: &[i16],
+    ) {
         for failure in codes.iter().filter_map(|&code| Failure::of(exchange, code)) {
-            let Some(found) = self.found.ids.get_mut(id) else {
+            let Some(entry) = self.result.ids.get_mut(id) else {
                 return;
             };
             let at = (failure.last_time, failure.last);
-            let open = found.open;
-            let is_counted = match found.events.last_mut().map(|event| &mut event.what) {
-                Some(What::Failed(before)) => before.again(&failure),
+            let open = entry.open;
+            let is_counted = match entry.events.last_mut().map(|event| &mut event.what) {
+                Some(TransactionEventKind::Failed(before)) => before.merge(&failure),
                 _ => false,
             };
             if !is_counted {
-                self.event(id, at, open, What::Failed(failure));
+                self.event(id, at, open, TransactionEventKind::Failed(failure));
             }
-            let is_its = self
+            let is_same_producer = self
                 .open(id)
-                .is_some_and(|open| (open.producer_id, open.epoch) == whose);
-            if is_fencing(exchange, failure.code) && is_its {
+                .is_some_and(|open| (open.producer_id, open.epoch) == producer_and_epoch);
+            if is_fencing(exchange, failure.code) && is_same_producer {
                 self.close(id, at.0, at.1, Outcome::Fenced);
             }
         }
@@ -290,20 +304,20 @@ fn is_fencing(exchange: &Exchange, code: i16) -> bool {
     }
 }
 
-/// Topic and partitions of rows that hold lists of partitions.
-pub(super) fn listed<'f>(
-    record: &Record<'_>,
+/// Collects topic-partitions from topic elements whose `partitions` field is an array of indexes.
+pub(super) fn topic_partitions<'f>(
+    builder: &TransactionsBuilder<'_>,
     rows: impl Iterator<Item = &'f Fields>,
     partitions: &str,
 ) -> BTreeSet<(Box<str>, i32)> {
-    let mut found = BTreeSet::new();
+    let mut entry = BTreeSet::new();
     for row in rows {
-        let topic = record.topic(row, "Name");
+        let topic = builder.topic(row, "Name");
         for partition in row.ints(partitions) {
             if let Ok(partition) = partition.try_into() {
-                found.insert((topic.clone(), partition));
+                entry.insert((topic.clone(), partition));
             }
         }
     }
-    found
+    entry
 }

@@ -1,33 +1,36 @@
-//! Where the end of a transaction may be among what was not captured.
+//! Detects capture gaps that may hide the end of a transaction.
 //!
-//! Without this, the records of a transaction whose commit is lost would be of the next one, and
-//! aborted with that.
+//! Otherwise, the records of a transaction whose commit was not captured would be attributed to the
+//! next transaction, and reported as aborted if that one aborts.
 
 use std::collections::HashMap;
 
 use crate::session::{Exchange, Message};
 
-/// Bytes of responses to EndTxn, in all versions. A lost InitProducerId shows by the next epoch.
-const ENDS: [u32; 3] = [14, 16, 26];
+/// The sizes of EndTxn responses across all versions. A missed InitProducerId is detected from the
+/// next epoch instead.
+const END_TXN_RESPONSE_SIZES: [u32; 3] = [14, 16, 26];
 
 /// The last request and response of each connection.
 #[derive(Debug, Default)]
-pub(super) struct Losses(HashMap<u32, [Option<Message>; 2]>);
+pub(super) struct GapDetector(HashMap<u32, [Option<Message>; 2]>);
 
-impl Losses {
-    /// Takes the next exchange of a connection; whether an end may be lost with it or in front of it.
+impl GapDetector {
+    /// Processes the next exchange, and returns whether an EndTxn may be missing at or before it.
     pub(super) fn may_hide_end(&mut self, exchange: &Exchange) -> bool {
         let [request, response] = self.0.entry(exchange.connection).or_default();
-        let goes_on = |last: &mut Option<Message>, next: Option<Message>| {
+        let is_contiguous = |last: &mut Option<Message>, next: Option<Message>| {
             let next = next?;
             last.replace(next).map(|last| next.follows(&last))
         };
-        let requests_go_on = goes_on(request, exchange.request);
-        // As long as these do, every lost request shows by its response.
-        let responses_go_on = goes_on(response, exchange.response) == Some(true);
+        let requests_contiguous = is_contiguous(request, exchange.request);
+        // While responses are contiguous, every missed request shows up as an orphan response.
+        let responses_contiguous = is_contiguous(response, exchange.response) == Some(true);
         match (exchange.request, exchange.response) {
-            (None, Some(alone)) => ENDS.contains(&alone.size) || !responses_go_on,
-            _ => requests_go_on == Some(false) && !responses_go_on,
+            (None, Some(orphan)) => {
+                END_TXN_RESPONSE_SIZES.contains(&orphan.size) || !responses_contiguous
+            }
+            _ => requests_contiguous == Some(false) && !responses_contiguous,
         }
     }
 }

@@ -1,9 +1,8 @@
-//! Markers of the end of transactions: as coordinators have them written, and as consumers fetch
-//! them.
+//! Handles transaction markers, both in WriteTxnMarkers requests and in Fetch responses.
 
 use super::{
-    Outcome, Transaction, Transactional, What,
-    record::{Record, Whose, listed},
+    Outcome, Transaction, TransactionEventKind, Transactional,
+    builder::{ProducerIdAndEpoch, TransactionsBuilder, topic_partitions},
 };
 use crate::{
     schema::Direction,
@@ -11,62 +10,64 @@ use crate::{
     stats::fields::{Fields, fields},
 };
 
-/// Attributes of a batch that is a marker: transactional and control.
-const MARKER: i64 = 0x30;
+/// The batch attributes of a marker: transactional and control.
+const MARKER_ATTRIBUTES: i64 = 0x30;
 
 /// Types of control records that end a transaction.
 const ABORT: i64 = 0;
 const COMMIT: i64 = 1;
 
-/// Transactions searched for the one that a marker ends; more than two only for delayed retries.
-const RECENT: usize = 16;
+/// Number of recent transactions searched for a marker; more than two matter only for delayed
+/// retries.
+const MAX_RECENT_TRANSACTIONS: usize = 16;
 
-/// WriteTxnMarkers, from the coordinator to another broker. Of a producer id that no captured
-/// request names with its transactional id, nobody knows whose it is.
-pub(super) fn written(record: &mut Record<'_>, exchange: &Exchange) {
-    let Some(request) = fields(record.session, exchange, Direction::Request) else {
+/// Handles WriteTxnMarkers, sent by the coordinator to another broker. A marker is skipped if no
+/// captured request links its producer id to a transactional id.
+pub(super) fn write_txn_markers(builder: &mut TransactionsBuilder<'_>, exchange: &Exchange) {
+    let Some(request) = fields(builder.session, exchange, Direction::Request) else {
         return;
     };
     for marker in request.rows("Markers") {
         let producer_id = marker.int("ProducerId").unwrap_or(-1);
-        let partitions = listed(record, marker.rows("Topics"), "PartitionIndexes");
-        let Some(id) = record.id_of(producer_id) else {
+        let partitions = topic_partitions(builder, marker.rows("Topics"), "PartitionIndexes");
+        let Some(id) = builder.id_of(producer_id) else {
             continue;
         };
-        let whose = (producer_id, marker.int("ProducerEpoch").unwrap_or(-1));
+        let producer_and_epoch = (producer_id, marker.int("ProducerEpoch").unwrap_or(-1));
         let commits = marker.flag("TransactionResult") == Some(true);
-        let transaction = record
-            .of(id)
-            .and_then(|found| ended_by(found, whose, commits));
-        let what = What::MarkersWritten {
+        let transaction = builder
+            .transactional_mut(id)
+            .and_then(|entry| ended_by(entry, producer_and_epoch, commits));
+        let what = TransactionEventKind::MarkersWritten {
             commits,
             partitions,
         };
-        record.event(id, (exchange.time(), exchange.n), transaction, what);
+        builder.event(id, (exchange.time(), exchange.n), transaction, what);
     }
 }
 
-/// Control batches in what a consumer fetched; each marker counts once, however often it is fetched.
-pub(super) fn fetched(record: &mut Record<'_>, exchange: &Exchange) {
-    let Some(response) = fields(record.session, exchange, Direction::Response) else {
+/// Handles the control batches in a Fetch response. Each marker counts once, however often it is
+/// fetched.
+pub(super) fn fetch(builder: &mut TransactionsBuilder<'_>, exchange: &Exchange) {
+    let Some(response) = fields(builder.session, exchange, Direction::Response) else {
         return;
     };
     for topic_row in response.rows("Responses") {
-        let topic = record.topic(topic_row, "Topic");
+        let topic = builder.topic(topic_row, "Topic");
         for row in topic_row.rows("Partitions") {
             let partition = row.int("PartitionIndex").unwrap_or(-1) as i32;
             let Some(records) = row.inner("Records") else {
                 continue;
             };
             for batch in records.siblings("RecordBatch") {
-                marker(record, exchange, (&topic, partition), batch);
+                marker(builder, exchange, (&topic, partition), batch);
             }
         }
     }
 }
 
 fn marker(
-    record: &mut Record<'_>,
+    builder: &mut TransactionsBuilder<'_>,
     exchange: &Exchange,
     (topic, partition): (&str, i32),
     batch: &Fields,
@@ -86,24 +87,26 @@ fn marker(
         Some(COMMIT) => true,
         _ => return,
     };
-    if attributes & MARKER != MARKER || !record.markers.insert((topic.into(), partition, offset)) {
+    if attributes & MARKER_ATTRIBUTES != MARKER_ATTRIBUTES
+        || !builder.markers.insert((topic.into(), partition, offset))
+    {
         return;
     }
-    let producer = record.producer(producer_id);
-    if let Some(producer) = producer.and_then(|at| record.producer_mut(at)) {
+    let producer = builder.producer(producer_id);
+    if let Some(producer) = producer.and_then(|at| builder.producer_mut(at)) {
         producer.markers += 1;
     }
-    let Some(id) = record.id_of(producer_id) else {
+    let Some(id) = builder.id_of(producer_id) else {
         return;
     };
     let transaction = None;
-    let what = What::MarkerFetched {
+    let what = TransactionEventKind::MarkerFetched {
         commits,
         topic: topic.into(),
         partition,
         offset,
     };
-    record.event(id, (response.time, exchange.n), transaction, what);
+    builder.event(id, (response.time, exchange.n), transaction, what);
 }
 
 /// The transaction that a marker ends.
@@ -111,20 +114,29 @@ fn marker(
 /// The coordinator answers EndTxn before it sends markers, so the next transaction may have begun.
 /// A marker has the epoch after that of its transaction with KIP-890 and when the coordinator
 /// aborts on its own; otherwise it has the same epoch.
-fn ended_by(id: &Transactional, (producer_id, epoch): Whose, commits: bool) -> Option<usize> {
-    let agrees = |transaction: &Transaction| match transaction.outcome {
+fn ended_by(
+    id: &Transactional,
+    (producer_id, epoch): ProducerIdAndEpoch,
+    commits: bool,
+) -> Option<usize> {
+    let matches_outcome = |transaction: &Transaction| match transaction.outcome {
         Outcome::Committed => commits,
         Outcome::Aborted | Outcome::Fenced | Outcome::Replaced => !commits,
         Outcome::Open | Outcome::Ending | Outcome::Unknown => true,
     };
     let latest = |epoch: i64, may_be_open: bool| {
-        let mut recent = id.transactions.iter().enumerate().rev().take(RECENT);
-        let found = recent.find(|(_, transaction)| {
+        let mut recent = id
+            .transactions
+            .iter()
+            .enumerate()
+            .rev()
+            .take(MAX_RECENT_TRANSACTIONS);
+        let entry = recent.find(|(_, transaction)| {
             (transaction.producer_id, transaction.epoch) == (producer_id, epoch)
-                && agrees(transaction)
+                && matches_outcome(transaction)
                 && (may_be_open || transaction.outcome != Outcome::Open)
         });
-        found.map(|(at, _)| at)
+        entry.map(|(at, _)| at)
     };
     let (bumped, ended) = (latest(epoch - 1, true), latest(epoch, false));
     match id.bumps_epoch {

@@ -1,41 +1,37 @@
-//! Timelines of transactions, and the producers behind them (KIP-98, KIP-890).
+//! Builds a timeline for each transactional id and tracks producer sequence numbers (KIP-98,
+//! KIP-890).
 //!
-//! What comes in are the exchanges of producers, transaction coordinators and fetches, in the order
-//! of their times; what goes out are the transactional ids with their [`Transaction`]s and events, and
-//! every producer id with the sequence numbers that it used. Which transactional id a producer id
-//! belongs to is known where any captured request names both.
-//!
-//! Sequences are compared as brokers do: those of a partition go on without a gap as long as the
-//! producer keeps its epoch. The first one of the capture is taken as it is, and one that the broker
-//! refused is not counted.
+//! A producer id is linked to a transactional id by any captured request that names both. As on a
+//! broker, a partition's sequence numbers must be contiguous within a producer epoch. The first
+//! captured number is accepted as is, and rejected batches are not counted.
 
-mod losses;
+mod builder;
+mod gaps;
 mod markers;
 mod produce;
-mod record;
 mod requests;
 mod sequences;
 
 use std::collections::BTreeSet;
 
-use super::{Failure, Keep, legible::legible};
+use super::{ExchangeFilter, Failure, usable::usable_exchange};
 use crate::{
     schema::ApiKey,
     session::{Index, Session},
 };
 
-pub use sequences::{Fault, Sequence, Trouble};
+pub use sequences::{Fault, FaultKind, Sequence};
 
-/// What the capture says of transactions.
+/// The transactions and producers in a capture.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Transactions {
-    /// In the order in which they were first seen.
+    /// In order of first appearance.
     pub ids: Vec<Transactional>,
-    /// Those with a transactional id among them.
+    /// All producers, including the transactional ones.
     pub producers: Vec<Producer>,
 }
 
-/// A transactional id.
+/// The timeline of one transactional id.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Transactional {
     pub id: Box<str>,
@@ -43,11 +39,11 @@ pub struct Transactional {
     pub clients: BTreeSet<Box<str>>,
     pub timeout_ms: Option<i64>,
     pub transactions: Vec<Transaction>,
-    /// In order of time.
+    /// Sorted by time.
     pub events: Vec<Event>,
-    /// Index of the one that is open.
+    /// Index of the open transaction.
     pub(super) open: Option<usize>,
-    /// The connection on which its coordinator was asked last.
+    /// The connection of the latest request to its coordinator.
     pub(super) coordinator: Option<u32>,
     /// Its producer uses transaction version 2, in which every end bumps the epoch (KIP-890).
     pub(super) bumps_epoch: bool,
@@ -58,13 +54,14 @@ pub struct Transactional {
 pub struct Transaction {
     pub producer_id: i64,
     pub epoch: i64,
-    /// When its first partition or group was added, nanoseconds since 1970; `None` where that is not
-    /// in the capture.
+    /// When its first partition or group was added, in nanoseconds since 1970; `None` if that was
+    /// not captured.
     pub begun: Option<i64>,
-    /// When its end was answered, or it was cut short.
+    /// Time of the response that ended it, normally to EndTxn.
     pub ended: Option<i64>,
-    /// The first and the last exchange about it.
+    /// Number of its first exchange.
     pub first: u32,
+    /// Number of its last exchange.
     pub last: u32,
     pub partitions: BTreeSet<(Box<str>, i32)>,
     /// Groups whose offsets it commits.
@@ -77,23 +74,23 @@ pub struct Transaction {
 /// How a transaction ended.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Outcome {
-    /// Not, in the capture.
+    /// Still open at the end of the capture.
     #[default]
     Open,
-    /// Somebody asked to end it, and the capture has no answer.
+    /// EndTxn was sent, but the capture has no response.
     Ending,
     Committed,
     Aborted,
     /// A coordinator rejected the epoch of its producer, which cannot continue.
     Fenced,
-    /// The same transactional id was initialised again, which aborts what was open.
+    /// The transactional id was initialised again, which aborts the open transaction.
     Replaced,
-    /// Its end may be among what was not captured. What follows counts as another one.
+    /// Its end may be in uncaptured data. Later activity counts as a new transaction.
     Unknown,
 }
 
 impl Outcome {
-    /// The word in outputs.
+    /// The name used in text and JSON output.
     pub fn name(self) -> &'static str {
         match self {
             Outcome::Open => "open",
@@ -108,8 +105,8 @@ impl Outcome {
 }
 
 impl Transactional {
-    /// Leaves the open transaction, whose end is not in the capture.
-    fn lose_end(&mut self) {
+    /// Closes the open transaction with an unknown outcome, because its end was not captured.
+    fn abandon_open(&mut self) {
         let open = self
             .open
             .take()
@@ -119,49 +116,50 @@ impl Transactional {
         }
     }
 
-    /// Does so if that is of an earlier epoch: with KIP-890 each transaction has its own.
-    fn reach_epoch(&mut self, (producer_id, epoch): record::Whose) {
+    /// Calls [`Self::abandon_open`] if the open transaction has an earlier epoch. With KIP-890, each
+    /// transaction has its own epoch.
+    fn reach_epoch(&mut self, (producer_id, epoch): builder::ProducerIdAndEpoch) {
         let open = self.open.and_then(|open| self.transactions.get(open));
         if open.is_some_and(|open| open.producer_id == producer_id && open.epoch < epoch) {
-            self.lose_end();
+            self.abandon_open();
         }
     }
 }
 
 impl Transaction {
-    /// Nanoseconds from its begin to its end.
+    /// Duration in nanoseconds, if both the start and the end were captured.
     pub fn duration(&self) -> Option<i64> {
         Some(self.ended? - self.begun?)
     }
 }
 
-/// Something that happened to a transactional id.
+/// An event on a transactional id's timeline.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Event {
     /// Nanoseconds since 1970.
     pub time: i64,
-    /// The exchange.
+    /// The exchange number.
     pub n: u32,
-    /// Index of the transaction that it belongs to.
+    /// Index into [`Transactional::transactions`].
     pub transaction: Option<usize>,
-    pub what: What,
+    pub what: TransactionEventKind,
 }
 
-/// The kinds of events.
+/// The kind of a transaction event, with its details.
 #[derive(Clone, Debug, PartialEq)]
-pub enum What {
-    /// InitProducerId gave it a producer id and an epoch.
+pub enum TransactionEventKind {
+    /// InitProducerId returned a producer id and epoch.
     Initialised { producer_id: i64, epoch: i64 },
     /// Partitions were added.
     Partitions(BTreeSet<(Box<str>, i32)>),
-    /// A group was added, whose offsets are to be committed.
+    /// AddOffsetsToTxn added a group.
     Group(Box<str>),
-    /// Offsets of a group were written.
+    /// TxnOffsetCommit wrote offsets for a group.
     Offsets {
         group: Box<str>,
         partitions: BTreeSet<(Box<str>, i32)>,
     },
-    /// Batches were written, in one produce request or several in a row.
+    /// One or more consecutive Produce requests wrote batches.
     Produced {
         partitions: BTreeSet<(Box<str>, i32)>,
         batches: u64,
@@ -169,9 +167,9 @@ pub enum What {
         requests: u64,
         last_time: i64,
     },
-    /// EndTxn was answered without an error, or has no answer.
+    /// EndTxn succeeded, or has no response in the capture.
     Ended { commits: bool, is_answered: bool },
-    /// A coordinator had brokers write markers.
+    /// The coordinator sent WriteTxnMarkers.
     MarkersWritten {
         commits: bool,
         partitions: BTreeSet<(Box<str>, i32)>,
@@ -183,51 +181,51 @@ pub enum What {
         partition: i32,
         offset: i64,
     },
-    /// An error code, to the same API in a row.
+    /// Consecutive responses with the same API and error code.
     Failed(Failure),
 }
 
-/// A producer id.
+/// The activity of one producer id.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Producer {
     pub producer_id: i64,
-    /// Where any request names both.
+    /// Known if any request names both ids.
     pub transactional_id: Option<Box<str>>,
     pub clients: BTreeSet<Box<str>>,
     /// Sequences by partition and epoch.
     pub sequences: Vec<Sequence>,
-    /// What was wrong with them, in order of time.
+    /// Sequence anomalies, sorted by time.
     pub faults: Vec<Fault>,
-    /// Markers of it that consumers fetched.
+    /// Number of its transaction markers that consumers fetched.
     pub markers: u64,
 }
 
-/// The transactions of a capture.
-pub fn transactions(session: &Session, index: &Index, keep: Keep<'_>) -> Transactions {
-    let mut record = record::Record::new(session, index);
-    let mut losses = losses::Losses::default();
+/// Builds the timelines of all transactional ids and producers.
+pub fn transactions(session: &Session, index: &Index, keep: ExchangeFilter<'_>) -> Transactions {
+    let mut builder = builder::TransactionsBuilder::new(session, index);
+    let mut gaps = gaps::GapDetector::default();
     for exchange in index.exchanges_by_time() {
         let api = exchange.api.and_then(|(key, _)| ApiKey(key).name());
-        let legible = legible(session, &exchange);
-        if losses.may_hide_end(&exchange)
-            || legible.is_none() && matches!(api, Some("EndTxn" | "InitProducerId"))
+        let usable = usable_exchange(session, &exchange);
+        if gaps.may_hide_end(&exchange)
+            || usable.is_none() && matches!(api, Some("EndTxn" | "InitProducerId"))
         {
-            record.lose_ends(exchange.connection);
+            builder.abandon_open_on(exchange.connection);
         }
-        let Some(exchange) = legible.filter(|_| keep(&exchange)) else {
+        let Some(exchange) = usable.filter(|_| keep(&exchange)) else {
             continue;
         };
         match api.unwrap_or_default() {
-            "Produce" => produce::produce(&mut record, &exchange),
-            "InitProducerId" => requests::init_producer_id(&mut record, &exchange),
-            "AddPartitionsToTxn" => requests::add_partitions(&mut record, &exchange),
-            "AddOffsetsToTxn" => requests::add_offsets(&mut record, &exchange),
-            "TxnOffsetCommit" => requests::offset_commit(&mut record, &exchange),
-            "EndTxn" => requests::end(&mut record, &exchange),
-            "WriteTxnMarkers" => markers::written(&mut record, &exchange),
-            "Fetch" if exchange.records > 0 => markers::fetched(&mut record, &exchange),
+            "Produce" => produce::produce(&mut builder, &exchange),
+            "InitProducerId" => requests::init_producer_id(&mut builder, &exchange),
+            "AddPartitionsToTxn" => requests::add_partitions(&mut builder, &exchange),
+            "AddOffsetsToTxn" => requests::add_offsets(&mut builder, &exchange),
+            "TxnOffsetCommit" => requests::offset_commit(&mut builder, &exchange),
+            "EndTxn" => requests::end_txn(&mut builder, &exchange),
+            "WriteTxnMarkers" => markers::write_txn_markers(&mut builder, &exchange),
+            "Fetch" if exchange.records > 0 => markers::fetch(&mut builder, &exchange),
             _ => {}
         }
     }
-    record.finish()
+    builder.finish()
 }

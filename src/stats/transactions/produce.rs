@@ -1,10 +1,10 @@
-//! Produce requests of idempotent and transactional producers.
+//! Handles Produce requests from idempotent and transactional producers.
 
 use std::collections::{BTreeSet, HashMap};
 
 use super::{
-    What,
-    record::{Record, Whose},
+    TransactionEventKind,
+    builder::{ProducerIdAndEpoch, TransactionsBuilder},
     sequences::{self, Batch},
 };
 use crate::{
@@ -13,25 +13,25 @@ use crate::{
     stats::fields::{Fields, fields},
 };
 
-/// The attribute of a batch that is part of a transaction.
+/// The batch attribute bit that marks a transactional batch.
 const TRANSACTIONAL: i64 = 0x10;
 
-pub(super) fn produce(record: &mut Record<'_>, exchange: &Exchange) {
-    let Some(request) = fields(record.session, exchange, Direction::Request) else {
+pub(super) fn produce(builder: &mut TransactionsBuilder<'_>, exchange: &Exchange) {
+    let Some(request) = fields(builder.session, exchange, Direction::Request) else {
         return;
     };
-    let response = fields(record.session, exchange, Direction::Response);
-    let refused = refused(record, response.as_ref());
-    let named = request.text("TransactionalId").filter(|id| !id.is_empty());
-    let named = named.map(|id| record.id(id, exchange));
+    let response = fields(builder.session, exchange, Direction::Response);
+    let rejected = partition_errors(builder, response.as_ref());
+    let transactional_id = request.text("TransactionalId").filter(|id| !id.is_empty());
+    let transactional_id = transactional_id.map(|id| builder.id(id, exchange));
     let mut written = Written::default();
     let mut errors = Vec::new();
-    let mut last_whose = None;
+    let mut last_producer = None;
     for topic_row in request.rows("TopicData") {
-        let topic = record.topic(topic_row, "Name");
+        let topic = builder.topic(topic_row, "Name");
         for row in topic_row.rows("PartitionData") {
             let partition = row.int("Index").unwrap_or(-1) as i32;
-            let error = refused.get(&(topic.clone(), partition)).copied();
+            let error = rejected.get(&(topic.clone(), partition)).copied();
             let Some(records) = row.inner("Records") else {
                 continue;
             };
@@ -39,12 +39,12 @@ pub(super) fn produce(record: &mut Record<'_>, exchange: &Exchange) {
                 let Some(batch) = batch(fields) else {
                     continue;
                 };
-                let whose = (batch.producer_id, batch.epoch);
-                let id = named.filter(|_| is_transactional(fields));
-                record.uses(batch.producer_id, id, exchange);
+                let producer_and_epoch = (batch.producer_id, batch.epoch);
+                let id = transactional_id.filter(|_| is_transactional(fields));
+                builder.link_producer(batch.producer_id, id, exchange);
                 let is_duplicate =
-                    sequences::batch(record, exchange, (&topic, partition), batch, error);
-                last_whose = Some(whose);
+                    sequences::batch(builder, exchange, (&topic, partition), batch, error);
+                last_producer = Some(producer_and_epoch);
                 match (id, error) {
                     (_, Some(code)) if !errors.contains(&code) => errors.push(code),
                     (_, Some(_)) | (None, None) => {}
@@ -58,15 +58,15 @@ pub(super) fn produce(record: &mut Record<'_>, exchange: &Exchange) {
             }
         }
     }
-    if let (Some(id), Some(whose)) = (named, last_whose) {
+    if let (Some(id), Some(producer_and_epoch)) = (transactional_id, last_producer) {
         if written.batches > 0 {
-            add(record, exchange, id, whose, written);
+            add_produced(builder, exchange, id, producer_and_epoch, written);
         }
-        record.errors(id, whose, exchange, &errors);
+        builder.errors(id, producer_and_epoch, exchange, &errors);
     }
 }
 
-/// What of a transaction a request wrote.
+/// The transactional data written by one request.
 #[derive(Debug, Default)]
 struct Written {
     partitions: BTreeSet<(Box<str>, i32)>,
@@ -74,18 +74,26 @@ struct Written {
     records: u64,
 }
 
-fn add(record: &mut Record<'_>, exchange: &Exchange, id: usize, whose: Whose, written: Written) {
-    let transaction = record.begin(id, whose, exchange);
-    if let Some(open) = record.open(id) {
+fn add_produced(
+    builder: &mut TransactionsBuilder<'_>,
+    exchange: &Exchange,
+    id: usize,
+    producer_and_epoch: ProducerIdAndEpoch,
+    written: Written,
+) {
+    let transaction = builder.begin(id, producer_and_epoch, exchange);
+    if let Some(open) = builder.open(id) {
         open.partitions.extend(written.partitions.iter().cloned());
         open.batches += written.batches;
         open.records += written.records;
     }
     let time = exchange.time();
-    let last = record.of(id).and_then(|found| found.events.last_mut());
+    let last = builder
+        .transactional_mut(id)
+        .and_then(|entry| entry.events.last_mut());
     if let Some(event) = last
         && event.transaction == transaction
-        && let What::Produced {
+        && let TransactionEventKind::Produced {
             partitions,
             batches,
             records,
@@ -100,14 +108,14 @@ fn add(record: &mut Record<'_>, exchange: &Exchange, id: usize, whose: Whose, wr
         *last_time = time;
         return;
     }
-    let what = What::Produced {
+    let what = TransactionEventKind::Produced {
         partitions: written.partitions,
         batches: written.batches,
         records: written.records,
         requests: 1,
         last_time: time,
     };
-    record.event(id, (time, exchange.n), transaction, what);
+    builder.event(id, (time, exchange.n), transaction, what);
 }
 
 fn is_transactional(batch: &Fields) -> bool {
@@ -115,7 +123,7 @@ fn is_transactional(batch: &Fields) -> bool {
     attributes & TRANSACTIONAL != 0
 }
 
-/// A batch of a producer; `None` for one that is neither idempotent nor transactional.
+/// Reads a batch header; `None` if the batch is neither idempotent nor transactional.
 fn batch(fields: &Fields) -> Option<Batch> {
     let producer_id = fields.int("producer_id").filter(|&id| id >= 0)?;
     Some(Batch {
@@ -126,20 +134,23 @@ fn batch(fields: &Fields) -> Option<Batch> {
     })
 }
 
-/// The partitions of a response that have an error code.
-fn refused(record: &Record<'_>, response: Option<&Fields>) -> HashMap<(Box<str>, i32), i16> {
-    let mut found = HashMap::new();
+/// The non-zero error codes of a Produce response, by topic and partition.
+fn partition_errors(
+    builder: &TransactionsBuilder<'_>,
+    response: Option<&Fields>,
+) -> HashMap<(Box<str>, i32), i16> {
+    let mut entry = HashMap::new();
     for topic_row in response
         .iter()
         .flat_map(|response| response.rows("Responses"))
     {
-        let topic = record.topic(topic_row, "Name");
+        let topic = builder.topic(topic_row, "Name");
         for row in topic_row.rows("PartitionResponses") {
             let code = row.int("ErrorCode").unwrap_or(0) as i16;
             if let (true, Some(partition)) = (code != 0, row.int("Index")) {
-                found.insert((topic.clone(), partition as i32), code);
+                entry.insert((topic.clone(), partition as i32), code);
             }
         }
     }
-    found
+    entry
 }
