@@ -1,11 +1,11 @@
-//! The page of an API: what it is for, who calls it, its errors, its versions, its definitions.
+//! The overview page of an API: purpose, callers, errors, versions and definitions.
 
 use std::fmt::{self, Write};
 
 use super::{
-    frame::{Frame, Part, Place},
-    links::{error_chips, lead, linked, version_bar},
-    map::{ApiEntry, Standing},
+    links::{error_chips, lead, link_errors, version_bar},
+    map::{ApiEntry, Support},
+    template::{Position, SiteSection, Template},
 };
 use crate::{
     explain::{ApiFacts, errors_of},
@@ -19,28 +19,28 @@ use crate::{
 
 /// Writes the page.
 pub(super) fn page(out: &mut String, entry: &ApiEntry) -> fmt::Result {
-    let frame = Frame {
-        part: Part::Apis,
+    let template = Template {
+        part: SiteSection::Apis,
         dress: Dress::REFERENCE,
         heading: &entry.name,
-        place: Place::Below {
+        place: Position::Below {
             above: &[],
             here: &entry.name,
         },
     };
-    frame.open(out)?;
-    let known = lead(out, entry)?;
+    template.open(out)?;
+    let api_info = lead(out, entry)?;
     version_bar(out, entry, None)?;
-    facts(out, &head(entry, known))?;
-    if let Some(known) = known {
-        purpose(out, known)?;
+    facts(out, &summary_facts(entry, api_info))?;
+    if let Some(api_info) = api_info {
+        purpose(out, api_info)?;
     }
     if errors_of(entry.api).next().is_some() {
         writeln!(out, "<section><h2 id=\"errors\">Errors</h2>")?;
         error_chips(out, errors_of(entry.api))?;
         writeln!(out, "</section>")?;
     }
-    versions(out, entry, known)?;
+    versions(out, entry, api_info)?;
     writeln!(out, "<section><h2 id=\"definition\">Definition</h2>")?;
     for definition in [entry.request, entry.response] {
         writeln!(out, "<h3>{}</h3>", Markup(&definition.name))?;
@@ -48,32 +48,32 @@ pub(super) fn page(out: &mut String, entry: &ApiEntry) -> fmt::Result {
         code(out, &definition.name, &text)?;
     }
     writeln!(out, "</section>")?;
-    frame.close(out)
+    template.close(out)
 }
 
-fn head(entry: &ApiEntry, known: Option<&ApiFacts>) -> Vec<Fact> {
+fn summary_facts(entry: &ApiEntry, api_info: Option<&ApiFacts>) -> Vec<Fact> {
     let newest = entry.newest();
     let flexible = entry.flexible_from();
     let release = |release: &Option<String>| release.as_ref().map(|name| format!("Kafka {name}"));
-    let since = known.and_then(|known| release(&known.since));
-    let removed = known.and_then(|known| release(&known.removed));
+    let since = api_info.and_then(|api_info| release(&api_info.since));
+    let removed = api_info.and_then(|api_info| release(&api_info.removed));
     let mut facts = vec![
         Fact::new("API key", entry.api.0),
-        Fact::new("Versions now", entry.request.valid),
-        Fact::new("Versions ever", entry.versions),
+        Fact::new("Supported versions", entry.request.valid),
+        Fact::new("All versions", entry.versions),
         Fact::new(
             "Flexible from",
             flexible.map_or("never".to_owned(), |from| format!("v{from}")),
         ),
         Fact::new(
-            "Headers of the newest",
+            "Headers (latest version)",
             format!(
                 "request v{}, response v{}",
                 request_header_version(entry.request, newest),
                 response_header_version(entry.response, newest)
             ),
         ),
-        Fact::new("Answered by", entry.request.listeners.join(", ")),
+        Fact::new("Listeners", entry.request.listeners.join(", ")),
     ];
     facts.extend(since.map(|since| Fact::new("Since", since)));
     facts.extend(removed.map(|removed| Fact::new("Removed in", removed)));
@@ -81,20 +81,20 @@ fn head(entry: &ApiEntry, known: Option<&ApiFacts>) -> Vec<Fact> {
     facts
 }
 
-fn purpose(out: &mut String, known: &ApiFacts) -> fmt::Result {
+fn purpose(out: &mut String, api_info: &ApiFacts) -> fmt::Result {
     write!(
         out,
-        "<section class=\"two\"><div class=\"prose\"><h2 id=\"purpose\">What it is for</h2>\n<p>"
+        "<section class=\"two\"><div class=\"prose\"><h2 id=\"purpose\">Purpose</h2>\n<p>"
     )?;
-    linked(out, &known.purpose)?;
+    link_errors(out, &api_info.purpose)?;
     writeln!(out, "</p>\n<h3>Called by</h3>\n<ul>")?;
-    for caller in &known.callers {
+    for caller in &api_info.callers {
         writeln!(out, "<li>{}</li>", Markup(caller))?;
     }
     writeln!(out, "</ul></div>")?;
-    if !known.kips.is_empty() {
-        writeln!(out, "<div class=\"prose\"><h3>Changed by</h3>\n<ul>")?;
-        for fact in &known.kips {
+    if !api_info.kips.is_empty() {
+        writeln!(out, "<div class=\"prose\"><h3>Related KIPs</h3>\n<ul>")?;
+        for fact in &api_info.kips {
             writeln!(
                 out,
                 "<li><b>KIP-{}</b> {}</li>",
@@ -107,30 +107,30 @@ fn purpose(out: &mut String, known: &ApiFacts) -> fmt::Result {
     writeln!(out, "</section>")
 }
 
-fn versions(out: &mut String, entry: &ApiEntry, known: Option<&ApiFacts>) -> fmt::Result {
+fn versions(out: &mut String, entry: &ApiEntry, api_info: Option<&ApiFacts>) -> fmt::Result {
     writeln!(
         out,
         "<section><h2 id=\"versions\">Versions</h2>\n<div class=\"table\" tabindex=\"0\" role=\"region\" \
          aria-label=\"Versions\"><table><thead><tr><th scope=\"col\">Version</th>\
-         <th scope=\"col\">What it changed</th><th scope=\"col\">Known from</th>\
+         <th scope=\"col\">Changes</th><th scope=\"col\">Source</th>\
          <th scope=\"col\" class=\"number\">Smallest request</th>\
-         <th scope=\"col\" class=\"number\">response</th>\
+         <th scope=\"col\" class=\"number\">Smallest response</th>\
          <th scope=\"col\">Compare</th></tr></thead><tbody>"
     )?;
     let mut older = None;
     let mut rows = Vec::new();
     for version in entry.versions.iter() {
-        rows.push(row(entry, known, older, version)?);
+        rows.push(row(entry, api_info, older, version)?);
         older = Some(version);
     }
-    // The newest is what most come for.
+    // Newest first, since most readers want the latest version.
     for row in rows.iter().rev() {
         out.push_str(row);
     }
     writeln!(out, "</tbody></table></div>")?;
-    if let Some(history) = known.and_then(|known| known.history.as_ref()) {
+    if let Some(history) = api_info.and_then(|api_info| api_info.history.as_ref()) {
         write!(out, "<p class=\"prose\">")?;
-        linked(out, history)?;
+        link_errors(out, history)?;
         writeln!(out, "</p>")?;
     }
     writeln!(out, "</section>")
@@ -138,25 +138,30 @@ fn versions(out: &mut String, entry: &ApiEntry, known: Option<&ApiFacts>) -> fmt
 
 fn row(
     entry: &ApiEntry,
-    known: Option<&ApiFacts>,
+    api_info: Option<&ApiFacts>,
     older: Option<i16>,
     version: i16,
 ) -> Result<String, fmt::Error> {
-    let fact = known.and_then(|known| known.versions.iter().find(|fact| fact.version == version));
+    let fact = api_info.and_then(|api_info| {
+        api_info
+            .versions
+            .iter()
+            .find(|fact| fact.version == version)
+    });
     let mut out = format!(
         "<tr id=\"v{version}\"><th scope=\"row\"><a href=\"{}\">v{version}</a>",
         entry.version_page(version)
     );
-    match entry.standing(version) {
-        Standing::Spoken => {}
-        Standing::Removed => write!(out, " <span class=\"tag\">removed</span>")?,
-        Standing::Newer => write!(out, " <span class=\"tag\">not yet</span>")?,
+    match entry.support(version) {
+        Support::Supported => {}
+        Support::Removed => write!(out, " <span class=\"tag\">removed</span>")?,
+        Support::Newer => write!(out, " <span class=\"tag\">not yet supported</span>")?,
     }
     if entry.flexible_from() == Some(version) {
         write!(out, " <span class=\"tag\">flexible</span>")?;
     }
     write!(out, "</th><td class=\"wide\">")?;
-    linked(&mut out, fact.map_or("", |fact| fact.what.as_str()))?;
+    link_errors(&mut out, fact.map_or("", |fact| fact.what.as_str()))?;
     write!(
         out,
         "</td><td class=\"nowrap soft\">{}</td>",

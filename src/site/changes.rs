@@ -1,5 +1,5 @@
-//! What differs between two versions of a message: fields that came, went and changed, and where the
-//! rest of them lies.
+//! Renders the differences between two versions of a message: changed fields, and the two layouts
+//! side by side.
 
 use std::fmt::{self, Write};
 
@@ -12,7 +12,7 @@ use crate::{
     tree::Tree,
 };
 
-/// Writes how encoding and fields differ.
+/// Writes the encoding changes and the added, removed and changed fields.
 pub(super) fn fields(out: &mut String, side: &Sides) -> fmt::Result {
     let [from, to] = side.encodings();
     writeln!(out, "<ul class=\"changes\">")?;
@@ -23,10 +23,10 @@ pub(super) fn fields(out: &mut String, side: &Sides) -> fmt::Result {
     }
     let changes = changes(side.from, side.to);
     if changes.is_empty() {
-        writeln!(out, "<li>The fields are the same</li>")?;
+        writeln!(out, "<li>No field changes</li>")?;
     }
     for change in changes {
-        let (class, mark, spelled) = match (&change.was, &change.is) {
+        let (class, mark, type_text) = match (&change.was, &change.is) {
             (None, Some(is)) => ("came", "added", is.to_string()),
             (Some(was), None) => ("went", "removed", was.to_string()),
             (Some(was), Some(is)) => ("resized", "changed", format!("{was} → {is}")),
@@ -38,32 +38,33 @@ pub(super) fn fields(out: &mut String, side: &Sides) -> fmt::Result {
              <p>{}</p></li>",
             capitalized(mark),
             Markup(&change.path),
-            Markup(spelled),
+            Markup(type_text),
             Markup(change.about)
         )?;
     }
     writeln!(out, "</ul>")
 }
 
-/// One of two layouts: what stands above it, and where its fields are shown in full.
+/// One side of the layout comparison.
 pub(super) struct Column<'a> {
     pub tree: &'a Tree,
     pub title: String,
-    /// The page, and the anchor of the message on it.
+    /// The page that shows the full layout.
     pub page: String,
+    /// The anchor of the message on that page.
     pub anchor: String,
 }
 
-/// Bytes of a leaf that are shown beside it.
-const SHOWN: usize = 8;
+/// Maximum number of bytes shown for a field.
+const MAX_SHOWN_BYTES: usize = 8;
 
-/// Writes the leaves of both beside each other.
+/// Writes the leaf fields of both layouts side by side.
 pub(super) fn layouts(out: &mut String, columns: [&Column<'_>; 2]) -> fmt::Result {
     let [from, to] = columns;
     writeln!(
         out,
         "<p class=\"key\"><b class=\"came\">added</b><b class=\"went\">removed</b>\
-         <b class=\"resized\">other size</b><b class=\"moved\">other place</b></p>\
+         <b class=\"resized\">resized</b><b class=\"moved\">moved</b></p>\
          <div class=\"sides\"><div class=\"table\" tabindex=\"0\" role=\"region\" \
          aria-label=\"Layouts side by side\"><table><thead><tr>\
          <th scope=\"colgroup\" colspan=\"3\">{}</th><th scope=\"col\" class=\"mark\"></th>\
@@ -106,10 +107,14 @@ fn cells(
     };
     let bytes = column.tree.bytes(placed.span);
     let mut hex = String::new();
-    for byte in bytes.iter().take(SHOWN) {
+    for byte in bytes.iter().take(MAX_SHOWN_BYTES) {
         write!(hex, "{byte:02x} ")?;
     }
-    let more = if bytes.len() > SHOWN { "…" } else { "" };
+    let more = if bytes.len() > MAX_SHOWN_BYTES {
+        "…"
+    } else {
+        ""
+    };
     write!(
         out,
         "<td class=\"{side} at\"><a href=\"{}#{}\">{:04x}</a></td><td class=\"raw\">{}{more}</td>\

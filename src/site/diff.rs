@@ -1,12 +1,12 @@
-//! The page of two neighbouring versions of an API: what the newer one changed.
+//! The page that compares two consecutive versions of an API.
 
 use std::fmt::{self, Write};
 
 use super::{
     changes::{Column, fields, layouts},
-    frame::{Frame, Part, Place},
-    links::linked,
+    links::link_errors,
     map::{ApiEntry, ERRORS},
+    template::{Position, SiteSection, Template},
 };
 use crate::{
     event::n_bytes,
@@ -20,21 +20,21 @@ pub(super) fn page(out: &mut String, entry: &ApiEntry, from: i16, to: i16) -> fm
     let here = format!("v{from} → v{to}");
     let heading = format!("{} {here}", entry.name);
     let above = [(entry.name.as_str(), entry.page())];
-    let frame = Frame {
-        part: Part::Apis,
+    let template = Template {
+        part: SiteSection::Apis,
         dress: Dress::REFERENCE,
         heading: &heading,
-        place: Place::Below {
+        place: Position::Below {
             above: &above,
             here: &here,
         },
     };
-    frame.open(out)?;
-    turn(out, entry, from, to)?;
+    template.open(out)?;
+    version_nav(out, entry, from, to)?;
     let diff = VersionDiff::of_api(entry.api, from, to);
     for fact in diff.facts() {
         write!(out, "<p class=\"lead\"><b>v{}:</b> ", fact.version)?;
-        linked(out, &version_fact(fact))?;
+        link_errors(out, &version_fact(fact))?;
         writeln!(out, "</p>")?;
     }
     let mut notes = diff
@@ -55,12 +55,12 @@ pub(super) fn page(out: &mut String, entry: &ApiEntry, from: i16, to: i16) -> fm
     for side in diff.sides() {
         self::side(out, entry, side)?;
     }
-    frame.close(out)
+    template.close(out)
 }
 
-/// Links to both versions and to the comparisons around.
-fn turn(out: &mut String, entry: &ApiEntry, from: i16, to: i16) -> fmt::Result {
-    write!(out, "<nav class=\"turn\" aria-label=\"Neighbours\">")?;
+/// Writes links to both versions and to the previous and next comparisons.
+fn version_nav(out: &mut String, entry: &ApiEntry, from: i16, to: i16) -> fmt::Result {
+    write!(out, "<nav class=\"turn\" aria-label=\"Adjacent versions\">")?;
     if let Some((before, _)) = entry.pairs().find(|&(_, newer)| newer == from) {
         write!(
             out,
@@ -75,11 +75,11 @@ fn turn(out: &mut String, entry: &ApiEntry, from: i16, to: i16) -> fmt::Result {
             entry.version_page(version)
         )?;
     }
-    if let Some((_, behind)) = entry.pairs().find(|&(older, _)| older == to) {
+    if let Some((_, after)) = entry.pairs().find(|&(older, _)| older == to) {
         write!(
             out,
-            "<a class=\"next\" href=\"{}\">v{to} → v{behind} →</a>",
-            entry.diff_page(to, behind)
+            "<a class=\"next\" href=\"{}\">v{to} → v{after} →</a>",
+            entry.diff_page(to, after)
         )?;
     }
     writeln!(out, "</nav>")
@@ -100,7 +100,7 @@ fn side(out: &mut String, entry: &ApiEntry, side: &Sides) -> fmt::Result {
             page: entry.version_page(version),
             anchor: anchor.to_owned(),
         };
-        writeln!(out, "<h3>The smallest {anchor} in both</h3>")?;
+        writeln!(out, "<h3>Smallest {anchor} in each version</h3>")?;
         layouts(
             out,
             [

@@ -1,4 +1,4 @@
-//! What lies inside bytes fields of a message, with links to where that is told.
+//! Describes the structures embedded in a message's bytes fields, with links to their pages.
 
 use std::fmt::{self, Write};
 
@@ -8,28 +8,28 @@ use crate::{
     schema::{FieldPlan, Inside, Plan, StructPlan, TypePlan},
 };
 
-/// Writes a sentence for each field that holds more than bytes; nothing where none does.
-pub(super) fn inside(out: &mut String, map: &SiteMap, plan: &Plan) -> fmt::Result {
+/// Writes a sentence for each field that contains records or an embedded structure.
+pub(super) fn embedded_fields(out: &mut String, map: &SiteMap, plan: &Plan) -> fmt::Result {
     let mut fields = Vec::new();
-    structure(&plan.body, "", &mut fields);
+    collect_fields(&plan.body, "", &mut fields);
     if fields.is_empty() {
         return Ok(());
     }
     write!(out, "<ul class=\"prose\">")?;
     for (path, content) in fields {
-        write!(out, "<li><code>{}</code> holds ", Markup(path))?;
+        write!(out, "<li><code>{}</code> contains ", Markup(path))?;
         match content {
             Content::Records => {
                 write!(out, "<a href=\"{TYPES}#records\">record batches</a>")?;
             }
             Content::Inside(kind) => {
-                let (words, names) = told(kind);
-                write!(out, "{words}")?;
+                let (description, names) = describe(kind);
+                write!(out, "{description}")?;
                 let pages = names.iter().filter_map(|name| map.structure(name));
                 for (idx, entry) in pages.enumerate() {
-                    let joint = if idx == 0 { ": " } else { ", " };
+                    let separator = if idx == 0 { ": " } else { ", " };
                     let name = Markup(&entry.definition.name);
-                    write!(out, "{joint}<a href=\"{}\">{name}</a>", entry.page())?;
+                    write!(out, "{separator}<a href=\"{}\">{name}</a>", entry.page())?;
                 }
             }
         }
@@ -38,26 +38,26 @@ pub(super) fn inside(out: &mut String, map: &SiteMap, plan: &Plan) -> fmt::Resul
     writeln!(out, "</ul>")
 }
 
-/// What a field holds.
+/// The content of a bytes or records field.
 #[derive(Clone, Copy)]
 enum Content {
     Records,
     Inside(Inside),
 }
 
-fn structure(plan: &StructPlan, path: &str, found: &mut Vec<(String, Content)>) {
+fn collect_fields(plan: &StructPlan, path: &str, fields: &mut Vec<(String, Content)>) {
     for (field, _) in plan.in_order() {
         let path = match path {
             "" => field.node.name.to_owned(),
             path => format!("{path}.{}", field.node.name),
         };
         match content(field) {
-            Some(content) => found.push((path, content)),
+            Some(content) => fields.push((path, content)),
             None => match &field.ty {
-                TypePlan::Struct(inner) => structure(inner, &path, found),
+                TypePlan::Struct(inner) => collect_fields(inner, &path, fields),
                 TypePlan::Array(element) => {
                     if let TypePlan::Struct(inner) = &element.ty {
-                        structure(inner, &format!("{path}[]"), found);
+                        collect_fields(inner, &format!("{path}[]"), fields);
                     }
                 }
                 _ => {}
@@ -74,42 +74,39 @@ fn content(field: &FieldPlan) -> Option<Content> {
     }
 }
 
-/// What it is, and the definitions that it can have.
-fn told(kind: Inside) -> (&'static str, &'static [&'static str]) {
+/// Returns a description of the embedded content and the names of its possible definitions.
+fn describe(kind: Inside) -> (&'static str, &'static [&'static str]) {
     match kind {
         Inside::Subscription => (
-            "what a member brings to its group",
+            "the member's subscription metadata",
             &["ConsumerProtocolSubscription", "ConnectProtocolMetadata"],
         ),
         Inside::Assignment => (
-            "what a member gets from its group",
+            "the member's assignment",
             &["ConsumerProtocolAssignment", "ConnectProtocolAssignment"],
         ),
         Inside::SubscriptionUserData => (
-            "what the assignor adds",
+            "assignor-specific user data",
             &[
                 "StickyAssignorUserData",
                 "CooperativeStickyAssignorUserData",
                 "SubscriptionInfoData",
             ],
         ),
-        Inside::AssignmentUserData => ("what the assignor adds", &["StreamsAssignmentInfo"]),
+        Inside::AssignmentUserData => ("assignor-specific user data", &["StreamsAssignmentInfo"]),
         Inside::Allocation => (
-            "what the worker has been assigned before, behind its version",
+            "the worker's previous assignment, prefixed with its version",
             &["ConnectProtocolAssignment"],
         ),
-        Inside::Request => ("a request with its header, without its size", &[]),
-        Inside::Response => ("a response with its header, without its size", &[]),
+        Inside::Request => ("a request with its header but no size prefix", &[]),
+        Inside::Response => ("a response with its header but no size prefix", &[]),
         Inside::Principal => (
-            "who sent the wrapped request, behind its version",
+            "the principal that sent the forwarded request, prefixed with its version",
             &["DefaultPrincipalData"],
         ),
-        Inside::Sasl => ("a token of the SASL mechanism", &[]),
-        Inside::Telemetry => ("metrics in the format of OpenTelemetry, compressed", &[]),
-        Inside::MetadataLog => (
-            "a part of a snapshot of the metadata log, in record batches",
-            &[],
-        ),
+        Inside::Sasl => ("a SASL token", &[]),
+        Inside::Telemetry => ("compressed OpenTelemetry metrics", &[]),
+        Inside::MetadataLog => ("a chunk of a metadata log snapshot, as record batches", &[]),
     }
 }
 
@@ -119,7 +116,7 @@ mod tests {
     use crate::schema::{ApiKey, Catalogue, Direction};
 
     #[test]
-    fn every_definition_that_is_named_is_there() {
+    fn every_linked_definition_has_a_page() {
         let map = SiteMap::new(Catalogue::current());
         for kind in [
             Inside::Subscription,
@@ -128,7 +125,7 @@ mod tests {
             Inside::Allocation,
             Inside::Principal,
         ] {
-            let (_, names) = told(kind);
+            let (_, names) = describe(kind);
             assert!(!names.is_empty());
             for name in names {
                 assert!(map.structure(name).is_some(), "{name}");
@@ -145,12 +142,12 @@ mod tests {
             let newest = catalogue.api(api, direction).unwrap().newest();
             let mut out = String::new();
             let plan = catalogue.api_plan(api, direction, newest).unwrap();
-            inside(&mut out, &map, plan).unwrap();
+            embedded_fields(&mut out, &map, plan).unwrap();
             out
         };
         let joins = text("JoinGroup", Direction::Request);
         assert!(
-            joins.contains("<code>Protocols[].Metadata</code> holds what"),
+            joins.contains("<code>Protocols[].Metadata</code> contains the member"),
             "{joins}"
         );
         assert!(

@@ -1,11 +1,11 @@
-//! The page of all error codes.
+//! The page that lists all error codes.
 
 use std::fmt::{self, Write};
 
 use super::{
-    frame::{Frame, Part, Place, search},
-    links::{api_chips, linked},
+    links::{api_chips, link_errors},
     map::SiteMap,
+    template::{Position, SiteSection, Template, search},
 };
 use crate::{
     explain::{ErrorCode, version_notes},
@@ -14,18 +14,18 @@ use crate::{
 
 /// Writes the page.
 pub(super) fn page(out: &mut String, map: &SiteMap) -> fmt::Result {
-    let frame = Frame {
-        part: Part::Errors,
+    let template = Template {
+        part: SiteSection::Errors,
         dress: Dress::REFERENCE,
         heading: "Errors",
-        place: Place::Top,
+        place: Position::Top,
     };
-    frame.open(out)?;
+    template.open(out)?;
     writeln!(
         out,
-        "<p class=\"lead\">An error code is an int16 in a response; 0 is none. Retriable means that the \
-         same request can succeed when it is sent again. The lists of APIs are long, not complete: \
-         any request may meet errors such as UNKNOWN_SERVER_ERROR.</p>"
+        "<p class=\"lead\">An error code is an int16 in a response; 0 means no error. After a \
+         retriable error, the same request may succeed if retried. The lists of APIs are not \
+         exhaustive: any request can fail with an error such as UNKNOWN_SERVER_ERROR.</p>"
     )?;
     search(out, "Filter by name, code or meaning")?;
     writeln!(out, "<div class=\"errors\">")?;
@@ -33,7 +33,7 @@ pub(super) fn page(out: &mut String, map: &SiteMap) -> fmt::Result {
         error(out, map, code)?;
     }
     writeln!(out, "</div>")?;
-    frame.close(out)
+    template.close(out)
 }
 
 fn error(out: &mut String, map: &SiteMap, code: ErrorCode) -> fmt::Result {
@@ -43,7 +43,7 @@ fn error(out: &mut String, map: &SiteMap, code: ErrorCode) -> fmt::Result {
     let former: Vec<&str> = code.former_names().collect();
     let meaning = code.meaning().unwrap_or_default();
     let advice = code.advice().unwrap_or_default();
-    let words = [name, meaning, advice, &former.join(" ")].join(" ");
+    let search_terms = [name, meaning, advice, &former.join(" ")].join(" ");
     let tag = match (code, code.is_retriable()) {
         (ErrorCode::NONE, _) => "",
         (_, Some(true)) => " <span class=\"tag yes\">retriable</span>",
@@ -55,11 +55,11 @@ fn error(out: &mut String, map: &SiteMap, code: ErrorCode) -> fmt::Result {
          <h2><span class=\"code-number\">{0}</span> <a href=\"#{name}\">{name}</a>{tag}</h2>\n\
          <p>",
         code.0,
-        Markup(words.to_lowercase())
+        Markup(search_terms.to_lowercase())
     )?;
-    linked(out, meaning)?;
+    link_errors(out, meaning)?;
     write!(out, "</p>\n<p class=\"advice\">")?;
-    linked(out, advice)?;
+    link_errors(out, advice)?;
     writeln!(out, "</p>")?;
     let since = code.since().map(|since| format!("Since {since}."));
     let was = (!former.is_empty()).then(|| format!("Formerly {}.", former.join(", ")));

@@ -1,10 +1,10 @@
-//! Bytes in a line of text, coloured by what they are.
+//! Inline hex bytes, coloured by message section.
 
 use std::fmt::{self, Write};
 
 use crate::{event::Section, render::html::section_class};
 
-/// Writes runs of bytes, each in the colour of a section.
+/// Writes each run of bytes in the colour of its section.
 pub(super) fn hex(out: &mut String, runs: &[(Section, &[u8])]) -> fmt::Result {
     write!(out, "<span class=\"hex\">")?;
     let runs = runs.iter().filter(|(_, bytes)| !bytes.is_empty());

@@ -1,34 +1,34 @@
-//! Links from page to page.
+//! Links and navigation elements shared by several pages.
 
 use std::fmt::{self, Write};
 
-use super::map::{ApiEntry, ERRORS, Standing};
+use super::map::{ApiEntry, ERRORS, Support};
 use crate::{
     explain::{ApiFacts, ErrorCode, api_facts},
     render::Markup,
 };
 
-/// Writes what an API is for, as its page and those of its versions begin; all that is known of it.
+/// Writes the API's one-line summary and returns its reference information.
 pub(super) fn lead(
     out: &mut String,
     entry: &ApiEntry,
 ) -> Result<Option<&'static ApiFacts>, fmt::Error> {
-    let known = api_facts(entry.api);
-    if let Some(known) = known {
+    let api_info = api_facts(entry.api);
+    if let Some(api_info) = api_info {
         writeln!(
             out,
             "<p class=\"lead summary\">{}</p>",
-            Markup(&known.summary)
+            Markup(&api_info.summary)
         )?;
     }
-    Ok(known)
+    Ok(api_info)
 }
 
-/// Writes the versions of an API as a bar of links; `here` is the one that the page is about.
+/// Writes a bar of links to the API's versions; `here` is the current page's version.
 pub(super) fn version_bar(out: &mut String, entry: &ApiEntry, here: Option<i16>) -> fmt::Result {
     write!(out, "<nav aria-label=\"Versions\"><ul class=\"versions\">")?;
     for version in entry.versions.iter() {
-        let class = age(entry, version);
+        let class = support_attributes(entry, version);
         if here == Some(version) {
             write!(
                 out,
@@ -45,36 +45,36 @@ pub(super) fn version_bar(out: &mut String, entry: &ApiEntry, here: Option<i16>)
     writeln!(out, "</ul></nav>")
 }
 
-/// The attributes of a link to a version that brokers do not speak.
-pub(super) fn age(entry: &ApiEntry, version: i16) -> &'static str {
-    match entry.standing(version) {
-        Standing::Spoken => "",
-        Standing::Removed => " class=\"old\" title=\"removed\"",
-        Standing::Newer => " class=\"newer\" title=\"not spoken yet\"",
+/// The HTML attributes that mark a link to an unsupported version.
+pub(super) fn support_attributes(entry: &ApiEntry, version: i16) -> &'static str {
+    match entry.support(version) {
+        Support::Supported => "",
+        Support::Removed => " class=\"old\" title=\"removed\"",
+        Support::Newer => " class=\"newer\" title=\"not yet supported\"",
     }
 }
 
-/// Writes a sentence in which names of errors are links.
-pub(super) fn linked(out: &mut String, text: &str) -> fmt::Result {
+/// Writes escaped text, turning error code names into links.
+pub(super) fn link_errors(out: &mut String, text: &str) -> fmt::Result {
     let is_name = |c: char| c.is_ascii_uppercase() || c == '_';
     let mut rest = text;
     while let Some(first) = rest.chars().next() {
-        let inside = is_name(first);
-        let len = rest.find(|c| is_name(c) != inside).unwrap_or(rest.len());
-        let (piece, behind) = rest.split_at_checked(len).unwrap_or((rest, ""));
-        // One word in capitals may be anything.
+        let in_name = is_name(first);
+        let len = rest.find(|c| is_name(c) != in_name).unwrap_or(rest.len());
+        let (piece, after) = rest.split_at_checked(len).unwrap_or((rest, ""));
+        // A single upper-case word without an underscore is too ambiguous to link.
         let is_error = piece.contains('_')
             && ErrorCode::parse(piece).is_some_and(|code| code.name() == Some(piece));
         match is_error {
             true => write!(out, "<a href=\"{ERRORS}#{piece}\"><code>{piece}</code></a>")?,
             false => write!(out, "{}", Markup(piece))?,
         }
-        rest = behind;
+        rest = after;
     }
     Ok(())
 }
 
-/// Writes errors as links, in the order of the alphabet.
+/// Writes links to the errors, in alphabetical order.
 pub(super) fn error_chips(out: &mut String, codes: impl Iterator<Item = ErrorCode>) -> fmt::Result {
     let mut errors: Vec<(&str, ErrorCode)> = codes
         .filter_map(|code| Some((code.name()?, code)))
@@ -95,8 +95,8 @@ pub(super) fn error_chips(out: &mut String, codes: impl Iterator<Item = ErrorCod
     writeln!(out, "</ul>")?;
     writeln!(
         out,
-        "<p class=\"key\"><b class=\"retriable\">can succeed when sent again</b>\
-         <b class=\"final\">will fail again</b></p>"
+        "<p class=\"key\"><b class=\"retriable\">retriable</b>\
+         <b class=\"final\">not retriable</b></p>"
     )
 }
 

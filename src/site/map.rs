@@ -1,8 +1,7 @@
-//! Which pages there are, and what their files are called.
+//! Lists the pages of the site and assigns their file names.
 //!
-//! Names of definitions may come from files of another release, so that nothing but their letters and
-//! digits gets into the name of a file, and two that would be one on a disk that does not tell cases
-//! apart are told apart by a number.
+//! Definition names can come from user-supplied schemas, so only their letters and digits are used.
+//! Names that would collide on a case-insensitive file system get a numeric suffix.
 
 use std::collections::HashSet;
 
@@ -13,7 +12,7 @@ pub(super) const ERRORS: &str = "errors.html";
 pub(super) const TYPES: &str = "types.html";
 pub(super) const STRUCTURES: &str = "structures.html";
 
-/// Everything that has pages of its own.
+/// The APIs and structures that have their own pages.
 pub(super) struct SiteMap {
     pub apis: Vec<ApiEntry>,
     pub structures: Vec<StructureEntry>,
@@ -25,17 +24,17 @@ pub(super) struct ApiEntry {
     pub name: String,
     pub request: &'static Definition,
     pub response: &'static Definition,
-    /// Every version that there are pages of.
+    /// All versions that have a page.
     pub versions: Versions,
     stem: String,
 }
 
-/// What a version is to brokers of the release that the definitions are from.
+/// Whether brokers of the catalogue's release support a version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Standing {
-    Spoken,
+pub(super) enum Support {
+    Supported,
     Removed,
-    /// They do not speak it yet.
+    /// Defined, but not yet supported.
     Newer,
 }
 
@@ -99,25 +98,25 @@ impl ApiEntry {
         format!("{}-v{from}-v{to}.html", self.stem)
     }
 
-    /// Versions that follow one another.
+    /// Pairs of consecutive versions.
     pub(super) fn pairs(&self) -> impl Iterator<Item = (i16, i16)> {
         self.versions.iter().zip(self.versions.iter().skip(1))
     }
 
-    /// The version that is shown where none is asked for.
+    /// The latest version.
     pub(super) fn newest(&self) -> i16 {
         self.versions.max
     }
 
-    /// Whether brokers of the release speak a version.
-    pub(super) fn standing(&self, version: i16) -> Standing {
+    /// Whether brokers of the catalogue's release support `version`.
+    pub(super) fn support(&self, version: i16) -> Support {
         let valid = self.request.valid;
         if valid.contains(version) {
-            Standing::Spoken
+            Support::Supported
         } else if !valid.is_empty() && version > valid.max {
-            Standing::Newer
+            Support::Newer
         } else {
-            Standing::Removed
+            Support::Removed
         }
     }
 
@@ -134,7 +133,7 @@ impl StructureEntry {
     }
 }
 
-/// Names of files without their ending, in lower case.
+/// Allocates unique file stems; `taken` holds them in lower case.
 struct Stems {
     taken: HashSet<String>,
 }
@@ -148,11 +147,11 @@ impl Stems {
         }
     }
 
-    /// A stem for a name. What is between versions is a hyphen, which no stem has but in front of a
-    /// number of its own.
+    /// Returns a unique stem for `name`. A stem has a hyphen only before its numeric suffix, so it
+    /// cannot collide with a version page such as `Fetch-v4`.
     fn take(&mut self, name: &str) -> String {
         let mut bare: String = name.chars().filter(char::is_ascii_alphanumeric).collect();
-        bare.truncate(LONGEST);
+        bare.truncate(MAX_STEM_LEN);
         if bare.is_empty() {
             bare.push_str("unnamed");
         }
@@ -166,15 +165,15 @@ impl Stems {
     }
 }
 
-/// Characters of a stem at most: file systems take names of 255 bytes.
-const LONGEST: usize = 100;
+/// Maximum length of a stem; file systems limit names to 255 bytes.
+const MAX_STEM_LEN: usize = 100;
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn files_have_names_of_their_own_and_stay_in_their_folder() {
+    fn stems_are_unique_and_contain_no_path_separators() {
         let mut stems = Stems::new();
         for (name, stem) in [
             ("Fetch", "Fetch"),
@@ -187,7 +186,7 @@ mod tests {
         ] {
             assert_eq!(stems.take(name), stem);
         }
-        assert_eq!(stems.take(&"x".repeat(4000)).len(), LONGEST);
+        assert_eq!(stems.take(&"x".repeat(4000)).len(), MAX_STEM_LEN);
     }
 
     #[test]

@@ -1,25 +1,23 @@
-//! The whole reference as pages that link to each other: an index, a page per API, per version of an
-//! API, per pair of neighbouring versions, errors, types, structures.
+//! Generates the protocol reference as a static HTML site, with pages for each API, version,
+//! version diff and structure, and for errors and types.
 //!
-//! What comes in is the catalogue that the program works with; what goes out are files in a folder
-//! that is new, empty or from a former run. Links are relative and lead to pages and identifiers that
-//! are there, so that the folder can be read from a disk or put anywhere. Every text passes
-//! [`Markup`](crate::render::Markup); names of files hold letters, digits and hyphens alone.
+//! Links are relative, so the site works from disk or any URL. All text is escaped by
+//! [`Markup`](crate::render::Markup), and file stems contain only letters, digits and hyphens.
 
 mod api;
 mod changes;
 mod diff;
+mod embedded;
 mod errors;
-mod folder;
-mod frame;
 mod hex;
 mod index;
-mod inside;
 mod links;
 mod map;
 mod notation;
+mod output_dir;
 mod structure;
-mod structures;
+mod structure_index;
+mod template;
 mod types;
 mod version;
 
@@ -32,18 +30,18 @@ use std::{
 };
 
 use crate::schema::Catalogue;
-use folder::Folder;
-pub use folder::SiteError;
 use map::{ApiEntry, SiteMap, StructureEntry};
+use output_dir::OutputDir;
+pub use output_dir::SiteError;
 
-/// What has been written.
+/// The number and total size of the pages written.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Written {
     pub n_pages: usize,
     pub n_bytes: usize,
 }
 
-/// A page that there is to be.
+/// A page to generate.
 enum Page<'m> {
     Index,
     Errors,
@@ -55,15 +53,15 @@ enum Page<'m> {
     Structure(&'m StructureEntry),
 }
 
-/// Writes all pages into `folder`.
+/// Writes all pages into the directory `dir`.
 ///
 /// # Errors
-/// When the folder holds what no former run has written, or cannot be written to.
-pub fn write_site(folder: &Path) -> Result<Written, SiteError> {
+/// Fails if the directory cannot be written, or has files that a previous run did not generate.
+pub fn write_site(dir: &Path) -> Result<Written, SiteError> {
     let map = SiteMap::new(Catalogue::current());
     let pages = pages(&map);
     let names = pages.iter().map(Page::name).collect();
-    let folder = Folder::claim(folder, names)?;
+    let dir = OutputDir::claim(dir, names)?;
     let next = AtomicUsize::new(0);
     let work = || -> Result<Written, SiteError> {
         let mut written = Written::default();
@@ -73,7 +71,7 @@ pub fn write_site(folder: &Path) -> Result<Written, SiteError> {
             let name = page.name();
             page.write(&mut text, &map)
                 .map_err(|_| SiteError::Unwritten { page: name.clone() })?;
-            folder.write(&name, &text)?;
+            dir.write(&name, &text)?;
             written.n_pages += 1;
             written.n_bytes += text.len();
         }
@@ -81,7 +79,7 @@ pub fn write_site(folder: &Path) -> Result<Written, SiteError> {
     };
     let n_threads = thread::available_parallelism().map_or(1, NonZero::get);
     let parts: Vec<Result<Written, SiteError>> = thread::scope(|scope| {
-        let others: Vec<_> = (1..n_threads.min(THREADS))
+        let others: Vec<_> = (1..n_threads.min(MAX_THREADS))
             .map(|_| scope.spawn(work))
             .collect();
         let mut parts = vec![work()];
@@ -91,20 +89,21 @@ pub fn write_site(folder: &Path) -> Result<Written, SiteError> {
         }));
         parts
     });
-    let mut all = Written::default();
+    let mut total = Written::default();
     for part in parts {
         let part = part?;
-        all.n_pages += part.n_pages;
-        all.n_bytes += part.n_bytes;
+        total.n_pages += part.n_pages;
+        total.n_bytes += part.n_bytes;
     }
-    folder.finish()?;
-    Ok(all)
+    dir.finish()?;
+    Ok(total)
 }
 
-/// Threads at most: it is done in a second or two, and a disk takes no more at once.
-const THREADS: usize = 4;
+/// Maximum number of writer threads. Generation takes a second or two, and more threads would only
+/// wait for the disk.
+const MAX_THREADS: usize = 4;
 
-/// All pages, those that many others are reached from first.
+/// Lists all pages, starting with the top-level ones.
 fn pages(map: &SiteMap) -> Vec<Page<'_>> {
     let mut pages = vec![Page::Index, Page::Errors, Page::Types, Page::Structures];
     for entry in &map.apis {
@@ -135,7 +134,7 @@ impl Page<'_> {
             Page::Index => index::page(out, map),
             Page::Errors => errors::page(out, map),
             Page::Types => types::page(out, map),
-            Page::Structures => structures::page(out, map),
+            Page::Structures => structure_index::page(out, map),
             Page::Api(entry) => api::page(out, entry),
             Page::Version(entry, version) => version::page(out, map, entry, *version),
             Page::Diff(entry, from, to) => diff::page(out, entry, *from, *to),

@@ -1,11 +1,10 @@
-//! What a version's page says of a message beside its smallest instance: the wire diagram, fields with
-//! types beside a plausible example, and the example byte by byte.
+//! Renders a message's wire diagram, its schema next to an example value, and the example's bytes.
 
 use std::fmt::{self, Write};
 
 use serde_json::Value as Json;
 
-use super::{inside::inside, map::SiteMap};
+use super::{embedded::embedded_fields, map::SiteMap};
 use crate::{
     decode::{Lead, structure},
     encode::{body, example, example_frame},
@@ -19,8 +18,8 @@ use crate::{
     tree::{Builder, Tree},
 };
 
-/// Writes the diagram, the notation and the example. `anchor` tells the parts of the example from
-/// others of the page.
+/// Writes the diagram, schema and example. `anchor` makes the example's HTML ids unique on the
+/// page.
 pub(super) fn notation(
     out: &mut String,
     map: &SiteMap,
@@ -31,20 +30,20 @@ pub(super) fn notation(
 ) -> fmt::Result {
     writeln!(out, "<h3>Wire diagram</h3>")?;
     wire(out, diagram)?;
-    inside(out, map, plan)?;
+    embedded_fields(out, map, plan)?;
     let value = example(plan);
     let mut text = String::new();
     schema_notation(&mut text, plan)?;
     writeln!(
         out,
-        "<h3>Schema and example</h3>\n<div class=\"pair\"><div><h4>Fields and types, ? where null is \
-         legal</h4>"
+        "<h3>Schema and example</h3>\n<div class=\"pair\"><div><h4>Fields and types (? marks \
+         nullable)</h4>"
     )?;
     code(out, "Fields and types", &text)?;
-    writeln!(out, "</div><div><h4>A plausible body</h4>")?;
+    writeln!(out, "</div><div><h4>Example body</h4>")?;
     text.clear();
     value_notation(&mut text, plan, &value)?;
-    code(out, "A plausible body", &text)?;
+    code(out, "Example body", &text)?;
     writeln!(out, "</div></div>")?;
     match example_tree(direction, plan, &value) {
         Some(tree) => example_bytes(out, &tree, anchor),

@@ -1,13 +1,12 @@
-//! The page of a definition that is neither a request nor a response: all its versions, the newest
-//! first.
+//! The page of a definition other than a request or response, with all its versions, newest first.
 
 use std::fmt::{self, Write};
 
 use super::{
     changes::fields,
-    frame::{Frame, Part, Place},
     map::{SiteMap, StructureEntry},
     notation::notation,
+    template::{Position, SiteSection, Template},
 };
 use crate::{
     decode::VERSIONED,
@@ -23,16 +22,16 @@ use crate::{
 /// Writes the page.
 pub(super) fn page(out: &mut String, map: &SiteMap, entry: &StructureEntry) -> fmt::Result {
     let definition = entry.definition;
-    let frame = Frame {
-        part: Part::Structures,
+    let template = Template {
+        part: SiteSection::Structures,
         dress: Dress::LAYOUT,
         heading: &definition.name,
-        place: Place::Below {
+        place: Position::Below {
             above: &[],
             here: &definition.name,
         },
     };
-    frame.open(out)?;
+    template.open(out)?;
     write!(out, "<nav aria-label=\"Versions\"><ul class=\"versions\">")?;
     for version in definition.ever.iter() {
         let class = match definition.valid.contains(version) {
@@ -45,8 +44,8 @@ pub(super) fn page(out: &mut String, map: &SiteMap, entry: &StructureEntry) -> f
         )?;
     }
     writeln!(out, "</ul></nav>")?;
-    facts(out, &head(definition))?;
-    if let Some(sentence) = lead(definition) {
+    facts(out, &summary_facts(definition))?;
+    if let Some(sentence) = describe_prefix(definition) {
         writeln!(out, "<p class=\"lead\">{sentence}</p>")?;
     }
     for version in definition.ever.iter().rev() {
@@ -56,39 +55,37 @@ pub(super) fn page(out: &mut String, map: &SiteMap, entry: &StructureEntry) -> f
     let text = schema_text(Catalogue::current(), &definition.name);
     code(out, &definition.name, &text)?;
     writeln!(out, "</section>")?;
-    frame.close(out)
+    template.close(out)
 }
 
-fn head(definition: &Definition) -> Vec<Fact> {
+fn summary_facts(definition: &Definition) -> Vec<Fact> {
     let flexible = definition.flexible.and(definition.ever);
     let mut facts = vec![Fact::new("Kind", definition.kind.name())];
     facts.extend(definition.api_key.map(|key| Fact::new("Type", key)));
-    facts.push(Fact::new("Versions now", definition.valid));
-    facts.push(Fact::new("Versions ever", definition.ever));
+    facts.push(Fact::new("Supported versions", definition.valid));
+    facts.push(Fact::new("All versions", definition.ever));
     facts.push(Fact::new("Flexible versions", flexible));
     facts
 }
 
-/// What stands in front of it, where it lies.
-fn lead(definition: &Definition) -> Option<String> {
+/// Describes the prefix that precedes the structure when it is stored.
+fn describe_prefix(definition: &Definition) -> Option<String> {
     let key = definition.api_key;
     Some(match definition.kind {
         Kind::CoordinatorKey => format!(
-            "An int16 stands in front of it, its type{}. What follows here is without it.",
+            "Prefixed with its type{} as an int16. The layouts below omit the prefix.",
             key.map_or(String::new(), |key| format!(" {key}"))
         ),
         Kind::CoordinatorValue => {
-            "An int16 stands in front of it, its version. What follows here is without it."
-                .to_owned()
+            "Prefixed with its version as an int16. The layouts below omit the prefix.".to_owned()
         }
         Kind::Metadata | Kind::Data if key.is_some() => format!(
-            "Three unsigned varints stand in front of it: the version of the frame, 1, its type{}, and \
-             its version. What follows here is without them.",
+            "Prefixed with three unsigned varints: the frame version (1), its type{} and its \
+             version. The layouts below omit the prefix.",
             key.map_or(String::new(), |key| format!(" {key}"))
         ),
         Kind::Data if VERSIONED.contains(&definition.name.as_str()) => {
-            "An int16 stands in front of it, its version. What follows here is without it."
-                .to_owned()
+            "Prefixed with its version as an int16. The layouts below omit the prefix.".to_owned()
         }
         _ => return None,
     })
@@ -116,7 +113,7 @@ fn section(
     let sheet = Sheet {
         tree: &tree,
         title: format!("Version {version}"),
-        facts: vec![Fact::new("The smallest one", n_bytes(size as u64))],
+        facts: vec![Fact::new("Minimum size", n_bytes(size as u64))],
         anchor: anchor.clone(),
         wording: Wording::Sample,
         cut: Cut::Wide,
@@ -131,7 +128,7 @@ fn section(
     if let Some(older) = older {
         writeln!(
             out,
-            "<h3>What changed since v{}</h3>",
+            "<h3>Changes since v{}</h3>",
             Markup(older.version.to_string())
         )?;
         let sides = Sides {

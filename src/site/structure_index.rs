@@ -1,17 +1,17 @@
-//! The page of all definitions that are neither requests nor responses.
+//! The page that lists all definitions other than requests and responses.
 
 use std::fmt::{self, Write};
 
 use super::{
-    frame::{Frame, Part, Place, search},
     map::{SiteMap, StructureEntry},
+    template::{Position, SiteSection, Template, search},
 };
 use crate::{
     render::{Markup, html::page::Dress},
     schema::Kind,
 };
 
-/// Definitions of some kinds, with what they have in common.
+/// A section of the page, covering related kinds of definition.
 struct Group {
     anchor: &'static str,
     title: &'static str,
@@ -23,45 +23,46 @@ const GROUPS: [Group; 4] = [
     Group {
         anchor: "headers",
         title: "Headers",
-        about: "What stands between the size of a message and its body.",
+        about: "The header between a message's size prefix and its body.",
         kinds: &[Kind::Header],
     },
     Group {
         anchor: "data",
-        title: "Inside other bytes",
-        about: "What members of groups tell each other through a coordinator, control records, what \
-                wrapped requests say of their sender, snapshots, state on disks.",
+        title: "Embedded and stored data",
+        about: "Data that group members exchange through the coordinator, control records, the \
+             principals of forwarded requests, snapshots and on-disk state.",
         kinds: &[Kind::Data],
     },
     Group {
         anchor: "coordinators",
-        title: "Records of coordinators",
-        about: "Keys and values of __consumer_offsets, __transaction_state and __share_group_state. An \
-                int16 stands in front of each: the type of a key, the version of a value.",
+        title: "Coordinator records",
+        about: "Keys and values of __consumer_offsets, __transaction_state and \
+             __share_group_state. Each has an int16 prefix: the record type for a key, the \
+             version for a value.",
         kinds: &[Kind::CoordinatorKey, Kind::CoordinatorValue],
     },
     Group {
         anchor: "metadata",
-        title: "Records of cluster metadata",
-        about: "Values of records in __cluster_metadata. Three unsigned varints stand in front of each: \
-                the version of the frame, the type, the version of the record.",
+        title: "Cluster metadata records",
+        about: "Values of the records in __cluster_metadata. Each is prefixed with three \
+             unsigned varints: the frame version, the record type and the record version.",
         kinds: &[Kind::Metadata],
     },
 ];
 
 /// Writes the page.
 pub(super) fn page(out: &mut String, map: &SiteMap) -> fmt::Result {
-    let frame = Frame {
-        part: Part::Structures,
+    let template = Template {
+        part: SiteSection::Structures,
         dress: Dress::REFERENCE,
         heading: "Structures",
-        place: Place::Top,
+        place: Position::Top,
     };
-    frame.open(out)?;
+    template.open(out)?;
     writeln!(
         out,
-        "<p class=\"lead\">{} definitions that are neither requests nor responses: headers, and what \
-         lies inside bytes and records.</p>",
+        "<p class=\"lead\">{} definitions other than requests and responses: headers, and \
+         structures embedded in bytes fields and records.</p>",
         map.structures.len()
     )?;
     search(out, "Filter by name, type or field")?;
@@ -71,14 +72,15 @@ pub(super) fn page(out: &mut String, map: &SiteMap) -> fmt::Result {
             "<section data-group=\"\"><h2 id=\"{}\">{}</h2><p class=\"prose\">{}</p>\n\
              <div class=\"table\" tabindex=\"0\" role=\"region\" aria-label=\"{1}\"><table><thead><tr>\
              <th scope=\"col\">Name</th><th scope=\"col\" class=\"number\">Type</th>\
-             <th scope=\"col\">Versions</th><th scope=\"col\">Fields of the newest</th></tr></thead><tbody>",
+             <th scope=\"col\">Versions</th><th scope=\"col\">Fields (latest \
+                  version)</th></tr></thead><tbody>",
             group.anchor,
             Markup(group.title),
             Markup(group.about)
         )?;
         let of_group = |entry: &&StructureEntry| group.kinds.contains(&entry.definition.kind);
         let mut entries: Vec<&StructureEntry> = map.structures.iter().filter(of_group).collect();
-        // Of coordinators, the value of a type stands behind its key.
+        // Sorting coordinator records by name puts each value after its key.
         entries.sort_by_key(|entry| match entry.definition.kind {
             Kind::Metadata => (entry.definition.api_key, ""),
             _ => (None, entry.definition.name.as_str()),
@@ -88,7 +90,7 @@ pub(super) fn page(out: &mut String, map: &SiteMap) -> fmt::Result {
         }
         writeln!(out, "</tbody></table></div></section>")?;
     }
-    frame.close(out)
+    template.close(out)
 }
 
 fn row(out: &mut String, entry: &StructureEntry) -> fmt::Result {
@@ -103,7 +105,7 @@ fn row(out: &mut String, entry: &StructureEntry) -> fmt::Result {
     let key = definition
         .api_key
         .map_or(String::new(), |key| key.to_string());
-    let words = [
+    let search_terms = [
         definition.name.as_str(),
         definition.kind.name(),
         &fields.join(" "),
@@ -113,7 +115,7 @@ fn row(out: &mut String, entry: &StructureEntry) -> fmt::Result {
         out,
         "<tr data-key=\"{key}\" data-q=\"{}\"><th scope=\"row\"><a href=\"{}\">{}</a></th>\
          <td class=\"number soft\">{key}</td><td class=\"nowrap\">{}</td><td class=\"soft\">{}</td></tr>",
-        Markup(words.to_lowercase()),
+        Markup(search_terms.to_lowercase()),
         entry.page(),
         Markup(&definition.name),
         definition.ever,

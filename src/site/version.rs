@@ -1,13 +1,13 @@
-//! The page of one version of an API: the smallest request and response byte by byte, their diagrams,
-//! fields and examples.
+//! The page of one API version: the smallest request and response byte by byte, with diagrams,
+//! schemas and examples.
 
 use std::fmt::{self, Write};
 
 use super::{
-    frame::{Frame, Part, Place},
-    links::{lead, linked, version_bar},
-    map::{ApiEntry, ERRORS, SiteMap, Standing, TYPES},
+    links::{lead, link_errors, version_bar},
+    map::{ApiEntry, ERRORS, SiteMap, Support, TYPES},
     notation::notation,
+    template::{Position, SiteSection, Template},
 };
 use crate::{
     event::n_bytes,
@@ -25,59 +25,65 @@ pub(super) fn page(out: &mut String, map: &SiteMap, entry: &ApiEntry, version: i
     let here = format!("v{version}");
     let heading = format!("{} {here}", entry.name);
     let above = [(entry.name.as_str(), entry.page())];
-    let frame = Frame {
-        part: Part::Apis,
+    let template = Template {
+        part: SiteSection::Apis,
         dress: Dress::LAYOUT,
         heading: &heading,
-        place: Place::Below {
+        place: Position::Below {
             above: &above,
             here: &here,
         },
     };
-    frame.open(out)?;
-    let known = lead(out, entry)?;
+    template.open(out)?;
+    let api_info = lead(out, entry)?;
     version_bar(out, entry, Some(version))?;
-    turn(out, entry, version)?;
+    version_nav(out, entry, version)?;
     let head: Vec<Fact> = layout_facts(Catalogue::current(), entry.api, version)
         .into_iter()
         .flatten()
         .map(|(name, value)| Fact::new(name, value))
         .collect();
     facts(out, &head)?;
-    match entry.standing(version) {
-        Standing::Spoken => {}
-        Standing::Removed => writeln!(
+    match entry.support(version) {
+        Support::Supported => {}
+        Support::Removed => writeln!(
             out,
-            "<p class=\"lead\"><span class=\"tag no\">removed</span> Brokers do not speak this version \
-             any more.</p>"
+            "<p class=\"lead\"><span class=\"tag no\">removed</span> Brokers no longer support \
+             this version.</p>"
         )?,
-        Standing::Newer => writeln!(
+        Support::Newer => writeln!(
             out,
-            "<p class=\"lead\"><span class=\"tag\">not yet</span> Brokers do not speak this version \
-             yet.</p>"
+            "<p class=\"lead\"><span class=\"tag\">not yet supported</span> Brokers do not \
+             support this version yet.</p>"
         )?,
     }
-    let fact = known.and_then(|known| known.versions.iter().find(|fact| fact.version == version));
+    let fact = api_info.and_then(|api_info| {
+        api_info
+            .versions
+            .iter()
+            .find(|fact| fact.version == version)
+    });
     if let Some(fact) = fact {
-        write!(out, "<p class=\"lead\"><b>What it changed:</b> ")?;
-        linked(out, &version_fact(fact))?;
+        write!(out, "<p class=\"lead\"><b>Changes:</b> ")?;
+        link_errors(out, &version_fact(fact))?;
         writeln!(out, "</p>")?;
     }
     writeln!(
         out,
-        "<p class=\"lead soft\">{} <a href=\"{TYPES}\">Types</a> tells how each is written.</p>",
+        "<p class=\"lead soft\">{} See <a href=\"{TYPES}\">Types</a> for the encoding of each \
+         type.</p>",
         Markup(layout_intro(entry.request, version))
     )?;
-    notes(out, entry, version)?;
+    error_notes(out, entry, version)?;
     for direction in [Direction::Request, Direction::Response] {
-        side(out, map, entry, direction, version)?;
+        message_section(out, map, entry, direction, version)?;
     }
-    frame.close(out)
+    template.close(out)
 }
 
-/// Links to the versions before and behind, and to what differs.
-fn turn(out: &mut String, entry: &ApiEntry, version: i16) -> fmt::Result {
-    write!(out, "<nav class=\"turn\" aria-label=\"Neighbours\">")?;
+/// Writes links to the previous and next versions and their diffs.
+fn version_nav(out: &mut String, entry: &ApiEntry, version: i16) -> fmt::Result {
+    write!(out, "<nav class=\"turn\" aria-label=\"Adjacent versions\">")?;
     let neighbour = |by: i16| {
         version
             .checked_add(by)
@@ -86,7 +92,7 @@ fn turn(out: &mut String, entry: &ApiEntry, version: i16) -> fmt::Result {
     if let Some(older) = neighbour(-1) {
         write!(
             out,
-            "<a href=\"{}\">← v{older}</a> <a href=\"{}\">What changed since v{older}</a>",
+            "<a href=\"{}\">← v{older}</a> <a href=\"{}\">Changes since v{older}</a>",
             entry.version_page(older),
             entry.diff_page(older, version)
         )?;
@@ -99,7 +105,7 @@ fn turn(out: &mut String, entry: &ApiEntry, version: i16) -> fmt::Result {
     if let Some(newer) = neighbour(1) {
         write!(
             out,
-            "<a class=\"next\" href=\"{}\">What v{newer} changes</a> <a href=\"{}\">v{newer} →</a>",
+            "<a class=\"next\" href=\"{}\">Changes in v{newer}</a> <a href=\"{}\">v{newer} →</a>",
             entry.diff_page(version, newer),
             entry.version_page(newer)
         )?;
@@ -107,20 +113,20 @@ fn turn(out: &mut String, entry: &ApiEntry, version: i16) -> fmt::Result {
     writeln!(out, "</nav>")
 }
 
-/// Errors that mean something else in this version than in later ones.
-fn notes(out: &mut String, entry: &ApiEntry, version: i16) -> fmt::Result {
-    let mut notes = version_notes_of(entry.api)
+/// Lists the errors whose meaning differs between this version and later ones.
+fn error_notes(out: &mut String, entry: &ApiEntry, version: i16) -> fmt::Result {
+    let mut error_notes = version_notes_of(entry.api)
         .filter(|note| version < note.since)
         .filter_map(|note| Some((note.code.name()?, note)))
         .peekable();
-    if notes.peek().is_none() {
+    if error_notes.peek().is_none() {
         return Ok(());
     }
     writeln!(
         out,
         "<section><h2 id=\"errors\">Errors in this version</h2>\n<ul class=\"prose\">"
     )?;
-    for (name, note) in notes {
+    for (name, note) in error_notes {
         writeln!(
             out,
             "<li><a href=\"{ERRORS}#{name}\"><code>{name}</code></a>: {}.</li>",
@@ -130,8 +136,8 @@ fn notes(out: &mut String, entry: &ApiEntry, version: i16) -> fmt::Result {
     writeln!(out, "</ul></section>")
 }
 
-/// The request or the response.
-fn side(
+/// Writes the request or response section.
+fn message_section(
     out: &mut String,
     map: &SiteMap,
     entry: &ApiEntry,

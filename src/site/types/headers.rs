@@ -1,4 +1,4 @@
-//! What stands in front of a body, and which header goes with which version.
+//! The section on message framing and header versions.
 
 use std::fmt::{self, Write};
 
@@ -9,31 +9,31 @@ use crate::{
     site::map::{ApiEntry, SiteMap},
 };
 
-/// Which header goes with which messages.
+/// Each header version and when it is used.
 const HEADERS: [(Direction, i16, &str); 5] = [
     (Direction::Request, 2, "the request is flexible"),
-    (Direction::Request, 1, "it is not"),
+    (Direction::Request, 1, "the request is not flexible"),
     (
         Direction::Request,
         0,
-        "ControlledShutdown 0 alone, which is older than client ids",
+        "only ControlledShutdown v0, which predates client ids",
     ),
     (Direction::Response, 1, "the response is flexible"),
     (
         Direction::Response,
         0,
-        "it is not, and for ApiVersions always: a client reads it before it knows what the broker \
-         speaks (KIP-511)",
+        "the response is not flexible, and always for ApiVersions, which a client reads before \
+         it knows the broker's versions (KIP-511)",
     ),
 ];
 
 pub(super) fn section(out: &mut String, map: &SiteMap) -> fmt::Result {
     paragraph(
         out,
-        "On a connection, messages follow one another, each behind its size, an int32 that does not \
-         count itself. Then comes a header and the body. A response names neither its API nor its \
-         version: it has the correlation id of the request that it answers, and comes in the order of the \
-         requests. A produce request with acks 0 is not answered.",
+        "Each message on a connection consists of a size prefix (an int32 that excludes \
+         itself), a header and a body. A response does not state its API or version: it carries \
+         the correlation id of its request, and responses arrive in request order. A Produce \
+         request with acks=0 gets no response.",
     )?;
     open_table(
         out,
@@ -42,7 +42,7 @@ pub(super) fn section(out: &mut String, map: &SiteMap) -> fmt::Result {
             "Message",
             "Header",
             "When",
-            "Messages of the newest versions",
+            "APIs using it in their latest version",
         ],
     )?;
     for (direction, version, when) in HEADERS {
@@ -63,13 +63,13 @@ pub(super) fn section(out: &mut String, map: &SiteMap) -> fmt::Result {
     close_table(out)?;
     paragraph(
         out,
-        "A broker that does not know the version of an ApiVersions request answers with a body of \
-         version 0 and error 35, whatever was asked.",
+        "If a broker does not support the version of an ApiVersions request, it responds with a \
+         version 0 body and error 35 (UNSUPPORTED_VERSION).",
     )?;
     diagrams(out, map)
 }
 
-/// How many APIs have the header in their newest version.
+/// The number of APIs whose latest version uses this header version.
 fn n_newest(map: &SiteMap, direction: Direction, header: i16) -> usize {
     let has = |entry: &&ApiEntry| {
         let (definition, of): (_, fn(&_, _) -> i16) = match direction {
@@ -81,7 +81,7 @@ fn n_newest(map: &SiteMap, direction: Direction, header: i16) -> usize {
     map.apis.iter().filter(has).count()
 }
 
-/// The newest headers, as Fetch has them.
+/// Draws the latest request and response headers, using Fetch as the example.
 fn diagrams(out: &mut String, map: &SiteMap) -> fmt::Result {
     let catalogue = Catalogue::current();
     for direction in [Direction::Request, Direction::Response] {
@@ -90,7 +90,7 @@ fn diagrams(out: &mut String, map: &SiteMap) -> fmt::Result {
         }) else {
             continue;
         };
-        // The header alone: bodies have their own pages.
+        // Only the header; bodies have their own pages.
         let groups = diagram.groups.into_iter().take(1).collect();
         wire(
             out,

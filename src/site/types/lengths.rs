@@ -1,4 +1,4 @@
-//! Types that say how long they are: with a number of fixed size, or in flexible versions compactly.
+//! The section on length-prefixed types, in their classic and compact encodings.
 
 use std::fmt::{self, Write};
 
@@ -10,17 +10,17 @@ use crate::{
     site::{hex::hex, map::SiteMap},
 };
 
-/// What is in a value of such a type.
+/// An example value.
 enum Content {
     Null,
-    /// How many of what is counted, and their bytes.
+    /// The length (in bytes or elements) and the encoded content.
     Counted(usize, Vec<u8>),
 }
 
-struct Row {
+struct Example {
     ty: &'static str,
     value: &'static str,
-    /// Bytes of the length where it is not compact.
+    /// Size in bytes of the classic length prefix.
     width: usize,
     content: Content,
 }
@@ -28,12 +28,13 @@ struct Row {
 pub(super) fn section(out: &mut String, _: &SiteMap) -> fmt::Result {
     paragraph(
         out,
-        "Strings are UTF-8 and count bytes, arrays count elements. Before a message is flexible, the \
-         length is an int16 for strings and an int32 for everything else, and -1 is null. In flexible \
-         versions it is compact: an unsigned varint of the length plus one, so that 0 is null and 1 is \
-         empty. Null is legal only where the definition says so.",
+        "Strings are UTF-8. Their length is in bytes; an array's is in elements. In \
+         non-flexible versions, the length is an int16 for strings and an int32 for other \
+         types, and -1 means null. Flexible versions use the compact encoding: the length plus \
+         one as an unsigned varint, so 0 means null and 1 means empty. Null is allowed only in \
+         nullable fields.",
     )?;
-    open_table(out, "Lengths", &["Type", "A value", "Classic", "Compact"])?;
+    open_table(out, "Lengths", &["Type", "Example", "Classic", "Compact"])?;
     for row in rows() {
         let (classic, compact, content) = lengths(&row);
         write!(
@@ -56,16 +57,16 @@ pub(super) fn section(out: &mut String, _: &SiteMap) -> fmt::Result {
     close_table(out)?;
     paragraph(
         out,
-        "Records are written like bytes. A struct is its fields, and has no length; one that can be null \
-         starts with an int8, 1 if it is there and -1 if it is not, in flexible versions and in others. \
-         As a tagged field it starts with an unsigned varint instead: 1 if present, 0 if null. \
-         The client id in request headers stays classic in all versions, so that every broker can \
-         read it.",
+        "Records are encoded like bytes. A struct is the sequence of its fields, with no length \
+         prefix. In all versions, a nullable struct starts with an int8: 1 if present, -1 if \
+         null. As a tagged field it starts with an unsigned varint instead: 1 if present, 0 if \
+         null. The client id in the request header always uses the classic encoding, so that \
+         every broker can read it.",
     )
 }
 
-fn rows() -> Vec<Row> {
-    let row = |ty, value, width, content| Row {
+fn rows() -> Vec<Example> {
+    let row = |ty, value, width, content| Example {
         ty,
         value,
         width,
@@ -90,8 +91,8 @@ fn rows() -> Vec<Row> {
     ]
 }
 
-/// The length of a value in both ways, and its content.
-fn lengths(row: &Row) -> (Vec<u8>, Vec<u8>, &[u8]) {
+/// Returns the classic length prefix, the compact length prefix and the content.
+fn lengths(row: &Example) -> (Vec<u8>, Vec<u8>, &[u8]) {
     let (count, content): (Option<usize>, &[u8]) = match &row.content {
         Content::Null => (None, &[]),
         Content::Counted(count, bytes) => (Some(*count), bytes),

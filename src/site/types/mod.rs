@@ -1,4 +1,4 @@
-//! The page of types: how each is written, with bytes.
+//! The page that explains how each wire type is encoded, with example bytes.
 
 mod headers;
 mod lengths;
@@ -10,12 +10,12 @@ mod varints;
 use std::fmt::{self, Write};
 
 use super::{
-    frame::{Frame, Part, Place},
     map::SiteMap,
+    template::{Position, SiteSection, Template},
 };
 use crate::render::{Markup, html::page::Dress};
 
-/// Anchor and title of each section, with what writes it.
+/// A section's anchor, title and rendering function.
 type Section = (
     &'static str,
     &'static str,
@@ -23,7 +23,7 @@ type Section = (
 );
 
 const SECTIONS: [Section; 6] = [
-    ("numbers", "Types of fixed size", numbers::section),
+    ("Fixed-size types", "Types of fixed size", numbers::section),
     (
         "lengths",
         "Strings, bytes, arrays, structs",
@@ -37,17 +37,17 @@ const SECTIONS: [Section; 6] = [
 
 /// Writes the page.
 pub(super) fn page(out: &mut String, map: &SiteMap) -> fmt::Result {
-    let frame = Frame {
-        part: Part::Types,
+    let template = Template {
+        part: SiteSection::Types,
         dress: Dress::LAYOUT,
         heading: "Types",
-        place: Place::Top,
+        place: Position::Top,
     };
-    frame.open(out)?;
+    template.open(out)?;
     writeln!(
         out,
-        "<p class=\"lead\">All numbers are big-endian. A message is its fields one behind the other: \
-         no names, no types, no padding. Both sides know from key and version what comes next.</p>"
+        "<p class=\"lead\">All numbers are big-endian. A message is a sequence of fields with \
+         no names, type tags or padding. The API key and version determine the layout.</p>"
     )?;
     write!(out, "<ul class=\"toc\">")?;
     for (anchor, title, _) in SECTIONS {
@@ -59,15 +59,15 @@ pub(super) fn page(out: &mut String, map: &SiteMap) -> fmt::Result {
         section(out, map)?;
         writeln!(out, "</section>")?;
     }
-    frame.close(out)
+    template.close(out)
 }
 
-/// Writes a paragraph of the program's own words.
+/// Writes an escaped paragraph.
 fn paragraph(out: &mut String, text: &str) -> fmt::Result {
     writeln!(out, "<p class=\"prose\">{}</p>", Markup(text))
 }
 
-/// Starts a table; `label` is for those who do not see it. It ends with [`close_table`].
+/// Opens a table, to be closed with [`close_table`]. `label` is for screen readers.
 fn open_table(out: &mut String, label: &str, heads: &[&str]) -> fmt::Result {
     write!(
         out,

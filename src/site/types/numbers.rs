@@ -1,4 +1,4 @@
-//! Types whose values all take the same number of bytes.
+//! The section on fixed-size types.
 
 use std::fmt::{self, Write};
 
@@ -12,7 +12,7 @@ use crate::{
     site::{hex::hex, map::SiteMap},
 };
 
-struct Row {
+struct Example {
     name: &'static str,
     about: &'static str,
     value: String,
@@ -22,8 +22,8 @@ struct Row {
 pub(super) fn section(out: &mut String, _: &SiteMap) -> fmt::Result {
     open_table(
         out,
-        "Types of fixed size",
-        &["Type", "Bytes", "What it holds", "A value", "Written as"],
+        "Fixed-size types",
+        &["Type", "Bytes", "Description", "Example", "Encoding"],
     )?;
     for row in rows() {
         write!(
@@ -41,8 +41,8 @@ pub(super) fn section(out: &mut String, _: &SiteMap) -> fmt::Result {
     close_table(out)
 }
 
-fn rows() -> Vec<Row> {
-    let row = |name, about, value: &dyn ToString, bytes: &[u8]| Row {
+fn rows() -> Vec<Example> {
+    let row = |name, about, value: &dyn ToString, bytes: &[u8]| Example {
         name,
         about,
         value: value.to_string(),
@@ -52,7 +52,7 @@ fn rows() -> Vec<Row> {
     vec![
         row(
             "bool",
-            "False is 0, true is 1; readers take any other byte for true.",
+            "0 is false and 1 is true; readers treat any non-zero byte as true.",
             &true,
             &[1],
         ),
@@ -71,7 +71,7 @@ fn rows() -> Vec<Row> {
         ),
         row(
             "int32",
-            "A signed integer: ids of nodes, partitions, sizes.",
+            "A signed integer: node ids, partitions, sizes.",
             &65_536i32,
             &65_536i32.to_be_bytes(),
         ),
@@ -89,14 +89,14 @@ fn rows() -> Vec<Row> {
         ),
         row(
             "float64",
-            "A number in the double format of IEEE 754.",
+            "An IEEE 754 double-precision number.",
             &0.5f64,
             &0.5f64.to_be_bytes(),
         ),
         row(
             "uuid",
-            "16 bytes as they are; all zero where there is none. Kafka prints it as base64 for URLs \
-             without padding.",
+            "16 raw bytes; all zeros means no id. Kafka prints it as URL-safe base64 without \
+             padding.",
             &format!("{id}, printed {}", base64(id)),
             id.as_bytes(),
         ),

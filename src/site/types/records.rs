@@ -1,4 +1,4 @@
-//! Record batches and the message sets before them, byte by byte.
+//! The section on record batches and legacy message sets.
 
 use std::fmt::{self, Write};
 
@@ -15,62 +15,65 @@ use crate::{
     tree::Builder,
 };
 
-/// When the record was made, in milliseconds since 1970.
-const TIME: i64 = 1_790_000_000_000;
+/// The timestamp of the example records, in milliseconds since 1970.
+const EXAMPLE_TIMESTAMP: i64 = 1_790_000_000_000;
 
 pub(super) fn section(out: &mut String, _: &SiteMap) -> fmt::Result {
     paragraph(
         out,
-        "Produce requests and fetch responses carry records as they lie in the log. Since Kafka 0.11 they \
-         come in batches of magic 2 (KIP-98): 61 bytes once for the batch, and in each record only \
-         what differs, as varints. The checksum, CRC-32C, is over everything from the attributes on, so \
-         that a broker can set offset and leader epoch without touching it. If the batch is compressed, \
-         the records behind their count are, as one piece. A fetch response may end within a batch, \
-         which is then left over.",
+        "Produce requests and Fetch responses carry records in their on-disk log format. Since \
+         Kafka 0.11, records are grouped into batches with magic 2 (KIP-98): a 61-byte batch \
+         header, followed by records that store deltas as varints. The CRC-32C covers \
+         everything from the attributes onwards, so a broker can set the offset and leader \
+         epoch without recomputing it. In a compressed batch, everything after the record count \
+         is compressed as one block. A Fetch response may end with a partial batch.",
     )?;
     sheet(
         out,
         "batch",
-        "A batch of magic 2 with one record",
+        "A batch with one record (magic 2)",
         &json!([{
-            "base_offset": 42, "partition_leader_epoch": 7, "magic": 2, "base_timestamp": TIME,
+            "base_offset": 42, "partition_leader_epoch": 7, "magic": 2,
+            "base_timestamp": EXAMPLE_TIMESTAMP,
             "records": [{
-                "offset": 42, "timestamp": TIME, "key": hex("4711"), "value": hex("paid"),
+                "offset": 42, "timestamp": EXAMPLE_TIMESTAMP, "key": hex("4711"), "value": hex("paid"),
                 "headers": [{ "key": "trace", "value": hex("a1") }],
             }],
         }]),
     )?;
     paragraph(
         out,
-        "Before that, a log was a set of messages one behind the other, each with its offset, its size and \
-         a CRC-32 over what follows it. Magic 1 (KIP-32) has a time, magic 0 has none. The value of a \
-         compressed message is a message set itself; in magic 1 its offsets count from its first.",
+        "Before 0.11, a log was a message set: a sequence of messages, each with an offset, a \
+         size and a CRC-32 of the bytes after the CRC. Magic 1 (KIP-32) has a timestamp; magic \
+         0 does not. The value of a compressed message is itself a message set, whose offsets \
+         in magic 1 are relative to its first message.",
     )?;
     for magic in [1, 0] {
         let mut record = json!({ "offset": 42, "key": hex("4711"), "value": hex("paid") });
         if magic > 0
             && let Some(object) = record.as_object_mut()
         {
-            object.insert("timestamp".into(), TIME.into());
+            object.insert("timestamp".into(), EXAMPLE_TIMESTAMP.into());
         }
         sheet(
             out,
             &format!("magic{magic}"),
-            &format!("A message of magic {magic}"),
+            &format!("A legacy message (magic {magic})"),
             &json!([{ "magic": magic, "records": [record] }]),
         )?;
     }
     writeln!(
         out,
-        "<p class=\"prose\">The lowest three bits of the attributes are the compression: 0 none, 1 gzip, 2 \
-         snappy, 3 lz4, 4 zstd. Bit 3 says that times are those of appending; bits 4 and 5, in batches, \
-         that it is part of a transaction, and that it holds control records; bit 6, that the base \
-         time is when tombstones may go.</p>"
+        "<p class=\"prose\">Bits 0 to 2 of the attributes select the compression codec: 0 none, \
+         1 gzip, 2 snappy, 3 lz4, 4 zstd. Bit 3 means that timestamps are LogAppendTime. In \
+         batches, bit 4 marks a transactional batch, bit 5 a control batch, and bit 6 means \
+         that the base timestamp is the delete horizon, after which tombstones may be \
+         removed.</p>"
     )
 }
 
 fn sheet(out: &mut String, anchor: &str, title: &str, batches: &Json) -> fmt::Result {
-    // Values that the program has made are in order.
+    // The built-in examples always encode.
     let bytes = records(batches).unwrap_or_default();
     let size = bytes.len();
     let (tree, ()) = Builder::build(bytes, |bytes, sink| {

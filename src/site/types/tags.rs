@@ -1,4 +1,4 @@
-//! Fields that travel only where they are not their default, with a number instead of a place.
+//! The section on tagged fields.
 
 use std::fmt::{self, Write};
 
@@ -9,33 +9,33 @@ use crate::{
     site::{hex::hex, map::SiteMap},
 };
 
-/// The section of an example with two fields, part by part.
+/// The bytes of an example with two tagged fields, and their meanings.
 const PARTS: [(Section, &[u8], &str); 7] = [
     (Section::Frame, &[0x02], "two fields follow"),
     (Section::TaggedFields, &[0x00], "tag 0"),
-    (Section::Frame, &[0x05], "5 bytes of it"),
+    (Section::Frame, &[0x05], "size: 5 bytes"),
     (
         Section::Request,
         &[0x05, b'e', b'u', b'-', b'1'],
         "a compact string: \"eu-1\"",
     ),
     (Section::TaggedFields, &[0x03], "tag 3"),
-    (Section::Frame, &[0x08], "8 bytes of it"),
+    (Section::Frame, &[0x08], "size: 8 bytes"),
     (
         Section::Request,
         &[0, 0, 0, 0, 0, 0, 0x10, 0x92],
-        "an int64: 4242; who does not know tag 3 skips them",
+        "an int64: 4242; a reader that does not know tag 3 skips these bytes",
     ),
 ];
 
 pub(super) fn section(out: &mut String, _: &SiteMap) -> fmt::Result {
     paragraph(
         out,
-        "In flexible versions every struct, the body itself and the newest headers end with a section \
-         of tagged fields: their number as an unsigned varint, then for each its tag and the size of its \
-         content, unsigned varints too, and the content. Tags ascend and occur once. A field that has \
-         its default is left out, and a reader keeps or skips what it does not know: so a field can be \
-         added without a new version. A struct without any ends with the single byte 00.",
+        "In flexible versions, the body, every struct and the latest headers end with tagged \
+         fields: a count, then the tag, size and data of each field. The count, tags and sizes \
+         are unsigned varints. Tags are unique and in ascending order. A field with its default \
+         value is omitted, and a reader keeps or skips unknown tags, so a field can be added \
+         without a new version. A struct with no tagged fields ends with the single byte 00.",
     )?;
     write!(out, "<p>")?;
     let runs: Vec<(Section, &[u8])> = PARTS
@@ -44,7 +44,7 @@ pub(super) fn section(out: &mut String, _: &SiteMap) -> fmt::Result {
         .collect();
     hex(out, &runs)?;
     writeln!(out, "</p>")?;
-    open_table(out, "Parts of the example", &["Bytes", "What they say"])?;
+    open_table(out, "Parts of the example", &["Bytes", "Meaning"])?;
     for (section, bytes, meaning) in PARTS {
         write!(out, "<tr><td>")?;
         hex(out, &[(section, bytes)])?;

@@ -1,4 +1,4 @@
-//! Integers that take as many bytes as they need.
+//! The section on variable-length integers.
 
 use std::fmt::{self, Write};
 
@@ -9,7 +9,7 @@ use crate::{
     site::{hex::hex, map::SiteMap},
 };
 
-/// Where the number of bytes grows, and what is around it.
+/// Example values, mostly at the boundaries where the encoding grows by a byte.
 const UNSIGNED: [u64; 10] = [
     0,
     1,
@@ -41,9 +41,9 @@ const SIGNED: [i64; 12] = [
 pub(super) fn section(out: &mut String, _: &SiteMap) -> fmt::Result {
     paragraph(
         out,
-        "An unsigned varint has seven bits of the number in each byte, the lowest first; the highest bit \
-         of a byte says that another one follows. Compact lengths, tags and the sizes of tagged \
-         fields are written so: up to five bytes for 32 bits.",
+        "An unsigned varint stores seven bits per byte, least significant group first; the high \
+         bit of a byte is set if another byte follows. Compact lengths, tags and tagged field \
+         sizes use this encoding, which takes up to five bytes for 32 bits.",
     )?;
     open_table(out, "Unsigned varints", &["Number", "Bits", "uvarint"])?;
     for number in UNSIGNED {
@@ -53,7 +53,7 @@ pub(super) fn section(out: &mut String, _: &SiteMap) -> fmt::Result {
         write!(
             out,
             "<tr><th scope=\"row\" class=\"mono\">{number}</th><td class=\"mono soft\">{}</td><td>",
-            sevens(number, bytes.len())
+            seven_bit_groups(number, bytes.len())
         )?;
         hex(out, &[(Section::Request, &bytes)])?;
         writeln!(out, "</td></tr>")?;
@@ -61,10 +61,9 @@ pub(super) fn section(out: &mut String, _: &SiteMap) -> fmt::Result {
     close_table(out)?;
     paragraph(
         out,
-        "Inside records the numbers are signed, and the sign goes to the lowest bit first (zigzag): \
-         n becomes 2n, and a negative one -2n-1, so that small numbers stay short on both sides of zero. \
-         A length of -1, which is null, is the single byte 01. Offsets and times of records take up to \
-         ten bytes.",
+        "Varints in records are signed and zigzag-encoded: n becomes 2n, or -2n-1 if negative, \
+         so values near zero stay short. A length of -1 (null) is the single byte 01. Record \
+         offsets and timestamps take up to ten bytes.",
     )?;
     open_table(out, "Signed varints", &["Number", "Zigzag", "varint"])?;
     for number in SIGNED {
@@ -73,7 +72,8 @@ pub(super) fn section(out: &mut String, _: &SiteMap) -> fmt::Result {
         let zigzag = (number << 1 ^ number >> 63).cast_unsigned();
         write!(
             out,
-            "<tr><th scope=\"row\" class=\"mono\">{number}</th><td class=\"mono soft\">{zigzag}</td><td>"
+            "<tr><th scope=\"row\" class=\"mono\">{number}</th><td class=\"mono \
+             soft\">{zigzag}</td><td>"
         )?;
         hex(out, &[(Section::Request, &writer.into_bytes())])?;
         writeln!(out, "</td></tr>")?;
@@ -81,8 +81,8 @@ pub(super) fn section(out: &mut String, _: &SiteMap) -> fmt::Result {
     close_table(out)
 }
 
-/// The bits of a number in groups of seven, the highest first.
-fn sevens(number: u64, n_groups: usize) -> String {
+/// Formats a number in groups of seven bits, most significant first.
+fn seven_bit_groups(number: u64, n_groups: usize) -> String {
     let groups: Vec<String> = (0..n_groups)
         .rev()
         .map(|group| format!("{:07b}", number >> (7 * group) & 0x7f))
