@@ -1,5 +1,5 @@
-//! How long the browser takes from a key to the next screen, in a message of a hundred megabytes
-//! and a million fields. A screen that comes within 16 ms is felt as at once.
+//! TUI latency from key press to redraw, on a 100 MB message with a million fields. Up to 16 ms
+//! feels instant.
 //!
 //! `cargo bench --bench browsing`
 
@@ -21,20 +21,20 @@ use ratatui::{
 
 const TOPICS: usize = 45_000;
 
-/// Bytes of a topic's name, so that the message has a hundred megabytes.
-const NAME: usize = 2_200;
+/// Topic name length that brings the message to 100 MB.
+const TOPIC_NAME_BYTES: usize = 2_200;
 
 /// A large screen.
 const SCREEN: Rect = Rect::new(0, 0, 200, 50);
 
 fn main() {
-    let began = Instant::now();
+    let start = Instant::now();
     let tree = metadata();
     println!(
-        "{} nodes of {} bytes, decoded in {:.0?}",
+        "{} nodes, {} bytes, decoded in {:.0?}",
         tree.len(),
         tree.buffers().first().unwrap().bytes.len(),
-        began.elapsed()
+        start.elapsed()
     );
     let mut app = App::new("large".to_owned(), SCREEN.width, SCREEN.height, true);
     app.update(Msg::Status(Status {
@@ -42,7 +42,7 @@ fn main() {
         progress: 1.0,
         ..Status::default()
     }));
-    let began = Instant::now();
+    let start = Instant::now();
     app.update(Msg::Opened {
         idx: 0,
         side: Side::Request,
@@ -53,38 +53,38 @@ fn main() {
             files: Vec::new(),
         })),
     });
-    println!("{:<34}{:>9.1?}", "opened", began.elapsed());
+    println!("{:<34}{:>9.1?}", "opened", start.elapsed());
     let mut worst = Duration::ZERO;
-    for (what, code) in [
-        ("to the tree", KeyCode::Tab),
+    for (action, code) in [
+        ("focus tree", KeyCode::Tab),
         ("unfold all", KeyCode::Char('*')),
-        ("to the last field", KeyCode::Char('G')),
+        ("last field", KeyCode::Char('G')),
         ("up", KeyCode::Char('k')),
-        ("a page up", KeyCode::PageUp),
+        ("page up", KeyCode::PageUp),
         ("fold", KeyCode::Char('h')),
         ("fold again", KeyCode::Char('h')),
         ("unfold", KeyCode::Char('l')),
-        ("to the first field", KeyCode::Char('g')),
+        ("first field", KeyCode::Char('g')),
         ("down", KeyCode::Char('j')),
         ("fold all", KeyCode::Char('*')),
-        ("to the bytes", KeyCode::Tab),
-        ("to the last byte", KeyCode::Char('G')),
-        ("a page up", KeyCode::PageUp),
+        ("focus hex grid", KeyCode::Tab),
+        ("last byte", KeyCode::Char('G')),
+        ("page up", KeyCode::PageUp),
         ("previous byte", KeyCode::Char('h')),
         ("inspector", KeyCode::Char('i')),
-        ("a field whole", KeyCode::Char('v')),
+        ("field details", KeyCode::Char('v')),
         ("back", KeyCode::Esc),
-        ("to the first byte", KeyCode::Char('g')),
+        ("first byte", KeyCode::Char('g')),
         ("next problem", KeyCode::Char('e')),
     ] {
-        let began = Instant::now();
+        let start = Instant::now();
         app.update(Msg::Key(KeyEvent::new(code, KeyModifiers::NONE)));
-        let updated = began.elapsed();
+        let updated = start.elapsed();
         let mut buffer = Buffer::empty(SCREEN);
         draw(&app, &mut buffer);
-        let drawn = began.elapsed();
+        let drawn = start.elapsed();
         worst = worst.max(drawn);
-        println!("{what:<34}{updated:>9.1?} {drawn:>9.1?}");
+        println!("{action:<34}{updated:>9.1?} {drawn:>9.1?}");
     }
     println!("{:<34}{:>19.1?}", "worst", worst);
 }
@@ -95,9 +95,9 @@ fn metadata() -> Tree {
     body.extend(u32::try_from(TOPICS).unwrap().to_be_bytes());
     for topic in 0..TOPICS {
         let mut name = format!("topic-{topic}-").into_bytes();
-        name.resize(NAME, b'x');
+        name.resize(TOPIC_NAME_BYTES, b'x');
         body.extend([0, 0]);
-        body.extend(u16::try_from(NAME).unwrap().to_be_bytes());
+        body.extend(u16::try_from(TOPIC_NAME_BYTES).unwrap().to_be_bytes());
         body.extend(name);
         body.extend([0, 0, 0, 2]);
         for partition in 0..2 {

@@ -1,14 +1,15 @@
-//! kafscope's decoder beside a typed one on the same bytes, in one run: times and their ratio.
+//! Compares kafscope's decoder with the typed decoder of the `kafka-protocol` crate on the same
+//! bytes.
 //!
-//! `cargo bench --bench decoding [-- TITLE]`, with a part of the titles of those to run. kafscope
-//! tells a sink of every node of a message, each with its name, type, meaning, value and place; the
-//! sink here takes them all and keeps none. The other is the `kafka-protocol` crate, whose generated
-//! code reads the same bytes into structs: header, body, and records by its own reader of batches.
-//! Both check text, recompute the checksum of a batch, decompress it and read its records one by
-//! one; neither copies keys and values. To free what a decode returns is not timed.
+//! `cargo bench --bench decoding [-- TITLE]` runs the cases whose title contains `TITLE`.
 //!
-//! Before anything is timed, what the typed decoder has read is encoded again by its encoder and
-//! must be the same bytes, and both must have found the same number of partitions or records.
+//! kafscope emits every node, with its name, type, meaning, value and span, to a sink that discards
+//! it. `kafka-protocol` decodes the header, body and record batches into structs. Both validate
+//! UTF-8, verify batch checksums, decompress, and read each record; neither copies keys or values.
+//! Dropping the result is not timed.
+//!
+//! Before timing, the typed result must re-encode to the same bytes, and both decoders must find
+//! the same number of partitions or records.
 
 #![allow(
     clippy::expect_used,
@@ -45,8 +46,8 @@ use kafscope::{
 };
 use messages::{Codec, Message, fetch, metadata, produce};
 
-/// Times that the decoders take turns, a decode each: the longer a sample, the likelier is the
-/// machine to do something else meanwhile.
+/// The decoders alternate, one decode per sample, because short samples are less likely to be
+/// disturbed by other processes.
 const ROUNDS: usize = 1000;
 
 fn main() {
@@ -68,7 +69,7 @@ fn main() {
     }
 }
 
-/// Times both decoders of a message, which `count` counts the units of by what is typed.
+/// Times both decoders on `message`. `count` counts the partitions or records in the typed result.
 fn compare<T: Reencode>(
     message: &Message,
     typed: fn(Bytes, i16) -> T,
@@ -89,7 +90,7 @@ fn compare<T: Reencode>(
 
     let (mut ours, mut theirs) = (Samples::default(), Samples::default());
     for _ in 0..ROUNDS {
-        ours.time(|| decode(message, &mut Everything));
+        ours.time(|| decode(message, &mut BlackBoxSink));
         theirs.time(|| typed(frame.clone(), message.version));
     }
     let (mut tree, mut digest) = (Samples::default(), Samples::default());
@@ -99,7 +100,7 @@ fn compare<T: Reencode>(
             decode(message, &mut builder);
             builder.finish()
         });
-        digest.time(|| digested(message));
+        digest.time(|| summarise(message));
     }
 
     println!(
@@ -114,10 +115,10 @@ fn compare<T: Reencode>(
     theirs.print("kafka-protocol, typed", message);
     tree.print("kafscope, into a tree", message);
     if message.direction == Direction::Response {
-        digest.print("kafscope, for a list", message);
+        digest.print("kafscope, list summary", message);
     }
     println!(
-        "  {:.1} ns an event; {:.2} times as fast as typed by the median, {:.2} by the fastest\n",
+        "  {:.1} ns/event; speed relative to typed: {:.2}x (median), {:.2}x (fastest)\n",
         ns(ours.median()) / counts.n_events as f64,
         ns(theirs.median()) / ns(ours.median()),
         ns(theirs.fastest()) / ns(ours.fastest()),
@@ -134,8 +135,8 @@ fn decode<S: Sink>(message: &Message, sink: &mut S) {
     });
 }
 
-/// What `list` shows of a response.
-fn digested(message: &Message) -> Facts {
+/// Summarises a response as `list` does.
+fn summarise(message: &Message) -> Facts {
     let mut facts = Facts::default();
     if message.direction == Direction::Response {
         let mut digest = Digest::new(Catalogue::current());
@@ -144,11 +145,10 @@ fn digested(message: &Message) -> Facts {
     facts
 }
 
-/// Takes every event with all that it says. Nothing of it may be optimised away, for all the
-/// compiler knows is that somebody looks at it.
-struct Everything;
+/// Passes every event to `black_box`, so that none of the decoding is optimised away.
+struct BlackBoxSink;
 
-impl Sink for Everything {
+impl Sink for BlackBoxSink {
     fn enter(&mut self, node: &Node, buffer: BufferId, at: usize) -> Descend {
         black_box((node, buffer, at));
         Descend::Into
@@ -171,7 +171,7 @@ impl Sink for Everything {
     }
 }
 
-/// Counts the same events, and what the message is full of.
+/// Counts events, problems, and partitions or records.
 #[derive(Default)]
 struct Counts {
     n_events: usize,
@@ -246,7 +246,7 @@ fn n_records(sets: &[RecordSet]) -> usize {
     sets.iter().map(|set| set.records.len()).sum()
 }
 
-/// The way back, which says that both sides mean the same by the bytes.
+/// Re-encodes a typed message, to confirm that both decoders interpret the bytes alike.
 trait Reencode {
     /// Checks that the typed encoder writes `body`.
     fn reencode(&self, body: &Bytes, version: i16);
@@ -254,14 +254,14 @@ trait Reencode {
 
 impl Reencode for MetadataResponse {
     fn reencode(&self, body: &Bytes, version: i16) {
-        same(self, body, version);
+        assert_encodes_to(self, body, version);
     }
 }
 
 impl<T: Encodable> Reencode for (T, Vec<RecordSet>) {
     fn reencode(&self, body: &Bytes, version: i16) {
         let (typed, sets) = self;
-        same(typed, body, version);
+        assert_encodes_to(typed, body, version);
         for set in sets {
             let options = RecordEncodeOptions {
                 version: 2,
@@ -269,14 +269,15 @@ impl<T: Encodable> Reencode for (T, Vec<RecordSet>) {
             };
             let mut written = BytesMut::new();
             RecordBatchEncoder::encode(&mut written, &set.records, &options).unwrap();
-            let is_there = |part: &[u8]| body.windows(part.len()).any(|window| window == part);
-            // What another compressor writes need not be the same.
-            assert!(set.compression != Compression::None || is_there(&written));
+            let occurs_in_body =
+                |part: &[u8]| body.windows(part.len()).any(|window| window == part);
+            // Different compressors may produce different bytes.
+            assert!(set.compression != Compression::None || occurs_in_body(&written));
         }
     }
 }
 
-fn same(typed: &impl Encodable, body: &Bytes, version: i16) {
+fn assert_encodes_to(typed: &impl Encodable, body: &Bytes, version: i16) {
     let mut written = BytesMut::new();
     typed.encode(&mut written, version).unwrap();
     assert!(
@@ -285,12 +286,12 @@ fn same(typed: &impl Encodable, body: &Bytes, version: i16) {
     );
 }
 
-/// Times of one decode each.
+/// The duration of each decode.
 #[derive(Default)]
 struct Samples(Vec<Duration>);
 
 impl Samples {
-    /// Takes a turn.
+    /// Times one decode.
     fn time<T>(&mut self, mut decode: impl FnMut() -> T) {
         let start = Instant::now();
         let decoded = black_box(decode());
@@ -308,10 +309,10 @@ impl Samples {
         sorted[sorted.len() / 2]
     }
 
-    fn print(&self, who: &str, message: &Message) {
+    fn print(&self, label: &str, message: &Message) {
         let median = ns(self.median());
         println!(
-            "  {who:<22} {:>8.1} µs {:>7.1} ns a {} {:>7.0} MB/s, fastest {:.1} µs",
+            "  {label:<22} {:>8.1} µs {:>7.1} ns/{} {:>7.0} MB/s, fastest {:.1} µs",
             median / 1000.0,
             median / message.n_units as f64,
             message.unit,

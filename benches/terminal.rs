@@ -1,10 +1,8 @@
-//! The browser in a pseudo-terminal over a capture of some million exchanges: when the first screen
-//! is there, how long keys take from the keyboard to the screen while the capture is indexed and
-//! after, and the most memory that it took.
+//! Runs the TUI in a pseudo-terminal on a capture with millions of exchanges. Measures the time to
+//! the first screen, key-to-screen latency during and after indexing, and peak memory.
 //!
-//! `cargo bench --bench terminal [-- MEGABYTES]`. The capture is written to `target/bench` once and
-//! kept. A key has reached the screen when the number of the exchange has changed there, as a parser
-//! of escape sequences sees it.
+//! `cargo bench --bench terminal [-- MEGABYTES]`. The capture is cached in `target/bench`. A key
+//! counts as handled when a terminal emulator sees the exchange number change.
 
 #![allow(
     clippy::expect_used,
@@ -28,10 +26,10 @@ use std::{
 use pty::Terminal;
 use traffic::Workload;
 
-/// Sizes of terminals.
+/// Terminal sizes, as columns and rows.
 const SIZES: [(u16, u16); 3] = [(80, 24), (120, 40), (200, 50)];
 
-/// Keys that are measured at a time.
+/// Key presses per measurement.
 const KEYS: usize = 200;
 
 fn main() {
@@ -45,49 +43,49 @@ fn main() {
         let mut terminal = Terminal::start(&[&file], columns, rows);
         terminal.wait_for("exchange 1 of ");
         println!("\n{columns}x{rows}: first screen {}", ms(start.elapsed()));
-        report("while indexing", keys(&mut terminal, "j"));
+        report("while indexing", key_latencies(&mut terminal, "j"));
         terminal.wait("end of indexing", |screen| {
             !screen.contents().contains(" MB of ") && !screen.contents().contains('%')
         });
         println!("  indexed after {}", ms(start.elapsed()));
-        report("down", keys(&mut terminal, "j"));
-        report("up", keys(&mut terminal, "k"));
-        report("a screen down", keys(&mut terminal, "\x1b[6~"));
+        report("down", key_latencies(&mut terminal, "j"));
+        report("up", key_latencies(&mut terminal, "k"));
+        report("page down", key_latencies(&mut terminal, "\x1b[6~"));
         let peak = peak(terminal.pid());
         terminal.send("q");
         assert!(terminal.end().success());
-        println!("  most memory {peak}");
+        println!("  peak memory {peak}");
     }
 }
 
-/// How long each of some keys takes to change the number of the exchange.
-fn keys(terminal: &mut Terminal, key: &str) -> Vec<Duration> {
-    let mut before = number(&terminal.wait_for("exchange "));
+/// The time that each press of `key` takes to change the exchange number.
+fn key_latencies(terminal: &mut Terminal, key: &str) -> Vec<Duration> {
+    let mut before = exchange_number(&terminal.wait_for("exchange "));
     (0..KEYS)
         .map(|_| {
             let start = Instant::now();
             terminal.send(key);
             let after = terminal.wait("another exchange", |screen| {
-                number(&screen.contents()) != before
+                exchange_number(&screen.contents()) != before
             });
-            let took = start.elapsed();
-            before = number(&after);
-            took
+            let latency = start.elapsed();
+            before = exchange_number(&after);
+            latency
         })
         .collect()
 }
 
 /// The number of the exchange in the title.
-fn number(screen: &str) -> String {
+fn exchange_number(screen: &str) -> String {
     let title = screen.split_once("exchange ").map_or("", |(_, rest)| rest);
     title.split(' ').next().unwrap_or_default().to_owned()
 }
 
-fn report(what: &str, mut times: Vec<Duration>) {
+fn report(label: &str, mut times: Vec<Duration>) {
     times.sort();
     let last = times.len() - 1;
     println!(
-        "  {what:<16} median {}, 99 % {}, slowest {}",
+        "  {label:<16} median {}, p99 {}, slowest {}",
         ms(times[last / 2]),
         ms(times[last * 99 / 100]),
         ms(times[last])
@@ -98,7 +96,7 @@ fn ms(time: Duration) -> String {
     format!("{:.1} ms", time.as_secs_f64() * 1e3)
 }
 
-/// The most memory that a process has had.
+/// The peak resident memory of a process.
 fn peak(pid: u32) -> String {
     let status = fs::read_to_string(format!("/proc/{pid}/status")).unwrap_or_default();
     let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:"));

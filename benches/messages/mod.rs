@@ -1,4 +1,4 @@
-//! Messages to decode, made by kafscope's own encoder and always the same.
+//! Deterministic benchmark messages, built with kafscope's encoder.
 
 use kafscope::{
     encode::{body, request_frame, response_frame},
@@ -6,7 +6,7 @@ use kafscope::{
 };
 use serde_json::{Value, json};
 
-/// A message and what is in it.
+/// An encoded message and its description.
 pub struct Message {
     pub title: String,
     pub api: ApiKey,
@@ -16,26 +16,26 @@ pub struct Message {
     pub frame: Vec<u8>,
     /// Where the body starts in the frame.
     pub body_at: usize,
-    /// What the message is full of, one of them, and how many there are.
+    /// The repeated element ("partition" or "record") and its count.
     pub unit: &'static str,
     pub n_units: usize,
 }
 
-/// Number of topics, and of partitions that each has.
+/// Number of topics, and of partitions per topic.
 const TOPICS: usize = 50;
 const PARTITIONS: usize = 100;
 
 /// Number of records in a batch.
 const RECORDS: usize = 1000;
 
-/// What producers do with their batches.
+/// Batch compression codec.
 #[derive(Clone, Copy)]
 pub enum Codec {
     None = 0,
     Zstd = 4,
 }
 
-/// The answer of three brokers with 5,000 partitions, each on all of them.
+/// A Metadata response with 5,000 partitions, each replicated on three brokers.
 pub fn metadata(version: i16) -> Message {
     let brokers: Vec<Value> = (1..=3)
         .map(|id| json!({"NodeId": id, "Host": format!("broker-{id}.example"), "Port": 9092}))
@@ -66,21 +66,21 @@ fn topic(version: i16, idx: usize) -> Value {
     values
 }
 
-/// The answer to a consumer: one partition with one batch, as it is on the broker's disk.
+/// A Fetch response with one uncompressed batch in one partition.
 pub fn fetch(version: i16, n_headers: usize) -> Message {
     let mut topic = json!({"Partitions": [{"PartitionIndex": 3, "HighWatermark": 4000,
         "LastStableOffset": 4000, "Records": [batch(n_headers, Codec::None)]}]});
     match version {
-        // Topics go by their ids since then.
+        // Topics are identified by id from version 13.
         13.. => topic["TopicId"] = json!("0f0e0d0c-0b0a-0908-0706-050403020100"),
         _ => topic["Topic"] = json!("orders"),
     }
     let values = json!({"Responses": [topic]});
-    let title = format!("Fetch response v{version}{}", with(n_headers));
+    let title = format!("Fetch response v{version}{}", headers_suffix(n_headers));
     response(title, "Fetch", version, &values, ("record", RECORDS))
 }
 
-/// A producer's request with one batch.
+/// A Produce request with one batch.
 pub fn produce(version: i16, codec: Codec) -> Message {
     let values = json!({"Acks": -1, "TimeoutMs": 30_000, "TopicData": [{"Name": "orders",
         "PartitionData": [{"Index": 3, "Records": [batch(0, codec)]}]}]});
@@ -133,7 +133,7 @@ fn response(
     }
 }
 
-fn with(n_headers: usize) -> String {
+fn headers_suffix(n_headers: usize) -> String {
     match n_headers {
         0 => String::new(),
         1 => ", a header in each record".to_owned(),

@@ -1,4 +1,4 @@
-//! What a command takes.
+//! Measures the run time and peak memory of a command.
 
 use std::{
     fs,
@@ -7,21 +7,21 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// What a command took.
+/// The resources that a command used.
 pub struct Taken {
     pub time: Duration,
     /// Peak resident memory in KiB.
     pub memory: u64,
 }
 
-/// The fastest of some runs, and the memory of the first: to watch that takes processor time from a
-/// command that uses all there is.
+/// The fastest time of `runs` runs, and the peak memory of the first. Only the first run is polled,
+/// because polling takes CPU time from a command that uses every core.
 pub fn measure(runs: usize, program: &str, args: &[&str]) -> Taken {
-    let mut taken = watch(program, args);
+    let mut usage = run_polling_memory(program, args);
     for _ in 1..runs {
-        taken.time = taken.time.min(time(program, args));
+        usage.time = usage.time.min(time(program, args));
     }
-    taken
+    usage
 }
 
 /// The time of one run.
@@ -32,7 +32,7 @@ pub fn time(program: &str, args: &[&str]) -> Duration {
     start.elapsed()
 }
 
-/// The least and the median of some times, in milliseconds.
+/// The minimum and median of `times`, in milliseconds.
 pub fn least_and_median(times: impl Iterator<Item = Duration>) -> [f64; 2] {
     let mut times: Vec<Duration> = times.collect();
     times.sort();
@@ -49,7 +49,7 @@ fn spawn(program: &str, args: &[&str]) -> Child {
         .unwrap_or_else(|error| panic!("{program}: {error}"))
 }
 
-fn watch(program: &str, args: &[&str]) -> Taken {
+fn run_polling_memory(program: &str, args: &[&str]) -> Taken {
     let start = Instant::now();
     let mut child = spawn(program, args);
     let status = format!("/proc/{}/status", child.id());

@@ -1,4 +1,4 @@
-//! Kafka traffic of a given size, made up and always the same.
+//! Generates deterministic synthetic Kafka captures of a given size.
 
 use std::{
     collections::{HashMap, hash_map::Entry},
@@ -14,8 +14,8 @@ use kafscope::{
 };
 use serde_json::{Value, json};
 
-/// Bytes of TCP payload in a packet, as on an Ethernet.
-const SEGMENT: usize = 1448;
+/// TCP payload bytes per packet, as on Ethernet.
+const MAX_SEGMENT_BYTES: usize = 1448;
 
 /// What the clients do.
 #[derive(Clone, Copy, Debug)]
@@ -43,14 +43,14 @@ impl Workload {
         }
     }
 
-    /// A capture of about `size` bytes that is called by its `megabytes`: written to `target/bench`
-    /// unless it is there.
+    /// The path of a capture of about `size` bytes, with `megabytes` in its name. It is generated
+    /// in `target/bench` on first use.
     pub fn file(self, megabytes: u64, size: u64) -> String {
         let file = format!("target/bench/{}-{megabytes}.pcap", self.name());
         if !Path::new(&file).exists() {
             fs::create_dir_all("target/bench").unwrap();
             self.write(&file, size);
-            // Else it would still be on its way to the disk while it is read.
+            // Flush now, so that writeback does not disturb the measurement.
             File::open(&file).unwrap().sync_all().unwrap();
         }
         file
@@ -152,14 +152,14 @@ fn fetch(size: usize) -> Exchange {
     Exchange::new("Fetch", 12, &request, &response)
 }
 
-/// Record batches of about `size` bytes in all, each of at most 16 KiB, with records of a kilobyte
-/// or, in a small set, a hundred bytes.
+/// Record batches totalling about `size` bytes, each at most 16 KiB. Values have 1,000 bytes, or
+/// 100 in a small set.
 fn records(size: usize) -> Value {
-    let each = if size < 4096 { 100 } else { 1000 };
+    let value_len = if size < 4096 { 100 } else { 1000 };
     let record =
-        |offset: usize| json!({"key": format!("{offset:016x}"), "value": value(offset, each)});
-    let n_records = (size / (each + 20)).max(1);
-    let per_batch = ((16 << 10) / (each + 20)).max(1);
+        |offset: usize| json!({"key": format!("{offset:016x}"), "value": value(offset, value_len)});
+    let n_records = (size / (value_len + 20)).max(1);
+    let per_batch = ((16 << 10) / (value_len + 20)).max(1);
     let batches = (0..n_records).step_by(per_batch).map(|first| {
         let records: Vec<Value> = (first..n_records.min(first + per_batch))
             .map(record)
@@ -170,7 +170,7 @@ fn records(size: usize) -> Value {
     batches.collect()
 }
 
-/// Some bytes in hex.
+/// `len` deterministic bytes, as hex.
 fn value(seed: usize, len: usize) -> String {
     (0..len)
         .map(|at| format!("{:02x}", (at * 31 + seed) % 251))
@@ -189,7 +189,7 @@ struct Capture {
 impl Capture {
     fn create(file: &str) -> Capture {
         let mut out = BufWriter::new(File::create(file).unwrap());
-        // Little-endian, microseconds, version 2.4, 256 KiB a packet, Ethernet.
+        // Little-endian, microseconds, version 2.4, 256 KiB snap length, Ethernet.
         for word in [0xa1b2_c3d4_u32, 0x0004_0002, 0, 0, 0x0004_0000, 1] {
             out.write_all(&word.to_le_bytes()).unwrap();
         }
@@ -219,7 +219,7 @@ impl Capture {
                 &[],
             );
         }
-        for segment in message.chunks(SEGMENT) {
+        for segment in message.chunks(MAX_SEGMENT_BYTES) {
             let [client, server] = self.next[&connection];
             let ack = match direction {
                 Direction::Request => server,

@@ -1,5 +1,5 @@
-//! The least that a reader of captures can do: finding the packets with pcap-parser and the TCP
-//! payload in each of them with etherparse. Measured in a process of its own.
+//! The baseline for any capture reader: iterate over packets with pcap-parser and locate each TCP
+//! payload with etherparse. It runs in a child process.
 
 use std::{fs::File, time::Duration};
 
@@ -8,10 +8,10 @@ use pcap_parser::{LegacyPcapReader, PcapBlockOwned, PcapError, traits::PcapReade
 
 use crate::command::time;
 
-/// The argument with which this program walks a file and ends.
+/// The argument that makes this executable run the baseline and exit.
 const WALK: &str = "walk";
 
-/// Walks the file that the arguments name, if this is the process that is to do so.
+/// If this is the baseline child process, scans the file in its arguments and returns true.
 pub fn is_walker() -> bool {
     let args: Vec<String> = std::env::args().skip(1).collect();
     let [WALK, file] = args.iter().map(String::as_str).collect::<Vec<_>>()[..] else {
@@ -21,13 +21,13 @@ pub fn is_walker() -> bool {
     true
 }
 
-/// What a bare walk over a file takes.
+/// Times the baseline on `file`.
 pub fn bare_walk(file: &str) -> Duration {
     let program = std::env::current_exe().unwrap();
     time(program.to_str().unwrap(), &[WALK, file])
 }
 
-/// Finds the TCP payload of each packet; returns how much it is.
+/// The total number of TCP payload bytes in `file`.
 fn payload(file: &str) -> usize {
     let mut reader = LegacyPcapReader::new(1 << 20, File::open(file).unwrap()).unwrap();
     let mut n_bytes = 0;

@@ -1,5 +1,5 @@
-//! A sink that checks what every decode must keep to: events are nested, and leaf spans tile the
-//! bytes of every buffer from first to last.
+//! A sink that checks the decoder's invariants: events nest properly, and leaf spans cover every
+//! buffer without gaps or overlaps.
 
 use std::sync::Arc;
 
@@ -8,12 +8,12 @@ use kafscope::{
     wire::{BufferId, Span},
 };
 
-/// Panics at the first event that breaks a rule.
+/// Panics at the first event that violates an invariant.
 #[derive(Debug, Default)]
 pub(crate) struct Audit {
-    /// Where each open compound started, and the buffer.
+    /// Buffer and start offset of each open compound.
     open: Vec<(BufferId, usize)>,
-    /// Where the next event of each buffer must start; index by buffer.
+    /// Offset at which the next event must start, indexed by buffer.
     next: Vec<usize>,
     /// Lengths of the buffers.
     lens: Vec<usize>,
@@ -29,15 +29,15 @@ impl Audit {
         }
     }
 
-    /// Checks that nothing is left open or undescribed.
+    /// Checks that every compound is closed and every byte is covered.
     pub(crate) fn finish(self) -> Vec<Problem> {
         assert_eq!(self.open, [], "compounds left open");
-        assert_eq!(self.next, self.lens, "bytes that no leaf covers");
+        assert_eq!(self.next, self.lens, "bytes not covered by a leaf");
         for problem in &self.problems {
             let len = self.lens[usize::from(problem.span.buffer.0)];
             assert!(
                 problem.span.end() <= len,
-                "{problem:?} reaches out of its buffer"
+                "{problem:?} extends past its buffer"
             );
             assert!(!problem.message.is_empty());
         }
@@ -50,7 +50,7 @@ impl Sink for Audit {
         assert_eq!(
             self.next[usize::from(buffer.0)],
             at,
-            "{} starts elsewhere",
+            "{} starts at the wrong offset",
             node.name
         );
         self.open.push((buffer, at));
@@ -63,18 +63,18 @@ impl Sink for Audit {
         *next = span.end();
         assert!(
             !self.open.is_empty(),
-            "{} is a leaf outside of all",
+            "leaf {} is outside any compound",
             node.name
         );
     }
 
     fn leave(&mut self, at: usize) {
-        let (buffer, start) = self.open.pop().expect("a compound to leave");
+        let (buffer, start) = self.open.pop().expect("an open compound");
         assert!(start <= at);
         assert_eq!(
             self.next[usize::from(buffer.0)],
             at,
-            "a compound ends elsewhere"
+            "a compound ends at the wrong offset"
         );
     }
 

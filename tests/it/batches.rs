@@ -1,4 +1,4 @@
-//! Record batches and message sets made for tests, and real ones cut out of captures.
+//! Builders for record batches and legacy message sets, plus real ones extracted from captures.
 
 use std::io::Write;
 
@@ -7,7 +7,7 @@ use kafscope::records::Codec;
 
 use crate::vectors::unhex;
 
-/// A batch of magic 2 in the making; its fields may be made wrong before it is written.
+/// Builds a magic 2 batch. Tests may corrupt its fields before serialising it.
 #[derive(Clone)]
 pub(crate) struct Batch {
     pub(crate) base_offset: i64,
@@ -16,11 +16,11 @@ pub(crate) struct Batch {
     pub(crate) base_timestamp: i64,
     pub(crate) max_timestamp: i64,
     pub(crate) count: i32,
-    /// The records section as it goes on the wire.
+    /// The serialised records section.
     pub(crate) records: Vec<u8>,
 }
 
-/// A header and its value.
+/// A record header's key and value.
 pub(crate) type Header<'a> = (&'a str, Option<&'a [u8]>);
 
 impl Batch {
@@ -46,12 +46,12 @@ impl Batch {
         let mut content = vec![0];
         varint(&mut content, timestamp_delta);
         varint(&mut content, i64::from(self.count));
-        opt(&mut content, key);
-        opt(&mut content, value);
+        nullable_bytes(&mut content, key);
+        nullable_bytes(&mut content, value);
         varint(&mut content, headers.len() as i64);
         for (key, value) in headers {
-            opt(&mut content, Some(key.as_bytes()));
-            opt(&mut content, *value);
+            nullable_bytes(&mut content, Some(key.as_bytes()));
+            nullable_bytes(&mut content, *value);
         }
         varint(&mut self.records, content.len() as i64);
         self.records.extend(content);
@@ -91,7 +91,7 @@ impl Batch {
     }
 }
 
-/// A message of magic 0, or 1 when it has a timestamp.
+/// A legacy message: magic 1 if it has a timestamp, otherwise magic 0.
 pub(crate) fn message(
     offset: i64,
     attributes: u8,
@@ -116,6 +116,7 @@ pub(crate) fn message(
     bytes
 }
 
+/// The codec's id in the batch attributes.
 pub(crate) fn number(codec: Codec) -> i16 {
     match codec {
         Codec::Gzip => 1,
@@ -153,7 +154,7 @@ fn varint(bytes: &mut Vec<u8>, value: i64) {
     bytes.push(zigzag as u8);
 }
 
-fn opt(bytes: &mut Vec<u8>, content: Option<&[u8]>) {
+fn nullable_bytes(bytes: &mut Vec<u8>, content: Option<&[u8]>) {
     match content {
         None => varint(bytes, -1),
         Some(content) => {

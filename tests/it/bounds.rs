@@ -1,4 +1,4 @@
-//! Outputs that end however much the bytes ask for, and say what they left out.
+//! Output stays bounded whatever the input, and reports what was omitted.
 
 use kafscope::{
     decode::log,
@@ -14,7 +14,7 @@ use crate::{
 };
 
 #[test]
-fn grids_of_what_little_bytes_decompress_to_end() {
+fn grid_of_a_decompression_bomb_is_truncated() {
     let mut batch = Batch::new(0, 0);
     batch.records = compress(Codec::Zstd, &vec![0; 32 << 20]);
     batch.attributes = number(Codec::Zstd);
@@ -23,16 +23,16 @@ fn grids_of_what_little_bytes_decompress_to_end() {
     let (tree, ()) = Builder::build(frame, log);
     let text = text(&tree);
     assert!(text.len() < 9 * shown, "{}", text.len());
-    let left_out = format!(
+    let omitted = format!(
         "{} bytes more are left out; --json has them",
         (32 << 20) - shown
     );
-    assert!(text.contains(&left_out));
+    assert!(text.contains(&omitted));
 }
 
 #[test]
-fn values_that_no_reader_takes_are_cut_at_a_character() {
-    // Each character has two bytes, and one is in front of them.
+fn oversized_values_are_truncated_at_a_character_boundary() {
+    // The leading `x` puts the two-byte characters at odd offsets.
     let value = format!("x{}", "é".repeat(1 << 20));
     let batch = Batch::new(0, 0).record(0, None, Some(value.as_bytes()), &[]);
     let (tree, ()) = Builder::build(batch.bytes(), log);
@@ -55,7 +55,7 @@ fn values_that_no_reader_takes_are_cut_at_a_character() {
 }
 
 #[test]
-fn a_run_diagnoses_so_many_messages_and_says_so_at_the_others() {
+fn messages_beyond_the_diagnosis_limit_get_a_note() {
     // DeleteGroups 2 without its tag byte: one known mistake.
     let frame = b"\0\0\0\x11\0\x2a\0\x02\0\0\0\x07\0\x02me\0\x02\x03aa";
     let n_frames = 1003;
@@ -73,19 +73,19 @@ fn a_run_diagnoses_so_many_messages_and_says_so_at_the_others() {
 }
 
 #[test]
-fn no_more_messages_are_held_against_all_responses_than_are_diagnosed() {
-    // No API has this key, and no response to anything has such a body.
+fn response_guessing_stops_at_the_diagnosis_limit() {
+    // An unknown API key, and a body that matches no response.
     let frame = b"\0\0\0\x08\x7f\xff\0\0\0\0\0\x01";
     // ListGroups 0 with a group.
     let response = b"\0\0\0\x14\0\x77\0\x07\0\0\0\0\0\x01\0\x02g1\0\x04type";
-    let remarks = |n_frames: usize| {
+    let stderr_after = |n_frames: usize| {
         let input = [frame.repeat(n_frames), response.to_vec()].concat();
         kafscope(&["decode", "--json", "-"], input).stderr
     };
-    let found = remarks(1);
+    let found = stderr_after(1);
     assert!(
         found.contains("exactly a response of ListGroups"),
         "{found}"
     );
-    assert_eq!(remarks(1000), "");
+    assert_eq!(stderr_after(1000), "");
 }

@@ -1,5 +1,5 @@
-//! Cut and mutated messages: no panic, nested events, every byte accounted for, a problem where
-//! bytes are missing.
+//! Truncated and mutated messages must decode without a panic, with properly nested events, with
+//! every byte covered, and with an error where bytes are missing.
 
 use kafscope::{
     decode::{Framing, Lead, request, response, structure, structure_from},
@@ -10,7 +10,7 @@ use kafscope::{
 
 use crate::{audit::Audit, vectors::vectors};
 
-/// Every prefix, and every byte changed in three ways.
+/// Calls `check` with every proper prefix of `bytes`, and with three mutations of each byte.
 pub(crate) fn broken(bytes: &[u8], mut check: impl FnMut(&[u8])) {
     for end in 0..bytes.len() {
         check(&bytes[..end]);
@@ -26,9 +26,9 @@ pub(crate) fn broken(bytes: &[u8], mut check: impl FnMut(&[u8])) {
 }
 
 #[test]
-fn broken_bodies_are_described_to_the_last_byte() {
+fn corrupt_bodies_are_fully_covered() {
     for vector in vectors() {
-        // The longest say nothing that shorter ones do not, and cost the square of their length.
+        // The cost is quadratic in the length, and long vectors add no coverage.
         if vector.body.len() > 400 {
             continue;
         }
@@ -44,9 +44,9 @@ fn broken_bodies_are_described_to_the_last_byte() {
     }
 }
 
-/// What stands in front of a structure is accounted for as well, wherever it starts.
+/// The bytes before the structure are covered too, whatever its offset.
 #[test]
-fn structures_inside_of_bytes_are_described_from_the_first_to_the_last() {
+fn structures_at_an_offset_are_fully_covered() {
     for vector in vectors().iter().filter(|vector| vector.body.len() < 100) {
         let bytes = [b"before".as_slice(), &vector.body].concat();
         for at in [1, 6, 7, bytes.len(), bytes.len() + 5] {
@@ -61,7 +61,7 @@ fn structures_inside_of_bytes_are_described_from_the_first_to_the_last() {
 }
 
 #[test]
-fn broken_messages_are_described_to_the_last_byte() {
+fn corrupt_messages_are_fully_covered() {
     let catalogue = Catalogue::current();
     for api in ApiKey::all() {
         for direction in [Direction::Request, Direction::Response] {

@@ -1,11 +1,13 @@
-//! Exported pages in a real browser: Chromium without a window, where there is one.
+//! Exported HTML pages in headless Chromium. Without Chromium these tests are skipped, unless `CI`
+//! is set, in which case they fail.
 //!
-//! A page is opened as a file, as its readers do, and looked at when its script has run. Clicks and
-//! keys are made by a second script, for which the page's policy is taken out of a copy.
+//! Each page is opened as a local file, and its DOM is inspected after its script has run. Clicks
+//! and key presses come from an injected script, in a copy without the content security policy.
 
 use std::{
-    fs,
-    io::Read,
+    env, fs,
+    io::{self, Read, Write},
+    path::Path,
     process::{Command, Stdio},
     time::{Duration, Instant},
 };
@@ -14,10 +16,10 @@ use crate::export::{HOSTILE, export, request};
 
 const TOPICS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/topics.pcap");
 
-/// A browser that shows no page by then never will.
-const PATIENCE: Duration = Duration::from_secs(60);
+/// How long Chromium may take to render a page.
+const TIMEOUT: Duration = Duration::from_secs(60);
 
-/// The name of a Chromium that can be run.
+/// The name of an installed Chromium executable.
 fn chromium() -> Option<&'static str> {
     ["chromium", "chromium-browser", "google-chrome"]
         .into_iter()
@@ -27,28 +29,50 @@ fn chromium() -> Option<&'static str> {
         })
 }
 
-/// The document that a page has become, at an address that ends in `fragment`; `None`, with a word on
-/// why, without a browser.
-#[allow(clippy::print_stdout, reason = "whoever runs the tests is to know")]
+/// Whether this process runs as root, judging by the owner of a directory that it created.
+#[cfg(unix)]
+fn is_root(own_dir: &Path) -> bool {
+    use std::os::unix::fs::MetadataExt;
+    fs::metadata(own_dir).unwrap().uid() == 0
+}
+
+#[cfg(not(unix))]
+fn is_root(_: &Path) -> bool {
+    false
+}
+
+/// The DOM of `page` after loading it with the URL fragment `fragment`.
+///
+/// Without Chromium, panics if `CI` is set and otherwise returns `None`.
 pub(crate) fn document(page: &str, fragment: &str) -> Option<String> {
     let Some(browser) = chromium() else {
-        println!("skipped: no Chromium is installed");
+        assert!(
+            env::var_os("CI").is_none(),
+            "Chromium is required when CI is set"
+        );
+        // The test harness would capture `eprintln!` and hide it, because the test passes.
+        writeln!(io::stderr(), "skipped: Chromium is not installed").unwrap();
         return None;
     };
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("page.html");
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("page.html");
     fs::write(&path, page).unwrap();
     let mut child = Command::new(browser)
         .args([
             "--headless",
-            "--no-sandbox",
             "--disable-gpu",
             "--no-first-run",
+            "--disable-background-networking",
+            "--disable-component-update",
+            "--disable-sync",
+            "--disable-quic",
         ])
+        // Chromium refuses to run as root with its sandbox enabled.
+        .args(is_root(dir.path()).then_some("--no-sandbox"))
         .args(["--disable-dev-shm-usage", "--virtual-time-budget=5000"])
         .arg(format!(
             "--user-data-dir={}",
-            folder.path().join("profile").display()
+            dir.path().join("profile").display()
         ))
         .args(["--window-size=1600,1000", "--dump-dom"])
         .arg(format!("file://{}{fragment}", path.display()))
@@ -62,20 +86,20 @@ pub(crate) fn document(page: &str, fragment: &str) -> Option<String> {
         let mut text = String::new();
         stdout.read_to_string(&mut text).map(|_| text)
     });
-    let begin = Instant::now();
+    let start = Instant::now();
     while child.try_wait().unwrap().is_none() {
-        if begin.elapsed() > PATIENCE {
+        if start.elapsed() > TIMEOUT {
             child.kill().unwrap();
             child.wait().unwrap();
-            panic!("{browser} did not end");
+            panic!("{browser} timed out");
         }
         std::thread::sleep(Duration::from_millis(20));
     }
     Some(reader.join().unwrap().unwrap())
 }
 
-/// What a second script has seen of a page, which leaves it in the body's `data-seen`; the page's policy
-/// is taken away for it. `None` without a browser.
+/// Runs the script `harness` in `page`, with the content security policy removed, and returns the
+/// observations that it stores in the body's `data-seen`. `None` without Chromium.
 pub(crate) fn seen(page: &str, harness: &str) -> Option<Vec<String>> {
     let policy = page.find("<meta http-equiv").unwrap();
     let end = policy + page[policy..].find(">\n").unwrap();
@@ -84,12 +108,12 @@ pub(crate) fn seen(page: &str, harness: &str) -> Option<Vec<String>> {
     let seen = document
         .split("data-seen=\"")
         .nth(1)
-        .expect("a script that ran");
+        .expect("the harness script should have run");
     let seen = seen.split('"').next().unwrap();
     Some(seen.split(" | ").map(str::to_owned).collect())
 }
 
-/// The start tags of the elements that are chosen.
+/// The start tags of the selected elements.
 pub(crate) fn chosen(document: &str) -> Vec<&str> {
     let tags = document
         .split('<')
@@ -109,9 +133,9 @@ pub(crate) fn chosen(document: &str) -> Vec<&str> {
 }
 
 #[test]
-fn an_address_chooses_a_field_with_its_bytes() {
+fn url_fragment_selects_a_field_and_its_bytes() {
     let page = export(&[TOPICS, "7", "--format", "html"], "");
-    // The script runs under the page's own policy, or nothing would be chosen.
+    // A selection proves that the page's own policy allows its script to run.
     let Some(document) = document(&page, "#x7r-n11") else {
         return;
     };
@@ -126,7 +150,7 @@ fn an_address_chooses_a_field_with_its_bytes() {
 }
 
 #[test]
-fn hostile_names_are_shown_and_do_nothing() {
+fn hostile_names_are_displayed_but_not_executed() {
     let page = export(
         &["-", "--format", "html", "--wide"],
         request(HOSTILE.as_bytes()),
@@ -138,13 +162,13 @@ fn hostile_names_are_shown_and_do_nothing() {
     assert!(!document.contains("pwned</title>"));
     assert_eq!(document.matches("<script").count(), 1);
     assert!(!document.contains(" onload="));
-    // It is text of the page, readable as it was sent.
+    // The name appears as readable text.
     assert!(document.contains("&lt;script&gt;document.title='pwned'&lt;/script&gt;"));
     assert!(document.contains("\\u{202e}"));
 }
 
 #[test]
-fn clicks_and_keys_move_one_selection_through_tree_and_grid() {
+fn clicks_and_keys_keep_tree_and_grid_selection_in_sync() {
     let page = export(&[TOPICS, "7", "--request", "--format", "html"], "");
     let harness = r##"
 <script>
@@ -190,7 +214,7 @@ document.body.dataset.seen = seen.join(" | ");
             "left=x7q-n3:00 13 00 04 00 00 00 05 00 08 63 6b 2d 61 64 6d 69 6e#x7q-n3",
             "folded=truetrue4",
             "opened=false",
-            // Four fields of the header, the last in two rows, as digits and as characters.
+            // Four header fields, the last spanning two rows, in both the hex and text columns.
             "hover=10",
             "hover=x7q-n6",
             "status=RequestHeader",

@@ -1,4 +1,4 @@
-//! The browser on a real capture: filters, order, search, jumps, views, marks, pastes.
+//! The TUI on a real capture: filtering, sorting, search, jumps, views, bookmarks and pastes.
 
 use std::sync::OnceLock;
 
@@ -40,34 +40,34 @@ impl Session<Live<'static>> {
 }
 
 #[test]
-fn what_is_doubtful_about_a_filter_is_said() {
+fn filter_warnings_are_shown() {
     let mut browser = browser();
-    let doubt = "no exchange has the error UNKNOWN_TOPIC";
+    let warning = "no exchange has the error UNKNOWN_TOPIC";
     browser.enter("f", r#"n < 3 || "UNKNOWN_TOPIC" in errors"#);
-    assert!(browser.shows(doubt), "{}", browser.screen(140, 40));
+    assert!(browser.shows(warning), "{}", browser.screen(140, 40));
     browser.enter("f", r#""UNKNOWN_TOPIC" in errors"#);
     assert!(browser.shows("the filter takes none"));
-    assert!(browser.shows(doubt), "{}", browser.screen(140, 40));
+    assert!(browser.shows(warning), "{}", browser.screen(140, 40));
     browser.enter("f", "n < 3");
-    assert!(!browser.shows(doubt));
+    assert!(!browser.shows(warning));
 }
 
 #[test]
-fn a_packet_without_message_is_said_with_the_nearest_one() {
+fn packet_without_a_message_points_to_the_nearest_one() {
     let mut browser = browser();
     browser.enter(":", "packet 999999");
     let n_packets = capture().index().n_packets();
-    let said = format!("there is no packet 999999; they go from 1 to {n_packets}");
-    assert!(browser.shows(&said), "{}", browser.screen(140, 40));
-    // The first one opens a connection.
+    let expected = format!("there is no packet 999999; they go from 1 to {n_packets}");
+    assert!(browser.shows(&expected), "{}", browser.screen(140, 40));
+    // Packet 1 is part of the TCP handshake.
     browser.enter(":", "packet 1");
-    let said = "packet 1 holds no message; the nearest begins in packet 4, in exchange 1";
-    assert!(browser.shows(said), "{}", browser.screen(140, 40));
+    let expected = "packet 1 holds no message; the nearest begins in packet 4, in exchange 1";
+    assert!(browser.shows(expected), "{}", browser.screen(140, 40));
     assert!(browser.heading().ends_with("exchange 1 of 132"));
     browser.enter(":", "error UNKNOWN_TOPIC");
     let screen = browser.screen(140, 40);
     assert!(screen.contains("did you mean UNKNOWN_TOPIC_ID"), "{screen}");
-    // On a small screen, too, the end of a sentence is there.
+    // The end of the message is visible on a small screen too.
     browser.send(Msg::Resize(60, 14));
     let screen = browser.screen(60, 14);
     assert!(screen.contains("UNKNOWN_TOPIC_OR_PARTITION?"), "{screen}");
@@ -78,7 +78,7 @@ fn a_packet_without_message_is_said_with_the_nearest_one() {
 }
 
 #[test]
-fn a_filter_leaves_what_it_takes_and_keeps_the_selection() {
+fn filter_narrows_the_list_and_keeps_the_selection() {
     let mut browser = browser();
     browser.press("j j j j j j j j j j j j j j j j");
     assert!(
@@ -103,7 +103,7 @@ fn a_filter_leaves_what_it_takes_and_keeps_the_selection() {
 }
 
 #[test]
-fn what_is_wrong_with_a_filter_stands_under_it_and_the_line_stays() {
+fn filter_error_is_underlined_and_the_prompt_stays_open() {
     let mut browser = browser();
     browser.enter("f", r#"apo == "Produce""#);
     for text in ["did you mean api?", "^^^", r#"filter: apo == "Produce""#] {
@@ -114,7 +114,7 @@ fn what_is_wrong_with_a_filter_stands_under_it_and_the_line_stays() {
 }
 
 #[test]
-fn the_slowest_produce_comes_first_when_ordered_so() {
+fn descending_latency_sort_puts_the_slowest_first() {
     let mut browser = browser();
     browser.enter("f", r#"api == "Produce""#);
     browser.enter(":", "sort -latency");
@@ -136,7 +136,7 @@ fn the_slowest_produce_comes_first_when_ordered_so() {
 }
 
 #[test]
-fn earlier_lines_come_back_and_tab_completes() {
+fn prompt_has_history_and_completion() {
     let mut browser = browser();
     browser.enter("f", "records > 3");
     browser.press("f <ctrl-u> <up>");
@@ -150,7 +150,7 @@ fn earlier_lines_come_back_and_tab_completes() {
 }
 
 #[test]
-fn a_search_goes_from_place_to_place_through_messages() {
+fn search_steps_through_matches_across_messages() {
     let mut browser = browser();
     browser.enter("/", "roundrobin");
     let first = browser.heading();
@@ -169,7 +169,7 @@ fn a_search_goes_from_place_to_place_through_messages() {
 }
 
 #[test]
-fn jumps_lead_to_what_is_alike_and_back() {
+fn jumps_go_to_similar_exchanges_and_back() {
     let mut browser = browser();
     browser.enter(":", "17");
     assert!(browser.heading().ends_with("exchange 17 of 132"));
@@ -207,7 +207,7 @@ fn jumps_lead_to_what_is_alike_and_back() {
 }
 
 #[test]
-fn views_show_the_whole_and_their_lines_lead_back() {
+fn views_summarise_the_capture_and_link_to_exchanges() {
     let mut browser = browser();
     for (key, texts) in [
         (
@@ -235,7 +235,7 @@ fn views_show_the_whole_and_their_lines_lead_back() {
     browser.press("C j <enter>");
     let heading = browser.heading();
     assert!(heading.contains("filter connection == 1"), "{heading}");
-    // What is counted is what the filter has left.
+    // Statistics cover only the filtered exchanges.
     browser.press("S");
     assert!(
         browser.shows("of 2 filtered exchanges"),
@@ -244,9 +244,9 @@ fn views_show_the_whole_and_their_lines_lead_back() {
     );
 }
 
-/// A row of the statistics is a filter, of those that the statistics are about.
+/// The row's filter is combined with the filter that the statistics were computed for.
 #[test]
-fn rows_of_statistics_are_narrowed_to() {
+fn statistics_rows_apply_a_filter() {
     let mut browser = browser();
     browser.enter("f", r#"version >= 1"#);
     browser.press("S");
@@ -261,7 +261,7 @@ fn rows_of_statistics_are_narrowed_to() {
     let heading = browser.heading();
     let filter = r#"filter (version >= 1) && api == "Metadata" && version == "#;
     assert!(heading.contains(filter), "{heading}");
-    // Back, and to another row of the same statistics.
+    // Go back and pick another row of the same statistics.
     browser.press("<esc>");
     assert!(browser.heading().starts_with("statistics of "));
     browser.enter("/", "MEMBER_ID_REQUIRED");
@@ -272,12 +272,12 @@ fn rows_of_statistics_are_narrowed_to() {
 }
 
 #[test]
-fn the_footer_says_what_q_does_and_ctrl_c_quits_everywhere() {
+fn footer_explains_q_and_ctrl_c_quits_everywhere() {
     let mut browser = browser();
     assert!(browser.shows("q quit"));
     for open in ["S", "?", "P", "y"] {
         browser.press(open);
-        // Help and menu say it themselves.
+        // The help and the menu show their own hints.
         if ["S", "P"].contains(&open) {
             assert!(browser.shows("q back   Ctrl-c quit"), "{open}");
         }
@@ -288,9 +288,9 @@ fn the_footer_says_what_q_does_and_ctrl_c_quits_everywhere() {
 }
 
 #[test]
-fn only_what_has_an_end_is_counted_in_hundredths() {
+fn progress_has_a_percentage_only_if_the_size_is_known() {
     let mut browser = browser();
-    for (is_sized, said) in [
+    for (is_sized, expected) in [
         (true, "  indexing 40 %, 1 exchange\n"),
         (false, "  indexing, 1 exchange\n"),
     ] {
@@ -300,12 +300,12 @@ fn only_what_has_an_end_is_counted_in_hundredths() {
             is_sized,
             ..Status::default()
         }));
-        assert!(browser.shows(said), "{}", browser.screen(140, 40));
+        assert!(browser.shows(expected), "{}", browser.screen(140, 40));
     }
 }
 
 #[test]
-fn a_view_says_how_far_it_is_until_it_is_made() {
+fn view_shows_progress_until_it_is_ready() {
     let mut browser = browser();
     let key = KeyEvent::new(KeyCode::Char('S'), KeyModifiers::NONE);
     let effect = browser.app.update(Msg::Key(key));
@@ -318,18 +318,18 @@ fn a_view_says_how_far_it_is_until_it_is_made() {
     live.view(&View::Stats, None, 80, &|| false, &mut |n| numbers.push(n));
     assert_eq!(numbers.last(), Some(&132));
     live.view(&View::Stats, None, 80, &|| true, &mut |n| {
-        panic!("{n} though stopped")
+        panic!("progress {n} reported after cancellation")
     });
 }
 
 #[test]
-fn the_help_is_gone_through_to_its_end() {
+fn help_scrolls_to_its_end() {
     let mut browser = browser();
     browser.press("?");
     assert!(browser.shows("everywhere") && browser.shows(" to line "));
     browser.press("G");
     assert!(browser.shows("mouse: click selects"));
-    // Nothing is cut where the screen has room for it.
+    // Lines that fit the screen are not truncated.
     assert!(browser.shows("what config.toml calls the keys"));
     browser.press("<ctrl-u>");
     assert!(!browser.shows("mouse: click selects"));
@@ -338,7 +338,7 @@ fn the_help_is_gone_through_to_its_end() {
 }
 
 #[test]
-fn trouble_is_opened_at_what_is_wrong() {
+fn jump_to_an_error_selects_the_error_field() {
     let mut browser = browser();
     browser.press("] e");
     let screen = browser.screen(140, 40);
@@ -347,7 +347,7 @@ fn trouble_is_opened_at_what_is_wrong() {
 }
 
 #[test]
-fn a_step_back_closes_the_inspector_and_leads_to_the_view_before() {
+fn escape_closes_the_inspector_and_returns_to_the_previous_view() {
     let mut browser = browser();
     browser.press("i");
     assert!(browser.shows("swapped"));
@@ -361,20 +361,20 @@ fn a_step_back_closes_the_inspector_and_leads_to_the_view_before() {
         "{}",
         browser.heading()
     );
-    // Who has gone on is not brought back.
+    // After moving to another exchange, Escape no longer returns to the view.
     browser.press("<enter> n <esc>");
     assert!(browser.heading().ends_with("exchange 36 of 132"));
 }
 
 #[test]
-fn all_exchanges_come_back_in_the_order_that_was_chosen() {
+fn clearing_the_filter_keeps_the_sort_order() {
     let mut browser = browser();
     browser.enter(":", "sort -latency");
     browser.enter("f", r#"api == "Produce""#);
     browser.press("j j");
     let number = |heading: String| -> String {
-        let (_, behind) = heading.split_once("exchange ").unwrap();
-        behind.split([',', ' ']).next().unwrap().to_owned()
+        let (_, after) = heading.split_once("exchange ").unwrap();
+        after.split([',', ' ']).next().unwrap().to_owned()
     };
     let here = number(browser.heading());
     browser.press("F");
@@ -390,7 +390,7 @@ fn all_exchanges_come_back_in_the_order_that_was_chosen() {
 }
 
 #[test]
-fn layouts_are_browsed_without_any_capture() {
+fn layouts_can_be_browsed_without_a_capture() {
     let mut browser = Session::on(Bare, 100, 30);
     let effect = browser.app.begin_with(View::Apis);
     browser.carry(effect);
@@ -410,7 +410,7 @@ fn layouts_are_browsed_without_any_capture() {
 }
 
 #[test]
-fn what_is_pasted_opens_as_a_message_and_closes_again() {
+fn paste_opens_as_a_message_and_closes_again() {
     let mut browser = browser();
     let hex =
         "00000023 0014 0006 00000000 0000 00 02 01 00000000000000000000000000000000 00 00000000 00";
@@ -428,14 +428,14 @@ fn what_is_pasted_opens_as_a_message_and_closes_again() {
     );
     browser.send(Msg::Paste("no bytes at all".to_owned()));
     assert!(!browser.shows("DeleteTopicsRequest"));
-    // While a line is open, a paste goes into it.
+    // While a prompt is open, pasted text goes into it.
     browser.press("f");
     browser.send(Msg::Paste("records > 1".to_owned()));
     assert!(browser.shows("filter: records > 1"));
 }
 
 #[test]
-fn an_error_is_gone_to_and_explained() {
+fn error_code_is_selected_and_explained() {
     let mut browser = browser();
     browser.enter(":", "7");
     browser.press("r <tab> e");
@@ -453,7 +453,7 @@ fn an_error_is_gone_to_and_explained() {
 }
 
 #[test]
-fn a_paste_is_diagnosed_and_said_to_be_one() {
+fn paste_is_labelled_and_diagnosed() {
     let mut browser = browser();
     let text = std::fs::read_to_string("samples/wrong-size.txt").unwrap();
     browser.send(Msg::Paste(text));
@@ -471,7 +471,7 @@ fn a_paste_is_diagnosed_and_said_to_be_one() {
 }
 
 #[test]
-fn marks_have_notes_and_are_gone_to() {
+fn bookmarks_have_notes_and_can_be_jumped_to() {
     let mut browser = browser();
     browser.press("j j");
     browser.press("b");
@@ -497,10 +497,10 @@ fn marks_have_notes_and_are_gone_to() {
 }
 
 #[test]
-fn columns_are_chosen_and_their_heads_order_the_list() {
+fn columns_can_be_chosen_and_header_clicks_sort() {
     let mut browser = browser();
     browser.enter(":", "columns n,api,latency");
-    let head = |browser: &Session<Live<'static>>| {
+    let header = |browser: &Session<Live<'static>>| {
         let screen = browser.screen(140, 40).replace(['⟦', '⟧'], "");
         screen
             .lines()
@@ -511,7 +511,7 @@ fn columns_are_chosen_and_their_heads_order_the_list() {
             .collect::<Vec<_>>()
             .join(" ")
     };
-    assert_eq!(head(&browser), "n API latency");
+    assert_eq!(header(&browser), "n API latency");
     browser.enter(":", "columns n,apo");
     assert!(
         browser.shows("did you mean api?"),
@@ -519,43 +519,43 @@ fn columns_are_chosen_and_their_heads_order_the_list() {
         browser.screen(140, 40)
     );
     browser.press("<esc>");
-    // The head of the second column, behind the numbers.
+    // Click the header of the second column.
     for ending in ["1 of 132, by api", "1 of 132, by -api", " of 132"] {
         browser.click(6, 1);
         assert!(browser.heading().ends_with(ending), "{}", browser.heading());
     }
     browser.enter(":", "columns");
-    assert!(head(&browser).contains("client id"));
+    assert!(header(&browser).contains("client id"));
 }
 
 #[test]
-fn hits_are_counted_in_all_of_the_capture_and_marked() {
+fn search_matches_are_counted_and_marked_across_the_capture() {
     let mut browser = browser();
     browser.enter("/", "roundrobin");
     let screen = browser.screen(140, 40).replace(['⟦', '⟧'], "");
-    let said = screen
+    let status = screen
         .lines()
         .find(|line| line.contains(" here, "))
         .unwrap();
     let number = |before: &str, after: &str| -> usize {
-        let rest = said.split(before).nth(1).unwrap();
+        let rest = status.split(before).nth(1).unwrap();
         rest.split(after).next().unwrap().trim().parse().unwrap()
     };
     let (here, all) = (
         number(" of ", " here"),
         number(" here, ", " in the capture"),
     );
-    assert!(here >= 1 && all > here, "{said}");
-    // In the list, the tree and the grid.
+    assert!(here >= 1 && all > here, "{status}");
+    // Marked in the list, the tree and the grid.
     assert!(screen.matches('◆').count() > 2, "{screen}");
     insta::assert_snapshot!("hits_140x40", browser.screen(140, 40));
-    // Another pattern is counted anew, and nothing is nothing.
+    // A new pattern resets the marks.
     browser.enter("/", "nowhere to be found");
     assert!(!browser.shows("◆"), "{}", browser.screen(140, 40));
 }
 
 #[test]
-fn pasted_packets_open_as_the_messages_that_they_carry() {
+fn pasted_packets_open_as_their_messages() {
     let mut browser = browser();
     let text = std::fs::read_to_string("samples/tcpdump.txt").unwrap();
     browser.send(Msg::Paste(text));
@@ -574,10 +574,10 @@ fn pasted_packets_open_as_the_messages_that_they_carry() {
     assert!(browser.shows("MetadataResponse"));
 }
 
-/// Of several readings of a text the one counts whose bytes are messages, as for `decode`: behind an
-/// octal digit may be a character that is a decimal one.
+/// As in `decode`, the interpretation that yields valid messages wins. Here `\28` is the octal
+/// escape `\2` followed by `8`.
 #[test]
-fn a_paste_is_read_as_what_makes_messages() {
+fn ambiguous_paste_uses_the_interpretation_that_decodes() {
     let text = r#""\0\0\0\26\0\f\0\0\0\0\0\1\0\28x\0\1g\0\0\0\1\0\1m""#;
     let pages = Bare.pasted(text).unwrap();
     let heartbeat = b"\0\0\0\x16\0\x0c\0\0\0\0\0\x01\0\x028x\0\x01g\0\0\0\x01\0\x01m";
@@ -587,16 +587,16 @@ fn a_paste_is_read_as_what_makes_messages() {
 }
 
 #[test]
-fn numbers_of_a_log_are_left_to_decode() {
+fn pasted_log_numbers_point_to_the_decode_command() {
     let mut browser = browser();
     let text = std::fs::read_to_string("samples/broker-log.txt").unwrap();
     browser.send(Msg::Paste(text));
     assert!(browser.shows("kafscope decode explains them"));
 }
 
-/// What is found often is listed with the first places, and whole one key further.
+/// A frequent problem lists only its first occurrences until Enter is pressed.
 #[test]
-fn all_occurrences_of_a_problem_are_reached() {
+fn all_occurrences_of_a_problem_are_reachable() {
     let mut browser = browser();
     browser.press("P j j j j j j j j");
     assert!(
@@ -620,9 +620,9 @@ fn all_occurrences_of_a_problem_are_reached() {
     assert!(browser.heading().starts_with("problems: "));
 }
 
-/// A line that is cut is read whole below the view, and the first of two keys says what can follow.
+/// A truncated line is repeated in full below the view, and a prefix key lists its continuations.
 #[test]
-fn what_is_cut_or_half_typed_is_said_at_the_bottom() {
+fn footer_shows_truncated_lines_and_pending_keys() {
     let mut session = Session::on(Live::new(capture(), Catalogue::current()), 80, 24);
     session.press("P");
     let screen = session.screen(80, 24);

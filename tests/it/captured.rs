@@ -1,4 +1,4 @@
-//! Captures as networks, key logs and full disks make them: what is listed is what was said.
+//! Listings stay correct despite IP fragmentation, partial key logs and truncated files.
 
 use std::{fs, path::PathBuf};
 
@@ -17,9 +17,9 @@ fn records(file: &[u8]) -> Vec<&[u8]> {
     let mut records = Vec::new();
     while !rest.is_empty() {
         let len = u32::from_le_bytes(rest[8..12].try_into().unwrap()) as usize;
-        let (record, behind) = rest.split_at(16 + len);
+        let (record, after) = rest.split_at(16 + len);
         records.push(record);
-        rest = behind;
+        rest = after;
     }
     records
 }
@@ -29,14 +29,14 @@ fn topics() -> Vec<u8> {
 }
 
 fn list(capture: &[u8], options: &[&str]) -> Run {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("capture");
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("capture");
     fs::write(&file, capture).unwrap();
     let args = [&["list", file.to_str().unwrap()], options].concat();
     kafscope(&args, "")
 }
 
-/// The record of an Ethernet frame with IPv4 as those of two fragments, the first with `len` bytes.
+/// Splits the pcap record of an IPv4 Ethernet frame into two fragments, the first with `len` bytes.
 fn fragmented(record: &[u8], len: usize) -> Vec<u8> {
     let (header, frame) = record.split_at(16);
     let (ip, payload) = frame[14..].split_at(20);
@@ -59,14 +59,14 @@ fn fragmented(record: &[u8], len: usize) -> Vec<u8> {
 }
 
 #[test]
-fn fragments_that_cut_up_tcp_headers_are_listed_like_whole_packets() {
-    let whole = topics();
-    let expected = list(&whole, &["--columns", COLUMNS]);
+fn fragments_that_split_tcp_headers_are_reassembled() {
+    let original = topics();
+    let expected = list(&original, &["--columns", COLUMNS]);
     assert_eq!(expected.status, 0);
     for len in [8, 16, 24] {
-        let records = records(&whole).into_iter();
+        let records = records(&original).into_iter();
         let parts = records.flat_map(|record| fragmented(record, len));
-        let file: Vec<u8> = whole[..24].iter().copied().chain(parts).collect();
+        let file: Vec<u8> = original[..24].iter().copied().chain(parts).collect();
         let run = list(&file, &["--columns", COLUMNS]);
         assert_eq!(
             (run.stdout, run.stderr),
@@ -76,7 +76,7 @@ fn fragments_that_cut_up_tcp_headers_are_listed_like_whole_packets() {
     }
 }
 
-/// The first packets as pcapng.
+/// The first `n` packets of a pcap file, converted to pcapng.
 fn pcapng(pcap: &[u8], n: usize) -> Vec<u8> {
     let block = |kind: u32, body: &[u8]| {
         let mut padded = body.to_vec();
@@ -101,28 +101,28 @@ fn pcapng(pcap: &[u8], n: usize) -> Vec<u8> {
 }
 
 #[test]
-fn a_pcapng_file_cut_behind_its_last_data_lists_it_and_says_so() {
+fn pcapng_truncated_in_the_last_trailer_lists_the_packet_and_warns() {
     // The last response is the last packet.
     const N_PACKETS: usize = 82;
-    let whole = pcapng(&topics(), N_PACKETS);
-    let expected = list(&whole, &[]);
+    let original = pcapng(&topics(), N_PACKETS);
+    let expected = list(&original, &[]);
     assert!(expected.stdout.contains("39/48"), "{}", expected.stdout);
-    for n_cut in 1..=4 {
-        let run = list(&whole[..whole.len() - n_cut], &[]);
+    for n_removed in 1..=4 {
+        let run = list(&original[..original.len() - n_removed], &[]);
         assert_eq!(
             (run.status, run.stdout.as_str()),
             (0, expected.stdout.as_str())
         );
-        let said = format!("packet {N_PACKETS} ");
-        assert!(run.stderr.contains(&said), "{}", run.stderr);
+        let packet = format!("packet {N_PACKETS} ");
+        assert!(run.stderr.contains(&packet), "{}", run.stderr);
         assert!(
             run.stderr.contains("the file ends inside it"),
             "{}",
             run.stderr
         );
     }
-    // Inside the data it is like any file that ends inside a packet.
-    let run = list(&whole[..whole.len() - 12], &[]);
+    // Truncation inside the packet data loses the packet.
+    let run = list(&original[..original.len() - 12], &[]);
     assert!(!run.stdout.contains("39/48"), "{}", run.stdout);
     assert!(
         run.stderr.contains("the file ends inside it"),
@@ -132,12 +132,12 @@ fn a_pcapng_file_cut_behind_its_last_data_lists_it_and_says_so() {
 }
 
 #[test]
-fn what_a_key_log_of_one_end_leaves_closed_is_not_said_to_be_unsaid() {
-    let folder = tempfile::tempdir().unwrap();
+fn one_sided_key_log_reports_the_other_side_as_not_captured() {
+    let dir = tempfile::tempdir().unwrap();
     let keylog = String::from_utf8(data("tls13.keylog")).unwrap();
     let statuses = |keep: &str| {
         let lines: Vec<&str> = keylog.lines().filter(|it| it.contains(keep)).collect();
-        let path: PathBuf = folder.path().join("keys.log");
+        let path: PathBuf = dir.path().join("keys.log");
         fs::write(&path, lines.join("\n")).unwrap();
         let options = ["--keylog", path.to_str().unwrap(), "--columns", "status"];
         let run = list(&data("tls13_kafka.pcap"), &options);
@@ -160,17 +160,17 @@ fn what_a_key_log_of_one_end_leaves_closed_is_not_said_to_be_unsaid() {
 }
 
 #[test]
-fn a_first_fragment_may_come_again_before_the_last() {
-    let whole = topics();
-    let mut file = whole[..24].to_vec();
-    for record in records(&whole) {
-        let halves = [&whole[..24], &fragmented(record, 24)].concat();
-        let short = [&whole[..24], &fragmented(record, 8)].concat();
+fn first_fragment_may_be_repeated_before_the_last() {
+    let original = topics();
+    let mut file = original[..24].to_vec();
+    for record in records(&original) {
+        let halves = [&original[..24], &fragmented(record, 24)].concat();
+        let short = [&original[..24], &fragmented(record, 8)].concat();
         let (halves, short) = (records(&halves), records(&short));
         file.extend([halves[0], short[0], halves[halves.len() - 1]].concat());
     }
     let rows = |file: &[u8]| list(file, &["--columns", COLUMNS]).stdout;
-    assert_eq!(rows(&file), rows(&whole));
+    assert_eq!(rows(&file), rows(&original));
 }
 
 #[test]
@@ -178,6 +178,6 @@ fn zstd_may_have_a_long_window() {
     let mut encoder = zstd::Encoder::new(Vec::new(), 1).unwrap();
     encoder.window_log(28).unwrap();
     std::io::copy(&mut topics().as_slice(), &mut encoder).unwrap();
-    let packed = encoder.finish().unwrap();
-    assert_eq!(list(&packed, &[]).stdout, list(&topics(), &[]).stdout);
+    let compressed = encoder.finish().unwrap();
+    assert_eq!(list(&compressed, &[]).stdout, list(&topics(), &[]).stdout);
 }

@@ -1,4 +1,4 @@
-//! `check`: what it finds, what it does not, and its exit status.
+//! `check`: findings, false positives and exit status.
 
 mod healthy;
 
@@ -10,7 +10,7 @@ use crate::{
     traffic::{Sign, Traffic, lines},
 };
 
-/// Kind, severity, subject and count of findings.
+/// Formats each finding as its severity, kind, subject and count.
 fn brief(findings: &[Json]) -> Vec<String> {
     let text = |finding: &Json| {
         let of = |name: &str| finding[name].as_str().unwrap().to_owned();
@@ -20,7 +20,7 @@ fn brief(findings: &[Json]) -> Vec<String> {
     findings.iter().map(text).collect()
 }
 
-fn sound() -> Traffic {
+fn healthy_traffic() -> Traffic {
     let mut traffic = Traffic::new();
     let request = json!({"ClientSoftwareName": "lib", "ClientSoftwareVersion": "0.9"});
     traffic.exchange(1, "app", ("ApiVersions", 3), &request, &json!({}));
@@ -45,16 +45,16 @@ fn heartbeat(traffic: &mut Traffic, error: i16) {
 }
 
 #[test]
-fn nothing_is_found_in_sound_traffic() {
-    let run = sound().run(&["check"]);
+fn healthy_traffic_has_no_findings() {
+    let run = healthy_traffic().run(&["check"]);
     assert_eq!(run.status, 0, "{}{}", run.stdout, run.stderr);
     assert_eq!(run.stdout, "nothing found in 2 exchanges on 1 connection\n");
-    assert!(sound().json(&["check"]).is_empty());
+    assert!(healthy_traffic().json(&["check"]).is_empty());
 }
 
 #[test]
 fn error_responses_are_notes_that_fail_only_when_asked() {
-    let mut traffic = sound();
+    let mut traffic = healthy_traffic();
     for _ in 0..8 {
         heartbeat(&mut traffic, 25);
     }
@@ -81,9 +81,9 @@ fn error_responses_are_notes_that_fail_only_when_asked() {
 
 #[test]
 fn a_malformed_message_is_found_with_its_diagnosis() {
-    let mut traffic = sound();
+    let mut traffic = healthy_traffic();
     heartbeat(&mut traffic, 0);
-    // A DeleteTopics request whose body has a byte too much, twice.
+    // A DeleteTopics request with one trailing byte, sent twice.
     let body = "0014 0006 00000063 0003 617070 00 02 02 61 00000000000000000000000000000000 00 00007530 00 00";
     let body = crate::vectors::unhex(&body.replace(' ', ""));
     let frame = [&(body.len() as u32).to_be_bytes(), &body[..]].concat();
@@ -106,7 +106,7 @@ fn a_malformed_message_is_found_with_its_diagnosis() {
 
 #[test]
 fn a_wrong_checksum_in_a_fetch_is_found_inside_the_records() {
-    let mut traffic = sound();
+    let mut traffic = healthy_traffic();
     let records = json!([{"crc": 1, "records": [{"value": "61"}]}]);
     let request = json!({"Topics": [{"Topic": "orders", "Partitions": [{"Partition": 7}]}]});
     let response = json!({"Responses": [{"Topic": "orders", "Partitions": [
@@ -122,19 +122,19 @@ fn a_wrong_checksum_in_a_fetch_is_found_inside_the_records() {
 }
 
 #[test]
-fn requests_and_answers_are_held_against_each_other() {
-    let mut traffic = sound();
+fn unanswered_unexpected_and_slow_responses_are_found() {
+    let mut traffic = healthy_traffic();
     traffic.ask(1, "app", ("Heartbeat", 4), &json!({"GroupId": "g"}));
     heartbeat(&mut traffic, 0);
-    // An answer that nobody asked for: correlation id 77.
+    // An unsolicited response with correlation id 77.
     traffic.send(
         1,
         Direction::Response,
         &[0, 0, 0, 11, 0, 0, 0, 77, 0, 0, 0, 0, 0, 0, 0],
     );
-    let asked = traffic.ask(1, "app", ("Metadata", 9), &json!({"Topics": []}));
+    let request = traffic.ask(1, "app", ("Metadata", 9), &json!({"Topics": []}));
     traffic.wait(800_000);
-    traffic.answer(&asked, &json!({}));
+    traffic.answer(&request, &json!({}));
     traffic.wait(100_000);
     traffic.ask(1, "app", ("Heartbeat", 4), &json!({"GroupId": "g"}));
     let found = brief(&traffic.json(&["check", "--slow", "500"]));
@@ -148,16 +148,16 @@ fn requests_and_answers_are_held_against_each_other() {
     assert_eq!(traffic.run(&["check", "--slow", "-1"]).status, 2);
 }
 
-/// Brokers answer in order: what comes behind a request may be the answer to one before it.
+/// Brokers respond in order, so a response sent after a request may belong to an earlier one.
 #[test]
-fn a_client_that_leaves_is_owed_no_answer() {
+fn unanswered_request_is_a_note_if_the_client_disconnects() {
     let group = json!({"GroupId": "g"});
     for sign in [Sign::Fin, Sign::Reset] {
-        let mut traffic = sound();
-        let asked = traffic.ask(1, "app", ("Heartbeat", 4), &group);
+        let mut traffic = healthy_traffic();
+        let request = traffic.ask(1, "app", ("Heartbeat", 4), &group);
         traffic.ask(1, "app", ("Metadata", 9), &json!({"Topics": []}));
         traffic.close(1, Direction::Request, sign);
-        traffic.answer(&asked, &json!({}));
+        traffic.answer(&request, &json!({}));
         traffic.wait(5_000_000);
         heartbeat(&mut traffic, 0);
         let found = brief(&traffic.json(&["check"]));
@@ -166,8 +166,8 @@ fn a_client_that_leaves_is_owed_no_answer() {
             "{found:?}"
         );
     }
-    // Who stays and asks again has been passed over.
-    let mut traffic = sound();
+    // A response to a later request shows that the broker skipped this one.
+    let mut traffic = healthy_traffic();
     traffic.ask(1, "app", ("Metadata", 9), &json!({"Topics": []}));
     traffic.exchange(1, "app", ("Heartbeat", 4), &group, &json!({}));
     traffic.close(1, Direction::Request, Sign::Fin);
@@ -180,7 +180,7 @@ fn a_client_that_leaves_is_owed_no_answer() {
 
 #[test]
 fn lost_bytes_are_found_and_not_blamed_on_the_broker() {
-    let mut traffic = sound();
+    let mut traffic = healthy_traffic();
     heartbeat(&mut traffic, 0);
     traffic.ask(1, "app", ("Heartbeat", 4), &json!({"GroupId": "g"}));
     traffic.lose(1, Direction::Response, 15);
@@ -203,7 +203,7 @@ fn lost_bytes_are_found_and_not_blamed_on_the_broker() {
 
 #[test]
 fn removed_versions_are_found_with_the_clients_that_use_them() {
-    let mut traffic = sound();
+    let mut traffic = healthy_traffic();
     let request = json!({"Topics": [{"Name": "orders"}]});
     for (connection, client) in [(1, "app"), (1, "app"), (3, "other")] {
         traffic.exchange(
@@ -251,7 +251,7 @@ fn removed_versions_are_found_with_the_clients_that_use_them() {
 
 #[test]
 fn another_protocol_on_the_port_is_found_with_the_size_that_a_broker_sees() {
-    let mut traffic = sound();
+    let mut traffic = healthy_traffic();
     traffic.send(
         4,
         Direction::Request,
@@ -264,10 +264,10 @@ fn another_protocol_on_the_port_is_found_with_the_size_that_a_broker_sees() {
     assert!(message.contains("a size of 1195725856"), "{message}");
 }
 
-/// Its greeting is read by the client, and no broker takes it for a size.
+/// The client reads the greeting, so no broker interprets it as a size.
 #[test]
-fn where_the_server_speaks_first_no_size_is_told() {
-    let mut traffic = sound();
+fn no_size_is_reported_if_the_server_speaks_first() {
+    let mut traffic = healthy_traffic();
     let greeting = b"\x4a\0\0\0\x0a8.0.36\0\x08\0\0\0abcdefgh\0\xff\xff\xff\x02\0\xff\xdf\x15\0\0\0\0\0\0\0\0\0\0";
     traffic.send(4, Direction::Response, greeting);
     let found = traffic.json(&["check"]);
@@ -280,8 +280,8 @@ fn where_the_server_speaks_first_no_size_is_told() {
 }
 
 #[test]
-fn the_header_of_a_proxy_names_the_client() {
-    let mut traffic = sound();
+fn proxy_header_identifies_the_client() {
+    let mut traffic = healthy_traffic();
     let header = b"PROXY TCP4 192.0.2.1 10.0.1.1 50000 9092\r\n";
     traffic.send(4, Direction::Request, header);
     let values = json!({"GroupId": "g"});
@@ -296,53 +296,53 @@ fn the_header_of_a_proxy_names_the_client() {
 }
 
 #[test]
-fn the_header_of_a_proxy_alone_is_named_with_its_size() {
+fn lone_proxy_header_is_reported_with_its_size() {
     let line: &[u8] = b"PROXY TCP4 192.0.2.1 10.0.1.1 50000 9092\r\n";
     let local = b"\r\n\r\n\0\r\nQUIT\n\x20\0\0\0";
     for (header, size) in [(line, "1347571544"), (local, "218762506")] {
         for step in [1, header.len()] {
-            let mut traffic = sound();
+            let mut traffic = healthy_traffic();
             for piece in header.chunks(step) {
                 traffic.send(4, Direction::Request, piece);
             }
-            let said = traffic.run(&["check"]).stdout;
+            let text = traffic.run(&["check"]).stdout;
             assert!(
-                said.contains("PROXY header") && said.contains(size),
-                "{said}"
+                text.contains("PROXY header") && text.contains(size),
+                "{text}"
             );
         }
     }
 }
 
 #[test]
-fn a_link_type_that_is_not_known_is_told() {
-    let mut file = sound().file();
+fn unknown_link_type_is_reported() {
+    let mut file = healthy_traffic().file();
     file[20..24].copy_from_slice(&147u32.to_le_bytes());
-    let told = "packet 1 has link type 147 (reserved for private use), which is not known; packets of it \
+    let expected = "packet 1 has link type 147 (reserved for private use), which is not known; packets of it \
                 are passed over";
     let list = kafscope(&["list", "-"], &file);
     assert_eq!(list.status, 1);
-    assert!(list.stderr.contains(told), "{}", list.stderr);
+    assert!(list.stderr.contains(expected), "{}", list.stderr);
     let check = kafscope(&["check", "-"], &file);
-    assert!(check.stdout.contains(told), "{}", check.stdout);
+    assert!(check.stdout.contains(expected), "{}", check.stdout);
 }
 
 #[test]
-fn sizes_that_differ_are_told_each() {
+fn each_distinct_invalid_size_is_reported() {
     let root = env!("CARGO_MANIFEST_DIR");
     let path = format!("{root}/tests/data/captures/rst_abort_tansu.pcap.zst");
     let text = kafscope(&["check", &path], "").stdout;
-    for said in [
+    for expected in [
         "for sizes of 2039703296, -5 and 2147483647 (3 times: connections 4, 7, 8)",
         "for a size of 1195725856 (connection 5)",
         "in 16 exchanges on 5 connections; 5 connections without exchanges",
     ] {
-        assert!(text.contains(said), "{said}: {text}");
+        assert!(text.contains(expected), "{expected}: {text}");
     }
 }
 
-/// A Metadata request of 45 bytes that is cut after 20 of them.
-fn cut(traffic: &mut Traffic) {
+/// Sends the first 20 bytes of a 45-byte Metadata request.
+fn send_truncated(traffic: &mut Traffic) {
     let frame = [
         &[0, 0, 0, 41, 0, 3, 0, 1, 0, 0, 0, 99, 0, 3][..],
         b"app",
@@ -353,10 +353,10 @@ fn cut(traffic: &mut Traffic) {
 }
 
 #[test]
-fn a_connection_that_ends_inside_a_message_is_no_fault_of_the_capture() {
-    let said = |ends: &[(Direction, Sign)], lost: u32| -> String {
-        let mut traffic = sound();
-        cut(&mut traffic);
+fn connection_closed_mid_message_is_not_blamed_on_the_capture() {
+    let output = |ends: &[(Direction, Sign)], lost: u32| -> String {
+        let mut traffic = healthy_traffic();
+        send_truncated(&mut traffic);
         if lost > 0 {
             traffic.lose(1, Direction::Request, lost);
         }
@@ -368,7 +368,7 @@ fn a_connection_that_ends_inside_a_message_is_no_fault_of_the_capture() {
         let checked = traffic.run(&["check"]).stdout;
         format!("{}{}{listed}{checked}", shown.stdout, shown.stderr)
     };
-    for (ends, who) in [
+    for (ends, cause) in [
         (
             &[(Direction::Request, Sign::Fin)][..],
             "the client closed it",
@@ -389,8 +389,8 @@ fn a_connection_that_ends_inside_a_message_is_no_fault_of_the_capture() {
             "the broker aborted it",
         ),
     ] {
-        let text = said(ends, 0);
-        let expected = format!("the connection ended after 20 of 45 bytes: {who}");
+        let text = output(ends, 0);
+        let expected = format!("the connection ended after 20 of 45 bytes: {cause}");
         assert!(text.contains(&expected), "{text}");
         assert!(text.contains("the connection ended inside it"), "{text}");
         assert!(text.contains("  connection ended"), "{text}");
@@ -401,7 +401,7 @@ fn a_connection_that_ends_inside_a_message_is_no_fault_of_the_capture() {
         (&[(Direction::Request, Sign::Fin)], 25),
         (&[(Direction::Request, Sign::Reset)], 25),
     ] {
-        let text = said(ends, lost);
+        let text = output(ends, lost);
         assert!(
             text.contains("the last 25 bytes were not captured"),
             "{text}"
@@ -415,9 +415,9 @@ fn a_connection_that_ends_inside_a_message_is_no_fault_of_the_capture() {
 }
 
 #[test]
-fn a_broker_that_closes_the_connection_is_said_to() {
-    let said = |api: (&str, i16), closes: Direction| -> String {
-        let mut traffic = sound();
+fn close_by_the_broker_is_reported() {
+    let output = |api: (&str, i16), closes: Direction| -> String {
+        let mut traffic = healthy_traffic();
         traffic.ask(1, "app", api, &json!({}));
         let other = match closes {
             Direction::Request => Direction::Response,
@@ -427,22 +427,22 @@ fn a_broker_that_closes_the_connection_is_said_to() {
         traffic.close(1, other, Sign::Fin);
         traffic.run(&["check"]).stdout
     };
-    let text = said(("ApiVersions", 3), Direction::Response);
+    let text = output(("ApiVersions", 3), Direction::Response);
     assert!(
         text.contains("no answer: the broker closed the connection, as those before 0.10"),
         "{text}"
     );
-    let text = said(("Metadata", 9), Direction::Response);
+    let text = output(("Metadata", 9), Direction::Response);
     assert!(
         text.contains("no answer: the broker closed the connection (exchange 3)"),
         "{text}"
     );
-    let text = said(("Metadata", 9), Direction::Request);
+    let text = output(("Metadata", 9), Direction::Request);
     assert!(!text.contains("the broker closed"), "{text}");
 }
 
 #[test]
-fn real_captures_have_the_findings_that_they_were_made_for() {
+fn real_captures_have_their_expected_findings() {
     let kinds = |name: &str| -> Vec<String> {
         let path = format!(
             "{}/tests/data/captures/{name}.zst",
@@ -479,7 +479,7 @@ fn real_captures_have_the_findings_that_they_were_made_for() {
     );
     has("midstream_tansu.pcap", &["note unexpected-response"]);
     has("kafka0822_cluster.pcap", &["warning removed-version"]);
-    // Its broker answers produce requests that ask for no answer, which those of Kafka do not.
+    // Unlike Apache Kafka, this broker responds to Produce requests with acks=0.
     let clean = kinds("full_same_as_snaplen.pcap");
     assert_eq!(
         clean,
@@ -488,7 +488,7 @@ fn real_captures_have_the_findings_that_they_were_made_for() {
 }
 
 #[test]
-fn a_malformed_response_states_no_throttle_time() {
+fn malformed_response_has_no_throttle_time() {
     let mut traffic = Traffic::new();
     traffic.ask(1, "app", ("Heartbeat", 1), &json!({"GroupId": "group"}));
     traffic.send(
@@ -503,7 +503,7 @@ fn a_malformed_response_states_no_throttle_time() {
     );
 }
 
-/// Two connections with two heartbeats each, between which the second has lost bytes.
+/// Two connections with two heartbeats each. The second connection loses bytes between them.
 fn with_a_loss() -> Traffic {
     let mut traffic = Traffic::new();
     let beat = |traffic: &mut Traffic, connection| {
@@ -519,7 +519,7 @@ fn with_a_loss() -> Traffic {
 }
 
 #[test]
-fn a_filter_leaves_out_the_gaps_of_other_connections() {
+fn filter_excludes_gaps_on_other_connections() {
     let status = |filter| with_a_loss().run(&["check", "--filter", filter]).status;
     assert_eq!(
         (status("connection == 1"), status("connection == 2")),
@@ -528,15 +528,15 @@ fn a_filter_leaves_out_the_gaps_of_other_connections() {
 }
 
 #[test]
-fn the_end_of_a_message_is_no_other_protocol() {
+fn tail_of_a_message_is_not_mistaken_for_another_protocol() {
     let mut traffic = with_a_loss();
     traffic.send(3, Direction::Request, b"");
     traffic.lose(3, Direction::Request, 1400);
     traffic.send(3, Direction::Request, &[b'x'; 500]);
-    let said = traffic.run(&["check"]).stdout;
+    let text = traffic.run(&["check"]).stdout;
     assert!(
-        said.contains("no message was found") && !said.contains("not-kafka"),
-        "{said}"
+        text.contains("no message was found") && !text.contains("not-kafka"),
+        "{text}"
     );
 }
 
@@ -561,7 +561,7 @@ fn each_removed_version_has_its_own_reason() {
 }
 
 #[test]
-fn tls_without_its_handshake_says_to_reconnect() {
+fn tls_without_a_handshake_suggests_reconnecting() {
     let base = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/checks/tls-late");
     let (capture, keylog) = (format!("{base}.pcap"), format!("{base}.keylog"));
     for command in ["list", "check", "stats"] {

@@ -1,4 +1,4 @@
-//! Columns of the browser's list: wider and narrower, of any field, scrolled to.
+//! Columns of the TUI's exchange list: resizing, message fields as columns, and scrolling.
 
 use kafscope::{
     schema::Catalogue,
@@ -12,15 +12,15 @@ use crate::{
 };
 
 impl Session<Live<'static>> {
-    /// Where a title stands in the head of the list.
+    /// The screen column of `title` in the list header.
     fn title_at(&self, title: &str) -> Option<usize> {
         let screen = self.screen(140, 40).replace(['⟦', '⟧'], "");
-        let head = screen.lines().nth(1)?;
-        let at = head.find(title)?;
-        Some(head[..at].chars().count())
+        let header = screen.lines().nth(1)?;
+        let at = header.find(title)?;
+        Some(header[..at].chars().count())
     }
 
-    /// What stands in the rows of the list, from a column of the screen on.
+    /// The text of each list row, starting at screen column `x`.
     fn texts_from(&self, x: usize) -> Vec<String> {
         let screen = self.screen(140, 40).replace(['⟦', '⟧'], "");
         let rows = screen.lines().skip(2).take(14);
@@ -37,7 +37,7 @@ fn on_four_columns() -> Session<Live<'static>> {
 }
 
 #[test]
-fn a_boundary_is_dragged_and_the_next_run_remembers() {
+fn dragged_column_width_is_remembered() {
     let mut browser = on_four_columns();
     browser.mouse(MouseEventKind::Down(MouseButton::Left), 27, 1);
     browser.mouse(MouseEventKind::Drag(MouseButton::Left), 33, 1);
@@ -45,7 +45,7 @@ fn a_boundary_is_dragged_and_the_next_run_remembers() {
     browser.mouse(MouseEventKind::Up(MouseButton::Left), 37, 2);
     assert_eq!(browser.title_at("error"), Some(45));
     assert!(browser.shows("column api is 30 wide"));
-    // It was no click on a title, which would order the list.
+    // The drag does not count as a header click, which would sort the list.
     assert!(!browser.heading().contains("by"), "{}", browser.heading());
     assert!(browser.app.has_typed());
     let memory = browser.app.memory().clone();
@@ -53,7 +53,7 @@ fn a_boundary_is_dragged_and_the_next_run_remembers() {
     later.app.recall(memory);
     later.enter(":", "columns n,api,v,error");
     assert_eq!(later.title_at("error"), Some(45));
-    // What is set counts, and without names all is as it is by itself.
+    // An explicit width wins, and `columns` without arguments restores the defaults.
     later.enter(":", "columns n,api:10,v,error");
     assert_eq!(later.title_at("error"), Some(25));
     later.enter(":", "columns");
@@ -62,7 +62,7 @@ fn a_boundary_is_dragged_and_the_next_run_remembers() {
 }
 
 #[test]
-fn keys_make_the_column_at_the_cursor_wider_and_fit_it() {
+fn keys_resize_and_fit_the_current_column() {
     let mut browser = on_four_columns();
     browser.press("l } }");
     assert_eq!(browser.title_at("error"), Some(39));
@@ -75,7 +75,7 @@ fn keys_make_the_column_at_the_cursor_wider_and_fit_it() {
         .map(|row| row.split("  ").next().unwrap().len())
         .max();
     assert!(browser.title_at("error").unwrap() - 15 >= longest.unwrap());
-    // A click twice on the boundary does the same.
+    // Double-clicking the boundary fits the column too.
     let fitted = browser.title_at("error");
     browser.press("} } }");
     let boundary = browser.title_at("error").unwrap() - 8;
@@ -92,12 +92,12 @@ fn keys_make_the_column_at_the_cursor_wider_and_fit_it() {
 }
 
 #[test]
-fn numbers_are_never_cut_and_a_width_is_given_back() {
+fn numbers_are_never_truncated_and_widths_can_be_reset() {
     let open = browser;
     let mut browser = open();
     browser.press("{ { {");
     assert!(browser.app.has_typed());
-    // As in the run after one whose capture had few exchanges.
+    // Simulates a width remembered from a capture with few exchanges.
     let mut later = open();
     later.app.recall(browser.app.memory().clone());
     let len = capture().index().len().to_string();
@@ -112,7 +112,7 @@ fn numbers_are_never_cut_and_a_width_is_given_back() {
 }
 
 #[test]
-fn a_field_of_the_tree_becomes_a_column_that_the_list_is_ordered_by() {
+fn tree_field_becomes_a_sortable_column() {
     let mut browser = browser();
     browser.enter(":", "columns n,api");
     browser.enter(":", "17");
@@ -122,7 +122,7 @@ fn a_field_of_the_tree_becomes_a_column_that_the_list_is_ordered_by() {
     let x = browser.title_at("TimeoutMs").unwrap();
     let texts = browser.texts_from(x - 8);
     assert!(texts.iter().any(|text| text.contains("30000")), "{texts:?}");
-    // Exchanges without the field have nothing there.
+    // The cell is empty for exchanges without the field.
     browser.enter(":", "sort -request.body.TimeoutMs");
     assert!(browser.heading().contains("by -request.body.TimeoutMs"));
     browser.press("<esc> g");
@@ -148,23 +148,23 @@ fn a_field_of_the_tree_becomes_a_column_that_the_list_is_ordered_by() {
     assert!(browser.title_at("Topics[].Name").is_some());
 }
 
-/// All exchanges are decoded for such an order, which nobody waits for who does not want to.
+/// Sorting by a field decodes every exchange, which can be slow.
 #[test]
-fn an_order_by_a_field_is_stopped() {
+fn sorting_by_a_field_can_be_cancelled() {
     let live = Live::new(capture(), Catalogue::current());
     let query = Query {
         filter: String::new(),
         sort: "request.body.TimeoutMs".to_owned(),
     };
-    let mut n_told = 0;
-    let mut told = |_| n_told += 1;
-    live.choose(&query, Chosen::default(), &|| true, &mut told)
+    let mut n_reports = 0;
+    let mut on_progress = |_| n_reports += 1;
+    live.choose(&query, Chosen::default(), &|| true, &mut on_progress)
         .unwrap();
-    assert_eq!(n_told, 0);
+    assert_eq!(n_reports, 0);
 }
 
 #[test]
-fn what_can_never_be_a_column_is_said() {
+fn invalid_columns_are_reported() {
     let mut browser = browser();
     browser.enter(":", "17");
     browser.press("<enter> g j t");
@@ -185,19 +185,19 @@ fn what_can_never_be_a_column_is_said() {
 }
 
 #[test]
-fn columns_without_room_are_scrolled_to() {
+fn hidden_columns_can_be_scrolled_to() {
     let mut session = Session::on(Live::new(capture(), Catalogue::current()), 60, 24);
-    let head = |session: &Session<Live<'_>>| {
+    let header = |session: &Session<Live<'_>>| {
         let screen = session.screen(60, 24).replace(['⟦', '⟧'], "");
         screen.lines().nth(1).unwrap().to_owned()
     };
-    let first = head(&session);
+    let first = header(&session);
     assert!(
         !first.contains("client id") && first.ends_with('▸'),
         "{first}"
     );
     session.press("l l l l l l l");
-    let scrolled = head(&session);
+    let scrolled = header(&session);
     insta::assert_snapshot!("columns_scrolled_60x24", session.screen(60, 24));
     assert!(
         scrolled.contains("client id") && scrolled.contains('◂'),
@@ -205,13 +205,13 @@ fn columns_without_room_are_scrolled_to() {
     );
     assert!(scrolled.trim_start().starts_with('n'), "{scrolled}");
     session.mouse(MouseEventKind::ScrollRight, 5, 4);
-    assert!(head(&session).contains("topics"));
+    assert!(header(&session).contains("topics"));
     session.press("<shift-left> h h h h h h h");
-    assert_eq!(head(&session), first);
+    assert_eq!(header(&session), first);
 }
 
 #[test]
-fn a_cut_line_of_the_tree_is_scrolled_to() {
+fn truncated_tree_lines_can_be_scrolled() {
     let mut session = Session::on(Live::new(capture(), Catalogue::current()), 60, 24);
     session.press("<enter>");
     let tree = |session: &Session<Live<'_>>| {
@@ -219,10 +219,10 @@ fn a_cut_line_of_the_tree_is_scrolled_to() {
         let lines: Vec<&str> = screen.lines().skip(6).take(9).collect();
         lines.join("\n")
     };
-    let begin = tree(&session);
+    let initial = tree(&session);
     assert!(
-        begin.contains('…') && !begin.contains("message body, version"),
-        "{begin}"
+        initial.contains('…') && !initial.contains("message body, version"),
+        "{initial}"
     );
     let is_reached = (0..30).any(|_| {
         session.press("}");
@@ -230,17 +230,17 @@ fn a_cut_line_of_the_tree_is_scrolled_to() {
     });
     assert!(is_reached, "{}", session.screen(60, 24));
     insta::assert_snapshot!("tree_scrolled_60x24", session.screen(60, 24));
-    // There is an end, from which it is as far back.
+    // Scrolling stops at the end, so the same number of steps leads back.
     session.press(" }".repeat(30).trim_start());
     let end = tree(&session);
     session.press("}");
     assert_eq!(tree(&session), end);
     session.press(" {".repeat(30).trim_start());
-    assert_eq!(tree(&session), begin);
+    assert_eq!(tree(&session), initial);
 }
 
 #[test]
-fn a_key_of_another_pane_says_where_it_counts() {
+fn key_of_another_pane_shows_where_it_applies() {
     let mut browser = browser();
     browser.press("v");
     assert!(

@@ -1,4 +1,4 @@
-//! What Tab offers while a filter is typed: what occurs in the capture, of the type that fits.
+//! Tab completion in the TUI. Filters are completed with values of the right type from the capture.
 
 use ratatui::crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 
@@ -6,7 +6,7 @@ use kafscope::tui::Msg;
 
 use crate::browsing::browser;
 
-/// What a filter becomes by one Tab, and how many offers there were.
+/// The filter after one Tab, and the number of candidates.
 fn completed(filter: &str) -> (String, usize) {
     let mut browser = browser();
     browser.press("f");
@@ -22,13 +22,13 @@ fn completed(filter: &str) -> (String, usize) {
         .unwrap()
         .trim_start_matches("filter: ")
         .to_owned();
-    let offers = lines[lines.len() - 2].split_once(": ");
-    let count = offers.and_then(|(count, _)| count.split_once(" of "));
+    let candidates = lines[lines.len() - 2].split_once(": ");
+    let count = candidates.and_then(|(count, _)| count.split_once(" of "));
     (line, count.map_or(0, |(_, n)| n.parse().unwrap_or(0)))
 }
 
 #[test]
-fn offers_occur_in_the_capture() {
+fn candidates_come_from_the_capture() {
     assert_eq!(completed("api == \"Jo").0, "api == \"JoinGroup\"");
     assert_eq!(
         completed("client_id == \"ck-lo").0,
@@ -43,14 +43,14 @@ fn offers_occur_in_the_capture() {
         completed("error == \"MEM").0,
         "error == \"MEMBER_ID_REQUIRED\""
     );
-    // Without the quote in front.
+    // Without the opening quote.
     assert_eq!(completed("api == Find").0, "api == \"FindCoordinator\"");
-    // One that does not occur is offered where it could.
+    // A valid value is offered even if it does not occur in the capture.
     assert_eq!(completed("api == \"deletet").0, "api == \"DeleteTopics\"");
 }
 
 #[test]
-fn offers_have_the_type_of_what_they_are_compared_with() {
+fn candidates_match_the_operand_type() {
     let (line, n) = completed("api_key == \"Jo");
     assert_eq!((line.as_str(), n), ("api_key == \"Jo", 0));
     assert_eq!(
@@ -62,9 +62,9 @@ fn offers_have_the_type_of_what_they_are_compared_with() {
 }
 
 #[test]
-fn commands_are_completed_with_what_they_take() {
+fn command_arguments_are_completed() {
     let mut browser = browser();
-    for (typed, whole) in [
+    for (typed, expected) in [
         ("theme li", ":theme light"),
         ("as DeleteTop", ":as DeleteTopics"),
         ("as DeleteTopics 6 resp", ":as DeleteTopics 6 response"),
@@ -78,13 +78,13 @@ fn commands_are_completed_with_what_they_take() {
         }
         browser.press("<tab>");
         let screen = browser.screen(140, 40).replace(['⟦', '⟧'], "");
-        assert_eq!(screen.lines().last().unwrap().trim_end(), whole);
+        assert_eq!(screen.lines().last().unwrap().trim_end(), expected);
         browser.press("<esc>");
     }
 }
 
 #[test]
-fn fields_of_the_open_message_are_offered_and_no_offer_is_said() {
+fn field_paths_are_completed_and_no_match_is_reported() {
     let mut browser = browser();
     browser.press(": p a t h <space> r e q u e s t h <tab>");
     let line = |browser: &crate::screens::Session<_>| {
@@ -103,7 +103,7 @@ fn fields_of_the_open_message_are_offered_and_no_offer_is_said() {
 }
 
 #[test]
-fn files_are_offered_while_a_name_is_typed() {
+fn file_names_are_completed() {
     let mut browser = browser();
     browser.press(": s a v e <space> s a m p l e s / b r o k e r <tab>");
     assert!(

@@ -1,5 +1,5 @@
-//! Bytes that were changed: asked about before they are lost, kept when they were pasted, and read as
-//! something else from the cursor on.
+//! Editing bytes in the TUI: confirming before edits are discarded, keeping edits to pastes, and
+//! decoding as another structure from the cursor.
 
 use kafscope::{
     schema::Catalogue,
@@ -16,34 +16,34 @@ fn paste(session: &mut Session<impl Exchanges>, text: &str) {
 }
 
 #[test]
-fn leaving_with_changed_bytes_asks_once() {
+fn quitting_with_edits_asks_for_confirmation() {
     let mut session = Session::on(Live::new(capture(), Catalogue::current()), 100, 30);
     session.press("<enter> c 0 1 <esc> n");
     assert_eq!(session.press("q"), Effect::None);
     let screen = session.screen(100, 30);
     assert!(screen.contains("bytes were changed"), "{screen}");
     insta::assert_snapshot!("leaving_100x30", screen);
-    // Nothing but an answer counts.
+    // Other keys are ignored until the question is answered.
     assert_eq!(session.press("q"), Effect::None);
     assert_eq!(session.press("n"), Effect::None);
     assert!(!session.screen(100, 30).contains("bytes were changed"));
     assert_eq!(session.enter(":", "q"), Effect::None);
     assert_eq!(session.press("y"), Effect::Quit);
     assert_eq!(session.enter(":", "q!"), Effect::Quit);
-    // What was taken back is not lost.
+    // Undone edits need no confirmation.
     session.press("p u u");
     assert_eq!(session.press("q"), Effect::Quit);
 }
 
 #[test]
-fn what_was_changed_in_a_paste_is_there_when_it_comes_back() {
+fn edits_to_a_paste_survive_closing_it() {
     let mut session = Session::on(Live::new(capture(), Catalogue::current()), 160, 50);
     assert_eq!(session.press("V"), Effect::None);
     assert!(session.screen(160, 50).contains("nothing was pasted"));
     paste(&mut session, PASTE);
     session.press("g j j j j j c <right> 0 2 <esc> <esc> <esc>");
     assert!(!session.screen(160, 50).contains("pasted message"));
-    // Another one beside it.
+    // Add a second paste.
     paste(&mut session, PASTE);
     assert!(session.screen(160, 50).contains("pasted message 2 of 2"));
     assert!(!session.screen(160, 50).contains(", edited"));
@@ -61,10 +61,10 @@ fn what_was_changed_in_a_paste_is_there_when_it_comes_back() {
 }
 
 #[test]
-fn a_structure_is_read_from_the_cursor_on() {
+fn structure_is_decoded_from_the_cursor() {
     let mut session = Session::on(Bare, 160, 50);
     paste(&mut session, PASTE);
-    // It opens at its size, which is wrong; the body starts behind the header.
+    // The paste opens at its size field, which is wrong. The body starts after the header.
     assert!(session.screen(160, 50).contains("error: size is 20"));
     session.enter(":", "offset 0x10");
     session.enter(":", "as ApiVersionsRequest:3");
@@ -73,7 +73,7 @@ fn a_structure_is_read_from_the_cursor_on() {
     assert!(screen.contains("ClientSoftwareVersion"), "{screen}");
     assert!(!screen.contains("left over"), "{screen}");
     insta::assert_snapshot!("structure_160x50", screen);
-    // The places are those of the message.
+    // Offsets are relative to the message.
     assert!(screen.contains("[0x0010, 5B]"), "{screen}");
     session.enter(":", "as ApiVersionsRequest:3@0x1000");
     assert!(

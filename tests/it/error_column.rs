@@ -1,4 +1,4 @@
-//! What the list says is wrong with an exchange, the filter of that name, and names that are too long.
+//! The `error` column of `list`, the filter variable of the same name, and overlong cells.
 
 use kafscope::schema::Direction;
 use serde_json::json;
@@ -10,7 +10,7 @@ use crate::{
     traffic::Traffic,
 };
 
-/// The text of the column `error` by number of the exchange.
+/// Parses a listing into exchange numbers and `error` cells.
 fn errors(list: &str) -> Vec<(u32, String)> {
     let rows = list.lines().skip(1);
     rows.map(|row| {
@@ -35,8 +35,8 @@ fn the_filter_finds_what_the_error_column_shows() {
         texts.sort_unstable();
         texts.dedup();
         for text in texts {
-            let with_it = rows.iter().filter(|(_, error)| error == text);
-            let shown: Vec<u32> = with_it.map(|(n, _)| *n).collect();
+            let matching = rows.iter().filter(|(_, error)| error == text);
+            let shown: Vec<u32> = matching.map(|(n, _)| *n).collect();
             assert_eq!(
                 taken(&session, &format!("error == {text:?}")),
                 shown,
@@ -50,7 +50,7 @@ fn the_filter_finds_what_the_error_column_shows() {
 }
 
 #[test]
-fn what_no_definition_knows_is_not_called_malformed() {
+fn unknown_apis_and_versions_are_not_called_malformed() {
     let mut traffic = Traffic::new();
     let mut send = |key: i16, version: i16, id: i32, rest: &[u8]| {
         let mut frame = [key.to_be_bytes(), version.to_be_bytes()].concat();
@@ -60,28 +60,28 @@ fn what_no_definition_knows_is_not_called_malformed() {
         let size = (frame.len() as u32).to_be_bytes();
         traffic.send(1, Direction::Request, &[size.as_slice(), &frame].concat());
         traffic.wait(1_000);
-        let answer = [[0, 0, 0, 6].as_slice(), &id.to_be_bytes(), &[0, 0]].concat();
-        traffic.send(1, Direction::Response, &answer);
+        let response = [[0, 0, 0, 6].as_slice(), &id.to_be_bytes(), &[0, 0]].concat();
+        traffic.send(1, Direction::Response, &response);
         traffic.wait(1_000);
     };
-    // A Heartbeat that is well, so that all know what this is; then others.
+    // A valid Heartbeat first, so that the connection is recognised as Kafka.
     send(12, 0, 1, &[0, 1, b'g', 0, 0, 0, 1, 0, 1, b'm']);
     send(999, 0, 2, &[1, 2, 3]);
     send(3, 99, 3, &[0, 1, 2, 3]);
     send(12, 0, 4, &[1, 2, 3]);
     let run = traffic.run(&["list", "--columns", "n,error"]);
-    let said: Vec<(u32, String)> = errors(&run.stdout);
+    let actual: Vec<(u32, String)> = errors(&run.stdout);
     let expected = [
         (1, ""),
         (2, "unknown API"),
         (3, "unknown version"),
         (4, "malformed"),
     ];
-    assert_eq!(said, expected.map(|(n, error)| (n, error.to_owned())));
+    assert_eq!(actual, expected.map(|(n, error)| (n, error.to_owned())));
 }
 
 #[test]
-fn a_very_long_name_moves_its_own_row_alone() {
+fn overlong_name_widens_only_its_own_row() {
     let mut traffic = Traffic::new();
     let long = "payments-".repeat(40);
     let nothing = json!({});

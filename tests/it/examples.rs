@@ -1,5 +1,4 @@
-//! Plausible messages of every API and version: they decode without a problem, and what they hold
-//! means something.
+//! The example message of every API and version decodes cleanly and has meaningful values.
 
 use kafscope::{
     decode::{Framing, request, response},
@@ -61,7 +60,7 @@ fn examples_decode_without_a_problem_and_their_values_have_names() {
             Palette::Plain,
         )
         .unwrap();
-        // What is said of a number that its enumeration does not have; -1 may stand for "unknown".
+        // `(unknown)` marks a number outside its enumeration; -1 may legitimately mean "unknown".
         let unnamed = text
             .lines()
             .find(|line| line.contains(" (unknown) ") && !line.contains("= -1 "));
@@ -69,9 +68,9 @@ fn examples_decode_without_a_problem_and_their_values_have_names() {
     }
 }
 
-/// The two headers that are other than their version says, and no other.
+/// Exactly two headers deviate from what their version implies.
 #[test]
-fn headers_that_are_exceptions_say_so() {
+fn exceptional_headers_are_annotated() {
     let mut exceptions = Vec::new();
     for (name, api, direction, version, frame) in examples() {
         let tree = tree(api, direction, version, frame);
@@ -89,9 +88,9 @@ fn headers_that_are_exceptions_say_so() {
             .collect()
     };
     assert_eq!(named("client_id"), ["ControlledShutdownRequest v0"]);
-    let answers = ["ApiVersionsResponse v3", "ApiVersionsResponse v4"];
+    let responses = ["ApiVersionsResponse v3", "ApiVersionsResponse v4"];
     assert!(
-        named("not flexible").starts_with(&answers),
+        named("not flexible").starts_with(&responses),
         "{exceptions:?}"
     );
     assert!(
@@ -102,7 +101,7 @@ fn headers_that_are_exceptions_say_so() {
 }
 
 #[test]
-fn what_is_printed_as_json_encodes_to_the_same_bytes() {
+fn json_output_encodes_to_the_same_bytes() {
     for api in ["Produce", "Fetch", "JoinGroup", "Envelope", "ApiVersions"] {
         let json = kafscope(&["example", api, "--json"], "").stdout;
         let bytes = kafscope(&["encode", "-", "--hex"], json).stdout;
@@ -118,7 +117,7 @@ fn what_is_printed_as_json_encodes_to_the_same_bytes() {
 
 /// Where a request names topics or groups, its response names those.
 #[test]
-fn what_is_answered_was_asked_for() {
+fn responses_match_their_requests() {
     let catalogue = Catalogue::current();
     for (name, api, direction, version, _) in examples() {
         if direction == Direction::Request {
@@ -127,14 +126,14 @@ fn what_is_answered_was_asked_for() {
         let plan = |direction| catalogue.api_plan(api, direction, version).unwrap();
         let (request, response) = (plan(Direction::Request), plan(Direction::Response));
         for role in [Role::TopicName, Role::GroupId] {
-            let asked = texts(&request.body, &example(request), role);
-            let answered = texts(&response.body, &example(response), role);
-            let is_asked = |text: &String| asked.is_empty() || asked.contains(text);
-            // A topic may be asked for by its id, which has no name.
-            let is_by_id = asked.iter().any(String::is_empty);
+            let requested = texts(&request.body, &example(request), role);
+            let returned = texts(&response.body, &example(response), role);
+            let is_requested = |text: &String| requested.is_empty() || requested.contains(text);
+            // A topic requested by id has no name.
+            let is_by_id = requested.iter().any(String::is_empty);
             assert!(
-                is_by_id || answered.iter().all(is_asked),
-                "{name}: {asked:?} {answered:?}"
+                is_by_id || returned.iter().all(is_requested),
+                "{name}: {requested:?} {returned:?}"
             );
         }
     }
@@ -154,16 +153,16 @@ fn what_is_answered_was_asked_for() {
         let names: Vec<_> = items.iter().map(|item| &item[field]).collect();
         assert_eq!(names, expected);
     }
-    // The id that is asked for is the one that is answered.
+    // The response has the requested topic id.
     let topics = ApiKey::parse("DeleteTopics").unwrap();
     let item = |direction, list: &str| {
         example(catalogue.api_plan(topics, direction, 6).unwrap())[list][1]["TopicId"].clone()
     };
-    let asked = item(Direction::Request, "Topics");
-    assert_eq!(asked, item(Direction::Response, "Responses"));
+    let requested = item(Direction::Request, "Topics");
+    assert_eq!(requested, item(Direction::Response, "Responses"));
 }
 
-/// The texts of a role, null as an empty one.
+/// All strings with the given role; null counts as empty.
 fn texts(structure: &'static StructPlan, value: &Json, role: Role) -> Vec<String> {
     let mut found = Vec::new();
     for field in &structure.fields {

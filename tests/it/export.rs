@@ -1,4 +1,4 @@
-//! Exchanges and messages for others: pages, Markdown, pictures, JSON, CSV, smaller captures.
+//! `export` to HTML, Markdown, SVG, JSON, CSV and capture files.
 
 use std::{fs, path::Path};
 
@@ -17,13 +17,13 @@ const TOPICS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/topics.pcap")
 const WORKLOAD: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/workload.pcap.zst");
 const MALFORMED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/malformed.pcap");
 const WRONG_SIZE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/wrong-size.txt");
-const TALK: &str = concat!(
+const EXCHANGE: &str = concat!(
     env!("CARGO_MANIFEST_DIR"),
     "/samples/request-and-response.txt"
 );
 const LOGIN: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/sasl-plain.hex");
 
-/// What somebody may call a topic who wishes others ill.
+/// A topic name that attempts formula, markup and terminal injection.
 pub(crate) const HOSTILE: &str =
     "=1+1<script>document.title='pwned'</script>\"onload='x']]><!--`|\\@me\u{202e}\0\u{1b}[2J";
 
@@ -33,10 +33,10 @@ pub(crate) fn export(args: &[&str], input: impl AsRef<[u8]>) -> String {
     run.stdout
 }
 
-fn in_folder(name: &str) -> (tempfile::TempDir, String) {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join(name).to_str().unwrap().to_owned();
-    (folder, path)
+fn temp_path(name: &str) -> (tempfile::TempDir, String) {
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join(name).to_str().unwrap().to_owned();
+    (dir, path)
 }
 
 fn by_class<'e>(elements: &'e [Element], class: &str) -> Vec<&'e Element> {
@@ -48,16 +48,16 @@ fn by_class<'e>(elements: &'e [Element], class: &str) -> Vec<&'e Element> {
 }
 
 #[test]
-fn a_table_without_rows_has_its_columns() {
-    let (_folder, path) = in_folder("exchanges.csv");
+fn empty_table_has_a_header() {
+    let (_dir, path) = temp_path("exchanges.csv");
     for columns in [[].as_slice(), &["--columns", "n,api,topics"]] {
-        let head = export(&[&[TOPICS], columns, &["--format", "csv"]].concat(), "");
-        let head = head.lines().next().unwrap().to_owned() + "\n";
+        let header = export(&[&[TOPICS], columns, &["--format", "csv"]].concat(), "");
+        let header = header.lines().next().unwrap().to_owned() + "\n";
         let none = ["export", TOPICS, "--filter", "api == 'Fetch'", "-o", &path];
         let run = kafscope(&[&none, columns].concat(), "");
         assert_eq!(run.status, 1);
         assert!(run.stderr.contains("the filter takes none of 24 exchanges"));
-        assert_eq!(fs::read_to_string(&path).unwrap().replace('\r', ""), head);
+        assert_eq!(fs::read_to_string(&path).unwrap().replace('\r', ""), header);
     }
 }
 
@@ -127,7 +127,7 @@ fn pages_are_well_formed_and_link_bytes_and_fields() {
         &[WORKLOAD, "20-40", "--wide"],
         &[MALFORMED, "--messages", "all"],
         &[WRONG_SIZE],
-        &[TALK],
+        &[EXCHANGE],
         &[LOGIN],
     ] {
         let page = export(&[args, &["--format", "html"]].concat(), "");
@@ -135,7 +135,7 @@ fn pages_are_well_formed_and_link_bytes_and_fields() {
         let all = elements(&page);
         let n_trees = by_class(&all, "tree").len();
         assert!(n_trees > 0);
-        // Every run of bytes leads to a row, and every row with bytes to a run.
+        // Every run of bytes is a link to its row.
         for run in by_class(&all, "b") {
             assert_eq!(run.name, "a", "{run:?}");
         }
@@ -146,7 +146,7 @@ fn pages_are_well_formed_and_link_bytes_and_fields() {
 }
 
 #[test]
-fn a_page_of_one_message_names_its_fields_shortly() {
+fn single_message_page_uses_short_ids() {
     let page = export(&[WRONG_SIZE, "--format", "html"], "");
     let all = elements(&page);
     let row = all
@@ -165,7 +165,7 @@ fn a_page_of_one_message_names_its_fields_shortly() {
 }
 
 #[test]
-fn a_small_page_is_as_it_was() {
+fn small_exports_match_their_snapshots() {
     let page = export(
         &["-", "--format", "html"],
         "00 12 00 00 00 00 00 07 00 01 3c",
@@ -173,11 +173,11 @@ fn a_small_page_is_as_it_was() {
     let body = page.split("<body>\n").nth(1).unwrap();
     let body = body.split("<script>").next().unwrap();
     insta::assert_snapshot!("export_page", body);
-    let picture = export(
+    let svg = export(
         &["-", "--format", "svg"],
         "00 12 00 00 00 00 00 07 00 01 3c",
     );
-    let lines = picture.split("</style>\n").nth(1).unwrap();
+    let lines = svg.split("</style>\n").nth(1).unwrap();
     insta::assert_snapshot!("export_picture", lines);
     let markdown = export(
         &["-", "--format", "markdown"],
@@ -221,7 +221,7 @@ fn sha256(text: &str) -> String {
 #[test]
 fn hostile_names_are_text_in_every_format() {
     let frame = request(HOSTILE.as_bytes());
-    let (_folder, path) = in_folder("hostile.pcap");
+    let (_dir, path) = temp_path("hostile.pcap");
     fs::write(
         &path,
         capture(&[request(HOSTILE.as_bytes()), request(b"bad\xff\xfe`utf8")]),
@@ -235,11 +235,11 @@ fn hostile_names_are_text_in_every_format() {
             page.contains("&lt;script&gt;document.title=&#39;pwned&#39;"),
             "{page}"
         );
-        let picture = export(&[args, &["--format", "svg"]].concat(), input);
-        let all = elements(&picture);
+        let svg = export(&[args, &["--format", "svg"]].concat(), input);
+        let all = elements(&svg);
         assert!(all.iter().all(|element| element.name != "script"));
         let markdown = export(&[args, &["--format", "markdown"]].concat(), input);
-        outside_of_code(&markdown);
+        assert_captured_text_is_code(&markdown);
         let json = export(&[args, &["--format", "json"]].concat(), input);
         for line in json.lines() {
             assert!(line.chars().all(|c| !c.is_control() && c != '\u{202e}'));
@@ -260,8 +260,8 @@ fn hostile_names_are_text_in_every_format() {
     assert_eq!(table.lines().count(), 3);
 }
 
-/// Looks at the Markdown that is no code: nothing from the wire is in it.
-fn outside_of_code(markdown: &str) {
+/// Asserts that no captured text appears outside Markdown code spans and blocks.
+fn assert_captured_text_is_code(markdown: &str) {
     let mut fence: Option<String> = None;
     for line in markdown.lines() {
         let ticks: String = line.chars().take_while(|&c| c == '`').collect();
@@ -270,18 +270,21 @@ fn outside_of_code(markdown: &str) {
             Some(_) => {}
             None if ticks.len() >= 3 && line.ends_with("text") => fence = Some(ticks),
             None => {
-                // Code in a line ends with as many ticks as it starts with.
+                // A code span closes with as many backticks as it opens with.
                 let mut rest = line;
                 let mut plain = String::new();
                 while let Some(at) = rest.find('`') {
                     plain.push_str(&rest[..at]);
                     let n = rest[at..].chars().take_while(|&c| c == '`').count();
-                    let behind = &rest[at + n..];
-                    rest = behind.split_once(&"`".repeat(n)).expect("an end of code").1;
+                    let after = &rest[at + n..];
+                    rest = after
+                        .split_once(&"`".repeat(n))
+                        .expect("closing backticks")
+                        .1;
                 }
                 plain.push_str(rest);
-                for no in ["<", "script", "@", "\\", "'"] {
-                    assert!(!plain.contains(no), "{no} in {plain}");
+                for forbidden in ["<", "script", "@", "\\", "'"] {
+                    assert!(!plain.contains(forbidden), "{forbidden} in {plain}");
                 }
             }
         }
@@ -302,7 +305,7 @@ fn secrets_stay_hidden_unless_they_are_asked_for() {
     }
 }
 
-/// The exchanges of a capture without what says where in it they are.
+/// The exchanges of a capture, without exchange, connection and packet numbers.
 fn listed(path: &str) -> Vec<Json> {
     let run = kafscope(&["list", "--json", path], "");
     let lines = run.stdout.lines().map(|line| {
@@ -320,9 +323,9 @@ fn listed(path: &str) -> Vec<Json> {
 }
 
 #[test]
-fn a_smaller_capture_has_the_same_exchanges() {
+fn exported_capture_has_the_same_exchanges() {
     let all = listed(TOPICS);
-    let (_folder, path) = in_folder("some.pcap");
+    let (_dir, path) = temp_path("some.pcap");
     for (args, expected) in [
         (&[][..], all.clone()),
         (&["7"], vec![all[6].clone()]),
@@ -346,34 +349,34 @@ fn a_smaller_capture_has_the_same_exchanges() {
 }
 
 #[test]
-fn tls_stays_readable_with_the_secrets_that_came_along() {
+fn embedded_tls_secrets_are_exported_on_request() {
     let tls = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/tls.pcapng");
-    let (_folder, path) = in_folder("some.pcapng");
+    let (_dir, path) = temp_path("some.pcapng");
     let run = kafscope(&["export", tls, "2", "-o", &path], "");
     assert!(run.stderr.contains("--show-secrets"), "{}", run.stderr);
     assert!(listed(&path).is_empty());
     export(&[tls, "2", "-o", &path, "--show-secrets"], "");
-    // All of the connection, whose records are decrypted one after the other.
+    // The entire connection is exported, because TLS records are decrypted in sequence.
     assert_eq!(listed(&path), listed(tls)[..2]);
 }
 
 #[test]
-fn what_the_key_log_has_goes_into_the_capture_when_asked() {
-    let folder = tempfile::tempdir().unwrap();
-    let unpacked = |name: &str| {
+fn key_log_secrets_are_embedded_on_request() {
+    let dir = tempfile::tempdir().unwrap();
+    let decompressed = |name: &str| {
         let root = env!("CARGO_MANIFEST_DIR");
-        let packed = fs::read(format!("{root}/tests/data/captures/{name}.zst")).unwrap();
-        let path = folder.path().join(name);
-        fs::write(&path, zstd::decode_all(&packed[..]).unwrap()).unwrap();
+        let compressed = fs::read(format!("{root}/tests/data/captures/{name}.zst")).unwrap();
+        let path = dir.path().join(name);
+        fs::write(&path, zstd::decode_all(&compressed[..]).unwrap()).unwrap();
         path.to_str().unwrap().to_owned()
     };
     for (tls, keylog) in [
         ("tls12_kafka.pcap", "tls12.keylog"),
         ("tls13_kafka.pcap", "tls13.keylog"),
     ] {
-        let (tls, keylog) = (unpacked(tls), unpacked(keylog));
+        let (tls, keylog) = (decompressed(tls), decompressed(keylog));
         let all = kafscope(&["list", "--json", "--keylog", &keylog, &tls], "").stdout;
-        let path = folder.path().join("some.pcapng");
+        let path = dir.path().join("some.pcapng");
         let path = path.to_str().unwrap();
         let args = ["export", &tls, "1", "--keylog", &keylog, "-o", path];
         let run = kafscope(&args, "");
@@ -388,7 +391,7 @@ fn what_the_key_log_has_goes_into_the_capture_when_asked() {
             .iter()
             .filter(|line| line["connection"] == all[0]["connection"]);
         assert_eq!(listed(path).len(), of_first.count());
-        // Secrets of other connections stay where they are.
+        // Secrets of other connections are not exported.
         let (small, log) = (fs::read(path).unwrap(), fs::read(&keylog).unwrap());
         let randoms = |text: &[u8]| -> std::collections::HashSet<String> {
             let text = String::from_utf8_lossy(text).into_owned();
@@ -398,15 +401,15 @@ fn what_the_key_log_has_goes_into_the_capture_when_asked() {
         };
         let known = randoms(&log);
         let kept = known.iter().filter(|random| {
-            let mut places = small.windows(64);
-            places.any(|place| place == random.as_bytes())
+            let mut windows = small.windows(64);
+            windows.any(|window| window == random.as_bytes())
         });
         assert_eq!(kept.count(), 1, "{tls}");
     }
 }
 
 #[test]
-fn lines_and_rows_are_those_of_the_contract() {
+fn json_and_csv_follow_the_documented_format() {
     let json = export(&[TOPICS, "7", "--format", "json"], "");
     let lines: Vec<Json> = json
         .lines()
@@ -461,7 +464,7 @@ fn lines_and_rows_are_those_of_the_contract() {
 }
 
 #[test]
-fn a_bound_is_said_and_can_be_lifted() {
+fn message_limit_is_reported_and_can_be_lifted() {
     let page = |args: &[&str]| -> (Run, usize) {
         let run = kafscope(
             &[&["export", TOPICS, "--format", "html"], args].concat(),
@@ -472,12 +475,12 @@ fn a_bound_is_said_and_can_be_lifted() {
     };
     let (run, n) = page(&["--messages", "3"]);
     assert_eq!(n, 3);
-    let said =
+    let expected =
         "the messages of 21 more exchanges are left out; --messages all writes out all of them";
-    assert_eq!(run.stderr, format!("kafscope: {said}\n"));
-    assert!(run.stdout.contains(said));
+    assert_eq!(run.stderr, format!("kafscope: {expected}\n"));
+    assert!(run.stdout.contains(expected));
     let rows = run.stdout.matches("<tr><td>").count();
-    assert_eq!(rows, 24, "the list has all of them");
+    assert_eq!(rows, 24, "the list should include every exchange");
     let (run, n) = page(&["--messages", "all"]);
     assert_eq!((n, run.stderr.as_str()), (24, ""));
     let long = kafscope(&["export", TOPICS, "--format", "markdown"], "");
@@ -489,15 +492,15 @@ fn a_bound_is_said_and_can_be_lifted() {
 }
 
 #[test]
-fn an_output_is_complete_or_not_there() {
-    let (folder, path) = in_folder("topics.pcap");
+fn output_file_is_written_atomically() {
+    let (dir, path) = temp_path("topics.pcap");
     fs::copy(TOPICS, &path).unwrap();
     export(&[TOPICS, "7", "--output", &path], "");
     assert_eq!(listed(&path).len(), 1);
     let run = kafscope(&["export", TOPICS, "99", "--output", &path], "");
     assert_eq!(run.status, 1, "{}", run.stderr);
     assert_eq!(listed(&path).len(), 1);
-    let names: Vec<_> = fs::read_dir(folder.path()).unwrap().collect();
+    let names: Vec<_> = fs::read_dir(dir.path()).unwrap().collect();
     assert_eq!(names.len(), 1, "{names:?}");
     let run = kafscope(&["export", &path, "-o", "no-such-folder/a.html"], "");
     assert!(
@@ -509,8 +512,8 @@ fn an_output_is_complete_or_not_there() {
 }
 
 #[test]
-fn what_does_not_go_together_is_said() {
-    for (args, said) in [
+fn incompatible_options_are_reported() {
+    for (args, expected) in [
         (&[TOPICS][..], "--format"),
         (
             &[TOPICS, "-o", "x.doc"],
@@ -536,7 +539,7 @@ fn what_does_not_go_together_is_said() {
     ] {
         let run = kafscope(&[&["export"], args].concat(), "");
         assert_eq!(run.status, 2, "{args:?}");
-        assert!(run.stderr.contains(said), "{args:?}: {}", run.stderr);
+        assert!(run.stderr.contains(expected), "{args:?}: {}", run.stderr);
         assert_eq!(run.stdout, "");
     }
 }

@@ -1,4 +1,4 @@
-//! The members of an exchange: columns, filters, orders, the help and the documents know the same ones.
+//! Columns, filters, sort keys, help and documentation agree on the fields of an exchange.
 
 use std::fs;
 
@@ -14,13 +14,13 @@ use crate::{
     timed::session,
 };
 
-/// Expressions that are true of a value.
-fn truths(field: Field, value: &Json, all: &mut Vec<String>) {
+/// Appends filter expressions that must be true if `field` has this value.
+fn true_expressions(field: Field, value: &Json, all: &mut Vec<String>) {
     let name = field.name();
     match (field.ty(), value) {
         (_, Json::Null) => all.push(format!("{name} == null")),
         (FieldType::Time, time) => {
-            // Times of the contract end with microseconds.
+            // JSON timestamps have microsecond precision.
             all.push(format!("{name} >= timestamp({time})"));
             all.push(format!("{name} < timestamp({time}) + duration(\"1us\")"));
         }
@@ -38,7 +38,7 @@ fn truths(field: Field, value: &Json, all: &mut Vec<String>) {
 }
 
 #[test]
-fn a_member_is_the_same_in_lines_columns_and_filters() {
+fn field_is_the_same_in_json_columns_and_filters() {
     let captures = CAPTURES.into_iter().chain(["samples/tls.pcapng"]);
     for capture in captures {
         let capture = path(capture);
@@ -46,33 +46,33 @@ fn a_member_is_the_same_in_lines_columns_and_filters() {
         let session = session(&capture);
         let names: Vec<&str> = Field::ALL.iter().map(|field| field.name()).collect();
         let chosen = lines(&["list", "--json", name, "--columns", &names.join(",")]);
-        let whole = lines(&["list", "--json", name]);
-        assert_eq!(chosen.len(), whole.len());
-        for (chosen, whole) in chosen.iter().zip(&whole).step_by(9) {
+        let full = lines(&["list", "--json", name]);
+        assert_eq!(chosen.len(), full.len());
+        for (chosen, full) in chosen.iter().zip(&full).step_by(9) {
             let mut line = Map::new();
             let mut all = Vec::new();
             for &field in Field::ALL {
                 let value = &chosen[field.name()];
-                let is_there = match field.standing() {
+                let is_present = match field.standing() {
                     Standing::Line => true,
                     Standing::Sometimes => !value.is_null() && *value != Json::Bool(false),
                     Standing::Inside | Standing::Asked => false,
                 };
-                if is_there {
+                if is_present {
                     line.insert(field.name().to_owned(), value.clone());
                 }
                 for member in field.ty().members() {
                     let inside = value.get(member.part()).unwrap_or(&Json::Null);
                     assert_eq!(*inside, chosen[member.name()], "{}", member.name());
                 }
-                // An object that is not there has no members that could be compared.
+                // Members of an absent object cannot be compared.
                 let (root, _) = field.name().split_once('.').unwrap_or(("n", ""));
                 if field != Field::Type && !chosen[root].is_null() {
-                    truths(field, value, &mut all);
+                    true_expressions(field, value, &mut all);
                 }
             }
-            assert_eq!(Json::Object(line), *whole);
-            let n = whole["n"].as_u64().unwrap() as u32;
+            assert_eq!(Json::Object(line), *full);
+            let n = full["n"].as_u64().unwrap() as u32;
             for one in &all {
                 assert!(taken(&session, one).contains(&n), "{n}: {one}");
             }
@@ -81,7 +81,7 @@ fn a_member_is_the_same_in_lines_columns_and_filters() {
 }
 
 #[test]
-fn every_member_is_a_column_an_order_and_a_word_of_the_documents() {
+fn every_field_is_a_column_a_sort_key_and_documented() {
     let read = |name| fs::read_to_string(path(name)).unwrap();
     let (json, filter) = (read("docs/JSON.md"), read("docs/FILTER.md"));
     let help = kafscope(&["list", "--help"], "").stdout;
@@ -93,7 +93,7 @@ fn every_member_is_a_column_an_order_and_a_word_of_the_documents() {
         assert!(Sort::parse(field.short()).is_ok(), "{name}");
         assert!(words.contains(&field.short()), "{name} is not in the help");
         let is_known = |document: &str| {
-            // What is said of the one message holds for the other.
+            // Response members are documented by their request counterparts.
             let same = name.replace("response.", "request.");
             document.contains(&format!("`{same}`"))
                 || document.contains(&format!("`.{}`", field.part()))
@@ -112,28 +112,28 @@ fn every_member_is_a_column_an_order_and_a_word_of_the_documents() {
 }
 
 #[test]
-fn a_column_that_is_named_twice_is_there_once() {
+fn duplicate_column_appears_once() {
     let capture = path("samples/topics.pcap");
     let capture = capture.to_str().unwrap();
     for list in ["n,n", "n,time,-time,+n", "n, n "] {
         let run = kafscope(&["list", capture, "--columns", list, "--json"], "");
         assert_eq!(run.stdout.lines().next(), Some("{\"n\":1}"), "{list}");
     }
-    let usual = kafscope(&["list", capture], "").stdout;
+    let default = kafscope(&["list", capture], "").stdout;
     let same = kafscope(&["list", capture, "--columns", "+latency_ms"], "").stdout;
-    assert_eq!(same, usual);
+    assert_eq!(same, default);
     for list in ["", " ", "n,", "+"] {
         let run = kafscope(&["list", capture, "--columns", list], "");
-        let said = "a name of a column is missing here";
-        assert!(run.stderr.contains(said), "{list:?}: {}", run.stderr);
+        let expected = "a name of a column is missing here";
+        assert!(run.stderr.contains(expected), "{list:?}: {}", run.stderr);
     }
 }
 
 #[test]
-fn what_error_never_says_is_told_with_what_it_is_about() {
+fn impossible_error_values_are_explained() {
     let capture = path("samples/topics.pcap");
     let capture = capture.to_str().unwrap();
-    for (filter, said) in [
+    for (filter, expected) in [
         (
             "error in [\"nope\"]",
             "error is the text of that column, which never says nope",
@@ -143,7 +143,7 @@ fn what_error_never_says_is_told_with_what_it_is_about() {
         ("\"NONE\" in errors", "errors.size() == 0"),
     ] {
         let run = kafscope(&["list", capture, "--filter", filter], "");
-        assert!(run.stderr.contains(said), "{filter}: {}", run.stderr);
+        assert!(run.stderr.contains(expected), "{filter}: {}", run.stderr);
         assert!(!run.stderr.contains("did you mean NONE"), "{}", run.stderr);
     }
 }

@@ -1,4 +1,4 @@
-//! Filters: what they take is compared with the JSON that they are about.
+//! Filters, checked against the JSON output of the same exchanges.
 
 mod limits;
 mod standard;
@@ -24,7 +24,7 @@ pub(crate) fn path(name: &str) -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR")).join(name)
 }
 
-/// The numbers of the exchanges that a filter takes.
+/// The numbers of the exchanges that match `filter`.
 pub(crate) fn taken(session: &Session, filter: &str) -> Vec<u32> {
     let filter = Filter::parse(filter).unwrap_or_else(|m| panic!("{m}\n{}", m.pointer()));
     let index = session.index();
@@ -43,7 +43,7 @@ pub(crate) fn lines(args: &[&str]) -> Vec<Json> {
         .collect()
 }
 
-/// A value as CEL writes it.
+/// A value as a CEL literal.
 fn literal(json: &Json) -> String {
     match json {
         Json::Number(number) if !number.is_f64() => number.to_string(),
@@ -52,7 +52,7 @@ fn literal(json: &Json) -> String {
 }
 
 #[test]
-fn every_member_of_the_contract_is_a_variable() {
+fn every_json_member_is_a_variable() {
     for capture in CAPTURES {
         let capture = path(capture);
         let session = session(&capture);
@@ -72,7 +72,7 @@ fn every_member_of_the_contract_is_a_variable() {
                     ("request" | "response", Json::Object(message)) => {
                         all.push(format!("{name}.packet == {}", message["packet"]));
                         all.push(format!("{name}.size == {}", message["size"]));
-                        // Times of the contract end with microseconds.
+                        // JSON timestamps have microsecond precision.
                         let time = &message["time"];
                         all.push(format!("{name}.time >= timestamp({time})"));
                         all.push(format!(
@@ -91,18 +91,18 @@ fn every_member_of_the_contract_is_a_variable() {
     }
 }
 
-/// Expressions that are true of a body, one for each value at most so deep in it.
-fn truths(path: &str, json: &Json, depth: usize, out: &mut Vec<String>) {
+/// Appends one true expression for each value of a body, down to `depth` levels.
+fn true_expressions(path: &str, json: &Json, depth: usize, out: &mut Vec<String>) {
     match json {
         Json::Object(object) if depth > 0 => {
             for (name, json) in object {
-                truths(&format!("{path}.{name}"), json, depth - 1, out);
+                true_expressions(&format!("{path}.{name}"), json, depth - 1, out);
             }
         }
         Json::Array(list) if depth > 0 => {
             out.push(format!("{path}.size() == {}", list.len()));
             if let Some(last) = list.last() {
-                truths(&format!("{path}[{}]", list.len() - 1), last, depth - 1, out);
+                true_expressions(&format!("{path}[{}]", list.len() - 1), last, depth - 1, out);
             }
         }
         Json::Object(_) | Json::Array(_) => {}
@@ -112,7 +112,7 @@ fn truths(path: &str, json: &Json, depth: usize, out: &mut Vec<String>) {
 
 #[test]
 fn every_value_of_a_body_is_found_by_its_path() {
-    let mut n_truths = 0;
+    let mut n_expressions = 0;
     for capture in CAPTURES {
         let capture = path(capture);
         let session = session(&capture);
@@ -127,21 +127,21 @@ fn every_value_of_a_body_is_found_by_its_path() {
                 }
                 for root in [format!("{kind}.body"), "body".to_owned()] {
                     let mut all = Vec::new();
-                    truths(&root, &message["value"], 7, &mut all);
-                    for truth in all {
-                        n_truths += 1;
-                        let taken = taken(&session, &format!("n == {n} && {truth}"));
-                        assert_eq!(taken, [n as u32], "{n} {truth}");
+                    true_expressions(&root, &message["value"], 7, &mut all);
+                    for expression in all {
+                        n_expressions += 1;
+                        let taken = taken(&session, &format!("n == {n} && {expression}"));
+                        assert_eq!(taken, [n as u32], "{n} {expression}");
                     }
                 }
             }
         }
     }
-    assert!(n_truths > 1000, "{n_truths}");
+    assert!(n_expressions > 1000, "{n_expressions}");
 }
 
 #[test]
-fn expressions_take_what_the_json_says() {
+fn matches_agree_with_the_json() {
     let capture = path("samples/workload.pcap.zst");
     let session = session(&capture);
     let lines = lines(&["list", "--json", capture.to_str().unwrap()]);
@@ -225,7 +225,7 @@ fn expressions_take_what_the_json_says() {
 }
 
 #[test]
-fn bodies_are_those_of_either_message() {
+fn body_matches_either_request_or_response() {
     let mut traffic = Traffic::new();
     let metadata = json!({"Topics": [{"Name": "orders"}]});
     let found = json!({"ThrottleTimeMs": 7, "Topics": [{"ErrorCode": 3, "Name": "payments"}]});
@@ -250,7 +250,7 @@ fn bodies_are_those_of_either_message() {
         ("body.TimeoutMs > 1000", vec![]),
         ("!(body.TimeoutMs > 1000)", vec![2]),
         ("body.ThrottleTimeMs == 7 || n == 2", vec![1, 2]),
-        // Both at once are true of no single body; each message by its name is.
+        // Neither body satisfies both conditions, but each satisfies one.
         (
             r#"body.Topics[0].Name == "orders" && body.ThrottleTimeMs == 7"#,
             vec![],
@@ -269,10 +269,10 @@ fn bodies_are_those_of_either_message() {
 }
 
 #[test]
-fn throttle_times_are_in_latencies_only_where_brokers_waited() {
+fn throttle_time_is_subtracted_only_if_the_broker_delayed_the_response() {
     let mut traffic = Traffic::new();
     let (request, response) = (json!({}), json!({"ThrottleTimeMs": 20}));
-    // Metadata 5 is the last that a broker may keep, 6 the first that it sends at once.
+    // Brokers may delay a throttled response up to Metadata 5, and send it at once from version 6.
     traffic.exchange(3, 5, &request, &response, 30);
     traffic.exchange(3, 5, &request, &response, 10);
     traffic.exchange(3, 6, &request, &response, 30);
@@ -297,9 +297,8 @@ fn throttle_times_are_in_latencies_only_where_brokers_waited() {
     assert_eq!(taken(&session, "latency_net_ms < latency_ms"), [1]);
 }
 
-/// Variables of macros are called as people like.
 #[test]
-fn a_variable_of_a_macro_is_none_of_the_exchange() {
+fn macro_variable_shadows_an_exchange_field() {
     for filter in [
         r#"topics.exists(kind, kind == "orders")"#,
         r#"topics.exists(api, "orders" == api)"#,
@@ -309,8 +308,8 @@ fn a_variable_of_a_macro_is_none_of_the_exchange() {
 }
 
 #[test]
-fn what_can_never_work_is_a_mistake_at_its_place() {
-    for (filter, place, said) in [
+fn invalid_filters_are_errors_with_a_location() {
+    for (filter, underline, expected) in [
         ("latncy_ms > 1", "^^^^^^^^^", "latency_ms"),
         ("n == 1 && (api", "              ^", "expected )"),
         ("api = \"Fetch\"", "    ^", "expected =="),
@@ -380,19 +379,19 @@ fn what_can_never_work_is_a_mistake_at_its_place() {
         ("size(n) == 1", "     ^", "a text or a list"),
         ("\"日本\" == n", "       ^^", "never equal"),
     ] {
-        let Err(mistake) = Filter::parse(filter) else {
-            panic!("{filter} is taken");
+        let Err(error) = Filter::parse(filter) else {
+            panic!("{filter} was accepted");
         };
-        let pointer = mistake.pointer();
+        let pointer = error.pointer();
         let carets = pointer.lines().nth(1).unwrap();
-        assert!(mistake.to_string().contains(said), "{filter}: {mistake}");
-        assert_eq!(carets, format!("  {place}"), "{filter}: {mistake}");
+        assert!(error.to_string().contains(expected), "{filter}: {error}");
+        assert_eq!(carets, format!("  {underline}"), "{filter}: {error}");
     }
 }
 
 #[test]
-fn what_no_exchange_will_ever_have_is_told_at_its_place() {
-    for (filter, place, said) in [
+fn impossible_conditions_are_warnings_with_a_location() {
+    for (filter, underline, expected) in [
         (
             "error == \"UNKNOWN_TOPIC\"",
             "         ^^^^^^^^^^^^^^^",
@@ -440,11 +439,14 @@ fn what_no_exchange_will_ever_have_is_told_at_its_place() {
         ),
     ] {
         let filter = Filter::parse(filter).unwrap();
-        let [doubt] = filter.doubts() else {
+        let [warning] = filter.doubts() else {
             panic!("{:?}", filter.doubts());
         };
-        assert!(doubt.to_string().starts_with(said), "{doubt}");
-        assert_eq!(doubt.pointer().lines().nth(1), Some(&*format!("  {place}")));
+        assert!(warning.to_string().starts_with(expected), "{warning}");
+        assert_eq!(
+            warning.pointer().lines().nth(1),
+            Some(&*format!("  {underline}"))
+        );
     }
     for filter in [
         "error == \"UNKNOWN_TOPIC_OR_PARTITION, malformed\" || error != \"\"",
@@ -474,20 +476,20 @@ fn what_no_exchange_will_ever_have_is_told_at_its_place() {
 }
 
 #[test]
-fn the_examples_of_the_documentation_work() {
+fn documented_examples_parse() {
     let text = std::fs::read_to_string(path("docs/FILTER.md")).unwrap();
     let block = text.split("```cel\n").nth(1).unwrap();
     let examples: Vec<&str> = block.split("```").next().unwrap().lines().collect();
     assert!(examples.len() > 10);
     for example in examples {
-        if let Err(mistake) = Filter::parse(example) {
-            panic!("{mistake}\n{}", mistake.pointer());
+        if let Err(error) = Filter::parse(example) {
+            panic!("{error}\n{}", error.pointer());
         }
     }
 }
 
 #[test]
-fn no_text_makes_a_filter_panic() {
+fn arbitrary_text_never_panics() {
     let parts = [
         "api", "==", "&&", "(", ")", "\"x\"", "1", "body", ".", "Topics", "[", "]", ",", "exists",
         "!", "-", "null", "{", "}", ":", "?", "'", "\\", "日", "r\"", "1e999", "0x", "@1", " ",
@@ -501,14 +503,14 @@ fn no_text_makes_a_filter_panic() {
                 .wrapping_add(1442695040888963407);
             text.push_str(parts[(state >> 33) as usize % parts.len()]);
         }
-        if let Err(mistake) = Filter::parse(&text) {
-            assert!(!mistake.to_string().is_empty() && !mistake.pointer().is_empty());
+        if let Err(error) = Filter::parse(&text) {
+            assert!(!error.to_string().is_empty() && !error.pointer().is_empty());
         }
     }
     let deep = format!("{}true{}", "(".repeat(5000), ")".repeat(5000));
     assert!(Filter::parse(&deep).is_err());
-    let mistake = Filter::parse(&"[".repeat(5000)).err().unwrap();
-    assert_eq!(mistake.to_string(), "this is nested more than 96 deep");
+    let error = Filter::parse(&"[".repeat(5000)).err().unwrap();
+    assert_eq!(error.to_string(), "this is nested more than 96 deep");
     let deep = format!("{}true", "!".repeat(5000));
     let _ = Filter::parse(&deep);
     let long = vec!["n == 1"; 2000].join(" || ");

@@ -1,5 +1,5 @@
-//! The stable mirror of `tests/fuzz`: each of its targets over its seeds and simple changes of them.
-//! With `FUZZ_CORPUS=FOLDER`, the seeds are written there for the fuzzer.
+//! Runs each target of `tests/fuzz` on stable Rust, over its seeds and simple mutations of them. An
+//! ignored test writes the seeds to the directory `FUZZ_CORPUS` for the fuzzer.
 
 use std::{env, fs, path::Path};
 
@@ -15,25 +15,24 @@ use crate::{
     vectors::{unhex, vectors},
 };
 
-/// Runs of each target; a fuzzer makes as many in a fraction of a second, and this one is built
-/// without what makes it fast.
-const RUNS: usize = 400;
+/// Runs per target. Kept small because tests are not optimised like the fuzzer.
+const RUNS_PER_TARGET: usize = 400;
 
-/// Bytes of a seed. Longer ones would only make the runs slow.
-const LONGEST: usize = 4096;
+/// Longer seeds would only slow the runs down.
+const MAX_SEED_BYTES: usize = 4096;
 
 #[test]
-fn no_change_of_a_seed_breaks_a_layer() {
+fn mutated_seeds_break_no_layer() {
     for (layer, _) in layers::LAYERS {
         let seeds = seeds(layer);
         assert!(!seeds.is_empty(), "{layer} has no seeds");
-        let mut dice = Dice(1);
-        for n in 0..RUNS {
-            // Spread over the seeds, however many there are.
-            let seed = &seeds[n * seeds.len() / RUNS];
+        let mut rng = Rng(1);
+        for n in 0..RUNS_PER_TARGET {
+            // Spread the runs evenly over the seeds.
+            let seed = &seeds[n * seeds.len() / RUNS_PER_TARGET];
             let mut bytes = seed.clone();
             for _ in 0..n % 4 {
-                dice.change(&mut bytes);
+                rng.mutate(&mut bytes);
             }
             layers::run(layer, &bytes);
         }
@@ -41,50 +40,49 @@ fn no_change_of_a_seed_breaks_a_layer() {
 }
 
 #[test]
-fn seeds_are_written_for_the_fuzzer() {
-    let Some(corpus) = env::var_os("FUZZ_CORPUS") else {
-        return;
-    };
+#[ignore = "generates the fuzzer's seed corpus; set FUZZ_CORPUS"]
+fn write_seed_corpus() {
+    let corpus = env::var_os("FUZZ_CORPUS").expect("FUZZ_CORPUS must name the corpus directory");
     for (layer, _) in layers::LAYERS {
-        let folder = Path::new(&corpus).join(layer);
-        fs::create_dir_all(&folder).unwrap();
+        let dir = Path::new(&corpus).join(layer);
+        fs::create_dir_all(&dir).unwrap();
         for (n, seed) in seeds(layer).iter().enumerate() {
-            fs::write(folder.join(format!("seed-{n:04}")), seed).unwrap();
+            fs::write(dir.join(format!("seed-{n:04}")), seed).unwrap();
         }
     }
 }
 
-/// Numbers that are the same in every run.
-struct Dice(u64);
+/// A deterministic xorshift generator.
+struct Rng(u64);
 
-impl Dice {
-    fn roll(&mut self, sides: usize) -> usize {
+impl Rng {
+    fn below(&mut self, bound: usize) -> usize {
         self.0 ^= self.0 << 13;
         self.0 ^= self.0 >> 7;
         self.0 ^= self.0 << 17;
-        (self.0 % sides.max(1) as u64) as usize
+        (self.0 % bound.max(1) as u64) as usize
     }
 
-    fn change(&mut self, bytes: &mut Vec<u8>) {
-        let at = self.roll(bytes.len());
-        match self.roll(6) {
+    fn mutate(&mut self, bytes: &mut Vec<u8>) {
+        let at = self.below(bytes.len());
+        match self.below(6) {
             0 => bytes.truncate(at),
-            1 => bytes.insert(at, self.roll(256) as u8),
+            1 => bytes.insert(at, self.below(256) as u8),
             2 if at < bytes.len() => {
                 bytes.remove(at);
             }
             3 => {
-                let end = at + self.roll((bytes.len() - at).min(64) + 1);
+                let end = at + self.below((bytes.len() - at).min(64) + 1);
                 bytes.extend_from_within(at..end);
             }
             4 => {
                 for byte in bytes.iter_mut().skip(at).take(4) {
-                    *byte = [0, 0x7f, 0x80, 0xff][self.roll(4)];
+                    *byte = [0, 0x7f, 0x80, 0xff][self.below(4)];
                 }
             }
             _ => {
                 if let Some(byte) = bytes.get_mut(at) {
-                    *byte ^= 1 << self.roll(8);
+                    *byte ^= 1 << self.below(8);
                 }
             }
         }
@@ -98,11 +96,11 @@ fn seeds(layer: &str) -> Vec<Vec<u8>> {
         "net" => packets(),
         "flow" => flows(),
         "tls" => sessions(),
-        "kafka" => talks(),
+        "kafka" => conversations(),
         "schema" => definitions(),
         "records" => batches()
             .iter()
-            .flat_map(|batch| [0, 1, 2].map(|kind| with(&[kind], batch)))
+            .flat_map(|batch| [0, 1, 2].map(|kind| prefixed_with(&[kind], batch)))
             .collect(),
         "payload" => contents(),
         "decode" => messages(&[0, 8, 16]),
@@ -111,11 +109,11 @@ fn seeds(layer: &str) -> Vec<Vec<u8>> {
         "render" => trees(),
         _ => Vec::new(),
     };
-    seeds.retain(|seed| seed.len() <= LONGEST);
+    seeds.retain(|seed| seed.len() <= MAX_SEED_BYTES);
     seeds
 }
 
-fn with(head: &[u8], bytes: &[u8]) -> Vec<u8> {
+fn prefixed_with(head: &[u8], bytes: &[u8]) -> Vec<u8> {
     [head, bytes].concat()
 }
 
@@ -123,16 +121,16 @@ fn wire() -> Vec<Vec<u8>> {
     let reads: Vec<u8> = (0..64).collect();
     let bodies = vectors().iter().step_by(50);
     bodies
-        .map(|vector| with(&[64], &with(&reads, &vector.body)))
-        .chain([with(&[64], &with(&reads, &[0xff; 64]))])
+        .map(|vector| prefixed_with(&[64], &prefixed_with(&reads, &vector.body)))
+        .chain([prefixed_with(&[64], &prefixed_with(&reads, &[0xff; 64]))])
         .collect()
 }
 
-/// Sessions in TLS: the key log, then flight by flight, and each with a hole in the middle.
+/// TLS sessions as a key log followed by flights, each once intact and once with a gap.
 fn sessions() -> Vec<Vec<u8>> {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/tls-sessions.jsonl.zst");
     let lines = zstd::decode_all(fs::File::open(path).unwrap()).unwrap();
-    let mut found = Vec::new();
+    let mut seeds = Vec::new();
     for line in std::str::from_utf8(&lines).unwrap().lines() {
         let session: serde_json::Value = serde_json::from_str(line).unwrap();
         let keylog: String = session["keylog"]
@@ -141,43 +139,43 @@ fn sessions() -> Vec<Vec<u8>> {
             .split_inclusive('\n')
             .filter(|line| !line.starts_with('#') && !line.starts_with("EXPORTER"))
             .collect();
-        let mut whole = with(&(keylog.len() as u16).to_be_bytes(), keylog.as_bytes());
-        let mut holed = whole.clone();
+        let mut intact = prefixed_with(&(keylog.len() as u16).to_be_bytes(), keylog.as_bytes());
+        let mut with_gap = intact.clone();
         for (n, flight) in session["flights"].as_array().unwrap().iter().enumerate() {
             let from = u8::from(flight[0] == "server");
             let bytes = unhex(flight[1].as_str().unwrap());
             let len = (bytes.len() as u16).to_be_bytes();
-            let piece = with(&[from, len[0], len[1]], &bytes);
-            whole.extend(&piece);
+            let piece = prefixed_with(&[from, len[0], len[1]], &bytes);
+            intact.extend(&piece);
             match n {
-                6 => holed.extend([from | 2, len[0], len[1]]),
-                _ => holed.extend(&piece),
+                6 => with_gap.extend([from | 2, len[0], len[1]]),
+                _ => with_gap.extend(&piece),
             }
         }
-        found.extend([whole, holed]);
+        seeds.extend([intact, with_gap]);
     }
-    found
+    seeds
 }
 
-/// The captures of the tests and samples as they are, and the start of what they hold.
+/// The test and sample captures, each as stored and as a decompressed prefix.
 fn captures() -> Vec<Vec<u8>> {
-    let mut found = Vec::new();
-    for folder in ["samples", "tests/data/captures"] {
-        for bytes in files(folder) {
+    let mut seeds = Vec::new();
+    for dir in ["samples", "tests/data/captures"] {
+        for bytes in files(dir) {
             let Ok(capture) = Capture::from_bytes(vec![bytes.clone()]) else {
                 continue;
             };
             let start = capture.size().0.min(3000) as usize;
-            found.push(capture.bytes(Default::default(), start).to_vec());
-            found.push(bytes);
+            seeds.push(capture.bytes(Default::default(), start).to_vec());
+            seeds.push(bytes);
         }
     }
-    found
+    seeds
 }
 
-fn files(folder: &str) -> Vec<Vec<u8>> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(folder);
-    let mut paths: Vec<_> = fs::read_dir(folder)
+fn files(dir: &str) -> Vec<Vec<u8>> {
+    let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join(dir);
+    let mut paths: Vec<_> = fs::read_dir(dir)
         .unwrap()
         .map(|entry| entry.unwrap().path())
         .filter(|path| path.is_file())
@@ -186,9 +184,9 @@ fn files(folder: &str) -> Vec<Vec<u8>> {
     paths.iter().map(|path| fs::read(path).unwrap()).collect()
 }
 
-/// The first packets of each capture, as the target for packets has them.
+/// The first packets of each capture, in the input format of the `net` target.
 fn packets() -> Vec<Vec<u8>> {
-    let mut found = Vec::new();
+    let mut seeds = Vec::new();
     for bytes in captures() {
         let capture = Capture::from_bytes(vec![bytes]).unwrap();
         let mut walk = Walk::new();
@@ -206,10 +204,10 @@ fn packets() -> Vec<Vec<u8>> {
                 break;
             }
         }
-        seed.truncate(LONGEST);
-        found.push(seed);
+        seed.truncate(MAX_SEED_BYTES);
+        seeds.push(seed);
     }
-    // Fragments of IPv4 and IPv6, and headers in front of headers.
+    // IPv4 and IPv6 fragments, and stacked VLAN headers.
     for packet in [
         "4500001c000120004006000001020304050607080000000000000000",
         "6000000000102c40000102030405060708090a0b0c0d0e0f000102030405060708090a0b0c0d0e0f\
@@ -220,15 +218,15 @@ fn packets() -> Vec<Vec<u8>> {
         let packet = unhex(packet);
         for link in 0..layers::net::LINKS.len() as u8 {
             let len = (packet.len() as u16).to_be_bytes();
-            found.push(with(&[link], &with(&len, &packet)));
+            seeds.push(prefixed_with(&[link], &prefixed_with(&len, &packet)));
         }
     }
-    found
+    seeds
 }
 
-/// Two connections: a handshake, talk in order, out of order and twice, an end.
+/// Two connections, covering a handshake, ordered, reordered and repeated data, and a close.
 fn flows() -> Vec<Vec<u8>> {
-    let whole = [
+    let intact = [
         [0, 0, 0, 2],
         [1, 0, 0, 0x12],
         [0, 0, 16, 0x18],
@@ -242,18 +240,18 @@ fn flows() -> Vec<Vec<u8>> {
     ];
     let late = [[0, 10, 30, 0x18], [0, 0, 30, 0x18], [3, 90, 200, 0x10]];
     vec![
-        whole.concat(),
+        intact.concat(),
         late.concat(),
-        [whole, whole].concat().concat(),
+        [intact, intact].concat().concat(),
     ]
 }
 
-/// Requests and responses of a connection, one behind the other.
-fn talks() -> Vec<Vec<u8>> {
+/// Alternating requests and responses of one connection.
+fn conversations() -> Vec<Vec<u8>> {
     let catalogue = Catalogue::current();
-    let mut found = Vec::new();
+    let mut seeds = Vec::new();
     for apis in ApiKey::all().collect::<Vec<_>>().chunks(4) {
-        let mut talk = Vec::new();
+        let mut conversation = Vec::new();
         for (id, &api) in (1..).zip(apis) {
             let Some(plans) = plans(api) else {
                 continue;
@@ -261,13 +259,13 @@ fn talks() -> Vec<Vec<u8>> {
             let [request, response] = plans.map(smallest);
             let [version, _] = plans.map(|plan| plan.version);
             let frame = request_frame(catalogue, api, version, id, Some("me"), &request);
-            talk.extend((frame.len() as u16 & 0x3fff).to_be_bytes());
-            talk.extend(frame);
+            conversation.extend((frame.len() as u16 & 0x3fff).to_be_bytes());
+            conversation.extend(frame);
             let frame = response_frame(catalogue, api, version, id, &response);
-            talk.extend((frame.len() as u16 & 0x3fff | 0x8000).to_be_bytes());
-            talk.extend(frame);
+            conversation.extend((frame.len() as u16 & 0x3fff | 0x8000).to_be_bytes());
+            conversation.extend(frame);
         }
-        found.push(talk);
+        seeds.push(conversation);
     }
     for text in [
         "GET / HTTP/1.1\r\n",
@@ -276,9 +274,9 @@ fn talks() -> Vec<Vec<u8>> {
         "PROXY TCP4 1.2.3.4 5.6.7.8 1 2\r\n",
     ] {
         let len = (text.len() as u16).to_be_bytes();
-        found.push(with(&len, text.as_bytes()));
+        seeds.push(prefixed_with(&len, text.as_bytes()));
     }
-    found
+    seeds
 }
 
 fn plans(api: ApiKey) -> Option<[&'static kafscope::schema::Plan; 2]> {
@@ -296,28 +294,28 @@ fn definitions() -> Vec<Vec<u8>> {
     texts.map(|text| text.as_bytes().to_vec()).collect()
 }
 
-/// Batches of every codec, those of real brokers, and sets of both older formats.
+/// Batches with every codec, batches from real brokers, and both legacy formats.
 fn batches() -> Vec<Vec<u8>> {
-    let mut found: Vec<Vec<u8>> = captured().into_iter().map(|(_, bytes)| bytes).collect();
+    let mut seeds: Vec<Vec<u8>> = captured().into_iter().map(|(_, bytes)| bytes).collect();
     let headers = [("h", Some(&b"x"[..])), ("none", None)];
     let plain = Batch::new(100, 1_700_000_000_000)
         .record(0, Some(b"key"), Some(b"{\"a\": 1}"), &headers)
         .record(5, None, None, &[]);
-    found.push(plain.bytes());
+    seeds.push(plain.bytes());
     for timestamp in [None, Some(1_700_000_000_000)] {
         let entry = message(5, 0, timestamp, Some(b"key"), Some(b"value"));
-        found.push(entry);
+        seeds.push(entry);
     }
     for codec in CODECS {
         let batch = Batch::new(100, 1_700_000_000_000).record(0, None, Some(b"value"), &[]);
-        found.push(batch.compressed(codec).bytes());
+        seeds.push(batch.compressed(codec).bytes());
     }
-    found
+    seeds
 }
 
-/// Content of every kind that the target for contents can be asked for.
+/// Every kind of embedded content that the `payload` target decodes.
 fn contents() -> Vec<Vec<u8>> {
-    let mut found = Vec::new();
+    let mut seeds = Vec::new();
     for vector in vectors()
         .iter()
         .step_by(7)
@@ -325,9 +323,9 @@ fn contents() -> Vec<Vec<u8>> {
             vector.message.ends_with("Subscription") || vector.message.ends_with("Assignment")
         }))
     {
-        let versioned = with(&vector.version.to_be_bytes(), &vector.body);
+        let versioned = prefixed_with(&vector.version.to_be_bytes(), &vector.body);
         for kind in [0, 4, 0x40, 0x81, 0xc1] {
-            found.push(with(&[kind], &versioned));
+            seeds.push(prefixed_with(&[kind], &versioned));
         }
     }
     for token in [
@@ -343,23 +341,23 @@ fn contents() -> Vec<Vec<u8>> {
         &[0x0a, 4, 0x12, 2, 0x12, 0, 0x0a, 2, 0x0a, 0],
     ] {
         for kind in [7, 8, 0x40 | 7, 0x40 | 8] {
-            found.push(with(&[kind], token));
+            seeds.push(prefixed_with(&[kind], token));
         }
     }
-    found
+    seeds
 }
 
-/// Messages as the targets for decoding have them, for each of those kinds of framing.
+/// Messages in the input format of the `decode` target, for each framing in `kinds`.
 fn messages(kinds: &[u8]) -> Vec<Vec<u8>> {
     let catalogue = Catalogue::current();
-    let mut found = Vec::new();
+    let mut seeds = Vec::new();
     for vector in vectors().iter().filter(|vector| vector.body.len() < 600) {
         let idx = catalogue
             .names()
             .position(|name| name == vector.message)
             .unwrap();
         let version = vector.version as u8 | if idx > 0xff { 0x80 } else { 0 };
-        found.push(with(&[2, idx as u8, version], &vector.body));
+        seeds.push(prefixed_with(&[2, idx as u8, version], &vector.body));
     }
     for api in ApiKey::all() {
         let Some(plans) = plans(api) else {
@@ -370,17 +368,23 @@ fn messages(kinds: &[u8]) -> Vec<Vec<u8>> {
         let request = request_frame(catalogue, api, version, 7, Some("me"), &request);
         let response = response_frame(catalogue, api, version, 7, &response);
         for kind in kinds {
-            found.push(with(&[*kind, api.0 as u8, version as u8], &request));
-            found.push(with(&[kind | 1, api.0 as u8, version as u8], &response));
+            seeds.push(prefixed_with(
+                &[*kind, api.0 as u8, version as u8],
+                &request,
+            ));
+            seeds.push(prefixed_with(
+                &[kind | 1, api.0 as u8, version as u8],
+                &response,
+            ));
         }
-        found.push(with(&[3, api.0 as u8, version as u8], &response));
+        seeds.push(prefixed_with(&[3, api.0 as u8, version as u8], &response));
     }
-    found
+    seeds
 }
 
 fn values() -> Vec<Vec<u8>> {
     let names: Vec<&str> = Catalogue::current().names().collect();
-    let mut found = Vec::new();
+    let mut seeds = Vec::new();
     for vector in vectors() {
         let idx = names
             .iter()
@@ -390,22 +394,22 @@ fn values() -> Vec<Vec<u8>> {
             idx as u8,
             vector.version as u8 | if idx > 0xff { 0x80 } else { 0 },
         ];
-        found.push(with(&head, vector.value.to_string().as_bytes()));
+        seeds.push(prefixed_with(&head, vector.value.to_string().as_bytes()));
         if vector.version == 0 {
-            found.push(with(&head, &vector.body));
+            seeds.push(prefixed_with(&head, &vector.body));
         }
     }
-    found
+    seeds
 }
 
-/// The texts of the samples and documents, and one message in many notations.
+/// Text from the samples and documentation, and one message in many notations.
 fn pastes() -> Vec<Vec<u8>> {
-    let mut found: Vec<Vec<u8>> = ["samples", "tests/data", "tests/golden/reference"]
+    let mut seeds: Vec<Vec<u8>> = ["samples", "tests/data", "tests/golden/reference"]
         .into_iter()
         .flat_map(files)
         .collect();
     let document = include_str!("../../docs/HEXTEXT.md");
-    found.extend(document.split("\n\n").map(|text| text.as_bytes().to_vec()));
+    seeds.extend(document.split("\n\n").map(|text| text.as_bytes().to_vec()));
     let bytes: Vec<u8> = b"\0\0\0\x15\0\x12\0\x03\0\0\0\x07\0\x02me\0\x04abc\x02x\0".to_vec();
     let list = |each: &dyn Fn(&u8) -> String, separator: &str| {
         bytes.iter().map(each).collect::<Vec<_>>().join(separator)
@@ -432,15 +436,15 @@ fn pastes() -> Vec<Vec<u8>> {
         "Received invalid size 1195725856 (larger than 104857600)".to_owned(),
         "00000000 00000001 01111111".to_owned(),
     ] {
-        found.push(text.into_bytes());
+        seeds.push(text.into_bytes());
     }
-    found
+    seeds
 }
 
 fn trees() -> Vec<Vec<u8>> {
-    let mut found: Vec<Vec<u8>> = batches()
+    let mut seeds: Vec<Vec<u8>> = batches()
         .iter()
-        .flat_map(|batch| [0, 0x30].map(|kind| with(&[kind, 0, 0], batch)))
+        .flat_map(|batch| [0, 0x30].map(|kind| prefixed_with(&[kind, 0, 0], batch)))
         .collect();
     for message in messages(&[0]) {
         let kind = match message[0] {
@@ -448,7 +452,7 @@ fn trees() -> Vec<Vec<u8>> {
             1 => 2,
             _ => continue,
         };
-        found.push(with(&[kind | 0x30], &message[1..]));
+        seeds.push(prefixed_with(&[kind | 0x30], &message[1..]));
     }
-    found
+    seeds
 }

@@ -1,4 +1,4 @@
-//! `stats --groups` and `stats --transactions` on traffic made for them.
+//! `stats --groups` and `stats --transactions` on synthetic traffic.
 
 mod retries;
 
@@ -25,65 +25,71 @@ fn subscription(topic: &str) -> String {
     hex(&[&[0, 0], &body[..]].concat())
 }
 
-/// A member asks to join, with a session of two seconds.
-fn asks(traffic: &mut Traffic, connection: u8, member: &str) -> Asked {
+/// Sends a JoinGroup request with a session timeout of two seconds.
+fn request_join(traffic: &mut Traffic, connection: u8, member: &str) -> Asked {
     let request = json!({"GroupId": "g", "SessionTimeoutMs": 2000, "RebalanceTimeoutMs": 2000,
         "MemberId": member, "ProtocolType": "consumer", "Reason": "because",
         "Protocols": [{"Name": "range", "Metadata": subscription("orders")}]});
     traffic.ask(connection, "app", ("JoinGroup", 9), &request)
 }
 
-/// The answer: the first of the members is the leader, and is told who they are.
-fn joins(traffic: &mut Traffic, asked: &Asked, generation: i32, member: &str, all: &[&str]) {
+/// Sends the JoinGroup response. The first of `all` is the leader and receives the member list.
+fn accept_join(
+    traffic: &mut Traffic,
+    pending: &Asked,
+    generation: i32,
+    member: &str,
+    all: &[&str],
+) {
     let listed: Vec<Json> = match all[0] == member {
         true => all.iter().map(|id| json!({"MemberId": id})).collect(),
         false => Vec::new(),
     };
     let response = json!({"GenerationId": generation, "ProtocolType": "consumer",
         "ProtocolName": "range", "Leader": all[0], "MemberId": member, "Members": listed});
-    traffic.answer(asked, &response);
+    traffic.answer(pending, &response);
 }
 
-fn syncs(traffic: &mut Traffic, connection: u8, generation: i32, member: &str, to: &[i32]) {
+fn sync_group(traffic: &mut Traffic, connection: u8, generation: i32, member: &str, to: &[i32]) {
     let request = json!({"GroupId": "g", "GenerationId": generation, "MemberId": member});
     let response = json!({"Assignment": assignment("orders", to)});
     traffic.exchange(connection, "app", ("SyncGroup", 3), &request, &response);
 }
 
-fn beats(traffic: &mut Traffic, connection: u8, generation: i32, member: &str, error: i16) {
+fn heartbeat(traffic: &mut Traffic, connection: u8, generation: i32, member: &str, error: i16) {
     let request = json!({"GroupId": "g", "GenerationId": generation, "MemberId": member});
     let response = json!({"ErrorCode": error});
     traffic.exchange(connection, "app", ("Heartbeat", 4), &request, &response);
 }
 
-/// Two members; the second falls silent, the first leaves.
+/// A classic group of two members: the second times out, then the first leaves.
 fn classic() -> Traffic {
     let mut traffic = Traffic::new();
     let request = json!({"CoordinatorKeys": ["g"]});
     let response = json!({"Coordinators": [
         {"Key": "g", "NodeId": 3, "Host": "10.0.1.1", "Port": 9092}]});
     traffic.exchange(1, "app", ("FindCoordinator", 4), &request, &response);
-    let asked = asks(&mut traffic, 1, "");
-    traffic.answer(&asked, &json!({"ErrorCode": 79, "MemberId": "a"}));
-    let first = asks(&mut traffic, 1, "a");
+    let pending = request_join(&mut traffic, 1, "");
+    traffic.answer(&pending, &json!({"ErrorCode": 79, "MemberId": "a"}));
+    let first = request_join(&mut traffic, 1, "a");
     traffic.wait(1_000_000);
-    let second = asks(&mut traffic, 2, "b");
+    let second = request_join(&mut traffic, 2, "b");
     traffic.wait(2_000_000);
-    joins(&mut traffic, &first, 1, "a", &["a", "b"]);
-    joins(&mut traffic, &second, 1, "b", &["a", "b"]);
-    syncs(&mut traffic, 1, 1, "a", &[0, 1, 2]);
-    syncs(&mut traffic, 2, 1, "b", &[5, 3]);
+    accept_join(&mut traffic, &first, 1, "a", &["a", "b"]);
+    accept_join(&mut traffic, &second, 1, "b", &["a", "b"]);
+    sync_group(&mut traffic, 1, 1, "a", &[0, 1, 2]);
+    sync_group(&mut traffic, 2, 1, "b", &[5, 3]);
     for _ in 0..2 {
         traffic.wait(1_500_000);
-        beats(&mut traffic, 1, 1, "a", 0);
+        heartbeat(&mut traffic, 1, 1, "a", 0);
     }
-    // The broker drops b after two seconds, and tells a.
+    // The broker evicts b after two seconds and notifies a.
     for _ in 0..3 {
-        beats(&mut traffic, 1, 1, "a", 27);
+        heartbeat(&mut traffic, 1, 1, "a", 27);
     }
-    let again = asks(&mut traffic, 1, "a");
-    joins(&mut traffic, &again, 2, "a", &["a"]);
-    syncs(&mut traffic, 1, 2, "a", &[0, 1, 2, 3, 5]);
+    let again = request_join(&mut traffic, 1, "a");
+    accept_join(&mut traffic, &again, 2, "a", &["a"]);
+    sync_group(&mut traffic, 1, 2, "a", &[0, 1, 2, 3, 5]);
     let commit = json!({"GroupId": "g", "GenerationIdOrMemberEpoch": 1, "MemberId": "b", "Topics": [
         {"Name": "orders", "Partitions": [{"PartitionIndex": 3}]}]});
     let refused = json!({"Topics": [
@@ -96,7 +102,7 @@ fn classic() -> Traffic {
 }
 
 #[test]
-fn a_classic_group_is_told_from_the_first_request_to_the_last() {
+fn classic_group_timeline_is_complete() {
     let lines = classic().json(&["stats", "--groups"]);
     let group = &lines[0];
     assert_eq!(
@@ -122,7 +128,8 @@ fn a_classic_group_is_told_from_the_first_request_to_the_last() {
         (&json!(1), &json!("a"))
     );
     assert_eq!(epoch["members"], json!(["a", "b"]));
-    // From the first request, three seconds before the answers, to the second assignment.
+    // From the first JoinGroup request, three seconds before the responses, to the second
+    // assignment.
     assert_eq!(epoch["rebalance_ms"], 3003.0);
     let events: Vec<String> = values(&lines, "group-event", "event")
         .into_iter()
@@ -177,16 +184,16 @@ fn a_classic_group_is_told_from_the_first_request_to_the_last() {
 }
 
 #[test]
-fn a_member_without_a_byte_of_assignment_is_told_so() {
+fn empty_assignment_is_reported() {
     let mut traffic = Traffic::new();
-    let asked = asks(&mut traffic, 1, "a");
-    joins(&mut traffic, &asked, 1, "a", &["a"]);
+    let pending = request_join(&mut traffic, 1, "a");
+    accept_join(&mut traffic, &pending, 1, "a", &["a"]);
     let request = json!({"GroupId": "g", "GenerationId": 1, "MemberId": "a"});
     for assignment in ["", "ff"] {
         let response = json!({"Assignment": assignment});
         traffic.exchange(1, "app", ("SyncGroup", 3), &request, &response);
     }
-    asks(&mut traffic, 1, "a");
+    request_join(&mut traffic, 1, "a");
     let lines = traffic.json(&["stats", "--groups"]);
     let assigned: Vec<&Json> = lines
         .iter()
@@ -195,29 +202,29 @@ fn a_member_without_a_byte_of_assignment_is_told_so() {
         .collect();
     assert_eq!(assigned, [&json!([]), &Json::Null]);
     let text = traffic.run(&["stats", "--groups"]).stdout;
-    for said in [
+    for expected in [
         "gets an empty assignment in generation 1",
         "gets its assignment in generation 1",
         "asks to join, because: because; the capture has no answer",
     ] {
-        assert!(text.contains(said), "{said}: {text}");
+        assert!(text.contains(expected), "{expected}: {text}");
     }
 }
 
 #[test]
-fn a_member_that_left_is_not_gone() {
+fn member_that_left_is_not_reported_as_timed_out() {
     let mut traffic = Traffic::new();
     for (connection, member) in [(1, "a"), (2, "b")] {
-        let asked = asks(&mut traffic, connection, member);
-        joins(&mut traffic, &asked, 1, member, &["a", "b"]);
+        let pending = request_join(&mut traffic, connection, member);
+        accept_join(&mut traffic, &pending, 1, member, &["a", "b"]);
     }
     let leave = json!({"GroupId": "g", "Members": [{"MemberId": "a"}, {"MemberId": "b"}]});
-    // One of the two stays: the coordinator does not know it by that name.
+    // Member a stays, because the coordinator does not recognise its id.
     let response = json!({"Members": [{"MemberId": "a", "ErrorCode": 25}, {"MemberId": "b"}]});
     traffic.exchange(2, "app", ("LeaveGroup", 4), &leave, &response);
     traffic.wait(9_000_000);
-    let asked = asks(&mut traffic, 1, "a");
-    joins(&mut traffic, &asked, 2, "a", &["a"]);
+    let pending = request_join(&mut traffic, 1, "a");
+    accept_join(&mut traffic, &pending, 2, "a", &["a"]);
     let lines = traffic.json(&["stats", "--groups"]);
     let events = values(&lines, "group-event", "event");
     let members = values(&lines, "group-event", "member_id");
@@ -232,7 +239,7 @@ fn a_member_that_left_is_not_gone() {
 }
 
 #[test]
-fn groups_of_heartbeats_move_from_epoch_to_epoch() {
+fn heartbeat_groups_advance_through_epochs() {
     let id = "0f0e0d0c-0b0a-0908-0706-050403020100";
     let mut traffic = Traffic::new();
     let response = json!({"Topics": [{"Name": "orders", "TopicId": id}]});
@@ -259,7 +266,7 @@ fn groups_of_heartbeats_move_from_epoch_to_epoch() {
     beat(&mut traffic, 1, "a", 1, 1, Json::Null);
     beat(&mut traffic, 2, "b", 0, 2, json!([]));
     beat(&mut traffic, 1, "a", 1, 2, json!([0, 1]));
-    // Nothing is heard of b for 50 seconds.
+    // Member b is silent for 50 seconds.
     traffic.wait(50_000_000);
     beat(&mut traffic, 1, "a", 2, 3, json!([0, 1, 2]));
     beat(&mut traffic, 1, "a", -1, -1, Json::Null);
@@ -311,8 +318,8 @@ fn groups_of_heartbeats_move_from_epoch_to_epoch() {
     }
 }
 
-/// A transactional producer: what it writes is in `partitions` of `orders`.
-fn adds(traffic: &mut Traffic, epoch: i16, error: i16) {
+/// Adds partitions 0 and 1 of `orders` to the transaction.
+fn add_partitions(traffic: &mut Traffic, epoch: i16, error: i16) {
     let request = json!({"V3AndBelowTransactionalId": "t", "V3AndBelowProducerId": 9,
         "V3AndBelowProducerEpoch": epoch,
         "V3AndBelowTopics": [{"Name": "orders", "Partitions": [0, 1]}]});
@@ -321,7 +328,7 @@ fn adds(traffic: &mut Traffic, epoch: i16, error: i16) {
     traffic.exchange(1, "p", ("AddPartitionsToTxn", 3), &request, &response);
 }
 
-fn writes(
+fn produce(
     traffic: &mut Traffic,
     id: Option<&str>,
     (producer, epoch): (i64, i16),
@@ -339,7 +346,7 @@ fn writes(
     traffic.exchange(1, "p", ("Produce", 9), &request, &response);
 }
 
-fn ends(traffic: &mut Traffic, epoch: i16, commits: bool, error: i16) {
+fn end_txn(traffic: &mut Traffic, epoch: i16, commits: bool, error: i16) {
     let request = json!({"TransactionalId": "t", "ProducerId": 9, "ProducerEpoch": epoch,
         "Committed": commits});
     traffic.exchange(
@@ -351,19 +358,19 @@ fn ends(traffic: &mut Traffic, epoch: i16, commits: bool, error: i16) {
     );
 }
 
-fn initialises(traffic: &mut Traffic, epoch: i16) {
+fn init_producer_id(traffic: &mut Traffic, epoch: i16) {
     let request = json!({"TransactionalId": "t", "TransactionTimeoutMs": 5000});
     let response = json!({"ProducerId": 9, "ProducerEpoch": epoch});
     traffic.exchange(1, "p", ("InitProducerId", 4), &request, &response);
 }
 
 #[test]
-fn what_has_waited_behind_a_loss_is_of_the_transaction_of_its_time() {
+fn request_delayed_by_a_gap_counts_towards_its_own_transaction() {
     let mut traffic = Traffic::new();
-    initialises(&mut traffic, 0);
-    adds(&mut traffic, 0, 0);
+    init_producer_id(&mut traffic, 0);
+    add_partitions(&mut traffic, 0, 0);
     traffic.lose(1, Direction::Request, 40);
-    writes(&mut traffic, Some("t"), (9, 0), 0, 2, 0);
+    produce(&mut traffic, Some("t"), (9, 0), 0, 2, 0);
     let end =
         json!({"TransactionalId": "t", "ProducerId": 9, "ProducerEpoch": 0, "Committed": true});
     traffic.exchange(2, "p", ("EndTxn", 3), &end, &json!({}));
@@ -382,15 +389,15 @@ fn what_has_waited_behind_a_loss_is_of_the_transaction_of_its_time() {
 #[test]
 fn transactions_have_a_beginning_and_an_outcome() {
     let mut traffic = Traffic::new();
-    initialises(&mut traffic, 0);
-    adds(&mut traffic, 0, 51);
-    adds(&mut traffic, 0, 51);
-    adds(&mut traffic, 0, 0);
-    writes(&mut traffic, Some("t"), (9, 0), 0, 2, 0);
-    writes(&mut traffic, Some("t"), (9, 0), 2, 3, 0);
-    ends(&mut traffic, 0, true, 0);
-    // The same again, as after an answer that was lost.
-    ends(&mut traffic, 0, true, 0);
+    init_producer_id(&mut traffic, 0);
+    add_partitions(&mut traffic, 0, 51);
+    add_partitions(&mut traffic, 0, 51);
+    add_partitions(&mut traffic, 0, 0);
+    produce(&mut traffic, Some("t"), (9, 0), 0, 2, 0);
+    produce(&mut traffic, Some("t"), (9, 0), 2, 3, 0);
+    end_txn(&mut traffic, 0, true, 0);
+    // A retry, as after a lost response.
+    end_txn(&mut traffic, 0, true, 0);
     let markers = json!({"Markers": [{"ProducerId": 9, "ProducerEpoch": 0, "TransactionResult": true,
         "Topics": [{"Name": "orders", "PartitionIndexes": [1, 0]}]}]});
     traffic.exchange(
@@ -403,7 +410,7 @@ fn transactions_have_a_beginning_and_an_outcome() {
     let offsets =
         json!({"TransactionalId": "t", "GroupId": "g", "ProducerId": 9, "ProducerEpoch": 0});
     traffic.exchange(1, "p", ("AddOffsetsToTxn", 3), &offsets, &json!({}));
-    ends(&mut traffic, 0, false, 0);
+    end_txn(&mut traffic, 0, false, 0);
     let control = json!([{"base_offset": 5, "attributes": 0x30, "producer_id": 9,
         "producer_epoch": 0, "records": [{"key": "00000001", "value": "000000000000"}]}]);
     let fetch = json!({"Topics": [{"Topic": "orders", "Partitions": [{"Partition": 0}]}]});
@@ -412,12 +419,12 @@ fn transactions_have_a_beginning_and_an_outcome() {
     for _ in 0..2 {
         traffic.exchange(2, "c", ("Fetch", 12), &fetch, &fetched);
     }
-    adds(&mut traffic, 0, 0);
-    initialises(&mut traffic, 1);
-    adds(&mut traffic, 1, 0);
-    ends(&mut traffic, 1, true, 90);
-    initialises(&mut traffic, 2);
-    adds(&mut traffic, 2, 0);
+    add_partitions(&mut traffic, 0, 0);
+    init_producer_id(&mut traffic, 1);
+    add_partitions(&mut traffic, 1, 0);
+    end_txn(&mut traffic, 1, true, 90);
+    init_producer_id(&mut traffic, 2);
+    add_partitions(&mut traffic, 2, 0);
 
     let lines = traffic.json(&["stats", "--transactions"]);
     let own = &lines[0];
@@ -445,7 +452,7 @@ fn transactions_have_a_beginning_and_an_outcome() {
         json!([
         {"topic": "orders", "partition": 0}, {"topic": "orders", "partition": 1}])
     );
-    // Four exchanges of two milliseconds, the last one up to its answer.
+    // Four exchanges of two milliseconds each, the last one counted up to its response.
     assert_eq!(first["duration_ms"], 7.0);
     assert_eq!(own["transactions"][1]["groups"], json!(["g"]));
     assert_eq!(own["transactions"][4]["ended"], Json::Null);
@@ -488,16 +495,16 @@ fn transactions_have_a_beginning_and_an_outcome() {
 }
 
 #[test]
-fn sequences_of_an_idempotent_producer_are_followed() {
+fn idempotent_producer_sequences_are_tracked() {
     let mut traffic = Traffic::new();
-    writes(&mut traffic, None, (4, 0), i32::MAX - 1, 2, 0);
-    // Behind the largest number comes zero.
-    writes(&mut traffic, None, (4, 0), 0, 3, 0);
-    writes(&mut traffic, None, (4, 0), 0, 3, 0);
-    writes(&mut traffic, None, (4, 0), 3, 1, 7);
-    writes(&mut traffic, None, (4, 0), 3, 1, 0);
-    writes(&mut traffic, None, (4, 0), 9, 1, 0);
-    writes(&mut traffic, None, (4, 1), 0, 1, 0);
+    produce(&mut traffic, None, (4, 0), i32::MAX - 1, 2, 0);
+    // The sequence wraps around to zero.
+    produce(&mut traffic, None, (4, 0), 0, 3, 0);
+    produce(&mut traffic, None, (4, 0), 0, 3, 0);
+    produce(&mut traffic, None, (4, 0), 3, 1, 7);
+    produce(&mut traffic, None, (4, 0), 3, 1, 0);
+    produce(&mut traffic, None, (4, 0), 9, 1, 0);
+    produce(&mut traffic, None, (4, 1), 0, 1, 0);
     let lines = traffic.json(&["stats", "--transactions"]);
     let [producer] = lines.as_slice() else {
         panic!("{lines:?}");
@@ -522,7 +529,7 @@ fn sequences_of_an_idempotent_producer_are_followed() {
         text.contains("sequence goes on at 9, 4 was expected"),
         "{text}"
     );
-    // Nothing of the kind is nothing found.
+    // Without any group, the exit status means "nothing found".
     let run = Traffic::new();
     assert_eq!(run.run(&["stats", "--groups"]).status, 1);
 }
@@ -532,7 +539,7 @@ fn records_whose_commit_is_not_captured_are_not_aborted_with_the_next() {
     let commits: [fn(&mut Traffic) -> i16; 4] = [
         |traffic| {
             traffic.n_cut = 2;
-            ends(traffic, 0, true, 0);
+            end_txn(traffic, 0, true, 0);
             traffic.n_cut = 0;
             0
         },
@@ -546,38 +553,42 @@ fn records_whose_commit_is_not_captured_are_not_aborted_with_the_next() {
             traffic.lose(1, Direction::Response, 16);
             0
         },
-        // Only the next epoch tells of it.
+        // Only the epoch bump reveals the commit.
         |_| 1,
     ];
     for (nth, commit) in commits.into_iter().enumerate() {
         let mut traffic = Traffic::new();
-        adds(&mut traffic, 0, 0);
-        writes(&mut traffic, Some("t"), (9, 0), 0, 2, 0);
+        add_partitions(&mut traffic, 0, 0);
+        produce(&mut traffic, Some("t"), (9, 0), 0, 2, 0);
         let epoch = commit(&mut traffic);
-        adds(&mut traffic, epoch, 0);
-        writes(&mut traffic, Some("t"), (9, epoch), 2, 3, 0);
-        ends(&mut traffic, epoch, false, 0);
+        add_partitions(&mut traffic, epoch, 0);
+        produce(&mut traffic, Some("t"), (9, epoch), 2, 3, 0);
+        end_txn(&mut traffic, epoch, false, 0);
         let lines = traffic.json(&["stats", "--transactions"]);
         let all = lines[0]["transactions"].as_array().unwrap().iter();
-        let told: Json = all
+        let outcomes: Json = all
             .map(|one| json!([one["outcome"], one["records"]]))
             .collect();
-        assert_eq!(told, json!([["unknown", 2], ["aborted", 3]]), "{nth}");
+        assert_eq!(outcomes, json!([["unknown", 2], ["aborted", 3]]), "{nth}");
     }
 }
 
 #[test]
-fn cut_requests_make_no_groups_and_generations() {
+fn truncated_requests_create_no_groups_or_generations() {
     for n_cut in 1..18 {
         let mut traffic = classic();
-        let whole = traffic.run(&["stats", "--groups"]);
+        let intact = traffic.run(&["stats", "--groups"]);
         traffic.n_cut = n_cut;
-        beats(&mut traffic, 1, 2, "a-member", 0);
+        heartbeat(&mut traffic, 1, 2, "a-member", 0);
         traffic.n_cut = n_cut.max(7);
-        syncs(&mut traffic, 1, 2, "a-member", &[0]);
-        let cut = traffic.run(&["stats", "--groups"]);
-        assert_eq!(cut.stdout, whole.stdout);
-        assert!(cut.stderr.contains("missing in 2 of"), "{}", cut.stderr);
+        sync_group(&mut traffic, 1, 2, "a-member", &[0]);
+        let truncated = traffic.run(&["stats", "--groups"]);
+        assert_eq!(truncated.stdout, intact.stdout);
+        assert!(
+            truncated.stderr.contains("missing in 2 of"),
+            "{}",
+            truncated.stderr
+        );
     }
 }
 

@@ -1,5 +1,4 @@
-//! Messages that a capture does not hold in full: what is missing is shown as missing, wherever it
-//! is, and never read as if it had been there.
+//! Partially captured messages: uncaptured bytes are shown as missing and never decoded.
 
 use std::ops::Range;
 
@@ -18,7 +17,7 @@ use serde_json::{Value as Json, json};
 
 use crate::{audit::Audit, program::kafscope, screens, traffic::Traffic, vectors::unhex};
 
-/// DeleteGroups 2 with three groups, and two holes in the names.
+/// A DeleteGroups 2 request with three groups, and two gaps inside their names.
 fn message() -> (Vec<u8>, [Range<usize>; 2]) {
     let hex = "0000001d 002a 0002 00000007 0002 6d65 00 04 03 6161 06 6262626262 03 6363 00 0000";
     (unhex(&hex.replace(' ', "")), [21..24, 27..30])
@@ -35,20 +34,20 @@ fn lost(tree: &Tree) -> Vec<Range<usize>> {
 }
 
 #[test]
-fn every_hole_is_a_hole() {
+fn every_gap_is_marked_as_not_captured() {
     let (bytes, holes) = message();
     let framing = Framing::Cut { holes: &holes };
     let catalogue = Catalogue::current();
     let mut audit = Audit::new(bytes.len());
     request(catalogue, framing, &bytes, &mut audit);
-    // The loss is the capture's; whoever opened it says so.
+    // A gap is a fault of the capture, so the session reports it and the decoder does not.
     assert_eq!(audit.finish(), []);
     let (tree, _) = Builder::build(bytes, |bytes, sink| {
         request(catalogue, framing, bytes, sink)
     });
     assert_eq!(lost(&tree), holes);
     for at in 0..33 {
-        let is_lost = holes.iter().any(|hole| hole.contains(&at));
+        let is_lost = holes.iter().any(|gap| gap.contains(&at));
         assert_eq!(tree.hole_at(BufferId::FRAME, at).is_some(), is_lost, "{at}");
     }
     let mut text = String::new();
@@ -57,7 +56,7 @@ fn every_hole_is_a_hole() {
 }
 
 #[test]
-fn tokens_and_unexplained_responses_have_holes_too() {
+fn gaps_are_marked_in_sasl_tokens_and_unmatched_responses() {
     let holes = [6..8, 9..11];
     let framing = Framing::Cut { holes: &holes };
     let bytes = unhex("0000000800616c6963650070");
@@ -78,12 +77,12 @@ fn tokens_and_unexplained_responses_have_holes_too() {
 }
 
 #[test]
-fn a_long_hole_is_one_line() {
+fn long_gap_takes_one_line() {
     let mut bytes = message().0;
     bytes.resize(1 << 20, 0);
-    let hole = 33..bytes.len();
+    let gap = 33..bytes.len();
     let framing = Framing::Cut {
-        holes: std::slice::from_ref(&hole),
+        holes: std::slice::from_ref(&gap),
     };
     let (tree, _) = Builder::build(bytes, |bytes, sink| {
         request(Catalogue::current(), framing, bytes, sink)
@@ -97,7 +96,8 @@ fn a_long_hole_is_one_line() {
     );
 }
 
-/// A sample without the packet of one request, and with that of its response cut after 100 bytes.
+/// A sample with the request packet of exchange `n` removed and its response packet truncated to
+/// 100 bytes.
 fn without_request(n: usize) -> Vec<u8> {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/topics.pcap");
     let capture = std::fs::read(path).unwrap();
@@ -124,7 +124,7 @@ fn without_request(n: usize) -> Vec<u8> {
 }
 
 #[test]
-fn a_cut_response_without_its_request_is_not_guessed() {
+fn truncated_response_without_a_request_is_not_guessed() {
     let capture = without_request(10);
     let run = kafscope(&["list", "--json", "-"], &capture);
     let orphans: Vec<Json> = run
@@ -150,7 +150,8 @@ fn a_cut_response_without_its_request_is_not_guessed() {
     assert_eq!(codes, [&json!("orphan"), &json!("gap")]);
 }
 
-/// A response to Fetch: three batches of four records, or three messages, and behind them a partition that fails.
+/// A Fetch response with three batches of four records (or three legacy messages), followed by a
+/// partition with an error.
 fn fetched(version: i16, magic: i8) -> Vec<u8> {
     let batch = |base: i64| {
         let n_records = if magic == 2 { 4 } else { 1 };
@@ -170,22 +171,29 @@ fn fetch_response(version: i16, batches: &Json) -> Vec<u8> {
     response_frame(catalogue, ApiKey::FETCH, version, 1, &values)
 }
 
-/// Its tree, where other bytes than its own stand in the holes.
-fn with_holes(frame: &[u8], version: i16, holes: &[Range<usize>]) -> Tree {
+/// Decodes a Fetch response after overwriting its gaps with garbage.
+fn decode_with_gaps(frame: &[u8], version: i16, holes: &[Range<usize>]) -> Tree {
     let mut bytes = frame.to_vec();
-    holes.iter().for_each(|hole| bytes[hole.clone()].fill(0xff));
-    let (catalogue, cut) = (Catalogue::current(), Framing::Cut { holes });
+    holes.iter().for_each(|gap| bytes[gap.clone()].fill(0xff));
+    let (catalogue, framing) = (Catalogue::current(), Framing::Cut { holes });
     let mut audit = Audit::new(bytes.len());
-    response(catalogue, cut, &bytes, ApiKey::FETCH, version, &mut audit);
+    response(
+        catalogue,
+        framing,
+        &bytes,
+        ApiKey::FETCH,
+        version,
+        &mut audit,
+    );
     assert_eq!(audit.finish(), [], "{holes:?}");
     let (tree, _) = Builder::build(bytes, |bytes, sink| {
-        response(catalogue, cut, bytes, ApiKey::FETCH, version, sink)
+        response(catalogue, framing, bytes, ApiKey::FETCH, version, sink)
     });
     tree
 }
 
-/// Names and places of the nodes of some roles.
-fn places(tree: &Tree, is_wanted: impl Fn(Role) -> bool) -> Vec<(&'static str, Range<usize>)> {
+/// Names and byte ranges of the nodes with the wanted roles.
+fn node_spans(tree: &Tree, is_wanted: impl Fn(Role) -> bool) -> Vec<(&'static str, Range<usize>)> {
     let nodes = tree
         .nodes()
         .map(|id| (tree.node(id).unwrap(), tree.span(id)));
@@ -196,35 +204,29 @@ fn places(tree: &Tree, is_wanted: impl Fn(Role) -> bool) -> Vec<(&'static str, R
 }
 
 #[test]
-fn wherever_a_hole_is_in_records_all_else_is_read_and_nothing_more() {
+fn gap_in_records_loses_only_the_entries_it_overlaps() {
     let is_entry = |role| matches!(role, Role::Batch | Role::Message | Role::ErrorCode);
     for (version, magic) in [(0, 0), (3, 1), (11, 2), (12, 2)] {
         let frame = fetched(version, magic);
-        let whole = with_holes(&frame, version, &[]);
-        let all = places(&whole, |_| true);
-        let entries = places(&whole, |role| matches!(role, Role::Batch | Role::Message));
+        let intact = decode_with_gaps(&frame, version, &[]);
+        let all = node_spans(&intact, |_| true);
+        let entries = node_spans(&intact, |role| matches!(role, Role::Batch | Role::Message));
         for (at, len) in (0..frame.len()).flat_map(|at| [(at, 1), (at, 40)]) {
-            let hole = at..frame.len().min(at + len);
-            let tree = with_holes(&frame, version, std::slice::from_ref(&hole));
-            assert!(
-                lost(&tree).into_iter().flatten().eq(hole.clone()),
-                "{hole:?}"
-            );
-            let read = places(&tree, |role| {
+            let gap = at..frame.len().min(at + len);
+            let tree = decode_with_gaps(&frame, version, std::slice::from_ref(&gap));
+            assert!(lost(&tree).into_iter().flatten().eq(gap.clone()), "{gap:?}");
+            let read = node_spans(&tree, |role| {
                 !matches!(role, Role::NotCaptured | Role::Undecoded)
             });
             for (name, span) in &read {
                 let mut all = all.iter();
                 let is_real = all.any(|(real, at)| real == name && at.start == span.start);
-                assert!(is_real, "{name} at {span:?}, without {hole:?}");
+                assert!(is_real, "{name} at {span:?}, without {gap:?}");
             }
-            if entries[0].1.start <= hole.start && hole.end <= entries[2].1.end {
-                for place in places(&whole, is_entry) {
-                    let is_hit = place.1.start < hole.end && hole.start < place.1.end;
-                    assert!(
-                        is_hit || read.contains(&place),
-                        "{place:?}, without {hole:?}"
-                    );
+            if entries[0].1.start <= gap.start && gap.end <= entries[2].1.end {
+                for span in node_spans(&intact, is_entry) {
+                    let is_hit = span.1.start < gap.end && gap.start < span.1.end;
+                    assert!(is_hit || read.contains(&span), "{span:?}, without {gap:?}");
                 }
             }
         }
@@ -232,25 +234,27 @@ fn wherever_a_hole_is_in_records_all_else_is_read_and_nothing_more() {
 }
 
 #[test]
-fn a_batch_in_the_value_of_a_record_is_not_the_next_one() {
+fn batch_inside_a_record_value_is_not_mistaken_for_the_next_batch() {
     let is_batch = |role| role == Role::Batch;
     let inner = fetched(12, 2);
-    let (_, place) = &places(&with_holes(&inner, 12, &[]), is_batch)[2];
-    let holder = json!({"records": [{"value": crate::payload::hex(&inner[place.clone()])}]});
+    let (_, span) = &node_spans(&decode_with_gaps(&inner, 12, &[]), is_batch)[2];
+    let holder = json!({"records": [{"value": crate::payload::hex(&inner[span.clone()])}]});
     let plain = json!({"base_offset": 9, "records": [{"value": "61"}]});
     for batches in [json!([holder]), json!([holder, plain])] {
         let frame = fetch_response(12, &batches);
-        let real = places(&with_holes(&frame, 12, &[]), is_batch);
+        let real = node_spans(&decode_with_gaps(&frame, 12, &[]), is_batch);
         let at = real[0].1.start;
-        let tree = with_holes(&frame, 12, &[at + 4..at + 14, at + 20..at + 30]);
-        assert_eq!(places(&tree, is_batch), real[1..]);
+        let tree = decode_with_gaps(&frame, 12, &[at + 4..at + 14, at + 20..at + 30]);
+        assert_eq!(node_spans(&tree, is_batch), real[1..]);
     }
 }
 
 #[test]
-fn a_lost_segment_hides_neither_other_records_nor_the_errors_behind_it() {
+fn lost_segment_hides_neither_other_records_nor_later_errors() {
     let frame = fetched(12, 2);
-    let records = places(&with_holes(&frame, 12, &[]), |role| role == Role::Record);
+    let records = node_spans(&decode_with_gaps(&frame, 12, &[]), |role| {
+        role == Role::Record
+    });
     let at = records[5].1.start + 10;
     let mut traffic = Traffic::new();
     traffic.ask(1, "app", ("Fetch", 12), &json!({"MaxWaitMs": 500}));
@@ -276,13 +280,13 @@ fn a_lost_segment_hides_neither_other_records_nor_the_errors_behind_it() {
 }
 
 #[test]
-fn what_is_left_of_a_password_is_hidden() {
+fn partially_captured_password_is_masked() {
     let authenticate = b"\0\0\0\x1b\0\x24\0\x01\0\0\0\x02\0\0\0\0\0\x0d\0alice\0ZZZZZZ";
     let token = &authenticate[14..];
     for frame in [authenticate, token] {
         for at in frame.len() - token.len()..frame.len() {
-            let hole = at..at + 1;
-            let holes = std::slice::from_ref(&hole);
+            let gap = at..at + 1;
+            let holes = std::slice::from_ref(&gap);
             let (tree, ()) = Builder::build(frame.to_vec(), |bytes, sink| match frame == token {
                 true => sasl_token(Framing::Cut { holes }, bytes, sink),
                 false => drop(request(
@@ -298,8 +302,8 @@ fn what_is_left_of_a_password_is_hidden() {
     }
 }
 
-/// A whole request, and one whose last eight bytes are lost.
-fn whole_and_cut() -> Vec<u8> {
+/// A capture with complete requests and one whose last eight bytes are lost.
+fn capture_with_gap() -> Vec<u8> {
     let mut traffic = Traffic::new();
     traffic.exchange(1, "me", ("DeleteGroups", 2), &json!({}), &json!({}));
     traffic.send(1, Direction::Request, &message().0[..25]);
@@ -309,8 +313,8 @@ fn whole_and_cut() -> Vec<u8> {
 }
 
 #[test]
-fn the_browser_neither_shows_nor_copies_nor_saves_a_hole_as_zeros() {
-    let capture = Capture::from_bytes(vec![whole_and_cut()]).unwrap();
+fn tui_never_shows_copies_or_saves_a_gap_as_zeros() {
+    let capture = Capture::from_bytes(vec![capture_with_gap()]).unwrap();
     let session = Session::new(capture, Options::default());
     session.run(&mut Digest::new(Catalogue::current()));
     let mut browser = screens::Session::on(Live::new(&session, Catalogue::current()), 140, 40);
@@ -334,12 +338,12 @@ fn the_browser_neither_shows_nor_copies_nor_saves_a_hole_as_zeros() {
 }
 
 #[test]
-fn diff_says_that_a_hole_may_be_the_difference() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("cut.pcap");
-    std::fs::write(&path, whole_and_cut()).unwrap();
-    for (other, is_said) in [("2", true), ("3", false)] {
-        let said = kafscope(&["diff", path.to_str().unwrap(), "1", other], "").stderr;
-        assert_eq!(said.contains("may be due to that"), is_said, "{said}");
+fn diff_warns_that_a_gap_may_cause_the_difference() {
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("cut.pcap");
+    std::fs::write(&path, capture_with_gap()).unwrap();
+    for (other, warns) in [("2", true), ("3", false)] {
+        let stderr = kafscope(&["diff", path.to_str().unwrap(), "1", other], "").stderr;
+        assert_eq!(stderr.contains("may be due to that"), warns, "{stderr}");
     }
 }

@@ -1,4 +1,4 @@
-//! Inputs as production has them: directories, patterns, rotated files, files that still grow.
+//! Input selection: directories, glob patterns, rotated files and files that are still growing.
 
 mod limits;
 
@@ -20,13 +20,13 @@ fn records(file: &[u8]) -> Vec<usize> {
     at
 }
 
-/// The capture in `n` files, as rotation leaves them.
+/// The sample capture split into `n` files, as by rotation.
 fn rotated(n: usize) -> Vec<Vec<u8>> {
     let file = topics();
     let at = records(&file);
-    let cut = |idx: usize| at[(at.len() - 1) * idx / n];
+    let boundary = |idx: usize| at[(at.len() - 1) * idx / n];
     (0..n)
-        .map(|idx| [&file[..24], &file[cut(idx)..cut(idx + 1)]].concat())
+        .map(|idx| [&file[..24], &file[boundary(idx)..boundary(idx + 1)]].concat())
         .collect()
 }
 
@@ -36,27 +36,27 @@ fn text(path: &Path) -> &str {
 
 #[test]
 fn a_directory_and_a_pattern_are_one_capture() {
-    let whole = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/topics.pcap");
-    let expected = kafscope(&["list", whole], "").stdout;
-    let folder = tempfile::tempdir().unwrap();
+    let sample = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/topics.pcap");
+    let expected = kafscope(&["list", sample], "").stdout;
+    let dir = tempfile::tempdir().unwrap();
     for (idx, file) in rotated(4).iter().enumerate() {
-        // Names in the opposite order, and one that says nothing.
-        fs::write(folder.path().join(format!("cap{}.pcap", 9 - idx)), file).unwrap();
+        // File names sort in reverse time order.
+        fs::write(dir.path().join(format!("cap{}.pcap", 9 - idx)), file).unwrap();
     }
-    let list = kafscope(&["list", text(folder.path())], "");
+    let list = kafscope(&["list", text(dir.path())], "");
     assert_eq!(
         (list.status, list.stdout.as_str(), list.stderr.as_str()),
         (0, expected.as_str(), "")
     );
-    let pattern = folder.path().join("cap?.pcap");
+    let pattern = dir.path().join("cap?.pcap");
     let list = kafscope(&["list", text(&pattern)], "");
     assert_eq!(list.stdout, expected);
-    // With what else lies there.
-    fs::write(folder.path().join("notes.txt"), "not a capture").unwrap();
-    fs::write(folder.path().join("new.pcap"), "").unwrap();
-    fs::write(folder.path().join("x.gz"), b"\x1f\x8b\x08garbage").unwrap();
-    fs::create_dir(folder.path().join("more")).unwrap();
-    let list = kafscope(&["list", text(folder.path())], "");
+    // Add entries that are not captures.
+    fs::write(dir.path().join("notes.txt"), "not a capture").unwrap();
+    fs::write(dir.path().join("new.pcap"), "").unwrap();
+    fs::write(dir.path().join("x.gz"), b"\x1f\x8b\x08garbage").unwrap();
+    fs::create_dir(dir.path().join("more")).unwrap();
+    let list = kafscope(&["list", text(dir.path())], "");
     assert_eq!((list.status, list.stdout.as_str()), (0, expected.as_str()));
     assert_eq!(list.stderr.lines().count(), 2, "{}", list.stderr);
     assert!(
@@ -64,14 +64,14 @@ fn a_directory_and_a_pattern_are_one_capture() {
             .contains("2 files that are no captures are left out")
     );
     assert!(list.stderr.contains("cannot be decompressed"));
-    // An empty file that is named is told as well, and is no failure beside others.
-    let empty = folder.path().join("new.pcap");
-    let list = kafscope(&["list", text(&empty), whole], "");
+    // An empty file named explicitly is reported too, but is not fatal if there are other inputs.
+    let empty = dir.path().join("new.pcap");
+    let list = kafscope(&["list", text(&empty), sample], "");
     assert_eq!((list.status, list.stdout.as_str()), (0, expected.as_str()));
     assert!(list.stderr.contains("new.pcap is empty"), "{}", list.stderr);
     let list = kafscope(&["list", text(&empty)], "");
     assert_eq!(list.status, 2);
-    let none = kafscope(&["list", text(&folder.path().join("more"))], "");
+    let none = kafscope(&["list", text(&dir.path().join("more"))], "");
     assert_eq!(none.status, 2);
     assert!(
         none.stderr.contains("no file is a capture"),
@@ -82,13 +82,13 @@ fn a_directory_and_a_pattern_are_one_capture() {
 
 #[test]
 fn provenance_names_file_and_packet_of_every_run() {
-    let folder = tempfile::tempdir().unwrap();
+    let dir = tempfile::tempdir().unwrap();
     let files = rotated(3);
     for (idx, file) in files.iter().enumerate() {
-        fs::write(folder.path().join(format!("{idx}")), file).unwrap();
+        fs::write(dir.path().join(format!("{idx}")), file).unwrap();
     }
     let run = kafscope(
-        &["show", text(folder.path()), "24", "--json", "--provenance"],
+        &["show", text(dir.path()), "24", "--json", "--provenance"],
         "",
     );
     assert_eq!(run.stdout.lines().count(), 2, "{}", run.stderr);
@@ -108,7 +108,7 @@ fn provenance_names_file_and_packet_of_every_run() {
             assert_eq!(run["packet"].as_u64().unwrap() as usize, before + number);
         }
     }
-    let shown = kafscope(&["show", text(folder.path()), "24", "--provenance"], "");
+    let shown = kafscope(&["show", text(dir.path()), "24", "--provenance"], "");
     assert!(
         shown.stdout.contains("packet    in file   time"),
         "{}",
@@ -116,7 +116,7 @@ fn provenance_names_file_and_packet_of_every_run() {
     );
 }
 
-/// Files that grow while they are listed.
+/// `list --follow` on growing files.
 #[cfg(unix)]
 mod following {
     use std::{
@@ -165,14 +165,14 @@ mod following {
             }
         }
 
-        /// The same where rows may come before their responses.
+        /// Like `expect`, but rows may be printed before their responses arrive.
         fn until(&mut self, n: u64) {
             let lines = self.stdout.by_ref().lines();
             let mut rows = lines.map(|line| line.unwrap().parse::<serde_json::Value>().unwrap());
             assert!(rows.any(|row| row["n"] == n), "ended before {n}");
         }
 
-        /// Ends it, and returns what was said on standard error.
+        /// Sends SIGINT and returns the standard error.
         fn interrupt(mut self) -> String {
             let interrupted = Command::new("kill")
                 .args(["-INT", &self.child.id().to_string()])
@@ -182,11 +182,11 @@ mod following {
             let mut rest = String::new();
             self.stdout.read_to_string(&mut rest).unwrap();
             assert_eq!(rest, "");
-            let mut said = String::new();
+            let mut text = String::new();
             let stderr = self.child.stderr.as_mut().unwrap();
-            stderr.read_to_string(&mut said).unwrap();
-            assert!(self.child.wait().unwrap().success(), "{said}");
-            said
+            stderr.read_to_string(&mut text).unwrap();
+            assert!(self.child.wait().unwrap().success(), "{text}");
+            text
         }
     }
 
@@ -196,9 +196,9 @@ mod following {
     }
 
     #[test]
-    fn a_file_that_grows_is_listed_as_it_comes() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("growing");
+    fn growing_file_is_listed_incrementally() {
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("growing");
         let file = topics();
         let at = records(&file);
         // The middle of a packet.
@@ -213,30 +213,30 @@ mod following {
     }
 
     #[test]
-    fn the_next_file_of_a_rotation_goes_on_where_the_last_one_ended() {
-        let folder = tempfile::tempdir().unwrap();
+    fn rotation_continues_in_the_next_file() {
+        let dir = tempfile::tempdir().unwrap();
         let files = rotated(3);
-        let at = |idx: usize| folder.path().join(format!("cap{idx}"));
+        let at = |idx: usize| dir.path().join(format!("cap{idx}"));
         fs::write(at(0), &files[0]).unwrap();
-        let begin = Instant::now();
-        let mut list = List::of(folder.path());
+        let start = Instant::now();
+        let mut list = List::of(dir.path());
         list.expect(3);
         fs::write(at(1), &files[1]).unwrap();
         list.expect(10);
-        // Rotation that begins again under the first name.
+        // The rotation wraps around to the first name.
         fs::write(at(0), &files[2]).unwrap();
         list.expect(24);
-        assert!(begin.elapsed() < Duration::from_secs(30));
+        assert!(start.elapsed() < Duration::from_secs(30));
         list.interrupt();
     }
 
     #[test]
-    fn files_of_a_directory_may_begin_empty_and_grow_side_by_side() {
-        let folder = tempfile::tempdir().unwrap();
+    fn files_in_a_directory_may_start_empty_and_grow_concurrently() {
+        let dir = tempfile::tempdir().unwrap();
         let files = rotated(3);
-        let [first, second] = ["eth0.pcap", "eth1.pcap"].map(|name| folder.path().join(name));
+        let [first, second] = ["eth0.pcap", "eth1.pcap"].map(|name| dir.path().join(name));
         File::create(&first).unwrap();
-        let mut list = List::of(folder.path());
+        let mut list = List::of(dir.path());
         std::thread::sleep(Duration::from_millis(300));
         append(&first, &files[0]);
         list.until(3);
@@ -249,33 +249,33 @@ mod following {
     }
 
     #[test]
-    fn a_file_that_grows_behind_its_successor_is_told() {
-        let folder = tempfile::tempdir().unwrap();
-        let paths = ["broker01.pcap", "broker02.pcap"].map(|name| folder.path().join(name));
+    fn growth_of_an_already_rotated_file_is_reported() {
+        let dir = tempfile::tempdir().unwrap();
+        let paths = ["broker01.pcap", "broker02.pcap"].map(|name| dir.path().join(name));
         for (path, file) in paths.iter().zip(rotated(2)) {
             fs::write(path, file).unwrap();
         }
-        let mut list = List::of(folder.path());
+        let mut list = List::of(dir.path());
         list.until(24);
         append(&paths[0], &[0; 7]);
-        let said = list.interrupt();
+        let stderr = list.interrupt();
         assert!(
-            said.contains("broker01.pcap has grown by 7 bytes"),
-            "{said}"
+            stderr.contains("broker01.pcap has grown by 7 bytes"),
+            "{stderr}"
         );
     }
 
     #[test]
-    fn a_file_that_is_shortened_or_replaced_is_told_and_followed_on() {
+    fn truncated_or_replaced_file_is_reported_and_still_followed() {
         for replaces in [false, true] {
-            let folder = tempfile::tempdir().unwrap();
-            let path = folder.path().join("cap");
+            let dir = tempfile::tempdir().unwrap();
+            let path = dir.path().join("cap");
             let files = rotated(2);
             fs::write(&path, &files[0]).unwrap();
             let mut list = List::of(&path);
             list.expect(5);
             if replaces {
-                let other = folder.path().join("other");
+                let other = dir.path().join("other");
                 fs::write(&other, &files[1][..24]).unwrap();
                 fs::rename(&other, &path).unwrap();
                 append(&path, &files[1][24..]);
@@ -285,19 +285,19 @@ mod following {
                 append(&path, &files[1]);
             }
             list.expect(24);
-            let said = list.interrupt();
+            let stderr = list.interrupt();
             let expected = match replaces {
                 true => "another file has taken its name",
                 false => "the file was shortened from",
             };
-            assert!(said.contains(expected), "{said}");
+            assert!(stderr.contains(expected), "{stderr}");
         }
     }
 
     #[test]
-    fn what_cannot_be_followed_is_refused() {
-        let packed = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/workload.pcap.zst");
-        let run = kafscope(&["list", "--follow", packed], "");
+    fn compressed_files_and_stdin_cannot_be_followed() {
+        let compressed = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/workload.pcap.zst");
+        let run = kafscope(&["list", "--follow", compressed], "");
         assert_eq!(run.status, 2);
         assert!(
             run.stderr
@@ -309,7 +309,7 @@ mod following {
     }
 }
 
-/// Which input holds secrets is known when the inputs have their order.
+/// Sorting the inputs must not lose track of which one holds the secrets.
 #[test]
 fn secrets_are_read_from_the_capture_that_carries_them() {
     for inputs in [
@@ -325,21 +325,21 @@ fn secrets_are_read_from_the_capture_that_carries_them() {
     }
 }
 
-/// Clients call themselves what they like.
+/// A client id may contain arbitrary bytes.
 #[test]
-fn a_client_id_is_listed_whatever_is_in_it() {
+fn client_id_with_arbitrary_bytes_is_listed() {
     let capture = fs::read("samples/topics.pcap").unwrap();
-    for (odd, listed) in [
+    for (client_id, listed) in [
         (&b"ck-adm\x1bn"[..], "\"client_id\":\"ck-adm\\u001bn\""),
         (&b"ck-adm\xffn"[..], "\"client_id\":\"ck-adm\u{fffd}n\""),
     ] {
         let mut changed = capture.clone();
         let starts: Vec<usize> = memchr::memmem::find_iter(&capture, b"ck-admin").collect();
         for at in starts {
-            changed[at..at + odd.len()].copy_from_slice(odd);
+            changed[at..at + client_id.len()].copy_from_slice(client_id);
         }
-        let folder = tempfile::tempdir().unwrap();
-        let file = folder.path().join("odd.pcap");
+        let dir = tempfile::tempdir().unwrap();
+        let file = dir.path().join("odd.pcap");
         fs::write(&file, changed).unwrap();
         let list = kafscope(&["list", file.to_str().unwrap(), "--json"], "").stdout;
         let plain = kafscope(&["list", "samples/topics.pcap", "--json"], "").stdout;
@@ -349,9 +349,9 @@ fn a_client_id_is_listed_whatever_is_in_it() {
     }
 }
 
-/// A digit may have been lost, so it is said how one alone is read.
+/// The other digit may have been lost, so the interpretation is reported.
 #[test]
-fn a_single_digit_among_pairs_is_said_to_be_one() {
+fn lone_hex_digit_among_pairs_is_reported() {
     let run = kafscope(&["decode", "-"], "00 00 00 5 1\n");
     assert!(
         run.stderr
@@ -363,9 +363,9 @@ fn a_single_digit_among_pairs_is_said_to_be_one() {
     assert!(!run.stderr.contains("single digit"), "{}", run.stderr);
 }
 
-/// An answer that nobody asked for, and that comes when its row was printed, is told by printing it again.
+/// If the response arrives after its row was printed, the row is printed again.
 #[test]
-fn late_answers_to_what_wants_none_are_told_from_a_pipe() {
+fn late_response_to_acks_0_is_reported_from_a_pipe() {
     use std::{
         io::{BufRead, BufReader, Read, Write},
         process::{Command, Stdio},
@@ -378,10 +378,10 @@ fn late_answers_to_what_wants_none_are_told_from_a_pipe() {
     let mut traffic = Traffic::new();
     let topics = json!([]);
     let produce = json!({"Acks": 0, "TimeoutMs": 1000, "TopicData": topics});
-    let asked = traffic.ask(1, "app", ("Produce", 3), &produce);
+    let request = traffic.ask(1, "app", ("Produce", 3), &produce);
     let first = traffic.file();
     traffic.wait(3_000_000);
-    traffic.answer(&asked, &json!({"Responses": [], "ThrottleTimeMs": 0}));
+    traffic.answer(&request, &json!({"Responses": [], "ThrottleTimeMs": 0}));
     let all = traffic.file();
     let mut child = Command::new(env!("CARGO_BIN_EXE_kafscope"))
         .args(["list", "--json", "-"])

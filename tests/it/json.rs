@@ -1,4 +1,4 @@
-//! What JSON says of messages that are not what they should be: nothing lost, nothing misnamed.
+//! JSON output for malformed messages loses no bytes and mislabels none.
 
 use kafscope::{
     decode::log,
@@ -19,7 +19,8 @@ fn decoded(hex: &str, args: &[&str]) -> Json {
     serde_json::from_str(run.stdout.lines().next().expect("a line")).unwrap()
 }
 
-/// ApiVersions 3 with one tag of the response, FinalizedFeaturesEpoch (int64), as said.
+/// Decodes an ApiVersions 3 response whose tagged fields are `tag`. Tag 1 is FinalizedFeaturesEpoch
+/// (int64).
 fn with_tag(tag: &str) -> Json {
     decoded(
         &format!("0000 01 00000000 {tag}"),
@@ -28,9 +29,9 @@ fn with_tag(tag: &str) -> Json {
 }
 
 #[test]
-fn tags_that_cannot_be_read_are_kept() {
-    let whole = with_tag("01 01 08 0000000000000007");
-    assert_eq!(whole["value"]["FinalizedFeaturesEpoch"], json!(7));
+fn undecodable_tags_are_kept() {
+    let complete = with_tag("01 01 08 0000000000000007");
+    assert_eq!(complete["value"]["FinalizedFeaturesEpoch"], json!(7));
     let short = with_tag("01 01 03 000007");
     assert_eq!(short["value"]["_unknown"], json!({"1": "000007"}));
     assert_eq!(
@@ -63,17 +64,17 @@ fn problems_point_at_the_paste() {
     assert_eq!(json["problems"][0]["line"], json!(2));
 }
 
-/// How much came, and the most at once.
+/// A writer that records the largest write and the total.
 #[derive(Default)]
-struct Largest {
-    most: usize,
-    all: usize,
+struct WriteSizes {
+    largest: usize,
+    total: usize,
 }
 
-impl std::io::Write for Largest {
+impl std::io::Write for WriteSizes {
     fn write(&mut self, bytes: &[u8]) -> std::io::Result<usize> {
-        self.most = self.most.max(bytes.len());
-        self.all += bytes.len();
+        self.largest = self.largest.max(bytes.len());
+        self.total += bytes.len();
         Ok(bytes.len())
     }
 
@@ -83,21 +84,21 @@ impl std::io::Write for Largest {
 }
 
 #[test]
-fn large_values_are_written_in_pieces() {
+fn large_values_are_written_in_chunks() {
     let batch = Batch::new(0, 0).record(0, None, Some(&vec![b'x'; 4 << 20]), &[]);
     let (tree, ()) = Builder::build(batch.bytes(), log);
     let line = JsonLine::new(&tree, &Head::Records);
-    let mut out = Largest::default();
+    let mut out = WriteSizes::default();
     write_json(&mut out, &line).unwrap();
-    assert!(out.all > 8 << 20);
-    assert!(out.most <= 1 << 14, "{}", out.most);
+    assert!(out.total > 8 << 20);
+    assert!(out.largest <= 1 << 14, "{}", out.largest);
 }
 
 #[test]
-fn an_entry_that_ends_between_fields_is_no_empty_set() {
-    let whole = message(1, 1, Some(0), None, Some(b"not compressed"));
+fn entry_truncated_between_fields_is_not_an_empty_set() {
+    let complete = message(1, 1, Some(0), None, Some(b"not compressed"));
     // Offset, size, checksum, magic and attributes.
-    let (_, json) = decode(&whole[..18]);
+    let (_, json) = decode(&complete[..18]);
     assert_eq!(json[0]["records"], json!([]));
     assert_eq!(json[0]["_undecoded"], json!(""));
     assert!(encode::records(&json).is_err());

@@ -31,8 +31,8 @@ pub(crate) fn leaks(output: impl AsRef<[u8]>) -> bool {
 
 /// The file and the standard error of `export` with `input` on standard input.
 pub(crate) fn export(input: &[u8], format: &str, flags: &[&str]) -> (Vec<u8>, String) {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("out");
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("out");
     let args = [
         "export",
         "-",
@@ -229,8 +229,8 @@ fn metadata_records_are_masked_in_fetches_and_segments() {
         traffic.exchange(1, "app", ("Fetch", 12), &json!({}), &response);
         assert_masked(case, &traffic);
     }
-    let folder = tempfile::tempdir().unwrap();
-    let segment = folder.path().join("00000000000000000000.log");
+    let dir = tempfile::tempdir().unwrap();
+    let segment = dir.path().join("00000000000000000000.log");
     fs::write(&segment, &plain).unwrap();
     let segment = segment.to_str().unwrap();
     for args in [&["show", segment, "1"][..], &["decode", segment]] {

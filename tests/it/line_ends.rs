@@ -1,5 +1,4 @@
-//! Lines end in a line feed, in a carriage return and a line feed, and in a carriage return alone, as
-//! terminals send them in a paste: a text says the same with each of them.
+//! Pasted text decodes identically with LF, CRLF and CR line endings. Terminals paste with CR.
 
 use std::fs;
 
@@ -41,14 +40,14 @@ const DUMPS: [(&str, &str); 5] = [
     ),
 ];
 
-/// The text with lines that end in each of the three ways, the line feed first.
+/// The text with LF, CRLF and CR line endings, in that order.
 fn endings(text: &str) -> [String; 3] {
-    let plain = text.replace("\r\n", "\n");
-    let ended = |end| plain.replace('\n', end);
+    let lf = text.replace("\r\n", "\n");
+    let ended = |end| lf.replace('\n', end);
     [ended("\n"), ended("\r\n"), ended("\r")]
 }
 
-/// What people paste, each with a name.
+/// Named sample pastes.
 fn pastes() -> Vec<(String, String)> {
     let mut pastes: Vec<(String, String)> = fs::read_dir("samples")
         .unwrap()
@@ -83,12 +82,12 @@ fn candidates(text: &str) -> Option<Vec<Candidate>> {
 }
 
 #[test]
-fn every_line_end_gives_the_same_bytes_at_the_same_places() {
+fn every_line_ending_gives_the_same_bytes_and_positions() {
     for (name, text) in pastes() {
-        let [plain, both, alone] = endings(&text);
-        let known = candidates(&plain);
-        assert_eq!(candidates(&both), known, "{name}");
-        assert_eq!(candidates(&alone), known, "{name}");
+        let [lf, crlf, cr] = endings(&text);
+        let expected = candidates(&lf);
+        assert_eq!(candidates(&crlf), expected, "{name}");
+        assert_eq!(candidates(&cr), expected, "{name}");
     }
     for (name, text) in DUMPS {
         let best = candidates(text).unwrap().swap_remove(0);
@@ -100,20 +99,20 @@ fn every_line_end_gives_the_same_bytes_at_the_same_places() {
 #[test]
 fn decode_prints_the_same_for_every_line_end() {
     for (name, text) in pastes() {
-        let [plain, both, alone] = endings(&text).map(|text| {
+        let [lf, crlf, cr] = endings(&text).map(|text| {
             let run = kafscope(&["decode", "-", "--json"], text);
             (run.stdout, run.stderr)
         });
-        assert_eq!(both, plain, "{name}");
-        assert_eq!(alone, plain, "{name}");
-        assert!(!plain.0.is_empty(), "{name}: {}", plain.1);
+        assert_eq!(crlf, lf, "{name}");
+        assert_eq!(cr, lf, "{name}");
+        assert!(!lf.0.is_empty(), "{name}: {}", lf.1);
     }
 }
 
 #[test]
-fn a_browser_opens_the_same_for_every_line_end() {
+fn tui_opens_the_same_for_every_line_ending() {
     for (name, text) in pastes() {
-        let [plain, both, alone] = endings(&text).map(|text| {
+        let [lf, crlf, cr] = endings(&text).map(|text| {
             let pages = Bare.pasted(&text)?;
             Ok::<_, String>(
                 pages
@@ -122,21 +121,21 @@ fn a_browser_opens_the_same_for_every_line_end() {
                     .collect::<Vec<_>>(),
             )
         });
-        assert_eq!(both, plain, "{name}");
-        assert_eq!(alone, plain, "{name}");
+        assert_eq!(crlf, lf, "{name}");
+        assert_eq!(cr, lf, "{name}");
     }
 }
 
 #[test]
-fn mistakes_have_the_same_place_for_every_line_end() {
+fn errors_have_the_same_position_for_every_line_ending() {
     let text = "00 00 00 12\n00 03 00 00\n00 00 000 2c\n";
-    let [plain, both, alone] = endings(text).map(|text| match read(text.as_bytes()) {
+    let [lf, crlf, cr] = endings(text).map(|text| match read(text.as_bytes()) {
         Reading::Refused(refusal) => refusal,
         other => panic!("{other:?}"),
     });
-    assert_eq!(plain.place.line, 3);
-    assert_eq!(both, plain);
-    assert_eq!(alone, plain);
+    assert_eq!(lf.place.line, 3);
+    assert_eq!(crlf, lf);
+    assert_eq!(cr, lf);
 }
 
 #[test]
@@ -147,11 +146,11 @@ fn a_printed_grid_reads_back_as_the_bytes_it_shows() {
             continue;
         };
         let sample = sample.to_str().unwrap();
-        let known = candidates(&fs::read_to_string(sample).unwrap()).unwrap();
+        let expected = candidates(&fs::read_to_string(sample).unwrap()).unwrap();
         let grid = kafscope(&["decode", sample, "--only", "grid", "--show-secrets"], "").stdout;
         assert_eq!(
             candidates(&grid).unwrap()[0].bytes(),
-            known[0].bytes(),
+            expected[0].bytes(),
             "{grid}"
         );
     }

@@ -1,4 +1,4 @@
-//! `list` with columns, orders, limits and filters; `show` with filters and ranges.
+//! `list` with columns, sorting, limits and filters; `show` with filters and ranges.
 
 use kafscope::schema::Direction;
 use serde_json::{Value as Json, json};
@@ -18,27 +18,27 @@ fn capture() -> String {
 }
 
 #[test]
-fn columns_are_the_members_of_the_contract() {
+fn every_json_member_is_a_column() {
     let all = lines(&["list", "--json", &capture()]);
     let names: Vec<&String> = all[0].as_object().unwrap().keys().collect();
     for name in names {
         let lines = lines(&["list", "--json", &capture(), "--columns", name]);
         assert_eq!(lines.len(), all.len());
-        for (line, whole) in lines.iter().zip(&all) {
-            assert_eq!(*line, json!({ name: whole[name] }));
+        for (line, full) in lines.iter().zip(&all) {
+            assert_eq!(*line, json!({ name: full[name] }));
         }
     }
     let list = "n,request.size,response.packet,latency,bytes";
-    for (line, whole) in lines(&["list", "--json", &capture(), "--columns", list])
+    for (line, full) in lines(&["list", "--json", &capture(), "--columns", list])
         .iter()
         .zip(&all)
     {
-        let size = |side: &str| whole[side]["size"].as_u64().unwrap_or(0);
+        let size = |side: &str| full[side]["size"].as_u64().unwrap_or(0);
         let expected = json!({
-            "n": whole["n"],
-            "request.size": whole["request"]["size"],
-            "response.packet": whole["response"]["packet"],
-            "latency_ms": whole["latency_ms"],
+            "n": full["n"],
+            "request.size": full["request"]["size"],
+            "response.packet": full["response"]["packet"],
+            "latency_ms": full["latency_ms"],
             "bytes": size("request") + size("response"),
         });
         assert_eq!(*line, expected);
@@ -46,7 +46,7 @@ fn columns_are_the_members_of_the_contract() {
 }
 
 #[test]
-fn members_of_tls_and_names_of_hosts_are_columns() {
+fn tls_details_and_host_names_are_columns() {
     let tls = path("samples/tls.pcapng").to_str().unwrap().to_owned();
     let list = "tls.version,tls_suite,tls,client_host,server_host,date";
     let args = ["list", "--json", &tls, "--columns", list];
@@ -68,8 +68,8 @@ fn members_of_tls_and_names_of_hosts_are_columns() {
     );
     let row = table.stdout.lines().nth(1).unwrap().to_owned();
     let cells: Vec<&str> = row.split("  ").filter(|cell| !cell.is_empty()).collect();
-    let whole = format!("{version} {suite}");
-    assert_eq!(cells, ["1", &whole, version, "2026-11-29"]);
+    let full = format!("{version} {suite}");
+    assert_eq!(cells, ["1", &full, version, "2026-11-29"]);
     let wrong = kafscope(&["list", &tls, "--columns", "zzz"], "").stderr;
     for name in ["tls_version", "client_host", "date", "body.Topics"] {
         assert!(wrong.contains(name), "{wrong}");
@@ -77,7 +77,7 @@ fn members_of_tls_and_names_of_hosts_are_columns() {
 }
 
 #[test]
-fn rows_of_several_days_have_their_day() {
+fn multi_day_listing_has_a_date_column() {
     let mut traffic = Traffic::new();
     for _ in 0..2 {
         let request = json!({"GroupId": "g"});
@@ -101,7 +101,7 @@ fn rows_of_several_days_have_their_day() {
 }
 
 #[test]
-fn a_response_without_request_has_its_errors_if_it_can_be_of_one_api_only() {
+fn response_without_a_request_has_errors_if_its_api_is_unambiguous() {
     let mut traffic = Traffic::new();
     let heartbeat = |traffic: &mut Traffic| {
         let request = json!({"GroupId": "g"});
@@ -125,7 +125,7 @@ fn a_response_without_request_has_its_errors_if_it_can_be_of_one_api_only() {
 }
 
 #[test]
-fn a_narrow_terminal_names_the_columns_that_it_has_no_room_for() {
+fn narrow_terminal_names_the_omitted_columns() {
     let narrow = Terminal::start(&["list", "samples/topics.pcap"], 80, 60);
     let screen = narrow.wait_for("--wide shows all columns");
     assert!(
@@ -137,7 +137,7 @@ fn a_narrow_terminal_names_the_columns_that_it_has_no_room_for() {
 }
 
 #[test]
-fn columns_are_fields_of_messages() {
+fn message_fields_are_columns() {
     let list =
         "n,request.body.TopicData[].Name,body.Acks,request.body.TopicData[0].PartitionData.Index";
     let filter = "api == \"Produce\"";
@@ -166,17 +166,17 @@ fn columns_are_fields_of_messages() {
 }
 
 #[test]
-fn the_usual_columns_are_the_usual_table() {
-    let usual = kafscope(&["list", &capture()], "");
+fn naming_the_default_columns_gives_the_default_table() {
+    let default = kafscope(&["list", &capture()], "");
     let all = "n,time,conn,client,server,api,v,client_id,topics,bytes,latency,error";
     let chosen = kafscope(&["list", &capture(), "--columns", all], "");
-    assert_eq!(chosen.stdout, usual.stdout);
+    assert_eq!(chosen.stdout, default.stdout);
     let filtered = kafscope(&["list", &capture(), "--filter", "true"], "");
-    assert_eq!(filtered.stdout, usual.stdout);
+    assert_eq!(filtered.stdout, default.stdout);
 }
 
 #[test]
-fn orders_are_stable_and_limits_come_last() {
+fn sorting_is_stable_and_the_limit_applies_last() {
     let all = lines(&["list", "--json", &capture()]);
     let numbers = |args: &[&str]| -> Vec<u64> {
         let file = capture();
@@ -260,7 +260,7 @@ fn show_takes_filters_and_ranges() {
 }
 
 #[test]
-fn a_mistake_is_told_before_anything_is_read() {
+fn query_errors_are_reported_before_opening_the_input() {
     for args in [
         &["list", "no-such-file", "--filter", "latncy_ms > 1"][..],
         &["show", "no-such-file", "--filter", "latncy_ms > 1"],
@@ -270,16 +270,16 @@ fn a_mistake_is_told_before_anything_is_read() {
         let run = kafscope(args, "");
         assert_eq!(run.status, 2);
         let lines: Vec<&str> = run.stderr.lines().collect();
-        let [said, text, carets] = lines[..] else {
+        let [message, text, carets] = lines[..] else {
             panic!("{}", run.stderr);
         };
-        assert!(said.contains(args[2]) && said.contains("did you mean latency_ms?"));
+        assert!(message.contains(args[2]) && message.contains("did you mean latency_ms?"));
         assert_eq!(text.trim(), args[3]);
         assert_eq!(carets.trim(), "^^^^^^^^^");
     }
 }
 
-/// A capture of the sample behind which 80 MB of other packets follow.
+/// The sample capture followed by 80 MB of unrelated packets.
 fn long_capture(directory: &std::path::Path) -> String {
     let mut bytes = std::fs::read(path("samples/topics.pcap")).unwrap();
     let len = 60_000_u32;
@@ -293,7 +293,7 @@ fn long_capture(directory: &std::path::Path) -> String {
 }
 
 #[test]
-fn what_is_read_only_up_to_the_limit_is_the_same() {
+fn stopping_early_at_the_limit_gives_the_same_output() {
     let directory = tempfile::tempdir().unwrap();
     let long = long_capture(directory.path());
     let short = path("samples/topics.pcap");
@@ -325,17 +325,17 @@ fn what_is_read_only_up_to_the_limit_is_the_same() {
 }
 
 #[test]
-fn a_damaged_size_is_a_problem_of_its_response_alone() {
+fn corrupt_size_affects_only_its_own_response() {
     use crate::traffic::{Traffic, lines, values};
 
     let mut traffic = Traffic::new();
     for _ in 0..2 {
         traffic.ask(1, "app", ("ListGroups", 0), &serde_json::json!({}));
     }
-    let answer = |id: u8| [&[0, 0, 0, 10, 0, 0, 0, id][..], &[0; 6]].concat();
-    let mut answers = [answer(1), answer(2)].concat();
-    answers[3] += 14;
-    traffic.send(1, Direction::Response, &answers);
+    let response = |id: u8| [&[0, 0, 0, 10, 0, 0, 0, id][..], &[0; 6]].concat();
+    let mut responses = [response(1), response(2)].concat();
+    responses[3] += 14;
+    traffic.send(1, Direction::Response, &responses);
     let lines = lines(&traffic.run(&["list", "--json"]));
     let sizes = values(&lines, "exchange", "response");
     let sizes: Vec<u64> = sizes

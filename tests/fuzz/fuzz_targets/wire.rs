@@ -1,4 +1,4 @@
-//! Fuzzes the layer that it is named after; see `layers`.
+//! Fuzz target for the layer of the same name; see `layers`.
 #![no_main]
 
 #[path = "../../it/audit.rs"]

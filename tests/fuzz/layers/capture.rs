@@ -1,4 +1,4 @@
-//! Capture files: the bytes of one, as they are.
+//! Fuzzes the capture readers. The input is a capture file.
 
 use kafscope::capture::{Capture, Step, Walk};
 
@@ -9,17 +9,17 @@ pub(super) fn run(data: &[u8]) {
     let mut walk = Walk::new();
     let (mut number, mut n_packets) = (0, 0);
     while let Step::Packet(packet) = walk.next(&capture) {
-        // Packets that cannot be read are counted and left out.
+        // Unreadable packets are skipped but still numbered.
         assert!(packet.number > number);
         number = packet.number;
-        // A place is enough to find the packet again.
+        // A packet can be reloaded from its file offset alone.
         let bytes = capture.bytes(packet.place, packet.bytes.len());
         assert_eq!(bytes, packet.bytes);
         n_packets += 1;
         if n_packets % 64 == 1 {
             let mut again = Walk::at(&capture, packet.record, packet.number, packet.time);
             let Step::Packet(found) = again.next(&capture) else {
-                panic!("packet {number} is not found again");
+                panic!("packet {number} could not be reloaded");
             };
             assert_eq!(found, packet);
         }

@@ -1,4 +1,4 @@
-//! Messages: three bytes say what the others are read as.
+//! Fuzzes the message decoder. Three leading bytes select the kind, API and version.
 
 use std::ops::Range;
 
@@ -13,18 +13,18 @@ use kafscope::{
 
 use crate::audit::Audit;
 
-/// A diagnosis tries a message over and over, and large ones say nothing that small ones do not.
-const DIAGNOSED: usize = 512;
+/// Diagnosis decodes a message many times, and large inputs add no coverage.
+const MAX_DIAGNOSED_BYTES: usize = 512;
 
 pub(super) fn run(data: &[u8]) {
-    let Some((&[kind, which, version], bytes)) = data.split_first_chunk() else {
+    let Some((&[kind, selector, version], bytes)) = data.split_first_chunk() else {
         return;
     };
     let catalogue = Catalogue::current();
-    let api = ApiKey(which.into());
-    let is_far = version & 0x80 != 0;
+    let api = ApiKey(selector.into());
+    let high_bit = version & 0x80 != 0;
     let version = i16::from(version % 32);
-    let holes = holes(bytes.len(), which);
+    let holes = holes(bytes.len(), selector);
     let framing = match kind >> 3 & 3 {
         0 => Framing::Sized,
         1 => Framing::Bare,
@@ -45,14 +45,14 @@ pub(super) fn run(data: &[u8]) {
             subject(claim, kind)
         }
         2 => {
-            let Some(plan) = plan(which, is_far, version) else {
+            let Some(plan) = plan(selector, high_bit, version) else {
                 return;
             };
             structure(plan, Lead::None, bytes, &mut audit);
             Subject::Structure(plan)
         }
         _ => {
-            if bytes.len() <= DIAGNOSED {
+            if bytes.len() <= MAX_DIAGNOSED_BYTES {
                 let _ = response_candidates(catalogue, framing, bytes);
             }
             return;
@@ -60,7 +60,7 @@ pub(super) fn run(data: &[u8]) {
     };
     let problems = audit.finish();
     let is_broken = problems.iter().any(|p| p.severity == Severity::Error);
-    if is_broken && bytes.len() <= DIAGNOSED {
+    if is_broken && bytes.len() <= MAX_DIAGNOSED_BYTES {
         for repair in diagnose(catalogue, subject, bytes) {
             assert!(repair.span.end() <= bytes.len(), "{repair:?}");
             assert!(!repair.message.is_empty());
@@ -76,15 +76,15 @@ fn subject(claim: Claim, kind: u8) -> Subject {
     Subject::Message(claim, framing)
 }
 
-/// A plan by the position of its name, which may be past what a byte can say.
-fn plan(which: u8, is_far: bool, version: i16) -> Option<&'static Plan> {
+/// Looks up a plan by its index in the catalogue; `high_bit` is the ninth bit of the index.
+fn plan(selector: u8, high_bit: bool, version: i16) -> Option<&'static Plan> {
     let catalogue = Catalogue::current();
-    let idx = usize::from(which) + 256 * usize::from(is_far);
+    let idx = usize::from(selector) + 256 * usize::from(high_bit);
     let name = catalogue.names().nth(idx)?;
     catalogue.plan(name, version)
 }
 
-/// Pieces are all of the bytes, in order.
+/// Checks that the pieces cover all bytes in order.
 fn check_pieces(claim: Claim, bytes: &[u8]) {
     let mut at = 0;
     for piece in pieces(Catalogue::current(), claim, bytes) {
@@ -94,7 +94,7 @@ fn check_pieces(claim: Claim, bytes: &[u8]) {
     assert_eq!(at, bytes.len());
 }
 
-/// Two holes somewhere in `len` bytes, or none where there is no room.
+/// Up to two gaps that fit in `len` bytes.
 fn holes(len: usize, seed: u8) -> Vec<Range<usize>> {
     let first = 4 + usize::from(seed) % 32;
     [first..first + 3, first + 5..first + 9]

@@ -1,4 +1,5 @@
-//! Values: two bytes choose a message, then JSON, or bytes that values are made of.
+//! Fuzzes the encoder. Two leading bytes select the message and version; the rest is JSON, or else
+//! raw bytes from which values are generated.
 
 use kafscope::{
     decode::{Lead, structure},
@@ -10,11 +11,11 @@ use kafscope::{
 use serde_json::{Map, Value as Json};
 
 pub(super) fn run(data: &[u8]) {
-    let Some((&[which, version], rest)) = data.split_first_chunk() else {
+    let Some((&[selector, version], rest)) = data.split_first_chunk() else {
         return;
     };
     let catalogue = Catalogue::current();
-    let idx = usize::from(which) + 256 * usize::from(version >> 7);
+    let idx = usize::from(selector) + 256 * usize::from(version >> 7);
     let Some(name) = catalogue.names().nth(idx) else {
         return;
     };
@@ -22,8 +23,8 @@ pub(super) fn run(data: &[u8]) {
         return;
     };
     let json = serde_json::from_slice(rest).unwrap_or_else(|_| {
-        let mut source = Source { bytes: rest };
-        source.structure(&plan.body, 0)
+        let mut generator = ValueGenerator { bytes: rest };
+        generator.structure(&plan.body, 0)
     });
     let bytes = match body(plan, &json) {
         Ok(bytes) => bytes,
@@ -32,7 +33,7 @@ pub(super) fn run(data: &[u8]) {
             return;
         }
     };
-    // What was written is read again, and says the same when it is written once more.
+    // The decoded value must survive a second round trip unchanged.
     let (value, n_problems) = decoded(plan, &bytes);
     let Ok(again) = body(plan, &value) else {
         assert!(n_problems > 0, "{name}: {value}");
@@ -52,12 +53,12 @@ fn decoded(plan: &'static Plan, bytes: &[u8]) -> (Json, usize) {
     (line.remove("value").unwrap(), n_problems)
 }
 
-/// Bytes that decide what values are.
-struct Source<'a> {
+/// Generates values from the fuzzer's bytes.
+struct ValueGenerator<'a> {
     bytes: &'a [u8],
 }
 
-impl Source<'_> {
+impl ValueGenerator<'_> {
     fn next(&mut self) -> u8 {
         let Some((&first, rest)) = self.bytes.split_first() else {
             return 0;

@@ -1,4 +1,4 @@
-//! Pastes: the text of one.
+//! Fuzzes the paste parser. The input is pasted text.
 
 use kafscope::hextext::{Reading, read};
 
@@ -27,8 +27,7 @@ pub(super) fn run(data: &[u8]) {
                         assert!(note.at <= note.end && note.end <= part.bytes.len());
                     }
                 }
-                // Every byte takes a character at least, so no paste grows in memory; one that
-                // says that rows repeat may leave them out.
+                // Memory use must stay proportional to the input.
                 assert!(candidate.remarks.len() <= data.len());
             }
         }

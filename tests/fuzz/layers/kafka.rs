@@ -1,4 +1,5 @@
-//! Bytes of a connection in order: pieces behind their lengths, whose top bit says who sends them.
+//! Fuzzes framing and correlation. The input is a sequence of length-prefixed chunks; the top bit
+//! of each length selects the sender.
 
 use super::{
     pcap::{self, Segment},
@@ -9,25 +10,25 @@ pub(super) fn run(mut data: &[u8]) {
     let mut file = pcap::file(pcap::RAW);
     let mut sent = [1000u32, 2000];
     let mut n = 0;
-    while let Some((&[high, low], behind)) = data.split_first_chunk() {
-        let is_answer = high & 0x80 != 0;
-        let len = usize::from(u16::from_be_bytes([high & 0x3f, low])).min(behind.len());
-        let (content, behind) = behind.split_at(len);
-        // Some bytes are lost on their way.
+    while let Some((&[high, low], rest)) = data.split_first_chunk() {
+        let from_server = high & 0x80 != 0;
+        let len = usize::from(u16::from_be_bytes([high & 0x3f, low])).min(rest.len());
+        let (content, rest) = rest.split_at(len);
+        // The next bit drops the chunk, simulating packet loss.
         if high & 0x40 == 0 {
             let segment = Segment {
-                is_answer,
+                from_server,
                 port: 0,
-                seq: sent[usize::from(is_answer)],
-                ack: sent[usize::from(!is_answer)],
+                seq: sent[usize::from(from_server)],
+                ack: sent[usize::from(!from_server)],
                 flags: 0x18,
             };
             pcap::packet(&mut file, n, &pcap::segment(segment, content));
             n += 1;
         }
-        let next = &mut sent[usize::from(is_answer)];
+        let next = &mut sent[usize::from(from_server)];
         *next = next.wrapping_add(len as u32);
-        data = behind;
+        data = rest;
     }
-    session::look(file);
+    session::index_and_render(file);
 }

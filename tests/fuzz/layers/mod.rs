@@ -1,8 +1,7 @@
-//! What is fuzzed, a function of bytes for each layer. It panics where the layer breaks one of its
-//! rules; most of them only say that no bytes make it panic by itself.
+//! One fuzz function per layer. Each panics if the layer violates an invariant; most only check
+//! that the layer itself never panics.
 //!
-//! The fuzz targets and the ordinary tests share these files, so that what the fuzzer runs is
-//! always built and never rots.
+//! The integration tests compile these files too, so the fuzz targets cannot go stale.
 
 mod capture;
 mod decode;
@@ -20,7 +19,7 @@ mod session;
 mod tls;
 mod wire;
 
-/// A layer's name, and what is run on bytes.
+/// A layer's name and fuzz function.
 type Layer = (&'static str, fn(&[u8]));
 
 /// The layers that are fuzzed, in the order in which data flows through them.
@@ -40,7 +39,7 @@ pub(crate) const LAYERS: [Layer; 13] = [
     ("render", render::run),
 ];
 
-/// Runs one of them.
+/// Runs the fuzz function of `layer`.
 pub(crate) fn run(layer: &str, data: &[u8]) {
     let (_, run) = LAYERS.iter().find(|(name, _)| *name == layer).unwrap();
     run(data);

@@ -1,4 +1,5 @@
-//! Headers of packets: a first byte chooses the link layer, then packets behind their lengths.
+//! Fuzzes packet header parsing. The first byte selects the link type; length-prefixed packets
+//! follow.
 
 use kafscope::{
     capture::{Capture, Step, Walk},
@@ -7,7 +8,7 @@ use kafscope::{
 
 use super::pcap;
 
-/// Ethernet, null, loopback, raw IP and its two numbers, Linux cooked 1 and 2, and an unknown one.
+/// Ethernet, null, loopback, raw IP, IPv4, IPv6, Linux cooked v1 and v2, and an unknown link type.
 pub(crate) const LINKS: [u16; 9] = [1, 0, 108, 101, 228, 229, 113, 276, 147];
 
 pub(super) fn run(data: &[u8]) {
@@ -16,12 +17,12 @@ pub(super) fn run(data: &[u8]) {
     };
     let mut file = pcap::file(LINKS[usize::from(link) % LINKS.len()]);
     let mut n = 0;
-    while let Some((&[high, low], behind)) = rest.split_first_chunk() {
-        let len = usize::from(u16::from_be_bytes([high, low])).min(behind.len());
-        let (packet, behind) = behind.split_at(len);
+    while let Some((&[high, low], after)) = rest.split_first_chunk() {
+        let len = usize::from(u16::from_be_bytes([high, low])).min(after.len());
+        let (packet, after) = after.split_at(len);
         pcap::packet(&mut file, n, packet);
         n += 1;
-        rest = behind;
+        rest = after;
     }
     let capture = Capture::from_bytes(vec![file]).unwrap();
     let mut walk = Walk::new();

@@ -1,4 +1,5 @@
-//! What bytes fields hold: a first byte says what they are said to be.
+//! Fuzzes the decoders of content embedded in bytes fields. The first byte selects the content
+//! type.
 
 use kafscope::{
     decode::{content, sasl_token},
@@ -21,7 +22,7 @@ const NAMES: [&str; 9] = [
     "MetricsData",
 ];
 
-const INSIDES: [Inside; 9] = [
+const EMBEDDED_KINDS: [Inside; 9] = [
     Inside::Subscription,
     Inside::Assignment,
     Inside::SubscriptionUserData,
@@ -46,18 +47,22 @@ pub(super) fn run(data: &[u8]) {
     let Some((&kind, bytes)) = data.split_first() else {
         return;
     };
-    let which = usize::from(kind & 0x3f);
+    let selector = usize::from(kind & 0x3f);
     let found = match kind >> 6 {
         0 => {
-            let name = NAMES[which % NAMES.len()];
+            let name = NAMES[selector % NAMES.len()];
             named_content(name, bytes).unwrap()
         }
-        1 => reading(INSIDES[which % INSIDES.len()], Context::default(), bytes),
-        2 => key(TOPICS[which % TOPICS.len()], bytes),
+        1 => reading(
+            EMBEDDED_KINDS[selector % EMBEDDED_KINDS.len()],
+            Context::default(),
+            bytes,
+        ),
+        2 => key(TOPICS[selector % TOPICS.len()], bytes),
         _ => {
-            // The key of a record stands before its value.
-            let (key, _) = bytes.split_at(bytes.len().min(which % 16));
-            value(TOPICS[which % TOPICS.len()], Some(key), bytes)
+            // Use a prefix of the input as the record key.
+            let (key, _) = bytes.split_at(bytes.len().min(selector % 16));
+            value(TOPICS[selector % TOPICS.len()], Some(key), bytes)
         }
     };
     let mut audit = Audit::new(bytes.len());

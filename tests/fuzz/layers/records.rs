@@ -1,4 +1,5 @@
-//! Record batches and message sets: a first byte says what they are part of.
+//! Fuzzes record batches and message sets. The first byte selects a log segment, request or
+//! response.
 
 use kafscope::{
     decode::{log, record_set},
@@ -25,7 +26,7 @@ pub(super) fn run(data: &[u8]) {
         audit.finish();
         let (tree, ()) = Builder::build(bytes.to_vec(), log);
         let json = json_message(&tree, &Head::Records);
-        // What was read is written again, or refused with a reason.
+        // Decoded records must either encode again or fail with a message.
         if let Err(error) = encode::records(&json["value"]) {
             assert!(!error.to_string().is_empty());
         }

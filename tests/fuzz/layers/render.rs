@@ -1,4 +1,4 @@
-//! Trees and what is printed of them: three bytes say what the others are read as.
+//! Fuzzes the renderers and the TUI. Three leading bytes select how the rest is decoded.
 
 use kafscope::{
     decode::{Framing, log, request, response},
@@ -19,11 +19,11 @@ use ratatui::{
 use serde_json::Value as Json;
 
 pub(super) fn run(data: &[u8]) {
-    let Some((&[kind, which, version], bytes)) = data.split_first_chunk() else {
+    let Some((&[kind, selector, version], bytes)) = data.split_first_chunk() else {
         return;
     };
     let catalogue = Catalogue::current();
-    let api = ApiKey(which.into());
+    let api = ApiKey(selector.into());
     let version = i16::from(version % 32);
     let bytes = bytes.to_vec();
     let (mut tree, decoded) = match kind & 3 {
@@ -48,17 +48,17 @@ pub(super) fn run(data: &[u8]) {
         tree.set_secrecy(Secrecy::Show);
     }
     let head = decoded.as_ref().map_or(Head::Records, Head::Message);
-    json(&tree, &head);
+    check_json(&tree, &head);
     text(&tree);
-    documents(&tree, &head);
+    check_documents(&tree, &head);
     nodes(&tree);
     if kind & 0x30 == 0x30 {
-        browser(tree);
+        drive_tui(tree);
     }
 }
 
-/// JSON is one line that says no more than it is asked for, and the same every time.
-fn json(tree: &Tree, head: &Head<'_>) {
+/// Checks that the output is one line of valid JSON without control characters.
+fn check_json(tree: &Tree, head: &Head<'_>) {
     let line = JsonLine {
         shows_tree: true,
         ..JsonLine::new(tree, head)
@@ -80,8 +80,8 @@ fn text(tree: &Tree) {
     }
 }
 
-/// Documents hold nothing invisible, and only markup of their own.
-fn documents(tree: &Tree, head: &Head<'_>) {
+/// Checks that documents contain no control characters or injected markup.
+fn check_documents(tree: &Tree, head: &Head<'_>) {
     for cut in [Cut::Short, Cut::Wide] {
         let sheet = Sheet::new(tree, head, cut);
         let (mut page, mut picture, mut markdown) = (String::new(), String::new(), String::new());
@@ -102,7 +102,7 @@ fn documents(tree: &Tree, head: &Head<'_>) {
     }
 }
 
-/// Whether no character steers a terminal.
+/// Whether `line` is free of control characters.
 fn is_safe(line: &str) -> bool {
     !line.chars().any(char::is_control)
 }
@@ -125,7 +125,7 @@ fn nodes(tree: &Tree) {
     }
 }
 
-fn browser(tree: Tree) {
+fn drive_tui(tree: Tree) {
     let mut app = App::new("fuzzed".to_owned(), 80, 24, false);
     app.update(Msg::Status(Status {
         len: 1,

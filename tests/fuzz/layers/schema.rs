@@ -1,4 +1,4 @@
-//! Message definitions: the text of one.
+//! Fuzzes the schema loader. The input is a JSON message definition.
 
 use kafscope::schema::load;
 

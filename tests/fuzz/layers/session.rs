@@ -1,4 +1,4 @@
-//! A capture indexed and looked at as `list` and `show` do.
+//! Indexes and renders a capture as `list` and `show` do.
 
 use kafscope::{
     capture::Capture,
@@ -7,10 +7,10 @@ use kafscope::{
     session::{Digest, Options, Session},
 };
 
-/// Exchanges that are opened; more of the same would only take longer.
-const OPENED: usize = 16;
+/// Opening more exchanges would only slow the run down.
+const MAX_OPENED_EXCHANGES: usize = 16;
 
-pub(super) fn look(file: Vec<u8>) {
+pub(super) fn index_and_render(file: Vec<u8>) {
     let Ok(capture) = Capture::from_bytes(vec![file]) else {
         return;
     };
@@ -26,7 +26,7 @@ pub(super) fn look(file: Vec<u8>) {
         ExchangeJson::default().line(&mut line, &session, &index, &exchange);
         let line: serde_json::Value = serde_json::from_slice(&line).unwrap();
         assert_eq!(line["n"], exchange.n);
-        if opened >= OPENED {
+        if opened >= MAX_OPENED_EXCHANGES {
             continue;
         }
         opened += 1;

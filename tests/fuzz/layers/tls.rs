@@ -1,7 +1,7 @@
-//! Both directions of a connection in TLS in pieces, with holes between them, and a key log in front.
+//! Fuzzes TLS decryption.
 //!
-//! Two bytes say how long the key log is. Then, again and again: a byte that says who sends and
-//! whether the bytes are missing, two for their number.
+//! The input starts with a key log, prefixed by its two-byte length. Chunks follow, each with a
+//! control byte (the sender, and whether the data was lost) and a two-byte length.
 
 use kafscope::tls::{Event, KeyLog, Output, Peer, Tls};
 
@@ -16,25 +16,25 @@ pub(super) fn run(data: &[u8]) {
     keys.end();
     let mut tls = Tls::new();
     let mut output = Output::default();
-    // How far each direction is, and the end of the last record that was told of it.
+    // Per direction: the stream offset, and the end of the last record emitted.
     let mut ends = [0u64; 2];
-    let mut told = [0u64; 2];
-    while let Some((&[what, high, low], behind)) = rest.split_first_chunk::<3>() {
-        let from = match what & 1 {
+    let mut emitted = [0u64; 2];
+    while let Some((&[control, high, low], after)) = rest.split_first_chunk::<3>() {
+        let from = match control & 1 {
             0 => Peer::Client,
             _ => Peer::Server,
         };
         let len = usize::from(u16::from_be_bytes([high, low]));
         output.clear();
-        if what & 2 == 0 {
-            let (bytes, behind) = behind.split_at(len.min(behind.len()));
+        if control & 2 == 0 {
+            let (bytes, after) = after.split_at(len.min(after.len()));
             tls.push(from, bytes, &keys, &mut output);
             ends[from as usize] += bytes.len() as u64;
-            rest = behind;
+            rest = after;
         } else {
             tls.lost(from, len as u64, &keys, &mut output);
             ends[from as usize] += len as u64;
-            rest = behind;
+            rest = after;
         }
         assert!(tls.at(from) <= ends[from as usize]);
         for event in &output.events {
@@ -45,10 +45,10 @@ pub(super) fn run(data: &[u8]) {
             } = event
             {
                 let from = *from as usize;
-                assert!(told[from] <= record.start && record.end <= ends[from]);
+                assert!(emitted[from] <= record.start && record.end <= ends[from]);
                 assert!(!plain.is_empty() && plain.end <= output.plain.len());
                 assert!((plain.len() as u64) < record.end - record.start);
-                told[from] = record.end;
+                emitted[from] = record.end;
             }
         }
     }

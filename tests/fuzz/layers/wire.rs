@@ -1,5 +1,4 @@
-//! The cursor: a first byte says how many reads there are, their kinds follow, then the bytes that
-//! are read.
+//! Fuzzes the cursor. The input is the number of reads, one byte selecting each read, and the data.
 
 use kafscope::wire::{BufferId, Cursor, Fault};
 
@@ -12,7 +11,7 @@ pub(super) fn run(data: &[u8]) {
     for &read in reads {
         let (at, left) = (cursor.at(), cursor.left());
         let len = usize::from(read >> 4);
-        let done = match read % 14 {
+        let result = match read % 14 {
             0 => cursor.u8().map(drop),
             1 => cursor.i8().map(drop),
             2 => cursor.i16().map(drop),
@@ -22,10 +21,10 @@ pub(super) fn run(data: &[u8]) {
             6 => cursor.i64().map(drop),
             7 => cursor.f64().map(drop),
             8 => cursor.uvarint().map(|value| {
-                assert_eq!(value, plain(&bytes[at..], 5).unwrap() as u32);
+                assert_eq!(value, reference_varint(&bytes[at..], 5).unwrap() as u32);
             }),
             9 => cursor.uvarlong().map(|value| {
-                assert_eq!(value, plain(&bytes[at..], 10).unwrap() as u64);
+                assert_eq!(value, reference_varint(&bytes[at..], 10).unwrap() as u64);
             }),
             10 => cursor.varint().map(drop),
             11 => cursor.varlong().map(drop),
@@ -37,23 +36,29 @@ pub(super) fn run(data: &[u8]) {
         };
         assert_eq!(cursor.at() + cursor.left(), bytes.len());
         assert_eq!(cursor.since(at).len, cursor.at() - at);
-        match done {
+        match result {
             Ok(()) => assert!(cursor.left() <= left),
             Err(fault) => {
-                assert_eq!((cursor.at(), cursor.left()), (at, left), "a fault moved");
+                assert_eq!(
+                    (cursor.at(), cursor.left()),
+                    (at, left),
+                    "a failed read moved the cursor"
+                );
                 match fault {
                     Fault::Short { needed, found } => {
                         assert!(needed > found as u64 && found == left);
                     }
-                    Fault::LongVarint { limit } => assert_eq!(plain(&bytes[at..], limit), None),
+                    Fault::LongVarint { limit } => {
+                        assert_eq!(reference_varint(&bytes[at..], limit), None)
+                    }
                 }
             }
         }
     }
 }
 
-/// A varint as it is defined, without care for speed.
-fn plain(bytes: &[u8], limit: usize) -> Option<u128> {
+/// A simple reference implementation of varint decoding.
+fn reference_varint(bytes: &[u8], limit: usize) -> Option<u128> {
     let len = 1 + bytes.iter().take(limit).position(|byte| byte & 0x80 == 0)?;
     Some(
         bytes[..len]

@@ -1,4 +1,4 @@
-//! What healthy clusters and clients do must not fail `check`.
+//! Normal behaviour of healthy clusters and clients must not fail `check`.
 
 use super::*;
 
@@ -14,7 +14,7 @@ fn severities_after(mut traffic: Traffic, seconds: u64) -> Vec<Json> {
 }
 
 #[test]
-fn a_request_may_wait_as_long_as_it_allows_and_delays_the_next() {
+fn request_may_wait_for_its_timeout_and_delay_the_next() {
     for (api, field) in [
         (("Fetch", 12), "MaxWaitMs"),
         (("ShareFetch", 1), "MaxWaitMs"),
@@ -23,7 +23,7 @@ fn a_request_may_wait_as_long_as_it_allows_and_delays_the_next() {
         (("CreateTopics", 5), "timeoutMs"),
     ] {
         for (seconds, severity) in [(9, "note"), (12, "warning")] {
-            let mut traffic = sound();
+            let mut traffic = healthy_traffic();
             traffic.ask(2, "app", api, &json!({field: 10_000}));
             traffic.ask(2, "app", ("Metadata", 9), &json!({}));
             assert_eq!(severities_after(traffic, seconds), [severity; 2], "{api:?}");
@@ -34,7 +34,7 @@ fn a_request_may_wait_as_long_as_it_allows_and_delays_the_next() {
 #[test]
 fn rebalances_and_quotas_delay_responses() {
     for (seconds, severity) in [(9, "note"), (12, "warning")] {
-        let mut traffic = sound();
+        let mut traffic = healthy_traffic();
         let join = json!({"RebalanceTimeoutMs": 10_000});
         traffic.exchange(2, "app", ("JoinGroup", 5), &join, &json!({}));
         traffic.ask(2, "app", ("SyncGroup", 3), &json!({}));
@@ -47,7 +47,7 @@ fn rebalances_and_quotas_delay_responses() {
 
 #[test]
 fn a_stalled_produce_is_a_warning() {
-    let mut traffic = sound();
+    let mut traffic = healthy_traffic();
     traffic.ask(
         2,
         "app",
@@ -69,7 +69,7 @@ fn accepted_trailing_bytes_are_a_note_with_what_the_broker_read() {
         .concat()
     };
     let findings = |error: i16| {
-        let mut traffic = sound();
+        let mut traffic = healthy_traffic();
         traffic.send(1, Direction::Request, &request(3));
         traffic.answer_unheard(1, ("Metadata", 13), &json!({"ErrorCode": error}));
         // The capture ends before the second response.

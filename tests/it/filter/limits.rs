@@ -76,7 +76,7 @@ fn long_columns_and_sort_keys_are_refused_briefly() {
 }
 
 #[test]
-fn the_browser_refuses_a_pasted_chain() {
+fn tui_refuses_a_pasted_chain() {
     let mut terminal = Terminal::start(&["samples/topics.pcap"], 120, 40);
     terminal.wait_for("24 exchanges");
     terminal.send(&format!("f\x1b[200~n{}>0\x1b[201~\r", "+1".repeat(20_000)));

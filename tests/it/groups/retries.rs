@@ -29,9 +29,9 @@ fn a_timed_out_transaction_is_aborted_once() {
 fn the_coordinator_decides_whether_a_stale_epoch_means_fenced() {
     for (abort_error, outcome) in [(0, "aborted"), (47, "fenced"), (90, "fenced")] {
         let mut traffic = Traffic::new();
-        adds(&mut traffic, 0, 0);
-        writes(&mut traffic, Some("t"), (9, 0), 0, 1, 47);
-        ends(&mut traffic, 0, false, abort_error);
+        add_partitions(&mut traffic, 0, 0);
+        produce(&mut traffic, Some("t"), (9, 0), 0, 1, 47);
+        end_txn(&mut traffic, 0, false, abort_error);
         assert_eq!(
             each(&traffic.json(&["stats", "--transactions"]), "outcome"),
             [outcome]
@@ -58,7 +58,7 @@ fn a_retried_batch_counts_once() {
     // The first batch times out while the second is acknowledged.
     let mut traffic = Traffic::new();
     for (sequence, error) in [(0, 7), (2, 0), (0, 0), (0, 7), (0, 0)] {
-        writes(&mut traffic, Some("t"), (9, 0), sequence, 2, error);
+        produce(&mut traffic, Some("t"), (9, 0), sequence, 2, error);
     }
     let lines = traffic.json(&["stats", "--transactions"]);
     assert_eq!(each(&lines, "records"), [4]);

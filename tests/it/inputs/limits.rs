@@ -10,12 +10,12 @@ const SPOOL: &str = "KAFSCOPE_MAX_SPOOL_BYTES";
 
 /// Lists `bytes`, which are both the file `input` and standard input.
 fn list(argument: &str, bytes: &[u8], env: &[(&str, &str)]) -> Run {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("input");
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("input");
     fs::write(&path, bytes).unwrap();
     let output = Command::new(env!("CARGO_BIN_EXE_kafscope"))
         .args(["list", "--json", argument])
-        .current_dir(folder.path())
+        .current_dir(dir.path())
         .envs(env.iter().copied())
         .stdin(fs::File::open(path).unwrap())
         .output()
@@ -109,9 +109,9 @@ fn spooling_resumes_when_the_reader_catches_up() {
 #[test]
 fn the_spool_limit_covers_compressed_piped_and_decrypted_data() {
     let capture = topics();
-    let (whole, half) = (capture.len().to_string(), (capture.len() / 2).to_string());
+    let (full, half) = (capture.len().to_string(), (capture.len() / 2).to_string());
     for (argument, bytes) in [("input", gzip(&capture)), ("-", capture.clone())] {
-        assert_eq!(list(argument, &bytes, &[(SPOOL, &whole)]).status, 0);
+        assert_eq!(list(argument, &bytes, &[(SPOOL, &full)]).status, 0);
         let run = list(argument, &bytes, &[(SPOOL, &half)]);
         assert!((1..24).contains(&run.stdout.lines().count()));
         assert_refused(&run, SPOOL);
