@@ -24,7 +24,7 @@ fn grid_of_a_decompression_bomb_is_truncated() {
     let text = text(&tree);
     assert!(text.len() < 9 * shown, "{}", text.len());
     let omitted = format!(
-        "{} bytes more are left out; --json has them",
+        "{} bytes more omitted; use --json to see them",
         (32 << 20) - shown
     );
     assert!(text.contains(&omitted));
@@ -84,7 +84,7 @@ fn response_guessing_stops_at_the_diagnosis_limit() {
     };
     let found = stderr_after(1);
     assert!(
-        found.contains("exactly a response of ListGroups"),
+        found.contains("exactly match a response to ListGroups"),
         "{found}"
     );
     assert_eq!(stderr_after(1000), "");

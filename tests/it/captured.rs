@@ -116,7 +116,7 @@ fn pcapng_truncated_in_the_last_trailer_lists_the_packet_and_warns() {
         let packet = format!("packet {N_PACKETS} ");
         assert!(run.stderr.contains(&packet), "{}", run.stderr);
         assert!(
-            run.stderr.contains("the file ends inside it"),
+            run.stderr.contains("the file is truncated"),
             "{}",
             run.stderr
         );
@@ -125,7 +125,7 @@ fn pcapng_truncated_in_the_last_trailer_lists_the_packet_and_warns() {
     let run = list(&original[..original.len() - 12], &[]);
     assert!(!run.stdout.contains("39/48"), "{}", run.stdout);
     assert!(
-        run.stderr.contains("the file ends inside it"),
+        run.stderr.contains("the file is truncated"),
         "{}",
         run.stderr
     );

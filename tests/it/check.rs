@@ -99,7 +99,10 @@ fn a_malformed_message_is_found_with_its_diagnosis() {
     assert_eq!(malformed[0]["subject"], "DeleteTopics 6 request");
     assert_eq!(malformed[0]["count"], 2);
     let message = malformed[0]["message"].as_str().unwrap();
-    assert!(message.starts_with("[trailing-bytes] 1 byte"), "{message}");
+    assert!(
+        message.starts_with("[trailing-bytes] 1 trailing byte"),
+        "{message}"
+    );
     assert!(message.contains("; "), "no diagnosis: {message}");
     assert_eq!(traffic.run(&["check", "--fail-on", "error"]).status, 1);
 }
@@ -240,7 +243,7 @@ fn removed_versions_are_found_with_the_clients_that_use_them() {
     ]);
     assert_eq!(found[0]["clients"], clients);
     let all = traffic.run(&["check", "--all"]).stdout;
-    let one = "CreateTopics 1: client other from 10.0.0.3 asks for CreateTopics 1";
+    let one = "CreateTopics 1: client other from 10.0.0.3 uses CreateTopics 1";
     assert!(all.contains(one), "{all}");
     let text = traffic.run(&["check"]).stdout;
     assert!(
@@ -273,7 +276,7 @@ fn no_size_is_reported_if_the_server_speaks_first() {
     let found = traffic.json(&["check"]);
     let message = found[0]["message"].as_str().unwrap();
     assert!(
-        message.starts_with("others speak Kafka on that port"),
+        message.starts_with("other connections to this port use Kafka"),
         "{message}"
     );
     assert!(!message.contains("size"), "{message}");
@@ -307,7 +310,7 @@ fn lone_proxy_header_is_reported_with_its_size() {
             }
             let text = traffic.run(&["check"]).stdout;
             assert!(
-                text.contains("PROXY header") && text.contains(size),
+                text.contains("PROXY protocol header") && text.contains(size),
                 "{text}"
             );
         }
@@ -318,8 +321,8 @@ fn lone_proxy_header_is_reported_with_its_size() {
 fn unknown_link_type_is_reported() {
     let mut file = healthy_traffic().file();
     file[20..24].copy_from_slice(&147u32.to_le_bytes());
-    let expected = "packet 1 has link type 147 (reserved for private use), which is not known; packets of it \
-                are passed over";
+    let expected = "packet 1 has unknown link type 147 (reserved for private use); packets of this type are \
+     skipped";
     let list = kafscope(&["list", "-"], &file);
     assert_eq!(list.status, 1);
     assert!(list.stderr.contains(expected), "{}", list.stderr);
@@ -333,8 +336,8 @@ fn each_distinct_invalid_size_is_reported() {
     let path = format!("{root}/tests/data/captures/rst_abort_tansu.pcap.zst");
     let text = kafscope(&["check", &path], "").stdout;
     for expected in [
-        "for sizes of 2039703296, -5 and 2147483647 (3 times: connections 4, 7, 8)",
-        "for a size of 1195725856 (connection 5)",
+        "as sizes of 2039703296, -5 and 2147483647 (3 times: connections 4, 7, 8)",
+        "as a size of 1195725856 (connection 5)",
         "in 16 exchanges on 5 connections; 5 connections without exchanges",
     ] {
         assert!(text.contains(expected), "{expected}: {text}");
@@ -392,7 +395,10 @@ fn connection_closed_mid_message_is_not_blamed_on_the_capture() {
         let text = output(ends, 0);
         let expected = format!("the connection ended after 20 of 45 bytes: {cause}");
         assert!(text.contains(&expected), "{text}");
-        assert!(text.contains("the connection ended inside it"), "{text}");
+        assert!(
+            text.contains("the connection ended in the middle of the message"),
+            "{text}"
+        );
         assert!(text.contains("  connection ended"), "{text}");
     }
     for (ends, lost) in [
@@ -407,7 +413,7 @@ fn connection_closed_mid_message_is_not_blamed_on_the_capture() {
             "{text}"
         );
         assert!(
-            text.contains("the capture does not hold all of it"),
+            text.contains("the message was only partly captured"),
             "{text}"
         );
         assert!(text.contains("  bytes missing"), "{text}");
@@ -429,12 +435,12 @@ fn close_by_the_broker_is_reported() {
     };
     let text = output(("ApiVersions", 3), Direction::Response);
     assert!(
-        text.contains("no answer: the broker closed the connection, as those before 0.10"),
+        text.contains("no response: the broker closed the connection, as brokers before 0.10"),
         "{text}"
     );
     let text = output(("Metadata", 9), Direction::Response);
     assert!(
-        text.contains("no answer: the broker closed the connection (exchange 3)"),
+        text.contains("no response: the broker closed the connection (exchange 3)"),
         "{text}"
     );
     let text = output(("Metadata", 9), Direction::Request);
@@ -535,7 +541,7 @@ fn tail_of_a_message_is_not_mistaken_for_another_protocol() {
     traffic.send(3, Direction::Request, &[b'x'; 500]);
     let text = traffic.run(&["check"]).stdout;
     assert!(
-        text.contains("no message was found") && !text.contains("not-kafka"),
+        text.contains("no Kafka message found") && !text.contains("not-kafka"),
         "{text}"
     );
 }

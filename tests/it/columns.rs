@@ -29,27 +29,27 @@ impl Session<Live<'static>> {
 }
 
 fn on_four_columns() -> Session<Live<'static>> {
-    let mut browser = browser();
-    browser.enter(":", "columns n:5,api:20,v:4,error:20");
-    assert_eq!(browser.title_at("API"), Some(7));
-    assert_eq!(browser.title_at("error"), Some(35));
-    browser
+    let mut tui = browser();
+    tui.enter(":", "columns n:5,api:20,v:4,error:20");
+    assert_eq!(tui.title_at("API"), Some(7));
+    assert_eq!(tui.title_at("error"), Some(35));
+    tui
 }
 
 #[test]
 fn dragged_column_width_is_remembered() {
-    let mut browser = on_four_columns();
-    browser.mouse(MouseEventKind::Down(MouseButton::Left), 27, 1);
-    browser.mouse(MouseEventKind::Drag(MouseButton::Left), 33, 1);
-    browser.mouse(MouseEventKind::Drag(MouseButton::Left), 37, 2);
-    browser.mouse(MouseEventKind::Up(MouseButton::Left), 37, 2);
-    assert_eq!(browser.title_at("error"), Some(45));
-    assert!(browser.shows("column api is 30 wide"));
+    let mut tui = on_four_columns();
+    tui.mouse(MouseEventKind::Down(MouseButton::Left), 27, 1);
+    tui.mouse(MouseEventKind::Drag(MouseButton::Left), 33, 1);
+    tui.mouse(MouseEventKind::Drag(MouseButton::Left), 37, 2);
+    tui.mouse(MouseEventKind::Up(MouseButton::Left), 37, 2);
+    assert_eq!(tui.title_at("error"), Some(45));
+    assert!(tui.shows("column api is 30 wide"));
     // The drag does not count as a header click, which would sort the list.
-    assert!(!browser.heading().contains("by"), "{}", browser.heading());
-    assert!(browser.app.has_typed());
-    let memory = browser.app.memory().clone();
-    let mut later = crate::browsing::browser();
+    assert!(!tui.heading().contains("by"), "{}", tui.heading());
+    assert!(tui.app.has_typed());
+    let memory = tui.app.memory().clone();
+    let mut later = browser();
     later.app.recall(memory);
     later.enter(":", "columns n,api,v,error");
     assert_eq!(later.title_at("error"), Some(45));
@@ -63,49 +63,45 @@ fn dragged_column_width_is_remembered() {
 
 #[test]
 fn keys_resize_and_fit_the_current_column() {
-    let mut browser = on_four_columns();
-    browser.press("l } }");
-    assert_eq!(browser.title_at("error"), Some(39));
-    browser.press("{");
-    assert_eq!(browser.title_at("error"), Some(37));
-    browser.press("~");
-    let longest = browser
+    let mut tui = on_four_columns();
+    tui.press("l } }");
+    assert_eq!(tui.title_at("error"), Some(39));
+    tui.press("{");
+    assert_eq!(tui.title_at("error"), Some(37));
+    tui.press("~");
+    let longest = tui
         .texts_from(7)
         .iter()
         .map(|row| row.split("  ").next().unwrap().len())
         .max();
-    assert!(browser.title_at("error").unwrap() - 15 >= longest.unwrap());
+    assert!(tui.title_at("error").unwrap() - 15 >= longest.unwrap());
     // Double-clicking the boundary fits the column too.
-    let fitted = browser.title_at("error");
-    browser.press("} } }");
-    let boundary = browser.title_at("error").unwrap() - 8;
-    browser.click(boundary as u16, 1);
-    browser.mouse(MouseEventKind::Up(MouseButton::Left), boundary as u16, 1);
-    browser.click(boundary as u16, 1);
-    assert_eq!(browser.title_at("error"), fitted);
-    browser.press("O");
-    assert!(
-        browser.heading().contains("by api"),
-        "{}",
-        browser.heading()
-    );
+    let fitted = tui.title_at("error");
+    tui.press("} } }");
+    let boundary = tui.title_at("error").unwrap() - 8;
+    tui.click(boundary as u16, 1);
+    tui.mouse(MouseEventKind::Up(MouseButton::Left), boundary as u16, 1);
+    tui.click(boundary as u16, 1);
+    assert_eq!(tui.title_at("error"), fitted);
+    tui.press("O");
+    assert!(tui.heading().contains("by api"), "{}", tui.heading());
 }
 
 #[test]
 fn numbers_are_never_truncated_and_widths_can_be_reset() {
     let open = browser;
-    let mut browser = open();
-    browser.press("{ { {");
-    assert!(browser.app.has_typed());
+    let mut tui = open();
+    tui.press("{ { {");
+    assert!(tui.app.has_typed());
     // Simulates a width remembered from a capture with few exchanges.
     let mut later = open();
-    later.app.recall(browser.app.memory().clone());
+    later.app.recall(tui.app.memory().clone());
     let len = capture().index().len().to_string();
     later.press("G");
     let last = format!("\n{len}  ");
     assert!(later.shows(&last), "{}", later.screen(140, 40));
     later.press("~");
-    assert!(later.shows("column n is as wide as its texts"));
+    assert!(later.shows("column n has automatic width"));
     let mut fresh = open();
     fresh.app.recall(later.app.memory().clone());
     assert_eq!(fresh.title_at("API"), open().title_at("API"));
@@ -113,20 +109,20 @@ fn numbers_are_never_truncated_and_widths_can_be_reset() {
 
 #[test]
 fn tree_field_becomes_a_sortable_column() {
-    let mut browser = browser();
-    browser.enter(":", "columns n,api");
-    browser.enter(":", "17");
-    browser.enter(":", "path TimeoutMs");
-    browser.press("t");
-    assert!(browser.shows("request.body.TimeoutMs is a column of the list now"));
-    let x = browser.title_at("TimeoutMs").unwrap();
-    let texts = browser.texts_from(x - 8);
+    let mut tui = browser();
+    tui.enter(":", "columns n,api");
+    tui.enter(":", "17");
+    tui.enter(":", "path TimeoutMs");
+    tui.press("t");
+    assert!(tui.shows("added column request.body.TimeoutMs"));
+    let x = tui.title_at("TimeoutMs").unwrap();
+    let texts = tui.texts_from(x - 8);
     assert!(texts.iter().any(|text| text.contains("30000")), "{texts:?}");
     // The cell is empty for exchanges without the field.
-    browser.enter(":", "sort -request.body.TimeoutMs");
-    assert!(browser.heading().contains("by -request.body.TimeoutMs"));
-    browser.press("<esc> g");
-    let texts = browser.texts_from(x - 8);
+    tui.enter(":", "sort -request.body.TimeoutMs");
+    assert!(tui.heading().contains("by -request.body.TimeoutMs"));
+    tui.press("<esc> g");
+    let texts = tui.texts_from(x - 8);
     assert!(
         texts.iter().take(4).all(|text| text
             .split_whitespace()
@@ -134,18 +130,18 @@ fn tree_field_becomes_a_sortable_column() {
             .is_some_and(|text| text.parse::<i32>().is_ok())),
         "{texts:?}"
     );
-    browser.press("<enter>");
-    browser.enter(":", "field request.body.TimeoutMs");
-    assert_eq!(browser.title_at("TimeoutMs"), None);
-    browser.press("<esc>");
-    browser.enter(":", "7");
-    browser.press("r");
-    browser.enter(":", "path Topics[0].Name");
-    browser.enter(":", "field topics[0].name");
-    assert!(browser.shows("response.body.Topics[0].Name is a column"));
-    browser.enter(":", "columns n,throttle,response.body.Topics[].Name");
-    assert!(browser.title_at("throttle").is_some());
-    assert!(browser.title_at("Topics[].Name").is_some());
+    tui.press("<enter>");
+    tui.enter(":", "field request.body.TimeoutMs");
+    assert_eq!(tui.title_at("TimeoutMs"), None);
+    tui.press("<esc>");
+    tui.enter(":", "7");
+    tui.press("r");
+    tui.enter(":", "path Topics[0].Name");
+    tui.enter(":", "field topics[0].name");
+    assert!(tui.shows("added column response.body.Topics[0].Name"));
+    tui.enter(":", "columns n,throttle,response.body.Topics[].Name");
+    assert!(tui.title_at("throttle").is_some());
+    assert!(tui.title_at("Topics[].Name").is_some());
 }
 
 /// Sorting by a field decodes every exchange, which can be slow.
@@ -165,23 +161,19 @@ fn sorting_by_a_field_can_be_cancelled() {
 
 #[test]
 fn invalid_columns_are_reported() {
-    let mut browser = browser();
-    browser.enter(":", "17");
-    browser.press("<enter> g j t");
+    let mut tui = browser();
+    tui.enter(":", "17");
+    tui.press("<enter> g j t");
     assert!(
-        browser.shows("only fields of a body"),
+        tui.shows("only header and body fields"),
         "{}",
-        browser.screen(140, 40)
+        tui.screen(140, 40)
     );
-    browser.enter(":", "columns n,body.TimoutMs");
-    assert!(browser.shows("TimeoutMs"), "{}", browser.screen(140, 40));
-    browser.press("<esc>");
-    browser.enter(":", "field nonsense");
-    assert!(
-        browser.shows("no column is called"),
-        "{}",
-        browser.screen(140, 40)
-    );
+    tui.enter(":", "columns n,body.TimoutMs");
+    assert!(tui.shows("TimeoutMs"), "{}", tui.screen(140, 40));
+    tui.press("<esc>");
+    tui.enter(":", "field nonsense");
+    assert!(tui.shows("unknown column"), "{}", tui.screen(140, 40));
 }
 
 #[test]
@@ -241,12 +233,12 @@ fn truncated_tree_lines_can_be_scrolled() {
 
 #[test]
 fn key_of_another_pane_shows_where_it_applies() {
-    let mut browser = browser();
-    browser.press("v");
+    let mut tui = browser();
+    tui.press("v");
     assert!(
-        browser.shows("v: the field with its whole value, in object tree and hex grid"),
+        tui.shows("v: show the field's full value (only in the object tree and hex grid)"),
         "{}",
-        browser.screen(140, 40)
+        tui.screen(140, 40)
     );
-    assert_eq!(browser.press("Q"), Effect::None);
+    assert_eq!(tui.press("Q"), Effect::None);
 }

@@ -8,14 +8,14 @@ use crate::browsing::browser;
 
 /// The filter after one Tab, and the number of candidates.
 fn completed(filter: &str) -> (String, usize) {
-    let mut browser = browser();
-    browser.press("f");
+    let mut tui = browser();
+    tui.press("f");
     for c in filter.chars() {
         let event = KeyEvent::new(KeyCode::Char(c), KeyModifiers::NONE);
-        browser.send(Msg::Key(event));
+        tui.send(Msg::Key(event));
     }
-    browser.press("<tab>");
-    let screen = browser.screen(140, 40).replace(['⟦', '⟧'], "");
+    tui.press("<tab>");
+    let screen = tui.screen(140, 40).replace(['⟦', '⟧'], "");
     let lines: Vec<&str> = screen.lines().map(str::trim_end).collect();
     let line = lines
         .last()
@@ -63,7 +63,7 @@ fn candidates_match_the_operand_type() {
 
 #[test]
 fn command_arguments_are_completed() {
-    let mut browser = browser();
+    let mut tui = browser();
     for (typed, expected) in [
         ("theme li", ":theme light"),
         ("as DeleteTop", ":as DeleteTopics"),
@@ -71,50 +71,46 @@ fn command_arguments_are_completed() {
         ("layout DeleteTopics:", ":layout DeleteTopics:6"),
         ("diff DeleteTopics 5 ", ":diff DeleteTopics 5 6"),
     ] {
-        browser.press(":");
+        tui.press(":");
         for c in typed.chars() {
             let event = KeyEvent::new(KeyCode::Char(c), KeyModifiers::NONE);
-            browser.send(Msg::Key(event));
+            tui.send(Msg::Key(event));
         }
-        browser.press("<tab>");
-        let screen = browser.screen(140, 40).replace(['⟦', '⟧'], "");
+        tui.press("<tab>");
+        let screen = tui.screen(140, 40).replace(['⟦', '⟧'], "");
         assert_eq!(screen.lines().last().unwrap().trim_end(), expected);
-        browser.press("<esc>");
+        tui.press("<esc>");
     }
 }
 
 #[test]
 fn field_paths_are_completed_and_no_match_is_reported() {
-    let mut browser = browser();
-    browser.press(": p a t h <space> r e q u e s t h <tab>");
-    let line = |browser: &crate::screens::Session<_>| {
-        let screen = browser.screen(140, 40).replace(['⟦', '⟧'], "");
+    let mut tui = browser();
+    tui.press(": p a t h <space> r e q u e s t h <tab>");
+    let line = |tui: &crate::screens::Session<_>| {
+        let screen = tui.screen(140, 40).replace(['⟦', '⟧'], "");
         screen.lines().last().unwrap().trim_end().to_owned()
     };
-    assert_eq!(line(&browser), ":path RequestHeader");
-    browser.press("<tab>");
-    assert_eq!(line(&browser), ":path RequestHeader.request_api_key");
-    browser.press("<enter>");
-    assert!(browser.shows("RequestHeader.request_api_key"));
-    browser.press(": p a t h <space> z z <tab>");
-    assert!(browser.shows("Tab has nothing to offer here"));
-    browser.press("q");
-    assert!(!browser.shows("Tab has nothing to offer here"));
+    assert_eq!(line(&tui), ":path RequestHeader");
+    tui.press("<tab>");
+    assert_eq!(line(&tui), ":path RequestHeader.request_api_key");
+    tui.press("<enter>");
+    assert!(tui.shows("RequestHeader.request_api_key"));
+    tui.press(": p a t h <space> z z <tab>");
+    assert!(tui.shows("no completions"));
+    tui.press("q");
+    assert!(!tui.shows("no completions"));
 }
 
 #[test]
 fn file_names_are_completed() {
-    let mut browser = browser();
-    browser.press(": s a v e <space> s a m p l e s / b r o k e r <tab>");
+    let mut tui = browser();
+    tui.press(": s a v e <space> s a m p l e s / b r o k e r <tab>");
     assert!(
-        browser.shows(":save samples/broker-log.txt"),
+        tui.shows(":save samples/broker-log.txt"),
         "{}",
-        browser.screen(140, 40)
+        tui.screen(140, 40)
     );
-    browser.press("<esc> <enter> w <ctrl-u> s a m <tab>");
-    assert!(
-        browser.shows("save as: samples/"),
-        "{}",
-        browser.screen(140, 40)
-    );
+    tui.press("<esc> <enter> w <ctrl-u> s a m <tab>");
+    assert!(tui.shows("save as: samples/"), "{}", tui.screen(140, 40));
 }

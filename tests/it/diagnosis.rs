@@ -36,12 +36,13 @@ fn header_mistakes_are_diagnosed() {
     // DeleteGroups 2 of client "me" with group "g".
     assert_eq!(
         diagnose_request("00000012 002a 0002 00000007 0002 6d65 02 02 67 00"),
-        "0x0010+0 the request header lacks the tagged-fields byte (00) that header version 2 has \
-         behind client_id"
+        "0x0010+0 the request header is missing the tagged-fields byte (00) that follows \
+         client_id in header version 2"
     );
     assert_eq!(
         diagnose_request("00000012 002a 0002 00000007 03 6d65 00 02 02 67 00"),
-        "0x000c+1 client_id has a compact length, but in every header version it keeps its int16"
+        "0x000c+1 the length of client_id is compact, but it is an int16 in every header \
+         version"
     );
     // DeleteGroups 1 with the tagged-fields byte of version 2.
     assert_eq!(
@@ -56,7 +57,8 @@ fn header_mistakes_are_diagnosed() {
             3,
             "00000014 00000007 00 0000 02 0012 0000 0004 00 00000000 00"
         ),
-        "0x0008+1 the response header has a tagged-fields byte, but header version 0 has none here"
+        "0x0008+1 the response header ends with a tagged-fields byte, which header version 0 \
+         does not have"
     );
     assert_eq!(
         diagnose_response(
@@ -64,7 +66,8 @@ fn header_mistakes_are_diagnosed() {
             2,
             "0000000f 00000007 00000000 02 02 67 0000 00 00"
         ),
-        "0x0008+0 the response header lacks its tagged-fields byte (00) behind the correlation id"
+        "0x0008+0 the response header is missing the tagged-fields byte (00) that follows \
+         correlation_id"
     );
 }
 
@@ -74,8 +77,7 @@ fn first_field_written_last_is_diagnosed() {
     let bytes = "0000001a 00000009 00000001 000a 636b2d746f7069632d62 0000 00000000";
     assert_eq!(
         diagnose_response("DeleteTopics", 1, bytes),
-        "0x001a+4 ThrottleTimeMs stands behind all other fields, and should stand in front of \
-         Responses"
+        "0x001a+4 ThrottleTimeMs is the last field, but should come before Responses"
     );
     // DeleteTopics 4 is flexible, so the tagged fields still come last.
     assert_eq!(
@@ -84,8 +86,7 @@ fn first_field_written_last_is_diagnosed() {
             4,
             "00000014 00000009 00 02 06 6b2d746f70 0003 00 000001f4 00"
         ),
-        "0x0013+4 ThrottleTimeMs stands behind all other fields, and should stand in front of \
-         Responses"
+        "0x0013+4 ThrottleTimeMs is the last field, but should come before Responses"
     );
 }
 
@@ -93,11 +94,11 @@ fn first_field_written_last_is_diagnosed() {
 fn wrong_size_is_diagnosed() {
     assert_eq!(
         diagnose_request("00000015 002a 0002 00000007 0002 6d65 00 02 02 67 00"),
-        "0x0000+4 the size counts itself: it is 21, and should be 17 (0x11)"
+        "0x0000+4 the size prefix is 21, expected 17 (0x11): it includes its own 4 bytes"
     );
     assert_eq!(
         diagnose_request("00000004 002a 0002 00000007 0002 6d65 00 02 02 67 00"),
-        "0x0000+4 everything but the size fits: it is 4, and should be 17 (0x11)"
+        "0x0000+4 the size prefix is 4, expected 17 (0x11); the rest of the message is valid"
     );
 }
 
@@ -126,12 +127,12 @@ fn truncated_message_gets_no_diagnosis() {
     assert_eq!(diagnose_request(&format!("00000013 {heartbeat}")), missing);
     assert_eq!(
         diagnose_request(&format!("{heartbeat} 0001 6d")),
-        "0x0000+0 the size is missing: the bytes start with the header, and 4 bytes of size 22 \
-         (0x16) belong in front"
+        "0x0000+0 the size prefix is missing: expected 4 bytes with the value 22 (0x16) before \
+         the header"
     );
     assert_eq!(
         diagnose_request(&format!("00000018 {heartbeat} 0001 6d")),
-        "0x0000+4 everything but the size fits: it is 24, and should be 22 (0x16)"
+        "0x0000+4 the size prefix is 24, expected 22 (0x16); the rest of the message is valid"
     );
 }
 
@@ -142,8 +143,8 @@ fn message_with_the_right_size_is_not_treated_as_truncated() {
     let header = "000a 0004 00000007 0002 6d65 00";
     assert_eq!(
         diagnose_request(&format!("00000014 {header} 00 ff 04672d31 00")),
-        "0x0012+1 the count of CoordinatorKeys says 638 elements in 2 bytes, but 02 alone, 1 element, \
-         makes everything fit"
+        "0x0012+1 the count of CoordinatorKeys is 638 elements (a varint of 2 bytes), but the \
+         message is valid with the single byte 02 (1 element)"
     );
     // 80 00 is null, which makes everything after it trailing bytes.
     let id = "00".repeat(16);
@@ -151,8 +152,8 @@ fn message_with_the_right_size_is_not_treated_as_truncated() {
         diagnose_request(&format!(
             "00000028 0003 000c 00000007 0002 6d65 00 80 {id} 026f 00 01 00 00"
         )),
-        "0x0011+1 the count of Topics says null in 2 bytes, but 02 alone, 1 element, makes \
-         everything fit"
+        "0x0011+1 the count of Topics is null (a varint of 2 bytes), but the message is valid \
+         with the single byte 02 (1 element)"
     );
     // AlterConfigs 2 with a length that runs past the end.
     assert_eq!(
@@ -161,13 +162,13 @@ fn message_with_the_right_size_is_not_treated_as_truncated() {
             2,
             "00000014 00000007 00 00000000 02 0000 ff 02 036f72 00 00"
         ),
-        "0x0010+1 the length of ErrorMessage says 382 bytes in 2 bytes, but 00 alone, null, makes \
-         everything fit"
+        "0x0010+1 the length of ErrorMessage is 382 bytes (a varint of 2 bytes), but the \
+         message is valid with the single byte 00 (null)"
     );
     // More elements than there are bytes, in Metadata 1 with topics "a" and "b".
     assert_eq!(
         diagnose_request("00000016 0003 0001 00000007 0002 6d65 00000102 0001 61 0001 62"),
-        "0x0010+4 the count of Topics says 258 elements, but 2 elements make everything fit"
+        "0x0010+4 the count of Topics is 258 elements, but the message is valid with 2 elements"
     );
 }
 
@@ -179,7 +180,7 @@ fn values_of_the_wrong_type_are_diagnosed() {
         let repair = diagnose_request(&format!(
             "000000{size} 0014 0006 00000007 0002 6d65 00 02 00 {length} {text} 00 00001000 00"
         ));
-        let expected = "TopicId is a text of 36 characters where 16 bytes belong";
+        let expected = "TopicId is a 36-character string, expected a 16-byte UUID";
         assert!(repair.contains(expected), "{repair}");
     }
     // CreateTopics 1 with one topic.
@@ -191,13 +192,13 @@ fn values_of_the_wrong_type_are_diagnosed() {
     };
     assert_eq!(
         create("29", "00000000"),
-        "0x0029+4 validateOnly is an int32, and 1 byte belongs there"
+        "0x0029+4 validateOnly is an int32, expected a 1-byte bool"
     );
     // Trailing bytes are not reported as a match for the version being decoded.
     assert_eq!(
         create("2b", "00 ffeeddccbb"),
-        "0x002a+5 nothing known explains all bytes; nearest: the message ends at 0x002a, with 5 \
-         bytes left over"
+        "0x002a+5 no known mistake explains every byte; closest match: the message ends at \
+         0x002a, leaving 5 bytes unread"
     );
 }
 
@@ -206,27 +207,27 @@ fn wrong_length_encodings_are_diagnosed() {
     // The group name's length is 1, but its compact length should be 2.
     assert_eq!(
         diagnose_request("00000011 002a 0002 00000007 0002 6d65 00 02 01 67 00"),
-        "0x0012+1 the length of GroupsNames is written as 1, but compact lengths are n+1, so it should \
-         be 2"
+        "0x0012+1 the length of GroupsNames is written as 1, expected 2: compact lengths are \
+         n+1"
     );
     assert_eq!(
         diagnose_request("00000014 002a 0002 00000007 0002 6d65 00 00000001 02 67 00"),
-        "0x0011+4 the count of GroupsNames is an int32 (1) where this version has an unsigned \
+        "0x0011+4 the count of GroupsNames is an int32 (1), but this version uses an unsigned \
          varint of n+1 (2)"
     );
     assert_eq!(
         diagnose_request("00000013 002a 0001 00000007 0002 6d65 00000001 0002 67"),
-        "0x0014+2 the length of GroupsNames is 2, one too many: only compact lengths are n+1"
+        "0x0014+2 the length of GroupsNames is 2, one too high: only compact lengths are n+1"
     );
     assert_eq!(
         diagnose_request("00000015 002a 0002 00000007 0002 6d65 00 00000001 0001 67"),
-        "0x0011+4 the body is written as if this version were not flexible: int16 and int32 \
-         lengths, no tagged fields"
+        "0x0011+4 the body uses the non-flexible encoding (int16 and int32 lengths, no tagged \
+         fields), but this version is flexible"
     );
     assert_eq!(
         diagnose_request("0000000f 002a 0001 00000007 0002 6d65 02 02 67 00"),
-        "0x0010+1 the body is written as if this version were flexible: compact lengths and \
-         tagged-fields bytes"
+        "0x0010+1 the body uses the flexible encoding (compact lengths and tagged fields), but \
+         this version is not flexible"
     );
 }
 
@@ -235,15 +236,15 @@ fn repeated_mistake_is_reported_once() {
     // DeleteGroups 2 with groups "g", "hh" and "i", every compact length one too small.
     assert_eq!(
         diagnose_request("00000016 002a 0002 00000007 0002 6d65 00 03 01 67 02 6868 01 69 00"),
-        "0x0011+1 the count of GroupsNames is written as 3, but compact lengths are n+1, so it \
-         should be 4, and so at 3 more places"
+        "0x0011+1 the count of GroupsNames is written as 3, expected 4: compact lengths are \
+         n+1, and likewise in 3 more places"
     );
     assert_eq!(
         diagnose_request(
             "00000019 002a 0002 00000007 0002 6d65 00 04 0001 67 0002 6868 0001 69 00"
         ),
-        "0x0012+2 the length of GroupsNames is an int16 (1) where this version has an unsigned \
-         varint of n+1 (2), and so at 2 more places"
+        "0x0012+2 the length of GroupsNames is an int16 (1), but this version uses an unsigned \
+         varint of n+1 (2), and likewise in 2 more places"
     );
     // DescribeGroups 5 response without any tagged-fields byte in its body.
     assert_eq!(
@@ -252,7 +253,7 @@ fn repeated_mistake_is_reported_once() {
             5,
             "0000001c 00000007 00 00000000 02 0000 02 67 01 01 01 02 02 6d 00 01 01 01 01 80000000"
         ),
-        "0x001d+0 no struct of the body has the tagged-fields byte (00) that ends it"
+        "0x001d+0 every struct in the body is missing its final tagged-fields byte (00)"
     );
 }
 
@@ -260,12 +261,13 @@ fn repeated_mistake_is_reported_once() {
 fn null_in_a_non_nullable_field_is_diagnosed() {
     assert_eq!(
         diagnose_request("00000010 002a 0002 00000007 0002 6d65 00 02 00 00"),
-        "0x0012+1 GroupsNames is null, which this version does not allow; the empty string is 01"
+        "0x0012+1 GroupsNames is null, which this version does not allow; an empty string is \
+         written as 01"
     );
     assert_eq!(
         diagnose_request("00000012 002a 0001 00000007 0002 6d65 ffffffff"),
-        "0x0010+4 GroupsNames is null, which this version does not allow; the empty array is 00 \
-         00 00 00"
+        "0x0010+4 GroupsNames is null, which this version does not allow; an empty array is \
+         written as 00 00 00 00"
     );
 }
 
@@ -275,22 +277,23 @@ fn missing_size_or_header_is_diagnosed() {
     let bare = "002a 0002 00000007 0002 6d65 00 02 02 67 00";
     let repair = diagnose_request(bare);
     assert!(
-        repair.starts_with("0x0000+0 the size is missing"),
+        repair.starts_with("0x0000+0 the size prefix is missing"),
         "{repair}"
     );
     assert_eq!(
         diagnose_request(&format!("0011 {bare}")),
-        "0x0000+2 only 2 of the 4 bytes of the size are there: it should be 17 (0x11)"
+        "0x0000+2 the size prefix has only 2 of its 4 bytes, expected the value 17 (0x11)"
     );
     // The body of its response, with size and without.
     let body = "00000000 02 02 67 0000 00 00";
     assert_eq!(
         diagnose_response("DeleteGroups", 2, &format!("0000000b {body}")),
-        "0x0004+0 there is no response header: the bytes are exactly the body"
+        "0x0004+0 the response header is missing: the bytes are a valid body"
     );
     assert_eq!(
         diagnose_response("DeleteGroups", 2, body),
-        "0x0000+0 there is neither size nor response header: the bytes are exactly the body"
+        "0x0000+0 the size prefix and the response header are missing: the bytes are a valid \
+         body"
     );
 }
 
@@ -299,12 +302,12 @@ fn bytes_after_the_message_are_diagnosed() {
     let message = "00000011 002a 0002 00000007 0002 6d65 00 02 02 67 00";
     assert_eq!(
         diagnose_request(&format!("{message} {message}")),
-        "0x0015+21 the message ends at 0x0015, and the 21 bytes behind it are 1 more"
+        "0x0015+21 the message ends at 0x0015 and is followed by 1 more message (21 bytes)"
     );
     assert_eq!(
         diagnose_request(&format!("{message} 35630939 2d34")),
-        "0x0015+6 the message is whole by its size; the 6 bytes behind it are no message (their \
-         size would be 895682873)"
+        "0x0015+6 the message matches its size prefix and is followed by 6 bytes that cannot \
+         be another message (its size would be 895682873)"
     );
 }
 
@@ -313,7 +316,7 @@ fn wrong_version_or_api_is_diagnosed() {
     // FindCoordinator encoded as version 1 but labelled version 0.
     assert_eq!(
         diagnose_request("00000016 000a 0000 00000007 0002 6d65 0007 67726f75702d61 01"),
-        "0x0006+2 the bytes are exactly FindCoordinatorRequest version 1 or 2, not 0"
+        "0x0006+2 the bytes are a valid FindCoordinatorRequest version 1 or 2, not version 0"
     );
     // A ListGroups response where a Heartbeat response is expected.
     let repairs = diagnose_response(
@@ -328,8 +331,8 @@ fn wrong_version_or_api_is_diagnosed() {
             0,
             "0000001d 00000007 0000 00000001 0007 67726f75702d61 0008 636f6e73756d6572"
         ),
-        "0x0004+29 the bytes are exactly ListGroupsResponse version 0: it would answer another \
-         request"
+        "0x0004+29 the bytes are a valid ListGroupsResponse version 0; it may be the response \
+         to a different request"
     );
 }
 
@@ -353,8 +356,8 @@ fn one_mistake_deep_in_a_large_message() {
     assert_eq!(
         best_repair(Subject::Message(Claim::Requests, Framing::Sized), &frame),
         format!(
-            "{at:#06x}+1 the length of GroupsNames is written as 7, but compact lengths are n+1, \
-             so it should be 8"
+            "{at:#06x}+1 the length of GroupsNames is written as 7, expected 8: compact \
+             lengths are n+1"
         )
     );
 }
@@ -369,8 +372,8 @@ fn mistake_before_a_truncation_is_diagnosed() {
     };
     assert_eq!(
         best_repair(Subject::Message(claim, Framing::Bare), &bytes),
-        "0x0004+0 ErrorCode of ApiVersionsResponse is missing: then all bytes make sense, up to \
-         where they are cut"
+        "0x0004+0 ErrorCode of ApiVersionsResponse is missing; otherwise the bytes are valid \
+         up to where they are truncated"
     );
 }
 

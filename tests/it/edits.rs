@@ -21,12 +21,12 @@ fn quitting_with_edits_asks_for_confirmation() {
     session.press("<enter> c 0 1 <esc> n");
     assert_eq!(session.press("q"), Effect::None);
     let screen = session.screen(100, 30);
-    assert!(screen.contains("bytes were changed"), "{screen}");
+    assert!(screen.contains("edits will be lost"), "{screen}");
     insta::assert_snapshot!("leaving_100x30", screen);
     // Other keys are ignored until the question is answered.
     assert_eq!(session.press("q"), Effect::None);
     assert_eq!(session.press("n"), Effect::None);
-    assert!(!session.screen(100, 30).contains("bytes were changed"));
+    assert!(!session.screen(100, 30).contains("edits will be lost"));
     assert_eq!(session.enter(":", "q"), Effect::None);
     assert_eq!(session.press("y"), Effect::Quit);
     assert_eq!(session.enter(":", "q!"), Effect::Quit);
@@ -39,7 +39,7 @@ fn quitting_with_edits_asks_for_confirmation() {
 fn edits_to_a_paste_survive_closing_it() {
     let mut session = Session::on(Live::new(capture(), Catalogue::current()), 160, 50);
     assert_eq!(session.press("V"), Effect::None);
-    assert!(session.screen(160, 50).contains("nothing was pasted"));
+    assert!(session.screen(160, 50).contains("nothing has been pasted"));
     paste(&mut session, PASTE);
     session.press("g j j j j j c <right> 0 2 <esc> <esc> <esc>");
     assert!(!session.screen(160, 50).contains("pasted message"));
@@ -65,13 +65,13 @@ fn structure_is_decoded_from_the_cursor() {
     let mut session = Session::on(Bare, 160, 50);
     paste(&mut session, PASTE);
     // The paste opens at its size field, which is wrong. The body starts after the header.
-    assert!(session.screen(160, 50).contains("error: size is 20"));
+    assert!(session.screen(160, 50).contains("error: size prefix is 20"));
     session.enter(":", "offset 0x10");
     session.enter(":", "as ApiVersionsRequest:3");
     let screen = session.screen(160, 50);
     assert!(screen.contains("before"), "{screen}");
     assert!(screen.contains("ClientSoftwareVersion"), "{screen}");
-    assert!(!screen.contains("left over"), "{screen}");
+    assert!(!screen.contains("trailing byte"), "{screen}");
     insta::assert_snapshot!("structure_160x50", screen);
     // Offsets are relative to the message.
     assert!(screen.contains("[0x0010, 5B]"), "{screen}");
@@ -79,7 +79,7 @@ fn structure_is_decoded_from_the_cursor() {
     assert!(
         session
             .screen(160, 50)
-            .contains("the message ends before byte 4096")
+            .contains("offset 4096 is beyond the end of the message")
     );
     session.press("<esc>");
     session.enter(":", "as captured");

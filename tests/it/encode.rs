@@ -456,14 +456,14 @@ fn unknown_tag_errors_give_the_cause() {
     };
     assert_eq!(
         error_for("x"),
-        Err(
-            "_unknown: a tag, which is a number from 0 to 4294967295, is expected, not \"x\""
-                .to_owned()
-        )
+        Err("_unknown: expected a tag number from 0 to 4294967295, found \"x\"".to_owned())
     );
     assert_eq!(
         error_for("0"),
-        Err("_unknown: a tag whose field is not there as well is expected, not \"0\"".to_owned())
+        Err(
+            "_unknown: expected a tag that is not also given as a named field, found \"0\""
+                .to_owned()
+        )
     );
     assert!(error_for("7").is_ok());
 }
@@ -477,30 +477,32 @@ fn batch_errors_give_the_path() {
     );
     assert_eq!(
         error_for(json!([{"records": [{}, {}, {"key": "6"}]}])),
-        "records[0].records[2].key: bytes as hex is expected, not \"6\""
+        "records[0].records[2].key: expected a hex string, found \"6\""
     );
     assert_eq!(
         error_for(json!([{"crc": -1}])),
-        "records[0].crc: an integer from 0 to 4294967295 is expected, not -1"
+        "records[0].crc: expected an integer from 0 to 4294967295, found -1"
     );
     assert_eq!(
         error_for(json!([{"magic": 3}])),
-        "records[0].magic: 0, 1 or 2 is expected, not 3"
+        "records[0].magic: expected 0, 1 or 2, found 3"
     );
     assert!(
-        error_for(json!([{"_undecoded": "00"}])).starts_with("records[0]._undecoded: these bytes")
+        error_for(json!([{"_undecoded": "00"}]))
+            .starts_with("records[0]._undecoded: cannot encode undecoded bytes")
     );
     assert_eq!(
         error_for(json!([{"magic": 1, "records": []}])),
-        "records[0].records: one message, as nothing is compressed, is expected, not []"
+        "records[0].records: expected exactly one message (the entry is not compressed), found \
+         []"
     );
     assert_eq!(
         error_for(json!([{"magic": 0, "offset": 4, "records": [{"offset": 5}]}])),
-        "records[0].offset: 5, as the message in records has, is expected, not 4"
+        "records[0].offset: expected 5 (the value of the message in records), found 4"
     );
     assert_eq!(
         error_for(json!([{"base_offset": 0, "records": [{"offset": 1_i64 << 40}]}])),
-        "records[0].records[0].offset: an offset within 2^31 of base_offset 0 is expected, not \
+        "records[0].records[0].offset: expected an offset within 2^31 of base_offset 0, found \
          1099511627776"
     );
     let produce = Catalogue::current().plan("ProduceRequest", 9).unwrap();
@@ -508,7 +510,8 @@ fn batch_errors_give_the_path() {
         json!({"TopicData": [{"PartitionData": [{"Records": [{"records": [{"key": 6}]}]}]}]});
     assert_eq!(
         body(produce, &invalid).unwrap_err().to_string(),
-        "TopicData[0].PartitionData[0].Records[0].records[0].key: bytes as hex is expected, not 6"
+        "TopicData[0].PartitionData[0].Records[0].records[0].key: expected a hex string, found \
+         6"
     );
 }
 
@@ -559,7 +562,7 @@ fn single_batch_is_accepted_as_a_list_of_one() {
     assert_eq!(bytes, records(&json!([batch])).unwrap());
     assert_eq!(
         records(&json!(3)).unwrap_err().to_string(),
-        "records: a batch or an array of batches is expected, not 3"
+        "records: expected a batch or an array of batches, found 3"
     );
     // The omitted timestamp is displayed as absent.
     let shown = kafscope(&["decode", "--as", "RecordBatch", "--only", "tree"], &bytes);

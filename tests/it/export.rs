@@ -56,7 +56,10 @@ fn empty_table_has_a_header() {
         let none = ["export", TOPICS, "--filter", "api == 'Fetch'", "-o", &path];
         let run = kafscope(&[&none, columns].concat(), "");
         assert_eq!(run.status, 1);
-        assert!(run.stderr.contains("the filter takes none of 24 exchanges"));
+        assert!(
+            run.stderr
+                .contains("no exchanges match the filter (24 total)")
+        );
         assert_eq!(fs::read_to_string(&path).unwrap().replace('\r', ""), header);
     }
 }
@@ -156,7 +159,7 @@ fn single_message_page_uses_short_ids() {
     assert_eq!(classes, "d2 frame has-error");
     let problems = by_class(&all, "problems");
     assert_eq!(problems.len(), 1);
-    assert!(page.contains("everything but the size fits"));
+    assert!(page.contains("the rest of the message is valid"));
     assert!(page.contains("(line 2, column 12)"));
     assert_eq!(
         by_class(&all, "b")[0].attributes["class"],
@@ -476,7 +479,7 @@ fn message_limit_is_reported_and_can_be_lifted() {
     let (run, n) = page(&["--messages", "3"]);
     assert_eq!(n, 3);
     let expected =
-        "the messages of 21 more exchanges are left out; --messages all writes out all of them";
+        "messages of 21 more exchanges omitted; use --messages all to export all of them";
     assert_eq!(run.stderr, format!("kafscope: {expected}\n"));
     assert!(run.stdout.contains(expected));
     let rows = run.stdout.matches("<tr><td>").count();
@@ -485,7 +488,7 @@ fn message_limit_is_reported_and_can_be_lifted() {
     assert_eq!((n, run.stderr.as_str()), (24, ""));
     let long = kafscope(&["export", TOPICS, "--format", "markdown"], "");
     assert!(
-        long.stderr.contains("an issue on GitHub takes 65536"),
+        long.stderr.contains("a GitHub issue allows 65536"),
         "{}",
         long.stderr
     );
@@ -517,15 +520,15 @@ fn incompatible_options_are_reported() {
         (&[TOPICS][..], "--format"),
         (
             &[TOPICS, "-o", "x.doc"],
-            "x.doc: no format is known by this name",
+            "x.doc: cannot infer the format from the file name",
         ),
         (
             &[WRONG_SIZE, "3", "--format", "html"],
-            "numbers are for the exchanges",
+            "exchange numbers apply only to captures",
         ),
         (
             &[WRONG_SIZE, "--format", "csv"],
-            "CSV, Parquet and smaller captures",
+            "only captures can be exported as CSV, Parquet or packets",
         ),
         (
             &[WRONG_SIZE, "--format", "html", "--response"],
@@ -533,7 +536,7 @@ fn incompatible_options_are_reported() {
         ),
         (
             &[TOPICS, "--format", "html", "--as", "RecordBatch"],
-            "the input is a capture",
+            "apply only to hex text or raw bytes, not to captures",
         ),
         (&[TOPICS, "--format", "html", "--sort", "nothing"], "--sort"),
     ] {

@@ -124,7 +124,7 @@ fn duplicate_column_appears_once() {
     assert_eq!(same, default);
     for list in ["", " ", "n,", "+"] {
         let run = kafscope(&["list", capture, "--columns", list], "");
-        let expected = "a name of a column is missing here";
+        let expected = "missing column name";
         assert!(run.stderr.contains(expected), "{list:?}: {}", run.stderr);
     }
 }
@@ -136,9 +136,9 @@ fn impossible_error_values_are_explained() {
     for (filter, expected) in [
         (
             "error in [\"nope\"]",
-            "error is the text of that column, which never says nope",
+            "the error column never contains nope",
         ),
-        ("\"nope\" in errors", "no exchange has the error nope"),
+        ("\"nope\" in errors", "unknown error name nope"),
         ("error == \"NONE\"", "errors.size() == 0"),
         ("\"NONE\" in errors", "errors.size() == 0"),
     ] {

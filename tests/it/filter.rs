@@ -317,18 +317,18 @@ fn invalid_filters_are_errors_with_a_location() {
         ("", "^", "the end"),
         ("n == 1 n", "       ^", "expected an operator"),
         ("n == 1 & n == 2", "       ^", "expected &&"),
-        ("api == \"Fetch", "       ^", "no \" at its end"),
+        ("api == \"Fetch", "       ^", "missing closing \""),
         (
             "api == \"Fetch\" AND n > 1",
             "               ^^^",
             "expected &&",
         ),
         ("not (n == 1)", "^^^", "expected !"),
-        ("conn == 1", "^^^^", "here it is connection"),
+        ("conn == 1", "^^^^", "in a filter, use connection"),
         (
             "status == \"lost\"",
             "          ^^^^^^",
-            "there are answered, ",
+            "available: answered, ",
         ),
         (
             "kind in [\"sasl\"]",
@@ -340,7 +340,7 @@ fn invalid_filters_are_errors_with_a_location() {
         (
             "api == \"Produce\" && body.topicdata == null",
             "                         ^^^^^^^^^",
-            "no message of Produce has a field topicdata there; did you mean TopicData?",
+            "no Produce message has a field topicdata here; did you mean TopicData?",
         ),
         (
             "\"x\" in topics && 3 in topics",
@@ -356,27 +356,27 @@ fn invalid_filters_are_errors_with_a_location() {
         ("body.Topics.Name == \"x\"", "            ^^^^", "exists"),
         ("request.boddy == null", "        ^^^^^", "body"),
         ("api.startWith(\"F\")", "    ^^^^^^^^^", "startsWith"),
-        ("api.startsWith(1)", "               ^", "takes a text"),
-        ("n.startsWith(\"1\")", "^", "takes a text"),
+        ("api.startsWith(1)", "               ^", "expects a string"),
+        ("n.startsWith(\"1\")", "^", "expects a string"),
         (
             "api.matches(\"(\")",
             "            ^^^",
-            "no regular expression",
+            "invalid regular expression",
         ),
         (
             "time > timestamp(\"today\")",
             "                 ^^^^^^^",
             "2026-11-01",
         ),
-        ("latency_ms", "^^^^^^^^^^", "true or false"),
-        ("latency_ms * 2 > 1.0", "           ^", "do not mix"),
-        ("latency_ms > null", "           ^", "no order"),
-        ("n", "^", "true or false"),
+        ("latency_ms", "^^^^^^^^^^", "expected a boolean"),
+        ("latency_ms * 2 > 1.0", "           ^", "cannot mix"),
+        ("latency_ms > null", "           ^", "cannot be ordered"),
+        ("n", "^", "expected a boolean"),
         ("api == \"Fecth\"", "       ^^^^^^^", "Fetch"),
-        ("n && api == \"Fetch\"", "^", "true or false"),
+        ("n && api == \"Fetch\"", "^", "expected a boolean"),
         ("topics.exists(t)", "       ^^^^^^", "exists(x, ...)"),
         ("response.?size == 1", "        ^", "unsupported"),
-        ("size(n) == 1", "     ^", "a text or a list"),
+        ("size(n) == 1", "     ^", "a string or a list"),
         ("\"日本\" == n", "       ^^", "never equal"),
     ] {
         let Err(error) = Filter::parse(filter) else {
@@ -395,47 +395,49 @@ fn impossible_conditions_are_warnings_with_a_location() {
         (
             "error == \"UNKNOWN_TOPIC\"",
             "         ^^^^^^^^^^^^^^^",
-            "error is the text of that column, which never says UNKNOWN_TOPIC; did you mean UNKNOWN_TOPIC_ID or UNKNOWN_TOPIC_OR_PARTITION?",
+            "the error column never contains UNKNOWN_TOPIC; did you mean UNKNOWN_TOPIC_ID or \
+             UNKNOWN_TOPIC_OR_PARTITION?",
         ),
         (
             "error != \"UNKNOWN_TOPIC\"",
             "         ^^^^^^^^^^^^^^^",
-            "error is the text of that column, which never says UNKNOWN_TOPIC; did you mean",
+            "the error column never contains UNKNOWN_TOPIC; did you mean",
         ),
         (
             "\"UNKNOWN_TOPIC\" in errors",
             "^^^^^^^^^^^^^^^",
-            "no exchange has the error UNKNOWN_TOPIC; did you mean",
+            "unknown error name UNKNOWN_TOPIC; did you mean",
         ),
         (
             "\"malformed\" in errors",
             "^^^^^^^^^^^",
-            "no exchange has the error malformed",
+            "unknown error name malformed",
         ),
         (
             "errors.exists(e, e == \"UNKNOWN_TOPIC\")",
             "                      ^^^^^^^^^^^^^^^",
-            "no exchange has the error UNKNOWN_TOPIC; did you mean",
+            "unknown error name UNKNOWN_TOPIC; did you mean",
         ),
         (
             "errors.size() > 0 && errors[0] in [\"TIMEOUT\"]",
             "                                   ^^^^^^^^^",
-            "no exchange has the error TIMEOUT",
+            "unknown error name TIMEOUT",
         ),
         (
             "error in [\"malformed, no answer\"]",
             "          ^^^^^^^^^^^^^^^^^^^^^^",
-            "error is the text of that column, which never says no answer",
+            "the error column never contains no answer",
         ),
         (
             "api == \"Produce\" && body.Topics.exists(t, t.Name == \"a\")",
             "                         ^^^^^^",
-            "no message of Produce has a field Topics there; there are TransactionalId, Acks, TimeoutMs, TopicData",
+            "no Produce message has a field Topics here; available: TransactionalId, Acks, \
+             TimeoutMs, TopicData",
         ),
         (
             "n > 1 && (api_key == 3 && body.Topics.exists(t, t.NumPartitions == 0))",
             "                                                  ^^^^^^^^^^^^^",
-            "no message of Metadata has a field NumPartitions there",
+            "no Metadata message has a field NumPartitions here",
         ),
     ] {
         let filter = Filter::parse(filter).unwrap();
@@ -470,9 +472,10 @@ fn impossible_conditions_are_warnings_with_a_location() {
     ];
     let run = kafscope(&args, "");
     assert_eq!(run.status, 1);
-    assert!(run.stderr.contains(
-        "--filter: error is the text of that column, which never says late ; did you mean late?"
-    ));
+    assert!(
+        run.stderr
+            .contains("--filter: the error column never contains late ; did you mean late?")
+    );
 }
 
 #[test]
@@ -510,7 +513,10 @@ fn arbitrary_text_never_panics() {
     let deep = format!("{}true{}", "(".repeat(5000), ")".repeat(5000));
     assert!(Filter::parse(&deep).is_err());
     let error = Filter::parse(&"[".repeat(5000)).err().unwrap();
-    assert_eq!(error.to_string(), "this is nested more than 96 deep");
+    assert_eq!(
+        error.to_string(),
+        "the expression is nested more than 96 levels deep"
+    );
     let deep = format!("{}true", "!".repeat(5000));
     let _ = Filter::parse(&deep);
     let long = vec!["n == 1"; 2000].join(" || ");

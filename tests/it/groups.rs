@@ -174,10 +174,10 @@ fn classic_group_timeline_is_complete() {
 
     let text = classic().run(&["stats", "--groups"]).stdout;
     for part in [
-        "member 2 is out without leaving: its session of 2.00 s timed out, it seems",
-        "member 1 gets orders 0-3,5 in generation 2",
-        "member 1 gets REBALANCE_IN_PROGRESS to Heartbeat, 3 times until",
-        "member 1 leaves, because: shut\\u{7}down",
+        "member 2 dropped out without leaving: its 2.00 s session probably timed out",
+        "member 1 is assigned orders 0-3,5 in generation 2",
+        "member 1 receives REBALANCE_IN_PROGRESS to Heartbeat, 3 times until",
+        "member 1 leaves, reason: shut\\u{7}down",
     ] {
         assert!(text.contains(part), "{part}\n{text}");
     }
@@ -203,9 +203,9 @@ fn empty_assignment_is_reported() {
     assert_eq!(assigned, [&json!([]), &Json::Null]);
     let text = traffic.run(&["stats", "--groups"]).stdout;
     for expected in [
-        "gets an empty assignment in generation 1",
-        "gets its assignment in generation 1",
-        "asks to join, because: because; the capture has no answer",
+        "receives an empty assignment in generation 1",
+        "receives its assignment in generation 1",
+        "requests to join, reason: because; no response captured",
     ] {
         assert!(text.contains(expected), "{expected}: {text}");
     }
@@ -308,10 +308,10 @@ fn heartbeat_groups_advance_through_epochs() {
     assert_eq!(of("s"), ["- began 4", "m joined 4", "m error null"]);
     let text = traffic.run(&["stats", "--groups"]).stdout;
     for part in [
-        "member 1 joins epoch 1 and gets orders 0-2",
-        "member 1 goes from epoch 1 to 2 and gets orders 0-1",
-        "joins epoch 4 and gets subtopology 0 1-2",
-        "gets FENCED_MEMBER_EPOCH to StreamsGroupHeartbeat",
+        "member 1 joins epoch 1 and is assigned orders 0-2",
+        "member 1 moves from epoch 1 to 2 and is assigned orders 0-1",
+        "joins epoch 4 and is assigned subtopology 0 1-2",
+        "receives FENCED_MEMBER_EPOCH to StreamsGroupHeartbeat",
         "member 2 is silent for 45.00 s",
     ] {
         assert!(text.contains(part), "{part}\n{text}");
@@ -526,7 +526,7 @@ fn idempotent_producer_sequences_are_tracked() {
     assert_eq!(producer["sequences"][1]["producer_epoch"], 1);
     let text = traffic.run(&["stats", "--transactions"]).stdout;
     assert!(
-        text.contains("sequence goes on at 9, 4 was expected"),
+        text.contains("sequence continues at 9, expected 4"),
         "{text}"
     );
     // Without any group, the exit status means "nothing found".

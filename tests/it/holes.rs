@@ -317,23 +317,21 @@ fn tui_never_shows_copies_or_saves_a_gap_as_zeros() {
     let capture = Capture::from_bytes(vec![capture_with_gap()]).unwrap();
     let session = Session::new(capture, Options::default());
     session.run(&mut Digest::new(Catalogue::current()));
-    let mut browser = screens::Session::on(Live::new(&session, Catalogue::current()), 140, 40);
-    browser.press("j <enter> G i");
-    let screen = browser.screen(140, 40);
+    let mut tui = screens::Session::on(Live::new(&session, Catalogue::current()), 140, 40);
+    tui.press("j <enter> G i");
+    let screen = tui.screen(140, 40);
     assert!(screen.contains("int32     -"), "{screen}");
     let mut status = screen.lines().rev().take(3);
     assert!(!status.any(|line| line.contains("00 00")), "{screen}");
-    assert_eq!(browser.press("y g"), Effect::None);
+    assert_eq!(tui.press("y g"), Effect::None);
     assert!(
-        browser
-            .screen(140, 40)
-            .contains("what lies beside them can be copied")
+        tui.screen(140, 40)
+            .contains("only captured fields can be copied")
     );
-    browser.enter("w <ctrl-u>", "cut.bin");
+    tui.enter("w <ctrl-u>", "cut.bin");
     assert!(
-        browser
-            .screen(140, 40)
-            .contains(".txt and .html show which")
+        tui.screen(140, 40)
+            .contains("save as .txt or .html to see which")
     );
 }
 
@@ -344,6 +342,10 @@ fn diff_warns_that_a_gap_may_cause_the_difference() {
     std::fs::write(&path, capture_with_gap()).unwrap();
     for (other, warns) in [("2", true), ("3", false)] {
         let stderr = kafscope(&["diff", path.to_str().unwrap(), "1", other], "").stderr;
-        assert_eq!(stderr.contains("may be due to that"), warns, "{stderr}");
+        assert_eq!(
+            stderr.contains("may explain differences"),
+            warns,
+            "{stderr}"
+        );
     }
 }

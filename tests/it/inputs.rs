@@ -61,7 +61,7 @@ fn a_directory_and_a_pattern_are_one_capture() {
     assert_eq!(list.stderr.lines().count(), 2, "{}", list.stderr);
     assert!(
         list.stderr
-            .contains("2 files that are no captures are left out")
+            .contains("skipped 2 files that are not packet captures")
     );
     assert!(list.stderr.contains("cannot be decompressed"));
     // An empty file named explicitly is reported too, but is not fatal if there are other inputs.
@@ -74,7 +74,7 @@ fn a_directory_and_a_pattern_are_one_capture() {
     let none = kafscope(&["list", text(&dir.path().join("more"))], "");
     assert_eq!(none.status, 2);
     assert!(
-        none.stderr.contains("no file is a capture"),
+        none.stderr.contains("no packet captures found"),
         "{}",
         none.stderr
     );
@@ -259,10 +259,7 @@ mod following {
         list.until(24);
         append(&paths[0], &[0; 7]);
         let stderr = list.interrupt();
-        assert!(
-            stderr.contains("broker01.pcap has grown by 7 bytes"),
-            "{stderr}"
-        );
+        assert!(stderr.contains("broker01.pcap grew by 7 bytes"), "{stderr}");
     }
 
     #[test]
@@ -287,8 +284,8 @@ mod following {
             list.expect(24);
             let stderr = list.interrupt();
             let expected = match replaces {
-                true => "another file has taken its name",
-                false => "the file was shortened from",
+                true => "the file was replaced by another of the same name",
+                false => "the file was truncated from",
             };
             assert!(stderr.contains(expected), "{stderr}");
         }
@@ -301,11 +298,11 @@ mod following {
         assert_eq!(run.status, 2);
         assert!(
             run.stderr
-                .contains("compressed with zstd and cannot be followed")
+                .contains("it is compressed with zstd and can be read only once it is complete")
         );
         let run = kafscope(&["list", "--follow", "-"], topics());
         assert_eq!(run.status, 2);
-        assert!(run.stderr.contains("standard input cannot be followed"));
+        assert!(run.stderr.contains("cannot follow standard input"));
     }
 }
 

@@ -127,9 +127,9 @@ fn response_without_a_request_has_errors_if_its_api_is_unambiguous() {
 #[test]
 fn narrow_terminal_names_the_omitted_columns() {
     let narrow = Terminal::start(&["list", "samples/topics.pcap"], 80, 60);
-    let screen = narrow.wait_for("--wide shows all columns");
+    let screen = narrow.wait_for("use --wide to show all columns");
     assert!(
-        screen.contains("no room for conn, client, server"),
+        screen.contains("too narrow for conn, client, server"),
         "{screen}"
     );
     let pipe = kafscope(&["list", "samples/topics.pcap"], "");
@@ -256,7 +256,10 @@ fn show_takes_filters_and_ranges() {
     assert_eq!(numbers(&["5-3"]).1, 2);
     let (shown, status, stderr) = numbers(&["--filter", "n == 0"]);
     assert_eq!((shown.len(), status), (0, 1));
-    assert!(stderr.contains("none of 132"), "{stderr}");
+    assert!(
+        stderr.contains("no exchanges match the filter (132 total)"),
+        "{stderr}"
+    );
 }
 
 #[test]

@@ -39,7 +39,7 @@ fn misuse_is_an_error() {
     for (filter, expected) in [
         ("time.getHours('Berlin') == 1", "unknown time zone"),
         ("type(n) == 'int'", "a type is never equal"),
-        ("bytes(n) == b''", "bytes takes"),
+        ("bytes(n) == b''", "bytes expects"),
     ] {
         let error = Filter::parse(filter).err().unwrap().to_string();
         assert!(error.contains(expected), "{error}");
