@@ -1,60 +1,29 @@
-//! What users have set: theme, keys, columns of the list and of the tree; docs/BROWSER.md describes the file.
+//! Reads `config.toml`: the theme, key bindings and columns. `docs/TUI.md` describes the format.
 //!
-//! What comes in is the text of the file; what goes out is the settings, and for everything in it
-//! that cannot be followed a complaint with its line. A mistake costs that setting and nothing else.
+//! An invalid setting is reported with its line number and ignored; the other settings still apply.
 
 use std::{env, fs, io::ErrorKind, ops::Range, path::PathBuf};
 
 use toml::de::{DeTable, DeValue};
 
 use super::{
-    Theme,
-    columns::Columns,
-    keymap::{Keymap, parse_key},
+    keys::{Keymap, parse_key},
+    list::Columns,
+    message::TreeColumn,
+    suggest::unknown_name,
+    theme::Theme,
 };
-use crate::schema::nearest;
 
-/// A column of the object tree.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum TreeColumn {
-    Name,
-    Value,
-    Type,
-    Place,
-    Meaning,
-}
-
-impl TreeColumn {
-    /// All of them, in the order that they have when nothing is set.
-    pub(super) const ALL: [TreeColumn; 5] = [
-        TreeColumn::Name,
-        TreeColumn::Value,
-        TreeColumn::Type,
-        TreeColumn::Place,
-        TreeColumn::Meaning,
-    ];
-
-    fn name(self) -> &'static str {
-        match self {
-            TreeColumn::Name => "name",
-            TreeColumn::Value => "value",
-            TreeColumn::Type => "type",
-            TreeColumn::Place => "place",
-            TreeColumn::Meaning => "meaning",
-        }
-    }
-}
-
-/// The settings.
+/// The user's settings.
 #[derive(Clone, Debug)]
 pub struct Config {
-    /// `None` to find it out.
+    /// `None` to detect the theme from the terminal.
     pub(super) theme: Option<Theme>,
     pub(super) keymap: Keymap,
-    pub(super) columns: Vec<TreeColumn>,
+    pub(super) tree_columns: Vec<TreeColumn>,
     pub(super) exchange_columns: Columns,
-    /// What in the file could not be followed, each in a sentence that names the place.
-    pub(super) complaints: Vec<String>,
+    /// One message per invalid setting, with the file name and line.
+    pub(super) errors: Vec<String>,
 }
 
 impl Default for Config {
@@ -62,16 +31,17 @@ impl Default for Config {
         Config {
             theme: None,
             keymap: Keymap::default(),
-            columns: TreeColumn::ALL.to_vec(),
+            tree_columns: TreeColumn::ALL.to_vec(),
             exchange_columns: Columns::default(),
-            complaints: Vec::new(),
+            errors: Vec::new(),
         }
     }
 }
 
 impl Config {
-    /// The user's, from `kafscope/config.toml` in the folder for configuration. Nobody needs one.
-    pub fn of_user() -> Config {
+    /// Loads `kafscope/config.toml` from the user's configuration directory, or the defaults if
+    /// there is no such file.
+    pub fn load() -> Config {
         let Some(path) = path() else {
             return Config::default();
         };
@@ -80,26 +50,26 @@ impl Config {
             Ok(text) => Config::read(&name, &text),
             Err(error) if error.kind() == ErrorKind::NotFound => Config::default(),
             Err(error) => Config {
-                complaints: vec![format!("{name} cannot be read: {error}")],
+                errors: vec![format!("cannot read {name}: {error}")],
                 ..Config::default()
             },
         }
     }
 
-    /// The settings in `text`, the content of the file `name`.
+    /// Parses `text`, using the file name `name` in error messages.
     pub fn read(name: &str, text: &str) -> Config {
         let mut config = Config::default();
-        let mut complain = |span: Option<Range<usize>>, what: String| {
+        let mut report = |span: Option<Range<usize>>, message: String| {
             let before = span.and_then(|span| text.get(..span.start));
             let line = before.map_or(1, |before| before.split('\n').count());
             config
-                .complaints
-                .push(format!("{name}, line {line}: {what}"));
+                .errors
+                .push(format!("{name}, line {line}: {message}"));
         };
         let table = match DeTable::parse(text) {
             Ok(table) => table.into_inner(),
             Err(error) => {
-                complain(error.span(), error.message().to_owned());
+                report(error.span(), error.message().to_owned());
                 return config;
             }
         };
@@ -109,73 +79,75 @@ impl Config {
             match (key.get_ref().as_ref(), value.get_ref()) {
                 ("theme", DeValue::String(text)) => match theme(text) {
                     Ok(theme) => settings.theme = theme,
-                    Err(what) => complain(Some(at), what),
+                    Err(message) => report(Some(at), message),
                 },
-                ("theme", _) => complain(Some(at), "theme is the name of one".to_owned()),
+                ("theme", _) => report(Some(at), "theme must be a string".to_owned()),
                 ("keys", DeValue::Table(keys)) => {
                     for (action, keys) in keys {
-                        if let Err(what) = settings.bind(action.get_ref(), keys.get_ref()) {
-                            complain(Some(action.span()), what);
+                        if let Err(message) = settings.bind(action.get_ref(), keys.get_ref()) {
+                            report(Some(action.span()), message);
                         }
                     }
                 }
                 ("columns", DeValue::Table(columns)) => {
                     for (pane, names) in columns {
-                        if let Err(what) = settings.choose(pane.get_ref(), names.get_ref()) {
-                            complain(Some(pane.span()), what);
+                        if let Err(message) = settings.set_columns(pane.get_ref(), names.get_ref())
+                        {
+                            report(Some(pane.span()), message);
                         }
                     }
                 }
                 (name @ ("keys" | "columns"), _) => {
-                    complain(Some(at), format!("{name} is a table: [{name}]"));
+                    report(Some(at), format!("{name} must be a table: [{name}]"));
                 }
                 (other, _) => {
-                    let what = unknown("setting", other, ["theme", "keys", "columns"].into_iter());
-                    complain(Some(key.span()), what);
+                    let message =
+                        unknown_name("setting", other, ["theme", "keys", "columns"].into_iter());
+                    report(Some(key.span()), message);
                 }
             }
         }
-        if let Some(twice) = settings.keymap.ambiguous() {
-            complain(None, twice);
+        if let Some(conflict) = settings.keymap.find_conflict() {
+            report(None, conflict);
             settings.keymap = Keymap::default();
         }
         config.theme = settings.theme;
         config.keymap = settings.keymap;
-        config.columns = settings.columns.unwrap_or(config.columns);
+        config.tree_columns = settings.tree_columns.unwrap_or(config.tree_columns);
         let exchange_columns = settings.exchange_columns;
         config.exchange_columns = exchange_columns.unwrap_or(config.exchange_columns);
         config
     }
 }
 
-/// What was set so far.
+/// The settings parsed so far.
 #[derive(Default)]
 struct Settings {
     theme: Option<Theme>,
     keymap: Keymap,
-    columns: Option<Vec<TreeColumn>>,
+    tree_columns: Option<Vec<TreeColumn>>,
     exchange_columns: Option<Columns>,
 }
 
 impl Settings {
-    /// Gives an action its keys.
+    /// Applies one entry of `[keys]`.
     fn bind(&mut self, action: &str, keys: &DeValue<'_>) -> Result<(), String> {
         let keys = strings(keys)?;
         let keys: Result<_, _> = keys.iter().map(|key| parse_key(key)).collect();
         self.keymap.bind(action, keys?)
     }
 
-    /// Gives a pane its columns.
-    fn choose(&mut self, pane: &str, names: &DeValue<'_>) -> Result<(), String> {
+    /// Applies one entry of `[columns]`.
+    fn set_columns(&mut self, pane: &str, names: &DeValue<'_>) -> Result<(), String> {
         match pane {
-            "tree" => self.columns = Some(columns_of(&strings(names)?)?),
+            "tree" => self.tree_columns = Some(parse_tree_columns(&strings(names)?)?),
             "exchanges" => {
                 let columns = Columns::parse(&strings(names)?, &Columns::default())?;
                 self.exchange_columns = Some(columns);
             }
             other => {
                 return Err(format!(
-                    "no columns of {other} can be set; tree and exchanges are known"
+                    "cannot set columns for {other}; expected tree or exchanges"
                 ));
             }
         }
@@ -183,14 +155,14 @@ impl Settings {
     }
 }
 
-/// Where the file is, by the XDG base directories.
+/// The path of the configuration file, following the XDG base directory specification.
 fn path() -> Option<PathBuf> {
-    let folder = |name| {
+    let dir = |name| {
         env::var_os(name)
             .map(PathBuf::from)
             .filter(|path| path.is_absolute())
     };
-    let config = folder("XDG_CONFIG_HOME").or_else(|| Some(folder("HOME")?.join(".config")))?;
+    let config = dir("XDG_CONFIG_HOME").or_else(|| Some(dir("HOME")?.join(".config")))?;
     Some(config.join("kafscope").join("config.toml"))
 }
 
@@ -201,9 +173,9 @@ fn theme(text: &str) -> Result<Option<Theme>, String> {
     }
 }
 
-fn columns_of(names: &[String]) -> Result<Vec<TreeColumn>, String> {
+fn parse_tree_columns(names: &[String]) -> Result<Vec<TreeColumn>, String> {
     if names.is_empty() {
-        return Err("a tree without columns shows nothing".to_owned());
+        return Err("at least one column is required".to_owned());
     }
     names
         .iter()
@@ -212,38 +184,20 @@ fn columns_of(names: &[String]) -> Result<Vec<TreeColumn>, String> {
                 .into_iter()
                 .find(|column| column.name() == name);
             let names = TreeColumn::ALL.into_iter().map(TreeColumn::name);
-            found.ok_or_else(|| unknown("column", name, names))
+            found.ok_or_else(|| unknown_name("column", name, names))
         })
         .collect()
 }
 
-/// One text, or a list of them.
+/// Accepts a string or an array of strings.
 fn strings(value: &DeValue<'_>) -> Result<Vec<String>, String> {
     let text = |value: &DeValue<'_>| match value {
         DeValue::String(text) => Ok(text.to_string()),
-        _ => Err("names in quotes are expected".to_owned()),
+        _ => Err("expected a quoted string".to_owned()),
     };
     match value {
         DeValue::Array(values) => values.iter().map(|value| text(value.get_ref())).collect(),
         value => Ok(vec![text(value)?]),
-    }
-}
-
-/// That nothing is called so, and what is.
-pub(super) fn unknown<'a>(
-    what: &str,
-    name: &str,
-    known: impl Iterator<Item = &'a str> + Clone,
-) -> String {
-    match nearest(name, known.clone()) {
-        Some(near) => format!("no {what} is called \"{name}\"; did you mean {near}?"),
-        None => {
-            let known: Vec<&str> = known.collect();
-            format!(
-                "no {what} is called \"{name}\"; there are {}",
-                known.join(", ")
-            )
-        }
     }
 }
 
@@ -252,51 +206,48 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_file_sets_what_it_names() {
+    fn reads_theme_keys_and_columns() {
         let text = "theme = 'light'\n[keys]\nquit = 'ctrl-q'\nnext-pane = ['tab', 'f6']\n\
                     [columns]\ntree = ['place', 'name', 'value']\n";
         let config = Config::read("config.toml", text);
-        assert_eq!(config.complaints, Vec::<String>::new());
+        assert_eq!(config.errors, Vec::<String>::new());
         assert_eq!(config.theme, Some(Theme::Light));
         assert_eq!(
-            config.columns,
+            config.tree_columns,
             [TreeColumn::Place, TreeColumn::Name, TreeColumn::Value]
         );
     }
 
     #[test]
-    fn a_mistake_is_said_with_its_line_and_costs_nothing_else() {
+    fn invalid_settings_are_reported_by_line_and_skipped() {
         let text = "thema = 1\ntheme = 'drak'\n[keys]\nquit = 'qq'\nquitt = 'q'\nzoom = 'Z'\n\
                     [columns]\ntree = ['names']\ngrid = []\n";
         let config = Config::read("c", text);
         let expected = [
-            "c, line 1: no setting is called \"thema\"; did you mean theme?",
-            "c, line 2: no theme is called \"drak\"; did you mean dark?",
+            "c, line 1: unknown setting \"thema\"; did you mean theme?",
+            "c, line 2: unknown theme \"drak\"; did you mean dark?",
             "c, line 4: ",
-            "c, line 5: no action is called \"quitt\"; did you mean quit?",
-            "c, line 8: no column is called \"names\"; did you mean name?",
+            "c, line 5: unknown action \"quitt\"; did you mean quit?",
+            "c, line 8: unknown column \"names\"; did you mean name?",
             "c, line 9: ",
         ];
-        // In the order of the file, whatever the order of its tables in memory.
-        let mut complaints = config.complaints.clone();
-        complaints.sort();
-        assert_eq!(complaints.len(), expected.len(), "{complaints:?}");
-        for (complaint, start) in complaints.iter().zip(expected) {
-            assert!(complaint.starts_with(start), "{complaint}");
+        // Sort into file order, which the parsed tables do not preserve.
+        let mut errors = config.errors.clone();
+        errors.sort();
+        assert_eq!(errors.len(), expected.len(), "{errors:?}");
+        for (error, start) in errors.iter().zip(expected) {
+            assert!(error.starts_with(start), "{error}");
         }
-        assert_eq!(config.columns, TreeColumn::ALL);
+        assert_eq!(config.tree_columns, TreeColumn::ALL);
         let broken = Config::read("c", "theme = 'dark'\n[keys\n");
-        assert_eq!(broken.complaints.len(), 1);
-        assert!(
-            broken.complaints[0].starts_with("c, line 2: "),
-            "{broken:?}"
-        );
+        assert_eq!(broken.errors.len(), 1);
+        assert!(broken.errors[0].starts_with("c, line 2: "), "{broken:?}");
     }
 
     #[test]
-    fn a_key_for_two_things_is_refused() {
+    fn conflicting_bindings_are_rejected() {
         let config = Config::read("c", "[keys]\nzoom = 'q'\n");
-        assert_eq!(config.complaints.len(), 1);
-        assert!(config.complaints[0].contains('q'), "{config:?}");
+        assert_eq!(config.errors.len(), 1);
+        assert!(config.errors[0].contains('q'), "{config:?}");
     }
 }

@@ -1,69 +1,54 @@
-//! The browser: exchanges, object tree and hex grid on one screen, with one selection.
+//! The terminal user interface: an exchange list, an object tree and a hex grid that share one
+//! selection.
 //!
-//! State ([`App`]), messages ([`Msg`]), a pure [`App::update`] that says what is to be done as an
-//! [`Effect`], and views that draw the state and change nothing. What comes in is whatever
-//! implements [`Exchanges`]; keys come from one table that dispatches them and prints the help.
-//! Only `terminal` touches the terminal, `background` asks it one thing before anything is drawn, and
-//! only `worker` waits for anything.
+//! It follows the Elm architecture. [`App::update`] applies a [`Msg`] to the state and returns an
+//! [`Effect`], without blocking or doing I/O, and [`draw`] renders the state. Data comes from an
+//! [`Exchanges`] implementation.
+//!
+//! | Module | Responsibility |
+//! |---|---|
+//! | `runtime` | The event loop and worker threads; the only code that touches the terminal |
+//! | `app` | Composes the components, dispatches input and coordinates between them |
+//! | `list`, `message`, `pastes`, `pager`, `overlay`, `prompt`, `search`, `export`, `layout` | Components, each with its own state |
+//! | `source` | The capture or reference data that the components show |
+//! | `effect` | The messages and effects exchanged with the runtime |
+//! | `keys`, `theme`, `config`, `history`, `widgets` | Settings and drawing primitives |
 
-mod actions;
 mod app;
-mod background;
-mod bare;
-mod bookmarks;
-mod capture_views;
-mod columns;
-mod commands;
-mod complete;
+mod compat;
 mod config;
-mod copying;
-mod editing;
-mod exchanges;
-mod folder;
-mod inspector;
-mod jumps;
-mod keymap;
+mod effect;
+mod export;
+mod history;
 mod keys;
-mod leaving;
+mod layout;
 mod list;
-mod live;
-mod memory;
 mod message;
-mod narrowing;
-mod osc52;
-mod pairing;
-mod pasted;
-mod pasted_search;
+mod overlay;
+mod pager;
 mod pastes;
 mod prompt;
-mod reference_views;
-mod saving;
+mod runtime;
 mod search;
-mod splits;
-mod tally;
-mod terminal;
+mod source;
+mod suggest;
 mod theme;
-mod update;
-mod view;
-mod views;
-mod worker;
+mod widgets;
 
-pub use app::{App, Effect, Msg, Pane};
-pub use bare::Bare;
-pub use bookmarks::Bookmarks;
+pub use app::{App, draw};
+pub use compat::*;
 pub use config::Config;
-pub use exchanges::{Exchanges, From, Page, Row, Side, Status, Step, Target};
-pub use list::{Chosen, Query};
-pub use live::Live;
-pub use memory::Memory;
-pub use pasted::messages_in;
-pub use pasted_search::{PastedHit, PastedSearch};
-pub use saving::{Existing, Saving};
-pub use search::{Hit, Pattern};
-pub use tally::Counted;
-pub(crate) use terminal::run_protecting;
-pub use terminal::{Colours, Ended, Setup, run};
+pub use effect::{Effect, Msg, Work};
+pub use export::{Existing, SaveRequest};
+pub use history::History;
+pub use layout::Pane;
+pub use list::Bookmarks;
+pub use pastes::{PastedHit, PastedSearch};
+pub(crate) use runtime::run_protecting;
+pub use runtime::{Colours, Ended, Setup, perform, run};
+pub use source::{
+    DecodedMessage, EmptySource, Exchanges, Hit, Link, MatchCount, Pattern, Query, QueryResult,
+    Row, SeekOrigin, SessionSource, Side, Status, Step, Target, TextLine, View, ViewText,
+    messages_in,
+};
 pub use theme::Theme;
-pub use view::draw;
-pub use views::{Link, Text, TextLine, View};
-pub use worker::{Work, perform};

@@ -1,125 +1,264 @@
-//! What to look for in messages, and where it is.
+//! The state of a search: the pattern, the current match, and a background count of all matches.
 
-use crate::{
-    tree::{NodeId, Tree},
-    tui::Side,
-    wire::{BufferId, Span},
+use super::{
+    Effect, Hit, MatchCount, Pattern, SeekOrigin, Step, Work,
+    list::ExchangeList,
+    message::{MessageId, MessagePanes},
+    source::MAX_MATCHES,
 };
+use crate::wire::Span;
 
-/// What is looked for.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Pattern {
-    /// A text, in any case of its letters when it has only small ones.
-    Text(String),
-    /// Bytes, of which some may be anything.
-    Bytes(Vec<Option<u8>>),
-    /// A part of the path of a field.
-    Path(String),
+/// Maximum number of marks on the list's scrollbar, which cannot resolve more.
+const MAX_LIST_MARKS: usize = 4096;
+
+/// The current search.
+#[derive(Debug, Default)]
+pub(super) struct Search {
+    pattern: Option<Pattern>,
+    /// The most recent match in the capture.
+    hit: Option<Hit>,
+    is_backward: bool,
+    /// Number of exchanges or pasted messages searched, while a search is running.
+    progress: Option<usize>,
+    tally: Option<Tally>,
+    /// The message whose matches have been requested but have not arrived.
+    requested_matches: Option<(MessageId, Pattern)>,
 }
 
-/// A place where it was found.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Hit {
-    /// The exchange, from 0.
-    pub idx: usize,
-    pub side: Side,
-    pub span: Span,
-    /// Its number among those of the message, from 1, and how many there are.
-    pub nth: (usize, usize),
+/// The number of matches of a pattern in the entire capture.
+#[derive(Clone, Debug)]
+struct Tally {
+    pattern: Pattern,
+    /// The sum of the partial counts so far.
+    count: MatchCount,
+    state: TallyState,
+    /// The list positions to mark on the scrollbar.
+    marks: Vec<usize>,
 }
 
-/// Places in one message that are counted; a pattern of one byte can be anywhere.
-pub(super) const COUNTED: usize = 10_000;
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum TallyState {
+    Counting,
+    Done,
+    Cancelled,
+}
 
-impl Pattern {
-    /// Reads what was typed: `0x` or `x:` in front of hex digits with `??` for any byte, `.` in front
-    /// of a path, else a text.
-    ///
-    /// # Errors
-    /// What is no pattern, in a sentence.
-    pub fn parse(text: &str) -> Result<Pattern, String> {
-        if let Some(digits) = text.strip_prefix("0x").or_else(|| text.strip_prefix("x:")) {
-            return bytes(digits);
+impl Search {
+    pub(super) fn pattern(&self) -> Option<&Pattern> {
+        self.pattern.as_ref()
+    }
+
+    pub(super) fn set_pattern(&mut self, pattern: Pattern) {
+        (self.pattern, self.hit) = (Some(pattern), None);
+    }
+
+    pub(super) fn progress(&self) -> Option<usize> {
+        self.progress
+    }
+
+    /// Records the progress of the running search; `None` when it has ended.
+    pub(super) fn set_progress(&mut self, progress: Option<usize>) {
+        self.progress = progress;
+    }
+
+    /// Starts searching the capture for the next match.
+    pub(super) fn start(&mut self, pattern: Pattern, mut from: SeekOrigin, step: Step) -> Effect {
+        self.progress = Some(0);
+        self.is_backward = step == Step::Back;
+        if self.hit.is_none() && step == Step::Forward {
+            // A new search covers the entire current message, including the part up to the cursor.
+            (from.buffer, from.byte) = (0, usize::MAX);
         }
-        if let Some(path) = text.strip_prefix('.') {
-            return match path.is_empty() {
-                true => Err("expected a part of a path behind the dot".to_owned()),
-                false => Ok(Pattern::Path(path.to_lowercase())),
-            };
-        }
-        match text.is_empty() {
-            true => Err("expected something to look for".to_owned()),
-            false => Ok(Pattern::Text(text.to_owned())),
+        Effect::Search {
+            from,
+            pattern,
+            step,
         }
     }
 
-    /// The places in a message, in reading order.
-    pub fn places(&self, tree: &Tree) -> Vec<Span> {
-        let mut places = Vec::new();
-        match self {
-            Pattern::Path(part) => {
-                let nodes = tree.nodes().filter(|&id: &NodeId| {
-                    tree.value(id).is_some() && tree.path(id).to_lowercase().contains(part)
-                });
-                places.extend(nodes.map(|id| tree.span(id)).take(COUNTED));
+    /// Records the result of a search, before the selection moves to it. Returns any notice.
+    pub(super) fn finish(
+        &mut self,
+        hit: Option<&Hit>,
+        list: &ExchangeList,
+        total: usize,
+    ) -> Option<String> {
+        let n_searched = self.progress.take();
+        let Some(hit) = hit else {
+            // An unfiltered search has seen every exchange, so there is nothing left to count.
+            if let Some(pattern) = self.pattern.clone().filter(|_| list.members().is_none()) {
+                let tally = self.tally.insert(Tally::new(pattern));
+                (tally.state, tally.count.examined) = (TallyState::Done, total);
             }
-            Pattern::Text(text) => {
-                let folds = !text.chars().any(char::is_uppercase);
-                let wanted: Vec<u8> = text.bytes().collect();
-                in_buffers(tree, wanted.len(), &mut places, |bytes| match folds {
-                    true => bytes.eq_ignore_ascii_case(&wanted),
-                    false => bytes == wanted,
-                });
-            }
-            Pattern::Bytes(wanted) => {
-                in_buffers(tree, wanted.len(), &mut places, |bytes| {
-                    bytes
-                        .iter()
-                        .zip(wanted)
-                        .all(|(byte, wanted)| wanted.is_none_or(|wanted| wanted == *byte))
-                });
-            }
+            return Some(match n_searched {
+                Some(n) if n > 1 => format!("not found in {n} exchanges"),
+                _ => "no more matches".to_owned(),
+            });
+        };
+        self.hit = Some(hit.clone());
+        let (from, to) = (list.selected_position(), list.position_of(hit.idx));
+        match self.is_backward {
+            false if to < from => Some("search wrapped to the start".to_owned()),
+            true if to > from => Some("search wrapped to the end".to_owned()),
+            _ => None,
         }
-        places
     }
-}
 
-/// Looks at every run of `len` bytes of every buffer but those that must not be shown.
-fn in_buffers(tree: &Tree, len: usize, places: &mut Vec<Span>, is_it: impl Fn(&[u8]) -> bool) {
-    for (number, buffer) in (0..).zip(tree.buffers()) {
-        let id = BufferId(number);
-        for (at, bytes) in buffer.bytes.windows(len.max(1)).enumerate() {
-            if is_it(bytes) && !(at..at + len).any(|at| tree.hides(id, at)) {
-                places.push(Span::new(id, at, at + len));
-                if places.len() == COUNTED {
-                    return;
+    /// Cancels the running search, if there is one.
+    pub(super) fn cancel(&mut self) -> Option<Effect> {
+        self.progress.take().map(|_| Effect::Stop(Work::Looking))
+    }
+
+    /// Requests a count of a new pattern, or of the exchanges indexed since the last count.
+    pub(super) fn request_count(&mut self, total: usize) -> Option<Effect> {
+        // Finding the next match takes priority.
+        let pattern = self.pattern.clone().filter(|_| self.progress.is_none())?;
+        let from = match &mut self.tally {
+            Some(tally) if tally.pattern == pattern => {
+                if tally.state != TallyState::Done || tally.count.examined >= total {
+                    return None;
                 }
+                tally.state = TallyState::Counting;
+                tally.count.examined
             }
+            tally => {
+                *tally = Some(Tally::new(pattern.clone()));
+                0
+            }
+        };
+        Some(Effect::Count { pattern, from })
+    }
+
+    /// Adds a partial count, unless it is for an earlier pattern.
+    pub(super) fn add_count(&mut self, pattern: &Pattern, part: MatchCount, list: &ExchangeList) {
+        let Some(tally) = self
+            .tally
+            .as_mut()
+            .filter(|tally| tally.pattern == *pattern)
+        else {
+            return;
+        };
+        tally.count.n_places += part.n_places;
+        tally.count.is_cut |= part.is_cut;
+        tally.count.exchanges.extend(part.exchanges);
+        tally.count.examined = part.examined;
+        if part.done && tally.state == TallyState::Counting {
+            tally.state = TallyState::Done;
         }
+        self.update_list_marks(list);
+    }
+
+    /// Cancels the running count, if there is one.
+    pub(super) fn cancel_count(&mut self) -> Option<Effect> {
+        let tally = self.tally.as_mut();
+        tally
+            .filter(|tally| tally.state == TallyState::Counting)?
+            .state = TallyState::Cancelled;
+        Some(Effect::Stop(Work::Counting))
+    }
+
+    /// The list positions that have a match.
+    pub(super) fn list_marks(&self) -> &[usize] {
+        self.tally.as_ref().map_or(&[], |tally| &tally.marks)
+    }
+
+    /// Recomputes [`Self::list_marks`] after the list has changed.
+    pub(super) fn update_list_marks(&mut self, list: &ExchangeList) {
+        if let Some(tally) = &mut self.tally {
+            let members = list.members().map(|members| members.as_slice());
+            tally.update_marks(members, list.len());
+        }
+    }
+
+    /// Requests the matches in a visible message for which they are not yet known.
+    pub(super) fn request_matches(
+        &mut self,
+        panes: &MessagePanes,
+        is_paired: bool,
+    ) -> Option<Effect> {
+        let pattern = self.pattern.clone()?;
+        // The worker thread searches the capture, which does not have the edits.
+        let (id, _) = panes
+            .visible(is_paired)
+            .find(|(_, message)| message.is_unmodified() && !message.has_matches_for(&pattern))?;
+        let request = Some((id, pattern.clone()));
+        if self.requested_matches == request {
+            return None;
+        }
+        self.requested_matches = request;
+        let (idx, side) = id;
+        Some(Effect::Mark { idx, side, pattern })
+    }
+
+    /// Passes the requested matches to their message, if it is still open.
+    pub(super) fn set_matches(
+        &mut self,
+        panes: &mut MessagePanes,
+        id: MessageId,
+        pattern: Pattern,
+        spans: Vec<Span>,
+    ) {
+        self.requested_matches = None;
+        if let Some(message) = panes.find_mut(id) {
+            message.set_matches(pattern, spans);
+        }
+    }
+
+    /// Describes the match under the cursor: `3 of 17 here, 214 in the capture`.
+    pub(super) fn summary(&self, panes: &MessagePanes, total: usize) -> Option<String> {
+        let (hit, message) = (self.hit.as_ref()?, panes.message()?);
+        let is_at_hit = panes.loaded() == Some((hit.idx, hit.side))
+            && message.byte == hit.span.at
+            && message.buffer() == hit.span.buffer;
+        let here = match hit.nth {
+            _ if !is_at_hit => return None,
+            (nth, all @ MAX_MATCHES..) => format!("{nth} of at least {all} here"),
+            (nth, all) => format!("{nth} of {all} here"),
+        };
+        Some(match &self.tally {
+            Some(tally) => format!("{here}, {}", tally.summary(total)),
+            None => here,
+        })
     }
 }
 
-fn bytes(digits: &str) -> Result<Pattern, String> {
-    let digits: Vec<char> = digits.chars().filter(|c| !c.is_whitespace()).collect();
-    if digits.is_empty() || !digits.len().is_multiple_of(2) {
-        return Err(format!(
-            "found {} hex digits, expected two for each byte, or ??",
-            digits.len()
-        ));
+impl Tally {
+    fn new(pattern: Pattern) -> Tally {
+        Tally {
+            pattern,
+            count: MatchCount::default(),
+            state: TallyState::Counting,
+            marks: Vec::new(),
+        }
     }
-    digits
-        .chunks(2)
-        .map(|pair| {
-            let pair: String = pair.iter().collect();
-            match pair.as_str() {
-                "??" => Ok(None),
-                _ => u8::from_str_radix(&pair, 16)
-                    .map(Some)
-                    .map_err(|_| format!("found {pair}, expected two hex digits or ??")),
+
+    /// Describes the count so far, such as `214 in the capture`.
+    fn summary(&self, total: usize) -> String {
+        let bound = if self.count.is_cut { "at least " } else { "" };
+        let (n, examined) = (self.count.n_places, self.count.examined);
+        match self.state {
+            TallyState::Done => format!("{bound}{n} in the capture"),
+            TallyState::Counting => format!(
+                "{bound}{n} in the first {examined} of {total} exchanges, counting; Esc cancels"
+            ),
+            TallyState::Cancelled => format!("{bound}{n} in the first {examined} exchanges"),
+        }
+    }
+
+    /// Recomputes the marks for a list of `len` rows that shows `members`, or every exchange.
+    fn update_marks(&mut self, members: Option<&[u32]>, len: usize) {
+        let matching = &self.count.exchanges;
+        self.marks = match members {
+            None => matching.iter().map(|&idx| idx as usize).collect(),
+            Some(members) => {
+                let rows = members.iter().enumerate();
+                let rows = rows.filter(|(_, idx)| matching.binary_search(idx).is_ok());
+                rows.map(|(position, _)| position).collect()
             }
-        })
-        .collect::<Result<_, _>>()
-        .map(Pattern::Bytes)
+        };
+        self.marks
+            .dedup_by_key(|position| *position * MAX_LIST_MARKS / len.max(1));
+    }
 }
 
 #[cfg(test)]
@@ -127,21 +266,29 @@ mod tests {
     use super::*;
 
     #[test]
-    fn patterns_are_read_as_typed() {
-        assert_eq!(
-            Pattern::parse("0x00 14 ??"),
-            Ok(Pattern::Bytes(vec![Some(0), Some(0x14), None]))
-        );
-        assert_eq!(
-            Pattern::parse(".ErrorCode"),
-            Ok(Pattern::Path("errorcode".to_owned()))
-        );
-        assert_eq!(
-            Pattern::parse("orders"),
-            Ok(Pattern::Text("orders".to_owned()))
-        );
-        for wrong in ["", ".", "0x", "0x1", "0xzz"] {
-            assert!(Pattern::parse(wrong).is_err(), "{wrong}");
-        }
+    fn marks_follow_the_list_order_and_are_limited() {
+        let mut tally = Tally::new(Pattern::Text("a".to_owned()));
+        tally.count.exchanges = vec![2, 5, 9];
+        tally.update_marks(None, 10);
+        assert_eq!(tally.marks, [2, 5, 9]);
+        tally.update_marks(Some(&[9, 1, 2]), 3);
+        assert_eq!(tally.marks, [0, 2]);
+        tally.count.exchanges = (0..1_000_000).collect();
+        tally.update_marks(None, 1_000_000);
+        assert_eq!(tally.marks.len(), MAX_LIST_MARKS);
+    }
+
+    #[test]
+    fn summary_states_how_much_was_counted() {
+        let mut tally = Tally::new(Pattern::Text("a".to_owned()));
+        (tally.count.n_places, tally.count.examined) = (17, 120);
+        assert!(tally.summary(500).starts_with("17 in the first 120 of 500"));
+        tally.state = TallyState::Done;
+        assert_eq!(tally.summary(500), "17 in the capture");
+        tally.count.is_cut = true;
+        assert_eq!(tally.summary(500), "at least 17 in the capture");
+        tally.count.is_cut = false;
+        tally.state = TallyState::Cancelled;
+        assert_eq!(tally.summary(500), "17 in the first 120 exchanges");
     }
 }

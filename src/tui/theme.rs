@@ -1,28 +1,28 @@
-//! Styles by what is shown. Without colour, weight and reversal carry what must be seen.
+//! Colour themes. Without colour, bold and reverse video still show everything essential.
 
 use ratatui::style::{Color, Modifier, Style};
 
-use super::config::unknown;
+use super::suggest::unknown_name;
 use crate::event::Section;
 
-/// How things look.
+/// A colour theme.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Theme {
-    /// Light colours of the 256 that terminals have, on a dark ground.
+    /// Light colours from the 256-colour palette, for a dark background.
     Dark,
-    /// Dark ones, on a light ground.
+    /// Dark colours from the 256-colour palette, for a light background.
     Light,
-    /// The sixteen colours of the terminal, so that its own light or dark scheme decides.
+    /// The 16 ANSI colours, so that the terminal's own scheme applies.
     Sixteen,
-    /// None, as NO_COLOR asks for.
+    /// No colour, as with `NO_COLOR`.
     Plain,
 }
 
 impl Theme {
-    /// All of them, in the order in which a key goes through them.
+    /// All themes, in the order that `next-theme` cycles through them.
     pub(super) const ALL: [Theme; 4] = [Theme::Dark, Theme::Light, Theme::Sixteen, Theme::Plain];
 
-    /// What the configuration calls it.
+    /// The name used in `config.toml` and by `:theme`.
     pub(super) fn name(self) -> &'static str {
         match self {
             Theme::Dark => "dark",
@@ -32,20 +32,19 @@ impl Theme {
         }
     }
 
-    /// The one that is called so.
     pub(super) fn parse(name: &str) -> Result<Theme, String> {
         let found = Theme::ALL.into_iter().find(|theme| theme.name() == name);
-        found.ok_or_else(|| unknown("theme", name, Theme::ALL.into_iter().map(Theme::name)))
+        found.ok_or_else(|| unknown_name("theme", name, Theme::ALL.into_iter().map(Theme::name)))
     }
 
-    /// The one behind it, around the end.
+    /// The next theme, wrapping around.
     pub(super) fn next(self) -> Theme {
-        let behind = Theme::ALL.into_iter().skip_while(|&theme| theme != self);
-        behind.skip(1).chain(Theme::ALL).next().unwrap_or(self)
+        let rest = Theme::ALL.into_iter().skip_while(|&theme| theme != self);
+        rest.skip(1).chain(Theme::ALL).next().unwrap_or(self)
     }
 
     pub(super) fn section(self, section: Section) -> Style {
-        // The light colours are dark enough to be read on white, and the other way round.
+        // Each shade has enough contrast on its theme's background; a test checks this.
         let (dark, light, sixteen) = match section {
             Section::Frame => (246, 242, Color::DarkGray),
             Section::Header => (75, 25, Color::Blue),
@@ -58,7 +57,7 @@ impl Theme {
         self.colour(dark, light, sixteen)
     }
 
-    /// One of the terminal's own colours, in the shade that can be read.
+    /// Maps an ANSI colour to this theme's shade of it.
     pub(super) fn ansi(self, colour: Color) -> Style {
         match colour {
             Color::Red => self.error().remove_modifier(Modifier::BOLD),
@@ -71,18 +70,18 @@ impl Theme {
         }
     }
 
-    /// What somebody has marked.
+    /// Bookmarks and search results.
     pub(super) fn mark(self) -> Style {
         self.ansi(Color::Yellow)
             .add_modifier(Modifier::BOLD | Modifier::UNDERLINED)
     }
 
-    /// What stands back: types, places, meanings.
+    /// Secondary text: types, offsets and descriptions.
     pub(super) fn dim(self) -> Style {
         self.colour(246, 242, Color::DarkGray)
     }
 
-    /// What is there for orientation alone.
+    /// Separators and scrollbar tracks.
     pub(super) fn faint(self) -> Style {
         self.colour(239, 250, Color::DarkGray)
     }
@@ -92,7 +91,7 @@ impl Theme {
             .add_modifier(Modifier::BOLD)
     }
 
-    /// The title of a pane.
+    /// A pane's title bar.
     pub(super) fn title(self, focused: bool) -> Style {
         let bold = Style::new().add_modifier(Modifier::BOLD);
         match (focused, self) {
@@ -103,7 +102,7 @@ impl Theme {
         }
     }
 
-    /// What is selected, in a pane with or without the focus.
+    /// The selected row of a pane.
     pub(super) fn selection(self, focused: bool) -> Style {
         let style = Style::new();
         if focused {
@@ -132,7 +131,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_key_goes_through_all_themes_and_round_again() {
+    fn next_cycles_through_all_themes() {
         let mut theme = Theme::Dark;
         let mut seen = Vec::new();
         for _ in Theme::ALL {
@@ -143,9 +142,9 @@ mod tests {
         assert_eq!(theme, Theme::Dark);
     }
 
-    /// Contrast as WCAG 2 defines it, from the 256-colour cube that all terminals share.
+    /// Uses the WCAG 2 contrast ratio and the standard 256-colour cube.
     #[test]
-    fn every_section_can_be_read_on_its_ground() {
+    fn section_colours_contrast_with_the_background() {
         let sections = [
             Section::Frame,
             Section::Header,
@@ -155,7 +154,7 @@ mod tests {
             Section::Record,
             Section::TaggedFields,
         ];
-        for (theme, ground) in [(Theme::Dark, 0.0), (Theme::Light, 1.0)] {
+        for (theme, background) in [(Theme::Dark, 0.0), (Theme::Light, 1.0)] {
             let styles = sections
                 .map(|section| theme.section(section))
                 .into_iter()
@@ -165,7 +164,8 @@ mod tests {
                     panic!("{style:?}");
                 };
                 let light = luminance(index);
-                let contrast = (f64::max(light, ground) + 0.05) / (f64::min(light, ground) + 0.05);
+                let contrast =
+                    (f64::max(light, background) + 0.05) / (f64::min(light, background) + 0.05);
                 assert!(contrast >= 4.0, "{theme:?} {index}: {contrast}");
             }
         }

@@ -1,21 +1,25 @@
-//! Keys: what is pressed, where it counts, what it does. One table says it, and makes the help.
-//! `keymap` has the keys as users set them.
+//! Actions and their default key bindings. One table drives both dispatch and the help screen.
 
-mod everywhere;
-mod in_panes;
+mod global_bindings;
+mod keymap;
+mod pane_bindings;
 
 use ratatui::crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 
-use super::{Pane, Target};
-use everywhere::EVERYWHERE;
-use in_panes::IN_PANES;
+use super::{Pane, Target, View};
+use global_bindings::GLOBAL;
+use pane_bindings::PANE_SPECIFIC;
 
-/// What a key or a click asks for.
+pub(super) use keymap::{ActiveBinding, Keymap, parse_key};
+
+/// Something that a key can be bound to.
+///
+/// Variant names, in kebab case, are the action names in `config.toml`, so they must not change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::tui) enum Action {
-    /// Out of a view or the help, else out of the browser.
+pub(crate) enum Action {
+    /// Closes a view or the help; otherwise quits.
     Quit,
-    /// Out of the browser, from everywhere.
+    /// Quits from anywhere.
     Exit,
     Help,
     NextPane,
@@ -39,6 +43,7 @@ pub(in crate::tui) enum Action {
     NextProblem,
     PreviousProblem,
     Notes,
+    /// Toggles the field descriptions in the tree.
     Meanings,
     Filter,
     ClearFilter,
@@ -50,20 +55,25 @@ pub(in crate::tui) enum Action {
     Command,
     Next(Target),
     Previous(Target),
+    /// Goes back in the jump list.
     Earlier,
+    /// Goes forward in the jump list.
     Later,
     Bookmark,
     NextBookmark,
     PreviousBookmark,
     Follow,
-    Show(Shown),
+    Show(ViewShortcut),
     NextBuffer,
     PreviousBuffer,
+    /// Switches between a compressed field and its decompressed bytes.
     ThroughCodec,
+    /// Shows the full value of the selected field.
     Whole,
     Inspect,
     BothSides,
     Taller,
+    /// Makes the focused pane shorter.
     Lower,
     BorderLeft,
     BorderRight,
@@ -75,6 +85,7 @@ pub(in crate::tui) enum Action {
     Redo,
     DecodeAs,
     EndEditing,
+    /// Switches between typing hex digits and text.
     OtherColumn,
     InsertByte,
     AppendByte,
@@ -95,8 +106,8 @@ pub(in crate::tui) enum Action {
 }
 
 impl Action {
-    /// What the configuration calls it: `next-pane`, `next-error`.
-    pub(in crate::tui) fn name(self) -> String {
+    /// The name in `config.toml`, such as `next-pane` or `next-error`.
+    pub(crate) fn name(self) -> String {
         let mut name = String::new();
         for c in format!("{self:?}").chars() {
             let is_start = c.is_ascii_uppercase() || c == '(';
@@ -110,8 +121,8 @@ impl Action {
         name
     }
 
-    /// Whether it moves a selection.
-    pub(in crate::tui) fn is_move(self) -> bool {
+    /// Whether the action moves a cursor.
+    pub(crate) fn is_move(self) -> bool {
         use Action::{Bottom, Down, Left, PageDown, PageUp, Right, Top, Up};
         matches!(
             self,
@@ -119,8 +130,8 @@ impl Action {
         )
     }
 
-    /// Whether it changes bytes, or how they are changed.
-    pub(in crate::tui) fn is_on_bytes(self) -> bool {
+    /// Whether the hex editor handles the action.
+    pub(crate) fn is_edit(self) -> bool {
         use Action::{AppendByte, DeleteBefore, DeleteByte, EndEditing, InsertByte, OtherColumn};
         matches!(
             self,
@@ -129,9 +140,9 @@ impl Action {
     }
 }
 
-/// The views that have a key.
+/// The views that have their own key. Variant names are part of the action names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::tui) enum Shown {
+pub(crate) enum ViewShortcut {
     Stats,
     Groups,
     Transactions,
@@ -140,38 +151,51 @@ pub(in crate::tui) enum Shown {
     Apis,
 }
 
-/// Where a binding counts.
+impl From<ViewShortcut> for View {
+    fn from(shortcut: ViewShortcut) -> View {
+        match shortcut {
+            ViewShortcut::Stats => View::Stats,
+            ViewShortcut::Groups => View::Groups,
+            ViewShortcut::Transactions => View::Transactions,
+            ViewShortcut::Problems => View::Problems,
+            ViewShortcut::Connections => View::Connections,
+            ViewShortcut::Apis => View::Apis,
+        }
+    }
+}
+
+/// Where a binding applies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::tui) enum Place {
+pub(crate) enum Scope {
     Everywhere,
     Only(Pane),
-    /// In the panes that show a message.
+    /// In the object tree and the hex grid.
     Message,
-    /// While bytes are being changed.
+    /// In edit mode.
     Editing,
 }
 
-/// A row of the table.
+/// A row of the default key table.
 #[derive(Debug)]
-pub(in crate::tui) struct Binding {
+pub(crate) struct Binding {
     pub keys: &'static [Key],
-    pub place: Place,
+    pub scope: Scope,
     pub action: Action,
     pub help: &'static str,
 }
 
-const fn bind(keys: &'static [Key], place: Place, action: Action, help: &'static str) -> Binding {
+const fn bind(keys: &'static [Key], scope: Scope, action: Action, help: &'static str) -> Binding {
     Binding {
         keys,
-        place,
+        scope,
         action,
         help,
     }
 }
 
-/// Rows that the help shows under one heading.
+/// Bindings that share a heading in the help.
 #[derive(Debug)]
-pub(in crate::tui) struct Section {
+pub(crate) struct Section {
     pub name: &'static str,
     pub bindings: &'static [Binding],
 }
@@ -180,38 +204,38 @@ const fn section(name: &'static str, bindings: &'static [Binding]) -> Section {
     Section { name, bindings }
 }
 
-/// Every key that does anything, in the order of the help.
-pub(in crate::tui) fn sections() -> impl Iterator<Item = &'static Section> {
-    EVERYWHERE.iter().chain(IN_PANES)
+/// The default key table, in the order of the help.
+pub(crate) fn sections() -> impl Iterator<Item = &'static Section> {
+    GLOBAL.iter().chain(PANE_SPECIFIC)
 }
 
-/// The same without headings.
-pub(in crate::tui) fn bindings() -> impl Iterator<Item = &'static Binding> {
+/// All default bindings.
+pub(crate) fn bindings() -> impl Iterator<Item = &'static Binding> {
     sections().flat_map(|section| section.bindings)
 }
 
-/// A key with the modifiers that make a difference.
+/// A key press with its significant modifiers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::tui) enum Key {
+pub(crate) enum Key {
     Char(char),
     Ctrl(char),
     Alt(KeyCode),
     Shift(KeyCode),
     Code(KeyCode),
-    /// Two keys, one after the other.
+    /// A two-key sequence.
     Pair(char, char),
 }
 
 use Key::{Alt, Char, Code, Ctrl, Pair, Shift};
-use Place::{Editing, Everywhere, Message, Only};
+use Scope::{Editing, Everywhere, Message, Only};
 
 impl Key {
-    pub(in crate::tui) fn is(self, first: Option<char>, event: KeyEvent) -> bool {
+    pub(crate) fn matches(self, first: Option<char>, event: KeyEvent) -> bool {
         let ctrl = event.modifiers.contains(KeyModifiers::CONTROL);
         let alt = event.modifiers.contains(KeyModifiers::ALT);
         let shift = event.modifiers.contains(KeyModifiers::SHIFT);
-        // Other keys mean the same with it.
-        let sideways = matches!(event.code, KeyCode::Left | KeyCode::Right);
+        // Shift is significant only for the left and right arrows.
+        let is_horizontal = matches!(event.code, KeyCode::Left | KeyCode::Right);
         match (self, first) {
             (Pair(one, two), Some(first)) => {
                 one == first && event.code == KeyCode::Char(two) && !ctrl
@@ -221,12 +245,12 @@ impl Key {
             (Ctrl(c), None) => event.code == KeyCode::Char(c) && ctrl,
             (Alt(code), None) => event.code == code && alt,
             (Shift(code), None) => event.code == code && shift && !alt,
-            (Code(code), None) => event.code == code && !alt && !(shift && sideways),
+            (Code(code), None) => event.code == code && !alt && !(shift && is_horizontal),
         }
     }
 
-    /// How the help writes the key.
-    pub(in crate::tui) fn name(self) -> String {
+    /// The name shown in the help.
+    pub(crate) fn name(self) -> String {
         match self {
             Char(' ') => "Space".to_owned(),
             Char(c) => c.to_string(),
@@ -246,9 +270,9 @@ impl Key {
     }
 }
 
-impl Place {
-    /// Whether a binding counts in a pane while nothing else is going on.
-    pub(in crate::tui) fn counts_in(self, pane: Pane) -> bool {
+impl Scope {
+    /// Whether the scope covers `pane` outside edit mode.
+    pub(crate) fn applies_in(self, pane: Pane) -> bool {
         match self {
             Everywhere => true,
             Only(only) => only == pane,
@@ -257,15 +281,15 @@ impl Place {
         }
     }
 
-    /// Where that is, at the end of a sentence.
-    pub(in crate::tui) fn whereabouts(self) -> &'static str {
+    /// A phrase that describes the scope, such as "in the hex grid".
+    pub(crate) fn description(self) -> &'static str {
         match self {
             Everywhere => "everywhere",
-            Only(Pane::Exchanges) => "in the list of exchanges",
+            Only(Pane::Exchanges) => "in the exchange list",
             Only(Pane::Tree) => "in the object tree",
             Only(Pane::Grid) => "in the hex grid",
-            Message => "in object tree and hex grid",
-            Editing => "while bytes are changed",
+            Message => "in the object tree and hex grid",
+            Editing => "in edit mode",
         }
     }
 }

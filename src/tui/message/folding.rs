@@ -1,9 +1,9 @@
-//! Which nodes of a tree are unfolded, and the rows that follow from it.
+//! Tracks which tree nodes are unfolded and the resulting rows.
 //!
-//! A message may have a million nodes, and every key must be answered at once: folding or
-//! unfolding one node changes only the run of rows below it.
+//! A message can have a million nodes, so folding or unfolding a node updates only the rows below
+//! it.
 //!
-//! Invariant: `rows` are the nodes that are not inside a folded one, in reading order.
+//! Invariant: `rows` holds exactly the nodes with no folded ancestor, in document order.
 
 use std::collections::HashMap;
 
@@ -12,71 +12,74 @@ use crate::{
     tree::{NodeId, Tree},
 };
 
-/// Trees of at most this many nodes open whole; a screen or two can be read at a glance.
-const UNFOLD_ALL: usize = 400;
+/// Trees with at most this many nodes start fully unfolded.
+const MAX_UNFOLDED_NODES: usize = 400;
 
-/// Arrays with more elements than this start folded in larger trees.
-const UNFOLD_ELEMENTS: u32 = 16;
+/// In larger trees, arrays with more elements than this start folded.
+const MAX_UNFOLDED_ELEMENTS: u32 = 16;
 
-/// Levels of larger trees that start unfolded.
-const UNFOLD_LEVELS: usize = 4;
+/// In larger trees, this many levels start unfolded.
+const UNFOLDED_LEVELS: usize = 4;
 
-/// Nodes that stay unfolded when all are folded: the message and what lies directly in it.
-const KEPT_LEVELS: usize = 2;
+/// Levels that stay unfolded after "fold all": the message and its direct children.
+const ALWAYS_UNFOLDED_LEVELS: usize = 2;
 
-/// What holds for all nodes before any of them was folded or unfolded by itself.
+/// The fold state of nodes that have not been toggled individually.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) enum Start {
-    /// By the size of the message.
+pub(super) enum FoldMode {
+    /// Depends on the size of the message.
     #[default]
     BySize,
     Unfolded,
     Folded,
 }
 
-/// The unfolded nodes of one tree.
+/// The fold state of one tree.
 #[derive(Clone, Debug)]
 pub(super) struct Folding {
-    /// A bit a node.
+    /// A bit set indexed by node.
     unfolded: Vec<u64>,
     rows: Vec<NodeId>,
-    start: Start,
-    /// What was chosen for single nodes since.
-    chosen: HashMap<NodeId, bool>,
+    mode: FoldMode,
+    /// Nodes toggled individually since the last reset.
+    overrides: HashMap<NodeId, bool>,
 }
 
 impl Folding {
-    pub(super) fn new(tree: &Tree, start: Start) -> Folding {
+    pub(super) fn new(tree: &Tree, mode: FoldMode) -> Folding {
         let mut folding = Folding {
             unfolded: Vec::new(),
             rows: Vec::new(),
-            start,
-            chosen: HashMap::new(),
+            mode,
+            overrides: HashMap::new(),
         };
-        folding.restart(tree, start);
+        folding.reset(tree, mode);
         folding
     }
 
-    /// Folds or unfolds all nodes.
-    pub(super) fn restart(&mut self, tree: &Tree, start: Start) {
-        self.start = start;
-        self.chosen.clear();
+    /// Applies `mode` to all nodes.
+    pub(super) fn reset(&mut self, tree: &Tree, mode: FoldMode) {
+        self.mode = mode;
+        self.overrides.clear();
         self.unfolded.clear();
         self.unfolded.resize(tree.len().div_ceil(64), 0);
-        if start == Start::Unfolded || (start == Start::BySize && tree.len() <= UNFOLD_ALL) {
+        if mode == FoldMode::Unfolded
+            || (mode == FoldMode::BySize && tree.len() <= MAX_UNFOLDED_NODES)
+        {
             self.unfolded.fill(u64::MAX);
             self.rows = tree.nodes().collect();
             return;
         }
-        // Only levels near the top can start unfolded, and what is folded is not looked into.
-        let levels = match start {
-            Start::Folded => KEPT_LEVELS,
-            _ => UNFOLD_LEVELS,
+        // Only the top levels can start unfolded, and folded subtrees are skipped.
+        let levels = match mode {
+            FoldMode::Folded => ALWAYS_UNFOLDED_LEVELS,
+            _ => UNFOLDED_LEVELS,
         };
         let mut next = (!tree.is_empty()).then_some(NodeId::ROOT);
         while let Some(id) = next {
-            let is_open = tree.depth(id) < levels && (start == Start::Folded || is_short(tree, id));
-            self.mark(id, is_open);
+            let is_open =
+                tree.depth(id) < levels && (mode == FoldMode::Folded || is_short(tree, id));
+            self.set_unfolded(id, is_open);
             next = match is_open {
                 true => tree.children(id).next().or_else(|| tree.after(id)),
                 false => tree.after(id),
@@ -88,18 +91,18 @@ impl Folding {
         }
     }
 
-    /// The nodes that are not inside a folded one.
+    /// The visible nodes.
     pub(super) fn rows(&self) -> &[NodeId] {
         &self.rows
     }
 
-    pub(super) fn start(&self) -> Start {
-        self.start
+    pub(super) fn mode(&self) -> FoldMode {
+        self.mode
     }
 
-    /// What was chosen for single nodes.
-    pub(super) fn chosen(&self) -> impl Iterator<Item = (NodeId, bool)> {
-        self.chosen.iter().map(|(&id, &is_open)| (id, is_open))
+    /// The nodes toggled individually, and whether each is unfolded.
+    pub(super) fn overrides(&self) -> impl Iterator<Item = (NodeId, bool)> {
+        self.overrides.iter().map(|(&id, &is_open)| (id, is_open))
     }
 
     pub(super) fn is_unfolded(&self, id: NodeId) -> bool {
@@ -108,20 +111,20 @@ impl Folding {
             .is_some_and(|word| word >> (id.idx() % 64) & 1 == 1)
     }
 
-    /// The row of a node, or of what it is folded away in.
+    /// The row of a node or, if it is hidden, of its nearest visible ancestor.
     pub(super) fn row_of(&self, tree: &Tree, id: NodeId) -> usize {
         std::iter::successors(Some(id), |&id| tree.parent(id))
             .find_map(|id| self.rows.binary_search(&id).ok())
             .unwrap_or(0)
     }
 
-    /// Unfolds a node; whether it was folded.
+    /// Unfolds a node and returns whether it was folded.
     pub(super) fn unfold(&mut self, tree: &Tree, id: NodeId) -> bool {
         if self.is_unfolded(id) {
             return false;
         }
-        self.mark(id, true);
-        self.chosen.insert(id, true);
+        self.set_unfolded(id, true);
+        self.overrides.insert(id, true);
         if let Ok(row) = self.rows.binary_search(&id) {
             let below = self.visible(tree, id);
             self.rows.splice(row + 1..row + 1, below);
@@ -129,13 +132,13 @@ impl Folding {
         true
     }
 
-    /// Folds a node; whether it was unfolded.
+    /// Folds a node and returns whether it was unfolded.
     pub(super) fn fold(&mut self, tree: &Tree, id: NodeId) -> bool {
         if !self.is_unfolded(id) {
             return false;
         }
-        self.mark(id, false);
-        self.chosen.insert(id, false);
+        self.set_unfolded(id, false);
+        self.overrides.insert(id, false);
         if let Ok(row) = self.rows.binary_search(&id) {
             let end = match tree.after(id) {
                 Some(after) => self.rows.partition_point(|&below| below < after),
@@ -146,17 +149,17 @@ impl Folding {
         true
     }
 
-    /// Unfolds all that hides a node.
+    /// Unfolds all ancestors of a node.
     pub(super) fn reveal(&mut self, tree: &Tree, id: NodeId) {
-        let above = std::iter::successors(tree.parent(id), |&id| tree.parent(id));
-        let folded: Vec<NodeId> = above.filter(|&id| !self.is_unfolded(id)).collect();
-        // The outermost comes last: the others have no rows before it is unfolded.
+        let ancestors = std::iter::successors(tree.parent(id), |&id| tree.parent(id));
+        let folded: Vec<NodeId> = ancestors.filter(|&id| !self.is_unfolded(id)).collect();
+        // Innermost first, so that rows are inserted only once, when the outermost is unfolded.
         for id in folded {
             self.unfold(tree, id);
         }
     }
 
-    fn mark(&mut self, id: NodeId, is_open: bool) {
+    fn set_unfolded(&mut self, id: NodeId, is_open: bool) {
         if let Some(word) = self.unfolded.get_mut(id.idx() / 64) {
             let bit = 1 << (id.idx() % 64);
             match is_open {
@@ -166,7 +169,7 @@ impl Folding {
         }
     }
 
-    /// The rows below an unfolded node.
+    /// The visible descendants of a node.
     fn visible(&self, tree: &Tree, id: NodeId) -> Vec<NodeId> {
         let end = tree.after(id);
         let mut rows = Vec::new();
@@ -187,7 +190,7 @@ impl Folding {
 
 fn is_short(tree: &Tree, id: NodeId) -> bool {
     match tree.node(id).map(|node| node.shape) {
-        Some(Shape::Array { len, .. }) => len.is_some_and(|len| len <= UNFOLD_ELEMENTS),
+        Some(Shape::Array { len, .. }) => len.is_some_and(|len| len <= MAX_UNFOLDED_ELEMENTS),
         _ => true,
     }
 }
@@ -197,12 +200,11 @@ mod tests {
     use super::*;
     use crate::tui::message::tests::{metadata, slow_rows};
 
-    /// Whatever was folded and unfolded, the rows are those that a walk over all nodes finds.
     #[test]
-    fn rows_follow_what_is_folded() {
+    fn incremental_rows_match_a_full_traversal() {
         let tree = metadata(40);
-        assert!(tree.len() > UNFOLD_ALL);
-        let mut folding = Folding::new(&tree, Start::BySize);
+        assert!(tree.len() > MAX_UNFOLDED_NODES);
+        let mut folding = Folding::new(&tree, FoldMode::BySize);
         let check = |folding: &Folding| {
             assert_eq!(
                 folding.rows(),
@@ -227,8 +229,8 @@ mod tests {
             }
             check(&folding);
         }
-        for start in [Start::Unfolded, Start::Folded, Start::BySize] {
-            folding.restart(&tree, start);
+        for mode in [FoldMode::Unfolded, FoldMode::Folded, FoldMode::BySize] {
+            folding.reset(&tree, mode);
             check(&folding);
         }
     }

@@ -1,0 +1,148 @@
+//! The line of key hints, which shows the most useful keys for the current screen.
+
+use unicode_width::UnicodeWidthStr;
+
+use super::App;
+use crate::tui::{
+    Link, Pane,
+    keys::{Action, Key, ViewShortcut},
+};
+
+/// Actions and their shared label.
+type Hint = (&'static [Action], &'static str);
+
+/// Separator between hints.
+const GAP: &str = "   ";
+
+const NEXT_PREVIOUS: &[Action] = &[Action::NextExchange, Action::PreviousExchange];
+
+const HELP: Hint = (&[Action::Help], "help");
+const SEARCH: Hint = (&[Action::Search], "search");
+const COMMAND: Hint = (&[Action::Command], "command");
+const QUIT: Hint = (&[Action::Quit], "quit");
+
+/// Hints for edit mode.
+const EDIT_MODE: [Hint; 6] = [
+    (&[Action::OtherColumn], "hex or text"),
+    (&[Action::InsertByte], "insert"),
+    (&[Action::DeleteByte], "delete"),
+    (&[Action::Undo], "undo"),
+    (&[Action::Redo], "redo"),
+    (&[Action::EndEditing], "done"),
+];
+
+const OVERLAY: [Hint; 2] = [(&[Action::Quit], "back"), (&[Action::Exit], "quit")];
+
+/// As many hints as fit in `available` cells. The last one, which exits, is always included.
+pub(super) fn line(app: &App, available: usize) -> String {
+    let hints = current_hints(app)
+        .into_iter()
+        .filter_map(|(actions, label)| {
+            let keys = actions.iter();
+            let keys = keys.filter_map(|&action| app.keymap.key_of(action));
+            let keys: Vec<String> = keys.map(Key::name).collect();
+            (!keys.is_empty()).then(|| format!("{} {label}", keys.join("/")))
+        });
+    let hints: Vec<String> = hints.collect();
+    let Some((last, others)) = hints.split_last() else {
+        return String::new();
+    };
+    let mut line = String::new();
+    for hint in others {
+        let needed = [line.as_str(), hint, GAP, last].map(str::width);
+        if needed.iter().sum::<usize>() <= available {
+            line.push_str(hint);
+            line.push_str(GAP);
+        }
+    }
+    if line.width() + last.width() <= available {
+        line.push_str(last);
+    }
+    line
+}
+
+/// The hints for the current screen, most important first, with the exit key last.
+fn current_hints(app: &App) -> Vec<Hint> {
+    match (&app.overlay, app.pagers.top()) {
+        (Some(_), _) => OVERLAY.to_vec(),
+        (None, Some(_)) => in_pager(app),
+        (None, None) if app.panes.is_editing() => EDIT_MODE.to_vec(),
+        (None, None) if app.pastes.is_shown() => in_pasted(app),
+        (None, None) if !app.has_capture() => when_empty(app),
+        (None, None) => in_panes(app),
+    }
+}
+
+/// Hints when there is neither a capture nor a message.
+fn when_empty(app: &App) -> Vec<Hint> {
+    let mut hints = vec![
+        HELP,
+        (&[Action::Show(ViewShortcut::Apis)] as &[Action], "APIs"),
+    ];
+    if app.pastes.has_messages() {
+        hints.push((&[Action::Pasted], "pasted"));
+    }
+    hints.extend([COMMAND, QUIT]);
+    hints
+}
+
+fn in_pager(app: &App) -> Vec<Hint> {
+    let back = match app.has_content_under_pager() {
+        true => "back",
+        false => "quit",
+    };
+    let quit = (&[Action::Quit] as &[Action], back);
+    let mut hints = vec![HELP];
+    hints.extend(
+        app.pagers
+            .top()
+            .and_then(|pager| pager.link())
+            .map(link_hint),
+    );
+    hints.extend([SEARCH, COMMAND, quit, (&[Action::Exit], "quit")]);
+    hints
+}
+
+/// The hint for following the selected link.
+fn link_hint(link: &Link) -> Hint {
+    let label = match link {
+        Link::Filter(_) | Link::Narrow(_) => "filter by this",
+        Link::Exchange(_) => "go to exchange",
+        Link::Trouble(..) => "go to problem",
+        Link::View(_) => "open",
+    };
+    (&[Action::Open], label)
+}
+
+fn in_panes(app: &App) -> Vec<Hint> {
+    let other = app.wanted_side().other().name();
+    let mut hints = vec![
+        HELP,
+        (&[Action::NextPane], "pane"),
+        (NEXT_PREVIOUS, "exchange"),
+        (&[Action::OtherSide], other),
+        (&[Action::Filter], "filter"),
+    ];
+    if app.layout.focus != Pane::Exchanges {
+        hints.push((&[Action::Whole], "full value"));
+    }
+    hints.extend([SEARCH, COMMAND, QUIT]);
+    hints
+}
+
+fn in_pasted(app: &App) -> Vec<Hint> {
+    let mut hints = vec![HELP, (&[Action::NextPane], "pane")];
+    if app.pastes.listed().len() > 1 {
+        hints.push((NEXT_PREVIOUS, "message"));
+    }
+    hints.push((&[Action::NextProblem], "problem"));
+    if app.layout.focus != Pane::Exchanges {
+        hints.extend::<[Hint; 3]>([
+            (&[Action::DecodeAs], "decode as"),
+            (&[Action::Edit], "edit"),
+            (&[Action::Whole], "full value"),
+        ]);
+    }
+    hints.extend([SEARCH, COMMAND, QUIT]);
+    hints
+}

@@ -1,0 +1,370 @@
+//! Dispatches key presses to the topmost layer: prompt, overlay, pager, edit mode or panes.
+
+use ratatui::crossterm::event::KeyEvent;
+
+use super::App;
+use crate::{
+    query::{narrowed, text_literal},
+    render::ExchangeField,
+    tui::{
+        Effect, Pane, Step, Target, View,
+        export::copy,
+        keys::Action,
+        layout::MIN_PAIR_WIDTH,
+        message::{OpenMessage, describe_interpretation, field_filter},
+        overlay::{Overlay, OverlayEvent},
+        prompt::PromptKind,
+        widgets::DrawContext,
+    },
+};
+
+/// Cells by which one key press resizes a list column.
+const COLUMN_STEP: isize = 2;
+
+impl App {
+    pub(super) fn on_key(&mut self, event: KeyEvent) -> Effect {
+        self.notice = None;
+        if self.prompt.is_some() {
+            return self.on_prompt_key(event);
+        }
+        let action = self.keymap.action(None, event, self.layout.focus);
+        if action == Some(Action::Exit) {
+            return self.quit();
+        }
+        if let Some(result) = self
+            .overlay
+            .as_mut()
+            .and_then(|it| it.menu_key(event, action))
+        {
+            return self.on_overlay_event(result);
+        }
+        if self.layout.focus != Pane::Grid {
+            // A mouse click has moved the focus.
+            self.panes.stop_editing();
+        }
+        if self.panes.is_editing() && self.overlay.is_none() && !self.pagers.is_open() {
+            return self.on_edit_key(event);
+        }
+        self.on_bound_key(event)
+    }
+
+    pub(super) fn on_overlay_event(&mut self, event: OverlayEvent) -> Effect {
+        if !matches!(event, OverlayEvent::StayOpen) {
+            self.overlay = None;
+        }
+        let (OverlayEvent::Copy(row), Some(message)) = (event, self.panes.message()) else {
+            return Effect::None;
+        };
+        let (effect, notice) = match copy(message, row) {
+            Ok((text, notice)) => (Effect::Copy(text), notice),
+            Err(error) => (Effect::None, error),
+        };
+        self.notify(notice);
+        effect
+    }
+
+    /// Scrolls `pane` one step left (`by` < 0) or right.
+    pub(super) fn scroll_horizontally(&mut self, pane: Pane, by: isize) {
+        let areas = self.areas();
+        let ui = DrawContext::new(self.theme, &self.keymap, &self.layout);
+        match pane {
+            Pane::Exchanges => self.list.move_column_cursor(by, areas.exchanges),
+            Pane::Tree if !self.panes.scroll_horizontally(ui, &areas, false, by) => {
+                self.notify("all lines fit; nothing to scroll");
+            }
+            Pane::Tree | Pane::Grid => {}
+        }
+    }
+
+    fn on_edit_key(&mut self, event: KeyEvent) -> Effect {
+        let is_changed = self.panes.type_key(event)
+            || match self.keymap.action_while_editing(event) {
+                Some(action) if action.is_edit() => self.panes.edit(action),
+                Some(action) => return self.perform(action),
+                None => false,
+            };
+        if is_changed {
+            self.redecode()
+        } else {
+            Effect::None
+        }
+    }
+
+    /// Looks a key up in the keymap, collecting two-key sequences.
+    fn on_bound_key(&mut self, event: KeyEvent) -> Effect {
+        let first = self.pending_key.take();
+        if first.is_none()
+            && let Some(first) = self.keymap.sequence_start(event)
+        {
+            self.pending_key = Some(first);
+            return Effect::None;
+        }
+        // The pager uses the tree's bindings.
+        let pane = if self.pagers.is_open() {
+            Pane::Tree
+        } else {
+            self.layout.focus
+        };
+        if let Some(action) = self.keymap.action(first, event, pane) {
+            return self.perform(action);
+        }
+        // Explain where the key would have worked.
+        if let Some(row) = self
+            .keymap
+            .in_any_scope(first, event)
+            .filter(|_| !self.pagers.is_open())
+        {
+            let (help, scope) = (row.binding.help, row.binding.scope.description());
+            self.notify(format!("{}: {help} (only {scope})", row.name()));
+        }
+        Effect::None
+    }
+
+    fn perform(&mut self, action: Action) -> Effect {
+        if let Some(overlay) = &mut self.overlay {
+            let ui = DrawContext::new(self.theme, &self.keymap, &self.layout);
+            let event = overlay.perform(ui, action);
+            return self.on_overlay_event(event);
+        }
+        match action {
+            Action::Help => self.overlay = Some(Overlay::help()),
+            Action::Search => self.open_prompt(PromptKind::Search, ""),
+            Action::Command => self.open_prompt(PromptKind::Command, ""),
+            _ if self.pagers.is_open() => return self.perform_in_pager(action),
+            _ => {
+                return (self.perform_navigation(action))
+                    .or_else(|| self.perform_on_list(action))
+                    .or_else(|| self.perform_on_screen(action))
+                    .unwrap_or_else(|| self.perform_on_message(action));
+            }
+        }
+        Effect::None
+    }
+
+    fn perform_in_pager(&mut self, action: Action) -> Effect {
+        match action {
+            Action::Open | Action::Toggle => return self.follow_link(),
+            Action::Quit if !self.has_content_under_pager() => return self.quit(),
+            Action::Back | Action::Quit => drop(self.pagers.pop()),
+            Action::NextExchange | Action::PreviousExchange => {
+                let by = if action == Action::NextExchange {
+                    1
+                } else {
+                    -1
+                };
+                if let Some(view) = self.pagers.top().and_then(|it| it.adjacent_version(by)) {
+                    return self.toggle_view(view);
+                }
+            }
+            Action::NextHit => self.find_in_pager(1),
+            Action::PreviousHit => self.find_in_pager(-1),
+            Action::Notes => return self.toggle_view(View::Notes),
+            Action::Show(shortcut) => return self.toggle_view(shortcut.into()),
+            _ => {
+                let area = self.pager_area();
+                if let Some(pager) = self.pagers.top_mut() {
+                    pager.navigate(action, area);
+                }
+            }
+        }
+        Effect::None
+    }
+
+    /// Handles actions that move the selection or leave the panes; returns `None` for others.
+    fn perform_navigation(&mut self, action: Action) -> Option<Effect> {
+        let focus = self.layout.focus;
+        Some(match action {
+            Action::Quit | Action::Exit => self.quit(),
+            Action::Suspend => Effect::Suspend,
+            Action::Back => self.back(),
+            Action::Up => self.move_cursor(focus, -1),
+            Action::Down => self.move_cursor(focus, 1),
+            Action::PageUp => self.move_cursor(focus, -self.layout.page_rows(&self.areas())),
+            Action::PageDown => self.move_cursor(focus, self.layout.page_rows(&self.areas())),
+            Action::Top => self.move_cursor(focus, isize::MIN),
+            Action::Bottom => self.move_cursor(focus, isize::MAX),
+            Action::NextExchange => self.move_cursor(Pane::Exchanges, 1),
+            Action::PreviousExchange => self.move_cursor(Pane::Exchanges, -1),
+            Action::NextProblem => self.next_problem(Step::Forward),
+            Action::PreviousProblem => self.next_problem(Step::Back),
+            Action::NextHit => self.search_next(Step::Forward),
+            Action::PreviousHit => self.search_next(Step::Back),
+            Action::Next(target) => self.seek(target, Step::Forward),
+            Action::Previous(target) => self.seek(target, Step::Back),
+            Action::Pasted => self.show_pasted(),
+            Action::OtherSide if self.pastes.is_shown() => self.show_pasted(),
+            Action::Notes => self.open_view(View::Notes),
+            Action::Show(shortcut) => self.open_view(shortcut.into()),
+            _ => return None,
+        })
+    }
+
+    /// Handles actions on the exchange list and its columns; returns `None` for others.
+    fn perform_on_list(&mut self, action: Action) -> Option<Effect> {
+        match action {
+            Action::Filter | Action::ClearFilter | Action::FilterLikeThis | Action::Sort
+                if !self.has_capture() =>
+            {
+                self.notify("there is no capture to filter or sort");
+            }
+            Action::Filter => {
+                self.open_prompt(PromptKind::Filter, &self.list.query().filter.clone())
+            }
+            Action::FilterLikeThis => self.prompt_filter_from_selection(),
+            Action::ClearFilter => return Some(self.set_query(self.list.cleared())),
+            Action::Sort => return Some(self.next_sort_preset()),
+            Action::OrderByColumn => return Some(self.sort_by_cursor_column()),
+            Action::Earlier => self.retrace_jump(Step::Back),
+            Action::Later => self.retrace_jump(Step::Forward),
+            Action::Bookmark => return Some(self.toggle_bookmark()),
+            Action::NextBookmark => self.jump_to_bookmark(Step::Forward),
+            Action::PreviousBookmark => self.jump_to_bookmark(Step::Back),
+            Action::Follow => self.toggle_follow(),
+            Action::ColumnLeft => self.scroll_horizontally(Pane::Exchanges, -1),
+            Action::ColumnRight => self.scroll_horizontally(Pane::Exchanges, 1),
+            Action::Narrower | Action::Wider => {
+                let by = if action == Action::Wider {
+                    COLUMN_STEP
+                } else {
+                    -COLUMN_STEP
+                };
+                self.notice = self.list.widen_column(by, self.areas().exchanges);
+                self.list.save_widths(self.history.edit());
+            }
+            Action::FitColumn => self.notice = self.list.fit_column(self.history.edit()),
+            Action::FieldAsColumn => {
+                let (Ok(notice) | Err(notice)) = self.toggle_field_column("");
+                self.notify(notice);
+            }
+            _ => return None,
+        }
+        Some(Effect::None)
+    }
+
+    /// Handles actions on the focus, layout and theme; returns `None` for others.
+    fn perform_on_screen(&mut self, action: Action) -> Option<Effect> {
+        match action {
+            Action::Open => self.layout.focus = Pane::Tree,
+            Action::NextPane => self.cycle_focus(Step::Forward),
+            Action::PreviousPane => self.cycle_focus(Step::Back),
+            Action::OtherSide => self.switch_side(),
+            Action::Zoom => self.layout.zoomed ^= true,
+            Action::Inspect => self.layout.show_inspector ^= true,
+            Action::BothSides => {
+                self.layout.side_by_side ^= true;
+                if self.layout.side_by_side && self.layout.size.0 < MIN_PAIR_WIDTH {
+                    self.notify(format!(
+                        "side by side needs at least {MIN_PAIR_WIDTH} columns"
+                    ));
+                }
+            }
+            Action::Taller => self.layout.resize_focused(&self.areas(), 1),
+            Action::Lower => self.layout.resize_focused(&self.areas(), -1),
+            Action::BorderLeft | Action::BorderRight => {
+                let direction = if action == Action::BorderRight { 1 } else { -1 };
+                if !self.layout.move_vertical_divider(&self.areas(), direction) {
+                    self.notify("no panes are side by side");
+                }
+            }
+            Action::NextTheme => {
+                self.theme = self.theme.next();
+                self.notify(format!("theme: {}", self.theme.name()));
+            }
+            _ => return None,
+        }
+        Some(Effect::None)
+    }
+
+    fn perform_on_message(&mut self, action: Action) -> Effect {
+        match (action, self.panes.message()) {
+            (Action::Undo, _) => return self.step_edits(OpenMessage::undo, "nothing to undo"),
+            (Action::Redo, _) => return self.step_edits(OpenMessage::redo, "nothing to redo"),
+            (Action::Meanings, _) => self.panes.tree_options.show_descriptions ^= true,
+            (Action::Secrets, _) => self.notice = Some(self.panes.toggle_secrets().to_owned()),
+            (Action::ScrollLeft, _) => self.scroll_horizontally(self.layout.focus, -1),
+            (Action::ScrollRight, _) => self.scroll_horizontally(self.layout.focus, 1),
+            (Action::Edit, _) => {
+                self.notice = self.panes.start_editing().map(str::to_owned);
+                if self.panes.is_editing() {
+                    self.layout.focus = Pane::Grid;
+                }
+            }
+            (Action::Whole, message) => self.overlay = message.and_then(Overlay::field),
+            (Action::Copy, Some(_)) => self.overlay = Some(Overlay::copy_menu()),
+            (Action::Copy, None) => self.notify("there is no message to copy from"),
+            (Action::Save, Some(message)) => {
+                self.open_prompt(PromptKind::SaveAs, &self.default_file_name(message));
+            }
+            (Action::Save, None) => self.notify("there is no message to save"),
+            (Action::DecodeAs, Some(message)) => {
+                self.open_prompt(PromptKind::DecodeAs, &describe_interpretation(message));
+            }
+            (Action::DecodeAs, None) => {}
+            _ => {
+                if let Err(notice) = self.panes.navigate(action, self.layout.focus) {
+                    self.notify(notice);
+                }
+            }
+        }
+        Effect::None
+    }
+
+    /// Goes to the next exchange with a problem from the list, or else to the next problem in the
+    /// message.
+    fn next_problem(&mut self, step: Step) -> Effect {
+        if self.layout.focus == Pane::Exchanges {
+            return self.seek(Target::Trouble, step);
+        }
+        let message = self.panes.message_mut();
+        if !message.is_some_and(|it| it.select_problem(step) || it.select_error(step)) {
+            self.notify("this message has no problems or errors");
+        }
+        Effect::None
+    }
+
+    fn next_sort_preset(&mut self) -> Effect {
+        let query = self.list.with_next_sort_preset();
+        self.notify(match (query.sort.as_str(), query.sort.strip_prefix('-')) {
+            ("", _) => "in capture order".to_owned(),
+            (_, Some(column)) => format!("sorted by {column}, descending"),
+            (column, None) => format!("sorted by {column}"),
+        });
+        self.set_query(query)
+    }
+
+    /// Opens the filter prompt with a condition on the selected field, or else on the API.
+    fn prompt_filter_from_selection(&mut self) {
+        let message = self
+            .panes
+            .message()
+            .filter(|_| self.layout.focus != Pane::Exchanges);
+        let condition = message.and_then(field_filter).or_else(|| {
+            let api = self.list.selected_row()?.text(ExchangeField::Api);
+            Some(format!("api == {}", text_literal(api)))
+        });
+        if let Some(condition) = condition {
+            let filter = narrowed(&self.list.query().filter, &condition);
+            self.open_prompt(PromptKind::Filter, &filter);
+        }
+    }
+
+    fn toggle_bookmark(&mut self) -> Effect {
+        match self.list.selected_exchange() {
+            Some(idx) if self.bookmarks.remove(idx) => {
+                self.notify("bookmark removed");
+                return Effect::Keep;
+            }
+            Some(_) => self.open_prompt(PromptKind::Note, ""),
+            None => {}
+        }
+        Effect::None
+    }
+
+    fn default_file_name(&self, message: &OpenMessage) -> String {
+        let name = message.name().replace(' ', "-");
+        match self.list.selected_exchange() {
+            Some(idx) if !self.pastes.is_shown() => format!("{}-{name}.txt", idx + 1),
+            _ => format!("{name}.txt"),
+        }
+    }
+}

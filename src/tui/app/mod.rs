@@ -1,0 +1,229 @@
+//! [`App`] composes the components, dispatches input to them and coordinates between them.
+//!
+//! `update` handles messages, `keyboard`, `mouse` and `submit` handle user input, and `navigation`
+//! has the operations they share. State and logic that concern one component belong in it, not
+//! here.
+
+mod hints;
+mod keyboard;
+mod mouse;
+mod navigation;
+mod screen;
+mod status_bar;
+mod submit;
+mod update;
+
+use ratatui::layout::Rect;
+
+use super::{
+    Bookmarks, Config, Effect, History, Side, Status, Theme, View,
+    export::Saver,
+    history::TrackedHistory,
+    keys::Keymap,
+    layout::{Areas, LayoutContent, ScreenLayout},
+    list::{ExchangeList, JumpList},
+    message::{MessageId, MessagePanes},
+    overlay::Overlay,
+    pager::PagerStack,
+    pastes::Pastes,
+    prompt::{Completer, Prompt},
+    search::Search,
+    widgets::DrawContext,
+};
+use crate::capture::InputFiles;
+use mouse::MouseState;
+
+pub use screen::draw;
+
+/// The complete state of the TUI.
+#[derive(Debug)]
+pub struct App {
+    /// The name of the input.
+    title: String,
+    theme: Theme,
+    keymap: Keymap,
+    status: Status,
+    /// Number of topic ids that could not be resolved to a name.
+    n_unresolved_topic_ids: usize,
+    /// Shown in the status line until the next key press.
+    notice: Option<String>,
+    /// The first key of a two-key sequence.
+    pending_key: Option<char>,
+    mouse: MouseState,
+
+    layout: ScreenLayout,
+    list: ExchangeList,
+    panes: MessagePanes,
+    pastes: Pastes,
+    pagers: PagerStack,
+    overlay: Option<Overlay>,
+    prompt: Option<Prompt>,
+    completer: Completer,
+    search: Search,
+    saver: Saver,
+    jumps: JumpList,
+    bookmarks: Bookmarks,
+    history: TrackedHistory,
+}
+
+impl App {
+    /// Creates a TUI with no exchanges for a screen of the given size.
+    pub fn new(title: String, width: u16, height: u16, coloured: bool) -> App {
+        App {
+            title,
+            theme: if coloured {
+                Theme::Sixteen
+            } else {
+                Theme::Plain
+            },
+            keymap: Keymap::default(),
+            status: Status::default(),
+            n_unresolved_topic_ids: 0,
+            notice: None,
+            pending_key: None,
+            mouse: MouseState::default(),
+            layout: ScreenLayout::new(width, height),
+            list: ExchangeList::default(),
+            panes: MessagePanes::default(),
+            pastes: Pastes::default(),
+            pagers: PagerStack::default(),
+            overlay: None,
+            prompt: None,
+            completer: Completer::default(),
+            search: Search::default(),
+            saver: Saver::default(),
+            jumps: JumpList::default(),
+            bookmarks: Bookmarks::default(),
+            history: TrackedHistory::default(),
+        }
+    }
+
+    /// Applies the user's settings, and reports any errors in them in the status line.
+    pub fn configured(mut self, config: Config, theme: Theme) -> App {
+        match config.errors.as_slice() {
+            [] => {}
+            [only] => self.notify(only),
+            [first, _] => self.notify(format!("{first} (and 1 more error)")),
+            [first, rest @ ..] => self.notify(format!("{first} (and {} more errors)", rest.len())),
+        }
+        self.theme = theme;
+        self.keymap = config.keymap;
+        self.list.columns = config.exchange_columns;
+        self.panes.tree_options.columns = config.tree_columns;
+        self
+    }
+
+    /// Whether exchanges may still be added or completed.
+    pub fn is_indexing(&self) -> bool {
+        self.status.progress < 1.0 && self.status.failure.is_none()
+    }
+
+    /// The current bookmarks.
+    pub fn bookmarks(&self) -> &Bookmarks {
+        &self.bookmarks
+    }
+
+    /// Restores the bookmarks of an earlier run.
+    pub fn set_bookmarks(&mut self, bookmarks: Bookmarks) {
+        self.bookmarks = bookmarks;
+    }
+
+    /// The current prompt history and column widths.
+    pub fn history(&self) -> &History {
+        self.history.get()
+    }
+
+    /// Restores the prompt history and column widths of an earlier run.
+    pub fn set_history(&mut self, history: History) {
+        self.list.columns.restore_widths(|name| history.width(name));
+        self.history.load(history);
+    }
+
+    /// Whether the history has changed since the last call, and so should be saved.
+    pub fn take_history_changed(&mut self) -> bool {
+        self.history.take_changed()
+    }
+
+    /// Shows `notice` in the status line until the next key press.
+    pub fn notify(&mut self, notice: impl Into<String>) {
+        self.notice = Some(notice.into());
+    }
+
+    /// Labels the first `n_messages` pasted messages as coming from `file`.
+    pub fn set_paste_file(&mut self, file: String, n_messages: usize) {
+        self.pastes.file = Some((file, n_messages));
+    }
+
+    /// Opens a view in the pager and returns the effect that renders it.
+    pub fn open_view(&mut self, view: View) -> Effect {
+        let filter = &self.list.query().filter;
+        // A sort order alone does not exclude any exchange.
+        let is_filtered = !view.is_reference() && !filter.is_empty();
+        self.pagers.push(view.clone(), filter.clone());
+        Effect::Show {
+            view,
+            members: self.list.members().filter(|_| is_filtered).cloned(),
+            width: usize::from(self.layout.size.0),
+        }
+    }
+
+    /// The rows that the screen needs: the list position of the first, and their exchange indexes.
+    /// The caller answers with [`Msg::Rows`](super::Msg::Rows).
+    pub fn wanted_rows(&self) -> (usize, Vec<usize>) {
+        self.list.wanted_rows(usize::from(self.layout.size.1))
+    }
+
+    /// Prevents saving over `files`.
+    pub(super) fn protect_files(&mut self, files: InputFiles) {
+        self.saver.input_files = files;
+    }
+
+    pub(super) fn set_unresolved_topic_ids(&mut self, count: usize) {
+        self.n_unresolved_topic_ids = count;
+    }
+
+    /// Whether a capture is open, even if it is empty or could not be indexed.
+    fn has_capture(&self) -> bool {
+        let status = &self.status;
+        status.len > 0 || status.absence.is_some() || status.failure.is_some() || self.is_indexing()
+    }
+
+    /// Whether closing the top view would leave something on the screen.
+    fn has_content_under_pager(&self) -> bool {
+        self.status.len > 0 || self.pastes.is_shown() || self.pagers.depth() > 1
+    }
+
+    /// Whether request and response are both on the screen.
+    fn is_paired(&self) -> bool {
+        self.layout.allows_pair() && !self.pastes.is_shown()
+    }
+
+    /// The side of the selected exchange that should be shown.
+    fn wanted_side(&self) -> Side {
+        self.panes.side_for(self.list.selected_row())
+    }
+
+    fn wanted_message(&self) -> Option<MessageId> {
+        Some((self.list.selected_exchange()?, self.wanted_side()))
+    }
+
+    fn areas(&self) -> Areas {
+        self.layout.areas(LayoutContent {
+            list_len: match self.pastes.is_shown() {
+                true => self.pastes.len(),
+                false => self.list.len(),
+            },
+            grid_width: self.panes.grid_width(),
+            is_paired: self.is_paired(),
+            active_side: self.panes.active_side(),
+        })
+    }
+
+    fn pager_area(&self) -> Rect {
+        self.areas().pager(self.layout.screen())
+    }
+
+    fn draw_context(&self) -> DrawContext<'_> {
+        DrawContext::new(self.theme, &self.keymap, &self.layout)
+    }
+}

@@ -1,0 +1,204 @@
+//! Dispatches clicks, drags and the wheel to the component under the pointer.
+
+use ratatui::{
+    crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind},
+    layout::{Position, Rect},
+};
+
+use super::App;
+use crate::tui::{
+    Effect, Pane,
+    layout::{Divider, LIST_HEADER_ROWS},
+    widgets::DrawContext,
+};
+
+/// Rows moved by one notch of the wheel.
+const WHEEL_ROWS: isize = 3;
+
+/// The state needed to recognise drags and double clicks.
+#[derive(Debug, Default)]
+pub(super) struct MouseState {
+    dragging: Option<DragHandle>,
+    last_click: Option<Position>,
+}
+
+#[derive(Clone, Copy, Debug)]
+enum DragHandle {
+    Divider(Divider),
+    /// The right edge of the list column with this index.
+    Column(usize),
+}
+
+impl MouseState {
+    /// Records a click and returns whether it is the second in the same cell.
+    fn click(&mut self, at: Position) -> bool {
+        let is_double = self.last_click == Some(at);
+        self.last_click = (!is_double).then_some(at);
+        is_double
+    }
+}
+
+impl App {
+    pub(super) fn on_mouse(&mut self, event: MouseEvent) -> Effect {
+        let at = Position::new(event.column, event.row);
+        let is_press = matches!(event.kind, MouseEventKind::Down(_));
+        match &self.overlay {
+            Some(overlay) if is_press => {
+                return self.on_overlay_event(overlay.click(self.draw_context(), at));
+            }
+            Some(_) => return Effect::None,
+            None if self.pagers.is_open() => return self.on_pager_mouse(event),
+            None => {}
+        }
+        if self.track_drag(event.kind, at) {
+            return Effect::None;
+        }
+        if is_press && self.areas().other.contains(at) {
+            // Clicking the inactive tree makes it the active one.
+            self.switch_side();
+        }
+        let areas = self.areas();
+        if areas.other.contains(at) {
+            if let Some(by) = horizontal_scroll(event) {
+                let ui = DrawContext::new(self.theme, &self.keymap, &self.layout);
+                self.panes.scroll_horizontally(ui, &areas, true, by);
+            } else if let Some(message) = self.panes.other_mut() {
+                message.move_cursor(vertical_scroll(event).unwrap_or(0));
+            }
+            return Effect::None;
+        }
+        match Pane::ALL
+            .into_iter()
+            .find(|&pane| areas.pane(pane).contains(at))
+        {
+            Some(pane) => self.on_pane_mouse(event, pane, areas.pane(pane)),
+            None => Effect::None,
+        }
+    }
+
+    /// Starts, continues or ends a drag. Returns whether that consumed the event.
+    fn track_drag(&mut self, kind: MouseEventKind, at: Position) -> bool {
+        match (kind, self.mouse.dragging) {
+            (MouseEventKind::Down(MouseButton::Left), _) => {
+                self.mouse.dragging = self.handle_at(at)
+            }
+            (MouseEventKind::Drag(MouseButton::Left), Some(handle)) => {
+                let areas = self.areas();
+                match handle {
+                    DragHandle::Divider(divider) => self.layout.drag(&areas, divider, at),
+                    DragHandle::Column(idx) => {
+                        let notice = self.list.drag_column(idx, at.x, areas.exchanges);
+                        self.notice = notice.or(self.notice.take());
+                    }
+                }
+                return true;
+            }
+            (MouseEventKind::Up(_), Some(handle)) => {
+                self.mouse.dragging = None;
+                if matches!(handle, DragHandle::Column(_)) {
+                    self.list.save_widths(self.history.edit());
+                }
+            }
+            _ => {}
+        }
+        false
+    }
+
+    fn handle_at(&self, at: Position) -> Option<DragHandle> {
+        let areas = self.areas();
+        let list = areas.exchanges;
+        if list.contains(at) && at.y == list.y + 1 && !self.pastes.is_shown() {
+            let layout = self.list.column_layout(list);
+            let column = layout.boundary_at(usize::from(at.x - list.x))?;
+            return Some(DragHandle::Column(column.idx));
+        }
+        Divider::at(&areas, at).map(DragHandle::Divider)
+    }
+
+    fn on_pager_mouse(&mut self, event: MouseEvent) -> Effect {
+        let Some(pager) = self.pagers.top_mut() else {
+            return Effect::None;
+        };
+        if let Some(rows) = vertical_scroll(event) {
+            pager.move_cursor(rows);
+        } else if event.kind == MouseEventKind::Down(MouseButton::Left) && pager.click(event.row) {
+            return self.follow_link();
+        }
+        Effect::None
+    }
+
+    fn on_pane_mouse(&mut self, event: MouseEvent, pane: Pane, area: Rect) -> Effect {
+        let at = Position::new(event.column, event.row);
+        if let Some(by) = horizontal_scroll(event) {
+            self.scroll_horizontally(pane, by);
+        } else if let Some(rows) = vertical_scroll(event) {
+            return self.move_cursor(pane, rows);
+        } else if event.kind == MouseEventKind::Down(MouseButton::Left) {
+            self.layout.focus = pane;
+            let is_double = self.mouse.click(at);
+            match pane {
+                Pane::Exchanges => return self.click_list(area, at, is_double),
+                Pane::Tree | Pane::Grid => self.panes.click(pane, area, at, is_double),
+            }
+        } else if event.kind == MouseEventKind::Drag(MouseButton::Left) && pane == Pane::Grid {
+            self.panes.click(pane, area, at, false);
+        }
+        Effect::None
+    }
+
+    /// A click selects a row, and a double click also moves the focus to its message.
+    fn click_list(&mut self, area: Rect, at: Position, is_double: bool) -> Effect {
+        if at.y == area.y + 1 && !self.pastes.is_shown() {
+            return self.click_column_header(area, at, is_double);
+        }
+        let Some(row) = usize::from(at.y - area.y).checked_sub(LIST_HEADER_ROWS) else {
+            return Effect::None;
+        };
+        if is_double {
+            self.layout.focus = Pane::Tree;
+        }
+        if self.pastes.is_shown() {
+            return self.select_pasted(self.pastes.at_visible_row(row));
+        }
+        self.list.select_visible(row);
+        Effect::None
+    }
+
+    /// A click on a header sorts by its column, and a double click on its edge fits the column.
+    fn click_column_header(&mut self, area: Rect, at: Position, is_double: bool) -> Effect {
+        if let Some(DragHandle::Column(idx)) = self.mouse.dragging {
+            self.list.columns.cursor = idx;
+            if is_double {
+                self.notice = self.list.fit_column(self.history.edit());
+            }
+            return Effect::None;
+        }
+        let layout = self.list.column_layout(area);
+        let Some(column) = layout.at(usize::from(at.x - area.x)) else {
+            return Effect::None;
+        };
+        self.list.columns.cursor = column.idx;
+        self.sort_by_cursor_column()
+    }
+}
+
+/// The rows that a wheel event moves down.
+fn vertical_scroll(event: MouseEvent) -> Option<isize> {
+    match event.kind {
+        MouseEventKind::ScrollUp => Some(-WHEEL_ROWS),
+        MouseEventKind::ScrollDown => Some(WHEEL_ROWS),
+        _ => None,
+    }
+}
+
+/// The direction of a horizontal wheel event, or of a vertical one with Shift held.
+fn horizontal_scroll(event: MouseEvent) -> Option<isize> {
+    let with_shift = event.modifiers.contains(KeyModifiers::SHIFT);
+    match event.kind {
+        MouseEventKind::ScrollLeft => Some(-1),
+        MouseEventKind::ScrollRight => Some(1),
+        MouseEventKind::ScrollUp if with_shift => Some(-1),
+        MouseEventKind::ScrollDown if with_shift => Some(1),
+        _ => None,
+    }
+}

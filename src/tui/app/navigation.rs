@@ -1,0 +1,330 @@
+//! Operations that move the selection across components, shared by keys, mouse and commands.
+
+use std::sync::Arc;
+
+use super::App;
+use crate::{
+    query::narrowed,
+    tui::{
+        Effect, Link, Pane, Query, SeekOrigin, Side, Step, Target, View, Work,
+        list::JumpLocation,
+        message::{MessageId, OpenMessage},
+        pager::Pager,
+        prompt::PromptKind,
+    },
+};
+
+// Exchanges.
+impl App {
+    /// Moves the cursor of `pane` by `rows`.
+    pub(super) fn move_cursor(&mut self, pane: Pane, rows: isize) -> Effect {
+        match pane {
+            Pane::Exchanges if self.pastes.is_shown() => {
+                return self.select_pasted(self.pastes.selected().saturating_add_signed(rows));
+            }
+            Pane::Exchanges => self.list.move_selection(rows),
+            Pane::Tree | Pane::Grid => self.panes.move_cursor(pane, rows, &self.areas()),
+        }
+        Effect::None
+    }
+
+    /// Selects a captured message and records the jump.
+    pub(super) fn jump_to(&mut self, (idx, side): MessageId) {
+        self.pastes.hide(&mut self.panes);
+        if let Some(current) = self.jump_location() {
+            self.jumps.push(current);
+        }
+        self.reveal(JumpLocation { idx, side });
+        self.list.follows = false;
+    }
+
+    /// Like [`Self::jump_to`], and also selects the worst problem in the message.
+    pub(super) fn jump_to_problem(&mut self, id: MessageId) {
+        self.jump_to(id);
+        self.panes.jump_to_problem_on_open();
+        if self.panes.loaded() == Some(id) {
+            self.panes.apply_pending_jump();
+        }
+    }
+
+    /// Goes back or forward in the jump list.
+    pub(super) fn retrace_jump(&mut self, step: Step) {
+        let location = match (step, self.jump_location()) {
+            (Step::Back, None) => return,
+            (Step::Back, Some(current)) => self.jumps.back(current).ok_or("no earlier position"),
+            (Step::Forward, _) => self.jumps.forward().ok_or("no later position"),
+        };
+        match location {
+            Ok(location) => self.reveal(location),
+            Err(notice) => self.notify(notice),
+        }
+    }
+
+    pub(super) fn jump_to_bookmark(&mut self, step: Step) {
+        let current = self.list.selected_exchange().unwrap_or(0);
+        match self.bookmarks.next_from(current, step) {
+            Some(idx) if idx < self.status.len => self.jump_to((idx, self.panes.side)),
+            _ => self.notify("no further bookmark; b sets one"),
+        }
+    }
+
+    /// Looks for the next exchange that matches `target`, or the next pasted message with a problem.
+    pub(super) fn seek(&mut self, target: Target, step: Step) -> Effect {
+        if !(self.pastes.is_shown() && target.is_problem()) {
+            let from = self.seek_origin();
+            return Effect::Seek { from, target, step };
+        }
+        let Some(nth) = self.pastes.next_with_problem(step) else {
+            self.notify("no further message with a problem");
+            return Effect::None;
+        };
+        self.panes.jump_to_problem_on_open();
+        self.select_pasted(nth)
+    }
+
+    /// Looks for the next match of the search pattern.
+    pub(super) fn search_next(&mut self, step: Step) -> Effect {
+        let Some(pattern) = self.search.pattern().cloned() else {
+            self.notify("no search pattern; / starts a search");
+            return Effect::None;
+        };
+        if !self.pastes.is_shown() {
+            return self.search.start(pattern, self.seek_origin(), step);
+        }
+        let Some(message) = self.panes.message() else {
+            return Effect::None;
+        };
+        self.search.set_progress(Some(0));
+        Effect::SearchPasted(self.pastes.search(message, pattern, step))
+    }
+
+    /// Shows the exchange list with a new filter or sort order.
+    pub(super) fn set_query(&mut self, query: Query) -> Effect {
+        self.pastes.hide(&mut self.panes);
+        let is_all = query.is_all();
+        let effect = self.list.set_query(query);
+        // Any other query updates the marks when its results arrive.
+        if is_all {
+            self.search.update_list_marks(&self.list);
+        }
+        effect
+    }
+
+    pub(super) fn sort_by_cursor_column(&mut self) -> Effect {
+        let query = self.list.sorted_by_cursor_column();
+        query.map_or(Effect::None, |query| self.set_query(query))
+    }
+
+    pub(super) fn toggle_follow(&mut self) {
+        self.list.toggle_follow();
+        self.notify(match self.list.follows {
+            true => "following new exchanges",
+            false => "stopped following",
+        });
+    }
+
+    fn jump_location(&self) -> Option<JumpLocation> {
+        Some(JumpLocation {
+            idx: self.list.selected_exchange()?,
+            side: self.panes.side,
+        })
+    }
+
+    fn reveal(&mut self, location: JumpLocation) {
+        if self.list.reveal(location.idx) {
+            self.notify("cleared the filter because it hides this exchange");
+        }
+        self.panes.side = location.side;
+    }
+
+    fn seek_origin(&self) -> SeekOrigin {
+        let message = self.panes.message();
+        SeekOrigin {
+            idx: self.list.selected_exchange().unwrap_or(0),
+            side: self.wanted_side(),
+            byte: message.map_or(0, |message| message.byte),
+            buffer: message.map_or(0, |message| message.buffer().0),
+            members: self.list.members().cloned(),
+        }
+    }
+}
+
+// Messages and focus.
+impl App {
+    /// Switches between request and response.
+    pub(super) fn switch_side(&mut self) {
+        self.panes.side = self.wanted_side().other();
+        if let Some(idx) = self.list.selected_exchange().filter(|_| self.is_paired()) {
+            self.panes.activate_other((idx, self.panes.side));
+        }
+    }
+
+    /// Cycles the focus through list, tree and grid. A side-by-side pair counts as two trees.
+    pub(super) fn cycle_focus(&mut self, step: Step) {
+        let (before_trees, first_side, after_trees) = match step {
+            Step::Forward => (Pane::Exchanges, Side::Request, Pane::Grid),
+            Step::Back => (Pane::Grid, Side::Response, Pane::Exchanges),
+        };
+        let is_on_first_side = self.panes.active_side() == first_side;
+        match self.layout.focus {
+            Pane::Tree if self.is_paired() && is_on_first_side => self.switch_side(),
+            Pane::Tree => self.layout.focus = after_trees,
+            focus if focus == before_trees => {
+                if self.is_paired() && !is_on_first_side {
+                    self.switch_side();
+                }
+                self.layout.focus = Pane::Tree;
+            }
+            _ => self.layout.focus = before_trees,
+        }
+    }
+
+    /// Requests a new decode of the active message after an edit or a change of interpretation.
+    pub(super) fn redecode(&self) -> Effect {
+        let Some(message) = self.panes.message() else {
+            return Effect::None;
+        };
+        // A pasted message belongs to no exchange.
+        let id = self.panes.loaded();
+        Effect::Reread {
+            idx: id.map(|(idx, _)| idx),
+            side: id.map_or(Side::Request, |(_, side)| side),
+            bytes: Arc::new(message.frame().to_vec()),
+            reading: message.redecode_interpretation(id.is_none()),
+        }
+    }
+
+    /// Undoes or redoes an edit with `step`, or shows `notice` if there is none.
+    pub(super) fn step_edits(
+        &mut self,
+        step: fn(&mut OpenMessage) -> bool,
+        notice: &str,
+    ) -> Effect {
+        if self.panes.message_mut().is_some_and(step) {
+            return self.redecode();
+        }
+        self.notify(notice);
+        Effect::None
+    }
+
+    /// Cancels background work or, if there is none, goes back one level.
+    pub(super) fn back(&mut self) -> Effect {
+        let cancel = (self.search.cancel())
+            .or_else(|| self.saver.progress().map(|_| Effect::Stop(Work::Saving)))
+            .or_else(|| self.search.cancel_count());
+        if let Some(effect) = cancel {
+            return effect;
+        }
+        if self.layout.show_inspector {
+            self.layout.show_inspector = false;
+        } else if self.layout.zoomed {
+            self.layout.zoomed = false;
+        } else if self.layout.focus == Pane::Grid {
+            self.layout.focus = Pane::Tree;
+        } else {
+            if !self.pastes.is_shown() {
+                self.pagers.resume(self.list.selected_exchange());
+            } else if self.has_capture() {
+                self.pastes.hide(&mut self.panes);
+            } else if self.layout.focus == Pane::Exchanges {
+                self.notify("there is no capture to go back to; q quits");
+            }
+            self.layout.focus = Pane::Exchanges;
+        }
+        Effect::None
+    }
+
+    /// Quits, after asking for confirmation if any message has edits.
+    pub(super) fn quit(&mut self) -> Effect {
+        if !self.panes.has_edits() && !self.pastes.has_edits() {
+            return Effect::Quit;
+        }
+        self.open_prompt(PromptKind::ConfirmQuit, "");
+        Effect::None
+    }
+}
+
+// Pasted messages.
+impl App {
+    pub(super) fn open_pasted(&mut self, nth: usize) -> Effect {
+        self.pagers.close_all();
+        match self.pastes.open(nth, &mut self.panes) {
+            true => self.redecode(),
+            false => Effect::None,
+        }
+    }
+
+    /// Opens pasted message `nth`, or the last one, unless it is already open.
+    pub(super) fn select_pasted(&mut self, nth: usize) -> Effect {
+        match nth.min(self.pastes.len().saturating_sub(1)) {
+            nth if nth == self.pastes.selected() => Effect::None,
+            nth => self.open_pasted(nth),
+        }
+    }
+
+    /// Returns to the pasted messages or, if they are already shown, cycles through them.
+    pub(super) fn show_pasted(&mut self) -> Effect {
+        if !self.pastes.has_messages() {
+            self.notify("nothing has been pasted; paste bytes into the terminal to decode them");
+            return Effect::None;
+        }
+        if self.pastes.is_shown() {
+            return self.open_pasted((self.pastes.selected() + 1) % self.pastes.len());
+        }
+        self.layout.focus = Pane::Tree;
+        self.open_pasted(self.pastes.selected())
+    }
+}
+
+// The pager.
+impl App {
+    /// Replaces the top view with `view`, or closes it if it already is that view.
+    pub(super) fn toggle_view(&mut self, view: View) -> Effect {
+        match self.pagers.pop() {
+            Some(closed) if closed == view => Effect::None,
+            _ => self.open_view(view),
+        }
+    }
+
+    /// Follows the link on the selected line of the pager.
+    pub(super) fn follow_link(&mut self) -> Effect {
+        let pager = self.pagers.top();
+        let query = match pager.and_then(Pager::link).cloned() {
+            None => return Effect::None,
+            Some(Link::View(view)) => return self.open_view(view),
+            Some(Link::Exchange(idx)) => {
+                self.pagers.suspend(Some(idx));
+                self.jump_to((idx, Side::Request));
+                return Effect::None;
+            }
+            Some(Link::Trouble(idx, side)) => {
+                self.pagers.suspend(Some(idx));
+                self.jump_to_problem((idx, side));
+                self.layout.focus = Pane::Tree;
+                return Effect::None;
+            }
+            Some(Link::Filter(filter)) => Query {
+                filter,
+                ..Query::default()
+            },
+            Some(Link::Narrow(filter)) => {
+                let view_filter = pager.map_or("", |pager| pager.filter.as_str());
+                self.list.with_filter(narrowed(view_filter, &filter))
+            }
+        };
+        self.pagers.suspend(None);
+        self.layout.focus = Pane::Exchanges;
+        self.set_query(query)
+    }
+
+    /// Searches the pager for the most recent search text.
+    pub(super) fn find_in_pager(&mut self, direction: isize) {
+        let wanted = self.history.get().lines(PromptKind::Search).pop();
+        if let Some(wanted) = wanted.map(|text| text.to_lowercase())
+            && let Some(pager) = self.pagers.top_mut()
+            && !pager.find_line(&wanted, direction)
+        {
+            self.notify(format!("no line contains {wanted}"));
+        }
+    }
+}

@@ -1,0 +1,76 @@
+//! Draws the entire screen by placing each component in its area.
+
+use std::borrow::Cow;
+
+use ratatui::buffer::Buffer;
+
+use super::{App, status_bar};
+use crate::tui::{
+    list::ListWidget, pager::draw_pager, pastes::PasteListWidget, prompt::draw_prompt,
+};
+
+/// Draws the state into `buffer`, without decoding or changing anything.
+pub fn draw(app: &App, buffer: &mut Buffer) {
+    let (ui, areas) = (app.draw_context(), app.areas());
+    let is_pasted = app.pastes.is_shown();
+    if is_pasted {
+        let widget = PasteListWidget {
+            pastes: &app.pastes,
+            open: app.panes.message(),
+            has_capture: app.has_capture(),
+        };
+        widget.draw(ui, areas.exchanges, buffer);
+    } else {
+        let widget = ListWidget {
+            list: &app.list,
+            title: &app.title,
+            placeholder: empty_list_text(app),
+            bookmarks: &app.bookmarks,
+            matches: app.search.list_marks(),
+        };
+        widget.draw(ui, areas.exchanges, buffer);
+    }
+    let has_selection = app.list.selected_exchange().is_some();
+    app.panes.draw(
+        ui,
+        app.wanted_side(),
+        is_pasted,
+        has_selection,
+        &areas,
+        buffer,
+    );
+    if status_bar::overflows_into_hints(app, areas.status) {
+        status_bar::draw(app, areas.status.union(areas.hints), buffer);
+    } else {
+        status_bar::draw(app, areas.status, buffer);
+        status_bar::draw_hints(app, areas.hints, buffer);
+    }
+    app.panes.draw_inspector(ui, areas.inspector, buffer);
+    if let Some(pager) = app.pagers.top() {
+        draw_pager(ui, pager, app.status.len, areas.pager(ui.screen), buffer);
+    }
+    if let Some(overlay) = &app.overlay {
+        overlay.draw(ui, buffer);
+    }
+    if let Some(prompt) = &app.prompt {
+        draw_prompt(ui, prompt, buffer);
+    }
+}
+
+/// Explains why the list would be empty and what to do about it.
+fn empty_list_text(app: &App) -> Cow<'_, str> {
+    let total = app.status.len;
+    if let Some(text) = app.status.failure.as_ref().or(app.status.absence.as_ref()) {
+        text.into()
+    } else if let Some(n) = app.list.query_progress() {
+        format!("scanning exchanges, {n} of {total} so far; F shows all").into()
+    } else if total > 0 {
+        "no exchanges match the filter: f edits it, F shows all".into()
+    } else if app.is_indexing() {
+        "looking for Kafka messages ...".into()
+    } else if app.pastes.has_messages() {
+        "no capture: V returns to the pasted messages; A opens the API reference".into()
+    } else {
+        "no capture: A opens the API reference; paste hex to decode it".into()
+    }
+}

@@ -1,0 +1,204 @@
+//! Draws the bottom lines: notices, details of the selected field, key hints and indexing progress.
+
+use ratatui::{buffer::Buffer, layout::Rect, style::Style};
+use unicode_width::UnicodeWidthStr;
+
+use super::{App, hints};
+use crate::{
+    event::{Code, Problem, Role, Severity, Value},
+    explain::ErrorCode,
+    render::{Cut, Wording, columns, escape_sentence, escape_str, provenance},
+    tree::{Found, NodeId},
+    tui::{
+        message::OpenMessage,
+        widgets::{draw_wrapped, text_at},
+    },
+};
+
+/// Maximum number of raw bytes shown for the selected field.
+const MAX_RAW_BYTES: usize = 8;
+
+/// Draws notices and progress, then any problem at the cursor, then the selected field's details.
+pub(super) fn draw(app: &App, area: Rect, buffer: &mut Buffer) {
+    let mut parts: Vec<(String, Style)> = Vec::new();
+    if let Some(n_searched) = app.search.progress() {
+        let unit = match app.pastes.is_shown() {
+            true => "messages",
+            false => "exchanges",
+        };
+        let text = format!("searching, {n_searched} {unit} so far; Esc cancels");
+        parts.push((text, app.theme.error()));
+    }
+    if let Some(notice) = &app.notice {
+        let text = escape_sentence(notice);
+        parts.push((text, app.theme.error()));
+    }
+    if let Some((name, n_bytes)) = app.saver.progress() {
+        let text = format!(
+            "saving {}, {n_bytes} bytes so far; Esc cancels",
+            escape_str(name)
+        );
+        parts.push((text, app.theme.error()));
+    }
+    if let Some(summary) = app.search.summary(&app.panes, app.status.len) {
+        parts.push((summary, app.theme.mark()));
+    }
+    if let Some(first) = app.pending_key {
+        let continuations = app.keymap.continuations(first).join(", ");
+        let text = format!("{first} ... {continuations}");
+        draw_wrapped(buffer, area, &[(&text, app.theme.dim())]);
+        return;
+    }
+    let note = app
+        .list
+        .selected_exchange()
+        .and_then(|idx| app.bookmarks.note(idx));
+    if let Some(note) = note.filter(|note| !note.is_empty()) {
+        parts.push((format!("note: {}", escape_str(note)), app.theme.mark()));
+    }
+    match (app.pagers.top(), app.panes.message()) {
+        // The pager covers the message, so show its selected line instead if that is truncated.
+        (Some(pager), _) => {
+            let line = pager.truncated_line(app.pager_area());
+            parts.extend(line.map(|text| (text, Style::new())));
+        }
+        (None, Some(message)) => field(app, message, &mut parts),
+        (None, None) => {}
+    }
+    let parts: Vec<(&str, Style)> = parts
+        .iter()
+        .map(|(text, style)| (text.as_str(), *style))
+        .collect();
+    draw_wrapped(buffer, area, &parts);
+}
+
+/// Whether the notice overflows a one-line status area, and so also takes over the hint line until
+/// the next key press.
+pub(super) fn overflows_into_hints(app: &App, area: Rect) -> bool {
+    let notice = app.notice.as_ref();
+    area.height == 1 && notice.is_some_and(|notice| notice.width() > usize::from(area.width))
+}
+
+fn field(app: &App, message: &OpenMessage, parts: &mut Vec<(String, Style)>) {
+    let id = message.selected();
+    let Some(columns) = columns(&message.tree, id, Wording::Counted, Cut::Short) else {
+        return;
+    };
+    let span = message.span();
+    let here = message.tree.problems().iter().find(|found| {
+        let location = found.problem.span;
+        location.buffer == span.buffer
+            && (span.covers(location) || location.contains(span.buffer, message.byte))
+            && (found.node == id || message.tree.value(id).is_some())
+    });
+    let found = message.current_problem().or(here);
+    if let Some(found) = found {
+        // Put the offset first, so that a long problem message cannot push it off the screen.
+        parts.push((columns.range.clone(), app.theme.dim()));
+        problem(app, message, &found.problem, parts);
+    }
+    let path = message.tree.path(id);
+    parts.push((
+        if path.is_empty() { columns.name } else { path },
+        Style::new(),
+    ));
+    if found.is_none() {
+        parts.push((columns.range, app.theme.dim()));
+    }
+    if message.tree.value(id).is_some() && !message.tree.lacks(span) {
+        let bytes = message.tree.bytes(span);
+        let text = match message.tree.is_hidden(id) {
+            true => "**".to_owned(),
+            false => raw(bytes),
+        };
+        parts.push((text, Style::new()));
+    }
+    if let Some(code) = error_code(message, id) {
+        for text in [code.meaning(), code.advice()].into_iter().flatten() {
+            parts.push((text.to_owned(), Style::new()));
+        }
+    }
+    parts.push((columns.meaning, app.theme.dim()));
+    if let Some((origin, file)) = message.origin() {
+        let location = provenance::byte(origin, message.byte, file);
+        parts.push((location, app.theme.dim()));
+    }
+}
+
+/// Adds a problem and, if it is an error, the diagnosis of the message.
+fn problem(app: &App, message: &OpenMessage, problem: &Problem, parts: &mut Vec<(String, Style)>) {
+    let text = escape_str(&problem.message);
+    let text = format!("{}: {text}", problem.severity.name());
+    parts.push((text, app.theme.error()));
+    if problem.severity != Severity::Error {
+        return;
+    }
+    let is_diagnosis = |found: &&Found| found.problem.code == Code::Diagnosis;
+    if let Some(found) = message.tree.problems().iter().find(is_diagnosis) {
+        let text = escape_str(&found.problem.message);
+        parts.push((format!("diagnosis: {text}"), Style::new()));
+    }
+}
+
+/// The field's error code, if it is one and is not `NONE`.
+fn error_code(message: &OpenMessage, id: NodeId) -> Option<ErrorCode> {
+    let node = message.tree.node(id)?;
+    match message.tree.value(id)? {
+        Value::Int16(code) if node.role == Role::ErrorCode => {
+            Some(ErrorCode(code)).filter(|&code| code != ErrorCode::NONE)
+        }
+        _ => None,
+    }
+}
+
+fn raw(bytes: &[u8]) -> String {
+    let mut text: Vec<String> = bytes
+        .iter()
+        .take(MAX_RAW_BYTES)
+        .map(|byte| format!("{byte:02x}"))
+        .collect();
+    if bytes.len() > MAX_RAW_BYTES {
+        text.push("…".to_owned());
+    }
+    text.join(" ")
+}
+
+/// Draws the key hints and the indexing progress.
+pub(super) fn draw_hints(app: &App, area: Rect, buffer: &mut Buffer) {
+    let status = &app.status;
+    let count = match (app.pastes.shown(), status.len) {
+        (Some((_, 1)), _) => "1 message".to_owned(),
+        (Some((_, n)), _) => format!("{n} messages"),
+        (None, 1) => "1 exchange".to_owned(),
+        (None, 0) if !app.has_capture() => "no capture".to_owned(),
+        (None, n) => format!("{n} exchanges"),
+    };
+    let mut state = match &status.failure {
+        Some(failure) => escape_str(failure),
+        None if app.pastes.is_shown() => count,
+        // The input has been read to its current end, and more may follow.
+        None if (0.999..1.0).contains(&status.progress) => {
+            format!("waiting for more, {count}")
+        }
+        None if status.progress < 1.0 && !status.is_sized => format!("indexing, {count}"),
+        None if status.progress < 1.0 => {
+            format!("indexing {:.0}%, {count}", 100.0 * status.progress)
+        }
+        None => count,
+    };
+    match status.n_notes {
+        0 => {}
+        1 => state.push_str(", 1 note (N)"),
+        n => state.push_str(&format!(", {n} notes (N)")),
+    }
+    let available = usize::from(area.width);
+    let start = available.saturating_sub(state.width());
+    let hints = hints::line(app, start.saturating_sub(2));
+    text_at(buffer, area, 0, 0, &hints, app.theme.dim());
+    let style = match status.failure {
+        Some(_) => app.theme.error(),
+        None => Style::new(),
+    };
+    let x = u16::try_from(start.saturating_sub(2)).unwrap_or(0);
+    text_at(buffer, area, x, 0, &format!("  {state}"), style);
+}

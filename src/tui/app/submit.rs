@@ -1,0 +1,246 @@
+//! Opens prompts and executes what is entered in them: filters, searches and `:` commands.
+
+use ratatui::crossterm::event::KeyEvent;
+
+use super::App;
+use crate::{
+    query::{Column, Filter, Mistake, Sort},
+    tui::{
+        Effect, Pane, Pattern, Query, Step, Target,
+        message::field_column,
+        overlay::Overlay,
+        prompt::{Command, Prompt, PromptEvent, PromptKind, parse_command},
+    },
+};
+
+const NO_MESSAGE: &str = "no message is open";
+
+/// Why an input was rejected, as the lines to show above the prompt.
+struct InputError(Vec<String>);
+
+impl From<String> for InputError {
+    fn from(message: String) -> InputError {
+        InputError(vec![message])
+    }
+}
+
+impl From<&str> for InputError {
+    fn from(message: &str) -> InputError {
+        message.to_owned().into()
+    }
+}
+
+impl From<Mistake> for InputError {
+    fn from(error: Mistake) -> InputError {
+        let mut lines = vec![error.to_string()];
+        lines.extend(error.pointer().lines().map(str::to_owned));
+        InputError(lines)
+    }
+}
+
+impl App {
+    pub(super) fn open_prompt(&mut self, kind: PromptKind, text: &str) {
+        self.prompt = Some(Prompt::new(kind, text, self.history.get().lines(kind)));
+        self.completer.start(kind);
+    }
+
+    pub(super) fn on_prompt_key(&mut self, event: KeyEvent) -> Effect {
+        // Take the prompt, because executing its input may open another.
+        let Some(mut prompt) = self.prompt.take() else {
+            return Effect::None;
+        };
+        let tree = self.panes.message().map(|message| message.tree.as_ref());
+        let complete = |kind, before: &str| self.completer.complete(kind, before, tree);
+        match prompt.key(event, &complete) {
+            PromptEvent::Edited => {}
+            PromptEvent::NoCompletion => self.notify("no completions"),
+            PromptEvent::Cancelled => return Effect::None,
+            PromptEvent::Entered(line) => match self.submit(prompt.kind, &line) {
+                Ok(effect) => {
+                    self.history.edit().push(prompt.kind, &line);
+                    return effect;
+                }
+                Err(InputError(lines)) => prompt.error = lines,
+            },
+        }
+        self.prompt = Some(prompt);
+        Effect::None
+    }
+
+    /// Why a filter may match less than the user expects.
+    pub(super) fn filter_warning(&self, filter: &Filter) -> Option<String> {
+        let unresolved = match self.n_unresolved_topic_ids {
+            n if n == 0 || !filter.uses_topics() => None,
+            1 => Some("1 topic id is unresolved and matches no name; see --topic-ids".to_owned()),
+            n => Some(format!(
+                "{n} topic ids are unresolved and match no name; see --topic-ids"
+            )),
+        };
+        filter
+            .doubts()
+            .first()
+            .map(ToString::to_string)
+            .or(unresolved)
+    }
+
+    /// Toggles the list column for `name` and returns a notice. `name` is a column, a field path
+    /// as shown in the tree, or empty for the selected field.
+    pub(super) fn toggle_field_column(&mut self, name: &str) -> Result<String, String> {
+        let column = match self.panes.message() {
+            None if name.is_empty() => return Err(NO_MESSAGE.to_owned()),
+            Some(message) if name.is_empty() => Some(field_column(message, message.selected())?),
+            Some(message) if Column::named(name).is_err() => {
+                let field = message.find_field(name);
+                field.and_then(|id| field_column(message, id).ok())
+            }
+            _ => None,
+        };
+        let column = column.as_deref().unwrap_or(name);
+        self.list.toggle_column(column, self.history.edit())
+    }
+
+    fn submit(&mut self, kind: PromptKind, line: &str) -> Result<Effect, InputError> {
+        let text = line.trim().to_owned();
+        let is_yes = text.eq_ignore_ascii_case("y");
+        let command = match kind {
+            PromptKind::Filter => Command::Filter(text),
+            PromptKind::Search => Command::Search(line.to_owned()),
+            PromptKind::Note => Command::Bookmark(line.to_owned()),
+            PromptKind::SaveAs => Command::Save(text),
+            PromptKind::DecodeAs => Command::As(text),
+            PromptKind::ConfirmQuit if is_yes => Command::ForceQuit,
+            PromptKind::ConfirmQuit => return Ok(Effect::None),
+            PromptKind::ConfirmOverwrite => {
+                let request = self.saver.confirm_overwrite(is_yes);
+                if request.is_none() {
+                    self.notify("nothing was saved");
+                }
+                return Ok(request.map_or(Effect::None, Effect::Save));
+            }
+            PromptKind::Command => {
+                let command = parse_command(line)?;
+                if command.acts_on_panes() {
+                    self.pagers.close_all();
+                }
+                command
+            }
+        };
+        self.execute(command)
+    }
+
+    fn execute(&mut self, command: Command) -> Result<Effect, InputError> {
+        Ok(match command {
+            Command::Filter(filter) => self.apply_query(self.list.with_filter(filter))?,
+            Command::Sort(sort) => self.apply_query(self.list.with_sort(sort))?,
+            Command::Search(text) => self.start_search(&text)?,
+            Command::Go(idx) => self.go_to_number(idx)?,
+            Command::Time(nanos) => self.seek(Target::TimeOfDay(nanos), Step::Forward),
+            Command::Packet(number) => self.seek(Target::Packet(number), Step::Forward),
+            Command::Offset(at) => self.go_to_offset(at)?,
+            Command::Path(path) => self.go_to_path(&path)?,
+            Command::Show(view) => self.open_view(view),
+            Command::Pasted => self.show_pasted(),
+            Command::Decode(text) => Effect::Decode(text),
+            Command::Save(name) => Effect::Save(self.saver.start(self.panes.message(), &name)?),
+            Command::Quit => self.quit(),
+            Command::ForceQuit => Effect::Quit,
+            Command::As(line) => {
+                self.panes.decode_as(&line)?;
+                self.redecode()
+            }
+            Command::Bookmark(note) => {
+                if let Some(idx) = self.list.selected_exchange() {
+                    self.bookmarks.set(idx, note);
+                }
+                Effect::Keep
+            }
+            Command::Bookmarks => self.apply_query(Query {
+                filter: self.bookmarks.filter().ok_or("no bookmarks; b sets one")?,
+                ..Query::default()
+            })?,
+            Command::Columns(names) => {
+                self.list.set_columns(&names, self.history.edit())?;
+                Effect::None
+            }
+            Command::Field(path) => {
+                self.notice = Some(self.toggle_field_column(&path)?);
+                Effect::None
+            }
+            Command::Follow => {
+                self.toggle_follow();
+                Effect::None
+            }
+            Command::Theme(theme) => {
+                self.theme = theme;
+                Effect::None
+            }
+            Command::Help => {
+                self.overlay = Some(Overlay::help());
+                Effect::None
+            }
+        })
+    }
+
+    /// Validates a query and applies it to the list.
+    fn apply_query(&mut self, query: Query) -> Result<Effect, InputError> {
+        let warning = match query.filter.as_str() {
+            "" => None,
+            filter => self.filter_warning(&Filter::parse(filter)?),
+        };
+        if !query.sort.is_empty() {
+            Sort::parse(&query.sort)?;
+        }
+        self.notice = warning;
+        Ok(self.set_query(query))
+    }
+
+    fn start_search(&mut self, text: &str) -> Result<Effect, InputError> {
+        if self.pagers.is_open() {
+            self.history.edit().push(PromptKind::Search, text);
+            self.find_in_pager(1);
+            return Ok(Effect::None);
+        }
+        self.search.set_pattern(Pattern::parse(text)?);
+        Ok(self.search_next(Step::Forward))
+    }
+
+    /// Selects an exchange, or a pasted message while those are listed.
+    fn go_to_number(&mut self, idx: usize) -> Result<Effect, String> {
+        let (noun, len) = match self.pastes.is_shown() {
+            true => ("message", self.pastes.len()),
+            false => ("exchange", self.status.len),
+        };
+        if idx >= len {
+            let n = idx + 1;
+            return Err(format!(
+                "there is no {noun} {n}; {noun}s are numbered 1 to {len}"
+            ));
+        }
+        if self.pastes.is_shown() {
+            return Ok(self.select_pasted(idx));
+        }
+        self.jump_to((idx, self.panes.side));
+        Ok(Effect::None)
+    }
+
+    fn go_to_offset(&mut self, at: usize) -> Result<Effect, String> {
+        let message = self.panes.message_mut().ok_or(NO_MESSAGE)?;
+        let len = message.bytes().len();
+        if at >= len {
+            return Err(format!(
+                "offset {at} is beyond the end of the message ({len} bytes)"
+            ));
+        }
+        message.select_byte(at);
+        self.layout.leave_list_for(Pane::Grid);
+        Ok(Effect::None)
+    }
+
+    fn go_to_path(&mut self, path: &str) -> Result<Effect, String> {
+        let message = self.panes.message_mut().ok_or(NO_MESSAGE)?;
+        let field = message.find_field(path);
+        message.select(field.ok_or_else(|| format!("the message has no field {path}"))?);
+        self.layout.leave_list_for(Pane::Tree);
+        Ok(Effect::None)
+    }
+}

@@ -1,0 +1,227 @@
+//! Routes each [`Msg`] to its component, and then requests any data that the screen is missing.
+
+use std::io;
+
+use ratatui::crossterm::event::KeyEventKind;
+
+use super::App;
+use crate::{
+    query::Filter,
+    tui::{
+        DecodedMessage, Effect, Hit, Msg, Pane, PastedHit, Query, QueryResult, Row,
+        export::SaveOutcome, layout::LIST_HEADER_ROWS, message::MessageId, prompt::PromptKind,
+    },
+};
+
+impl App {
+    /// Applies `msg` to the state and returns the next work for the runtime.
+    pub fn update(&mut self, msg: Msg) -> Effect {
+        let effect = self.handle(msg);
+        self.scroll_to_selection();
+        match effect {
+            Effect::None => self.next_request().unwrap_or(Effect::None),
+            effect => effect,
+        }
+    }
+
+    /// Runs the query again if its result depends on topic names.
+    pub(in crate::tui) fn repeat_query(&mut self) -> Option<Effect> {
+        let query = self.list.query().clone();
+        let is_affected = !query.sort.is_empty()
+            || Filter::parse(&query.filter).is_ok_and(|filter| filter.depends_on_names());
+        is_affected.then(|| {
+            self.notice = None;
+            self.set_query(query)
+        })
+    }
+
+    fn handle(&mut self, msg: Msg) -> Effect {
+        match msg {
+            Msg::Key(event) if event.kind == KeyEventKind::Release => {}
+            Msg::Key(event) => return self.on_key(event),
+            Msg::Mouse(event) => return self.on_mouse(event),
+            Msg::Paste(text) => {
+                self.notice = None;
+                match &mut self.prompt {
+                    Some(prompt) => prompt.insert(&text),
+                    None => return Effect::Decode(text),
+                }
+            }
+            Msg::Resize(width, height) => self.layout.size = (width, height),
+            Msg::Status(status) => {
+                self.status = status;
+                return self.list.set_total(self.status.len).unwrap_or(Effect::None);
+            }
+            Msg::Rows { first, rows } => self.on_rows(first, rows),
+            Msg::Chosen { query, chosen } => self.on_query_result(&query, chosen),
+            Msg::Mistaken(error) => self.notify(error.to_string()),
+            Msg::Filled { names, cells } => self.list.columns.store_cells(&names, cells),
+            Msg::Opened { idx, side, page } => {
+                return self.on_opened((idx, side), page.map(|page| *page));
+            }
+            Msg::Reread {
+                idx,
+                side,
+                bytes,
+                page,
+            } => {
+                if let Some(page) = page {
+                    self.panes
+                        .set_redecoded(idx.map(|idx| (idx, side)), &bytes, *page);
+                }
+            }
+            Msg::Pasted(Ok(messages)) => {
+                let first = self.pastes.append(messages);
+                self.panes.jump_to_problem_on_open();
+                self.layout.focus = Pane::Tree;
+                return self.open_pasted(first);
+            }
+            Msg::Sought(target, Ok(id)) if target.is_problem() => self.jump_to_problem(id),
+            Msg::Sought(_, Ok(id)) => self.jump_to(id),
+            Msg::Pasted(Err(error)) | Msg::Sought(_, Err(error)) => self.notify(error),
+            Msg::Searching(n_searched) => self.search.set_progress(Some(n_searched)),
+            Msg::Searched(hit) => self.on_hit(hit),
+            Msg::SearchedPasted(hit) => return self.on_pasted_hit(hit),
+            Msg::Counted(pattern, count) => self.search.add_count(&pattern, count, &self.list),
+            Msg::Marked {
+                idx,
+                side,
+                pattern,
+                places,
+            } => {
+                self.search
+                    .set_matches(&mut self.panes, (idx, side), pattern, places);
+            }
+            Msg::Occurring(values) => self.completer.set_values(values),
+            Msg::Listed(directory, names) => self.completer.set_listing(directory, names),
+            Msg::Showing(view, number) => self.pagers.set_progress(&view, number),
+            Msg::Shown(view, text) => self.pagers.set_text(&view, text),
+            Msg::Saving(n_bytes) => self.saver.set_progress(n_bytes),
+            Msg::Saved { name, result } => self.on_saved(&name, result),
+            Msg::Failed => {
+                self.saver.abort();
+                self.notify("the operation failed because of an internal error");
+            }
+        }
+        Effect::None
+    }
+
+    fn scroll_to_selection(&mut self) {
+        let areas = self.areas();
+        let list_height = usize::from(areas.exchanges.height).saturating_sub(LIST_HEADER_ROWS);
+        self.list.scroll_to_selection(list_height);
+        self.pastes.scroll_to_selection(list_height);
+        self.panes.scroll_to_cursor(&areas);
+        if let Some(pager) = self.pagers.top_mut() {
+            pager.scroll_to_cursor(areas.pager(self.layout.screen()));
+        }
+    }
+
+    /// The most urgent request for missing data. The others follow on later updates.
+    fn next_request(&mut self) -> Option<Effect> {
+        let (is_paired, shows_capture) = (self.is_paired(), !self.pastes.is_shown());
+        if shows_capture
+            && let Some((idx, side)) = self.panes.next_request(self.wanted_message(), is_paired)
+        {
+            return Some(Effect::Open { idx, side });
+        }
+        self.completer
+            .request_values(self.status.revision)
+            .or_else(|| self.completer.request_listing(self.prompt.as_ref()?))
+            .or_else(|| {
+                shows_capture.then(|| self.search.request_matches(&self.panes, is_paired))?
+            })
+            .or_else(|| self.list.request_cells())
+            .or_else(|| self.search.request_count(self.status.len))
+    }
+
+    fn on_rows(&mut self, first: usize, rows: Vec<Row>) {
+        self.list.set_rows(first, rows);
+        if let (Some(idx), Some(row)) = (self.list.selected_exchange(), self.list.selected_row()) {
+            self.panes.check_row(idx, row);
+        }
+    }
+
+    fn on_query_result(&mut self, query: &Query, result: QueryResult) {
+        if self.list.set_result(query, result) {
+            self.panes.clear();
+            let notice = "no exchanges match the filter; F shows all";
+            let filter = Filter::parse(&query.filter).ok();
+            match filter.and_then(|filter| self.filter_warning(&filter)) {
+                Some(warning) => self.notify(format!("{notice}; {warning}")),
+                None => self.notify(notice),
+            }
+        }
+        self.search.update_list_marks(&self.list);
+    }
+
+    fn on_opened(&mut self, id: MessageId, message: Option<DecodedMessage>) -> Effect {
+        if self.is_paired() && self.panes.other_side_id() == Some(id) {
+            self.panes.open_other(id, message);
+        } else if self.wanted_message() != Some(id) || self.pastes.is_shown() {
+            // The selection moved while the message was being decoded.
+            self.panes.discard_request(id);
+        } else if self.panes.open(id, message, self.list.selected_row()) {
+            return self.redecode();
+        }
+        Effect::None
+    }
+
+    fn on_hit(&mut self, hit: Option<Hit>) {
+        self.notice = self
+            .search
+            .finish(hit.as_ref(), &self.list, self.status.len);
+        let Some(hit) = hit else {
+            return;
+        };
+        self.panes.jump_on_open(Some(hit.span));
+        match self.panes.loaded() == Some((hit.idx, hit.side)) {
+            true => self.panes.apply_pending_jump(),
+            false => self.jump_to((hit.idx, hit.side)),
+        }
+        self.layout.leave_list_for(Pane::Tree);
+    }
+
+    fn on_pasted_hit(&mut self, hit: Option<PastedHit>) -> Effect {
+        self.search.set_progress(None);
+        if !self.pastes.is_shown() {
+            return Effect::None;
+        }
+        let Some(hit) = hit else {
+            self.notify("not found in the pasted messages");
+            return Effect::None;
+        };
+        self.panes.jump_on_open(hit.matches.get(hit.at).copied());
+        let effect = self.select_pasted(hit.nth);
+        self.panes.apply_pending_jump();
+        self.layout.leave_list_for(Pane::Tree);
+        let (at, len) = (hit.at + 1, hit.matches.len());
+        self.notify(match self.pastes.shown() {
+            Some((nth, total)) if total > 1 => format!("{at} of {len} in message {nth}"),
+            _ => format!("{at} of {len} here"),
+        });
+        if let Some(message) = self.panes.message_mut() {
+            // Search again, because the bytes may have been edited in the meantime.
+            let spans = hit.pattern.find_all(&message.tree);
+            message.set_matches(hit.pattern, spans);
+        }
+        effect
+    }
+
+    fn on_saved(&mut self, name: &str, result: io::Result<usize>) {
+        match self.saver.finish(name, result) {
+            SaveOutcome::Finished(notice) => self.notify(notice),
+            SaveOutcome::FileExists => self.open_prompt(PromptKind::ConfirmOverwrite, ""),
+            SaveOutcome::Failed(error) => {
+                self.notify(&error);
+                // Offer the name for correction, unless the user is typing something else.
+                if self.prompt.is_none() {
+                    self.open_prompt(PromptKind::SaveAs, name);
+                    if let Some(prompt) = &mut self.prompt {
+                        prompt.error = vec![error];
+                    }
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,208 @@
+//! The protocol between the state and the runtime: [`Msg`] goes in and [`Effect`] comes out.
+
+use std::{io, sync::Arc};
+
+use ratatui::crossterm::event::{KeyEvent, MouseEvent};
+
+use super::{
+    DecodedMessage, Hit, MatchCount, PastedHit, PastedSearch, Pattern, Query, QueryResult, Row,
+    SaveRequest, SeekOrigin, Side, Status, Step, Target, View, ViewText,
+};
+use crate::{
+    annotate::Interpretation,
+    query::{Mistake, Occurring},
+    wire::Span,
+};
+
+/// An input to [`App::update`](super::App::update): a terminal event or the result of an
+/// [`Effect`].
+#[derive(Debug)]
+pub enum Msg {
+    Key(KeyEvent),
+    Mouse(MouseEvent),
+    /// Text pasted into the terminal.
+    Paste(String),
+    /// The new width and height of the terminal.
+    Resize(u16, u16),
+    /// Indexing has progressed.
+    Status(Status),
+    /// The result of [`Effect::Open`]; `page` is `None` if the message was not captured.
+    Opened {
+        idx: usize,
+        side: Side,
+        page: Option<Box<DecodedMessage>>,
+    },
+    /// The visible rows of the list, starting at position `first`.
+    Rows {
+        first: usize,
+        rows: Vec<Row>,
+    },
+    /// The result of [`Effect::Seek`]: an exchange and side, or why there is none.
+    Sought(Target, Result<(usize, Side), String>),
+    /// The number of exchanges or pasted messages searched so far.
+    Searching(usize),
+    /// The result of [`Effect::Search`].
+    Searched(Option<Hit>),
+    /// The result of [`Effect::SearchPasted`].
+    SearchedPasted(Option<PastedHit>),
+    /// The matches that [`Effect::Count`] has found since its last report.
+    Counted(Pattern, MatchCount),
+    /// The result of [`Effect::Mark`].
+    Marked {
+        idx: usize,
+        side: Side,
+        pattern: Pattern,
+        places: Vec<Span>,
+    },
+    /// A partial or final result of [`Effect::Choose`].
+    Chosen {
+        query: Query,
+        chosen: QueryResult,
+    },
+    /// The result of [`Effect::Gather`].
+    Occurring(Occurring),
+    /// The result of [`Effect::List`]: the directory and its entries.
+    Listed(String, Vec<String>),
+    /// The query of [`Effect::Choose`] is invalid.
+    Mistaken(Mistake),
+    /// A batch of cells from [`Effect::Fill`], by exchange index.
+    Filled {
+        names: Vec<String>,
+        cells: Vec<(usize, Vec<String>)>,
+    },
+    /// The exchange number that [`Effect::Show`] has reached.
+    Showing(View, usize),
+    /// The result of [`Effect::Show`].
+    Shown(View, ViewText),
+    /// The result of [`Effect::Decode`]: the messages, or why there are none.
+    Pasted(Result<Vec<DecodedMessage>, String>),
+    /// The result of [`Effect::Reread`].
+    Reread {
+        idx: Option<usize>,
+        side: Side,
+        bytes: Arc<Vec<u8>>,
+        page: Option<Box<DecodedMessage>>,
+    },
+    /// The number of bytes that [`Effect::Save`] has written so far.
+    Saving(usize),
+    /// The result of [`Effect::Save`]: the size of the file, or the error.
+    Saved {
+        name: String,
+        result: io::Result<usize>,
+    },
+    /// A worker thread panicked.
+    Failed,
+}
+
+/// Work that [`App::update`](super::App::update) asks the runtime to do.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Effect {
+    None,
+    Quit,
+    /// Decode one side of an exchange.
+    Open {
+        idx: usize,
+        side: Side,
+    },
+    /// Find the next exchange that matches `target`.
+    Seek {
+        from: SeekOrigin,
+        target: Target,
+        step: Step,
+    },
+    /// Find the next match of a pattern in the capture.
+    Search {
+        from: SeekOrigin,
+        pattern: Pattern,
+        step: Step,
+    },
+    /// Find the next match of a pattern in the pasted messages.
+    SearchPasted(PastedSearch),
+    /// Count the matches of a pattern, starting at exchange `from`.
+    Count {
+        pattern: Pattern,
+        from: usize,
+    },
+    /// Find all matches of a pattern in one message.
+    Mark {
+        idx: usize,
+        side: Side,
+        pattern: Pattern,
+    },
+    /// Cancel background work of one kind.
+    Stop(Work),
+    /// Run a query, resuming after `so_far`.
+    Choose {
+        query: Query,
+        so_far: QueryResult,
+    },
+    /// Collect the values seen in the capture, for filter completion.
+    Gather,
+    /// List a directory, for file name completion.
+    List(String),
+    /// Compute the cells of the named columns for these exchanges.
+    Fill {
+        names: Vec<String>,
+        exchanges: Vec<usize>,
+    },
+    /// Render a view of the exchanges in `members`, or of all, for a screen of this width.
+    Show {
+        view: View,
+        members: Option<Arc<Vec<u32>>>,
+        width: usize,
+    },
+    /// Decode pasted text.
+    Decode(String),
+    /// Write the bookmarks to their file.
+    Keep,
+    /// Decode an edited or reinterpreted message. `idx` is `None` for a pasted one.
+    Reread {
+        idx: Option<usize>,
+        side: Side,
+        bytes: Arc<Vec<u8>>,
+        reading: Interpretation,
+    },
+    /// Put text on the clipboard.
+    Copy(String),
+    /// Save a message to a file.
+    Save(SaveRequest),
+    /// Restore the terminal and suspend the process.
+    Suspend,
+}
+
+/// A kind of background work. Each kind has its own thread and is cancelled separately.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Work {
+    /// Decoding captured or pasted messages.
+    Opening,
+    /// Decoding edited messages.
+    Changing,
+    /// Scanning the capture for a query, search, seek or view.
+    Looking,
+    /// Collecting values for completion.
+    Gathering,
+    /// Listing a directory.
+    Listing,
+    /// Computing list cells.
+    Filling,
+    /// Finding the matches in one message.
+    Marking,
+    /// Counting the matches in the capture.
+    Counting,
+    /// Writing a file.
+    Saving,
+}
+
+impl Work {
+    pub(super) const ALL: [Work; 9] = [
+        Work::Opening,
+        Work::Changing,
+        Work::Looking,
+        Work::Gathering,
+        Work::Listing,
+        Work::Filling,
+        Work::Marking,
+        Work::Counting,
+        Work::Saving,
+    ];
+}

@@ -1,0 +1,11 @@
+//! Gets a message out of the TUI: copying to the clipboard and saving to a file.
+
+mod copy;
+mod directory;
+pub(super) mod osc52;
+mod save;
+
+pub(super) use copy::{COPY_MENU, copy};
+pub(super) use directory::list_directory;
+pub use save::{Existing, SaveRequest};
+pub(super) use save::{SaveOutcome, Saver};

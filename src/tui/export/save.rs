@@ -1,0 +1,377 @@
+//! Saves a message as raw bytes, annotated text or HTML, depending on the file extension.
+//!
+//! A worker thread writes the file and can be cancelled. An existing file is replaced atomically
+//! and only after confirmation; a cancelled save leaves no partial file.
+
+use std::{
+    env, fmt,
+    fs::{self, File, OpenOptions},
+    io::{self, BufWriter, ErrorKind, Write},
+    path::{Path, PathBuf},
+    process,
+    sync::Arc,
+};
+
+use super::copy::{SECRET_ERROR, write_annotated};
+use crate::{
+    annotate::Interpretation,
+    capture::InputFiles,
+    decode::Decoded,
+    render::{
+        Cut, Sheet,
+        html::{self, page},
+    },
+    tree::Tree,
+    tui::message::{OpenMessage, head},
+};
+
+/// Bytes written between two progress reports.
+const PROGRESS_INTERVAL: usize = 1 << 18;
+
+/// Whether an existing file may be overwritten.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Existing {
+    Keep,
+    Replace,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum SaveFormat {
+    Bytes,
+    Text,
+    Html,
+}
+
+/// A snapshot of a message to be saved, unaffected by later edits.
+#[derive(Clone, Debug)]
+pub struct SaveRequest {
+    /// The path to write to.
+    pub name: String,
+    pub existing: Existing,
+    format: SaveFormat,
+    tree: Arc<Tree>,
+    bytes: Arc<Vec<u8>>,
+    decoded: Option<Decoded>,
+    interpretation: Interpretation,
+}
+
+impl PartialEq for SaveRequest {
+    fn eq(&self, other: &SaveRequest) -> bool {
+        let same = |request: &SaveRequest| (request.name.clone(), request.existing, request.format);
+        same(self) == same(other) && Arc::ptr_eq(&self.tree, &other.tree)
+    }
+}
+
+/// Tracks the save in progress.
+#[derive(Debug, Default)]
+pub(crate) struct Saver {
+    /// The file being written and the number of bytes so far.
+    progress: Option<(String, usize)>,
+    /// The last request, kept so that it can be retried once overwriting is confirmed.
+    last_request: Option<SaveRequest>,
+    /// Files that must never be overwritten.
+    pub input_files: InputFiles,
+}
+
+/// How a save ended.
+pub(crate) enum SaveOutcome {
+    /// It succeeded or was cancelled, as the notice explains.
+    Finished(String),
+    /// The file exists, and the user must confirm overwriting it.
+    FileExists,
+    Failed(String),
+}
+
+impl Saver {
+    pub(crate) fn progress(&self) -> Option<&(String, usize)> {
+        self.progress.as_ref()
+    }
+
+    pub(crate) fn set_progress(&mut self, n_bytes: usize) {
+        if let Some((_, n_written)) = &mut self.progress {
+            *n_written = n_bytes;
+        }
+    }
+
+    /// Validates a save to `name` and returns the request for the worker thread.
+    pub(crate) fn start(
+        &mut self,
+        message: Option<&OpenMessage>,
+        name: &str,
+    ) -> Result<SaveRequest, String> {
+        if let Some((name, _)) = &self.progress {
+            return Err(format!("{name} is still being saved; Esc cancels"));
+        }
+        let message = message.ok_or("no message is open")?;
+        let path = expand_home(name);
+        let allowed = self.input_files.check_output(Path::new(&path));
+        allowed.map_err(|error| error.to_string())?;
+        Ok(self.track(SaveRequest::new(message, &path)?))
+    }
+
+    /// Retries the last request if `overwrite` is set, and otherwise discards it.
+    pub(crate) fn confirm_overwrite(&mut self, overwrite: bool) -> Option<SaveRequest> {
+        let request = self.last_request.take().filter(|_| overwrite)?;
+        Some(self.track(SaveRequest {
+            existing: Existing::Replace,
+            ..request
+        }))
+    }
+
+    /// Records the worker thread's result.
+    pub(crate) fn finish(&mut self, name: &str, result: io::Result<usize>) -> SaveOutcome {
+        self.progress = None;
+        let outcome = match result {
+            Ok(len) => SaveOutcome::Finished(format!("saved {len} bytes to {name}")),
+            Err(error) => match error.kind() {
+                ErrorKind::AlreadyExists if self.last_request.is_some() => {
+                    return SaveOutcome::FileExists;
+                }
+                ErrorKind::Interrupted => {
+                    SaveOutcome::Finished("cancelled; nothing was saved".to_owned())
+                }
+                _ => SaveOutcome::Failed(format!("cannot write {name}: {error}")),
+            },
+        };
+        self.last_request = None;
+        outcome
+    }
+
+    /// Forgets the save in progress after a worker thread has panicked.
+    pub(crate) fn abort(&mut self) {
+        self.progress = None;
+    }
+
+    fn track(&mut self, request: SaveRequest) -> SaveRequest {
+        self.progress = Some((request.name.clone(), 0));
+        self.last_request = Some(request.clone());
+        request
+    }
+}
+
+/// Expands a leading `~/`, as a shell would.
+pub(crate) fn expand_home(name: &str) -> String {
+    let home = env::var_os("HOME").map(PathBuf::from);
+    match (name.strip_prefix("~/"), home) {
+        (Some(rest), Some(home)) => home.join(rest).display().to_string(),
+        _ => name.to_owned(),
+    }
+}
+
+/// Whether the file name has a supported extension.
+pub(crate) fn is_savable(name: &str) -> bool {
+    SaveFormat::of(name).is_some()
+}
+
+impl SaveFormat {
+    fn of(name: &str) -> Option<SaveFormat> {
+        let extension = Path::new(name).extension()?.to_ascii_lowercase();
+        match extension.to_str()? {
+            "bin" => Some(SaveFormat::Bytes),
+            "txt" => Some(SaveFormat::Text),
+            "html" => Some(SaveFormat::Html),
+            _ => None,
+        }
+    }
+}
+
+impl SaveRequest {
+    /// Takes a snapshot of `message` in the format that the extension of `name` selects.
+    fn new(message: &OpenMessage, name: &str) -> Result<SaveRequest, &'static str> {
+        let format = match SaveFormat::of(name) {
+            Some(SaveFormat::Bytes) if !message.tree.hidden().is_empty() => {
+                return Err(SECRET_ERROR);
+            }
+            Some(SaveFormat::Bytes) if message.has_holes() => {
+                return Err("some bytes were not captured; save as .txt or .html to see which");
+            }
+            Some(SaveFormat::Html) if message.head().is_none() => {
+                return Err("this message has no HTML form");
+            }
+            Some(format) => format,
+            None => {
+                return Err("the file name must end in .bin, .txt or .html");
+            }
+        };
+        Ok(SaveRequest {
+            name: name.to_owned(),
+            existing: Existing::Keep,
+            format,
+            tree: Arc::clone(&message.tree),
+            // Only the binary format needs a copy of the frame.
+            bytes: Arc::new(match format {
+                SaveFormat::Bytes => message.frame().to_vec(),
+                SaveFormat::Text | SaveFormat::Html => Vec::new(),
+            }),
+            decoded: message.decoded.clone(),
+            interpretation: message.interpretation().clone(),
+        })
+    }
+
+    /// Writes the file and returns its size.
+    ///
+    /// # Errors
+    /// The file cannot be written or already exists, or the save was cancelled.
+    pub(crate) fn write(
+        &self,
+        stop: &dyn Fn() -> bool,
+        progress: &mut dyn FnMut(usize),
+    ) -> io::Result<usize> {
+        let path = match self.existing {
+            Existing::Keep => PathBuf::from(&self.name),
+            Existing::Replace => temporary_path(Path::new(&self.name)),
+        };
+        let file = OpenOptions::new()
+            .write(true)
+            .create_new(true)
+            .open(&path)?;
+        let result = self.write_into(file, stop, progress).and_then(|len| {
+            if self.existing == Existing::Replace {
+                fs::rename(&path, &self.name)?;
+            }
+            Ok(len)
+        });
+        if result.is_err() {
+            // Report the original error even if the clean-up fails too.
+            let _ = fs::remove_file(&path);
+        }
+        result
+    }
+
+    fn write_into(
+        &self,
+        file: File,
+        stop: &dyn Fn() -> bool,
+        progress: &mut dyn FnMut(usize),
+    ) -> io::Result<usize> {
+        let mut out = ProgressWriter {
+            out: BufWriter::new(file),
+            n_bytes: 0,
+            n_reported: 0,
+            stop,
+            progress,
+            error: None,
+        };
+        let done = match self.format {
+            SaveFormat::Bytes => {
+                let mut chunks = self.bytes.chunks(PROGRESS_INTERVAL);
+                chunks.try_for_each(|chunk| out.bytes(chunk))
+            }
+            SaveFormat::Text => write_annotated(&mut out, &self.tree),
+            SaveFormat::Html => self.write_html(&mut out),
+        };
+        match (done, out.error.take()) {
+            (_, Some(error)) => Err(error),
+            (Err(fmt::Error), None) => Err(ErrorKind::Other.into()),
+            (Ok(()), None) => {
+                out.out.flush()?;
+                Ok(out.n_bytes)
+            }
+        }
+    }
+
+    fn write_html(&self, out: &mut dyn fmt::Write) -> fmt::Result {
+        let head = head(&self.interpretation, self.decoded.as_ref()).ok_or(fmt::Error)?;
+        let sheet = Sheet::new(&self.tree, &head, Cut::Short);
+        page::open(out, &sheet.title, &[])?;
+        html::message(out, &sheet, 2)?;
+        page::close(out)
+    }
+}
+
+/// A temporary path in the same directory, so that it can be renamed over `path`.
+fn temporary_path(path: &Path) -> PathBuf {
+    let mut name = path.file_name().unwrap_or_default().to_owned();
+    name.push(format!(".{}.partial", process::id()));
+    path.with_file_name(name)
+}
+
+/// A file writer that reports progress and can be cancelled.
+struct ProgressWriter<'a> {
+    out: BufWriter<File>,
+    n_bytes: usize,
+    n_reported: usize,
+    stop: &'a dyn Fn() -> bool,
+    progress: &'a mut dyn FnMut(usize),
+    /// The I/O error that ended the write, since `fmt::Error` cannot carry one.
+    error: Option<io::Error>,
+}
+
+impl ProgressWriter<'_> {
+    fn bytes(&mut self, bytes: &[u8]) -> fmt::Result {
+        let result = match (self.stop)() {
+            true => Err(ErrorKind::Interrupted.into()),
+            false => self.out.write_all(bytes),
+        };
+        if let Err(error) = result {
+            self.error = Some(error);
+            return Err(fmt::Error);
+        }
+        self.n_bytes += bytes.len();
+        if self.n_bytes - self.n_reported >= PROGRESS_INTERVAL {
+            self.n_reported = self.n_bytes;
+            (self.progress)(self.n_bytes);
+        }
+        Ok(())
+    }
+}
+
+impl fmt::Write for ProgressWriter<'_> {
+    fn write_str(&mut self, text: &str) -> fmt::Result {
+        self.bytes(text.as_bytes())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::tui::message::tests::open;
+
+    fn save(request: &SaveRequest, stop: &dyn Fn() -> bool) -> io::Result<usize> {
+        request.write(stop, &mut |_| {})
+    }
+
+    #[test]
+    fn extension_selects_the_format() {
+        let dir = tempfile::tempdir().unwrap();
+        let message = open(2);
+        let saved = |name: &str| {
+            let path = dir.path().join(name);
+            let request = SaveRequest::new(&message, path.to_str().unwrap()).unwrap();
+            let len = save(&request, &|| false).unwrap();
+            let bytes = fs::read(path).unwrap();
+            assert_eq!(bytes.len(), len);
+            bytes
+        };
+        assert_eq!(saved("a.bin"), message.frame());
+        let text = String::from_utf8(saved("a.TXT")).unwrap();
+        assert!(text.contains("topic-1"));
+        let page = String::from_utf8(saved("a.b.html")).unwrap();
+        assert!(page.starts_with("<!DOCTYPE html>") && page.contains("topic-1"));
+        assert!(SaveRequest::new(&message, "txt").is_err());
+        assert!(SaveRequest::new(&message, "a.pcap").is_err());
+    }
+
+    #[test]
+    fn overwrites_atomically_and_only_when_confirmed() {
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("a.txt");
+        let mut request = SaveRequest::new(&open(2), path.to_str().unwrap()).unwrap();
+        fs::write(&path, b"before").unwrap();
+        let refused = save(&request, &|| false).unwrap_err();
+        assert_eq!(refused.kind(), ErrorKind::AlreadyExists);
+        assert_eq!(fs::read(&path).unwrap(), b"before");
+        request.existing = Existing::Replace;
+        let stopped = save(&request, &|| true).unwrap_err();
+        assert_eq!(stopped.kind(), ErrorKind::Interrupted);
+        assert_eq!(fs::read(&path).unwrap(), b"before");
+        let len = save(&request, &|| false).unwrap();
+        assert_eq!(fs::read(&path).unwrap().len(), len);
+        // No temporary file is left.
+        assert_eq!(fs::read_dir(dir.path()).unwrap().count(), 1);
+        fs::remove_file(&path).unwrap();
+        request.existing = Existing::Keep;
+        assert!(save(&request, &|| true).is_err());
+        assert!(!path.exists());
+    }
+}

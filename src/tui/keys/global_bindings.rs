@@ -1,0 +1,356 @@
+//! Default bindings that apply in every pane.
+
+use ratatui::crossterm::event::KeyCode;
+
+use super::{
+    Action::*,
+    Key::{Alt, Char, Code, Ctrl, Pair},
+    Scope::Everywhere,
+    Section, Target, ViewShortcut, bind, section,
+};
+
+/// The first half of the key table.
+pub(super) const GLOBAL: &[Section] = &[
+    section(
+        "general",
+        &[
+            bind(
+                &[Char('q')],
+                Everywhere,
+                Quit,
+                "quit, or close a view or the help",
+            ),
+            bind(&[Ctrl('c')], Everywhere, Exit, "quit from anywhere"),
+            bind(
+                &[Char('?'), Code(KeyCode::F(1))],
+                Everywhere,
+                Help,
+                "show this help",
+            ),
+            bind(
+                &[Code(KeyCode::Esc)],
+                Everywhere,
+                Back,
+                "go back: cancel, close or leave the message",
+            ),
+            bind(
+                &[Char(':')],
+                Everywhere,
+                Command,
+                "enter a command or an exchange number",
+            ),
+            bind(&[Code(KeyCode::Tab)], Everywhere, NextPane, "next pane"),
+            bind(
+                &[Code(KeyCode::BackTab)],
+                Everywhere,
+                PreviousPane,
+                "previous pane",
+            ),
+            bind(&[Ctrl('t')], Everywhere, NextTheme, "next theme"),
+            bind(&[Ctrl('z')], Everywhere, Suspend, "suspend to the shell"),
+        ],
+    ),
+    section(
+        "navigation",
+        &[
+            bind(&[Char('k'), Code(KeyCode::Up)], Everywhere, Up, "move up"),
+            bind(
+                &[Char('j'), Code(KeyCode::Down)],
+                Everywhere,
+                Down,
+                "move down",
+            ),
+            bind(
+                &[Ctrl('u'), Code(KeyCode::PageUp)],
+                Everywhere,
+                PageUp,
+                "page up",
+            ),
+            bind(
+                &[Ctrl('d'), Code(KeyCode::PageDown)],
+                Everywhere,
+                PageDown,
+                "page down",
+            ),
+            bind(
+                &[Char('g'), Code(KeyCode::Home)],
+                Everywhere,
+                Top,
+                "go to first",
+            ),
+            bind(
+                &[Char('G'), Code(KeyCode::End)],
+                Everywhere,
+                Bottom,
+                "go to last",
+            ),
+            bind(
+                &[Char('n')],
+                Everywhere,
+                NextExchange,
+                "next exchange or pasted message",
+            ),
+            bind(
+                &[Char('p')],
+                Everywhere,
+                PreviousExchange,
+                "previous exchange or pasted message",
+            ),
+            bind(
+                &[Ctrl('o'), Alt(KeyCode::Left)],
+                Everywhere,
+                Earlier,
+                "jump back",
+            ),
+            bind(
+                &[Ctrl('p'), Alt(KeyCode::Right)],
+                Everywhere,
+                Later,
+                "jump forward",
+            ),
+            bind(
+                &[Char('L')],
+                Everywhere,
+                Follow,
+                "follow: keep the newest exchange selected",
+            ),
+        ],
+    ),
+    section(
+        "jump to an exchange",
+        &[
+            bind(
+                &[Pair(']', 'e'), Pair(']', 'x')],
+                Everywhere,
+                Next(Target::Error),
+                "next exchange with an error",
+            ),
+            bind(
+                &[Pair('[', 'e'), Pair('[', 'x')],
+                Everywhere,
+                Previous(Target::Error),
+                "previous exchange with an error",
+            ),
+            bind(
+                &[Pair(']', 'p')],
+                Everywhere,
+                Next(Target::Problem),
+                "next exchange with a problem",
+            ),
+            bind(
+                &[Pair('[', 'p')],
+                Everywhere,
+                Previous(Target::Problem),
+                "previous exchange with a problem",
+            ),
+            bind(
+                &[Pair(']', 'a')],
+                Everywhere,
+                Next(Target::Api),
+                "next exchange with this API",
+            ),
+            bind(
+                &[Pair('[', 'a')],
+                Everywhere,
+                Previous(Target::Api),
+                "previous exchange with this API",
+            ),
+            bind(
+                &[Pair(']', 'c')],
+                Everywhere,
+                Next(Target::Connection),
+                "next exchange on this connection",
+            ),
+            bind(
+                &[Pair('[', 'c')],
+                Everywhere,
+                Previous(Target::Connection),
+                "previous exchange on this connection",
+            ),
+            bind(
+                &[Pair(']', 'u')],
+                Everywhere,
+                Next(Target::Client),
+                "next exchange from this client",
+            ),
+            bind(
+                &[Pair('[', 'u')],
+                Everywhere,
+                Previous(Target::Client),
+                "previous exchange from this client",
+            ),
+            bind(
+                &[Pair(']', 't')],
+                Everywhere,
+                Next(Target::Topic),
+                "next exchange for this topic",
+            ),
+            bind(
+                &[Pair('[', 't')],
+                Everywhere,
+                Previous(Target::Topic),
+                "previous exchange for this topic",
+            ),
+            bind(
+                &[Pair(']', 'i')],
+                Everywhere,
+                Next(Target::CorrelationId),
+                "next exchange with this correlation id",
+            ),
+            bind(
+                &[Pair('[', 'i')],
+                Everywhere,
+                Previous(Target::CorrelationId),
+                "previous exchange with this correlation id",
+            ),
+            bind(&[Pair(']', 'b')], Everywhere, NextBookmark, "next bookmark"),
+            bind(
+                &[Pair('[', 'b')],
+                Everywhere,
+                PreviousBookmark,
+                "previous bookmark",
+            ),
+        ],
+    ),
+    section(
+        "filter, sort and search",
+        &[
+            bind(&[Char('f')], Everywhere, Filter, "filter the exchanges"),
+            bind(
+                &[Char('F')],
+                Everywhere,
+                ClearFilter,
+                "clear the filter; press again to clear the sort order",
+            ),
+            bind(
+                &[Char('=')],
+                Everywhere,
+                FilterLikeThis,
+                "filter by the selected field or the exchange's API",
+            ),
+            bind(
+                &[Char('o')],
+                Everywhere,
+                Sort,
+                "cycle the sort order: latency, bytes, API and others",
+            ),
+            bind(
+                &[Char('/')],
+                Everywhere,
+                Search,
+                "search for text, bytes (0x..) or fields (.Name)",
+            ),
+            bind(&[Char('.')], Everywhere, NextHit, "next match"),
+            bind(&[Char(',')], Everywhere, PreviousHit, "previous match"),
+            bind(
+                &[Char('b')],
+                Everywhere,
+                Bookmark,
+                "add a bookmark with a note, or remove it",
+            ),
+        ],
+    ),
+    section(
+        "views",
+        &[
+            bind(
+                &[Char('S')],
+                Everywhere,
+                Show(ViewShortcut::Stats),
+                "statistics",
+            ),
+            bind(
+                &[Char('C')],
+                Everywhere,
+                Show(ViewShortcut::Connections),
+                "connections",
+            ),
+            bind(
+                &[Char('U')],
+                Everywhere,
+                Show(ViewShortcut::Groups),
+                "consumer group timeline",
+            ),
+            bind(
+                &[Char('T')],
+                Everywhere,
+                Show(ViewShortcut::Transactions),
+                "transaction timeline",
+            ),
+            bind(
+                &[Char('P')],
+                Everywhere,
+                Show(ViewShortcut::Problems),
+                "all problems",
+            ),
+            bind(
+                &[Char('A')],
+                Everywhere,
+                Show(ViewShortcut::Apis),
+                "reference: APIs, layouts and error codes",
+            ),
+            bind(&[Char('N')], Everywhere, Notes, "capture notes"),
+            bind(
+                &[Char('V')],
+                Everywhere,
+                Pasted,
+                "return to the pasted messages",
+            ),
+        ],
+    ),
+    section(
+        "message display",
+        &[
+            bind(
+                &[Char('r'), Char(' ')],
+                Everywhere,
+                OtherSide,
+                "toggle request/response, or next pasted message",
+            ),
+            bind(
+                &[Char('|')],
+                Everywhere,
+                BothSides,
+                "show request and response side by side",
+            ),
+            bind(
+                &[Char('m')],
+                Everywhere,
+                Meanings,
+                "show or hide field descriptions",
+            ),
+            bind(
+                &[Char('i')],
+                Everywhere,
+                Inspect,
+                "data inspector: bytes at the cursor as every type",
+            ),
+            bind(&[Char('s')], Everywhere, Secrets, "show or hide secrets"),
+        ],
+    ),
+    section(
+        "layout",
+        &[
+            bind(
+                &[Char('z')],
+                Everywhere,
+                Zoom,
+                "maximise or restore the pane",
+            ),
+            bind(&[Char('+')], Everywhere, Taller, "make the pane taller"),
+            bind(&[Char('-')], Everywhere, Lower, "make the pane shorter"),
+            bind(
+                &[Char('<')],
+                Everywhere,
+                BorderLeft,
+                "move the vertical divider left",
+            ),
+            bind(
+                &[Char('>')],
+                Everywhere,
+                BorderRight,
+                "move the vertical divider right",
+            ),
+        ],
+    ),
+];

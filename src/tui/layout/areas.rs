@@ -1,0 +1,403 @@
+//! Divides a screen of any size among the panes.
+
+use ratatui::layout::{Constraint, Layout, Rect};
+
+use super::{
+    GRID_HEADER_ROWS, LIST_HEADER_ROWS, LayoutContent, Pane, ScreenLayout, TREE_HEADER_ROWS,
+};
+use crate::tui::Side;
+
+/// From this width, the grid is beside the tree rather than below it.
+const GRID_BESIDE_TREE_WIDTH: u16 = 132;
+
+/// The area of each part of the screen; empty for a part that is hidden.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Areas {
+    pub exchanges: Rect,
+    pub tree: Rect,
+    /// The inactive tree, when request and response are side by side.
+    pub other: Rect,
+    pub grid: Rect,
+    pub inspector: Rect,
+    pub status: Rect,
+    pub hints: Rect,
+    /// The side shown in `tree`.
+    active_side: Side,
+}
+
+impl Areas {
+    /// The area of the pager: everything above the status and hint lines.
+    pub(crate) fn pager(&self, screen: Rect) -> Rect {
+        Rect {
+            height: screen
+                .height
+                .saturating_sub(self.status.height + self.hints.height),
+            ..screen
+        }
+    }
+
+    pub(crate) fn pane(&self, pane: Pane) -> Rect {
+        match pane {
+            Pane::Exchanges => self.exchanges,
+            Pane::Tree => self.tree,
+            Pane::Grid => self.grid,
+        }
+    }
+
+    /// The left (request) and right (response) trees.
+    pub(super) fn pair(&self) -> (Rect, Rect) {
+        match self.active_side {
+            Side::Request => (self.tree, self.other),
+            Side::Response => (self.other, self.tree),
+        }
+    }
+}
+
+/// From this width, the grid is beside a pair of trees rather than below it.
+const GRID_BESIDE_PAIR_WIDTH: u16 = 240;
+
+/// Minimum content rows of a pane. If not all panes can have this many, one is hidden.
+const MIN_CONTENT_ROWS: u16 = 3;
+
+/// Minimum pane heights, including the header rows.
+const MIN_LIST_HEIGHT: u16 = LIST_HEADER_ROWS as u16 + MIN_CONTENT_ROWS;
+const MIN_TREE_HEIGHT: u16 = TREE_HEADER_ROWS as u16 + MIN_CONTENT_ROWS;
+const MIN_GRID_HEIGHT: u16 = GRID_HEADER_ROWS as u16 + MIN_CONTENT_ROWS;
+
+/// Preferred height of the list on a small screen.
+const SMALL_SCREEN_LIST_HEIGHT: u16 = 10;
+
+/// Rows reserved for a stacked tree and grid before the list may exceed a third of the screen.
+const STACKED_MESSAGE_HEIGHT: u16 = 40;
+
+/// Minimum height of the tree when the grid grows to match the inspector.
+const MIN_TREE_HEIGHT_WITH_INSPECTOR: u16 = 6;
+
+/// Width of the inspector, which shows both byte orders.
+const INSPECTOR_WIDTH: u16 = 56;
+
+/// Height of the inspector: a title and one row per type.
+const INSPECTOR_HEIGHT: u16 = 17;
+
+/// From this width, a pane stays usable while the inspector covers part of it.
+const INSPECTOR_OVERLAP_WIDTH: u16 = INSPECTOR_WIDTH + 20;
+
+/// Minimum width of a pane, however the dividers are moved.
+const MIN_PANE_WIDTH: u16 = 30;
+
+/// Computes the area of every part of the screen.
+pub(super) fn compute(layout: &ScreenLayout, content: LayoutContent) -> Areas {
+    let area = layout.screen();
+    // A screen this small shows only the focused pane.
+    let tiny = area.height < 12 || area.width < 40;
+    let bars = if area.height < 6 { 0 } else { 1 };
+    // A problem or error advice needs two status lines; a small screen can spare only one.
+    let status = if area.height < 20 { bars } else { 2 };
+    let [main, status, hints] = Layout::vertical([
+        Constraint::Fill(1),
+        Constraint::Length(status),
+        Constraint::Length(bars),
+    ])
+    .areas(area);
+    let mut areas = Areas {
+        status,
+        hints,
+        active_side: content.active_side,
+        ..Areas::default()
+    };
+    if layout.zoomed || tiny {
+        match layout.focus {
+            Pane::Exchanges => areas.exchanges = main,
+            Pane::Tree => areas.tree = main,
+            Pane::Grid => areas.grid = main,
+        }
+        place_inspector(layout, content, &mut areas, main);
+        return areas;
+    }
+    let min = min_message_height(content, main.width);
+    let has_all = main.height >= MIN_LIST_HEIGHT + min;
+    // If only two panes fit, keep the tree: it explains both the exchange and the byte.
+    let (has_list, has_grid) = match layout.focus {
+        _ if has_all => (true, true),
+        Pane::Exchanges => (true, false),
+        Pane::Tree | Pane::Grid => (false, true),
+    };
+    let rows = match (has_list, has_grid) {
+        (false, _) => 0,
+        (_, true) => exchanges_rows(layout, content, main, min),
+        (_, false) => exchanges_rows(layout, content, main, MIN_TREE_HEIGHT),
+    };
+    let [exchanges, message] =
+        Layout::vertical([Constraint::Length(rows), Constraint::Fill(1)]).areas(main);
+    areas.exchanges = exchanges;
+    let trees = match has_grid {
+        true => divide_message(layout, content, message, &mut areas),
+        false => message,
+    };
+    divide_trees(layout, content, trees, &mut areas);
+    place_inspector(layout, content, &mut areas, main);
+    areas
+}
+
+/// Whether the grid is beside the tree or trees at this width.
+fn is_grid_beside_tree(content: LayoutContent, width: u16) -> bool {
+    match content.is_paired {
+        true => width >= GRID_BESIDE_PAIR_WIDTH,
+        false => width >= GRID_BESIDE_TREE_WIDTH,
+    }
+}
+
+/// Minimum combined height of the tree and the grid.
+fn min_message_height(content: LayoutContent, width: u16) -> u16 {
+    match is_grid_beside_tree(content, width) {
+        true => MIN_TREE_HEIGHT.max(MIN_GRID_HEIGHT),
+        false => MIN_TREE_HEIGHT + MIN_GRID_HEIGHT,
+    }
+}
+
+/// The height of the list, leaving at least `reserved` rows of `main` for the message.
+fn exchanges_rows(layout: &ScreenLayout, content: LayoutContent, main: Rect, reserved: u16) -> u16 {
+    // A short list leaves its spare rows to the message.
+    let needed = match content.list_len {
+        // An empty list shows an explanation.
+        0 => MIN_LIST_HEIGHT,
+        len => u16::try_from(len + LIST_HEADER_ROWS).unwrap_or(u16::MAX),
+    };
+    let rows = match layout.splits.exchanges {
+        Some(rows) => rows.max(MIN_LIST_HEIGHT),
+        None => list_rows(main).min(needed),
+    };
+    rows.min(main.height.saturating_sub(reserved))
+}
+
+/// Places the grid within `message` and returns the area left for the trees.
+fn divide_message(
+    layout: &ScreenLayout,
+    content: LayoutContent,
+    message: Rect,
+    areas: &mut Areas,
+) -> Rect {
+    let (trees, grid) = if is_grid_beside_tree(content, message.width) {
+        let columns = layout.splits.grid_columns.unwrap_or(content.grid_width);
+        let max = message.width.saturating_sub(MIN_PANE_WIDTH);
+        let columns = clamp_max_first(MIN_PANE_WIDTH, columns, max);
+        let [trees, grid] = Layout::horizontal([Constraint::Fill(1), Constraint::Length(columns)])
+            .spacing(1)
+            .areas(message);
+        (trees, grid)
+    } else {
+        let mut default = grid_rows(message.height);
+        // Make the grid as tall as the inspector beside it.
+        if layout.show_inspector && inspector_fits_beside(content, message) {
+            let max = message
+                .height
+                .saturating_sub(MIN_TREE_HEIGHT_WITH_INSPECTOR);
+            default = default.max(INSPECTOR_HEIGHT.min(max));
+        }
+        let rows = layout.splits.grid_rows.unwrap_or(default);
+        let rows = clamp_max_first(
+            MIN_GRID_HEIGHT,
+            rows,
+            message.height.saturating_sub(MIN_TREE_HEIGHT),
+        );
+        let [trees, grid] =
+            Layout::vertical([Constraint::Fill(1), Constraint::Length(rows)]).areas(message);
+        (trees, grid)
+    };
+    areas.grid = grid;
+    trees
+}
+
+/// Splits the tree area between request and response if both are shown.
+fn divide_trees(layout: &ScreenLayout, content: LayoutContent, trees: Rect, areas: &mut Areas) {
+    areas.tree = trees;
+    if !content.is_paired {
+        return;
+    }
+    let half = trees.width.saturating_sub(1) / 2;
+    let columns = layout.splits.request_columns.unwrap_or(half);
+    let max = trees.width.saturating_sub(MIN_PANE_WIDTH);
+    let [left, right] = Layout::horizontal([
+        Constraint::Length(clamp_max_first(MIN_PANE_WIDTH, columns, max)),
+        Constraint::Fill(1),
+    ])
+    .spacing(1)
+    .areas(trees);
+    (areas.tree, areas.other) = match content.active_side {
+        Side::Request => (left, right),
+        Side::Response => (right, left),
+    };
+}
+
+/// The maximum automatic height of the list: about a third of `main`. A small screen gives it
+/// nearly half because of its two header rows, and so does a large one where the message has space
+/// to spare. It depends only on the screen size, so panes do not move between messages.
+fn list_rows(main: Rect) -> u16 {
+    let height = main.height;
+    let on_small = (height * 3 / 7).min(SMALL_SCREEN_LIST_HEIGHT);
+    let min = (height * 3 / 10).clamp(MIN_LIST_HEIGHT, 18).max(on_small);
+    let reserved = match main.width >= GRID_BESIDE_TREE_WIDTH {
+        true => 0,
+        false => STACKED_MESSAGE_HEIGHT,
+    };
+    let on_large = (height * 9 / 20).min(height.saturating_sub(reserved));
+    min.max(on_large)
+}
+
+/// The default height of the grid when it shares `height` rows with the tree above it.
+fn grid_rows(height: u16) -> u16 {
+    (height * 2 / 5).max((height / 2).min(5))
+}
+
+/// Clamps `wanted` to `min..=max`. Unlike `clamp`, `max` wins if the bounds cross.
+fn clamp_max_first(min: u16, wanted: u16, max: u16) -> u16 {
+    wanted.max(min).min(max)
+}
+
+/// Places the inspector: beside the grid, below it, or else over another pane.
+fn place_inspector(layout: &ScreenLayout, content: LayoutContent, areas: &mut Areas, main: Rect) {
+    if !layout.show_inspector {
+        return;
+    }
+    let grid = areas.grid;
+    let needed = content.grid_width;
+    if inspector_fits_beside(content, grid) {
+        [areas.grid, areas.inspector, _] = Layout::horizontal([
+            Constraint::Length(needed),
+            Constraint::Length(INSPECTOR_WIDTH),
+            Constraint::Fill(1),
+        ])
+        .spacing(1)
+        .areas(grid);
+    } else if grid.height >= INSPECTOR_HEIGHT + 8 {
+        [areas.grid, areas.inspector] = split_bottom(grid, INSPECTOR_HEIGHT);
+    } else if grid.y > main.y && layout.focus != Pane::Grid && main.width < INSPECTOR_OVERLAP_WIDTH
+    {
+        // Do not cover the focused pane.
+        areas.inspector = bottom_right(grid);
+    } else if grid.y > main.y {
+        areas.inspector = bottom_right(Rect {
+            height: grid.y - main.y,
+            ..main
+        });
+    } else if !grid.is_empty() {
+        [areas.grid, areas.inspector] = split_bottom(grid, inspector_height(grid));
+    } else if !areas.exchanges.is_empty() && !areas.tree.is_empty() {
+        areas.inspector = bottom_right(areas.tree);
+    } else {
+        let pane = match areas.tree.is_empty() {
+            true => &mut areas.exchanges,
+            false => &mut areas.tree,
+        };
+        [*pane, areas.inspector] = split_bottom(*pane, inspector_height(*pane));
+    }
+}
+
+/// Whether the inspector fits beside the grid within `area`.
+fn inspector_fits_beside(content: LayoutContent, area: Rect) -> bool {
+    area.width > content.grid_width + INSPECTOR_WIDTH + 1
+}
+
+/// Splits `rows` rows off the bottom of `pane`.
+fn split_bottom(pane: Rect, rows: u16) -> [Rect; 2] {
+    Layout::vertical([Constraint::Fill(1), Constraint::Length(rows)]).areas(pane)
+}
+
+/// The height of the inspector when it shares the only visible pane.
+fn inspector_height(pane: Rect) -> u16 {
+    let max = pane.height.saturating_sub(MIN_GRID_HEIGHT);
+    // Even a very short pane gives up a quarter of its rows.
+    max.max(pane.height / 4).min(INSPECTOR_HEIGHT)
+}
+
+/// The bottom right corner of `area`, where the inspector hides the least.
+fn bottom_right(area: Rect) -> Rect {
+    let height = area.height.min(INSPECTOR_HEIGHT);
+    let width = area.width.min(INSPECTOR_WIDTH);
+    Rect {
+        x: area.right().saturating_sub(width),
+        y: area.bottom().saturating_sub(height),
+        width,
+        height,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::tui::layout::Splits;
+
+    #[test]
+    fn every_visible_pane_has_content_rows() {
+        let custom = |exchanges, grid_rows| Splits {
+            exchanges,
+            grid_rows,
+            ..Splits::default()
+        };
+        let splits = [
+            Splits::default(),
+            custom(Some(0), Some(0)),
+            custom(Some(99), Some(99)),
+        ];
+        for (width, height) in (20..=260).flat_map(|w| (6..=60).map(move |h| (w, h))) {
+            for pane in [Pane::Exchanges, Pane::Tree, Pane::Grid] {
+                for (splits, paired) in splits.iter().zip([false, true, false]) {
+                    let mut layout = ScreenLayout::new(width, height);
+                    (layout.focus, layout.splits, layout.side_by_side) = (pane, *splits, paired);
+                    check(&layout, pane);
+                    layout.zoomed = true;
+                    check(&layout, pane);
+                }
+            }
+        }
+    }
+
+    fn check(layout: &ScreenLayout, focused: Pane) {
+        let areas = layout.areas(LayoutContent {
+            list_len: 1_000,
+            grid_width: 76,
+            is_paired: layout.allows_pair(),
+            active_side: Side::Request,
+        });
+        let screen = layout.screen();
+        let panes = [
+            (Pane::Exchanges, areas.exchanges, LIST_HEADER_ROWS),
+            (Pane::Tree, areas.tree, TREE_HEADER_ROWS),
+            (Pane::Grid, areas.grid, GRID_HEADER_ROWS),
+        ];
+        let mut rows = 0;
+        for (pane, area, header_rows) in panes {
+            let has_focus = pane == focused;
+            assert!(!has_focus || !area.is_empty(), "{pane:?}, {screen}");
+            assert_eq!(screen.intersection(area), area, "{pane:?}, {screen}");
+            let shown = usize::from(area.height).saturating_sub(header_rows);
+            let min = match screen.width >= 40 && screen.height >= 12 {
+                true => usize::from(MIN_CONTENT_ROWS),
+                false => 1,
+            };
+            assert!(area.is_empty() || shown >= min, "{pane:?}, {screen}");
+            rows += area.width as usize * area.height as usize;
+        }
+        assert!(rows <= screen.area() as usize, "{screen}");
+    }
+
+    #[test]
+    fn default_heights_grow_with_the_screen() {
+        // An 80x24 screen leaves 21 rows for the panes.
+        let narrow = |height| list_rows(Rect::new(0, 0, 80, height));
+        let wide = |height| list_rows(Rect::new(0, 0, 200, height));
+        let (list, all) = (narrow(21), 21);
+        let grid = grid_rows(all - list);
+        let tree = all - list - grid;
+        assert_eq!((list, tree, grid), (9, 7, 5));
+        // The list gets nearly half of a large screen sooner when tree and grid are side by side.
+        assert_eq!((narrow(37), grid_rows(26)), (11, 10));
+        assert_eq!((narrow(47), wide(37), wide(47)), (14, 16, 21));
+        assert_eq!((narrow(77), wide(77)), (34, 34));
+        for height in 10..200 {
+            assert!(narrow(height) <= narrow(height + 1), "{height}");
+            assert!(wide(height) <= wide(height + 1), "{height}");
+            assert!(narrow(height) <= wide(height), "{height}");
+        }
+    }
+}

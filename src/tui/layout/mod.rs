@@ -1,0 +1,197 @@
+//! The screen layout: size, focus, zoom and the dividers that the user can move.
+
+mod areas;
+
+use ratatui::layout::{Position, Rect};
+
+use super::Side;
+
+pub(super) use areas::Areas;
+
+/// Rows above the first exchange: the title and the column headers.
+pub(super) const LIST_HEADER_ROWS: usize = 2;
+/// Rows above the first node: the title.
+pub(super) const TREE_HEADER_ROWS: usize = 1;
+/// Rows above the first bytes: the title and the column numbers.
+pub(super) const GRID_HEADER_ROWS: usize = 2;
+
+/// Minimum screen width for showing request and response side by side.
+pub(super) const MIN_PAIR_WIDTH: u16 = 160;
+
+/// Cells by which one key press moves a divider.
+const DIVIDER_STEP: i32 = 2;
+
+/// A part of the screen that can have the focus.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub enum Pane {
+    #[default]
+    Exchanges,
+    Tree,
+    Grid,
+}
+
+impl Pane {
+    pub(super) const ALL: [Pane; 3] = [Pane::Exchanges, Pane::Tree, Pane::Grid];
+}
+
+/// The user's layout choices.
+#[derive(Debug, Default)]
+pub(super) struct ScreenLayout {
+    /// Width and height of the terminal.
+    pub size: (u16, u16),
+    pub focus: Pane,
+    /// Whether the focused pane fills the screen.
+    pub zoomed: bool,
+    pub show_inspector: bool,
+    /// Whether the user wants request and response side by side.
+    pub side_by_side: bool,
+    splits: Splits,
+}
+
+/// The properties of the displayed content that affect the layout.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct LayoutContent {
+    /// Number of exchanges or pasted messages in the list.
+    pub list_len: usize,
+    /// Width of a full grid for the open message.
+    pub grid_width: u16,
+    /// Whether request and response are both shown.
+    pub is_paired: bool,
+    /// The side that the grid and the keys apply to.
+    pub active_side: Side,
+}
+
+/// Pane sizes set by the user; `None` for automatic. They are clamped to the screen when used.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+struct Splits {
+    /// Height of the exchange list.
+    exchanges: Option<u16>,
+    /// Height of the grid when it is below the tree.
+    grid_rows: Option<u16>,
+    /// Width of the grid when it is beside the tree.
+    grid_columns: Option<u16>,
+    /// Width of the request when the response is beside it.
+    request_columns: Option<u16>,
+}
+
+/// A movable boundary between two panes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Divider {
+    /// Between the list and the message.
+    BelowList,
+    AboveGrid,
+    LeftOfGrid,
+    /// Between request and response.
+    BetweenTrees,
+}
+
+impl ScreenLayout {
+    pub(super) fn new(width: u16, height: u16) -> ScreenLayout {
+        ScreenLayout {
+            size: (width, height),
+            ..ScreenLayout::default()
+        }
+    }
+
+    pub(super) fn screen(&self) -> Rect {
+        Rect::new(0, 0, self.size.0, self.size.1)
+    }
+
+    pub(super) fn areas(&self, content: LayoutContent) -> Areas {
+        areas::compute(self, content)
+    }
+
+    /// Whether side-by-side display is both enabled and possible.
+    pub(super) fn allows_pair(&self) -> bool {
+        self.side_by_side && self.size.0 >= MIN_PAIR_WIDTH && !self.zoomed
+    }
+
+    /// Moves the focus to `pane` if it is on the list.
+    pub(super) fn leave_list_for(&mut self, pane: Pane) {
+        if self.focus == Pane::Exchanges {
+            self.focus = pane;
+        }
+    }
+
+    /// The number of rows that one page of the focused pane scrolls.
+    pub(super) fn page_rows(&self, areas: &Areas) -> isize {
+        // Two header rows do not scroll, and pages overlap by one row for context.
+        (isize::try_from(areas.pane(self.focus).height).unwrap_or(0) - 3).max(1)
+    }
+
+    /// Makes the focused pane taller (`direction` 1) or shorter (-1).
+    pub(super) fn resize_focused(&mut self, areas: &Areas, direction: i32) {
+        let is_stacked = !areas.grid.is_empty() && areas.grid.y > areas.tree.y;
+        let (divider, by) = match self.focus {
+            Pane::Exchanges => (Divider::BelowList, direction),
+            Pane::Tree if is_stacked => (Divider::AboveGrid, direction),
+            Pane::Grid if is_stacked => (Divider::AboveGrid, -direction),
+            _ => (Divider::BelowList, -direction),
+        };
+        self.move_divider(areas, divider, by * DIVIDER_STEP);
+    }
+
+    /// Moves the vertical divider right (`direction` 1) or left (-1). Returns false if there is
+    /// none.
+    pub(super) fn move_vertical_divider(&mut self, areas: &Areas, direction: i32) -> bool {
+        let divider = if !areas.other.is_empty() {
+            Divider::BetweenTrees
+        } else if areas.grid.x > areas.tree.x {
+            Divider::LeftOfGrid
+        } else {
+            return false;
+        };
+        self.move_divider(areas, divider, direction * DIVIDER_STEP);
+        true
+    }
+
+    /// Moves a divider to the mouse position.
+    pub(super) fn drag(&mut self, areas: &Areas, divider: Divider, at: Position) {
+        let (left, right) = areas.pair();
+        let by = match divider {
+            Divider::BelowList => i32::from(at.y) - i32::from(areas.exchanges.bottom()),
+            Divider::AboveGrid => i32::from(at.y) - i32::from(areas.grid.y),
+            Divider::LeftOfGrid => i32::from(at.x) + 1 - i32::from(areas.grid.x),
+            Divider::BetweenTrees if left.is_empty() || right.is_empty() => 0,
+            Divider::BetweenTrees => i32::from(at.x) + 1 - i32::from(right.x),
+        };
+        self.move_divider(areas, divider, by);
+    }
+
+    /// Moves a divider down or right by `by` cells.
+    fn move_divider(&mut self, areas: &Areas, divider: Divider, by: i32) {
+        let resized = |size: u16, by: i32| {
+            let size = i32::from(size).saturating_add(by).max(0);
+            Some(u16::try_from(size).unwrap_or(u16::MAX))
+        };
+        let splits = &mut self.splits;
+        match divider {
+            Divider::BelowList => splits.exchanges = resized(areas.exchanges.height, by),
+            Divider::AboveGrid => splits.grid_rows = resized(areas.grid.height, -by),
+            Divider::LeftOfGrid => splits.grid_columns = resized(areas.grid.width, -by),
+            Divider::BetweenTrees => splits.request_columns = resized(areas.pair().0.width, by),
+        }
+    }
+}
+
+impl Divider {
+    /// The divider at a screen position: a pane's title bar, or the gap to its left.
+    pub(super) fn at(areas: &Areas, at: Position) -> Option<Divider> {
+        let on_title = |area: Rect| !area.is_empty() && at.y == area.y && area.contains(at);
+        let on_left = |area: Rect| {
+            area.x > 0 && at.x + 1 == area.x && (area.y..area.bottom()).contains(&at.y)
+        };
+        let message_panes = [areas.tree, areas.other, areas.grid];
+        if !areas.other.is_empty() && on_left(areas.pair().1) {
+            Some(Divider::BetweenTrees)
+        } else if !areas.grid.is_empty() && on_left(areas.grid) {
+            Some(Divider::LeftOfGrid)
+        } else if areas.grid.y > areas.tree.y && on_title(areas.grid) {
+            Some(Divider::AboveGrid)
+        } else if !areas.exchanges.is_empty() && message_panes.into_iter().any(on_title) {
+            Some(Divider::BelowList)
+        } else {
+            None
+        }
+    }
+}

@@ -1,0 +1,210 @@
+//! One column of the exchange list: its name, its width and the source of its cells.
+
+use unicode_width::UnicodeWidthStr;
+
+use crate::{
+    query::{Column, column_names},
+    render::ExchangeField,
+    tui::suggest::unknown_name,
+};
+
+/// Sizing rules for a default column, whose cells are available in every row without decoding.
+pub(crate) struct DefaultColumn {
+    pub field: ExchangeField,
+    /// The column is hidden rather than made narrower than this.
+    min_width: usize,
+    /// Maximum automatic width.
+    max_auto_width: usize,
+    /// On a narrow screen, columns with a higher value are hidden first; 0 is never hidden.
+    hide_priority: u8,
+}
+
+macro_rules! default_columns {
+    ($($field:ident $min_width:literal $max_auto_width:literal $hide_priority:literal;)*) => {
+        /// The default columns in their default order.
+        pub(crate) const DEFAULT_COLUMNS: &[DefaultColumn] = &[$(DefaultColumn {
+            field: ExchangeField::$field,
+            min_width: $min_width,
+            max_auto_width: $max_auto_width,
+            hide_priority: $hide_priority,
+        }),*];
+    };
+}
+
+// Field, minimum width, maximum automatic width, hide priority.
+default_columns! {
+    N 5 9 0;
+    Time 15 15 3;
+    Connection 4 7 7;
+    Client 15 24 9;
+    Server 15 24 8;
+    Api 18 28 0;
+    Version 2 4 0;
+    ClientId 10 20 4;
+    Topics 10 28 2;
+    Bytes 9 17 5;
+    LatencyMs 9 11 1;
+    Errors 14 40 0;
+}
+
+/// Minimum width and maximum automatic width of a computed column.
+const COMPUTED_MIN_WIDTH: usize = 8;
+const COMPUTED_MAX_AUTO_WIDTH: usize = 32;
+
+/// Smallest width that the user can set. Anything narrower would show only the ellipsis.
+pub(crate) const MIN_WIDTH: usize = 2;
+
+/// Largest width that the user can set.
+pub(crate) const MAX_WIDTH: usize = 500;
+
+/// The source of a column's cells.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum CellSource {
+    /// Taken from the row. Holds an index into `DEFAULT_COLUMNS`.
+    DefaultColumn(usize),
+    /// Computed by a worker thread, which may have to decode the messages.
+    Computed { is_number: bool },
+}
+
+/// A column of the exchange list.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct ListColumn {
+    /// The column name, which is also its sort key.
+    pub name: String,
+    pub source: CellSource,
+    /// The width set by the user; `None` for automatic.
+    pub width: Option<usize>,
+    /// Width of the widest cell seen so far, so that the layout stays stable while scrolling.
+    widest_cell: usize,
+    /// A floor for the user's width, because a truncated exchange number would be misleading.
+    width_floor: usize,
+}
+
+impl ListColumn {
+    pub(crate) fn from_default(idx: usize, default: &DefaultColumn) -> ListColumn {
+        ListColumn {
+            name: default.field.short().to_owned(),
+            source: CellSource::DefaultColumn(idx),
+            width: None,
+            widest_cell: 0,
+            width_floor: 0,
+        }
+    }
+
+    /// Parses `NAME` or `NAME:WIDTH`.
+    ///
+    /// # Errors
+    /// The column or field path is unknown, or the width is not a number.
+    pub(crate) fn parse(text: &str) -> Result<ListColumn, String> {
+        let (name, width) = match text.rsplit_once(':') {
+            None => (text, None),
+            Some((name, width)) => {
+                let invalid = || {
+                    format!("{width}: invalid width for {name}; expected a number, as in {name}:24")
+                };
+                let width: usize = width.parse().map_err(|_| invalid())?;
+                (name, Some(width.clamp(MIN_WIDTH, MAX_WIDTH)))
+            }
+        };
+        let column = match Column::named(name) {
+            Ok(column) => column,
+            // Errors in field paths already carry their own suggestions.
+            Err(error) if name.contains('.') => return Err(error.to_string()),
+            Err(_) => return Err(unknown_name("column", name, column_names())),
+        };
+        let is_same_field = |default: &DefaultColumn| column.field() == Some(default.field);
+        let position = DEFAULT_COLUMNS.iter().position(is_same_field);
+        let found = position.and_then(|idx| Some((idx, DEFAULT_COLUMNS.get(idx)?)));
+        Ok(match found {
+            Some((idx, default)) => ListColumn {
+                width,
+                ..ListColumn::from_default(idx, default)
+            },
+            None => ListColumn {
+                name: name.to_owned(),
+                source: CellSource::Computed {
+                    is_number: column.is_number(),
+                },
+                width,
+                widest_cell: 0,
+                width_floor: 0,
+            },
+        })
+    }
+
+    pub(crate) fn as_default(&self) -> Option<&'static DefaultColumn> {
+        match self.source {
+            CellSource::DefaultColumn(idx) => DEFAULT_COLUMNS.get(idx),
+            CellSource::Computed { .. } => None,
+        }
+    }
+
+    /// The header text. Field paths are shown without their `request.body.` style prefix.
+    pub(crate) fn title(&self) -> &str {
+        let roots = ["request.body.", "response.body.", "body."];
+        let inside = roots.iter().find_map(|root| self.name.strip_prefix(root));
+        match self.as_default() {
+            Some(default) => default.field.head(),
+            None => inside.unwrap_or(&self.name),
+        }
+    }
+
+    /// Whether cells are right-aligned.
+    pub(crate) fn is_right_aligned(&self) -> bool {
+        match self.source {
+            CellSource::DefaultColumn(_) => self
+                .as_default()
+                .is_some_and(|default| default.field.is_number()),
+            CellSource::Computed { is_number } => is_number,
+        }
+    }
+
+    /// The width when all columns fit on the screen.
+    pub(crate) fn natural_width(&self) -> usize {
+        let max_auto_width = self
+            .as_default()
+            .map_or(COMPUTED_MAX_AUTO_WIDTH, |default| default.max_auto_width);
+        let wanted = self
+            .widest_cell
+            .max(self.title().width())
+            .min(max_auto_width);
+        self.width
+            .map_or(wanted, |width| width.max(self.width_floor))
+    }
+
+    /// The width at which no cell is truncated, unless the user has set one.
+    pub(crate) fn full_width(&self) -> usize {
+        match self.width {
+            Some(_) => self.natural_width(),
+            None => self.widest_cell.max(self.title().width()),
+        }
+    }
+
+    /// The minimum width, unless the user has set one.
+    pub(crate) fn min_width(&self) -> usize {
+        let min_width = self
+            .as_default()
+            .map_or(COMPUTED_MIN_WIDTH, |default| default.min_width);
+        let min_width = min_width.min(self.natural_width());
+        self.width
+            .map_or(min_width, |width| width.max(self.width_floor))
+    }
+
+    pub(crate) fn hide_priority(&self) -> u8 {
+        self.as_default().map_or(0, |default| default.hide_priority)
+    }
+
+    /// Makes the number column wide enough for exchange numbers up to `max`.
+    pub(crate) fn fit_numbers(&mut self, max: usize) {
+        if self
+            .as_default()
+            .is_some_and(|default| default.field == ExchangeField::N)
+        {
+            self.width_floor = max.to_string().len();
+        }
+    }
+
+    pub(crate) fn observe_cell(&mut self, text: &str) {
+        self.widest_cell = self.widest_cell.max(text.width()).min(MAX_WIDTH);
+    }
+}

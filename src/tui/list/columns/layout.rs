@@ -1,0 +1,220 @@
+//! Horizontal layout of the exchange list's columns.
+//!
+//! When the list is not scrolled, low-priority columns are hidden and wide ones shrink to fit, and
+//! spare width goes to truncated columns. When it is scrolled, every column has its natural width
+//! and the first column stays pinned.
+
+use super::column::ListColumn;
+
+/// Cells between two columns.
+pub(crate) const GAP: usize = 2;
+
+/// Cells reserved for the arrow that indicates more columns.
+const ARROW_WIDTH: usize = 1;
+
+/// A visible column.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct VisibleColumn {
+    /// Index into the list's columns.
+    pub idx: usize,
+    /// Offset from the left edge of the pane.
+    pub x: usize,
+    pub width: usize,
+}
+
+/// The visible columns.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct ColumnLayout {
+    pub columns: Vec<VisibleColumn>,
+    /// Whether columns are scrolled out on the left, after the pinned first one.
+    pub has_more_left: bool,
+    pub has_more_right: bool,
+}
+
+impl ColumnLayout {
+    /// Lays `all` out in `width` cells, skipping `scroll` columns after the first if given.
+    pub(crate) fn new(all: &[ListColumn], scroll: Option<usize>, width: usize) -> ColumnLayout {
+        match scroll {
+            None => match fitted(all, width) {
+                // Keep the arrow from covering a header.
+                layout if layout.has_more_right => fitted(all, width.saturating_sub(ARROW_WIDTH)),
+                layout => layout,
+            },
+            Some(skipped) => scrolled(all, skipped, width),
+        }
+    }
+
+    /// Whether a column is visible and not clipped by scrolling.
+    pub(crate) fn shows(&self, idx: usize, natural: usize) -> bool {
+        let mut columns = self.columns.iter();
+        columns
+            .any(|visible| visible.idx == idx && (!self.is_scrolled() || visible.width == natural))
+    }
+
+    fn is_scrolled(&self) -> bool {
+        self.has_more_left
+    }
+
+    /// The column at offset `x` in the pane.
+    pub(crate) fn at(&self, x: usize) -> Option<&VisibleColumn> {
+        let mut columns = self.columns.iter();
+        columns.find(|visible| (visible.x..visible.x + visible.width).contains(&x))
+    }
+
+    /// The column whose right-hand gap is at offset `x` in the pane.
+    pub(crate) fn boundary_at(&self, x: usize) -> Option<&VisibleColumn> {
+        let mut columns = self.columns.iter();
+        columns.find(|visible| {
+            let end = visible.x + visible.width;
+            (end..end + GAP).contains(&x)
+        })
+    }
+}
+
+/// Assigns offsets to `(index, width)` pairs from left to right.
+fn assign_offsets(columns: impl Iterator<Item = (usize, usize)>) -> Vec<VisibleColumn> {
+    let mut x = 0;
+    columns
+        .map(|(idx, width)| {
+            let visible = VisibleColumn { idx, x, width };
+            x += width + GAP;
+            visible
+        })
+        .collect()
+}
+
+/// Fits the columns into `available` cells: hides columns by priority, then shrinks the widest,
+/// then gives any spare cells to truncated columns.
+fn fitted(all: &[ListColumn], available: usize) -> ColumnLayout {
+    let mut columns: Vec<(usize, &ListColumn, usize)> = all
+        .iter()
+        .enumerate()
+        .map(|(idx, column)| (idx, column, column.natural_width()))
+        .collect();
+    loop {
+        let needed = columns
+            .iter()
+            .map(|(_, column, _)| column.min_width() + GAP);
+        let needed: usize = needed.sum();
+        let highest = columns.iter().map(|(_, column, _)| column.hide_priority());
+        match highest.max() {
+            Some(highest) if needed > available + GAP && highest > 0 => {
+                columns.retain(|(_, column, _)| column.hide_priority() != highest);
+            }
+            _ => break,
+        }
+    }
+    loop {
+        let total: usize = columns.iter().map(|(_, _, width)| width + GAP).sum();
+        let widest = columns
+            .iter_mut()
+            .filter(|(_, column, width)| *width > column.min_width())
+            .max_by_key(|(_, column, width)| *width - column.min_width());
+        match widest {
+            Some((_, _, width)) if total > available + GAP => *width -= 1,
+            _ => break,
+        }
+    }
+    let total: usize = columns.iter().map(|(_, _, width)| width + GAP).sum();
+    for _ in total..available + GAP {
+        let truncated = columns
+            .iter_mut()
+            .filter(|(_, column, width)| *width < column.full_width());
+        match truncated.min_by_key(|(_, _, width)| *width) {
+            Some((_, _, width)) => *width += 1,
+            None => break,
+        }
+    }
+    let columns = assign_offsets(columns.into_iter().map(|(idx, _, width)| (idx, width)));
+    let end = columns.last().map_or(0, |last| last.x + last.width);
+    ColumnLayout {
+        has_more_left: false,
+        has_more_right: columns.len() < all.len() || end > available,
+        columns,
+    }
+}
+
+/// The first column, then as many as fit of those after the next `skipped`.
+fn scrolled(all: &[ListColumn], skipped: usize, available: usize) -> ColumnLayout {
+    let numbered = all.iter().map(ListColumn::natural_width).enumerate();
+    let shown = numbered.filter(|&(idx, _)| idx == 0 || idx > skipped);
+    let mut columns = assign_offsets(shown);
+    columns.retain(|visible| visible.x < available);
+    let mut is_clipped = columns.last().is_none_or(|last| last.idx + 1 < all.len());
+    if let Some(last) = columns.last_mut()
+        && last.x + last.width > available
+    {
+        last.width = available - last.x;
+        is_clipped = true;
+    }
+    ColumnLayout {
+        columns,
+        has_more_left: true,
+        has_more_right: is_clipped,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        render::ExchangeField,
+        tui::{Row, list::Columns},
+    };
+
+    fn columns(list: &str) -> Columns {
+        let names: Vec<String> = list.split(',').map(str::to_owned).collect();
+        Columns::parse(&names, &Columns::default()).unwrap()
+    }
+
+    fn shown(layout: &ColumnLayout) -> Vec<(usize, usize)> {
+        let columns = layout.columns.iter();
+        columns
+            .map(|visible| (visible.idx, visible.width))
+            .collect()
+    }
+
+    #[test]
+    fn hidden_columns_are_reachable_by_scrolling() {
+        let columns = columns("n:5,client:20,api:18,v:2,error:14");
+        let layout = fitted(columns.all(), 80);
+        assert_eq!(shown(&layout), [(0, 5), (1, 20), (2, 18), (3, 2), (4, 14)]);
+        assert!(!layout.has_more_right);
+        let layout = fitted(columns.all(), 50);
+        assert_eq!(shown(&layout), [(0, 5), (2, 18), (3, 2), (4, 14)]);
+        assert!(layout.has_more_right);
+        let layout = scrolled(columns.all(), 0, 49);
+        assert_eq!(shown(&layout), [(0, 5), (1, 20), (2, 18)]);
+        assert!(layout.has_more_right && layout.shows(2, 18));
+        // The last visible column is clipped.
+        let layout = scrolled(columns.all(), 1, 40);
+        assert_eq!(shown(&layout), [(0, 5), (2, 18), (3, 2), (4, 9)]);
+        assert!(layout.has_more_right && !layout.shows(4, 14));
+        let layout = scrolled(columns.all(), 2, 40);
+        assert!(!layout.has_more_right && layout.shows(4, 14));
+    }
+
+    #[test]
+    fn spare_width_goes_to_truncated_columns() {
+        let mut columns = columns("n:5,api:18,topics,error:14");
+        let topics = "t".repeat(50);
+        columns.observe_rows(&[Row::default().with(ExchangeField::Topics, &topics)]);
+        let topics = |available| shown(&fitted(columns.all(), available))[2].1;
+        // The three fixed-width columns and three gaps.
+        let others = 5 + 18 + 14 + 3 * GAP;
+        assert_eq!(topics(others + 20), 20);
+        assert_eq!(topics(others + 35), 35);
+        assert_eq!(topics(others + 80), 50);
+    }
+
+    #[test]
+    fn gap_after_a_column_is_its_drag_handle() {
+        let layout = fitted(columns("n:5,api:10").all(), 80);
+        assert_eq!(layout.at(4).map(|visible| visible.idx), Some(0));
+        assert_eq!(layout.at(5), None);
+        assert_eq!(layout.boundary_at(5).map(|visible| visible.idx), Some(0));
+        assert_eq!(layout.boundary_at(6).map(|visible| visible.idx), Some(0));
+        assert_eq!(layout.boundary_at(7), None);
+        assert_eq!(layout.boundary_at(17).map(|visible| visible.idx), Some(1));
+    }
+}

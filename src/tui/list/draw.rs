@@ -1,0 +1,220 @@
+//! Draws the exchange list.
+
+use std::borrow::Cow;
+
+use ratatui::{
+    buffer::Buffer,
+    layout::Rect,
+    style::{Modifier, Style},
+};
+use unicode_width::UnicodeWidthStr;
+
+use super::{Bookmarks, ExchangeList, columns::ColumnLayout};
+use crate::{
+    render::escape_sentence,
+    tui::{
+        Pane, Row,
+        widgets::{
+            DrawContext, draw_title, draw_wrapped,
+            scrollbar::{self, Mark},
+            text_at, title_text, truncate, truncate_start,
+        },
+    },
+};
+
+/// Placeholder for a cell that is still being computed.
+const PENDING_CELL: &str = "…";
+
+/// The exchange list together with the outside state that it displays.
+pub(crate) struct ListWidget<'a> {
+    pub list: &'a ExchangeList,
+    /// The name of the capture.
+    pub title: &'a str,
+    /// Shown instead of rows when the list is empty.
+    pub placeholder: Cow<'a, str>,
+    pub bookmarks: &'a Bookmarks,
+    /// List positions that match the search.
+    pub matches: &'a [usize],
+}
+
+impl ListWidget<'_> {
+    pub(crate) fn draw(&self, ui: DrawContext<'_>, area: Rect, buffer: &mut Buffer) {
+        if area.is_empty() {
+            return;
+        }
+        let list = self.list;
+        let is_focused = ui.focus == Pane::Exchanges;
+        let layout = list.column_layout(area);
+        let text = title_text(self.title, &heading(list), area);
+        let area = draw_title(ui.theme, is_focused, &text, area, buffer);
+        if list.len() == 0 {
+            draw_wrapped(buffer, area, &[(&self.placeholder, Style::new())]);
+            return;
+        }
+        let height = usize::from(area.height).saturating_sub(1);
+        let area = self.draw_scrollbar(ui, area, buffer);
+        draw_header(ui, list, &layout, area, buffer);
+        for (position, row) in (list.first_row..).zip(&list.rows) {
+            if !(list.scroll..list.scroll + height).contains(&position) {
+                continue;
+            }
+            let y = 1 + u16::try_from(position - list.scroll).unwrap_or(u16::MAX);
+            let line = Rect {
+                y: area.y + y,
+                height: 1,
+                ..area
+            };
+            self.draw_row(ui, &layout, (position, row), line, buffer);
+            if position == list.selected {
+                buffer.set_style(line, ui.theme.selection(is_focused));
+            }
+        }
+    }
+
+    fn draw_row(
+        &self,
+        ui: DrawContext<'_>,
+        layout: &ColumnLayout,
+        (position, row): (usize, &Row),
+        line: Rect,
+        buffer: &mut Buffer,
+    ) {
+        let exchange = self.list.query.exchange_at(position);
+        let is_bookmarked =
+            exchange.is_some_and(|exchange| self.bookmarks.note(exchange).is_some());
+        for visible in &layout.columns {
+            let Some(column) = self.list.columns.all().get(visible.idx) else {
+                continue;
+            };
+            let text = self
+                .list
+                .columns
+                .text(visible.idx, exchange.unwrap_or(usize::MAX), row);
+            let style = match (column.name.as_str(), text) {
+                (_, None) => ui.theme.dim(),
+                ("error", _) => ui.theme.error(),
+                ("n", _) if is_bookmarked => ui.theme.mark(),
+                _ => Style::new(),
+            };
+            let text = aligned(
+                text.unwrap_or(PENDING_CELL),
+                visible.width,
+                column.is_right_aligned(),
+            );
+            text_at(buffer, line, to_u16(visible.x), 0, &text, style);
+        }
+    }
+
+    /// Draws the scrollbar if the list is longer than its pane, and returns the remaining area.
+    fn draw_scrollbar(&self, ui: DrawContext<'_>, area: Rect, buffer: &mut Buffer) -> Rect {
+        let rows = Rect {
+            y: area.y.saturating_add(1),
+            height: area.height.saturating_sub(1),
+            ..area
+        };
+        if self.list.len() <= usize::from(rows.height) {
+            return area;
+        }
+        let query = &self.list.query;
+        let positions = self.bookmarks.all().filter_map(|idx| {
+            let position = query.position_of(idx);
+            (query.exchange_at(position) == Some(idx)).then_some(position)
+        });
+        let mut bookmarks: Vec<usize> = positions.collect();
+        bookmarks.sort_unstable();
+        let scrolled = scrollbar::Scrolled {
+            len: self.list.len(),
+            first: self.list.scroll,
+            marks: &[(Mark::Bookmark, &bookmarks), (Mark::Hit, self.matches)],
+        };
+        scrollbar::draw(ui.theme, &scrolled, rows, buffer);
+        Rect {
+            width: area.width.saturating_sub(scrollbar::WIDTH),
+            ..area
+        }
+    }
+}
+
+/// The title text after the capture name: the selection, filter and sort order.
+fn heading(list: &ExchangeList) -> String {
+    let query = list.query();
+    let mut text = ": ".to_owned();
+    match list.selected_exchange() {
+        None if query.is_all() => text.push_str("exchanges"),
+        None => text.push_str("no exchange"),
+        Some(idx) if query.is_all() => {
+            text.push_str(&format!("exchange {} of {}", idx + 1, list.len()));
+        }
+        Some(idx) if query.filter.is_empty() => text.push_str(&format!(
+            "exchange {}, {} of {}",
+            idx + 1,
+            list.selected + 1,
+            list.len()
+        )),
+        Some(idx) => text.push_str(&format!(
+            "exchange {}, {} of {} of {}",
+            idx + 1,
+            list.selected + 1,
+            list.len(),
+            list.total
+        )),
+    }
+    if !query.filter.is_empty() {
+        text.push_str(&format!(", filter {}", escape_sentence(&query.filter)));
+    }
+    if !query.sort.is_empty() {
+        text.push_str(&format!(", sorted by {}", query.sort));
+    }
+    if list.follows {
+        text.push_str(", following");
+    }
+    text
+}
+
+/// Draws the column headers and their drag handles, underlines the cursor column, and adds an arrow
+/// at each edge that has more columns.
+fn draw_header(
+    ui: DrawContext<'_>,
+    list: &ExchangeList,
+    layout: &ColumnLayout,
+    area: Rect,
+    buffer: &mut Buffer,
+) {
+    for visible in &layout.columns {
+        let Some(column) = list.columns.all().get(visible.idx) else {
+            continue;
+        };
+        let title = truncate_start(column.title(), visible.width);
+        let title = aligned(&title, visible.width, column.is_right_aligned());
+        let mut style = ui.theme.dim();
+        if visible.idx == list.columns.cursor && ui.focus == Pane::Exchanges {
+            style = style.add_modifier(Modifier::UNDERLINED);
+        }
+        text_at(buffer, area, to_u16(visible.x), 0, &title, style);
+        let end = to_u16(visible.x + visible.width);
+        text_at(buffer, area, end, 0, "│", ui.theme.faint());
+    }
+    let first_width = layout.columns.first().map_or(0, |first| first.width);
+    if layout.has_more_left {
+        text_at(buffer, area, to_u16(first_width), 0, "◂", ui.theme.dim());
+    }
+    if layout.has_more_right {
+        let edge = area.width.saturating_sub(1);
+        text_at(buffer, area, edge, 0, "▸", ui.theme.dim());
+    }
+}
+
+fn to_u16(x: usize) -> u16 {
+    u16::try_from(x).unwrap_or(u16::MAX)
+}
+
+/// Pads or truncates `text` to exactly `width` cells.
+fn aligned(text: &str, width: usize, right: bool) -> String {
+    let text = truncate(text, width);
+    let pad = " ".repeat(width.saturating_sub(text.width()));
+    if right {
+        format!("{pad}{text}")
+    } else {
+        format!("{text}{pad}")
+    }
+}

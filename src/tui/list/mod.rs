@@ -1,0 +1,375 @@
+//! The exchange list: its query, selection, visible rows and columns, with bookmarks and the jump
+//! list.
+//!
+//! A *position* is a row number in the filtered and sorted list. An *index* (`idx`) identifies an
+//! exchange in the capture. Both start at 0.
+
+mod active_query;
+mod bookmarks;
+mod columns;
+mod draw;
+mod jump_list;
+
+use std::sync::Arc;
+
+use ratatui::layout::Rect;
+
+use super::{
+    Effect, History, Query, QueryResult, Row, Work,
+    layout::LIST_HEADER_ROWS,
+    widgets::{scroll_to_show, scrollbar},
+};
+use active_query::ActiveQuery;
+use columns::ColumnLayout;
+
+pub use bookmarks::Bookmarks;
+pub(super) use columns::Columns;
+pub(super) use draw::ListWidget;
+pub(super) use jump_list::{JumpList, JumpLocation};
+
+/// The sort orders that the `sort` action cycles through. The `:sort` command accepts any column.
+const SORT_PRESETS: [&str; 8] = [
+    "-latency",
+    "latency",
+    "-bytes",
+    "api",
+    "client_id",
+    "-records",
+    "-problems",
+    "",
+];
+
+/// The state of the exchange list.
+#[derive(Debug, Default)]
+pub(super) struct ExchangeList {
+    query: ActiveQuery,
+    /// Number of exchanges in the capture, before filtering.
+    total: usize,
+    /// Position of the selected exchange.
+    selected: usize,
+    /// Position of the first visible exchange.
+    scroll: usize,
+    /// The loaded rows, starting at position `first_row`.
+    rows: Vec<Row>,
+    first_row: usize,
+    /// The exchange to keep selected while a query delivers partial results.
+    anchor: Option<usize>,
+    /// Whether the selection moves to each newly indexed exchange.
+    pub follows: bool,
+    pub columns: Columns,
+}
+
+// Selection and scrolling.
+impl ExchangeList {
+    /// Number of listed exchanges.
+    pub(super) fn len(&self) -> usize {
+        self.query.len(self.total)
+    }
+
+    pub(super) fn selected_position(&self) -> usize {
+        self.selected
+    }
+
+    pub(super) fn selected_exchange(&self) -> Option<usize> {
+        let idx = self.query.exchange_at(self.selected)?;
+        (self.selected < self.len() && idx < self.total).then_some(idx)
+    }
+
+    /// The row of the selected exchange, once it has been loaded.
+    pub(super) fn selected_row(&self) -> Option<&Row> {
+        self.rows.get(self.selected.checked_sub(self.first_row)?)
+    }
+
+    /// The position of an exchange or, if it is filtered out, of the next one that is listed.
+    pub(super) fn position_of(&self, idx: usize) -> usize {
+        self.query.position_of(idx)
+    }
+
+    /// Moves the selection and stops following.
+    pub(super) fn move_selection(&mut self, by: isize) {
+        self.follows = false;
+        self.select(self.selected.saturating_add_signed(by));
+    }
+
+    /// Selects the `row`th visible row.
+    pub(super) fn select_visible(&mut self, row: usize) {
+        self.select(self.scroll + row);
+    }
+
+    /// Selects an exchange, clearing the query if that hides it. Returns whether it did.
+    pub(super) fn reveal(&mut self, idx: usize) -> bool {
+        let is_hidden = self.query.exchange_at(self.position_of(idx)) != Some(idx);
+        if is_hidden {
+            self.query.clear();
+        }
+        self.selected = self.position_of(idx);
+        is_hidden
+    }
+
+    pub(super) fn toggle_follow(&mut self) {
+        self.follows = !self.follows;
+        if self.follows {
+            self.select(usize::MAX);
+        }
+    }
+
+    /// Clamps the selection to the list and scrolls it into `height` visible rows.
+    pub(super) fn scroll_to_selection(&mut self, height: usize) {
+        self.select(self.selected);
+        self.scroll = scroll_to_show(self.scroll, self.selected, height, self.len());
+    }
+
+    /// The first visible position and the indexes of up to `height` exchanges from there.
+    pub(super) fn wanted_rows(&self, height: usize) -> (usize, Vec<usize>) {
+        let positions = self.scroll..self.len().min(self.scroll + height);
+        let exchanges = positions.filter_map(|position| self.query.exchange_at(position));
+        (self.scroll, exchanges.collect())
+    }
+
+    pub(super) fn set_rows(&mut self, first: usize, rows: Vec<Row>) {
+        self.columns.observe_rows(&rows);
+        (self.first_row, self.rows) = (first, rows);
+    }
+
+    fn select(&mut self, position: usize) {
+        self.selected = position.min(self.len().saturating_sub(1));
+    }
+}
+
+// Filtering and sorting.
+impl ExchangeList {
+    pub(super) fn query(&self) -> &Query {
+        &self.query.query
+    }
+
+    /// The listed exchanges; `None` when the query selects everything.
+    pub(super) fn members(&self) -> Option<&Arc<Vec<u32>>> {
+        self.query.members()
+    }
+
+    /// Number of exchanges examined, while the query is running.
+    pub(super) fn query_progress(&self) -> Option<usize> {
+        self.query.progress()
+    }
+
+    /// Updates the number of exchanges, and resumes the query if there are new ones.
+    pub(super) fn set_total(&mut self, total: usize) -> Option<Effect> {
+        self.total = total;
+        self.columns.fit_numbers(total);
+        if self.follows {
+            self.select(usize::MAX);
+        }
+        Some(Effect::Choose {
+            so_far: self.query.resume_point(total)?,
+            query: self.query().clone(),
+        })
+    }
+
+    /// Replaces the query. A new filter keeps the selection; a new sort order starts at the top.
+    pub(super) fn set_query(&mut self, query: Query) -> Effect {
+        let selected = self.selected_exchange();
+        if query.is_all() {
+            self.query.clear();
+            self.selected = selected.unwrap_or(0);
+            return Effect::Stop(Work::Looking);
+        }
+        let is_resorted = query.sort != self.query().sort && !query.sort.is_empty();
+        self.query.start(query.clone());
+        self.anchor = selected.filter(|_| !is_resorted);
+        if is_resorted {
+            self.selected = 0;
+        }
+        Effect::Choose {
+            query,
+            so_far: QueryResult::default(),
+        }
+    }
+
+    /// Stores a result unless its query is stale. Returns true if it is final and empty.
+    pub(super) fn set_result(&mut self, query: &Query, result: QueryResult) -> bool {
+        if query != self.query() {
+            return false;
+        }
+        let done = result.done;
+        self.query.set_result(result);
+        if let Some(idx) = self.anchor {
+            self.select(self.position_of(idx));
+        }
+        if done {
+            self.anchor = None;
+        }
+        done && self.len() == 0
+    }
+
+    /// The current query with another filter.
+    pub(super) fn with_filter(&self, filter: String) -> Query {
+        let sort = self.query().sort.clone();
+        Query { filter, sort }
+    }
+
+    /// The current query with another sort order.
+    pub(super) fn with_sort(&self, sort: String) -> Query {
+        let filter = self.query().filter.clone();
+        Query { filter, sort }
+    }
+
+    /// The current query without its filter or, if it has none, without its sort order.
+    pub(super) fn cleared(&self) -> Query {
+        match self.query().filter.is_empty() {
+            true => Query::default(),
+            false => self.with_filter(String::new()),
+        }
+    }
+
+    /// The current query with the next of `SORT_PRESETS`.
+    pub(super) fn with_next_sort_preset(&self) -> Query {
+        let current = SORT_PRESETS
+            .iter()
+            .position(|sort| *sort == self.query().sort);
+        let next = current.map_or(0, |at| (at + 1) % SORT_PRESETS.len());
+        self.with_sort(
+            SORT_PRESETS
+                .get(next)
+                .copied()
+                .unwrap_or_default()
+                .to_owned(),
+        )
+    }
+
+    /// The current query sorted by the cursor column: ascending, then descending, then unsorted.
+    pub(super) fn sorted_by_cursor_column(&self) -> Option<Query> {
+        let column = self.columns.cursor_name()?;
+        let current = self.query().sort.as_str();
+        Some(self.with_sort(match current.strip_prefix('-') {
+            Some(descending) if descending == column => String::new(),
+            None if current == column => format!("-{column}"),
+            _ => column.to_owned(),
+        }))
+    }
+}
+
+// Columns. `area` is the list's pane, and a returned string is a notice for the status line.
+impl ExchangeList {
+    pub(super) fn column_layout(&self, area: Rect) -> ColumnLayout {
+        self.columns.layout(self.width_for_columns(area))
+    }
+
+    pub(super) fn move_column_cursor(&mut self, by: isize, area: Rect) {
+        self.columns.move_cursor(by, self.width_for_columns(area));
+    }
+
+    /// Changes the width of the cursor column by `by` cells.
+    pub(super) fn widen_column(&mut self, by: isize, area: Rect) -> Option<String> {
+        let idx = self.columns.cursor;
+        let layout = self.column_layout(area);
+        let width = match layout.columns.iter().find(|visible| visible.idx == idx) {
+            Some(visible) => visible.width,
+            None => self.columns.all().get(idx)?.natural_width(),
+        };
+        self.resize_column(idx, width.saturating_add_signed(by))
+    }
+
+    /// Makes column `idx` end at screen column `x`.
+    pub(super) fn drag_column(&mut self, idx: usize, x: u16, area: Rect) -> Option<String> {
+        let layout = self.column_layout(area);
+        let start = layout.columns.iter().find(|visible| visible.idx == idx)?.x;
+        let end = usize::from(x.saturating_sub(area.x));
+        self.resize_column(idx, end.saturating_sub(start))
+    }
+
+    /// Returns the cursor column to automatic width or, if it already has that, fits it to the
+    /// loaded rows.
+    pub(super) fn fit_column(&mut self, history: &mut History) -> Option<String> {
+        let idx = self.columns.cursor;
+        if let Some(name) = self.columns.reset_width(idx) {
+            history.remove_width(name);
+            return Some(format!("column {name} has automatic width"));
+        }
+        let rows = with_indexes(&self.query, self.first_row, &self.rows);
+        let width = self.columns.content_width(idx, rows)?;
+        let notice = self.resize_column(idx, width);
+        self.save_widths(history);
+        notice
+    }
+
+    /// Records the fixed column widths for the next run.
+    pub(super) fn save_widths(&self, history: &mut History) {
+        for column in self.columns.all() {
+            if let Some(width) = column.width {
+                history.set_width(&column.name, width);
+            }
+        }
+    }
+
+    /// Replaces the columns. An empty list restores the default columns and widths.
+    pub(super) fn set_columns(
+        &mut self,
+        names: &[String],
+        history: &mut History,
+    ) -> Result<(), String> {
+        self.columns = if names.is_empty() {
+            history.clear_widths();
+            Columns::default()
+        } else {
+            Columns::parse(names, &self.columns)?
+        };
+        self.columns.restore_widths(|name| history.width(name));
+        self.columns.observe_rows(&self.rows);
+        self.columns.fit_numbers(self.total);
+        self.save_widths(history);
+        Ok(())
+    }
+
+    /// Adds the named column, or removes it if it is present.
+    pub(super) fn toggle_column(
+        &mut self,
+        name: &str,
+        history: &mut History,
+    ) -> Result<String, String> {
+        let is_present = self.columns.all().iter().any(|column| column.name == name);
+        let (sign, verb) = if is_present {
+            ('-', "removed")
+        } else {
+            ('+', "added")
+        };
+        self.set_columns(&[format!("{sign}{name}")], history)?;
+        Ok(format!("{verb} column {name}"))
+    }
+
+    /// Requests the computed cells that the loaded rows are missing.
+    pub(super) fn request_cells(&mut self) -> Option<Effect> {
+        let names = self.columns.computed_names();
+        if names.is_empty() {
+            return None;
+        }
+        let rows = with_indexes(&self.query, self.first_row, &self.rows);
+        let exchanges = self.columns.missing(rows)?;
+        Some(Effect::Fill { names, exchanges })
+    }
+
+    fn resize_column(&mut self, idx: usize, width: usize) -> Option<String> {
+        let (name, width) = self.columns.resize(idx, width)?;
+        Some(format!("column {name} is {width} wide"))
+    }
+
+    /// The width of the pane without its scrollbar, if it has one.
+    fn width_for_columns(&self, area: Rect) -> usize {
+        let height = usize::from(area.height).saturating_sub(LIST_HEADER_ROWS);
+        let bar = if self.len() > height {
+            scrollbar::WIDTH
+        } else {
+            0
+        };
+        usize::from(area.width.saturating_sub(bar))
+    }
+}
+
+/// Pairs `rows`, which start at position `first`, with their exchange indexes.
+fn with_indexes<'a>(
+    query: &'a ActiveQuery,
+    first: usize,
+    rows: &'a [Row],
+) -> impl Iterator<Item = (usize, &'a Row)> {
+    let rows = (first..).zip(rows);
+    rows.filter_map(|(position, row)| Some((query.exchange_at(position)?, row)))
+}

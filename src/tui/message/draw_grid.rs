@@ -1,0 +1,419 @@
+//! Draws the hex grid with its ASCII column and legend.
+
+use ratatui::{
+    buffer::Buffer,
+    layout::{Position, Rect},
+    style::{Modifier, Style},
+};
+
+use unicode_width::UnicodeWidthStr;
+
+use super::{
+    hex_editor::{Digit, EditCursor},
+    open_message::OpenMessage,
+    scroll_marks::ScrollMarks,
+};
+use crate::{
+    event::Section,
+    render::{BYTES_PER_ROW, LEGEND, LOST, ascii, label_width},
+    tui::{
+        Pane,
+        keys::Action,
+        layout::GRID_HEADER_ROWS,
+        widgets::{
+            DrawContext, draw_title,
+            scrollbar::{self, Mark},
+            text_at,
+        },
+    },
+};
+
+/// The width of a full grid for a buffer of `len` bytes.
+pub(super) const fn width(len: usize) -> u16 {
+    let mut digits = 4;
+    let mut rest = len.saturating_sub(1) >> 16;
+    while rest > 0 {
+        digits += 1;
+        rest >>= 4;
+    }
+    // Offset, gap, three cells per byte, gap and `|`, ASCII column, `|`, scrollbar.
+    digits + 1 + 3 * BYTES_PER_ROW as u16 + 3 + BYTES_PER_ROW as u16 + 1 + scrollbar::WIDTH
+}
+
+/// The number of bytes per row in a grid that occupies `area`.
+pub(crate) fn bytes_per_row(message: &OpenMessage, area: Rect) -> usize {
+    RowLayout::of(message.bytes().len(), area.width).bytes
+}
+
+/// The layout of one grid row. A narrow grid has fewer bytes per row, so that none are clipped.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct RowLayout {
+    /// Number of digits in the offset label.
+    digits: usize,
+    /// Bytes per row.
+    bytes: usize,
+    /// Start of the hex column.
+    hex: u16,
+    /// Start of the ASCII column, if it fits.
+    text: Option<u16>,
+    /// Whether the `|` after the ASCII column fits.
+    is_closed: bool,
+    /// Total width, including the scrollbar.
+    width: u16,
+}
+
+impl RowLayout {
+    /// The widest layout for a buffer of `len` bytes that fits in `available` cells.
+    fn of(len: usize, available: u16) -> RowLayout {
+        let digits = label_width(len);
+        let hex = digits as u16 + 1;
+        let lengths = (0..=BYTES_PER_ROW.ilog2()).map(|shift| BYTES_PER_ROW >> shift);
+        let mut layouts = lengths.flat_map(|bytes| RowLayout::variants(digits, hex, bytes));
+        let shortest = RowLayout {
+            digits,
+            bytes: 1,
+            hex,
+            text: None,
+            is_closed: false,
+            width: hex + 4,
+        };
+        layouts
+            .find(|layout| layout.width <= available)
+            .unwrap_or(shortest)
+    }
+
+    /// The layouts for `bytes` per row, widest first: full, compact, and without the ASCII column.
+    /// At the maximum row length, halving the row is preferred to dropping that column.
+    fn variants(digits: usize, hex: u16, bytes: usize) -> impl Iterator<Item = RowLayout> {
+        let n = bytes as u16;
+        // One extra cell for the cursor bracket after the last byte.
+        let end = hex + 3 * n + 1;
+        let layout = RowLayout {
+            digits,
+            bytes,
+            hex,
+            text: None,
+            is_closed: false,
+            width: end + 1,
+        };
+        let full = RowLayout {
+            text: Some(end + 2),
+            is_closed: true,
+            width: end + 2 + n + 1 + scrollbar::WIDTH,
+            ..layout
+        };
+        let compact = RowLayout {
+            text: Some(end + 1),
+            width: end + 1 + n + 1,
+            ..layout
+        };
+        let hex_only = (bytes < BYTES_PER_ROW).then_some(layout);
+        [full, compact].into_iter().chain(hex_only)
+    }
+}
+
+/// The offset of the byte at screen position `at`, in a grid that occupies `area`.
+pub(crate) fn byte_at(message: &OpenMessage, area: Rect, at: Position) -> Option<usize> {
+    let len = message.bytes().len();
+    let layout = RowLayout::of(len, area.width);
+    let row = usize::from(at.y.checked_sub(area.y)?).checked_sub(GRID_HEADER_ROWS)?;
+    let column = at.x.checked_sub(area.x)?;
+    let inside = match layout.text {
+        Some(text) if column >= text => usize::from(column - text),
+        _ => usize::from(column.checked_sub(layout.hex)?) / 3,
+    };
+    let byte = (message.grid_scroll + row) * layout.bytes + inside;
+    (inside < layout.bytes && byte < len).then_some(byte)
+}
+
+/// Draws the grid. `edit_cursor` is set in edit mode.
+pub(super) fn draw(
+    ui: DrawContext<'_>,
+    message: Option<&OpenMessage>,
+    edit_cursor: Option<EditCursor>,
+    area: Rect,
+    buffer: &mut Buffer,
+) {
+    if area.is_empty() {
+        return;
+    }
+    let Some(message) = message else {
+        draw_title(ui.theme, ui.focus == Pane::Grid, "bytes", area, buffer);
+        return;
+    };
+    let body = draw_header(ui, message, edit_cursor.is_some(), area, buffer);
+    let len = message.bytes().len();
+    let layout = RowLayout::of(len, body.width);
+    draw_scrollbar(ui, message, layout, body, buffer);
+    let grid = Grid {
+        ui,
+        message,
+        edit_cursor,
+        body,
+        layout,
+    };
+    grid.draw_column_numbers(buffer);
+    for y in 1..body.height {
+        let start = (message.grid_scroll + usize::from(y) - 1) * layout.bytes;
+        match message.bytes().get(start..len.min(start + layout.bytes)) {
+            None | Some([]) => break,
+            Some(bytes) => grid.row(y, start, bytes, buffer),
+        }
+    }
+}
+
+/// Draws the scrollbar directly next to the bytes, even in a wider pane.
+fn draw_scrollbar(
+    ui: DrawContext<'_>,
+    message: &OpenMessage,
+    layout: RowLayout,
+    body: Rect,
+    buffer: &mut Buffer,
+) {
+    let rows = Rect {
+        y: body.y.saturating_add(1),
+        height: body.height.saturating_sub(1),
+        width: body.width.min(layout.width),
+        ..body
+    };
+    let marks = ScrollMarks::for_grid(message, layout.bytes);
+    let bar = scrollbar::Scrolled {
+        len: message.bytes().len().div_ceil(layout.bytes),
+        first: message.grid_scroll,
+        marks: &[
+            (Mark::Problem, &marks.problems),
+            (Mark::Hit, &marks.matches),
+        ],
+    };
+    scrollbar::draw(ui.theme, &bar, rows, buffer);
+}
+
+/// The part of the grid below its title. `y` coordinates count from the row of column numbers.
+struct Grid<'a> {
+    ui: DrawContext<'a>,
+    edit_cursor: Option<EditCursor>,
+    message: &'a OpenMessage,
+    body: Rect,
+    layout: RowLayout,
+}
+
+impl Grid<'_> {
+    fn draw_column_numbers(&self, buffer: &mut Buffer) {
+        let dim = self.ui.theme.dim();
+        for column in 0..self.layout.bytes {
+            let x = self.layout.hex + 3 * column as u16 + 1;
+            text_at(buffer, self.body, x, 0, &format!("{column:X}"), dim);
+        }
+    }
+
+    /// Draws the row that starts at offset `start`.
+    fn row(&self, y: u16, start: usize, bytes: &[u8], buffer: &mut Buffer) {
+        let Grid {
+            message,
+            body,
+            layout,
+            ..
+        } = *self;
+        let digits = layout.digits;
+        let dim = self.ui.theme.dim();
+        text_at(buffer, body, 0, y, &format!("{start:0digits$x}"), dim);
+        let sections = message.sections(start, bytes.len());
+        for (at, (&byte, &section)) in (start..).zip(bytes.iter().zip(&sections)) {
+            self.byte(y, at, byte, section, buffer);
+        }
+        if let Some(text) = layout.text {
+            text_at(buffer, body, text - 1, y, "|", dim);
+            if layout.is_closed {
+                text_at(buffer, body, text + bytes.len() as u16, y, "|", dim);
+            }
+        }
+        if (start..start + bytes.len()).contains(&message.byte) {
+            self.draw_cursor(y, self.column(message.byte), buffer);
+        }
+    }
+
+    /// Draws the byte at offset `at` in hex and in ASCII.
+    fn byte(&self, y: u16, at: usize, byte: u8, section: Section, buffer: &mut Buffer) {
+        let Grid {
+            ui, message, body, ..
+        } = *self;
+        let selected = message.span();
+        let in_buffer = message.buffer();
+        let is_selected = selected.contains(in_buffer, at);
+        let mut style = ui.theme.section(section);
+        if is_selected {
+            style = style.patch(selection(ui.focus == Pane::Grid, at == message.byte));
+        }
+        let column = self.column(at);
+        let x = self.layout.hex + 3 * column;
+        // Highlight the gap between two selected bytes, so that the selection is one block.
+        let joined = is_selected && column > 0 && selected.contains(in_buffer, at - 1);
+        let gap = if joined { style } else { Style::new() };
+        text_at(buffer, body, x, y, " ", gap);
+        let (digits, shown) = if message.tree.hole_at(in_buffer, at).is_some() {
+            (LOST.to_owned(), ' ')
+        } else if message.tree.hides(in_buffer, at) {
+            ("**".to_owned(), '*')
+        } else {
+            (format!("{byte:02x}"), ascii(byte))
+        };
+        text_at(buffer, body, x + 1, y, &digits, style);
+        if let Some(text) = self.layout.text {
+            text_at(buffer, body, text + column, y, &shown.to_string(), style);
+        }
+    }
+
+    /// The index of offset `at` within its row.
+    fn column(&self, at: usize) -> u16 {
+        (at % self.layout.bytes) as u16
+    }
+
+    /// Brackets the cursor, so that it is visible on terminals without styles, and underlines the
+    /// cell being edited.
+    fn draw_cursor(&self, y: u16, column: u16, buffer: &mut Buffer) {
+        let Grid { ui, body, .. } = *self;
+        if ui.focus != Pane::Grid {
+            return;
+        }
+        let bold = Style::new().add_modifier(Modifier::BOLD);
+        let x = self.layout.hex + 3 * column;
+        text_at(buffer, body, x, y, "[", bold);
+        text_at(buffer, body, x + 3, y, "]", bold);
+        let edited = match self.edit_cursor {
+            None => return,
+            // Without an ASCII column, underline the hex digits instead.
+            Some(EditCursor::Text) => self
+                .layout
+                .text
+                .map_or((x + 1, 2), |text| (text + column, 1)),
+            Some(EditCursor::Hex(Digit::High)) => (x + 1, 1),
+            Some(EditCursor::Hex(Digit::Low)) => (x + 2, 1),
+        };
+        let area = Rect {
+            x: body.x.saturating_add(edited.0),
+            y: body.y.saturating_add(y),
+            width: edited.1,
+            height: 1,
+        };
+        buffer.set_style(
+            area.intersection(body).intersection(buffer.area),
+            bold.add_modifier(Modifier::UNDERLINED)
+                .remove_modifier(Modifier::REVERSED),
+        );
+    }
+}
+
+/// Draws the title, which names the buffer, and the legend. Returns the area below them.
+fn draw_header(
+    ui: DrawContext<'_>,
+    message: &OpenMessage,
+    is_editing: bool,
+    area: Rect,
+    buffer: &mut Buffer,
+) -> Rect {
+    let n = message.tree.buffers().len();
+    let len = message.bytes().len();
+    let key = |action| ui.keymap.name_of(action);
+    let text = match (n, message.buffer().0) {
+        _ if is_editing => {
+            format!(
+                "bytes ({len})  editing, {} to finish",
+                key(Action::EndEditing)
+            )
+        }
+        (0 | 1, _) => format!("bytes ({len})"),
+        (2, 0) => format!("bytes ({len})  {}: decompressed", key(Action::NextBuffer)),
+        (n, 0) => format!(
+            "bytes ({len})  {}: {} decompressed",
+            key(Action::NextBuffer),
+            n - 1
+        ),
+        (2, _) => format!(
+            "decompressed ({len})  {}: source field",
+            key(Action::ThroughCodec)
+        ),
+        (n, nth) => format!(
+            "decompressed {nth} of {} ({len})  {}: source field",
+            n - 1,
+            key(Action::ThroughCodec)
+        ),
+    };
+    let body = draw_title(ui.theme, ui.focus == Pane::Grid, &text, area, buffer);
+    let from = u16::try_from(text.width() + 3).unwrap_or(u16::MAX);
+    legend(ui, message, area, from, buffer);
+    body
+}
+
+fn selection(focused: bool, cursor: bool) -> Style {
+    let style = Style::new().add_modifier(Modifier::REVERSED);
+    match (focused, cursor) {
+        (true, true) => style.add_modifier(Modifier::UNDERLINED | Modifier::BOLD),
+        _ => style,
+    }
+}
+
+/// Draws the section legend after the title, abbreviated if the full names do not fit.
+fn legend(ui: DrawContext<'_>, message: &OpenMessage, area: Rect, from: u16, buffer: &mut Buffer) {
+    let sections: Vec<Section> = LEGEND
+        .into_iter()
+        .filter(|&section| message.has_section(section))
+        .collect();
+    let available = usize::from(area.width.saturating_sub(from));
+    let needed = |name: fn(Section) -> &'static str| -> usize {
+        sections
+            .iter()
+            .map(|&section| name(section).len() + 1)
+            .sum()
+    };
+    let name = match needed(Section::name) <= available + 1 {
+        true => Section::name,
+        false => short_name,
+    };
+    let mut x = from;
+    for section in sections {
+        x = text_at(buffer, area, x, 0, name(section), ui.theme.section(section)) + 1;
+    }
+}
+
+fn short_name(section: Section) -> &'static str {
+    match section {
+        Section::Frame => "frame",
+        Section::Header => "header",
+        Section::Request | Section::Response => "body",
+        Section::RecordBatch => "batch",
+        Section::Record => "record",
+        Section::TaggedFields => "tags",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn uses_the_longest_row_that_fits() {
+        let of = |available| {
+            let layout = RowLayout::of(1_000, available);
+            (layout.bytes, layout.text.is_some())
+        };
+        assert_eq!(
+            (of(200), of(75), of(72)),
+            ((16, true), (16, true), (16, true))
+        );
+        assert_eq!((of(71), of(40)), ((8, true), (8, true)));
+        assert_eq!((of(39), of(31)), ((8, false), (8, false)));
+        assert_eq!((of(30), of(24)), ((4, true), (4, true)));
+        // A large buffer has longer offset labels.
+        assert_eq!(RowLayout::of(1 << 20, 40).text, None);
+        assert_eq!(width(1_000), RowLayout::of(1_000, 200).width);
+        for len in [1, 1_000, 1 << 20, 1 << 30] {
+            for available in 14..200 {
+                let layout = RowLayout::of(len, available);
+                assert!(
+                    layout.width <= available,
+                    "{len} in {available}: {layout:?}"
+                );
+            }
+        }
+    }
+}

@@ -1,0 +1,218 @@
+//! Editing and reinterpreting an open message.
+//!
+//! After a change, a worker thread decodes the message again. The previous tree stays on the screen
+//! until the new one arrives.
+
+use std::sync::Arc;
+
+use super::{
+    edit_buffer::EditBuffer,
+    folding::{FoldMode, Folding},
+    leaf_index::LeafIndex,
+    open_message::OpenMessage,
+    view_state::ViewState,
+};
+use crate::{
+    annotate::Interpretation,
+    decode::Decoded,
+    render::Head,
+    schema::{Catalogue, Direction},
+    tree::{Secrecy, Tree},
+    wire::BufferId,
+};
+
+impl OpenMessage {
+    /// The frame, including any edits.
+    pub(crate) fn frame(&self) -> &[u8] {
+        match (&self.edit, self.tree.buffers().first()) {
+            (Some(edit), _) => edit.bytes(),
+            (None, Some(frame)) => frame.bytes.as_slice(),
+            (None, None) => &[],
+        }
+    }
+
+    /// How the frame is decoded.
+    pub(crate) fn interpretation(&self) -> &Interpretation {
+        &self.interpretation
+    }
+
+    /// The interpretation to use when decoding the frame again.
+    pub(crate) fn redecode_interpretation(&self, is_pasted: bool) -> Interpretation {
+        match (&self.interpretation, &self.decoded) {
+            // A pasted response has no request, so reuse the API and version already found.
+            (Interpretation::Captured, Some(decoded))
+                if is_pasted && decoded.direction == Direction::Response =>
+            {
+                Interpretation::Message {
+                    direction: decoded.direction,
+                    api: decoded.api,
+                    version: decoded.version,
+                }
+            }
+            (interpretation, _) => interpretation.clone(),
+        }
+    }
+
+    pub(crate) fn set_interpretation(&mut self, interpretation: Interpretation) {
+        self.interpretation = interpretation;
+    }
+
+    /// Whether the frame differs from the original.
+    pub(crate) fn is_edited(&self) -> bool {
+        self.edit.as_ref().is_some_and(EditBuffer::is_changed)
+    }
+
+    /// Whether the tree reflects the current frame. It does not while a decode is pending.
+    pub(crate) fn is_decoded(&self) -> bool {
+        let decoded = self.tree.buffers().first();
+        decoded.is_none_or(|decoded| decoded.bytes.as_slice() == self.frame())
+    }
+
+    /// Overwrites bytes at the cursor, extending the frame if necessary.
+    pub(crate) fn overwrite(&mut self, bytes: &[u8]) {
+        self.change(self.byte, bytes.len(), bytes);
+    }
+
+    /// Inserts a zero byte before the cursor.
+    pub(crate) fn insert_byte(&mut self) {
+        self.change(self.byte, 0, &[0]);
+    }
+
+    /// Inserts a zero byte after the cursor and moves to it.
+    pub(crate) fn append_byte(&mut self) {
+        let at = (self.byte + 1).min(self.frame().len());
+        self.change(at, 0, &[0]);
+        self.byte = at;
+    }
+
+    pub(crate) fn delete_byte(&mut self) {
+        self.change(self.byte, 1, &[]);
+    }
+
+    fn change(&mut self, at: usize, len: usize, bytes: &[u8]) {
+        let Some(frame) = self.tree.buffers().first() else {
+            return;
+        };
+        let edit = self
+            .edit
+            .get_or_insert_with(|| EditBuffer::new(frame.bytes.clone()));
+        edit.replace(at, len, bytes);
+        self.byte = self.byte.min(self.frame().len().saturating_sub(1));
+    }
+
+    /// Undoes the last change. Returns false if there is none.
+    pub(crate) fn undo(&mut self) -> bool {
+        self.step_history(EditBuffer::undo)
+    }
+
+    /// Redoes the last undone change. Returns false if there is none.
+    pub(crate) fn redo(&mut self) -> bool {
+        self.step_history(EditBuffer::redo)
+    }
+
+    fn step_history(&mut self, step: fn(&mut EditBuffer) -> Option<usize>) -> bool {
+        let Some(at) = self.edit.as_mut().and_then(step) else {
+            return false;
+        };
+        if self.buffer() != BufferId::FRAME {
+            self.select(self.tree.at(BufferId::FRAME, at).unwrap_or_default());
+        }
+        self.byte = at.min(self.frame().len().saturating_sub(1));
+        true
+    }
+
+    /// Moves the grid cursor forward without changing the selected node.
+    pub(crate) fn advance_cursor(&mut self, by: usize) {
+        self.byte = (self.byte + by).min(self.bytes().len().saturating_sub(1));
+    }
+
+    /// Removes the edits and interpretation so that they can be restored when the message is
+    /// reopened. Returns `None` if there are none.
+    pub(crate) fn take_edits(&mut self) -> Option<(EditBuffer, Interpretation)> {
+        let edit = self.edit.take();
+        let interpretation = std::mem::take(&mut self.interpretation);
+        if edit.is_none() && interpretation == Interpretation::Captured {
+            return None;
+        }
+        let frame = self.tree.buffers().first()?;
+        let edit = edit.unwrap_or_else(|| EditBuffer::new(frame.bytes.clone()));
+        Some((edit, interpretation))
+    }
+
+    /// Restores edits if they were made to this frame, and returns whether they were.
+    pub(crate) fn restore_edits(
+        &mut self,
+        (edit, interpretation): (EditBuffer, Interpretation),
+    ) -> bool {
+        let is_same = edit.has_original(self.frame());
+        if is_same {
+            self.edit = Some(edit);
+            self.interpretation = interpretation;
+        }
+        is_same
+    }
+
+    /// Replaces the tree with a newly decoded one, keeping the cursor on the same byte.
+    pub(crate) fn replace_tree(
+        &mut self,
+        tree: Arc<Tree>,
+        decoded: Option<Decoded>,
+        secrecy: Secrecy,
+    ) {
+        let view_state = ViewState::of(self);
+        let was_in_frame = self.buffer() == BufferId::FRAME;
+        let byte = self.byte;
+        self.tree = tree;
+        self.set_secrecy(secrecy);
+        self.matches = None;
+        self.decoded = decoded;
+        self.leaves = LeafIndex::new(&self.tree);
+        self.folding = Folding::new(&self.tree, FoldMode::BySize);
+        self.problem = None;
+        self.cursor = 0;
+        view_state.apply(self);
+        if was_in_frame {
+            if let Some(id) = self.leaves.at(&self.tree, BufferId::FRAME, byte) {
+                self.select(id);
+            }
+            self.byte = byte.min(self.frame().len().saturating_sub(1));
+        }
+    }
+
+    /// The metadata that the JSON and HTML renderers need in addition to the tree.
+    pub(crate) fn head(&self) -> Option<Head<'_>> {
+        head(&self.interpretation, self.decoded.as_ref())
+    }
+
+    /// Whether the message has neither edits nor a different interpretation.
+    pub(crate) fn is_unmodified(&self) -> bool {
+        self.interpretation == Interpretation::Captured && !self.is_edited()
+    }
+
+    /// A display name, such as `Metadata 12 response`.
+    pub(crate) fn name(&self) -> String {
+        match &self.decoded {
+            Some(decoded) => format!(
+                "{} {} {}",
+                decoded.api,
+                decoded.version,
+                decoded.direction.name()
+            ),
+            None => self.kind().to_owned(),
+        }
+    }
+}
+
+/// The renderers' metadata for a message with this interpretation.
+pub(crate) fn head<'a>(
+    interpretation: &Interpretation,
+    decoded: Option<&'a Decoded>,
+) -> Option<Head<'a>> {
+    match (interpretation, decoded) {
+        (_, Some(decoded)) => Some(Head::Message(decoded)),
+        (Interpretation::Structure { name, version, .. }, None) => Catalogue::current()
+            .plan(name, *version)
+            .map(Head::Structure),
+        (_, None) => Some(Head::SaslToken),
+    }
+}

@@ -1,0 +1,410 @@
+//! An open message: its tree, fold state and cursors.
+
+use std::sync::Arc;
+
+use super::{
+    edit_buffer::EditBuffer,
+    folding::{FoldMode, Folding},
+    leaf_index::LeafIndex,
+};
+use crate::{
+    annotate::Interpretation,
+    decode::Decoded,
+    event::{Role, Section, Severity, Shape, Value},
+    session::Origin,
+    tree::{Found, NodeId, Secrecy, Tree},
+    tui::{DecodedMessage, Pattern, Step, widgets::scroll_to_show},
+    wire::{BufferId, Span},
+};
+
+/// A message shown in the object tree and the hex grid.
+#[derive(Debug)]
+pub(crate) struct OpenMessage {
+    pub tree: Arc<Tree>,
+    /// The decoded header; `None` for data that has none.
+    pub decoded: Option<Decoded>,
+    pub(super) folding: Folding,
+    pub(super) leaves: LeafIndex,
+    /// The tree row of the selected node.
+    pub cursor: usize,
+    /// The first visible tree row.
+    pub scroll: usize,
+    /// Horizontal scroll offset of the tree.
+    pub(super) hscroll: usize,
+    /// Offset of the grid cursor in the selected node's buffer.
+    pub byte: usize,
+    /// The first visible grid row.
+    pub(super) grid_scroll: usize,
+    /// Index of the problem most recently jumped to.
+    pub(super) problem: Option<usize>,
+    /// The edited frame, once the user has changed any byte.
+    pub(super) edit: Option<EditBuffer>,
+    pub(super) interpretation: Interpretation,
+    origins: Vec<Origin>,
+    files: Vec<String>,
+    /// The search pattern and its matches, once they are known.
+    pub(super) matches: Option<(Pattern, Vec<Span>)>,
+}
+
+impl OpenMessage {
+    pub(crate) fn new(page: DecodedMessage) -> OpenMessage {
+        let DecodedMessage {
+            tree,
+            decoded,
+            origins,
+            files,
+        } = page;
+        let mut message = OpenMessage {
+            folding: Folding::new(&tree, FoldMode::BySize),
+            leaves: LeafIndex::new(&tree),
+            tree: tree.into(),
+            decoded,
+            cursor: 0,
+            scroll: 0,
+            hscroll: 0,
+            byte: 0,
+            grid_scroll: 0,
+            problem: None,
+            edit: None,
+            interpretation: Interpretation::Captured,
+            origins,
+            files,
+            matches: None,
+        };
+        message.select_body();
+        message
+    }
+
+    /// Shows or hides secrets. Copies the tree if it is shared.
+    pub(crate) fn set_secrecy(&mut self, secrecy: Secrecy) {
+        Arc::make_mut(&mut self.tree).set_secrecy(secrecy);
+    }
+
+    /// The selected node.
+    pub(crate) fn selected(&self) -> NodeId {
+        self.rows()
+            .get(self.cursor)
+            .copied()
+            .unwrap_or(NodeId::ROOT)
+    }
+
+    /// The span of the selected node.
+    pub(crate) fn span(&self) -> Span {
+        self.tree.span(self.selected())
+    }
+
+    /// The buffer that the grid shows.
+    pub(crate) fn buffer(&self) -> BufferId {
+        self.span().buffer
+    }
+
+    /// The bytes that the grid shows.
+    pub(crate) fn bytes(&self) -> &[u8] {
+        match self.buffer() {
+            BufferId::FRAME => self.frame(),
+            BufferId(nth) => self
+                .tree
+                .buffers()
+                .get(usize::from(nth))
+                .map(|buffer| buffer.bytes.as_slice())
+                .unwrap_or_default(),
+        }
+    }
+
+    /// The cursor offset as `0x0012`, or as `1:0x0012` in a decompressed buffer.
+    pub(crate) fn offset_label(&self) -> String {
+        match self.buffer() {
+            BufferId::FRAME => format!("0x{:04x}", self.byte),
+            BufferId(nth) => format!("{nth}:0x{:04x}", self.byte),
+        }
+    }
+
+    /// The packet and file that the byte at the cursor came from; `None` for uncaptured,
+    /// decompressed or edited bytes.
+    pub(crate) fn origin(&self) -> Option<(&Origin, &str)> {
+        if self.buffer() != BufferId::FRAME || self.is_edited() {
+            return None;
+        }
+        let idx = self
+            .origins
+            .partition_point(|origin| origin.range.end <= self.byte);
+        let origin = self.origins.get(idx)?;
+        let file = self.files.get(origin.file).map_or("", String::as_str);
+        origin.range.contains(&self.byte).then_some((origin, file))
+    }
+
+    /// The section of each byte in `at..at + len` of the current buffer.
+    pub(crate) fn sections(&self, at: usize, len: usize) -> Vec<Section> {
+        self.leaves.sections(&self.tree, self.buffer(), at, len)
+    }
+
+    /// Whether a section occurs in the current buffer.
+    pub(crate) fn has_section(&self, section: Section) -> bool {
+        self.leaves.has(self.buffer(), section)
+    }
+
+    /// The node on each row of the tree.
+    pub(crate) fn rows(&self) -> &[NodeId] {
+        self.folding.rows()
+    }
+
+    pub(crate) fn is_unfolded(&self, id: NodeId) -> bool {
+        self.folding.is_unfolded(id)
+    }
+
+    /// Whether some bytes of the message were not captured.
+    pub(crate) fn has_holes(&self) -> bool {
+        self.tree.has_holes()
+    }
+
+    pub(crate) fn has_children(&self, id: NodeId) -> bool {
+        self.tree.children(id).next().is_some()
+    }
+
+    /// The name of the body structure, which messages must share for their nodes to correspond.
+    pub(crate) fn kind(&self) -> &'static str {
+        let is_body = |id: &NodeId| {
+            let node = self.tree.node(*id);
+            node.is_some_and(|node| matches!(node.shape, Shape::Body { .. }))
+        };
+        let body = self.tree.children(NodeId::ROOT).find(is_body);
+        let node = self.tree.node(body.unwrap_or(NodeId::ROOT));
+        node.map_or("", |node| node.name)
+    }
+
+    /// Whether the matches of `pattern` are known.
+    pub(crate) fn has_matches_for(&self, pattern: &Pattern) -> bool {
+        self.matches
+            .as_ref()
+            .is_some_and(|(known, _)| known == pattern)
+    }
+
+    pub(crate) fn set_matches(&mut self, pattern: Pattern, spans: Vec<Span>) {
+        self.matches = Some((pattern, spans));
+    }
+
+    /// The field with this path or, failing that, the first whose path contains it. Ignores case.
+    pub(crate) fn find_field(&self, path: &str) -> Option<NodeId> {
+        let wanted = path.to_lowercase();
+        let path_of = |id| self.tree.path(id).to_lowercase();
+        let exact = self.tree.nodes().find(|&id| path_of(id) == wanted);
+        exact.or_else(|| self.tree.nodes().find(|&id| path_of(id).contains(&wanted)))
+    }
+
+    /// Scrolls the tree so that the selected row is among the `height` visible ones.
+    pub(super) fn scroll_tree(&mut self, height: usize) {
+        self.scroll = scroll_to_show(self.scroll, self.cursor, height, self.rows().len());
+    }
+
+    /// Moves the tree cursor by `rows`.
+    pub(crate) fn move_cursor(&mut self, rows: isize) {
+        self.select_row(self.cursor.saturating_add_signed(rows));
+    }
+
+    /// Moves the tree cursor to `row`, or to the last row.
+    pub(crate) fn select_row(&mut self, row: usize) {
+        self.cursor = row.min(self.rows().len().saturating_sub(1));
+        self.byte = self.span().at;
+    }
+
+    /// Moves the grid cursor to `at` in the current buffer and selects the innermost node there.
+    pub(crate) fn select_byte(&mut self, at: usize) {
+        let at = at.min(self.bytes().len().saturating_sub(1));
+        if let Some(id) = self.leaves.at(&self.tree, self.buffer(), at) {
+            self.select(id);
+        }
+        self.byte = at;
+    }
+
+    /// Selects the innermost node at byte `at` of any buffer.
+    pub(crate) fn select_in(&mut self, buffer: BufferId, at: usize) {
+        if let Some(id) = self.leaves.at(&self.tree, buffer, at) {
+            self.select(id);
+            self.byte = at;
+        }
+    }
+
+    /// Selects a node, unfolding its ancestors.
+    pub(crate) fn select(&mut self, id: NodeId) {
+        self.folding.reveal(&self.tree, id);
+        self.select_row(self.folding.row_of(&self.tree, id));
+    }
+
+    /// Folds or unfolds the selected node.
+    pub(crate) fn toggle(&mut self) {
+        let id = self.selected();
+        if !self.folding.unfold(&self.tree, id) {
+            self.folding.fold(&self.tree, id);
+        }
+    }
+
+    /// Unfolds the selected node or, if it is already unfolded, selects its first child.
+    pub(crate) fn unfold(&mut self) {
+        let id = self.selected();
+        if self.has_children(id) && !self.folding.unfold(&self.tree, id) {
+            self.select_row(self.cursor + 1);
+        }
+    }
+
+    /// Folds the selected node or, if it is folded or a leaf, selects its parent.
+    pub(crate) fn fold(&mut self) {
+        let id = self.selected();
+        if self.has_children(id) && self.folding.fold(&self.tree, id) {
+            return;
+        }
+        if let Some(parent) = self.tree.parent(id) {
+            self.select(parent);
+        }
+    }
+
+    /// Unfolds everything or, if nothing is folded, folds everything below the body.
+    pub(crate) fn toggle_all(&mut self) {
+        let id = self.selected();
+        let mode = match self.rows().len() == self.tree.len() {
+            true => FoldMode::Folded,
+            false => FoldMode::Unfolded,
+        };
+        self.folding.reset(&self.tree, mode);
+        self.select_row(self.folding.row_of(&self.tree, id));
+    }
+
+    /// Selects the next or previous buffer, wrapping around. Returns false if there is only one.
+    pub(crate) fn select_buffer(&mut self, step: Step) -> bool {
+        let n = self.tree.buffers().len();
+        let current = usize::from(self.buffer().0);
+        let next = match step {
+            Step::Forward => (current + 1) % n.max(1),
+            Step::Back => (current + n).saturating_sub(1) % n.max(1),
+        };
+        let first = u16::try_from(next)
+            .ok()
+            .and_then(|next| self.tree.nodes_in(BufferId(next)).next());
+        match first {
+            Some(id) if next != current => {
+                self.select(id);
+                true
+            }
+            _ => false,
+        }
+    }
+
+    /// Jumps from a compressed field to its decompressed bytes, or back. Returns false if the
+    /// selection is neither.
+    pub(crate) fn toggle_decompressed(&mut self) -> bool {
+        let span = self.span();
+        let current = usize::from(self.buffer().0);
+        let source = self
+            .tree
+            .buffers()
+            .get(current)
+            .and_then(|buffer| buffer.source);
+        let decompressed = self.tree.buffers().iter().position(|buffer| {
+            let source = buffer.source;
+            source.is_some_and(|source| source.len > 0 && span.covers(source))
+        });
+        let target = match (decompressed, source) {
+            (Some(inner), _) => u16::try_from(inner)
+                .ok()
+                .and_then(|inner| self.tree.nodes_in(BufferId(inner)).next()),
+            (None, Some(source)) => self.leaves.at(&self.tree, source.buffer, source.at),
+            (None, None) => None,
+        };
+        if let Some(id) = target {
+            self.select(id);
+        }
+        target.is_some()
+    }
+
+    /// Selects the next or previous problem in detection order, wrapping around. Returns false if
+    /// there are none.
+    pub(crate) fn select_problem(&mut self, step: Step) -> bool {
+        let n = self.tree.problems().len();
+        if n == 0 {
+            return false;
+        }
+        let idx = match (self.problem, step) {
+            (None, Step::Forward) => 0,
+            (None, Step::Back) => n - 1,
+            (Some(idx), Step::Forward) => (idx + 1) % n,
+            (Some(idx), Step::Back) => (idx + n - 1) % n,
+        };
+        self.problem = Some(idx);
+        if let Some(found) = self.tree.problems().get(idx) {
+            let span = found.problem.span;
+            let node = self.leaves.at(&self.tree, span.buffer, span.at);
+            let node = node.unwrap_or(found.node);
+            self.select(node);
+            self.byte = span.at;
+        }
+        true
+    }
+
+    /// Selects the first decoding error, or else the first error code, or else the first problem.
+    pub(crate) fn select_worst(&mut self) {
+        let problems = self.tree.problems().iter();
+        let error = problems
+            .map(|found| found.problem.severity)
+            .position(|severity| severity == Severity::Error);
+        self.problem = error.and_then(|idx| idx.checked_sub(1));
+        let _ = error.is_some() && self.select_problem(Step::Forward)
+            || self.select_error(Step::Forward)
+            || self.select_problem(Step::Forward);
+    }
+
+    /// Selects the next or previous non-zero error code, wrapping around. Returns false if there
+    /// are none.
+    pub(crate) fn select_error(&mut self, step: Step) -> bool {
+        let is_error = |&id: &NodeId| {
+            let role = self.tree.node(id).map(|node| node.role);
+            role == Some(Role::ErrorCode)
+                && matches!(self.tree.value(id), Some(Value::Int16(code)) if code != 0)
+        };
+        let errors: Vec<NodeId> = self.tree.nodes().filter(is_error).collect();
+        let current = self.selected();
+        let next = match step {
+            Step::Forward => errors.iter().find(|&&id| id > current).or(errors.first()),
+            Step::Back => errors.iter().rfind(|&&id| id < current).or(errors.last()),
+        };
+        let Some(&id) = next else {
+            return false;
+        };
+        self.select(id);
+        true
+    }
+
+    /// The problem most recently jumped to, while the cursor is still on it.
+    pub(crate) fn current_problem(&self) -> Option<&Found> {
+        let found = self.tree.problems().get(self.problem?)?;
+        (found.problem.span.at == self.byte).then_some(found)
+    }
+
+    /// Selects the body, which is usually of more interest than the header.
+    fn select_body(&mut self) {
+        let body = self.tree.nodes().find(|&id| {
+            self.tree
+                .node(id)
+                .is_some_and(|node| matches!(node.shape, Shape::Body { .. }))
+        });
+        if let Some(body) = body {
+            self.select(body);
+            // Put the body at the top of a small pane. A larger pane scrolls back to fill itself.
+            self.scroll = self.cursor;
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::tui::message::tests::open;
+
+    #[test]
+    fn folding_all_selects_the_visible_ancestor() {
+        let mut message = open(200);
+        message.toggle_all();
+        assert_eq!(message.rows().len(), message.tree.len());
+        message.select_row(message.tree.len() - 1);
+        message.toggle_all();
+        assert_eq!(message.cursor, message.rows().len() - 1);
+        assert!(message.rows().len() < 10);
+    }
+}

@@ -1,0 +1,204 @@
+//! Builds the help screen from the key table and the command table.
+
+use ratatui::style::{Modifier, Style};
+use unicode_width::UnicodeWidthStr;
+
+use crate::{
+    render::wrap,
+    tui::{
+        keys::{ActiveBinding, Key},
+        prompt::COMMANDS,
+        widgets::DrawContext,
+    },
+};
+
+/// Width of the key column.
+const KEY_WIDTH: usize = 20;
+
+/// Width of the column for a command and its arguments.
+const COMMAND_WIDTH: usize = 24;
+
+/// A description moves below its key if fewer cells than this are left beside it.
+const MIN_DESCRIPTION_WIDTH: usize = 24;
+
+/// Indent of a description below its key.
+const DESCRIPTION_INDENT: usize = 6;
+
+/// Maximum width of the list of action names.
+const MAX_NAMES_WIDTH: usize = 96;
+
+/// Help that comes from neither table.
+const TIPS: [&str; 5] = [
+    "the tree keys, including ← and →, also scroll views and this help",
+    "side-by-side request and response needs at least 160 columns",
+    "~/.config/kafscope/config.toml sets keys, columns and theme: docs/TUI.md",
+    "paste hex in any notation to decode it",
+    "mouse: click selects, double click unfolds, wheel scrolls, drag moves dividers",
+];
+
+pub(super) fn help(ui: DrawContext<'_>) -> Vec<(String, Style)> {
+    let heading = Style::new().add_modifier(Modifier::BOLD);
+    let rows = ui.keymap.rows();
+    let available = usize::from(ui.screen.width).saturating_sub(2);
+    let mut lines = Vec::new();
+    for rows in rows.chunk_by(|one, other| one.section == other.section) {
+        lines.extend(rows.first().map(|row| (row.section.to_owned(), heading)));
+        let keys = keys(rows).into_iter();
+        let keys = keys.flat_map(|(keys, description)| {
+            format_entry(&keys, KEY_WIDTH + 1, &description, available)
+        });
+        lines.extend(keys.map(|line| (line, Style::new())));
+    }
+    lines.push(("commands (after :)".to_owned(), heading));
+    let commands = COMMANDS.iter().flat_map(|entry| {
+        let command = format!("{} {}", entry.name, entry.arguments);
+        format_entry(&command, COMMAND_WIDTH, entry.help, available)
+    });
+    lines.extend(commands.map(|line| (line, Style::new())));
+    lines.push(("tips".to_owned(), heading));
+    let tips = TIPS.iter().flat_map(|line| wrap(line, available.max(1)));
+    lines.extend(tips.map(|line| (line, Style::new())));
+    lines.push(("action names for config.toml".to_owned(), heading));
+    let names = names(rows, available.min(MAX_NAMES_WIDTH)).into_iter();
+    lines.extend(names.map(|line| (line, ui.theme.dim())));
+    lines
+}
+
+/// Formats a key and its description, which starts at `column`, in lines of at most `available`
+/// cells.
+fn format_entry(key: &str, column: usize, description: &str, available: usize) -> Vec<String> {
+    let column = column + 2;
+    let one_line = format!("  {key:<0$}{description}", column - 2);
+    if one_line.width() <= available {
+        return vec![one_line];
+    }
+    let (first, indent) = match available >= column + MIN_DESCRIPTION_WIDTH {
+        true => (None, column),
+        false => (Some(format!("  {key}")), DESCRIPTION_INDENT),
+    };
+    let wrapped = wrap(description, available.saturating_sub(indent).max(1));
+    let lines = wrapped.into_iter().enumerate().map(|(idx, line)| {
+        let key = match (&first, idx) {
+            (None, 0) => key,
+            _ => "",
+        };
+        format!("  {key:<0$}{line}", indent - 2)
+    });
+    first.clone().into_iter().chain(lines).collect()
+}
+
+/// The keys and descriptions of one section. Two opposite actions share a line.
+fn keys(rows: &[ActiveBinding]) -> Vec<(String, String)> {
+    let mut lines = Vec::new();
+    let mut rest = rows.iter().peekable();
+    while let Some(row) = rest.next() {
+        let other = rest.peek().and_then(|other| {
+            let description = merge_opposites(row.binding.help, other.binding.help)?;
+            let keys = format!("{} / {}", key_names(row), key_names(other));
+            (keys.width() <= KEY_WIDTH).then_some((keys, description))
+        });
+        if other.is_some() {
+            rest.next();
+        }
+        let alone = || (key_names(row), row.binding.help.to_owned());
+        let (keys, description) = other.unwrap_or_else(alone);
+        lines.push((keys, description));
+    }
+    lines
+}
+
+fn key_names(row: &ActiveBinding) -> String {
+    let keys: Vec<String> = row.keys.iter().copied().map(Key::name).collect();
+    keys.join(", ")
+}
+
+/// Merges two descriptions that differ in exactly one word: `next/previous bookmark`.
+fn merge_opposites(one: &str, other: &str) -> Option<String> {
+    let words: Vec<(&str, &str)> = one.split(' ').zip(other.split(' ')).collect();
+    let is_same_length = one.split(' ').count() == other.split(' ').count();
+    let n_different = words.iter().filter(|(one, other)| one != other).count();
+    if !is_same_length || n_different != 1 || words.len() < 2 {
+        return None;
+    }
+    let words = words.iter().map(|(one, other)| match one == other {
+        true => (*one).to_owned(),
+        false => format!("{one}/{other}"),
+    });
+    Some(words.collect::<Vec<String>>().join(" "))
+}
+
+/// Each action name with its first key, in lines of at most `available` cells.
+fn names(rows: &[ActiveBinding], available: usize) -> Vec<String> {
+    let mut known: Vec<String> = Vec::new();
+    let mut lines: Vec<String> = Vec::new();
+    for row in rows {
+        let name = row.binding.action.name();
+        if known.contains(&name) {
+            continue;
+        }
+        let item = format!("  {name} {}", row.name());
+        known.push(name);
+        match lines.last_mut() {
+            Some(line) if line.width() + item.width() <= available => line.push_str(&item),
+            _ => lines.push(item),
+        }
+    }
+    lines
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::tui::{
+        Pane, Theme,
+        keys::{Keymap, bindings},
+    };
+
+    fn lines(columns: u16) -> Vec<String> {
+        let ui = DrawContext {
+            theme: Theme::Plain,
+            keymap: &Keymap::default(),
+            focus: Pane::Exchanges,
+            screen: ratatui::layout::Rect::new(0, 0, columns, 24),
+        };
+        help(ui).into_iter().map(|(line, _)| line).collect()
+    }
+
+    #[test]
+    fn opposites_share_a_line() {
+        assert_eq!(
+            merge_opposites("next bookmark", "previous bookmark").as_deref(),
+            Some("next/previous bookmark")
+        );
+        assert_eq!(merge_opposites("up", "down"), None);
+        assert_eq!(merge_opposites("a page up", "to the last"), None);
+        assert_eq!(merge_opposites("a row up", "a row up and on"), None);
+        let lines = lines(80);
+        let shown = |text: &str| lines.iter().any(|line| line.contains(text));
+        assert!(shown(
+            "] e, ] x / [ e, [ x  next/previous exchange with an error"
+        ));
+        assert!(shown("k, ↑ / j, ↓"), "{lines:#?}");
+    }
+
+    #[test]
+    fn fits_the_screen_and_lists_every_key() {
+        for columns in [40, 60, 80, 200] {
+            for line in lines(columns) {
+                assert!(line.width() <= usize::from(columns) - 2, "{line}");
+            }
+        }
+        let narrow = lines(40);
+        let at = narrow.iter().position(|line| line == "  Ctrl-z").unwrap();
+        assert_eq!(narrow[at + 1], "      suspend to the shell");
+        let lines = lines(80);
+        for binding in bindings() {
+            let name = format!("  {} ", binding.action.name());
+            assert!(lines.iter().any(|line| line.contains(&name)), "{name}");
+            for key in binding.keys {
+                let key = key.name();
+                assert!(lines.iter().any(|line| line.contains(&key)), "{key}");
+            }
+        }
+    }
+}

@@ -1,0 +1,285 @@
+//! Pop-ups over the panes: the help, the copy menu and the full value of a field.
+
+mod field_details;
+mod help;
+
+use ratatui::{
+    buffer::Buffer,
+    crossterm::event::{KeyCode, KeyEvent, KeyModifiers},
+    layout::{Position, Rect},
+    style::Style,
+    widgets::{Clear, Widget},
+};
+use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
+
+use super::{
+    export::COPY_MENU,
+    keys::Action,
+    message::OpenMessage,
+    widgets::{DrawContext, text_at, truncate},
+};
+
+/// Minimum width of the help and of field details, if the screen allows.
+const MIN_WIDTH: u16 = 100;
+
+/// Width of the copy menu.
+const MENU_WIDTH: u16 = 40;
+
+/// Maximum width of wrapped text.
+const MAX_TEXT_WIDTH: usize = 100;
+
+/// An open pop-up.
+#[derive(Clone, Debug)]
+pub(crate) struct Overlay {
+    content: Content,
+    /// The first visible line.
+    scroll: usize,
+}
+
+#[derive(Clone, Debug)]
+enum Content {
+    Help,
+    /// The copy menu and its selected row.
+    CopyMenu(usize),
+    Field {
+        title: String,
+        lines: Vec<String>,
+    },
+}
+
+/// The result of input to an overlay.
+pub(crate) enum OverlayEvent {
+    StayOpen,
+    Close,
+    /// Close, and copy this row of the copy menu.
+    Copy(usize),
+}
+
+impl Overlay {
+    fn new(content: Content) -> Overlay {
+        Overlay { content, scroll: 0 }
+    }
+
+    pub(crate) fn help() -> Overlay {
+        Overlay::new(Content::Help)
+    }
+
+    pub(crate) fn copy_menu() -> Overlay {
+        Overlay::new(Content::CopyMenu(0))
+    }
+
+    /// Shows the selected field of `message` in full.
+    pub(crate) fn field(message: &OpenMessage) -> Option<Overlay> {
+        let (title, lines) = field_details::describe(message)?;
+        Some(Overlay::new(Content::Field { title, lines }))
+    }
+
+    /// Handles a key in the copy menu, whose shortcuts take precedence over the keymap's `action`.
+    /// Returns `None` for other overlays.
+    pub(crate) fn menu_key(
+        &mut self,
+        event: KeyEvent,
+        action: Option<Action>,
+    ) -> Option<OverlayEvent> {
+        let Content::CopyMenu(row) = &mut self.content else {
+            return None;
+        };
+        let is_ctrl = event.modifiers.contains(KeyModifiers::CONTROL);
+        let chosen = match event.code {
+            KeyCode::Enter => Some(*row),
+            KeyCode::Char(c) if !is_ctrl => COPY_MENU.iter().position(|(key, ..)| *key == c),
+            _ => None,
+        };
+        match (chosen, action) {
+            (Some(chosen), _) => return Some(OverlayEvent::Copy(chosen)),
+            (None, Some(Action::Up)) => *row = row.saturating_sub(1),
+            (None, Some(Action::Down)) => *row = (*row + 1).min(COPY_MENU.len() - 1),
+            (None, _) => return Some(OverlayEvent::Close),
+        }
+        Some(OverlayEvent::StayOpen)
+    }
+
+    /// Scrolls or closes the overlay.
+    pub(crate) fn perform(&mut self, ui: DrawContext<'_>, action: Action) -> OverlayEvent {
+        let lines = self.lines(ui);
+        let height = usize::from(self.area(ui, &lines).height).saturating_sub(2);
+        let max_scroll = lines.len().saturating_sub(height);
+        // Pages overlap by one line, for context.
+        let page = height.saturating_sub(1).max(1);
+        let scroll = match action {
+            Action::Quit | Action::Help | Action::Back => return OverlayEvent::Close,
+            Action::Up => self.scroll.saturating_sub(1),
+            Action::Down => self.scroll + 1,
+            Action::PageUp => self.scroll.saturating_sub(page),
+            // `OtherSide` is the space bar, which pages down as in `less`.
+            Action::PageDown | Action::OtherSide => self.scroll + page,
+            Action::Top => 0,
+            Action::Bottom => max_scroll,
+            _ => self.scroll,
+        };
+        self.scroll = scroll.min(max_scroll);
+        OverlayEvent::StayOpen
+    }
+
+    /// A click on a menu row chooses it; any other click closes the overlay.
+    pub(crate) fn click(&self, ui: DrawContext<'_>, at: Position) -> OverlayEvent {
+        match (&self.content, self.line_at(ui, at)) {
+            (Content::CopyMenu(_), Some(row)) if row < COPY_MENU.len() => OverlayEvent::Copy(row),
+            _ => OverlayEvent::Close,
+        }
+    }
+
+    pub(crate) fn draw(&self, ui: DrawContext<'_>, buffer: &mut Buffer) {
+        let lines = self.lines(ui);
+        let area = self.area(ui, &lines);
+        Clear.render(area, buffer);
+        let title = Rect {
+            height: area.height.min(1),
+            ..area
+        };
+        buffer.set_style(title, ui.theme.title(true));
+        let text = match &self.content {
+            Content::Help => "help: q or Esc closes, ↑ ↓ scroll",
+            Content::CopyMenu(_) => "copy: a letter or Enter; Esc closes",
+            Content::Field { title, .. } => title,
+        };
+        draw_border(ui, area, buffer);
+        let shown = usize::from(area.height).saturating_sub(2);
+        let mark = match lines.len() > shown {
+            true => {
+                let last = lines.len().min(self.scroll + shown);
+                format!(" to line {last} of {} ", lines.len())
+            }
+            false => String::new(),
+        };
+        let start = area
+            .width
+            .saturating_sub(u16::try_from(mark.len()).unwrap_or(u16::MAX));
+        text_at(buffer, area, start, 0, &mark, ui.theme.title(true));
+        let text = truncate(text, usize::from(start.saturating_sub(1)));
+        text_at(buffer, area, 1, 0, &text, ui.theme.title(true));
+        for (row, (line, style)) in lines.iter().skip(self.scroll).take(shown).enumerate() {
+            let row = u16::try_from(row + 1).unwrap_or(u16::MAX);
+            text_at(
+                buffer,
+                area,
+                1,
+                row,
+                &truncate(line, usize::from(area.width).saturating_sub(2)),
+                *style,
+            );
+        }
+    }
+
+    /// The index of the line at a screen position.
+    fn line_at(&self, ui: DrawContext<'_>, at: Position) -> Option<usize> {
+        let area = self.area(ui, &self.lines(ui));
+        let row = at.y.checked_sub(area.y.saturating_add(1))?;
+        (area.contains(at) && row + 2 < area.height).then_some(usize::from(row) + self.scroll)
+    }
+
+    /// A centred area for `lines`.
+    fn area(&self, ui: DrawContext<'_>, lines: &[(String, Style)]) -> Rect {
+        let screen = ui.screen;
+        let needed = match self.content {
+            Content::CopyMenu(_) => MENU_WIDTH,
+            Content::Help | Content::Field { .. } => {
+                let widest = lines.iter().map(|(line, _)| line.width()).max();
+                let widest = u16::try_from(widest.unwrap_or(0) + 2).unwrap_or(u16::MAX);
+                widest.max(MIN_WIDTH)
+            }
+        };
+        let width = screen.width.min(needed);
+        let height = u16::try_from(lines.len() + 3).unwrap_or(u16::MAX);
+        let height = screen.height.min(height);
+        Rect {
+            x: (screen.width - width) / 2,
+            y: (screen.height - height) / 2,
+            width,
+            height,
+        }
+    }
+
+    fn lines(&self, ui: DrawContext<'_>) -> Vec<(String, Style)> {
+        match &self.content {
+            Content::Help => help::help(ui),
+            Content::CopyMenu(row) => menu(ui, *row),
+            Content::Field { lines, .. } => {
+                let width = usize::from(ui.screen.width).saturating_sub(4);
+                let width = width.clamp(1, MAX_TEXT_WIDTH);
+                let lines = lines.iter().flat_map(|line| wrap_anywhere(line, width));
+                lines.map(|line| (line, Style::new())).collect()
+            }
+        }
+    }
+}
+
+/// Draws the sides and bottom, which set the overlay apart from the panes under it.
+fn draw_border(ui: DrawContext<'_>, area: Rect, buffer: &mut Buffer) {
+    let (right, bottom) = (area.width.saturating_sub(1), area.height.saturating_sub(1));
+    let edge = ui.theme.dim();
+    for y in 1..bottom {
+        text_at(buffer, area, 0, y, "│", edge);
+        text_at(buffer, area, right, y, "│", edge);
+    }
+    if bottom > 0 && right > 0 {
+        let line = "─".repeat(usize::from(right) - 1);
+        text_at(buffer, area, 0, bottom, &format!("└{line}┘"), edge);
+    }
+}
+
+fn menu(ui: DrawContext<'_>, selected: usize) -> Vec<(String, Style)> {
+    let rows = COPY_MENU.iter().enumerate();
+    rows.map(|(row, (letter, _, label))| {
+        let style = match row == selected {
+            true => ui.theme.selection(true),
+            false => Style::new(),
+        };
+        (format!("{letter}  {label}"), style)
+    })
+    .collect()
+}
+
+/// Wraps `text` at `width` cells, between words where possible and otherwise anywhere.
+fn wrap_anywhere(text: &str, width: usize) -> Vec<String> {
+    let mut lines = vec![String::new()];
+    let mut used = 0;
+    for c in text.chars() {
+        let columns = c.width().unwrap_or(0);
+        if used + columns > width {
+            let line = lines.last_mut();
+            let word = line.and_then(|line| {
+                let (before, word) = line.rsplit_once(' ')?;
+                let is_word = !before.trim().is_empty() && 2 * word.width() <= width;
+                let at = before.len() + 1;
+                is_word.then(|| line.split_off(at))
+            });
+            let word = word.unwrap_or_default();
+            used = word.width();
+            lines.push(word);
+        }
+        used += columns;
+        if let Some(line) = lines.last_mut() {
+            line.push(c);
+        }
+    }
+    lines
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn wraps_between_words_and_inside_long_values() {
+        assert_eq!(
+            wrap_anywhere("they leave 10 bytes over", 12),
+            ["they leave ", "10 bytes ", "over"]
+        );
+        assert_eq!(wrap_anywhere("0x0011223344", 6), ["0x0011", "223344"]);
+        assert_eq!(
+            wrap_anywhere("is 0x0011223344", 6),
+            ["is ", "0x0011", "223344"]
+        );
+    }
+}

@@ -1,0 +1,96 @@
+//! Draws the pager: a title bar and lines, one of which is selected.
+
+use ratatui::{buffer::Buffer, layout::Rect, style::Style};
+
+use super::{HEADER_ROWS, Pager};
+use crate::tui::{
+    View,
+    widgets::{DrawContext, ansi, text_at, truncate},
+};
+
+/// Width of the margin that holds the link marker.
+const MARGIN: u16 = 2;
+
+/// The number of visible lines in a pager that occupies `area`.
+pub(super) fn height(area: Rect) -> usize {
+    usize::from(area.height).saturating_sub(HEADER_ROWS).max(1)
+}
+
+/// The width available to a line.
+pub(super) fn line_width(area: Rect) -> usize {
+    usize::from(area.width.saturating_sub(MARGIN))
+}
+
+/// Draws `pager`. `n_exchanges` is the total for the progress display.
+pub(crate) fn draw_pager(
+    ui: DrawContext<'_>,
+    pager: &Pager,
+    n_exchanges: usize,
+    area: Rect,
+    buffer: &mut Buffer,
+) {
+    let area = area.intersection(buffer.area);
+    ratatui::widgets::Widget::render(ratatui::widgets::Clear, area, buffer);
+    let title_bar = Rect {
+        height: area.height.min(1),
+        ..area
+    };
+    buffer.set_style(title_bar, ui.theme.title(true));
+    let title = match &pager.text {
+        Some(text) => text.title.clone(),
+        None if pager.progress > 0 => {
+            format!("loading, exchange {} of {n_exchanges}", pager.progress)
+        }
+        None => "loading ...".to_owned(),
+    };
+    let body = Rect {
+        y: area.y + title_bar.height,
+        height: area.height - title_bar.height,
+        ..area
+    };
+    let mut is_truncated = false;
+    let shown = pager.lines().iter().enumerate().skip(pager.scroll);
+    for (row, (idx, line)) in (0..body.height).zip(shown) {
+        let marker = if line.link.is_some() { "›" } else { " " };
+        text_at(buffer, body, 0, row, marker, ui.theme.dim());
+        let inner = Rect {
+            x: body.x + MARGIN.min(body.width),
+            width: body.width.saturating_sub(MARGIN),
+            ..body
+        };
+        is_truncated |= ansi::draw(buffer, inner, row, &line.text, pager.hscroll, ui.theme);
+        if idx == pager.cursor {
+            let line = Rect {
+                y: body.y + row,
+                height: 1,
+                ..body
+            };
+            buffer.set_style(line, ui.theme.selection(true));
+        }
+    }
+    let hint = match &pager.view {
+        View::Layout(..) | View::Diff(..) => "Esc back, n/p next/previous version",
+        _ if is_truncated => "Esc back, Enter follows a link, → scrolls",
+        _ => "Esc back, Enter follows a link",
+    };
+    let available = usize::from(area.width.saturating_sub(1));
+    text_at(
+        buffer,
+        area,
+        1,
+        0,
+        &truncate(&title, available),
+        ui.theme.title(true),
+    );
+    let start = usize::from(area.width).saturating_sub(hint.chars().count() + 1);
+    if start > title.chars().count() + 3 {
+        text_at(buffer, area, start as u16, 0, hint, ui.theme.title(true));
+    }
+    if pager
+        .text
+        .as_ref()
+        .is_some_and(|text| text.lines.is_empty())
+    {
+        text_at(buffer, body, 2, 0, "nothing to show", Style::new());
+    }
+}

@@ -1,0 +1,215 @@
+//! The pager, which shows a [`View`] over the panes. Following a link to another view pushes it on
+//! a stack.
+
+mod draw;
+
+use ratatui::layout::Rect;
+use unicode_width::UnicodeWidthStr;
+
+use super::{
+    Link, TextLine, View, ViewText,
+    keys::Action,
+    widgets::{ansi, scroll_to_show},
+};
+use crate::schema::{Catalogue, Direction};
+
+pub(super) use draw::draw_pager;
+
+/// Rows above the first line: the title.
+const HEADER_ROWS: usize = 1;
+
+/// Cells by which one key press scrolls horizontally.
+const HSCROLL_STEP: usize = 8;
+
+/// The open views.
+#[derive(Debug, Default)]
+pub(super) struct PagerStack {
+    /// The last one is on the screen.
+    open: Vec<Pager>,
+    /// Views that were left through a link, and the exchange it led to unless it was a filter.
+    suspended: Option<(Vec<Pager>, Option<usize>)>,
+}
+
+/// One open view.
+#[derive(Clone, Debug)]
+pub(super) struct Pager {
+    pub view: View,
+    /// The list filter at the time the view was opened.
+    pub filter: String,
+    /// `None` while the view is being rendered.
+    text: Option<ViewText>,
+    /// The exchange number that rendering has reached; 0 before the first.
+    progress: usize,
+    /// The selected line.
+    cursor: usize,
+    /// The first visible line.
+    scroll: usize,
+    hscroll: usize,
+}
+
+impl PagerStack {
+    pub(super) fn top(&self) -> Option<&Pager> {
+        self.open.last()
+    }
+
+    pub(super) fn top_mut(&mut self) -> Option<&mut Pager> {
+        self.open.last_mut()
+    }
+
+    pub(super) fn depth(&self) -> usize {
+        self.open.len()
+    }
+
+    pub(super) fn is_open(&self) -> bool {
+        !self.open.is_empty()
+    }
+
+    /// Opens a view, whose text arrives later through [`Self::set_text`].
+    pub(super) fn push(&mut self, view: View, filter: String) {
+        self.suspended = None;
+        self.open.push(Pager {
+            view,
+            filter,
+            text: None,
+            progress: 0,
+            cursor: 0,
+            scroll: 0,
+            hscroll: 0,
+        });
+    }
+
+    /// Closes the top view and returns it.
+    pub(super) fn pop(&mut self) -> Option<View> {
+        self.open.pop().map(|pager| pager.view)
+    }
+
+    pub(super) fn close_all(&mut self) {
+        self.open.clear();
+    }
+
+    /// Hides all views in order to follow a link to exchange `target`, or to a filter if `None`.
+    pub(super) fn suspend(&mut self, target: Option<usize>) {
+        self.suspended = Some((std::mem::take(&mut self.open), target));
+    }
+
+    /// Reopens the suspended views, unless the selection has left the exchange they led to.
+    pub(super) fn resume(&mut self, selected: Option<usize>) {
+        if let Some((pagers, target)) = self.suspended.take()
+            && (target.is_none() || target == selected)
+        {
+            self.open = pagers;
+        }
+    }
+
+    pub(super) fn set_progress(&mut self, view: &View, exchange_number: usize) {
+        if let Some(pager) = self.find(view) {
+            pager.progress = exchange_number;
+        }
+    }
+
+    pub(super) fn set_text(&mut self, view: &View, text: ViewText) {
+        if let Some(pager) = self.find(view) {
+            pager.text = Some(text);
+            pager.move_cursor(0);
+        }
+    }
+
+    fn find(&mut self, view: &View) -> Option<&mut Pager> {
+        self.open.iter_mut().rev().find(|pager| pager.view == *view)
+    }
+}
+
+impl Pager {
+    /// The link on the selected line.
+    pub(super) fn link(&self) -> Option<&Link> {
+        self.lines().get(self.cursor)?.link.as_ref()
+    }
+
+    /// The plain text of the selected line, if it is too long for `area`.
+    pub(super) fn truncated_line(&self, area: Rect) -> Option<String> {
+        let text = ansi::strip(&self.lines().get(self.cursor)?.text);
+        (text.width() > draw::line_width(area)).then(|| text.trim().to_owned())
+    }
+
+    /// Performs a movement action; ignores any other.
+    pub(super) fn navigate(&mut self, action: Action, area: Rect) {
+        let page = draw::height(area).cast_signed() - 1;
+        match action {
+            Action::Up => self.move_cursor(-1),
+            Action::Down => self.move_cursor(1),
+            Action::PageUp => self.move_cursor(-page),
+            Action::PageDown => self.move_cursor(page),
+            Action::Top => self.move_cursor(isize::MIN),
+            Action::Bottom => self.move_cursor(isize::MAX),
+            Action::Left | Action::ScrollLeft => {
+                self.hscroll = self.hscroll.saturating_sub(HSCROLL_STEP);
+            }
+            Action::Right | Action::ScrollRight => {
+                // An upper bound, since it includes the escape sequences.
+                let longest = self.lines().iter().map(|line| line.text.chars().count());
+                self.hscroll = (self.hscroll + HSCROLL_STEP).min(longest.max().unwrap_or(0));
+            }
+            _ => {}
+        }
+    }
+
+    pub(super) fn move_cursor(&mut self, by: isize) {
+        let last = self.lines().len().saturating_sub(1);
+        self.cursor = self.cursor.saturating_add_signed(by).min(last);
+    }
+
+    /// Selects the line in screen row `y`. Returns whether it was already selected.
+    pub(super) fn click(&mut self, y: u16) -> bool {
+        let Some(row) = usize::from(y).checked_sub(HEADER_ROWS) else {
+            return false;
+        };
+        let line = self.scroll + row;
+        let was_selected = line == self.cursor;
+        self.cursor = line.min(self.lines().len().saturating_sub(1));
+        was_selected
+    }
+
+    /// Selects the next (`direction` 1) or previous (-1) line that contains the lower-case text
+    /// `wanted`, wrapping around. Returns false if there is none.
+    pub(super) fn find_line(&mut self, wanted: &str, direction: isize) -> bool {
+        let (cursor, len) = (self.cursor.cast_signed(), self.lines().len().cast_signed());
+        let found = (1..=len)
+            .map(|distance| {
+                (cursor + direction * distance)
+                    .rem_euclid(len)
+                    .cast_unsigned()
+            })
+            .find(|&idx| {
+                let line = self.lines().get(idx);
+                line.is_some_and(|line| line.text.to_lowercase().contains(wanted))
+            });
+        self.cursor = found.unwrap_or(self.cursor);
+        found.is_some()
+    }
+
+    /// The same layout or diff, `by` versions later, if those versions exist.
+    pub(super) fn adjacent_version(&self, by: i16) -> Option<View> {
+        let exists = |api, version| {
+            let definition = Catalogue::current().api(api, Direction::Request);
+            definition.is_some_and(|definition| definition.ever.contains(version))
+        };
+        match self.view {
+            View::Layout(api, version) if exists(api, version + by) => {
+                Some(View::Layout(api, version + by))
+            }
+            View::Diff(api, from, to) if exists(api, from + by) && exists(api, to + by) => {
+                Some(View::Diff(api, from + by, to + by))
+            }
+            _ => None,
+        }
+    }
+
+    pub(super) fn scroll_to_cursor(&mut self, area: Rect) {
+        let len = self.lines().len();
+        self.scroll = scroll_to_show(self.scroll, self.cursor, draw::height(area), len);
+    }
+
+    fn lines(&self) -> &[TextLine] {
+        self.text.as_ref().map_or(&[], |text| &text.lines)
+    }
+}

@@ -1,0 +1,174 @@
+//! Draws the list of pasted messages, which takes the place of the exchange list.
+
+use ratatui::{buffer::Buffer, layout::Rect, style::Style};
+use unicode_width::UnicodeWidthStr;
+
+use super::{Pastes, worst_problem_text};
+use crate::{
+    render::{Cut, Wording, columns, escape_sentence, escape_str},
+    tree::NodeId,
+    tui::{
+        DecodedMessage, Pane,
+        layout::LIST_HEADER_ROWS,
+        message::OpenMessage,
+        widgets::{
+            DrawContext, draw_title,
+            scrollbar::{self, Mark},
+            text_at, title_text, truncate,
+        },
+    },
+};
+
+/// Headers of all columns but the last, `problem`, which fills the remaining width.
+const TITLES: [&str; 5] = ["n", "message", "correlation id", "client id", "bytes"];
+
+/// Whether each column is right-aligned.
+const RIGHT_ALIGNED: [bool; 5] = [true, false, true, false, true];
+
+/// Label for a message with edits.
+const EDITED: &str = "edited";
+
+/// Maximum column width.
+const MAX_COLUMN_WIDTH: usize = 40;
+
+/// The pasted messages together with the outside state that their list displays.
+pub(crate) struct PasteListWidget<'a> {
+    pub pastes: &'a Pastes,
+    /// The selected message, including its edits.
+    pub open: Option<&'a OpenMessage>,
+    /// Whether there is a capture to go back to.
+    pub has_capture: bool,
+}
+
+impl PasteListWidget<'_> {
+    pub(crate) fn draw(&self, ui: DrawContext<'_>, area: Rect, buffer: &mut Buffer) {
+        if area.is_empty() {
+            return;
+        }
+        let (name, mut suffix) = self.pastes.heading().unwrap_or_default();
+        if self.has_capture {
+            suffix.push_str(": Esc goes back to the exchanges");
+        }
+        let text = title_text(name, &suffix, area);
+        let area = draw_title(ui.theme, ui.focus == Pane::Exchanges, &text, area, buffer);
+        let height = usize::from(area.height).saturating_sub(LIST_HEADER_ROWS - 1);
+        let listed = self.pastes.listed();
+        let area = self.draw_scrollbar(ui, height, area, buffer);
+        let shown = listed.iter().zip(1..).skip(self.pastes.scroll).take(height);
+        let rows: Vec<[String; 5]> = shown.map(|(page, n)| cells(n, page)).collect();
+        let mut widths = TITLES.map(str::width);
+        for cells in &rows {
+            for (width, cell) in widths.iter_mut().zip(cells) {
+                *width = (*width).max(cell.width()).min(MAX_COLUMN_WIDTH);
+            }
+        }
+        let problem_x = draw_cells(buffer, area, 0, (&TITLES, &widths), ui.theme.dim());
+        text_at(buffer, area, problem_x, 0, "problem", ui.theme.dim());
+        for (cells, row) in rows.iter().zip(1..) {
+            let nth = self.pastes.scroll + usize::from(row) - 1;
+            let cells = cells.each_ref().map(String::as_str);
+            let x = draw_cells(buffer, area, row, (&cells, &widths), Style::new());
+            let available = usize::from(area.width.saturating_sub(x));
+            let status = self.status_text(nth);
+            let problem = truncate(&status, available);
+            text_at(buffer, area, x, row, &problem, ui.theme.error());
+            if nth == self.pastes.selected() {
+                let line = Rect {
+                    y: area.y + row,
+                    height: 1,
+                    ..area
+                };
+                let line = line.intersection(buffer.area);
+                buffer.set_style(line, ui.theme.selection(ui.focus == Pane::Exchanges));
+            }
+        }
+    }
+
+    /// Draws the scrollbar if the list is longer than `height`, and returns the remaining area.
+    fn draw_scrollbar(
+        &self,
+        ui: DrawContext<'_>,
+        height: usize,
+        area: Rect,
+        buffer: &mut Buffer,
+    ) -> Rect {
+        let len = self.pastes.listed().len();
+        if len <= height {
+            return area;
+        }
+        let rows = Rect {
+            y: area.y.saturating_add(1),
+            height: area.height.saturating_sub(1),
+            ..area
+        };
+        let with_problems: Vec<usize> = (0..len)
+            .filter(|&nth| self.state(nth).1.is_some())
+            .collect();
+        let scrolled = scrollbar::Scrolled {
+            len,
+            first: self.pastes.scroll,
+            marks: &[(Mark::Problem, &with_problems)],
+        };
+        scrollbar::draw(ui.theme, &scrolled, rows, buffer);
+        Rect {
+            width: area.width.saturating_sub(scrollbar::WIDTH),
+            ..area
+        }
+    }
+
+    /// Whether message `nth` has edits, and its worst problem.
+    fn state(&self, nth: usize) -> (bool, Option<String>) {
+        match self.open {
+            Some(message) if nth == self.pastes.selected() => {
+                (message.is_edited(), worst_problem_text(&message.tree))
+            }
+            _ => self.pastes.state(nth),
+        }
+    }
+
+    /// The text in the `problem` column.
+    fn status_text(&self, nth: usize) -> String {
+        let (is_edited, problem) = self.state(nth);
+        let problem = problem.map(|problem| escape_sentence(&problem));
+        let edited = is_edited.then(|| EDITED.to_owned());
+        let parts: Vec<String> = edited.into_iter().chain(problem).collect();
+        parts.join(": ")
+    }
+}
+
+/// Draws one row of cells and returns the column after them.
+fn draw_cells(
+    buffer: &mut Buffer,
+    area: Rect,
+    row: u16,
+    (cells, widths): (&[&str; 5], &[usize; 5]),
+    style: Style,
+) -> u16 {
+    let mut x = 0;
+    for ((cell, &width), right) in cells.iter().zip(widths).zip(RIGHT_ALIGNED) {
+        let text = truncate(cell, width);
+        let pad = " ".repeat(width.saturating_sub(text.width()));
+        let text = match right {
+            true => format!("{pad}{text}  "),
+            false => format!("{text}{pad}  "),
+        };
+        x = text_at(buffer, area, x, row, &text, style);
+    }
+    x
+}
+
+fn cells(n: usize, page: &DecodedMessage) -> [String; 5] {
+    let root = columns(&page.tree, NodeId::ROOT, Wording::Counted, Cut::Short);
+    let name = root.map(|root| root.name).unwrap_or_default();
+    let n_bytes = page.tree.buffers().first().map_or(0, |it| it.bytes.len());
+    let decoded = page.decoded.as_ref();
+    let correlation_id = decoded.and_then(|decoded| decoded.correlation_id);
+    let client_id = decoded.and_then(|decoded| decoded.client_id.as_deref());
+    [
+        n.to_string(),
+        decoded.map_or(name.clone(), |it| format!("{name} v{}", it.version)),
+        correlation_id.map(|id| id.to_string()).unwrap_or_default(),
+        client_id.map(escape_str).unwrap_or_default(),
+        n_bytes.to_string(),
+    ]
+}

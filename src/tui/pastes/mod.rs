@@ -1,0 +1,230 @@
+//! The messages pasted during this run, with their edits. While one is shown, their list replaces
+//! the exchange list.
+
+mod draw;
+mod search;
+
+use std::{collections::HashMap, sync::Arc};
+
+use super::{
+    DecodedMessage, Pattern, Step,
+    message::{EditBuffer, MessagePanes, OpenMessage},
+    widgets::scroll_to_show,
+};
+use crate::{
+    annotate::Interpretation,
+    decode::Decoded,
+    event::Severity,
+    tree::{Found, Tree},
+};
+use search::MessageSnapshot;
+
+pub(super) use draw::PasteListWidget;
+pub use search::{PastedHit, PastedSearch};
+
+/// The list of pasted messages.
+#[derive(Debug, Default)]
+pub(super) struct Pastes {
+    messages: Vec<Arc<DecodedMessage>>,
+    /// The message that is shown, or was shown last.
+    selected: usize,
+    is_shown: bool,
+    /// The first visible message in the list.
+    scroll: usize,
+    /// The file that the first messages were read from, and their number.
+    pub file: Option<(String, usize)>,
+    /// The edits of the messages that are not open.
+    edits: HashMap<usize, StoredEdit>,
+}
+
+/// The edits to a closed message and their outcome.
+#[derive(Debug)]
+struct StoredEdit {
+    buffer: EditBuffer,
+    interpretation: Interpretation,
+    /// The worst problem in the edited message.
+    problem: Option<String>,
+    decoding: Decoding,
+}
+
+/// Whether edited bytes had been decoded when their message was closed.
+#[derive(Debug)]
+enum Decoding {
+    Done(Arc<Tree>, Option<Decoded>),
+    Pending(Interpretation),
+}
+
+impl Pastes {
+    /// Whether pasted messages, rather than exchanges, are on the screen.
+    pub(super) fn is_shown(&self) -> bool {
+        self.is_shown
+    }
+
+    pub(super) fn has_messages(&self) -> bool {
+        !self.messages.is_empty()
+    }
+
+    pub(super) fn len(&self) -> usize {
+        self.messages.len()
+    }
+
+    pub(super) fn selected(&self) -> usize {
+        self.selected
+    }
+
+    /// The one-based number of the selected message and the total; `None` while hidden.
+    pub(super) fn shown(&self) -> Option<(usize, usize)> {
+        self.is_shown.then_some((self.selected + 1, self.len()))
+    }
+
+    /// The messages to list; empty while hidden.
+    pub(super) fn listed(&self) -> &[Arc<DecodedMessage>] {
+        if self.is_shown { &self.messages } else { &[] }
+    }
+
+    /// The index of the message in the `row`th visible row.
+    pub(super) fn at_visible_row(&self, row: usize) -> usize {
+        self.scroll + row
+    }
+
+    /// Whether any closed message has edited bytes.
+    pub(super) fn has_edits(&self) -> bool {
+        self.edits.values().any(|edit| edit.buffer.is_changed())
+    }
+
+    /// Appends messages and returns the index of the first.
+    pub(super) fn append(&mut self, messages: Vec<DecodedMessage>) -> usize {
+        let first = self.len();
+        self.messages.extend(messages.into_iter().map(Arc::new));
+        first
+    }
+
+    /// Shows message `nth` in `panes`. Returns whether it has edits that must be decoded.
+    pub(super) fn open(&mut self, nth: usize, panes: &mut MessagePanes) -> bool {
+        self.close_message(panes);
+        (self.selected, self.is_shown) = (nth, true);
+        let original = self.messages.get(nth);
+        let mut message = original.map(|original| panes.prepare(DecodedMessage::clone(original)));
+        let mut is_pending = false;
+        if let (Some(message), Some(edit)) = (&mut message, self.edits.remove(&nth))
+            && message.restore_edits((edit.buffer, edit.interpretation))
+        {
+            match edit.decoding {
+                Decoding::Done(tree, decoded) => {
+                    message.replace_tree(tree, decoded, panes.secrecy());
+                }
+                Decoding::Pending(_) => is_pending = true,
+            }
+        }
+        panes.open_pasted(message);
+        is_pending
+    }
+
+    /// Returns the screen to the exchanges.
+    pub(super) fn hide(&mut self, panes: &mut MessagePanes) {
+        if self.is_shown {
+            self.close_message(panes);
+            self.is_shown = false;
+            panes.invalidate();
+        }
+    }
+
+    /// The nearest other message that has a warning or an error.
+    pub(super) fn next_with_problem(&self, step: Step) -> Option<usize> {
+        let has_problem = |&nth: &usize| self.state(nth).1.is_some();
+        match step {
+            Step::Forward => (self.selected + 1..self.len()).find(has_problem),
+            Step::Back => (0..self.selected).rev().find(has_problem),
+        }
+    }
+
+    /// A search that starts at the cursor of `open`, the selected message.
+    pub(super) fn search(&self, open: &OpenMessage, pattern: Pattern, step: Step) -> PastedSearch {
+        let snapshot = |(nth, original)| match self.edits.get(&nth) {
+            _ if nth == self.selected && open.is_decoded() => {
+                MessageSnapshot::Tree(Arc::clone(&open.tree))
+            }
+            _ if nth == self.selected => {
+                let bytes = Arc::new(open.frame().to_vec());
+                MessageSnapshot::Edited(bytes, open.redecode_interpretation(true))
+            }
+            None => MessageSnapshot::Original(Arc::clone(original)),
+            Some(edit) => match &edit.decoding {
+                Decoding::Done(tree, _) => MessageSnapshot::Tree(Arc::clone(tree)),
+                Decoding::Pending(interpretation) => {
+                    let bytes = Arc::new(edit.buffer.bytes().to_vec());
+                    MessageSnapshot::Edited(bytes, interpretation.clone())
+                }
+            },
+        };
+        PastedSearch {
+            pattern,
+            step,
+            messages: self.messages.iter().enumerate().map(snapshot).collect(),
+            from: (self.selected, (open.buffer().0, open.byte)),
+        }
+    }
+
+    /// Scrolls the selected message into `height` visible rows.
+    pub(super) fn scroll_to_selection(&mut self, height: usize) {
+        self.scroll = scroll_to_show(self.scroll, self.selected, height, self.listed().len());
+    }
+
+    /// Closes whichever message is open, captured or pasted, and keeps its edits.
+    fn close_message(&mut self, panes: &mut MessagePanes) {
+        if !self.is_shown {
+            return panes.close();
+        }
+        let Some(mut message) = panes.take_pasted() else {
+            return;
+        };
+        let (problem, decoding) = match message.is_decoded() {
+            true => (
+                worst_problem_text(&message.tree),
+                Decoding::Done(Arc::clone(&message.tree), message.decoded.clone()),
+            ),
+            false => (
+                None,
+                Decoding::Pending(message.redecode_interpretation(true)),
+            ),
+        };
+        if let Some((buffer, interpretation)) = message.take_edits() {
+            let edit = StoredEdit {
+                buffer,
+                interpretation,
+                problem,
+                decoding,
+            };
+            self.edits.insert(self.selected, edit);
+        }
+    }
+
+    /// The name and suffix of the list title: `dump.txt` and `: message 1 of 2` for a message from
+    /// the file, or `pasted` and ` message 3 of 3`, which also counts the file's messages.
+    fn heading(&self) -> Option<(&str, String)> {
+        let (nth, total) = self.shown()?;
+        Some(match &self.file {
+            Some((file, in_file)) if nth <= *in_file => {
+                (file.as_str(), format!(": message {nth} of {in_file}"))
+            }
+            _ => ("pasted", format!(" message {nth} of {total}")),
+        })
+    }
+
+    /// Whether closed message `nth` has edited bytes, and its worst problem.
+    fn state(&self, nth: usize) -> (bool, Option<String>) {
+        match (self.edits.get(&nth), self.messages.get(nth)) {
+            (Some(edit), _) => (edit.buffer.is_changed(), edit.problem.clone()),
+            (None, Some(message)) => (false, worst_problem_text(&message.tree)),
+            (None, None) => (false, None),
+        }
+    }
+}
+
+/// The text of the first of the most severe problems, ignoring notes.
+fn worst_problem_text(tree: &Tree) -> Option<String> {
+    let problems = tree.problems().iter();
+    let problems = problems.filter(|found: &&Found| found.problem.severity > Severity::Note);
+    let worst = problems.rev().max_by_key(|found| found.problem.severity)?;
+    Some(worst.problem.message.clone())
+}

@@ -1,0 +1,112 @@
+//! Searches the pasted messages, including their edits, on a worker thread.
+
+use std::sync::Arc;
+
+use crate::{
+    annotate::Interpretation,
+    tree::Tree,
+    tui::{DecodedMessage, Exchanges, Pattern, Side, Step},
+    wire::Span,
+};
+
+/// A snapshot of one message to search.
+#[derive(Clone, Debug)]
+pub(super) enum MessageSnapshot {
+    /// Unchanged since it was pasted.
+    Original(Arc<DecodedMessage>),
+    /// Decoded again since it was pasted.
+    Tree(Arc<Tree>),
+    /// Edited bytes that must be decoded first.
+    Edited(Arc<Vec<u8>>, Interpretation),
+}
+
+/// A request to find the next match in the pasted messages.
+#[derive(Clone, Debug)]
+pub struct PastedSearch {
+    pub(super) pattern: Pattern,
+    pub(super) step: Step,
+    pub(super) messages: Vec<MessageSnapshot>,
+    /// The open message, and the buffer and offset of its cursor.
+    pub(super) from: (usize, (u16, usize)),
+}
+
+/// A match in a pasted message.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PastedHit {
+    pub(crate) pattern: Pattern,
+    /// Index of the message.
+    pub(crate) nth: usize,
+    /// Index of this match in `matches`.
+    pub(crate) at: usize,
+    /// All matches in the message.
+    pub(crate) matches: Vec<Span>,
+}
+
+impl PartialEq for PastedSearch {
+    /// Compares only the number of messages, since trees have no equality.
+    fn eq(&self, other: &PastedSearch) -> bool {
+        self.pattern == other.pattern
+            && self.step == other.step
+            && self.from == other.from
+            && self.messages.len() == other.messages.len()
+    }
+}
+
+impl PastedSearch {
+    /// Finds the next match, wrapping around. `progress` receives the number of messages searched.
+    pub(crate) fn run(
+        &self,
+        exchanges: &dyn Exchanges,
+        stop: &dyn Fn() -> bool,
+        progress: &mut dyn FnMut(usize),
+    ) -> Option<PastedHit> {
+        let (start, cursor) = self.from;
+        let position = |span: &Span| (span.buffer.0, span.at);
+        let first_in_direction = |matches: &[Span]| match self.step {
+            Step::Forward => (!matches.is_empty()).then_some(0),
+            Step::Back => matches.len().checked_sub(1),
+        };
+        let hit = |nth, at, matches| PastedHit {
+            pattern: self.pattern.clone(),
+            nth,
+            at,
+            matches,
+        };
+        let here = self.matches(exchanges, start);
+        let next = match self.step {
+            Step::Forward => here.iter().position(|span| position(span) > cursor),
+            Step::Back => here.iter().rposition(|span| position(span) < cursor),
+        };
+        if let Some(at) = next {
+            return Some(hit(start, at, here));
+        }
+        let n_messages = self.messages.len();
+        for distance in 1..n_messages {
+            if stop() {
+                return None;
+            }
+            let nth = match self.step {
+                Step::Forward => start + distance,
+                Step::Back => start + n_messages - distance,
+            } % n_messages;
+            let matches = self.matches(exchanges, nth);
+            if let Some(at) = first_in_direction(&matches) {
+                return Some(hit(nth, at, matches));
+            }
+            progress(distance + 1);
+        }
+        first_in_direction(&here).map(|at| hit(start, at, here))
+    }
+
+    fn matches(&self, exchanges: &dyn Exchanges, nth: usize) -> Vec<Span> {
+        match self.messages.get(nth) {
+            None => Vec::new(),
+            Some(MessageSnapshot::Original(page)) => self.pattern.find_all(&page.tree),
+            Some(MessageSnapshot::Tree(tree)) => self.pattern.find_all(tree),
+            Some(MessageSnapshot::Edited(bytes, interpretation)) => {
+                let page = exchanges.reread(None, Side::Request, bytes, interpretation);
+                page.map_or_else(Vec::new, |page| self.pattern.find_all(&page.tree))
+            }
+        }
+    }
+}

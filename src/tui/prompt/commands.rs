@@ -1,0 +1,400 @@
+//! The `:` commands. One table drives parsing, completion and the help screen.
+
+use crate::{
+    explain::ErrorCode,
+    schema::{ApiKey, Catalogue, Direction, nearest},
+    tui::{Theme, View, message::parse_offset},
+};
+
+/// A parsed command.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Command {
+    /// Selects an exchange by zero-based index.
+    Go(usize),
+    /// Selects the first exchange at or after a time of day, in nanoseconds since midnight.
+    Time(i64),
+    /// Selects the message in a packet.
+    Packet(u64),
+    /// Moves the cursor to a byte offset.
+    Offset(usize),
+    /// Moves the cursor to a field.
+    Path(String),
+    Filter(String),
+    Sort(String),
+    Search(String),
+    Show(View),
+    /// Bookmarks the exchange with a note.
+    Bookmark(String),
+    Bookmarks,
+    /// Sets the list columns; an empty list restores the defaults.
+    Columns(Vec<String>),
+    /// Toggles a column for a field path, or for the selected field if the path is empty.
+    Field(String),
+    /// Decodes text as if it had been pasted.
+    Decode(String),
+    Follow,
+    /// Decodes the message with another interpretation.
+    As(String),
+    /// Saves the message to the named file.
+    Save(String),
+    Theme(Theme),
+    Help,
+    Quit,
+    /// Quits even if there are edits.
+    ForceQuit,
+    /// Returns to the pasted messages.
+    Pasted,
+}
+
+impl Command {
+    /// Whether the result appears in the panes, so that any open view must close first.
+    pub(crate) fn acts_on_panes(&self) -> bool {
+        !matches!(
+            self,
+            Command::Show(_) | Command::Help | Command::Quit | Command::ForceQuit
+        )
+    }
+}
+
+/// A row of the command table.
+pub(crate) struct CommandSpec {
+    pub name: &'static str,
+    /// The argument syntax; empty if there are no arguments.
+    pub arguments: &'static str,
+    pub help: &'static str,
+    parse: fn(&str) -> Result<Command, String>,
+}
+
+const fn entry(
+    name: &'static str,
+    arguments: &'static str,
+    help: &'static str,
+    parse: fn(&str) -> Result<Command, String>,
+) -> CommandSpec {
+    CommandSpec {
+        name,
+        arguments,
+        help,
+        parse,
+    }
+}
+
+/// All commands, sorted by name.
+pub(crate) const COMMANDS: &[CommandSpec] = &[
+    entry("apis", "", "list all APIs and their versions", |_| {
+        Ok(Command::Show(View::Apis))
+    }),
+    entry(
+        "as",
+        "API VERSION",
+        "decode as something else, or as captured",
+        |text| Ok(Command::As(text.to_owned())),
+    ),
+    entry("bookmark", "NOTE", "bookmark the exchange", |note| {
+        Ok(Command::Bookmark(note.to_owned()))
+    }),
+    entry("bookmarks", "", "show only bookmarked exchanges", |_| {
+        Ok(Command::Bookmarks)
+    }),
+    entry(
+        "columns",
+        "NAME,NAME:WIDTH",
+        "set columns; +NAME adds, -NAME removes, none resets",
+        |text| {
+            let names = text.split([',', ' ']).filter(|name| !name.is_empty());
+            Ok(Command::Columns(names.map(str::to_owned).collect()))
+        },
+    ),
+    entry("connections", "", "list all connections", |_| {
+        Ok(Command::Show(View::Connections))
+    }),
+    entry(
+        "decode",
+        "TEXT",
+        "decode hex or any other notation",
+        |text| match text.is_empty() {
+            true => Err("expected bytes in any notation, such as 0000000c ...".to_owned()),
+            false => Ok(Command::Decode(text.to_owned())),
+        },
+    ),
+    entry(
+        "diff",
+        "API FROM TO",
+        "compare two versions of an API",
+        diff,
+    ),
+    entry("error", "CODE-or-NAME", "explain an error code", |text| {
+        if text.is_empty() {
+            return Ok(Command::Show(View::Errors));
+        }
+        match ErrorCode::parse(text) {
+            Some(code) => Ok(Command::Show(View::Error(code.0))),
+            None => Err(ErrorCode::unknown(text)),
+        }
+    }),
+    entry("errors", "", "list all error codes", |_| {
+        Ok(Command::Show(View::Errors))
+    }),
+    entry(
+        "field",
+        "PATH",
+        "add or remove a column for a field",
+        |text| Ok(Command::Field(text.to_owned())),
+    ),
+    entry("filter", "EXPR", "filter the exchanges", |text| {
+        Ok(Command::Filter(text.to_owned()))
+    }),
+    entry("follow", "", "toggle following the newest exchange", |_| {
+        Ok(Command::Follow)
+    }),
+    entry("groups", "", "consumer group timeline", |_| {
+        Ok(Command::Show(View::Groups))
+    }),
+    entry("help", "", "show keys and commands", |_| Ok(Command::Help)),
+    entry(
+        "layout",
+        "API[:VERSION]",
+        "show the documented layout of a version",
+        layout,
+    ),
+    entry("notes", "", "show notes about the capture", |_| {
+        Ok(Command::Show(View::Notes))
+    }),
+    entry(
+        "offset",
+        "N",
+        "go to a byte offset, such as 18 or 0x12",
+        |text| parse_offset(text).map(Command::Offset),
+    ),
+    entry(
+        "packet",
+        "N",
+        "go to the message in packet N of the capture",
+        |text| match text.parse() {
+            Ok(packet) if packet > 0 => Ok(Command::Packet(packet)),
+            _ => Err(format!("{text}: invalid packet number; packets start at 1")),
+        },
+    ),
+    entry("pasted", "", "return to the pasted messages", |_| {
+        Ok(Command::Pasted)
+    }),
+    entry(
+        "path",
+        "FIELD",
+        "go to a field, such as Topics[0].Name",
+        |text| match text.is_empty() {
+            true => Err("expected a field path, such as Topics[0].Name".to_owned()),
+            false => Ok(Command::Path(text.to_owned())),
+        },
+    ),
+    entry("problems", "", "list the problems that check finds", |_| {
+        Ok(Command::Show(View::Problems))
+    }),
+    entry("quit", "", "quit", |_| Ok(Command::Quit)),
+    entry("quit!", "", "quit and discard edits", |_| {
+        Ok(Command::ForceQuit)
+    }),
+    entry(
+        "save",
+        "FILE",
+        "save the message as .bin, .txt or .html",
+        |text| Ok(Command::Save(text.to_owned())),
+    ),
+    entry(
+        "search",
+        "PATTERN",
+        "search for text, bytes or a field",
+        |text| Ok(Command::Search(text.to_owned())),
+    ),
+    entry(
+        "sort",
+        "COLUMN",
+        "sort by a column; -COLUMN for descending",
+        |text| Ok(Command::Sort(text.to_owned())),
+    ),
+    entry(
+        "stats",
+        "",
+        "counts, sizes, latencies, errors over time",
+        |_| Ok(Command::Show(View::Stats)),
+    ),
+    entry(
+        "theme",
+        "NAME",
+        "set the theme: dark, light, 16 or none",
+        |text| Theme::parse(text).map(Command::Theme),
+    ),
+    entry("time", "HH:MM:SS", "go to a time of day in UTC", |text| {
+        time_of_day(text).map(Command::Time)
+    }),
+    entry(
+        "transactions",
+        "",
+        "transaction and producer timeline",
+        |_| Ok(Command::Show(View::Transactions)),
+    ),
+];
+
+/// Finds a command by its name or by an unambiguous prefix.
+pub(crate) fn find_command(name: &str) -> Option<&'static CommandSpec> {
+    let exact = COMMANDS.iter().find(|entry| entry.name == name);
+    // `q!` is short for `quit!` as `q` is for `quit`.
+    let is_forced = name.ends_with('!');
+    let start = name.trim_end_matches('!');
+    let mut starts = COMMANDS
+        .iter()
+        .filter(|entry| entry.name.starts_with(start) && entry.name.ends_with('!') == is_forced);
+    exact.or_else(|| match (starts.next(), starts.next()) {
+        (Some(only), None) if !name.is_empty() => Some(only),
+        _ => None,
+    })
+}
+
+/// Parses a command line. A bare number selects that exchange.
+pub(crate) fn parse_command(line: &str) -> Result<Command, String> {
+    let line = line.trim();
+    if line.bytes().all(|byte| byte.is_ascii_digit()) && !line.is_empty() {
+        return match line.parse::<usize>() {
+            Ok(n) if n > 0 => Ok(Command::Go(n - 1)),
+            Ok(_) => Err(format!("{line}: exchange numbers start at 1")),
+            // The number overflows `usize`, so no capture has that many exchanges.
+            Err(_) => Err(format!("there is no exchange {line}")),
+        };
+    }
+    let (name, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
+    match find_command(name) {
+        Some(entry) => (entry.parse)(rest.trim()),
+        None => Err(
+            match nearest(name, COMMANDS.iter().map(|entry| entry.name)) {
+                Some(suggestion) => format!("{name}: no such command; did you mean {suggestion}?"),
+                None => format!("{name}: no such command; :help lists them"),
+            },
+        ),
+    }
+}
+
+fn api(name: &str) -> Result<ApiKey, String> {
+    ApiKey::parse(name).ok_or_else(|| {
+        let suggestion = nearest(name, ApiKey::all().filter_map(ApiKey::name));
+        match suggestion {
+            Some(suggestion) => format!("{name}: no such API; did you mean {suggestion}?"),
+            None => format!("{name}: no such API; :apis lists them"),
+        }
+    })
+}
+
+/// Parses a version that the API has or once had; defaults to the newest.
+fn version(api: ApiKey, text: Option<&str>) -> Result<i16, String> {
+    let ever = Catalogue::current()
+        .api(api, Direction::Request)
+        .map(|definition| definition.ever)
+        .ok_or_else(|| format!("{api} has no request"))?;
+    let Some(text) = text else {
+        return Ok(ever.max);
+    };
+    let version = text.trim_start_matches(['v', 'V']).parse().ok();
+    version
+        .filter(|&version| ever.contains(version))
+        .ok_or_else(|| format!("{api} has versions {ever}, not {text}"))
+}
+
+fn layout(text: &str) -> Result<Command, String> {
+    if text.is_empty() {
+        return Ok(Command::Show(View::Apis));
+    }
+    let mut words = text.split([':', ' ']).filter(|word| !word.is_empty());
+    let api = api(words.next().unwrap_or_default())?;
+    let version = version(api, words.next())?;
+    Ok(Command::Show(View::Layout(api, version)))
+}
+
+fn diff(text: &str) -> Result<Command, String> {
+    let words: Vec<&str> = text.split_whitespace().collect();
+    let [name, from, to] = words.as_slice() else {
+        return Err("expected an API and two versions, as in diff Fetch 12 13".to_owned());
+    };
+    let api = api(name)?;
+    Ok(Command::Show(View::Diff(
+        api,
+        version(api, Some(from))?,
+        version(api, Some(to))?,
+    )))
+}
+
+fn time_of_day(text: &str) -> Result<i64, String> {
+    let invalid = || format!("{text}: invalid time of day; expected 10:00:03 or 10:00:03.25");
+    let mut parts = text.split(':');
+    let (hours, minutes) = (parts.next(), parts.next());
+    let integer = |part: Option<&str>, limit: i64| {
+        part.and_then(|part| part.parse::<i64>().ok())
+            .filter(|&number| (0..limit).contains(&number))
+            .ok_or_else(invalid)
+    };
+    let seconds = match parts.next() {
+        None => 0.0,
+        Some(part) => part.parse::<f64>().map_err(|_| invalid())?,
+    };
+    if !(0.0..60.0).contains(&seconds) || parts.next().is_some() {
+        return Err(invalid());
+    }
+    let minutes = integer(hours, 24)? * 60 + integer(minutes, 60)?;
+    Ok(minutes * 60_000_000_000 + (seconds * 1e9) as i64)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn parses_names_prefixes_and_arguments() {
+        assert_eq!(parse_command("12"), Ok(Command::Go(11)));
+        assert_eq!(parse_command(" stats "), Ok(Command::Show(View::Stats)));
+        assert_eq!(parse_command("conn"), Ok(Command::Show(View::Connections)));
+        assert_eq!(
+            parse_command("filter api == \"Fetch\""),
+            Ok(Command::Filter("api == \"Fetch\"".to_owned()))
+        );
+        assert_eq!(
+            parse_command("layout fetch:4"),
+            Ok(Command::Show(View::Layout(ApiKey::FETCH, 4)))
+        );
+        assert_eq!(
+            parse_command("diff Fetch 12 v13"),
+            Ok(Command::Show(View::Diff(ApiKey::FETCH, 12, 13)))
+        );
+        assert_eq!(parse_command("q"), Ok(Command::Quit));
+        assert_eq!(parse_command("q!"), Ok(Command::ForceQuit));
+        assert_eq!(parse_command("offset 0x1f"), Ok(Command::Offset(31)));
+        assert_eq!(
+            parse_command("time 00:01:02.5"),
+            Ok(Command::Time(62_500_000_000))
+        );
+    }
+
+    #[test]
+    fn invalid_commands_are_explained() {
+        for (line, expected) in [
+            ("", "no such command"),
+            ("0", "exchange numbers start at 1"),
+            ("s", "no such command"),
+            ("layuot", "did you mean layout?"),
+            ("layout Fetch:99", "Fetch has versions 0-18, not 99"),
+            ("diff Fetch 12", "expected an API and two versions"),
+            ("time 25:00", "invalid time of day"),
+            ("error NOPE", "no Kafka error"),
+            ("error UNKNOWN_TOPIC", "did you mean UNKNOWN_TOPIC_ID"),
+            ("error 999", "codes go from -1 to"),
+        ] {
+            let result = parse_command(line);
+            assert!(
+                result.as_ref().is_err_and(|text| text.contains(expected)),
+                "{line}: {result:?}"
+            );
+        }
+    }
+
+    #[test]
+    fn table_is_sorted_by_name() {
+        assert!(COMMANDS.is_sorted_by_key(|entry| entry.name));
+    }
+}

@@ -1,0 +1,433 @@
+//! Tab completion for filters, commands, field paths and file names.
+
+use std::collections::HashSet;
+
+use super::{
+    commands::{COMMANDS, find_command},
+    editor::{Prompt, PromptKind},
+};
+use crate::{
+    event::Shape,
+    explain::ErrorCode,
+    query::{Occurring, column_names, filter_names, paths_from},
+    schema::{ApiKey, Catalogue, Direction},
+    tree::{NodeId, Tree},
+    tui::{Effect, Theme},
+};
+
+/// Completes words, using data that worker threads fetch in the background.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Completer {
+    /// The values seen in the capture.
+    occurring: Occurring,
+    /// The index revision for which those values were last requested.
+    revision: Option<u64>,
+    /// Whether a prompt that uses those values has just been opened.
+    needs_values: bool,
+    /// The directory last requested for the open prompt.
+    requested_directory: Option<String>,
+    /// The most recently listed directory and its entries.
+    listing: (String, Vec<String>),
+}
+
+/// Maximum number of field paths offered.
+const MAX_PATHS: usize = 10_000;
+
+impl Completer {
+    /// Prepares for a newly opened prompt.
+    pub(crate) fn start(&mut self, kind: PromptKind) {
+        self.needs_values = matches!(kind, PromptKind::Filter | PromptKind::Command);
+        // The directory may have changed since it was listed.
+        self.requested_directory = None;
+    }
+
+    /// Requests the capture's values once per prompt, if the index has changed.
+    pub(crate) fn request_values(&mut self, revision: u64) -> Option<Effect> {
+        if !std::mem::take(&mut self.needs_values) || self.revision == Some(revision) {
+            return None;
+        }
+        self.revision = Some(revision);
+        Some(Effect::Gather)
+    }
+
+    /// Requests a listing when the file name being typed moves to another directory.
+    pub(crate) fn request_listing(&mut self, prompt: &Prompt) -> Option<Effect> {
+        let (before, _) = prompt.split_at_cursor();
+        let directory = directory_of(typed_file_name(prompt.kind, &before)?);
+        if self.requested_directory.as_deref() == Some(directory) {
+            return None;
+        }
+        self.requested_directory = Some(directory.to_owned());
+        Some(Effect::List(directory.to_owned()))
+    }
+
+    pub(crate) fn set_values(&mut self, values: Occurring) {
+        self.occurring = values;
+    }
+
+    pub(crate) fn set_listing(&mut self, directory: String, names: Vec<String>) {
+        self.listing = (directory, names);
+    }
+
+    /// Completes the word that ends `before`. Returns its length in characters and the candidates.
+    pub(crate) fn complete(
+        &self,
+        kind: PromptKind,
+        before: &str,
+        tree: Option<&Tree>,
+    ) -> (usize, Vec<String>) {
+        match kind {
+            PromptKind::Filter => filter(before, &self.occurring),
+            PromptKind::Command => command(before, self, tree),
+            PromptKind::SaveAs => file(before, self),
+            PromptKind::DecodeAs => message(before, &["captured"]),
+            _ => (0, Vec::new()),
+        }
+    }
+}
+
+/// The offset of an unterminated double-quoted string.
+fn open_quote(before: &str) -> Option<usize> {
+    let mut open = None;
+    let mut is_escaped = false;
+    for (at, c) in before.char_indices() {
+        match (open, c) {
+            _ if is_escaped => is_escaped = false,
+            (Some(_), '\\') => is_escaped = true,
+            (None, '"' | '\'') => open = Some((at, c)),
+            (Some((_, quote)), _) if quote == c => open = None,
+            _ => {}
+        }
+    }
+    open.filter(|&(_, quote)| quote == '"').map(|(at, _)| at)
+}
+
+/// Completes a value after a comparison, and otherwise a variable name.
+fn filter(before: &str, occurring: &Occurring) -> (usize, Vec<String>) {
+    let open = open_quote(before);
+    let is_text = open.is_some();
+    let start =
+        open.unwrap_or_else(|| start_of(before, |c| c.is_ascii_alphanumeric() || "_.".contains(c)));
+    let (context, word) = before.split_at_checked(start).unwrap_or_default();
+    let member = compared_variable(context);
+    let mut found = match member {
+        Some(member) => values(member, word, occurring),
+        // A string with no comparison before it is probably the left operand of `in`.
+        None if is_text => {
+            let lists = ["topics", "errors"].into_iter();
+            lists
+                .flat_map(|name| values(name, word, occurring))
+                .collect()
+        }
+        None => Vec::new(),
+    };
+    if !is_text {
+        let paths = match word.contains('.') {
+            true => paths_from(word),
+            false => Vec::new(),
+        };
+        // The `[]` wildcard is valid in column paths but not in filters.
+        let paths = paths.iter().filter(|path| !path.contains("[]"));
+        let names: Vec<&str> = filter_names().collect();
+        let names = names.into_iter().chain(paths.map(String::as_str));
+        found.extend(with_prefix(word, names, "").1);
+    }
+    (word.chars().count(), found)
+}
+
+/// The values of variable `name` that start with `word`, quoted or not. If none occur in the
+/// capture, APIs and errors fall back to all known names.
+fn values(name: &str, word: &str, occurring: &Occurring) -> Vec<String> {
+    let lower = word.to_ascii_lowercase();
+    let starts = |value: &&String| {
+        let value = value.to_ascii_lowercase();
+        value.starts_with(&lower) || value.trim_start_matches('"').starts_with(&lower)
+    };
+    let found: Vec<String> = occurring
+        .of(name)
+        .unwrap_or_default()
+        .iter()
+        .filter(starts)
+        .cloned()
+        .collect();
+    if !found.is_empty() || word.trim_matches('"').is_empty() {
+        return found;
+    }
+    let all: Vec<&str> = match name {
+        "api" => ApiKey::all().filter_map(ApiKey::name).collect(),
+        "error" | "errors" => ErrorCode::all().filter_map(ErrorCode::name).collect(),
+        _ => Vec::new(),
+    };
+    let all = all.into_iter().map(|name| format!("{name:?}"));
+    all.filter(|value| starts(&value)).collect()
+}
+
+/// The variable whose value is expected after `context`: `api` for `records > 1 && api == ` or `api
+/// in ["Fetch", `, and `topics` for `topics.exists(t, t == `.
+fn compared_variable(context: &str) -> Option<&str> {
+    const CALLS: [&str; 3] = [".contains(", ".startsWith(", ".endsWith("];
+    const OPERATORS: [&str; 6] = ["==", "!=", "<=", ">=", "<", ">"];
+    let context = context.trim_end();
+    let mut ends = CALLS.iter().chain(&OPERATORS);
+    let operand = match ends.find_map(|end| context.strip_suffix(end)) {
+        Some(operand) => operand,
+        None => {
+            let (list, _) = context
+                .rsplit_once('[')
+                .filter(|(_, elements)| !elements.contains(']'))?;
+            list.trim_end().strip_suffix(" in")?
+        }
+    };
+    let name = path_at_end(operand);
+    let bound = format!("({name},");
+    let name = match operand.rfind(&bound).and_then(|at| operand.get(..at)) {
+        Some(call) => path_at_end(call).rsplit_once('.')?.0,
+        None => name,
+    };
+    (!name.is_empty()).then_some(name)
+}
+
+fn path_at_end(text: &str) -> &str {
+    let text = text.trim_end();
+    let is_part = |c: char| c.is_ascii_alphanumeric() || "_.[]".contains(c);
+    text.get(start_of(text, is_part)..).unwrap_or_default()
+}
+
+/// The offset of the trailing run of characters that satisfy `is_part`.
+fn start_of(text: &str, is_part: impl Fn(char) -> bool) -> usize {
+    let run = text.char_indices().rev().take_while(|&(_, c)| is_part(c));
+    run.last().map_or(text.len(), |(at, _)| at)
+}
+
+/// The file name being typed, if the prompt expects one.
+fn typed_file_name(kind: PromptKind, before: &str) -> Option<&str> {
+    match kind {
+        PromptKind::SaveAs => Some(before),
+        PromptKind::Command => {
+            let (name, rest) = before.split_once(' ')?;
+            (find_command(name)?.name == "save").then_some(rest)
+        }
+        _ => None,
+    }
+}
+
+/// The directory part of a path, including its trailing slash; empty if there is none.
+fn directory_of(name: &str) -> &str {
+    let end = name.rfind('/').map_or(0, |at| at + 1);
+    name.get(..end).unwrap_or_default()
+}
+
+/// Completes a file name. Hidden files are offered only after a leading dot.
+fn file(name: &str, completer: &Completer) -> (usize, Vec<String>) {
+    let directory = directory_of(name);
+    let (listed, names) = &completer.listing;
+    if listed != directory {
+        return (0, Vec::new());
+    }
+    let start = name.get(directory.len()..).unwrap_or_default();
+    let wanted = |found: &&String| start.starts_with('.') || !found.starts_with('.');
+    let names = names.iter().filter(wanted);
+    let names: Vec<String> = names.map(|found| format!("{directory}{found}")).collect();
+    with_prefix(name, names.iter().map(String::as_str), "")
+}
+
+/// Completes a field path of the open message, one level at a time.
+fn path(word: &str, tree: &Tree) -> (usize, Vec<String>) {
+    let lower = word.to_lowercase();
+    let mut found = Vec::new();
+    let mut open: Vec<NodeId> = vec![NodeId::ROOT];
+    while let Some(id) = open.pop() {
+        for child in tree.children(id) {
+            let path = tree.path(child);
+            let here = path.to_lowercase();
+            let extends_word = here.len() > lower.len() && here.starts_with(&lower);
+            if lower.starts_with(&here) || is_transparent(tree, child) {
+                open.push(child);
+            }
+            if extends_word && found.len() < MAX_PATHS {
+                found.push(path);
+            }
+        }
+    }
+    with_prefix(word, found.iter().map(String::as_str), "")
+}
+
+/// Whether a node is omitted from its children's paths, as tagged-field wrappers are.
+fn is_transparent(tree: &Tree, id: NodeId) -> bool {
+    tree.node(id).is_some_and(|node| {
+        matches!(
+            node.shape,
+            Shape::TaggedFields { .. } | Shape::TaggedField { .. }
+        )
+    })
+}
+
+fn command(before: &str, completer: &Completer, tree: Option<&Tree>) -> (usize, Vec<String>) {
+    let mut words = before.splitn(2, ' ');
+    let (name, rest) = (words.next().unwrap_or_default(), words.next());
+    let Some(rest) = rest else {
+        return with_prefix(name, COMMANDS.iter().map(|entry| entry.name), " ");
+    };
+    match find_command(name).map_or("", |entry| entry.name) {
+        "filter" => filter(rest, &completer.occurring),
+        "path" => tree.map_or((0, Vec::new()), |tree| path(rest, tree)),
+        "save" => file(rest, completer),
+        "columns" => {
+            let word = rest.rsplit([',', ' ']).next().unwrap_or_default();
+            columns(word.trim_start_matches(['+', '-']))
+        }
+        "sort" => columns(rest.trim_start_matches('-')),
+        "field" => columns(rest),
+        "as" => message(rest, &["captured"]),
+        "layout" => match rest.split_once(':') {
+            Some((api, version)) => version_of(api, version),
+            None => message(rest, &[]),
+        },
+        "diff" => version_pair(rest),
+        "error" => with_prefix(rest, ErrorCode::all().filter_map(ErrorCode::name), ""),
+        "theme" => with_prefix(rest, Theme::ALL.into_iter().map(Theme::name), ""),
+        _ => (0, Vec::new()),
+    }
+}
+
+/// Completes `API VERSION DIRECTION`. `others` are keywords accepted instead of an API.
+fn message(before: &str, others: &'static [&'static str]) -> (usize, Vec<String>) {
+    let words: Vec<&str> = before.split(' ').collect();
+    match words.as_slice() {
+        [word] => {
+            let apis = ApiKey::all().filter_map(ApiKey::name);
+            with_prefix(word, apis.chain(others.iter().copied()), "")
+        }
+        [api, version] => version_of(api, version),
+        [_, _, word] => with_prefix(word, ["request", "response"].into_iter(), ""),
+        _ => (0, Vec::new()),
+    }
+}
+
+/// Completes `API FROM TO`.
+fn version_pair(before: &str) -> (usize, Vec<String>) {
+    let words: Vec<&str> = before.split(' ').collect();
+    match words.as_slice() {
+        [word] => with_prefix(word, ApiKey::all().filter_map(ApiKey::name), ""),
+        [api, version] | [api, _, version] => version_of(api, version),
+        _ => (0, Vec::new()),
+    }
+}
+
+/// Completes a version of an API, newest first.
+fn version_of(api: &str, word: &str) -> (usize, Vec<String>) {
+    let definition =
+        ApiKey::parse(api).and_then(|api| Catalogue::current().api(api, Direction::Request));
+    let Some(ever) = definition.map(|definition| definition.ever) else {
+        return (0, Vec::new());
+    };
+    let versions = (ever.min..=ever.max).rev();
+    let versions: Vec<String> = versions.map(|version| version.to_string()).collect();
+    with_prefix(word, versions.iter().map(String::as_str), "")
+}
+
+/// Completes a column name or field path.
+fn columns(word: &str) -> (usize, Vec<String>) {
+    let paths = paths_from(word);
+    let names: Vec<&str> = column_names().collect();
+    let paths = paths.iter().map(String::as_str);
+    with_prefix(word, names.into_iter().chain(paths), "")
+}
+
+/// The distinct `names` that start with `word`, ignoring case, each followed by `end`.
+fn with_prefix<'a>(
+    word: &str,
+    names: impl Iterator<Item = &'a str>,
+    end: &str,
+) -> (usize, Vec<String>) {
+    let lower = word.to_ascii_lowercase();
+    let mut found: Vec<String> = names
+        .filter(|name| name.to_ascii_lowercase().starts_with(&lower))
+        .map(|name| format!("{name}{end}"))
+        .collect();
+    let mut known = HashSet::new();
+    found.retain(|name| known.insert(name.clone()));
+    (word.chars().count(), found)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn complete(kind: PromptKind, before: &str) -> (usize, Vec<String>) {
+        Completer::default().complete(kind, before, None)
+    }
+
+    #[test]
+    fn completes_according_to_context() {
+        let (len, candidates) = complete(PromptKind::Filter, "records > 3 && lat");
+        assert_eq!(len, 3);
+        assert!(
+            candidates.contains(&"latency_ms".to_owned()),
+            "{candidates:?}"
+        );
+        let (_, candidates) = complete(PromptKind::Filter, "api == \"deletet");
+        assert_eq!(candidates, ["\"DeleteTopics\""]);
+        let after_quotes = r#"client_id == "a\"b" && !('"' in topics) && api == "deletet"#;
+        let (_, candidates) = complete(PromptKind::Filter, after_quotes);
+        assert_eq!(candidates, ["\"DeleteTopics\""]);
+        let (_, candidates) = complete(PromptKind::Command, "tra");
+        assert_eq!(candidates, ["transactions "]);
+        let (len, candidates) = complete(PromptKind::Command, "columns n,+request.body.timeout");
+        assert_eq!(len, "request.body.timeout".len());
+        assert!(candidates.contains(&"request.body.TimeoutMs".to_owned()));
+        let (len, candidates) = complete(PromptKind::Command, "layout createt");
+        assert_eq!((len, candidates), (7, vec!["CreateTopics".to_owned()]));
+    }
+
+    #[test]
+    fn completes_paths_and_files_one_level_at_a_time() {
+        let message = crate::tui::message::tests::open(3);
+        let candidates = |before| {
+            let completer = Completer {
+                listing: (
+                    "out/".to_owned(),
+                    ["a.txt", ".b.txt", "pages/"].map(str::to_owned).to_vec(),
+                ),
+                ..Completer::default()
+            };
+            completer
+                .complete(PromptKind::Command, before, Some(&message.tree))
+                .1
+        };
+        let [topics, elements, fields] = [
+            candidates("path top"),
+            candidates("path Topics"),
+            candidates("path topics[1]."),
+        ];
+        assert_eq!(topics, ["Topics"]);
+        assert!(elements.contains(&"Topics[0]".to_owned()), "{elements:?}");
+        assert!(fields.contains(&"Topics[1].Name".to_owned()), "{fields:?}");
+        assert!(candidates("path nothing").is_empty());
+        assert_eq!(candidates("save out/"), ["out/a.txt", "out/pages/"]);
+        assert_eq!(candidates("sav out/"), ["out/a.txt", "out/pages/"]);
+        assert_eq!(typed_file_name(PromptKind::Command, "sa x"), Some("x"));
+        // `se` abbreviates `search`, not `save`.
+        assert_eq!(typed_file_name(PromptKind::Command, "se x"), None);
+        assert_eq!(candidates("save out/."), ["out/.b.txt"]);
+        assert!(candidates("save elsewhere/").is_empty());
+    }
+
+    #[test]
+    fn finds_the_variable_being_compared() {
+        for (context, name) in [
+            ("api == ", Some("api")),
+            ("records > 1 && api_key != ", Some("api_key")),
+            ("api in [", Some("api")),
+            ("api in [\"Fetch\", ", Some("api")),
+            ("client_id.startsWith(", Some("client_id")),
+            ("topics.exists(t, t == ", Some("topics")),
+            ("body.Topics[0].Name == ", Some("body.Topics[0].Name")),
+            ("topics[", None),
+            ("api == \"Fetch\" && ", None),
+            ("", None),
+        ] {
+            assert_eq!(compared_variable(context), name, "{context}");
+        }
+    }
+}

@@ -1,0 +1,346 @@
+//! A single-line editor with shell-style keys, history and Tab completion.
+
+use ratatui::crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
+
+/// The purpose of a prompt.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub(crate) enum PromptKind {
+    Filter,
+    Search,
+    Command,
+    /// The note for a bookmark.
+    Note,
+    /// The file to save to.
+    SaveAs,
+    /// Confirms overwriting a file.
+    ConfirmOverwrite,
+    /// Another interpretation of the message.
+    DecodeAs,
+    /// Confirms quitting with edits.
+    ConfirmQuit,
+}
+
+impl PromptKind {
+    /// The text before the input.
+    pub(crate) fn label(self) -> &'static str {
+        match self {
+            PromptKind::Filter => "filter: ",
+            PromptKind::Search => "/",
+            PromptKind::Command => ":",
+            PromptKind::Note => "note: ",
+            PromptKind::SaveAs => "save as: ",
+            PromptKind::ConfirmOverwrite => "file exists; overwrite? (y/n) ",
+            PromptKind::DecodeAs => "decode as: ",
+            PromptKind::ConfirmQuit => "edits will be lost; quit anyway? (y/n) ",
+        }
+    }
+
+    /// The hint shown while the input is empty.
+    pub(crate) fn usage(self) -> &'static str {
+        match self {
+            PromptKind::Filter => {
+                "api == \"Produce\" && latency_ms > 100   Tab completes, ↑ history, empty shows all"
+            }
+            PromptKind::Search => "text, 0x00 14 ?? for bytes, or .ErrorCode for a field",
+            PromptKind::Command => "a command or an exchange number; Tab completes, help lists all",
+            PromptKind::Note => "optional note for this bookmark",
+            PromptKind::SaveAs => {
+                ".bin for raw bytes, .txt for tree and grid, .html for a web page"
+            }
+            PromptKind::ConfirmOverwrite | PromptKind::ConfirmQuit => "",
+            PromptKind::DecodeAs => {
+                "Metadata 12 response, DeleteTopicsRequest:6 (at the cursor), or captured"
+            }
+        }
+    }
+
+    /// Whether the prompt is a yes/no question.
+    pub(crate) fn is_question(self) -> bool {
+        matches!(self, PromptKind::ConfirmOverwrite | PromptKind::ConfirmQuit)
+    }
+}
+
+/// Given the text before the cursor, returns the length of its last word and the completions.
+pub(crate) type Complete<'a> = &'a dyn Fn(PromptKind, &str) -> (usize, Vec<String>);
+
+/// The result of a key press.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum PromptEvent {
+    Edited,
+    /// Tab found no completion.
+    NoCompletion,
+    /// The user pressed Enter, or answered a question with `y` or `n`.
+    Entered(String),
+    Cancelled,
+}
+
+/// An open prompt.
+#[derive(Clone, Debug)]
+pub(crate) struct Prompt {
+    pub kind: PromptKind,
+    text: Vec<char>,
+    /// Cursor position, as an index into `text`.
+    cursor: usize,
+    /// The lines of the error that rejected the input.
+    pub error: Vec<String>,
+    /// Earlier inputs, oldest first.
+    history: Vec<String>,
+    /// The history entry being shown.
+    shown: Option<usize>,
+    /// The completions that Tab cycles through, and the current one.
+    completions: Option<(Vec<String>, usize)>,
+}
+
+impl Prompt {
+    pub(crate) fn new(kind: PromptKind, text: &str, history: Vec<String>) -> Prompt {
+        let text: Vec<char> = text.chars().collect();
+        Prompt {
+            kind,
+            cursor: text.len(),
+            text,
+            error: Vec::new(),
+            history,
+            shown: None,
+            completions: None,
+        }
+    }
+
+    pub(crate) fn text(&self) -> String {
+        self.text.iter().collect()
+    }
+
+    /// The text before and after the cursor.
+    pub(crate) fn split_at_cursor(&self) -> (String, String) {
+        let (before, after) = self.text.split_at_checked(self.cursor).unwrap_or_default();
+        (before.iter().collect(), after.iter().collect())
+    }
+
+    /// The current completions and the index of the one inserted.
+    pub(crate) fn completions(&self) -> Option<(&[String], usize)> {
+        let (completions, at) = self.completions.as_ref()?;
+        Some((completions, *at))
+    }
+
+    /// Inserts text at the cursor, replacing control characters with spaces.
+    pub(crate) fn insert(&mut self, text: &str) {
+        for c in text.chars() {
+            let c = if c.is_control() { ' ' } else { c };
+            self.text.insert(self.cursor, c);
+            self.cursor += 1;
+        }
+        self.edited();
+    }
+
+    /// Handles a key press.
+    pub(crate) fn key(&mut self, event: KeyEvent, complete: Complete<'_>) -> PromptEvent {
+        let ctrl = event.modifiers.contains(KeyModifiers::CONTROL);
+        let alt = event.modifiers.contains(KeyModifiers::ALT);
+        if self.kind.is_question() {
+            let answer = match event.code {
+                KeyCode::Char('c' | 'g') if ctrl => "n",
+                KeyCode::Char('y' | 'Y') => "y",
+                KeyCode::Char('n' | 'N') | KeyCode::Esc => "n",
+                _ => return PromptEvent::Edited,
+            };
+            return PromptEvent::Entered(answer.to_owned());
+        }
+        match event.code {
+            KeyCode::Enter => return PromptEvent::Entered(self.text()),
+            KeyCode::Esc => return PromptEvent::Cancelled,
+            KeyCode::Char('c' | 'g') if ctrl => return PromptEvent::Cancelled,
+            KeyCode::Backspace if self.text.is_empty() => return PromptEvent::Cancelled,
+            KeyCode::Tab => return self.cycle_completion(1, complete),
+            KeyCode::BackTab => return self.cycle_completion(-1, complete),
+            KeyCode::Up => self.recall(-1),
+            KeyCode::Down => self.recall(1),
+            KeyCode::Char('p') if ctrl => self.recall(-1),
+            KeyCode::Char('n') if ctrl => self.recall(1),
+            KeyCode::Left => self.cursor = self.cursor.saturating_sub(1),
+            KeyCode::Right => self.cursor = (self.cursor + 1).min(self.text.len()),
+            KeyCode::Home => self.cursor = 0,
+            KeyCode::End => self.cursor = self.text.len(),
+            KeyCode::Char('a') if ctrl => self.cursor = 0,
+            KeyCode::Char('e') if ctrl => self.cursor = self.text.len(),
+            KeyCode::Backspace if alt => self.delete_to(self.word_start()),
+            KeyCode::Backspace => self.delete_to(self.cursor.saturating_sub(1)),
+            KeyCode::Delete if self.cursor < self.text.len() => {
+                self.text.remove(self.cursor);
+                self.edited();
+            }
+            KeyCode::Char('w') if ctrl => self.delete_to(self.word_start()),
+            KeyCode::Char('u') if ctrl => self.delete_to(0),
+            KeyCode::Char('k') if ctrl => {
+                self.text.truncate(self.cursor);
+                self.edited();
+            }
+            KeyCode::Char(c) if !ctrl && !alt => self.insert(&c.to_string()),
+            _ => {}
+        }
+        PromptEvent::Edited
+    }
+
+    fn edited(&mut self) {
+        self.error.clear();
+        self.completions = None;
+        self.shown = None;
+    }
+
+    /// The start of the word before the cursor.
+    fn word_start(&self) -> usize {
+        let before = self.text.get(..self.cursor).unwrap_or_default();
+        let blanks = before
+            .iter()
+            .rev()
+            .take_while(|c| c.is_whitespace())
+            .count();
+        let rest = before.len() - blanks;
+        let word = before
+            .iter()
+            .take(rest)
+            .rev()
+            .take_while(|c| !c.is_whitespace())
+            .count();
+        rest - word
+    }
+
+    fn delete_to(&mut self, from: usize) {
+        self.text.drain(from.min(self.cursor)..self.cursor);
+        self.cursor = from.min(self.cursor);
+        self.edited();
+    }
+
+    /// Moves through the history.
+    fn recall(&mut self, by: isize) {
+        let len = self.history.len();
+        let at = self.shown.unwrap_or(len).saturating_add_signed(by);
+        let text = self.history.get(at).cloned().unwrap_or_default();
+        self.text = text.chars().collect();
+        self.cursor = self.text.len();
+        self.edited();
+        self.shown = (at < len).then_some(at);
+    }
+
+    /// Inserts the next or previous completion, wrapping around.
+    fn cycle_completion(&mut self, by: isize, complete: Complete<'_>) -> PromptEvent {
+        let (completions, next, start) = match self.completions.take() {
+            Some((completions, at)) => self.next_completion(completions, at, by, complete),
+            None => {
+                let (word, completions) = complete(self.kind, &self.split_at_cursor().0);
+                (completions, 0, self.cursor.saturating_sub(word))
+            }
+        };
+        let Some(completion) = completions.get(next) else {
+            return PromptEvent::NoCompletion;
+        };
+        self.text.drain(start..self.cursor);
+        self.cursor = start;
+        for c in completion.chars() {
+            self.text.insert(self.cursor, c);
+            self.cursor += 1;
+        }
+        self.error.clear();
+        self.completions = Some((completions, next));
+        PromptEvent::Edited
+    }
+
+    /// Returns the completions, the index of the next one and its start in the text. After a sole
+    /// completion, such as a directory or a structure, continues with its children.
+    fn next_completion(
+        &self,
+        completions: Vec<String>,
+        at: usize,
+        by: isize,
+        complete: Complete<'_>,
+    ) -> (Vec<String>, usize, usize) {
+        let shown = completions
+            .get(at)
+            .map_or(0, |completion| completion.chars().count());
+        let start = self.cursor.saturating_sub(shown);
+        if completions.len() == 1 {
+            let (word, inner) = complete(self.kind, &self.split_at_cursor().0);
+            if word == shown && !inner.is_empty() {
+                return (inner, 0, start);
+            }
+        }
+        let next = (at as isize + by).rem_euclid(completions.len().max(1) as isize) as usize;
+        (completions, next, start)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn type_in(prompt: &mut Prompt, keys: &[KeyCode]) {
+        let complete = |_: PromptKind, before: &str| {
+            let word: String = before.chars().rev().take_while(|c| *c != ' ').collect();
+            (word.len(), vec!["alpha".to_owned(), "beta".to_owned()])
+        };
+        for &code in keys {
+            prompt.key(KeyEvent::new(code, KeyModifiers::NONE), &complete);
+        }
+    }
+
+    #[test]
+    fn edits_in_the_middle_of_the_line() {
+        let mut prompt = Prompt::new(PromptKind::Filter, "ad", Vec::new());
+        type_in(
+            &mut prompt,
+            &[KeyCode::Left, KeyCode::Char('b'), KeyCode::Char('c')],
+        );
+        assert_eq!(prompt.split_at_cursor(), ("abc".to_owned(), "d".to_owned()));
+        type_in(
+            &mut prompt,
+            &[KeyCode::Home, KeyCode::Delete, KeyCode::Backspace],
+        );
+        assert_eq!(prompt.text(), "bcd");
+        prompt.insert("x\ny");
+        assert_eq!(prompt.text(), "x ybcd");
+    }
+
+    #[test]
+    fn up_and_down_move_through_the_history() {
+        let history = vec!["one".to_owned(), "two".to_owned()];
+        let mut prompt = Prompt::new(PromptKind::Search, "", history);
+        type_in(&mut prompt, &[KeyCode::Up, KeyCode::Up, KeyCode::Up]);
+        assert_eq!(prompt.text(), "one");
+        type_in(&mut prompt, &[KeyCode::Down, KeyCode::Down]);
+        assert_eq!(prompt.text(), "");
+    }
+
+    #[test]
+    fn tab_cycles_through_completions() {
+        let mut prompt = Prompt::new(PromptKind::Command, "x a", Vec::new());
+        type_in(&mut prompt, &[KeyCode::Tab]);
+        assert_eq!(prompt.text(), "x alpha");
+        type_in(&mut prompt, &[KeyCode::Tab]);
+        assert_eq!(prompt.text(), "x beta");
+        type_in(&mut prompt, &[KeyCode::BackTab, KeyCode::Char('!')]);
+        assert_eq!(prompt.text(), "x alpha!");
+    }
+
+    #[test]
+    fn tab_descends_into_a_sole_completion_and_reports_none() {
+        let complete = |_: PromptKind, before: &str| {
+            let completions = match before {
+                "a" => vec!["a/".to_owned()],
+                "a/" => vec!["a/b".to_owned(), "a/c".to_owned()],
+                _ => Vec::new(),
+            };
+            (before.chars().count(), completions)
+        };
+        let tab = KeyEvent::new(KeyCode::Tab, KeyModifiers::NONE);
+        let mut prompt = Prompt::new(PromptKind::SaveAs, "a", Vec::new());
+        let texts = ["a/", "a/b", "a/c", "a/b"].map(|text| {
+            assert_eq!(prompt.key(tab, &complete), PromptEvent::Edited);
+            (prompt.text(), text.to_owned())
+        });
+        assert!(
+            texts.iter().all(|(actual, expected)| actual == expected),
+            "{texts:?}"
+        );
+        let mut prompt = Prompt::new(PromptKind::SaveAs, "b", Vec::new());
+        assert_eq!(prompt.key(tab, &complete), PromptEvent::NoCompletion);
+        assert_eq!(prompt.text(), "b");
+    }
+}

@@ -1,0 +1,126 @@
+//! Chooses a theme by asking the terminal whether its background is dark or light.
+//!
+//! The colour query (OSC 11) is followed by a device attributes query (DA1), which every terminal
+//! answers, so one that ignores the first causes no delay. The replies are read byte by byte, so
+//! that keys typed after them reach the event loop.
+
+use std::{
+    env,
+    fs::OpenOptions,
+    io::{self, Read, Write},
+    os::unix::fs::OpenOptionsExt,
+    thread,
+    time::{Duration, Instant},
+};
+
+use crate::tui::Theme;
+
+/// OSC 11 (background colour), then DA1 (device attributes).
+const QUERY: &[u8] = b"\x1b]11;?\x07\x1b[c";
+
+/// How long to wait for the replies; enough for an intercontinental connection.
+const TIMEOUT: Duration = Duration::from_millis(500);
+
+/// Time between two reads while waiting.
+const POLL_INTERVAL: Duration = Duration::from_millis(2);
+
+/// Maximum total length of the replies.
+const MAX_REPLY_LEN: usize = 256;
+
+/// The theme that suits the terminal, which must already be in raw mode.
+pub(super) fn detect_theme() -> Theme {
+    let term = env::var("TERM").unwrap_or_default();
+    let colours = env::var_os("COLORTERM").is_some_and(|value| !value.is_empty());
+    if !colours && !term.contains("256color") {
+        return Theme::Sixteen;
+    }
+    let colorfgbg = env::var("COLORFGBG").ok();
+    let light = match colorfgbg.as_deref().and_then(is_light_colorfgbg) {
+        Some(light) => Some(light),
+        None => query_terminal().ok().and_then(|reply| is_light(&reply)),
+    };
+    match light {
+        Some(true) => Theme::Light,
+        Some(false) => Theme::Dark,
+        // The terminal's own palette is readable on any background.
+        None => Theme::Sixteen,
+    }
+}
+
+/// Sends the queries and returns the bytes received before the timeout.
+fn query_terminal() -> io::Result<Vec<u8>> {
+    let nonblocking = rustix::fs::OFlags::NONBLOCK.bits().cast_signed();
+    let mut terminal = OpenOptions::new()
+        .read(true)
+        .write(true)
+        .custom_flags(nonblocking)
+        .open("/dev/tty")?;
+    terminal.write_all(QUERY)?;
+    let deadline = Instant::now() + TIMEOUT;
+    let mut reply = Vec::new();
+    let mut byte = [0];
+    while Instant::now() < deadline && reply.len() < MAX_REPLY_LEN && !is_complete(&reply) {
+        match terminal.read(&mut byte) {
+            Ok(1) => reply.extend(byte),
+            Ok(_) => break,
+            Err(error) if error.kind() == io::ErrorKind::WouldBlock => thread::sleep(POLL_INTERVAL),
+            Err(error) => return Err(error),
+        }
+    }
+    Ok(reply)
+}
+
+/// Whether the DA1 reply, `ESC [ ? ... c`, has arrived.
+fn is_complete(reply: &[u8]) -> bool {
+    let start = reply.windows(3).position(|three| three == b"\x1b[?");
+    start
+        .and_then(|start| reply.get(start..))
+        .is_some_and(|rest| rest.contains(&b'c'))
+}
+
+/// Whether a reply such as `ESC ] 11 ; rgb:ffff/ffff/ffff` reports a light colour.
+fn is_light(reply: &[u8]) -> Option<bool> {
+    let text = String::from_utf8_lossy(reply);
+    let (_, colour) = text.split_once("]11;rgb:")?;
+    let end = colour.find(['\x07', '\x1b']).unwrap_or(colour.len());
+    let mut parts = colour.get(..end)?.split('/').map(|digits| {
+        let max = 16_u32
+            .checked_pow(u32::try_from(digits.len()).ok()?)?
+            .checked_sub(1)?;
+        let value = u32::from_str_radix(digits, 16).ok()?;
+        (max > 0).then(|| f64::from(value) / f64::from(max))
+    });
+    let [red, green, blue] = [parts.next()??, parts.next()??, parts.next()??];
+    Some(0.299 * red + 0.587 * green + 0.114 * blue > 0.5)
+}
+
+/// Whether `COLORFGBG`, such as `15;0`, names a light background among the 16 ANSI colours.
+fn is_light_colorfgbg(value: &str) -> Option<bool> {
+    let background: u8 = value.rsplit(';').next()?.parse().ok()?;
+    Some(matches!(background, 7 | 9..=15))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn parses_the_background_colour_reply() {
+        let white = b"\x1b]11;rgb:ffff/ffff/ffff\x07\x1b[?62;c";
+        assert!(is_complete(white));
+        assert_eq!(is_light(white), Some(true));
+        let dark = b"\x1b]11;rgb:1e/1e/2e\x1b\\\x1b[?1;2c";
+        assert_eq!(is_light(dark), Some(false));
+        assert_eq!(is_light(b"\x1b[?1;2c"), None);
+        assert_eq!(is_light(b"\x1b]11;rgb://\x07"), None);
+        assert!(!is_complete(b"\x1b]11;rgb:cccc/cccc/cccc\x07"));
+        assert!(!is_complete(b"\x1b[?1;2"));
+    }
+
+    #[test]
+    fn colorfgbg_has_the_background_last() {
+        assert_eq!(is_light_colorfgbg("15;0"), Some(false));
+        assert_eq!(is_light_colorfgbg("0;default;15"), Some(true));
+        assert_eq!(is_light_colorfgbg("default"), None);
+    }
+}

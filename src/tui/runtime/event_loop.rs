@@ -1,0 +1,403 @@
+//! The event loop. It takes over the terminal, passes events to the [`App`], draws it, and restores
+//! the terminal on exit.
+
+use std::{
+    io::{self, Stdout, Write},
+    mem, panic,
+    path::PathBuf,
+    sync::{
+        Arc,
+        atomic::{AtomicBool, AtomicUsize, Ordering},
+    },
+    thread,
+    time::Duration,
+};
+
+use ratatui::{
+    Terminal,
+    backend::CrosstermBackend,
+    crossterm::{
+        cursor,
+        event::{
+            self, DisableBracketedPaste, DisableMouseCapture, EnableBracketedPaste,
+            EnableMouseCapture, Event,
+        },
+        execute,
+        terminal::{EnterAlternateScreen, LeaveAlternateScreen, disable_raw_mode, enable_raw_mode},
+    },
+    layout::{Position, Rect, Size},
+};
+
+use signal_hook::consts::{SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGTSTP};
+
+use super::{background::detect_theme, worker::Worker};
+use crate::{
+    capture::InputFiles,
+    tui::{
+        App, Bookmarks, Config, DecodedMessage, Effect, Exchanges, History, Msg, Theme, View, draw,
+        export::osc52::{self, Multiplexer},
+    },
+};
+
+/// How long to wait for input before checking the index again.
+const IDLE_POLL_INTERVAL: Duration = Duration::from_millis(100);
+
+/// How long to wait for input while a background result is expected.
+const BUSY_POLL_INTERVAL: Duration = Duration::from_millis(4);
+
+/// How long the event loop has to react to a signal before the watchdog exits the process.
+const SIGNAL_GRACE_PERIOD: Duration = Duration::from_millis(300);
+
+/// How long background work has to stop, for example to delete a partial file, before the process
+/// exits anyway.
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_millis(200);
+
+/// Signals that end the TUI. In raw mode they come only from other processes, never from keys.
+const TERMINATION_SIGNALS: [i32; 4] = [SIGTERM, SIGHUP, SIGINT, SIGQUIT];
+
+/// Why the TUI exited.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Ended {
+    /// The user quit.
+    Quit,
+    /// The process received the signal with this number.
+    Signal(i32),
+}
+
+impl Ended {
+    /// The conventional exit status.
+    fn code(self) -> i32 {
+        match self {
+            Ended::Quit => 0,
+            Ended::Signal(number) => 128 + number,
+        }
+    }
+}
+
+/// Whether colour is allowed.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Colours {
+    #[default]
+    Wanted,
+    /// Disabled by `NO_COLOR` or `--color never`.
+    Unwanted,
+}
+
+/// The initial state of the TUI and the files it persists to.
+#[derive(Clone, Debug, Default)]
+pub struct Setup {
+    pub colours: Colours,
+    /// The user's settings.
+    pub config: Config,
+    /// The bookmark file; `None` to not persist bookmarks.
+    pub bookmarks: Option<PathBuf>,
+    /// The history file; `None` to not persist history.
+    pub memory: Option<PathBuf>,
+    /// A view to open at startup.
+    pub view: Option<View>,
+    /// Messages to open at startup, as if they had been pasted.
+    pub pasted: Vec<DecodedMessage>,
+    /// The name of the file that `pasted` was read from.
+    pub file: Option<String>,
+}
+
+/// Runs the TUI on `exchanges` until the user quits. The terminal is restored on every exit path,
+/// including errors, panics and termination signals.
+pub fn run(exchanges: &dyn Exchanges, setup: &Setup) -> io::Result<Ended> {
+    run_protecting(exchanges, setup, InputFiles::default())
+}
+
+/// Like [`run`], but refuses to save over `input_files`.
+pub(crate) fn run_protecting(
+    exchanges: &dyn Exchanges,
+    setup: &Setup,
+    input_files: InputFiles,
+) -> io::Result<Ended> {
+    let signal = Arc::new(AtomicUsize::new(0));
+    for number in TERMINATION_SIGNALS {
+        let value = usize::try_from(number).unwrap_or_default();
+        signal_hook::flag::register_usize(number, Arc::clone(&signal), value)?;
+    }
+    let mut screen = TerminalGuard::take()?;
+    let done = Arc::new(AtomicBool::new(false));
+    spawn_signal_watchdog(Arc::clone(&signal), Arc::clone(&done));
+    let ended = thread::scope(|scope| {
+        let worker = Worker::start(scope, exchanges);
+        let ended = event_loop(exchanges, &worker, setup, input_files, &mut screen, &signal);
+        if let Ok(Ended::Quit) = ended {
+            drop(screen);
+        } else {
+            // Dropping it would write an error to a terminal that may be gone.
+            restore();
+            mem::forget(screen);
+        }
+        let ended = match (ended, signal.load(Ordering::Relaxed)) {
+            (Ok(ended), _) => ended,
+            (Err(error), 0) => return Err(error),
+            // The signal explains the I/O error: the terminal has gone away.
+            (Err(_), number) => Ended::Signal(i32::try_from(number).unwrap_or_default()),
+        };
+        // History and bookmarks are already saved. Decoding one large exchange cannot be
+        // interrupted, so exit rather than wait for a result that is no longer needed.
+        if !worker.stop_all_within(SHUTDOWN_TIMEOUT) {
+            signal_hook::low_level::exit(ended.code());
+        }
+        Ok(ended)
+    });
+    done.store(true, Ordering::Relaxed);
+    ended
+}
+
+/// Exits the process if the event loop does not react to a signal in time. After the terminal has
+/// gone away, crossterm's event reader can spin for ever.
+fn spawn_signal_watchdog(signal: Arc<AtomicUsize>, done: Arc<AtomicBool>) {
+    thread::spawn(move || {
+        while !done.load(Ordering::Relaxed) {
+            thread::sleep(SIGNAL_GRACE_PERIOD);
+            let number = signal.load(Ordering::Relaxed);
+            if number == 0 {
+                continue;
+            }
+            thread::sleep(SIGNAL_GRACE_PERIOD);
+            if !done.load(Ordering::Relaxed) {
+                restore();
+                let number = i32::try_from(number).unwrap_or_default();
+                signal_hook::low_level::exit(Ended::Signal(number).code());
+            }
+        }
+    });
+}
+
+fn event_loop(
+    exchanges: &dyn Exchanges,
+    worker: &Worker,
+    setup: &Setup,
+    input_files: InputFiles,
+    screen: &mut TerminalGuard,
+    signal: &AtomicUsize,
+) -> io::Result<Ended> {
+    let mut app = initial_app(exchanges, worker, setup, screen.terminal.size()?);
+    app.protect_files(input_files);
+    let update = |app: &mut App, msg| dispatch(app, worker, setup, msg);
+    let mut seen = None;
+    let mut topics_revision = 0;
+    let mut changed = true;
+    loop {
+        let status = exchanges.status();
+        if seen.as_ref() != Some(&status) {
+            seen = Some(status.clone());
+            app.set_unresolved_topic_ids(exchanges.n_unresolved_topic_ids());
+            update(&mut app, Msg::Status(status));
+            changed = true;
+        }
+        let was_idle = !worker.is_busy();
+        for result in worker.results() {
+            update(&mut app, result);
+            changed = true;
+        }
+        // New names invalidate a query's result. Once the worker is idle, no stale one can follow.
+        let revision = exchanges.topics_revision();
+        if was_idle
+            && mem::replace(&mut topics_revision, revision) != revision
+            && let Some(effect) = app.repeat_query()
+        {
+            worker.submit(effect);
+        }
+        if changed {
+            let (first, wanted) = app.wanted_rows();
+            let rows = wanted.into_iter().filter_map(|idx| exchanges.row(idx));
+            let rows = rows.collect();
+            update(&mut app, Msg::Rows { first, rows });
+            screen
+                .terminal
+                .draw(|frame| draw(&app, frame.buffer_mut()))?;
+        }
+        changed = false;
+        match signal.load(Ordering::Relaxed) {
+            0 => {}
+            number => return Ok(Ended::Signal(i32::try_from(number).unwrap_or_default())),
+        }
+        if !event::poll(if worker.is_busy() {
+            BUSY_POLL_INTERVAL
+        } else {
+            IDLE_POLL_INTERVAL
+        })? {
+            continue;
+        }
+        // Handle all pending input before the next frame, so that key repeat cannot outrun drawing.
+        loop {
+            if let Some(msg) = to_msg(event::read()?, screen)? {
+                changed = true;
+                match update(&mut app, msg) {
+                    Effect::Quit => return Ok(Ended::Quit),
+                    Effect::Copy(text) => screen.copy(&text)?,
+                    Effect::Suspend => {
+                        screen.suspend()?;
+                        let size = screen.terminal.size()?;
+                        screen.reset(size)?;
+                        update(&mut app, Msg::Resize(size.width, size.height));
+                    }
+                    _ => {}
+                }
+            }
+            if !event::poll(Duration::ZERO)? {
+                break;
+            }
+        }
+    }
+}
+
+/// Converts a terminal event into a message.
+fn to_msg(event: Event, screen: &mut TerminalGuard) -> io::Result<Option<Msg>> {
+    Ok(Some(match event {
+        Event::Key(key) => Msg::Key(key),
+        Event::Mouse(mouse) => Msg::Mouse(mouse),
+        Event::Paste(text) => Msg::Paste(text),
+        Event::Resize(width, height) => {
+            // Redraw everything even if the size is unchanged, because the contents may be lost.
+            screen.reset(Size::new(width, height))?;
+            Msg::Resize(width, height)
+        }
+        _ => return Ok(None),
+    }))
+}
+
+/// Builds the initial state.
+fn initial_app(exchanges: &dyn Exchanges, worker: &Worker, setup: &Setup, size: Size) -> App {
+    let theme = match setup.colours {
+        Colours::Wanted => setup.config.theme.unwrap_or_else(detect_theme),
+        Colours::Unwanted => Theme::Plain,
+    };
+    let mut app = App::new(exchanges.title(), size.width, size.height, false)
+        .configured(setup.config.clone(), theme);
+    if let Some(file) = &setup.bookmarks {
+        match Bookmarks::read(file) {
+            Ok(bookmarks) => app.set_bookmarks(bookmarks),
+            Err(error) => app.notify(format!("cannot read the bookmarks: {error}")),
+        }
+    }
+    if let Some(file) = &setup.memory {
+        app.set_history(History::read(file));
+    }
+    if let Some(view) = &setup.view {
+        let effect = app.open_view(view.clone());
+        worker.submit(effect);
+    }
+    if !setup.pasted.is_empty() {
+        if let Some(file) = &setup.file {
+            app.set_paste_file(file.clone(), setup.pasted.len());
+        }
+        dispatch(
+            &mut app,
+            worker,
+            setup,
+            Msg::Pasted(Ok(setup.pasted.clone())),
+        );
+    }
+    app
+}
+
+/// Updates the state with `msg` and carries out the resulting effect. The effect is also returned,
+/// for those that need the terminal.
+fn dispatch(app: &mut App, worker: &Worker, setup: &Setup, msg: Msg) -> Effect {
+    let effect = app.update(msg);
+    match &effect {
+        Effect::None | Effect::Quit | Effect::Copy(_) | Effect::Suspend => {}
+        Effect::Stop(work) => worker.stop(*work),
+        Effect::Keep => {
+            if let Err(error) = save_bookmarks(app, setup) {
+                app.notify(format!("cannot save the bookmarks: {error}"));
+            }
+        }
+        _ => worker.submit(effect.clone()),
+    }
+    // Save the history after every change.
+    if let Some(file) = &setup.memory
+        && app.take_history_changed()
+    {
+        // Ignore failures, which would otherwise be reported after every prompt.
+        drop(app.history().write(file));
+    }
+    effect
+}
+
+fn save_bookmarks(app: &App, setup: &Setup) -> io::Result<()> {
+    match &setup.bookmarks {
+        Some(file) => app.bookmarks().write(file),
+        None => Ok(()),
+    }
+}
+
+/// Holds the terminal in raw mode on the alternate screen, and restores it when dropped.
+struct TerminalGuard {
+    terminal: Terminal<CrosstermBackend<Stdout>>,
+}
+
+impl TerminalGuard {
+    fn take() -> io::Result<TerminalGuard> {
+        let hook = panic::take_hook();
+        let screen = thread::current().id();
+        panic::set_hook(Box::new(move |info| {
+            // A panic on another thread is reported inside the TUI, which keeps running.
+            if thread::current().id() == screen {
+                restore();
+                hook(info);
+            }
+        }));
+        let taken = enter().and_then(|()| Terminal::new(CrosstermBackend::new(io::stdout())));
+        match taken {
+            Ok(terminal) => Ok(TerminalGuard { terminal }),
+            Err(error) => {
+                restore();
+                Err(error)
+            }
+        }
+    }
+
+    /// Puts `text` on the terminal's clipboard.
+    fn copy(&mut self, text: &str) -> io::Result<()> {
+        let mut out = io::stdout();
+        out.write_all(osc52::sequence(text, Multiplexer::detect()).as_bytes())?;
+        out.flush()
+    }
+
+    /// Restores the terminal and suspends the process until the shell resumes it.
+    fn suspend(&mut self) -> io::Result<()> {
+        restore();
+        signal_hook::low_level::emulate_default_handler(SIGTSTP)?;
+        enter()
+    }
+
+    /// Clears the screen to force a full redraw. Avoids querying the terminal, which may not reply.
+    fn reset(&mut self, size: Size) -> io::Result<()> {
+        self.terminal.resize(Rect::from((Position::ORIGIN, size)))
+    }
+}
+
+/// Enables raw mode, the alternate screen, mouse capture and bracketed paste.
+fn enter() -> io::Result<()> {
+    enable_raw_mode()?;
+    execute!(
+        io::stdout(),
+        EnterAlternateScreen,
+        EnableMouseCapture,
+        EnableBracketedPaste
+    )
+}
+
+impl Drop for TerminalGuard {
+    fn drop(&mut self) {
+        restore();
+    }
+}
+
+fn restore() {
+    let _ = execute!(
+        io::stdout(),
+        DisableBracketedPaste,
+        DisableMouseCapture,
+        LeaveAlternateScreen,
+        cursor::Show
+    );
+    let _ = disable_raw_mode();
+}

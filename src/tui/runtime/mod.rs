@@ -1,0 +1,9 @@
+//! Runs the TUI: the event loop on the terminal, and the worker threads that perform effects.
+
+mod background;
+mod event_loop;
+mod worker;
+
+pub(crate) use event_loop::run_protecting;
+pub use event_loop::{Colours, Ended, Setup, run};
+pub use worker::perform;

@@ -1,0 +1,59 @@
+//! The source used when no capture is open: it offers only the reference views and paste decoding.
+
+use super::{
+    exchanges::{DecodedMessage, Exchanges, Row, Side, Status},
+    paste::decode_paste,
+    reference_views::reference_view,
+    view::{View, ViewText},
+};
+use crate::{
+    annotate::{Interpretation, annotate},
+    schema::Catalogue,
+};
+
+/// A source with no exchanges.
+#[derive(Debug)]
+pub struct EmptySource;
+
+impl Exchanges for EmptySource {
+    fn status(&self) -> Status {
+        Status {
+            progress: 1.0,
+            ..Status::default()
+        }
+    }
+
+    fn row(&self, _: usize) -> Option<Row> {
+        None
+    }
+
+    fn reread(
+        &self,
+        _: Option<usize>,
+        _: Side,
+        bytes: &[u8],
+        interpretation: &Interpretation,
+    ) -> Option<DecodedMessage> {
+        annotate(Catalogue::current(), bytes, interpretation).map(DecodedMessage::from_annotated)
+    }
+
+    fn title(&self) -> String {
+        "kafscope".to_owned()
+    }
+
+    fn view(
+        &self,
+        view: &View,
+        _: Option<&Vec<u32>>,
+        width: usize,
+        _: &dyn Fn() -> bool,
+        _: &mut dyn FnMut(usize),
+    ) -> ViewText {
+        reference_view(view, width)
+            .unwrap_or_else(|| ViewText::new("no capture", "no capture is open"))
+    }
+
+    fn pasted(&self, text: &str) -> Result<Vec<DecodedMessage>, String> {
+        decode_paste(Catalogue::current(), text)
+    }
+}

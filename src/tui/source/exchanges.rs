@@ -1,0 +1,331 @@
+//! The [`Exchanges`] trait, through which the TUI reads a capture, and the types it returns.
+
+use std::sync::Arc;
+
+use super::{
+    pattern::{Hit, Pattern},
+    query::{Query, QueryResult},
+    view::{View, ViewText},
+};
+use crate::{
+    annotate::{Annotated, Interpretation},
+    decode::Decoded,
+    query::{Mistake, Occurring},
+    session::Origin,
+    tree::Tree,
+    wire::Span,
+};
+
+/// The request or the response of an exchange.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub enum Side {
+    #[default]
+    Request,
+    Response,
+}
+
+impl Side {
+    /// The opposite side.
+    pub fn other(self) -> Side {
+        match self {
+            Side::Request => Side::Response,
+            Side::Response => Side::Request,
+        }
+    }
+
+    /// `"request"` or `"response"`.
+    pub fn name(self) -> &'static str {
+        match self {
+            Side::Request => "request",
+            Side::Response => "response",
+        }
+    }
+}
+
+/// The cells of one row of the exchange list.
+pub type Row = crate::render::ExchangeRow;
+
+/// A snapshot of indexing progress.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Status {
+    /// Number of exchanges indexed so far.
+    pub len: usize,
+    /// Fraction of the input indexed, from 0 to 1. It is 1 only when indexing has finished.
+    pub progress: f64,
+    /// Whether the total input size is known. It is not for a pipe that is still open.
+    pub is_sized: bool,
+    /// Changes whenever an exchange is added or completed.
+    pub revision: u64,
+    /// Number of notes about the capture, such as packet loss or truncated files.
+    pub n_notes: usize,
+    /// Why the capture has no exchanges, once indexing has finished without any.
+    pub absence: Option<String>,
+    /// Why indexing stopped early.
+    pub failure: Option<String>,
+}
+
+/// A decoded message and the packets that carried it.
+#[derive(Clone, Debug)]
+pub struct DecodedMessage {
+    /// The annotated fields and the bytes they cover.
+    pub tree: Tree,
+    /// The decoded header; `None` for data that has none, such as a SASL token.
+    pub decoded: Option<Decoded>,
+    /// The packets that carried the bytes, in order; empty for pasted or edited bytes.
+    pub origins: Vec<Origin>,
+    /// Input file names, indexed by the file numbers in `origins`.
+    pub files: Vec<String>,
+}
+
+impl DecodedMessage {
+    /// Wraps edited bytes, which belong to no packet.
+    pub(crate) fn from_annotated(annotated: Annotated) -> DecodedMessage {
+        DecodedMessage {
+            tree: annotated.tree,
+            decoded: annotated.decoded,
+            origins: Vec::new(),
+            files: Vec::new(),
+        }
+    }
+}
+
+/// The position from which a seek or search starts.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct SeekOrigin {
+    /// Zero-based exchange index.
+    pub idx: usize,
+    pub side: Side,
+    /// Cursor offset within `buffer`.
+    pub byte: usize,
+    /// Buffer that holds the cursor: 0 for the frame, higher for decompressed data.
+    pub buffer: u16,
+    /// The exchanges to visit, in list order; `None` for all.
+    pub members: Option<Arc<Vec<u32>>>,
+}
+
+impl SeekOrigin {
+    /// Like [`Self::others`], but wraps around and ends with the origin itself.
+    pub fn around(&self, len: usize, step: Step) -> Vec<usize> {
+        let mut around = self.others(len, step);
+        let reverse = match step {
+            Step::Forward => Step::Back,
+            Step::Back => Step::Forward,
+        };
+        if self.all(len).contains(&self.idx) {
+            around.extend(self.others(len, reverse).into_iter().rev());
+        }
+        around.push(self.idx);
+        around
+    }
+
+    fn all(&self, len: usize) -> Vec<usize> {
+        match &self.members {
+            Some(members) => members.iter().map(|&idx| idx as usize).collect(),
+            None => (0..len).collect(),
+        }
+    }
+
+    /// The exchanges after or before the origin, nearest first. `len` is the total number of
+    /// exchanges.
+    pub fn others(&self, len: usize, step: Step) -> Vec<usize> {
+        let all = self.all(len);
+        let at = all.iter().position(|&idx| idx == self.idx);
+        match (at, step) {
+            (Some(at), Step::Forward) => all.get(at + 1..).unwrap_or_default().to_vec(),
+            (Some(at), Step::Back) => all.iter().take(at).rev().copied().collect(),
+            (None, _) => all,
+        }
+    }
+}
+
+/// The kind of exchange that a seek looks for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Target {
+    /// Has an error code or a decoding problem, or is missing one of its messages.
+    Trouble,
+    /// Has a non-zero error code.
+    Error,
+    /// Has a decoding problem.
+    Problem,
+    /// Has the same API as the origin. The next four variants also compare with the origin.
+    Api,
+    Connection,
+    Client,
+    Topic,
+    CorrelationId,
+    /// Is at or after this time of day, in nanoseconds since midnight UTC.
+    TimeOfDay(i64),
+    /// Has a message in the packet with this number.
+    Packet(u64),
+}
+
+impl Target {
+    /// Whether the target is an error or a problem, so that the cursor should move to it.
+    pub(crate) fn is_problem(self) -> bool {
+        matches!(self, Target::Trouble | Target::Error | Target::Problem)
+    }
+
+    /// A phrase that completes "no further exchange …".
+    pub fn name(self) -> &'static str {
+        match self {
+            Target::Trouble => "with an error or problem",
+            Target::Error => "with an error",
+            Target::Problem => "with a problem",
+            Target::Api => "with this API",
+            Target::Connection => "on this connection",
+            Target::Client => "from this client",
+            Target::Topic => "for this topic",
+            Target::CorrelationId => "with this correlation id",
+            Target::TimeOfDay(_) => "at that time",
+            Target::Packet(_) => "in that packet",
+        }
+    }
+}
+
+/// A source of exchanges, which may still be growing while the TUI shows it.
+///
+/// Methods are called from worker threads. Slow ones must poll `stop` and return early once it is
+/// true. The default implementations describe an empty source.
+pub trait Exchanges: Sync {
+    /// The current indexing status.
+    fn status(&self) -> Status;
+
+    /// Number of topic ids that could not be resolved to a name.
+    fn n_unresolved_topic_ids(&self) -> usize {
+        0
+    }
+
+    /// Changes whenever a topic id in the list is resolved to a name.
+    fn topics_revision(&self) -> usize {
+        0
+    }
+
+    /// The list row of the exchange with zero-based index `idx`.
+    fn row(&self, idx: usize) -> Option<Row>;
+
+    /// Decodes one side of exchange `idx`; `None` if it was not captured.
+    fn message(&self, _idx: usize, _side: Side) -> Option<DecodedMessage> {
+        None
+    }
+
+    /// Decodes `bytes` with the given interpretation, in the context of exchange `idx` if there is
+    /// one. The result has no packet origins. Returns `None` if the interpretation is not
+    /// supported.
+    fn reread(
+        &self,
+        idx: Option<usize>,
+        side: Side,
+        bytes: &[u8],
+        interpretation: &Interpretation,
+    ) -> Option<DecodedMessage>;
+
+    /// The name of the input, for the title bar.
+    fn title(&self) -> String;
+
+    /// Finds the nearest other exchange that matches `target`, and the side to show.
+    fn seek(
+        &self,
+        _from: &SeekOrigin,
+        _target: Target,
+        _step: Step,
+        _stop: &dyn Fn() -> bool,
+    ) -> Option<(usize, Side)> {
+        None
+    }
+
+    /// Explains why [`Self::seek`] found nothing.
+    fn absence(&self, target: Target, _stop: &dyn Fn() -> bool) -> String {
+        format!("no further exchange {}", target.name())
+    }
+
+    /// Finds the next match of `pattern`. `progress` receives the number of exchanges searched.
+    fn search(
+        &self,
+        _from: &SeekOrigin,
+        _pattern: &Pattern,
+        _step: Step,
+        _stop: &dyn Fn() -> bool,
+        _progress: &mut dyn FnMut(usize),
+    ) -> Option<Hit> {
+        None
+    }
+
+    /// All matches of `pattern` in one side of exchange `idx`.
+    fn places(&self, _idx: usize, _side: Side, _pattern: &Pattern) -> Vec<Span> {
+        Vec::new()
+    }
+
+    /// Runs `query`, resuming after `so_far`, and passes cumulative results to `found`.
+    ///
+    /// # Errors
+    /// The filter or sort key is invalid.
+    fn choose(
+        &self,
+        _query: &Query,
+        _so_far: QueryResult,
+        _stop: &dyn Fn() -> bool,
+        _found: &mut dyn FnMut(QueryResult),
+    ) -> Result<(), Mistake> {
+        Ok(())
+    }
+
+    /// Collects the values seen in the capture, for filter completion; `None` if cancelled.
+    fn occurring(&self, _stop: &dyn Fn() -> bool) -> Option<Occurring> {
+        Some(Occurring::default())
+    }
+
+    /// Computes the cells of the named columns, decoding messages where needed, and passes them to
+    /// `found` one exchange at a time.
+    fn cells(
+        &self,
+        _names: &[String],
+        _exchanges: &[usize],
+        _stop: &dyn Fn() -> bool,
+        _found: &mut dyn FnMut(usize, Vec<String>),
+    ) {
+    }
+
+    /// Renders a view of the exchanges in `members`, or of all. `progress` receives the number of
+    /// each exchange as it is reached.
+    fn view(
+        &self,
+        view: &View,
+        members: Option<&Vec<u32>>,
+        width: usize,
+        stop: &dyn Fn() -> bool,
+        progress: &mut dyn FnMut(usize),
+    ) -> ViewText;
+
+    /// Decodes pasted text.
+    ///
+    /// # Errors
+    /// The text contains no message.
+    fn pasted(&self, text: &str) -> Result<Vec<DecodedMessage>, String>;
+}
+
+/// The direction of a seek or search.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Step {
+    Forward,
+    Back,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn wraps_around_and_ends_at_the_origin() {
+        let from = |idx, members: Option<Vec<u32>>| SeekOrigin {
+            idx,
+            members: members.map(Arc::new),
+            ..SeekOrigin::default()
+        };
+        assert_eq!(from(1, None).others(4, Step::Forward), [2, 3]);
+        assert_eq!(from(1, None).around(4, Step::Forward), [2, 3, 0, 1]);
+        assert_eq!(from(1, None).around(4, Step::Back), [0, 3, 2, 1]);
+        let filtered = Some(vec![3, 1]);
+        assert_eq!(from(3, filtered.clone()).around(4, Step::Forward), [1, 3]);
+        assert_eq!(from(2, filtered).around(4, Step::Forward), [3, 1, 2]);
+    }
+}

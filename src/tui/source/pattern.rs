@@ -1,0 +1,172 @@
+//! Search patterns and their matches within a message.
+
+use super::exchanges::Side;
+use crate::{
+    tree::{NodeId, Tree},
+    wire::{BufferId, Span},
+};
+
+/// A search pattern.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Pattern {
+    /// Literal text. The match ignores ASCII case unless the text has an upper-case letter.
+    Text(String),
+    /// A byte sequence, in which `None` matches any byte.
+    Bytes(Vec<Option<u8>>),
+    /// A substring of a field path, in lower case.
+    Path(String),
+}
+
+/// A search match in a capture.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Hit {
+    /// Zero-based exchange index.
+    pub idx: usize,
+    pub side: Side,
+    pub span: Span,
+    /// The one-based number of this match in its message, and the total for that message.
+    pub nth: (usize, usize),
+}
+
+/// A partial result of counting a pattern in consecutive exchanges.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct MatchCount {
+    /// Number of matches, counting at most 10,000 per message.
+    pub n_places: usize,
+    /// Whether any message reached that limit.
+    pub is_cut: bool,
+    /// Zero-based indexes of the exchanges that match.
+    pub exchanges: Vec<u32>,
+    /// Index of the first exchange that has not been examined.
+    pub examined: usize,
+    /// Whether every indexed exchange has been examined.
+    pub done: bool,
+}
+
+/// Limit on matches per message, since a one-byte pattern can match almost everywhere.
+pub(crate) const MAX_MATCHES: usize = 10_000;
+
+impl Pattern {
+    /// Parses a search: `0x` or `x:` introduces hex bytes (`??` is a wildcard), `.` introduces a
+    /// field path, and anything else is text.
+    ///
+    /// # Errors
+    /// The pattern is empty or has invalid hex digits.
+    pub fn parse(text: &str) -> Result<Pattern, String> {
+        if let Some(digits) = text.strip_prefix("0x").or_else(|| text.strip_prefix("x:")) {
+            return bytes(digits);
+        }
+        if let Some(path) = text.strip_prefix('.') {
+            return match path.is_empty() {
+                true => Err("expected a field name after the dot".to_owned()),
+                false => Ok(Pattern::Path(path.to_lowercase())),
+            };
+        }
+        match text.is_empty() {
+            true => Err("expected a search pattern".to_owned()),
+            false => Ok(Pattern::Text(text.to_owned())),
+        }
+    }
+
+    /// All matches in a message, in document order.
+    pub fn find_all(&self, tree: &Tree) -> Vec<Span> {
+        let mut matches = Vec::new();
+        match self {
+            Pattern::Path(part) => {
+                let nodes = tree.nodes().filter(|&id: &NodeId| {
+                    tree.value(id).is_some() && tree.path(id).to_lowercase().contains(part)
+                });
+                matches.extend(nodes.map(|id| tree.span(id)).take(MAX_MATCHES));
+            }
+            Pattern::Text(text) => {
+                let ignore_case = !text.chars().any(char::is_uppercase);
+                let wanted: Vec<u8> = text.bytes().collect();
+                scan_buffers(
+                    tree,
+                    wanted.len(),
+                    &mut matches,
+                    |bytes| match ignore_case {
+                        true => bytes.eq_ignore_ascii_case(&wanted),
+                        false => bytes == wanted,
+                    },
+                );
+            }
+            Pattern::Bytes(wanted) => {
+                scan_buffers(tree, wanted.len(), &mut matches, |bytes| {
+                    bytes
+                        .iter()
+                        .zip(wanted)
+                        .all(|(byte, wanted)| wanted.is_none_or(|wanted| wanted == *byte))
+                });
+            }
+        }
+        matches
+    }
+}
+
+/// Tests every window of `len` bytes in every buffer, skipping hidden secrets.
+fn scan_buffers(
+    tree: &Tree,
+    len: usize,
+    matches: &mut Vec<Span>,
+    is_match: impl Fn(&[u8]) -> bool,
+) {
+    for (number, buffer) in (0..).zip(tree.buffers()) {
+        let id = BufferId(number);
+        for (at, bytes) in buffer.bytes.windows(len.max(1)).enumerate() {
+            if is_match(bytes) && !(at..at + len).any(|at| tree.hides(id, at)) {
+                matches.push(Span::new(id, at, at + len));
+                if matches.len() == MAX_MATCHES {
+                    return;
+                }
+            }
+        }
+    }
+}
+
+fn bytes(digits: &str) -> Result<Pattern, String> {
+    let digits: Vec<char> = digits.chars().filter(|c| !c.is_whitespace()).collect();
+    if digits.is_empty() || !digits.len().is_multiple_of(2) {
+        return Err(format!(
+            "expected two hex digits or ?? per byte, found {} digits",
+            digits.len()
+        ));
+    }
+    digits
+        .chunks(2)
+        .map(|pair| {
+            let pair: String = pair.iter().collect();
+            match pair.as_str() {
+                "??" => Ok(None),
+                _ => u8::from_str_radix(&pair, 16)
+                    .map(Some)
+                    .map_err(|_| format!("expected two hex digits or ??, found {pair}")),
+            }
+        })
+        .collect::<Result<_, _>>()
+        .map(Pattern::Bytes)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn parses_bytes_paths_and_text() {
+        assert_eq!(
+            Pattern::parse("0x00 14 ??"),
+            Ok(Pattern::Bytes(vec![Some(0), Some(0x14), None]))
+        );
+        assert_eq!(
+            Pattern::parse(".ErrorCode"),
+            Ok(Pattern::Path("errorcode".to_owned()))
+        );
+        assert_eq!(
+            Pattern::parse("orders"),
+            Ok(Pattern::Text("orders".to_owned()))
+        );
+        for invalid in ["", ".", "0x", "0x1", "0xzz"] {
+            assert!(Pattern::parse(invalid).is_err(), "{invalid}");
+        }
+    }
+}

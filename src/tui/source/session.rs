@@ -1,0 +1,466 @@
+//! [`Exchanges`] implemented on a session that may still be indexing.
+
+use std::sync::{
+    Arc,
+    atomic::{AtomicBool, Ordering},
+};
+
+use super::{
+    capture_views::{FindingsCache, capture_view},
+    exchanges::{DecodedMessage, Exchanges, Row, SeekOrigin, Side, Status, Step, Target},
+    paste::decode_paste,
+    pattern::{Hit, Pattern},
+    query::{Query, QueryResult},
+    view::{View, ViewText},
+};
+use crate::{
+    annotate::{Interpretation, annotate},
+    query::{Column, ColumnCells, Filter, Keyed, Mistake, Occurrences, Occurring, Selection, Sort},
+    render::{ExchangeRow, cut_to_width, escape_str},
+    schema::{Catalogue, Direction},
+    session::{Exchange, Index, Session},
+    wire::Span,
+};
+
+/// A capture session and the schemas used to decode its messages.
+#[derive(Debug)]
+pub struct SessionSource<'s> {
+    session: &'s Session,
+    catalogue: &'static Catalogue,
+    failed: AtomicBool,
+    findings: FindingsCache,
+}
+
+/// Exchanges that a query examines between two partial results.
+const QUERY_BATCH: usize = 1 << 14;
+
+/// Batch size when sorting requires decoding, which is about a hundred times slower.
+const DECODING_QUERY_BATCH: usize = 256;
+
+/// Exchanges that a search examines between two progress reports.
+const SEARCH_PROGRESS_INTERVAL: usize = 64;
+
+/// Maximum cell width. No column is wider, and a list of records can reach a megabyte.
+const MAX_CELL_WIDTH: usize = 500;
+
+const NANOS_PER_DAY: i64 = 86_400_000_000_000;
+
+fn direction(side: Side) -> Direction {
+    match side {
+        Side::Request => Direction::Request,
+        Side::Response => Direction::Response,
+    }
+}
+
+impl<'s> SessionSource<'s> {
+    /// Creates a source that reads from `session`.
+    pub fn new(session: &'s Session, catalogue: &'static Catalogue) -> SessionSource<'s> {
+        SessionSource {
+            session,
+            catalogue,
+            failed: AtomicBool::new(false),
+            findings: FindingsCache::default(),
+        }
+    }
+
+    /// Records that the indexing thread panicked.
+    pub fn fail(&self) {
+        self.failed.store(true, Ordering::Relaxed);
+    }
+
+    /// If `exchange` matches `target`, returns the side to show.
+    fn matching_side(
+        &self,
+        index: &Index,
+        target: Target,
+        origin: &Exchange,
+        exchange: &Exchange,
+        side: Side,
+    ) -> Option<Side> {
+        let has_error = !index.errors(exchange).is_empty();
+        let same = match target {
+            Target::Trouble => return self.problem_side(index, exchange),
+            Target::Error => return has_error.then_some(Side::Response),
+            Target::Problem => {
+                return (exchange.problems > 0)
+                    .then(|| self.problem_side(index, exchange))
+                    .flatten();
+            }
+            Target::Api => {
+                let api = |exchange: &Exchange| exchange.api.map(|(key, _)| key);
+                api(origin) == api(exchange)
+            }
+            Target::Connection => origin.connection == exchange.connection,
+            Target::Client => origin.client_id == exchange.client_id,
+            Target::Topic => {
+                let topics: Vec<&str> = index.topics(origin).collect();
+                index.topics(exchange).any(|topic| topics.contains(&topic))
+            }
+            Target::CorrelationId => origin.correlation_id == exchange.correlation_id,
+            Target::TimeOfDay(wanted) => exchange.time().rem_euclid(NANOS_PER_DAY) >= wanted,
+            Target::Packet(_) => return None,
+        };
+        same.then_some(side)
+    }
+
+    fn problem_side(&self, index: &Index, exchange: &Exchange) -> Option<Side> {
+        match (&exchange.request, &exchange.response) {
+            (None, _) => return Some(Side::Response),
+            (_, None) if exchange.answered => return Some(Side::Request),
+            _ => {}
+        }
+        if exchange.problems > 0 {
+            // The index does not record which side has the problem, so decode the request.
+            let request = self
+                .session
+                .decode_message(self.catalogue, exchange, Direction::Request);
+            let is_request = request.is_some_and(|opened| !opened.tree.problems().is_empty());
+            return Some(if is_request {
+                Side::Request
+            } else {
+                Side::Response
+            });
+        }
+        (!index.errors(exchange).is_empty()).then_some(Side::Response)
+    }
+
+    /// The first match in a message that lies after (or before) `bound`, a buffer and offset.
+    fn find_in_message(
+        &self,
+        idx: usize,
+        side: Side,
+        pattern: &Pattern,
+        step: Step,
+        bound: Option<(u16, usize)>,
+    ) -> Option<Hit> {
+        let spans = self.places(idx, side, pattern);
+        let position = |span: &Span| (span.buffer.0, span.at);
+        let nth = match (step, bound) {
+            // A new search covers the entire message.
+            (Step::Forward, Some((0, usize::MAX)) | None) => Some(0),
+            (Step::Forward, Some(bound)) => spans.iter().position(|span| position(span) > bound),
+            (Step::Back, None) => spans.len().checked_sub(1),
+            (Step::Back, Some(bound)) => spans.iter().rposition(|span| position(span) < bound),
+        }?;
+        Some(Hit {
+            idx,
+            side,
+            span: *spans.get(nth)?,
+            nth: (nth + 1, spans.len()),
+        })
+    }
+}
+
+impl Exchanges for SessionSource<'_> {
+    fn status(&self) -> Status {
+        let progress = self.session.progress();
+        let index = self.session.index();
+        let n_skipped_inputs = self.session.capture().left_out().len();
+        let has_unresolved = index.unresolved_topic_ids().len() > 0;
+        let n_notes = usize::from(has_unresolved)
+            + n_skipped_inputs
+            + index.notes().len()
+            + index.n_more_notes();
+        let len = index.len();
+        let revision = index.revision();
+        drop(index);
+        Status {
+            len,
+            progress: match (progress.finished, progress.total) {
+                (true, _) => 1.0,
+                (false, 0) => 0.0,
+                // Stay below 1 until the session reports that it has finished.
+                (false, total) => (progress.done as f64 / total as f64).min(0.999),
+            },
+            is_sized: self.session.capture().size().1,
+            revision,
+            n_notes,
+            absence: (progress.finished && len == 0).then(|| self.session.absence()),
+            failure: self
+                .failed
+                .load(Ordering::Relaxed)
+                .then(|| "indexing stopped because of an internal error".to_owned()),
+        }
+    }
+
+    fn n_unresolved_topic_ids(&self) -> usize {
+        self.session.index().unresolved_topic_ids().len()
+    }
+
+    fn topics_revision(&self) -> usize {
+        self.session.index().topics_revision()
+    }
+
+    fn row(&self, idx: usize) -> Option<Row> {
+        let index = self.session.index();
+        let exchange = index.exchange(idx + 1)?;
+        Some(ExchangeRow::new(&index, &exchange))
+    }
+
+    fn message(&self, idx: usize, side: Side) -> Option<DecodedMessage> {
+        let exchange = self.session.index().exchange(idx + 1)?;
+        self.session
+            .open_message(self.catalogue, &exchange, direction(side))
+            .map(|opened| DecodedMessage {
+                tree: opened.tree,
+                decoded: opened.decoded,
+                origins: opened.gathered.origins,
+                files: self.session.capture().names().map(str::to_owned).collect(),
+            })
+    }
+
+    fn reread(
+        &self,
+        idx: Option<usize>,
+        side: Side,
+        bytes: &[u8],
+        interpretation: &Interpretation,
+    ) -> Option<DecodedMessage> {
+        let Some(idx) = idx else {
+            return annotate(self.catalogue, bytes, interpretation)
+                .map(DecodedMessage::from_annotated);
+        };
+        let exchange = self.session.index().exchange(idx + 1)?;
+        self.session
+            .reread(
+                self.catalogue,
+                &exchange,
+                direction(side),
+                bytes,
+                interpretation,
+            )
+            .map(DecodedMessage::from_annotated)
+    }
+
+    fn seek(
+        &self,
+        from: &SeekOrigin,
+        target: Target,
+        step: Step,
+        stop: &dyn Fn() -> bool,
+    ) -> Option<(usize, Side)> {
+        let index = self.session.index();
+        if let Target::Packet(packet) = target {
+            let (exchange, direction) = self.session.message_in_packet(&index, packet, stop)?;
+            let side = match direction {
+                Direction::Request => Side::Request,
+                Direction::Response => Side::Response,
+            };
+            return Some((exchange.n as usize - 1, side));
+        }
+        let origin = index.exchange(from.idx + 1)?;
+        let others = match target {
+            // A jump to a time always starts from the first exchange.
+            Target::TimeOfDay(_) => (0..index.len()).collect(),
+            _ => from.others(index.len(), step),
+        };
+        others.into_iter().take_while(|_| !stop()).find_map(|idx| {
+            let exchange = index.exchange(idx + 1)?;
+            let side = self.matching_side(&index, target, &origin, &exchange, from.side)?;
+            Some((idx, side))
+        })
+    }
+
+    fn absence(&self, target: Target, stop: &dyn Fn() -> bool) -> String {
+        let Target::Packet(packet) = target else {
+            return format!("no further exchange {}", target.name());
+        };
+        let index = self.session.index();
+        let n_packets = index.n_packets();
+        if packet > n_packets {
+            let so_far = match self.session.progress().finished {
+                true => "",
+                false => " so far",
+            };
+            return format!(
+                "there is no packet {packet}; packets are numbered 1 to {n_packets}{so_far}"
+            );
+        }
+        let nearest = self.session.nearest_message(&index, packet, stop);
+        match nearest {
+            None => format!("packet {packet} contains no message"),
+            Some((exchange, message)) => format!(
+                "packet {packet} contains no message; the nearest starts in packet {} (exchange {})",
+                message.packet, exchange.n
+            ),
+        }
+    }
+
+    fn search(
+        &self,
+        from: &SeekOrigin,
+        pattern: &Pattern,
+        step: Step,
+        stop: &dyn Fn() -> bool,
+        progress: &mut dyn FnMut(usize),
+    ) -> Option<Hit> {
+        let len = self.session.index().len();
+        let mut exchanges = vec![from.idx];
+        exchanges.extend(from.around(len, step));
+        let n_exchanges = exchanges.len().saturating_sub(1);
+        for (n, idx) in exchanges.into_iter().enumerate() {
+            if stop() {
+                return None;
+            }
+            if n % SEARCH_PROGRESS_INTERVAL == 0 {
+                progress(n);
+            }
+            let sides = match step {
+                Step::Forward => [Side::Request, Side::Response],
+                Step::Back => [Side::Response, Side::Request],
+            };
+            for side in sides {
+                // In the starting exchange, skip everything up to the cursor.
+                let bound = match (n, side == from.side) {
+                    (0, true) => Some((from.buffer, from.byte)),
+                    (0, false) if side != sides[1] => continue,
+                    _ => None,
+                };
+                if let Some(hit) = self.find_in_message(idx, side, pattern, step, bound) {
+                    return Some(hit);
+                }
+            }
+        }
+        progress(n_exchanges);
+        None
+    }
+
+    fn places(&self, idx: usize, side: Side, pattern: &Pattern) -> Vec<Span> {
+        let exchange = self.session.index().exchange(idx + 1);
+        let opened = exchange.and_then(|exchange| {
+            self.session
+                .decode_message(self.catalogue, &exchange, direction(side))
+        });
+        opened.map_or_else(Vec::new, |opened| pattern.find_all(&opened.tree))
+    }
+
+    fn choose(
+        &self,
+        query: &Query,
+        so_far: QueryResult,
+        stop: &dyn Fn() -> bool,
+        found: &mut dyn FnMut(QueryResult),
+    ) -> Result<(), Mistake> {
+        let text = |text: &str| (!text.is_empty()).then(|| text.to_owned());
+        let filter = text(&query.filter).map(|text| Filter::parse(&text));
+        let sort = text(&query.sort).map(|text| Sort::parse(&text));
+        let sort = sort.transpose()?;
+        let selection = Selection {
+            filter: filter.transpose()?,
+            ..Selection::default()
+        };
+        let batch = match &sort {
+            Some(sort) if sort.is_decoded() => DECODING_QUERY_BATCH,
+            _ => QUERY_BATCH,
+        };
+        let mut members = so_far.members.as_ref().clone();
+        let mut examined = so_far.examined;
+        let mut keyed = Keyed::default();
+        loop {
+            // Release the index lock between batches so that indexing and drawing can proceed.
+            let index = self.session.index();
+            let len = index.len();
+            let end = len.min(examined + batch);
+            let mut numbers = selection.numbers_among(self.session, &index, &[examined + 1..=end]);
+            examined = end;
+            let done = examined >= len;
+            if let Some(sort) = &sort {
+                sort.add(self.session, &index, &numbers, &mut keyed);
+                // The order is unknown until every key has been collected.
+                numbers = match done {
+                    true => sort.order(std::mem::take(&mut keyed)),
+                    false => Vec::new(),
+                };
+            }
+            drop(index);
+            if stop() {
+                return Ok(());
+            }
+            let found_now = numbers.into_iter();
+            members.extend(found_now.filter_map(|n| u32::try_from(n - 1).ok()));
+            found(QueryResult {
+                members: Arc::new(members.clone()),
+                examined,
+                done,
+            });
+            if done {
+                return Ok(());
+            }
+        }
+    }
+
+    fn occurring(&self, stop: &dyn Fn() -> bool) -> Option<Occurring> {
+        let mut occurrences = Occurrences::default();
+        let mut examined = 0;
+        loop {
+            let index = self.session.index();
+            let end = index.len().min(examined + QUERY_BATCH);
+            let numbers = examined + 1..=end;
+            for exchange in numbers.filter_map(|n| index.exchange(n)) {
+                occurrences.add(&index, &exchange);
+            }
+            examined = end;
+            if stop() {
+                return None;
+            }
+            if examined >= index.len() {
+                return Some(occurrences.finish(self.session, &index));
+            }
+        }
+    }
+
+    fn cells(
+        &self,
+        names: &[String],
+        exchanges: &[usize],
+        stop: &dyn Fn() -> bool,
+        found: &mut dyn FnMut(usize, Vec<String>),
+    ) {
+        let columns: Result<Vec<Column>, Mistake> =
+            names.iter().map(|name| Column::named(name)).collect();
+        let Ok(columns) = columns else {
+            return;
+        };
+        let cells = ColumnCells::new(Some(columns));
+        for &idx in exchanges {
+            if stop() {
+                return;
+            }
+            let index = self.session.index();
+            let Some(exchange) = index.exchange(idx + 1) else {
+                continue;
+            };
+            let texts = cells.cells(self.session, &index, &exchange).into_iter();
+            let texts = texts.map(|text| cut_to_width(&text, MAX_CELL_WIDTH));
+            found(idx, texts.collect());
+        }
+    }
+
+    fn view(
+        &self,
+        view: &View,
+        members: Option<&Vec<u32>>,
+        width: usize,
+        stop: &dyn Fn() -> bool,
+        progress: &mut dyn FnMut(usize),
+    ) -> ViewText {
+        capture_view(
+            self.session,
+            &self.findings,
+            view,
+            members,
+            width,
+            stop,
+            progress,
+        )
+    }
+
+    fn pasted(&self, text: &str) -> Result<Vec<DecodedMessage>, String> {
+        decode_paste(self.catalogue, text)
+    }
+
+    fn title(&self) -> String {
+        let names: Vec<String> = self.session.capture().names().map(escape_str).collect();
+        names.join(", ")
+    }
+}

@@ -1,0 +1,126 @@
+//! Identifies the views that open in the pager, and holds their rendered text and links.
+
+use super::exchanges::Side;
+use crate::{check::Kind, schema::ApiKey};
+
+/// A view that opens in the pager.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum View {
+    /// Counts, sizes, latencies, errors and a time histogram.
+    Stats,
+    /// Consumer group timelines.
+    Groups,
+    /// Transaction and producer timelines.
+    Transactions,
+    /// The findings of `check`.
+    Problems,
+    /// All occurrences of one finding, identified by its kind, subject and detail.
+    Occurrences(Kind, String, String),
+    /// All TCP connections.
+    Connections,
+    /// Notes about the capture itself, such as packet loss.
+    Notes,
+    /// All APIs.
+    Apis,
+    /// The documented layout of one API version.
+    Layout(ApiKey, i16),
+    /// The differences between two versions of an API.
+    Diff(ApiKey, i16, i16),
+    /// All error codes.
+    Errors,
+    /// One error code.
+    Error(i16),
+}
+
+impl View {
+    /// Whether the view is independent of the capture.
+    pub fn is_reference(&self) -> bool {
+        matches!(
+            self,
+            View::Apis | View::Layout(..) | View::Diff(..) | View::Errors | View::Error(_)
+        )
+    }
+}
+
+/// The rendered content of a view.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ViewText {
+    pub title: String,
+    pub lines: Vec<TextLine>,
+}
+
+/// One line of a view, styled with the same SGR escape sequences as the CLI output.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct TextLine {
+    pub text: String,
+    /// The target that Enter opens.
+    pub link: Option<Link>,
+}
+
+/// The target of a line in a view.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Link {
+    /// An exchange, by zero-based index.
+    Exchange(usize),
+    /// The worst problem in one side of an exchange.
+    Trouble(usize, Side),
+    /// Another view.
+    View(View),
+    /// Replaces the list filter.
+    Filter(String),
+    /// Combines a filter with the one that the view was opened with.
+    Narrow(String),
+}
+
+impl ViewText {
+    /// Splits `text` into lines with [`TextLine::of`].
+    pub fn new(title: impl Into<String>, text: &str) -> ViewText {
+        ViewText {
+            title: title.into(),
+            lines: text.lines().map(TextLine::of).collect(),
+        }
+    }
+}
+
+impl TextLine {
+    /// A line that links to the first exchange it mentions, if any.
+    pub fn of(text: &str) -> TextLine {
+        TextLine {
+            link: mentioned_exchange(text).map(Link::Exchange),
+            text: text.to_owned(),
+        }
+    }
+
+    /// A line with an explicit link.
+    pub fn to(text: impl Into<String>, link: Link) -> TextLine {
+        TextLine {
+            text: text.into(),
+            link: Some(link),
+        }
+    }
+}
+
+/// The first exchange that a line mentions, written as `exchange 12` or `exchanges 3, 5`.
+fn mentioned_exchange(text: &str) -> Option<usize> {
+    let (_, rest) = text.split_once("exchange")?;
+    let rest = rest.strip_prefix('s').unwrap_or(rest).trim_start();
+    let digits: String = rest.chars().take_while(char::is_ascii_digit).collect();
+    digits.parse::<usize>().ok()?.checked_sub(1)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn lines_link_to_the_first_exchange_they_mention() {
+        let link = |text| TextLine::of(text).link;
+        assert_eq!(
+            link("warning: broker: slow (exchanges 3, 5)"),
+            Some(Link::Exchange(2))
+        );
+        assert_eq!(link("exchange 12: truncated"), Some(Link::Exchange(11)));
+        assert_eq!(link("7 exchanges in all"), None);
+        assert_eq!(link("exchange 0"), None);
+    }
+}

@@ -1,0 +1,200 @@
+//! Drawing primitives shared by all components: titles, clipped and wrapped text, and scrollbars.
+
+pub(crate) mod ansi;
+pub(crate) mod scrollbar;
+pub(crate) mod scrolled_line;
+
+use std::borrow::Cow;
+
+use ratatui::{buffer::Buffer, layout::Rect, style::Style};
+use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
+
+use super::{Pane, Theme, keys::Keymap, layout::ScreenLayout};
+
+/// A file name in a title is never truncated to fewer cells than this.
+const MIN_NAME_WIDTH: usize = 12;
+
+/// The global state that every component needs for drawing.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct DrawContext<'a> {
+    pub theme: Theme,
+    pub keymap: &'a Keymap,
+    pub focus: Pane,
+    pub screen: Rect,
+}
+
+impl<'a> DrawContext<'a> {
+    pub(crate) fn new(theme: Theme, keymap: &'a Keymap, layout: &ScreenLayout) -> DrawContext<'a> {
+        DrawContext {
+            theme,
+            keymap,
+            focus: layout.focus,
+            screen: layout.screen(),
+        }
+    }
+}
+
+/// Adjusts the scroll offset `first` so that `row` is among the `height` visible rows, and so
+/// that no space is left empty after the last of `len` rows.
+pub(crate) fn scroll_to_show(first: usize, row: usize, height: usize, len: usize) -> usize {
+    let first = first.min(len.saturating_sub(height));
+    if row < first {
+        row
+    } else {
+        first.max((row + 1).saturating_sub(height.max(1)))
+    }
+}
+
+/// Joins a file name and a suffix, truncating the start of the name to fit the title of `area`.
+pub(crate) fn title_text(name: &str, suffix: &str, area: Rect) -> String {
+    let available = usize::from(area.width.saturating_sub(1)).saturating_sub(suffix.width());
+    format!(
+        "{}{suffix}",
+        truncate_start(name, available.max(MIN_NAME_WIDTH))
+    )
+}
+
+/// Draws a pane's title bar in the first row of `area` and returns the area below it.
+pub(crate) fn draw_title(
+    theme: Theme,
+    focused: bool,
+    text: &str,
+    area: Rect,
+    buffer: &mut Buffer,
+) -> Rect {
+    let marker = if focused { "▌" } else { " " };
+    let text = truncate(text, usize::from(area.width.saturating_sub(1)));
+    let line = format!("{marker}{text}");
+    buffer.set_style(
+        Rect {
+            height: area.height.min(1),
+            ..area
+        },
+        theme.title(focused),
+    );
+    text_at(buffer, area, 0, 0, &line, theme.title(focused));
+    Rect {
+        y: area.y.saturating_add(1),
+        height: area.height.saturating_sub(1),
+        ..area
+    }
+}
+
+/// Draws `text` at a column and row of `area`, clipped to it. Returns the column after the text.
+pub(crate) fn text_at(
+    buffer: &mut Buffer,
+    area: Rect,
+    column: u16,
+    row: u16,
+    text: &str,
+    style: Style,
+) -> u16 {
+    // The terminal may have shrunk before the resize event has been handled.
+    let area = area.intersection(buffer.area);
+    if row >= area.height || column >= area.width {
+        return column;
+    }
+    let available = usize::from(area.width - column);
+    let (end, _) = buffer.set_stringn(area.x + column, area.y + row, text, available, style);
+    end.saturating_sub(area.x)
+}
+
+/// Draws `parts` two cells apart, word-wrapped over `area`, with an ellipsis if they overflow.
+pub(crate) fn draw_wrapped(buffer: &mut Buffer, area: Rect, parts: &[(&str, Style)]) {
+    let (mut x, mut y) = (0_u16, 0_u16);
+    for (text, style) in parts.iter().filter(|(text, _)| !text.is_empty()) {
+        for word in text.split(' ') {
+            let width = u16::try_from(word.width()).unwrap_or(u16::MAX);
+            if x > 0 && x.saturating_add(width) > area.width && y + 1 < area.height {
+                (x, y) = (0, y + 1);
+            }
+            let available = usize::from(area.width.saturating_sub(x));
+            if word.width() > available && y + 1 >= area.height {
+                let last = area.width.saturating_sub(1);
+                text_at(
+                    buffer,
+                    area,
+                    x.min(last),
+                    y,
+                    &truncate(word, available),
+                    *style,
+                );
+                return;
+            }
+            x = text_at(buffer, area, x, y, word, *style).saturating_add(1);
+        }
+        x = x.saturating_add(1);
+    }
+}
+
+/// Truncates `text` to `width` cells, ending in an ellipsis.
+pub(crate) fn truncate(text: &str, width: usize) -> Cow<'_, str> {
+    if text.width() <= width {
+        return text.into();
+    }
+    let mut short = String::new();
+    let mut used = 0;
+    for c in text.chars() {
+        used += c.width().unwrap_or(0);
+        if used >= width {
+            break;
+        }
+        short.push(c);
+    }
+    short.push('…');
+    short.into()
+}
+
+/// Truncates the start of `text` instead, which suits paths.
+pub(crate) fn truncate_start(text: &str, width: usize) -> Cow<'_, str> {
+    if text.width() <= width {
+        return text.into();
+    }
+    let mut used = 0;
+    let kept = text.char_indices().rev().take_while(|(_, c)| {
+        used += c.width().unwrap_or(0);
+        used < width
+    });
+    let from = kept.last().map_or(text.len(), |(at, _)| at);
+    format!("…{}", text.get(from..).unwrap_or_default()).into()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn overflowing_text_ends_in_an_ellipsis() {
+        let area = Rect::new(0, 0, 10, 2);
+        let shown = |text: &str| {
+            let mut buffer = Buffer::empty(area);
+            draw_wrapped(&mut buffer, area, &[(text, Style::new())]);
+            let row = |y| -> String { (0..10).map(|x| buffer[(x, y)].symbol()).collect() };
+            [row(0), row(1)]
+        };
+        assert_eq!(shown("one two three four"), ["one two   ", "three four"]);
+        assert_eq!(shown("one two three fours"), ["one two   ", "three fou…"]);
+        assert_eq!(
+            shown("one two threefours x"),
+            ["one two   ", "threefour…"].map(|s| s)
+        );
+    }
+
+    #[test]
+    fn truncates_either_end() {
+        let title = |columns| {
+            title_text(
+                "/a/long/way/to/x.pcap",
+                ": exchange 1 of 9",
+                Rect::new(0, 0, columns, 1),
+            )
+        };
+        assert_eq!(title(80), "/a/long/way/to/x.pcap: exchange 1 of 9");
+        assert_eq!(title(34), "…g/way/to/x.pcap: exchange 1 of 9");
+        assert_eq!(truncate("Topics[0].Name", 8), "Topics[…");
+        assert_eq!(truncate_start("Topics[0].Name", 8), "…0].Name");
+        assert_eq!(truncate_start("Name", 4), "Name");
+        assert_eq!(truncate_start("日本語", 4), "…語");
+        assert_eq!(truncate_start("Name", 1), "…");
+    }
+}
