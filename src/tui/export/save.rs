@@ -271,7 +271,8 @@ impl SaveRequest {
     }
 
     fn write_html(&self, out: &mut dyn fmt::Write) -> fmt::Result {
-        let head = head(&self.interpretation, self.decoded.as_ref()).ok_or(fmt::Error)?;
+        let head =
+            head(&self.tree, &self.interpretation, self.decoded.as_ref()).ok_or(fmt::Error)?;
         let sheet = Sheet::new(&self.tree, &head, Cut::Short);
         page::open(out, &sheet.title, &[])?;
         html::message(out, &sheet, 2)?;

@@ -15,9 +15,10 @@ use super::{
 use crate::{
     annotate::Interpretation,
     decode::Decoded,
+    event::{Role, Shape},
     render::Head,
     schema::{Catalogue, Direction},
-    tree::{Secrecy, Tree},
+    tree::{NodeId, Secrecy, Tree},
     wire::BufferId,
 };
 
@@ -48,6 +49,10 @@ impl OpenMessage {
                     api: decoded.api,
                     version: decoded.version,
                 }
+            }
+            // A pasted structure has no header, so reuse the type already found.
+            (Interpretation::Captured, None) if is_pasted => {
+                root_structure(&self.tree).unwrap_or(Interpretation::Captured)
             }
             (interpretation, _) => interpretation.clone(),
         }
@@ -181,7 +186,7 @@ impl OpenMessage {
 
     /// The metadata that the JSON and HTML renderers need in addition to the tree.
     pub(crate) fn head(&self) -> Option<Head<'_>> {
-        head(&self.interpretation, self.decoded.as_ref())
+        head(&self.tree, &self.interpretation, self.decoded.as_ref())
     }
 
     /// Whether the message has neither edits nor a different interpretation.
@@ -203,16 +208,40 @@ impl OpenMessage {
     }
 }
 
-/// The renderers' metadata for a message with this interpretation.
+/// The renderers' metadata for `tree`, which was decoded with this interpretation.
 pub(crate) fn head<'a>(
+    tree: &Tree,
     interpretation: &Interpretation,
     decoded: Option<&'a Decoded>,
 ) -> Option<Head<'a>> {
-    match (interpretation, decoded) {
-        (_, Some(decoded)) => Some(Head::Message(decoded)),
-        (Interpretation::Structure { name, version, .. }, None) => Catalogue::current()
-            .plan(name, *version)
-            .map(Head::Structure),
-        (_, None) => Some(Head::SaslToken),
+    if let Some(decoded) = decoded {
+        return Some(Head::Message(decoded));
     }
+    let detected = root_structure(tree);
+    if let (Interpretation::Structure { name, version, .. }, _)
+    | (_, Some(Interpretation::Structure { name, version, .. })) = (interpretation, &detected)
+    {
+        return Catalogue::current()
+            .plan(name, *version)
+            .map(Head::Structure);
+    }
+    let root = tree.node(NodeId::ROOT)?;
+    Some(match root.shape {
+        _ if root.role == Role::Records => Head::Records,
+        Shape::Content { .. } => Head::Content(root.name),
+        _ => Head::SaslToken,
+    })
+}
+
+/// The standalone structure at the root of a tree that has no header, if it is one.
+fn root_structure(tree: &Tree) -> Option<Interpretation> {
+    let root = tree.node(NodeId::ROOT)?;
+    let (version, at) = match root.shape {
+        Shape::Body { version } => (version, 0),
+        // A stored structure is wrapped together with its int16 type or version prefix.
+        Shape::Message { version } => (version, size_of::<i16>()),
+        _ => return None,
+    };
+    let name = root.name.to_owned();
+    Some(Interpretation::Structure { name, version, at })
 }

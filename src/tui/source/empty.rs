@@ -2,14 +2,11 @@
 
 use super::{
     exchanges::{DecodedMessage, Exchanges, Row, Side, Status},
-    paste::decode_paste,
+    paste::{decode_paste, redecode_paste},
     reference_views::reference_view,
     view::{View, ViewText},
 };
-use crate::{
-    annotate::{Interpretation, annotate},
-    schema::Catalogue,
-};
+use crate::{annotate::Interpretation, schema::Catalogue};
 
 /// A source with no exchanges.
 #[derive(Debug)]
@@ -34,7 +31,7 @@ impl Exchanges for EmptySource {
         bytes: &[u8],
         interpretation: &Interpretation,
     ) -> Option<DecodedMessage> {
-        annotate(Catalogue::current(), bytes, interpretation).map(DecodedMessage::from_annotated)
+        redecode_paste(Catalogue::current(), bytes, interpretation)
     }
 
     fn title(&self) -> String {

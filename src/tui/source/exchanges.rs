@@ -78,7 +78,7 @@ pub struct DecodedMessage {
 }
 
 impl DecodedMessage {
-    /// Wraps edited bytes, which belong to no packet.
+    /// Wraps pasted or edited bytes, which belong to no packet.
     pub(crate) fn from_annotated(annotated: Annotated) -> DecodedMessage {
         DecodedMessage {
             tree: annotated.tree,

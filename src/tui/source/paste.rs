@@ -1,144 +1,131 @@
-//! Pasted text, or a file of it, as messages, for any browser.
-//!
-//! In: text in any notation, or raw bytes. Out: a page for each message in it, without the headers of packets, and
-//! for bytes behind a gap of which nothing tells where in a message they belong.
-
-use std::cmp::Reverse;
+//! Adapts [`crate::paste`] to the TUI, so that a paste shows the same items as `kafscope decode`.
 
 use super::exchanges::DecodedMessage;
 use crate::{
-    decode::{
-        Claim, Decoded, Subject, Talk, Turn, diagnose, request, response, structure_candidates,
-        undecoded, verdict,
-    },
-    hextext::{self, Candidate, Part, Reading},
-    paste::{capture_in, fit, is_token, message_problem, owed, pieces, prepare, split},
+    annotate::{Annotated, Interpretation, annotate},
+    paste::{self, ItemKind, PasteItem, PasteOptions},
     schema::Catalogue,
-    tree::{Builder, Tree},
 };
 
-/// What bytes that nothing tells the place of in a message are called.
-const UNPLACED: &str = "bytes behind a gap";
+/// Decodes the contents of a file, which may be text in any notation or raw bytes. Returns `None`
+/// unless it contains at least one request or response of a known API and version.
+pub fn messages_in(catalogue: &'static Catalogue, content: &[u8]) -> Option<Vec<DecodedMessage>> {
+    let items = paste::decode(catalogue, content, PasteOptions::default())
+        .ok()?
+        .items;
+    let mut headers = items.iter().filter_map(PasteItem::header);
+    let has_message = headers.any(|header| header.plan.is_some());
+    has_message.then(|| items.into_iter().map(to_message).collect())
+}
 
-/// The messages in a text in any notation.
+/// Decodes pasted text in any notation.
 ///
 /// # Errors
-/// Why the text holds none.
-pub(crate) fn decode_paste(
+/// The text contains no bytes to decode.
+pub(super) fn decode_paste(
     catalogue: &'static Catalogue,
     text: &str,
 ) -> Result<Vec<DecodedMessage>, String> {
-    pages(catalogue, text.as_bytes())
-}
-
-/// The messages in a file; `None` where it holds something else, which `decode` knows more of.
-pub fn messages_in(catalogue: &'static Catalogue, content: &[u8]) -> Option<Vec<DecodedMessage>> {
-    let pages = pages(catalogue, content).ok()?;
-    let mut messages = pages.iter().filter(|page| is_message(catalogue, page));
-    messages.next().is_some().then_some(pages)
-}
-
-/// Whether a page is a message by more than its first bytes.
-fn is_message(catalogue: &'static Catalogue, page: &DecodedMessage) -> bool {
-    let is_known = page.decoded.as_ref().is_some_and(|it| it.plan.is_some());
-    let Some(frame) = page.tree.buffers().first().filter(|_| is_known) else {
-        return false;
-    };
-    let is_something_else = || {
-        let mut structures = structure_candidates(catalogue, &frame.bytes).into_iter();
-        is_token(&frame.bytes) || structures.next().is_some_and(|found| found.is_likely())
-    };
-    !page.tree.has_errors() || !is_something_else()
-}
-
-fn pages(catalogue: &'static Catalogue, content: &[u8]) -> Result<Vec<DecodedMessage>, String> {
-    let parts = match hextext::read(content) {
-        Reading::Bytes(candidates) => best(catalogue, candidates),
-        Reading::Binary(_) => vec![Part {
-            bytes: content.to_vec(),
-            ..Part::default()
-        }],
-        Reading::Numbers(_) => {
-            return Err(
-                "what was pasted are numbers of a log; kafscope decode explains them".to_owned(),
-            );
-        }
-        Reading::Refused(refusal) => return Err(refusal.to_string()),
-    };
-    if let Some(capture) = capture_in(&parts) {
-        return Err(capture);
+    let decoded = paste::decode(catalogue, text.as_bytes(), PasteOptions::default());
+    let items = decoded.map_err(|error| error.to_string())?.items;
+    if items.is_empty() {
+        return Err("the pasted text contains no bytes".to_owned());
     }
-    let mut talk = Talk::new(catalogue);
-    let mut pages = Vec::new();
-    for part in &parts {
-        let mut missing = None;
-        for (idx, piece) in pieces(part).iter().enumerate() {
-            let start = match idx {
-                0 => Some(0),
-                _ => missing.or_else(|| talk.resume(&piece.bytes)),
-            };
-            missing = owed(piece);
-            let (unplaced, piece) = split(piece, start.unwrap_or(piece.bytes.len()));
-            if !unplaced.bytes.is_empty() {
-                let (tree, ()) = Builder::build(unplaced.bytes, |bytes, sink| {
-                    undecoded(UNPLACED, bytes, sink);
-                });
-                pages.push(page(tree, None));
-            }
-            if piece.bytes.is_empty() {
-                continue;
-            }
-            talk.came(piece.way);
-            let turns = talk.turns(&piece.bytes);
-            pages.extend(turns.iter().map(|turn| message(catalogue, &piece, turn)));
-        }
-    }
-    match pages.is_empty() {
-        true => Err("what was pasted holds no bytes".to_owned()),
-        false => Ok(pages),
-    }
+    Ok(items.into_iter().map(to_message).collect())
 }
 
-/// The parts of the reading whose bytes are messages, else of that whose text looks most like bytes.
-fn best(catalogue: &'static Catalogue, candidates: Vec<Candidate>) -> Vec<Part> {
-    let readings = candidates.into_iter().map(|candidate| {
-        let mut parts = candidate.parts;
-        // The headers of packets that it tells of are not on the page.
-        prepare(&mut parts);
-        parts
-    });
-    let judged = |parts: &Vec<Part>| {
-        let problem = |bytes: &[u8]| message_problem(catalogue, Claim::Requests, bytes);
-        Reverse(fit(catalogue, parts, true, problem).0)
-    };
-    readings.min_by_key(judged).unwrap_or_default()
-}
-
-/// A message of a piece, with what would explain its errors.
-fn message(catalogue: &'static Catalogue, piece: &Part, turn: &Turn) -> DecodedMessage {
-    let frame = piece.bytes.get(turn.range.clone()).unwrap_or_default();
-    let (mut tree, decoded) = Builder::build(frame.to_vec(), |bytes, sink| match turn.claim {
-        Claim::Requests => request(catalogue, turn.framing, bytes, sink),
-        Claim::Responses { api, version } => {
-            response(catalogue, turn.framing, bytes, api, version, sink)
-        }
-    });
-    // What is left out explains why the message is not whole.
-    let is_cut = piece.holes.iter().any(|hole| hole.at == turn.range.end);
-    if tree.is_doubtful() && !is_cut {
-        let subject = Subject::Message(turn.claim, turn.framing);
-        for problem in verdict(&diagnose(catalogue, subject, frame)) {
-            tree.add_problem(problem);
-        }
+/// Decodes the edited or reinterpreted bytes of a pasted item.
+pub(super) fn redecode_paste(
+    catalogue: &'static Catalogue,
+    bytes: &[u8],
+    interpretation: &Interpretation,
+) -> Option<DecodedMessage> {
+    let annotated = annotate(catalogue, bytes, interpretation)?;
+    // No interpretation names a SASL token or record batches, so detect them again.
+    if *interpretation == Interpretation::Captured
+        && annotated.tree.has_errors()
+        && let Some(item) = token_or_records(catalogue, bytes)
+    {
+        return Some(to_message(item));
     }
-    page(tree, Some(decoded))
+    Some(DecodedMessage::from_annotated(annotated))
 }
 
-fn page(tree: Tree, decoded: Option<Decoded>) -> DecodedMessage {
-    DecodedMessage {
-        tree,
-        decoded,
-        origins: Vec::new(),
-        files: Vec::new(),
+/// The item for `bytes` if, taken together, they are one SASL token or one run of record batches.
+fn token_or_records(catalogue: &'static Catalogue, bytes: &[u8]) -> Option<PasteItem> {
+    let decoded = paste::decode(catalogue, bytes, PasteOptions::default()).ok()?;
+    let [item] = <[PasteItem; 1]>::try_from(decoded.items).ok()?;
+    // Bytes that happen to be text in some notation decode to different bytes.
+    let is_same_bytes = item.tree.buffers().first()?.bytes.as_slice() == bytes;
+    (is_same_bytes && matches!(item.kind, ItemKind::SaslToken | ItemKind::Records)).then_some(item)
+}
+
+fn to_message(item: PasteItem) -> DecodedMessage {
+    DecodedMessage::from_annotated(Annotated {
+        decoded: item.header().cloned(),
+        tree: item.tree,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{render::Head, tui::message::OpenMessage};
+
+    /// A size-prefixed SASL/PLAIN token for user `bob` with password `secret`.
+    const TOKEN: &str = "0000000b 00 626f62 00 736563726574";
+
+    /// One magic 0 message with a null key and a null value.
+    const RECORDS: &str = "0000000000000000 0000000e a7ec6803 00 00 ffffffff ffffffff";
+
+    fn open(text: &str) -> OpenMessage {
+        OpenMessage::new(decode_paste(Catalogue::current(), text).unwrap().remove(0))
+    }
+
+    fn redecoded(message: &OpenMessage) -> OpenMessage {
+        let interpretation = message.redecode_interpretation(true);
+        let decoded = redecode_paste(Catalogue::current(), message.frame(), &interpretation);
+        OpenMessage::new(decoded.unwrap())
+    }
+
+    #[test]
+    fn sasl_token_stays_a_hidden_token_after_an_edit() {
+        let mut message = open(TOKEN);
+        assert!(matches!(message.head(), Some(Head::SaslToken)));
+        message.byte = 5;
+        message.overwrite(b"r");
+        let message = redecoded(&message);
+        assert!(matches!(message.head(), Some(Head::SaslToken)));
+        assert!(!message.tree.hidden().is_empty());
+    }
+
+    #[test]
+    fn records_stay_records_after_an_edit() {
+        let mut message = open(RECORDS);
+        assert!(matches!(message.head(), Some(Head::Records)));
+        message.byte = 7;
+        message.overwrite(&[1]);
+        assert!(matches!(redecoded(&message).head(), Some(Head::Records)));
+    }
+
+    #[test]
+    fn structure_keeps_its_type_when_decoded_again() {
+        // A consumer protocol subscription to the topic `orders`.
+        let message = open("0000 00000001 0006 6f7264657273 ffffffff");
+        let Some(Head::Structure(plan)) = message.head() else {
+            panic!("not a structure: {}", message.name());
+        };
+        assert!(matches!(
+            message.redecode_interpretation(true),
+            Interpretation::Structure { name, .. } if name == plan.name
+        ));
+        assert!(!redecoded(&message).tree.has_errors());
+    }
+
+    #[test]
+    fn file_without_a_request_or_response_is_not_opened() {
+        for text in [TOKEN, RECORDS] {
+            assert!(messages_in(Catalogue::current(), text.as_bytes()).is_none());
+        }
     }
 }

@@ -8,13 +8,13 @@ use std::sync::{
 use super::{
     capture_views::{FindingsCache, capture_view},
     exchanges::{DecodedMessage, Exchanges, Row, SeekOrigin, Side, Status, Step, Target},
-    paste::decode_paste,
+    paste::{decode_paste, redecode_paste},
     pattern::{Hit, Pattern},
     query::{Query, QueryResult},
     view::{View, ViewText},
 };
 use crate::{
-    annotate::{Interpretation, annotate},
+    annotate::Interpretation,
     query::{Column, ColumnCells, Filter, Keyed, Mistake, Occurrences, Occurring, Selection, Sort},
     render::{ExchangeRow, cut_to_width, escape_str},
     schema::{Catalogue, Direction},
@@ -217,8 +217,7 @@ impl Exchanges for SessionSource<'_> {
         interpretation: &Interpretation,
     ) -> Option<DecodedMessage> {
         let Some(idx) = idx else {
-            return annotate(self.catalogue, bytes, interpretation)
-                .map(DecodedMessage::from_annotated);
+            return redecode_paste(self.catalogue, bytes, interpretation);
         };
         let exchange = self.session.index().exchange(idx + 1)?;
         self.session
