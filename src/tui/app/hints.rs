@@ -28,7 +28,7 @@ const EDIT_MODE: [Hint; 6] = [
     (&[Action::DeleteByte], "delete"),
     (&[Action::Undo], "undo"),
     (&[Action::Redo], "redo"),
-    (&[Action::EndEditing], "done"),
+    (&[Action::EndEditing], "end"),
 ];
 
 const OVERLAY: [Hint; 2] = [(&[Action::Quit], "back"), (&[Action::Exit], "quit")];

@@ -316,10 +316,7 @@ fn draw_header(
     let key = |action| ui.keymap.name_of(action);
     let text = match (n, message.buffer().0) {
         _ if is_editing => {
-            format!(
-                "bytes ({len})  editing, {} to finish",
-                key(Action::EndEditing)
-            )
+            format!("bytes ({len})  editing, {} ends", key(Action::EndEditing))
         }
         (0 | 1, _) => format!("bytes ({len})"),
         (2, 0) => format!("bytes ({len})  {}: decompressed", key(Action::NextBuffer)),

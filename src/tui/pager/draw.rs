@@ -39,7 +39,7 @@ pub(crate) fn draw_pager(
     let title = match &pager.text {
         Some(text) => text.title.clone(),
         None if pager.progress > 0 => {
-            format!("loading, exchange {} of {n_exchanges}", pager.progress)
+            format!("loading, at exchange {} of {n_exchanges}", pager.progress)
         }
         None => "loading ...".to_owned(),
     };
