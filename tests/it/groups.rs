@@ -176,7 +176,7 @@ fn classic_group_timeline_is_complete() {
     for part in [
         "member 2 dropped out without leaving: its 2.00 s session probably timed out",
         "member 1 is assigned orders 0-3,5 in generation 2",
-        "member 1 receives REBALANCE_IN_PROGRESS to Heartbeat, 3 times until",
+        "member 1 receives REBALANCE_IN_PROGRESS from Heartbeat, 3 times until",
         "member 1 leaves, reason: shut\\u{7}down",
     ] {
         assert!(text.contains(part), "{part}\n{text}");
@@ -311,7 +311,7 @@ fn heartbeat_groups_advance_through_epochs() {
         "member 1 joins epoch 1 and is assigned orders 0-2",
         "member 1 moves from epoch 1 to 2 and is assigned orders 0-1",
         "joins epoch 4 and is assigned subtopology 0 1-2",
-        "receives FENCED_MEMBER_EPOCH to StreamsGroupHeartbeat",
+        "receives FENCED_MEMBER_EPOCH from StreamsGroupHeartbeat",
         "member 2 is silent for 45.00 s",
     ] {
         assert!(text.contains(part), "{part}\n{text}");
