@@ -1,25 +1,25 @@
-//! A strict reader of HTML and XML, for tests of what is written: every element is closed where it
-//! must be, attributes are quoted and given once, identifiers are unique, links within the page lead
-//! somewhere, and text holds no character that browsers would have to put right.
+//! A strict HTML and XML parser for checking generated output: elements nest properly, attributes
+//! are quoted and not repeated, ids are unique, fragment links resolve, and text contains no
+//! control characters.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-/// An element with its attributes, in the order of the text.
+/// An element with its attributes and text.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Element {
     pub(crate) name: String,
     pub(crate) attributes: BTreeMap<String, String>,
-    /// The text directly in it, references resolved.
+    /// The element's own text, with character references resolved.
     pub(crate) text: String,
 }
 
-/// Elements of HTML that have no end.
+/// HTML elements that have no end tag.
 const VOID: [&str; 3] = ["meta", "br", "hr"];
 
-/// Elements of HTML whose content is no markup.
+/// HTML elements whose content is raw text.
 const RAW: [&str; 2] = ["script", "style"];
 
-/// What may run as soon as it is there, or load something.
+/// Elements that can run code or load a resource.
 const ACTIVE: [&str; 10] = [
     "iframe",
     "object",
@@ -33,10 +33,10 @@ const ACTIVE: [&str; 10] = [
     "image",
 ];
 
-/// Reads all elements of a page that stands by itself.
+/// Parses a self-contained page into its elements, in document order.
 ///
 /// # Panics
-/// At the first thing that is wrong, or where a link leads out of the page or nowhere.
+/// On invalid markup, and on external or broken links.
 pub(crate) fn elements(text: &str) -> Vec<Element> {
     let all = parsed(text);
     let ids: BTreeSet<&str> = ids(&all).collect();
@@ -45,12 +45,12 @@ pub(crate) fn elements(text: &str) -> Vec<Element> {
         .filter_map(|element| element.attributes.get("href"))
     {
         let id = value.strip_prefix('#').expect("a link within the page");
-        assert!(ids.contains(id), "{value} leads nowhere");
+        assert!(ids.contains(id), "{value} is a broken link");
     }
     all
 }
 
-/// The identifiers of elements.
+/// The `id` attributes of the elements.
 pub(crate) fn ids(all: &[Element]) -> impl Iterator<Item = &str> {
     let ids = all
         .iter()
@@ -58,10 +58,10 @@ pub(crate) fn ids(all: &[Element]) -> impl Iterator<Item = &str> {
     ids.map(String::as_str)
 }
 
-/// Reads all elements, wherever their links lead.
+/// Parses a page into its elements without checking links.
 ///
 /// # Panics
-/// At the first thing that is wrong.
+/// On invalid markup.
 pub(crate) fn parsed(text: &str) -> Vec<Element> {
     let mut rest = text.strip_prefix("<!DOCTYPE html>\n").unwrap_or(text);
     let mut all: Vec<Element> = Vec::new();
@@ -69,20 +69,20 @@ pub(crate) fn parsed(text: &str) -> Vec<Element> {
     while !rest.is_empty() {
         let Some(tag) = rest.strip_prefix('<') else {
             let end = rest.find('<').unwrap_or(rest.len());
-            let (text, behind) = rest.split_at(end);
-            let text = resolved(text);
+            let (text, after) = rest.split_at(end);
+            let text = unescape(text);
             match open.last() {
                 Some(&idx) => all[idx].text.push_str(&text),
-                None => assert_eq!(text.trim(), "", "text outside of everything"),
+                None => assert_eq!(text.trim(), "", "text outside the root element"),
             }
-            rest = behind;
+            rest = after;
             continue;
         };
         let end = tag_end(tag);
         let inside = &tag[..end];
         rest = &tag[end + 1..];
         if let Some(name) = inside.strip_prefix('/') {
-            let idx = open.pop().expect("an end without a start");
+            let idx = open.pop().expect("end tag without a start tag");
             assert_eq!(all[idx].name, name, "elements overlap");
             continue;
         }
@@ -91,7 +91,7 @@ pub(crate) fn parsed(text: &str) -> Vec<Element> {
         let name = element.name.clone();
         if name == "a" {
             let is_link = |&idx: &usize| all[idx].name == "a";
-            assert!(!open.iter().any(is_link), "a link in a link");
+            assert!(!open.iter().any(is_link), "nested links");
         }
         all.push(element);
         if is_closed || VOID.contains(&name.as_str()) {
@@ -100,28 +100,28 @@ pub(crate) fn parsed(text: &str) -> Vec<Element> {
         open.push(all.len() - 1);
         if RAW.contains(&name.as_str()) {
             let close = format!("</{name}>");
-            let end = rest.find(&close).expect("an end of raw text");
+            let end = rest.find(&close).expect("raw text has an end tag");
             all.last_mut().unwrap().text = rest[..end].to_owned();
             rest = &rest[end..];
         }
     }
-    assert!(open.is_empty(), "elements are left open");
+    assert!(open.is_empty(), "unclosed elements");
     check(&all);
     all
 }
 
-/// The offset of the `>` that ends a tag: not one in a quoted value.
+/// The offset of the `>` that ends a tag, ignoring any in quoted values.
 fn tag_end(tag: &str) -> usize {
     let mut is_quoted = false;
     for (at, c) in tag.char_indices() {
         match c {
             '"' => is_quoted = !is_quoted,
             '>' if !is_quoted => return at,
-            '<' => panic!("a tag in a tag: {}", &tag[..tag.len().min(80)]),
+            '<' => panic!("`<` inside a tag: {}", &tag[..tag.len().min(80)]),
             _ => {}
         }
     }
-    panic!("a tag without end: {}", &tag[..tag.len().min(80)]);
+    panic!("unterminated tag: {}", &tag[..tag.len().min(80)]);
 }
 
 fn element(inside: &str) -> Element {
@@ -137,21 +137,21 @@ fn element(inside: &str) -> Element {
     };
     while !rest.trim_start().is_empty() {
         let attribute = rest.strip_prefix(' ').expect("a space");
-        let (key, behind) = attribute.split_once("=\"").expect("a quoted value");
-        let (value, behind) = behind.split_once('"').expect("an end of the value");
+        let (key, after) = attribute.split_once("=\"").expect("a quoted value");
+        let (value, after) = after.split_once('"').expect("a closing quote");
         let is_key = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | ':');
         assert!(!key.is_empty() && key.chars().all(is_key), "{inside}");
-        assert!(!key.starts_with("on"), "a handler: {inside}");
+        assert!(!key.starts_with("on"), "event handler: {inside}");
         assert_ne!(key, "style", "{inside}");
-        let old = element.attributes.insert(key.to_owned(), resolved(value));
-        assert_eq!(old, None, "twice in {inside}");
-        rest = behind;
+        let old = element.attributes.insert(key.to_owned(), unescape(value));
+        assert_eq!(old, None, "duplicate attribute in {inside}");
+        rest = after;
     }
     element
 }
 
-/// Text without references; there are only such as HTML and XML both know.
-fn resolved(text: &str) -> String {
+/// Resolves character references, accepting only those common to HTML and XML.
+fn unescape(text: &str) -> String {
     for c in text.chars() {
         assert!(!c.is_control() || c == '\n', "{c:?} in {text}");
         assert!(
@@ -162,7 +162,7 @@ fn resolved(text: &str) -> String {
     let mut parts = text.split('&');
     let mut out = parts.next().unwrap().to_owned();
     for part in parts {
-        let (name, behind) = part.split_once(';').expect("an end of the reference");
+        let (name, after) = part.split_once(';').expect("a `;` after the reference");
         out.push_str(match name {
             "amp" => "&",
             "lt" => "<",
@@ -170,9 +170,9 @@ fn resolved(text: &str) -> String {
             "quot" => "\"",
             "#39" => "'",
             "#96" => "`",
-            _ => panic!("{name} is no reference"),
+            _ => panic!("unknown character reference {name}"),
         });
-        out.push_str(behind);
+        out.push_str(after);
     }
     out
 }
@@ -183,7 +183,7 @@ fn check(all: &[Element]) {
         assert!(!ACTIVE.contains(&element.name.as_str()), "{element:?}");
         if let Some(id) = element.attributes.get("id") {
             assert!(!id.is_empty() && !id.contains(' '), "{id}");
-            assert!(ids.insert(id.as_str()), "{id} is there twice");
+            assert!(ids.insert(id.as_str()), "duplicate id {id}");
         }
     }
     for element in all {
@@ -198,7 +198,7 @@ fn check(all: &[Element]) {
 }
 
 #[test]
-fn what_is_wrong_is_found() {
+fn rejects_invalid_markup() {
     assert_eq!(elements("<p class=\"a\">x &lt; y</p>")[0].text, "x < y");
     for wrong in [
         "<p>",

@@ -1,5 +1,5 @@
-//! Messages that are taken for something else than they are, and mistakes inside of bytes fields and
-//! records.
+//! Diagnosis of messages decoded as the wrong type, and of encoding mistakes inside bytes fields
+//! and records.
 
 use kafscope::{
     decode::{Claim, Framing, Subject, diagnose, pieces},
@@ -15,7 +15,7 @@ const PRODUCE: ApiKey = ApiKey(0);
 const JOIN_GROUP: ApiKey = ApiKey(11);
 const HEARTBEAT: ApiKey = ApiKey(12);
 
-fn first(claim: Claim, bytes: &[u8]) -> String {
+fn first_diagnosis(claim: Claim, bytes: &[u8]) -> String {
     let catalogue = Catalogue::current();
     let framing = pieces(catalogue, claim, bytes).remove(0).framing;
     let repairs = diagnose(catalogue, Subject::Message(claim, framing), bytes);
@@ -31,15 +31,16 @@ fn example_body(api: ApiKey, direction: Direction, version: i16) -> Vec<u8> {
     body(plan, &example(plan)).unwrap()
 }
 
-/// What is left of a response of `version` when the first `n` bytes of its body are forgotten.
-fn without_front(api: ApiKey, version: i16, n: usize) -> Vec<u8> {
+/// A response frame without the first `n` bytes of its body.
+fn response_without_leading_bytes(api: ApiKey, version: i16, n: usize) -> Vec<u8> {
     let body = example_body(api, Direction::Response, version);
     response_frame(Catalogue::current(), api, version, 7, &body[n..])
 }
 
-/// A response whose throttle time was forgotten can be one whose correlation id is the size.
+/// A response that lacks its throttle time can also parse as an unframed one, with the size as its
+/// correlation id.
 #[test]
-fn a_size_that_is_right_is_a_size() {
+fn a_matching_size_prefix_is_treated_as_a_size() {
     let catalogue = Catalogue::current();
     let bytes = unhex("00000008000000070000190000");
     let bytes = &bytes[..12];
@@ -49,11 +50,11 @@ fn a_size_that_is_right_is_a_size() {
     };
     assert_eq!(pieces(catalogue, claim, bytes)[0].framing, Framing::Sized);
     assert_eq!(
-        first(claim, bytes),
+        first_diagnosis(claim, bytes),
         "0x0009 ThrottleTimeMs of HeartbeatResponse is missing"
     );
-    // The same for every API whose response begins with it.
-    let mut n_tried = 0;
+    // The same holds for every response that starts with ThrottleTimeMs.
+    let mut n_cases = 0;
     let mut missed = Vec::new();
     for api in ApiKey::all() {
         let definition = catalogue.api(api, Direction::Response).unwrap();
@@ -64,11 +65,11 @@ fn a_size_that_is_right_is_a_size() {
             if plan.body.fields[0].node.name != "ThrottleTimeMs" || plan.body.fields.len() < 2 {
                 continue;
             }
-            let bytes = without_front(api, version, 4);
+            let bytes = response_without_leading_bytes(api, version, 4);
             let claim = Claim::Responses { api, version };
             assert_eq!(pieces(catalogue, claim, &bytes)[0].framing, Framing::Sized);
             let repairs = diagnose(catalogue, Subject::Message(claim, Framing::Sized), &bytes);
-            n_tried += 1;
+            n_cases += 1;
             let is_named = repairs
                 .iter()
                 .any(|repair| repair.message.starts_with("ThrottleTimeMs"));
@@ -77,12 +78,12 @@ fn a_size_that_is_right_is_a_size() {
             }
         }
     }
-    // Where it is 0 and other zeros stand behind it, one of those may be what is missing.
-    assert!(n_tried > 150 && missed.len() * 10 < n_tried, "{missed:#?}");
+    // A zero throttle time followed by other zeros is ambiguous: any of them could be missing.
+    assert!(n_cases > 150 && missed.len() * 10 < n_cases, "{missed:#?}");
 }
 
 #[test]
-fn what_is_read_as_something_else() {
+fn diagnoses_wrong_direction_swapped_header_and_byte_order() {
     let catalogue = Catalogue::current();
     let body = example_body(JOIN_GROUP, Direction::Request, 5);
     let request = request_frame(catalogue, JOIN_GROUP, 5, 7, Some("client"), &body);
@@ -91,17 +92,17 @@ fn what_is_read_as_something_else() {
         version: 3,
     };
     assert_eq!(
-        first(claim, &request),
+        first_diagnosis(claim, &request),
         "0x0004 the bytes are a request, and no response: exactly JoinGroupRequest version 5"
     );
     let mut swapped = request.clone();
     swapped[4..8].rotate_left(2);
     assert_eq!(
-        first(Claim::Requests, &swapped),
+        first_diagnosis(Claim::Requests, &swapped),
         "0x0004 API key and version have changed places: with key 11 in front of version 5 the \
          bytes are exactly JoinGroupRequest"
     );
-    // DeleteGroups 1 of client "me" with group "g", all numbers the wrong way round.
+    // DeleteGroups v1 from client "me" for group "g", with all integers little-endian.
     let bytes = unhex(
         "15000000 2a00 0100 07000000 0200 6d65 01000000 0100 67"
             .replace(' ', "")
@@ -110,23 +111,29 @@ fn what_is_read_as_something_else() {
     let mut bytes = [&[0x13], &bytes[1..]].concat();
     let little = "all numbers are little-endian, and Kafka's are big-endian (network byte order): so \
                   they are exactly DeleteGroupsRequest version 1";
-    assert_eq!(first(Claim::Requests, &bytes), format!("0x0000 {little}"));
-    // A size that is right is none of them.
+    assert_eq!(
+        first_diagnosis(Claim::Requests, &bytes),
+        format!("0x0000 {little}")
+    );
+    // A correct size prefix is not part of the diagnosis.
     bytes[..4].reverse();
-    assert_eq!(first(Claim::Requests, &bytes), format!("0x0004 {little}"));
-    // InitProducerId 4: no text, and its correlation id starts like a Produce request of version 7.
+    assert_eq!(
+        first_diagnosis(Claim::Requests, &bytes),
+        format!("0x0004 {little}")
+    );
+    // InitProducerId v4 has no strings, and the correlation id looks like a Produce v7 header.
     let body = example_body(ApiKey(22), Direction::Response, 4);
     let response = response_frame(catalogue, ApiKey(22), 4, 7, &body);
-    let repair = first(Claim::Requests, &response);
+    let repair = first_diagnosis(Claim::Requests, &response);
     assert!(
         repair.starts_with("0x0004 the bytes are exactly a response of InitProducerId 5"),
         "{repair}"
     );
 }
 
-/// Who writes a member's subscription wrong has written the message around it right.
+/// A malformed subscription does not make the enclosing message malformed.
 #[test]
-fn a_mistake_inside_of_a_field_is_blamed_on_what_is_inside() {
+fn a_mistake_in_embedded_data_is_attributed_to_that_data() {
     let catalogue = Catalogue::current();
     let plan = catalogue
         .api_plan(JOIN_GROUP, Direction::Request, 7)
@@ -139,13 +146,13 @@ fn a_mistake_inside_of_a_field_is_blamed_on_what_is_inside() {
     };
     // Version 1, one topic, no user data, no partitions.
     assert_eq!(
-        first(
+        first_diagnosis(
             Claim::Requests,
             &with("0001 00000001 0001 74 ffffffff 00000000")
         ),
         "nothing"
     );
-    let repair = first(
+    let repair = first_diagnosis(
         Claim::Requests,
         &with("0001 00000001 02 74 ffffffff 00000000"),
     );
@@ -169,7 +176,7 @@ fn a_mistake_inside_of_a_field_is_blamed_on_what_is_inside() {
     value["RequestData"] = Json::from(hex);
     let body = body(envelope, &value).unwrap();
     let bytes = request_frame(catalogue, ApiKey(58), 0, 7, Some("client"), &body);
-    let repair = first(Claim::Requests, &bytes);
+    let repair = first_diagnosis(Claim::Requests, &bytes);
     assert!(
         repair.ends_with(
             "in RequestData: the tagged-fields byte (00) that ends HeartbeatRequest is missing"
@@ -190,10 +197,10 @@ fn batch_of(count: u8, magic: u8, length: i32, records: &[u8]) -> Vec<u8> {
     covered.extend([0, 0, 0, count]);
     covered.extend(records);
     let crc = Polynomial::Crc32c.of(&covered);
-    let follow = i32::try_from(9 + covered.len()).unwrap();
+    let batch_length = i32::try_from(9 + covered.len()).unwrap();
     [
         &[0; 8],
-        &(follow + length).to_be_bytes()[..],
+        &(batch_length + length).to_be_bytes()[..],
         &[0xff; 4],
         &[magic],
         &crc.to_be_bytes(),
@@ -217,14 +224,14 @@ fn produce(version: i16, records: &[u8]) -> Vec<u8> {
 }
 
 #[test]
-fn mistakes_of_who_writes_batches() {
+fn diagnoses_record_batch_encoding_mistakes() {
     let right = [16, 0, 0, 0, 2, b'k', 2, b'v', 0];
     let one = batch(2, 0, &right);
-    let follow = i32::try_from(one.len() - 12).unwrap();
+    let batch_length = i32::try_from(one.len() - 12).unwrap();
     let cases: [(Vec<u8>, &str); 17] = [
         (one.clone(), "nothing"),
         (
-            batch(2, follow.swap_bytes() - follow, &right),
+            batch(2, batch_length.swap_bytes() - batch_length, &right),
             "batch_length is little-endian; it should be 58",
         ),
         (
@@ -236,7 +243,7 @@ fn mistakes_of_who_writes_batches() {
             batch(2, 0, &[11, 0, 0, 0, 255, 255, 255, 255, 15, 1, b'v', 0]),
             "the varints of the records are plain",
         ),
-        // One batch that is right in front of it.
+        // Preceded by a valid batch.
         (
             [one, batch(2, 4, &right)].concat(),
             "batch_length counts itself: it is 62, and should be 58",
@@ -279,62 +286,67 @@ fn mistakes_of_who_writes_batches() {
             "the numbers of headers are int32",
         ),
     ];
-    for (records, says) in cases {
-        let repair = first(Claim::Requests, &produce(7, &records));
-        assert!(repair.contains(says), "{says}: {repair}");
+    for (records, expected) in cases {
+        let repair = first_diagnosis(Claim::Requests, &produce(7, &records));
+        assert!(repair.contains(expected), "{expected}: {repair}");
     }
-    // The place is that of the batch: 70 bytes behind that of the same mistake in the first.
-    let place = |records: &[u8]| {
-        let repair = first(Claim::Requests, &produce(7, records));
+    // The offset points into the faulty batch, which is 70 bytes later when it comes second.
+    let offset_of = |records: &[u8]| {
+        let repair = first_diagnosis(Claim::Requests, &produce(7, records));
         u32::from_str_radix(&repair[2..6], 16).unwrap()
     };
     let wrong = batch(2, 4, &right);
     let second = [batch(2, 0, &right), wrong.clone()].concat();
-    assert_eq!(place(&second), place(&wrong) + 70);
+    assert_eq!(offset_of(&second), offset_of(&wrong) + 70);
 }
 
-/// Brokers refuse messages of magic 0 and 1 from Produce 3 on, and take them before.
+/// Brokers reject magic 0 and 1 from Produce v3 on.
 #[test]
-fn old_messages_in_a_request_that_may_not_carry_them() {
+fn reports_legacy_messages_in_produce_v3_and_later() {
     let message = [&[0; 8][..], &[0, 0, 0, 14], &[0; 4], &[0, 0], &[0xff; 8]].concat();
     let crc = Polynomial::Crc32.of(&message[16..]).to_be_bytes();
     let message = [&message[..12], &crc, &message[16..]].concat();
     for (version, is_refused) in [(2, false), (3, true), (7, true)] {
         let run = kafscope(&["decode", "--only", "tree"], produce(version, &message));
-        let says = "magic 0; brokers refuse all but batches of magic 2";
-        assert_eq!(run.stdout.contains(says), is_refused, "{}", run.stdout);
+        let expected = "magic 0; brokers refuse all but batches of magic 2";
+        assert_eq!(run.stdout.contains(expected), is_refused, "{}", run.stdout);
         assert_eq!(run.status, 0);
     }
 }
 
-/// Brokers take one record batch a partition from Produce 3 on.
+/// Brokers accept one record batch per partition from Produce v3 on.
 #[test]
-fn a_second_batch_in_a_request_that_may_carry_one() {
+fn reports_a_second_batch_for_one_partition() {
     let one = batch(2, 0, &[16, 0, 0, 0, 2, b'k', 2, b'v', 0]);
     let two = [one.clone(), one.clone()].concat();
-    for (records, n_told) in [(&one, 0), (&two, 1)] {
+    for (records, n_reports) in [(&one, 0), (&two, 1)] {
         let run = kafscope(&["decode", "--only", "tree"], produce(7, records));
-        let says = "a second record batch; brokers refuse all but exactly one";
-        assert_eq!(run.stdout.matches(says).count(), n_told, "{}", run.stdout);
+        let expected = "a second record batch; brokers refuse all but exactly one";
+        assert_eq!(
+            run.stdout.matches(expected).count(),
+            n_reports,
+            "{}",
+            run.stdout
+        );
         assert_eq!(run.status, 0);
     }
 }
 
-/// In milliseconds all of today is in January 1970, where it was written in seconds.
+/// A current time in seconds falls in January 1970 when read as milliseconds.
 #[test]
-fn times_in_seconds() {
+fn reports_timestamps_in_seconds() {
     let mut one = batch(2, 0, &[16, 0, 0, 0, 2, b'k', 2, b'v', 0]);
-    let told = |batch: &[u8]| kafscope(&["decode", "--only", "tree"], produce(7, batch)).stdout;
+    let output = |batch: &[u8]| kafscope(&["decode", "--only", "tree"], produce(7, batch)).stdout;
     one[27..35].copy_from_slice(&1_730_455_200_i64.to_be_bytes());
-    let says =
+    let expected =
         "1970-01-21T00:40:55.200Z; in seconds 2024-11-01T10:00:00Z, and milliseconds belong here";
-    assert!(told(&one).contains(says), "{}", told(&one));
+    assert!(output(&one).contains(expected), "{}", output(&one));
     one[27..35].copy_from_slice(&1_730_455_200_000_i64.to_be_bytes());
-    assert!(!told(&one).contains("in seconds"), "{}", told(&one));
+    assert!(!output(&one).contains("in seconds"), "{}", output(&one));
 }
 
 #[test]
-fn a_batch_without_the_length_in_front_of_it() {
+fn diagnoses_a_missing_records_length() {
     let one = batch(2, 0, &[16, 0, 0, 0, 2, b'k', 2, b'v', 0]);
     let cases = [
         (7, &[0, 0, 0, 70][..], "an int32 (70)"),
@@ -348,7 +360,7 @@ fn a_batch_without_the_length_in_front_of_it() {
         bytes.drain(at..content);
         bytes[3] -= u8::try_from(length.len()).unwrap();
         assert_eq!(
-            first(Claim::Requests, &bytes),
+            first_diagnosis(Claim::Requests, &bytes),
             format!(
                 "{at:#06x} the length of Records is missing, {right}: the record batch starts where \
                  it belongs"
@@ -357,10 +369,10 @@ fn a_batch_without_the_length_in_front_of_it() {
     }
 }
 
-/// What would be an error code if the version were another is not explained.
+/// Bytes that are an error code only because the version is wrong are not explained.
 #[test]
-fn error_codes_that_are_misread_mean_nothing() {
-    // DeleteTopics 6 read as version 5: the topic id is no error.
+fn misread_error_codes_are_not_explained() {
+    // DeleteTopics v6 decoded as v5: the topic id is not an error code.
     let body = example_body(ApiKey(20), Direction::Response, 6);
     let bytes = response_frame(Catalogue::current(), ApiKey(20), 6, 7, &body);
     let args = |version| {
@@ -383,7 +395,7 @@ fn error_codes_that_are_misread_mean_nothing() {
         wrong.stdout
     );
     assert!(!wrong.stdout.contains("note [error"), "{}", wrong.stdout);
-    // It was read, whatever it is; who wants to know otherwise says so.
+    // Decoding succeeds unless `--fail-on` is given.
     assert_eq!(wrong.status, 0);
     for (severity, status) in [("error", 1), ("never", 0)] {
         let args = [&args("5")[..], &["--fail-on", severity]].concat();
@@ -391,9 +403,9 @@ fn error_codes_that_are_misread_mean_nothing() {
     }
 }
 
-/// A mistake makes what follows it something else, but not what it has nothing to do with.
+/// A mistake invalidates only the fields that it shifts.
 #[test]
-fn error_codes_beside_a_mistake_are_explained() {
+fn error_codes_unaffected_by_a_mistake_are_explained() {
     let catalogue = Catalogue::current();
     let decode = |api: &str, version: &str, bytes: &[u8]| {
         let args = ["decode", "--response", "--api", api, "--version", version];
@@ -412,15 +424,15 @@ fn error_codes_beside_a_mistake_are_explained() {
     value["Groups"] = json!([group, refused]);
     let content = body(plan, &value).unwrap();
     let mut bytes = response_frame(catalogue, groups, 4, 7, &content);
-    let told = decode("DescribeGroups", "4", &bytes);
-    assert!(told.contains("note [diagnosis]"), "{told}");
-    assert!(told.contains("note [error 15]"), "{told}");
-    // Nor does a wrong size in front of all that change it.
+    let output = decode("DescribeGroups", "4", &bytes);
+    assert!(output.contains("note [diagnosis]"), "{output}");
+    assert!(output.contains("note [error 15]"), "{output}");
+    // A wrong size prefix does not affect the error code either.
     bytes[3] = bytes[3].wrapping_add(1);
-    let told = decode("DescribeGroups", "4", &bytes);
-    assert!(told.contains("everything but the size fits"), "{told}");
-    assert!(told.contains("note [error 15]"), "{told}");
-    // In a body by itself the first four bytes are no size.
+    let output = decode("DescribeGroups", "4", &bytes);
+    assert!(output.contains("everything but the size fits"), "{output}");
+    assert!(output.contains("note [error 15]"), "{output}");
+    // The first four bytes of a bare body are not a size prefix.
     let plan = catalogue
         .api_plan(ApiKey(20), Direction::Response, 1)
         .unwrap();
@@ -430,10 +442,9 @@ fn error_codes_beside_a_mistake_are_explained() {
     assert!(!run.stdout.contains("note [error"), "{}", run.stdout);
 }
 
-/// Who asks for errors wants to hear that nothing was read; the exit status is not for readings that
-/// are shown beside.
+/// `--fail-on` fails on undecoded input, but ignores errors in alternative interpretations.
 #[test]
-fn what_is_not_decoded_fails_who_asks() {
+fn fail_on_fails_for_undecoded_input() {
     let http = b"GET / HTTP/1.1\r\nHost: x\r\n\r\n";
     let http: String = http.iter().map(|byte| format!("{byte:02x}")).collect();
     let log = "WARN Invalid receive (size = 1195725856 larger than 104857600)";
@@ -442,18 +453,18 @@ fn what_is_not_decoded_fails_who_asks() {
         for (severity, status) in [("error", 1), ("warning", 1), ("note", 1), ("never", 0)] {
             let run = kafscope(&["decode", "--fail-on", severity], paste);
             assert_eq!(run.status, status, "{paste} {severity}");
-            let says = "standard input: nothing in it is decoded";
-            assert_eq!(run.stderr.contains(says), status == 1, "{}", run.stderr);
+            let expected = "standard input: nothing in it is decoded";
+            assert_eq!(run.stderr.contains(expected), status == 1, "{}", run.stderr);
         }
         assert_eq!(kafscope(&["decode"], paste).status, 0);
     }
-    // ApiVersions 0, and behind it, as a message of its own, what is none.
+    // ApiVersions v0, followed by a separate piece that is not a message.
     let request = "0000000a00120000000000010000";
     let both = format!("{request}\n\n00000000");
     let run = kafscope(&["decode", "--fail-on", "error"], &both);
     assert_eq!(run.status, 1, "{}", run.stdout);
     assert!(run.stderr.contains("1 of 2 pieces"), "{}", run.stderr);
-    // Metadata 0, and read as a dump a response with an error.
+    // Metadata v0; interpreted as a hex dump, it is a malformed response.
     let twice = "0000 0012 0003 0000 0000 0001 0004 7465 7374 0000 0000";
     let run = kafscope(&["decode", "--json", "--fail-on", "error"], twice);
     let mut lines = run.stdout.lines();
@@ -467,22 +478,22 @@ fn what_is_not_decoded_fails_who_asks() {
 }
 
 #[test]
-fn two_requests_without_their_sizes() {
+fn diagnoses_two_requests_without_size_prefixes() {
     let catalogue = Catalogue::current();
     let body = example_body(HEARTBEAT, Direction::Request, 4);
     let request = request_frame(catalogue, HEARTBEAT, 4, 7, Some("client"), &body);
     let both = [&request[4..], &request[4..]].concat();
-    let repair = first(Claim::Requests, &both);
+    let repair = first_diagnosis(Claim::Requests, &both);
     assert!(
         repair.contains("are another one without its size: exactly HeartbeatRequest version 4"),
         "{repair}"
     );
 }
 
-/// The likeliest mistake has a line of its own, all others share one.
+/// The likeliest diagnosis gets its own line; the others share one.
 #[test]
-fn other_mistakes_are_told_in_one_line() {
-    let bytes = without_front(ApiKey(9), 5, 4);
+fn alternative_diagnoses_share_one_line() {
+    let bytes = response_without_leading_bytes(ApiKey(9), 5, 4);
     let args = [
         "decode",
         "--response",
@@ -491,12 +502,12 @@ fn other_mistakes_are_told_in_one_line() {
         "--version",
         "5",
     ];
-    let told = kafscope(&args, &bytes).stdout;
-    assert_eq!(told.matches("note [diagnosis]").count(), 2, "{told}");
-    assert_eq!(told.matches("also possible: ").count(), 1, "{told}");
+    let output = kafscope(&args, &bytes).stdout;
+    assert_eq!(output.matches("note [diagnosis]").count(), 2, "{output}");
+    assert_eq!(output.matches("also possible: ").count(), 1, "{output}");
 }
 
-/// A request of client "me", with its size.
+/// A size-prefixed request from client "me".
 fn request_of(api_and_version: &str, correlation_id: u32, body: &str) -> Vec<u8> {
     let hex = format!("{api_and_version} {correlation_id:08x} 0002 6d65 {body}");
     let message = unhex(&hex.replace(' ', ""));
@@ -506,16 +517,16 @@ fn request_of(api_and_version: &str, correlation_id: u32, body: &str) -> Vec<u8>
 
 const DELETE_GROUPS_1: &str = "002a 0001";
 
-/// One with bytes from 80 on, and a line feed.
+/// A request that contains non-ASCII bytes and a line feed.
 fn delete_groups() -> Vec<u8> {
     let body = "00000002 0003 67c3bc 000a 78787878787878787878";
     request_of(DELETE_GROUPS_1, 0xff, body)
 }
 
 #[test]
-fn bytes_that_were_taken_for_text() {
+fn diagnoses_corruption_by_text_conversion() {
     let frame = delete_groups();
-    let sized = |bytes: &[u8]| first(Claim::Requests, bytes);
+    let sized = |bytes: &[u8]| first_diagnosis(Claim::Requests, bytes);
     assert_eq!(sized(&frame), "nothing");
     let mut crlf = frame.clone();
     crlf.insert(26, b'\r');
@@ -545,40 +556,40 @@ fn bytes_that_were_taken_for_text() {
 }
 
 #[test]
-fn a_message_that_is_framed_twice() {
+fn diagnoses_a_doubled_size_prefix() {
     let frame = delete_groups();
     for size in [37_u32, 33] {
         let twice = [&size.to_be_bytes(), frame.as_slice()].concat();
         assert_eq!(
-            first(Claim::Requests, &twice),
+            first_diagnosis(Claim::Requests, &twice),
             "0x0000 the message is framed twice: behind these 4 bytes stands its size, 33 (0x21)"
         );
     }
 }
 
-/// What a release to come may send is not taken for a response that it could be as well.
+/// A request of a future version is not reinterpreted as a response that also fits.
 #[test]
-fn a_request_of_a_newer_version_is_not_denied() {
+fn a_request_of_a_newer_version_stays_a_request() {
     let body = "02 67 00000001 02 6d 00 fd 01000202 78";
-    let remarks = |version: &str| {
+    let decode = |version: &str| {
         let size = 0x1a;
         let text = format!("{size:08x} 000c {version} 00000000 ffff 00 {body}");
         let run = kafscope(&["decode"], text);
         (run.stdout.contains("Heartbeat has versions"), run.stderr)
     };
-    assert_eq!(remarks("0005"), (true, String::new()));
-    let (is_unknown, said) = remarks("0029");
+    assert_eq!(decode("0005"), (true, String::new()));
+    let (is_unknown, stderr) = decode("0029");
     assert!(
-        is_unknown && said.contains("no Heartbeat request"),
-        "{said}"
+        is_unknown && stderr.contains("no Heartbeat request"),
+        "{stderr}"
     );
 }
 
 #[test]
-fn texts_that_end_with_a_nul() {
+fn diagnoses_nul_terminated_strings() {
     let repair = |body: &str| {
         let request = request_of(DELETE_GROUPS_1, 7, body);
-        first(Claim::Requests, &request)
+        first_diagnosis(Claim::Requests, &request)
     };
     assert_eq!(
         repair("00000002 0003 6f6e65 00 0003 74776f 00"),
@@ -592,25 +603,29 @@ fn texts_that_end_with_a_nul() {
     );
 }
 
-/// A topic's partitions in front of its name, in a DeleteRecords request.
+/// A DeleteRecords request with a topic's partitions before its name.
 #[test]
-fn fields_that_have_changed_places() {
+fn diagnoses_swapped_fields() {
     let body = "00000001 00000001 00000000 0000000000000009 0001 74 00007530";
     assert_eq!(
-        first(Claim::Requests, &request_of("0015 0000", 7, body)),
+        first_diagnosis(Claim::Requests, &request_of("0015 0000", 7, body)),
         "0x0014 Partitions stands in front of Name, and should stand behind it"
     );
 }
 
-/// What the size says is missing can be no more than the fields need that are missing.
+/// A message is truncated only if the missing fields account for the missing bytes.
 #[test]
-fn a_size_that_says_too_much_is_no_cut() {
+fn an_excessive_size_is_not_treated_as_truncation() {
     // Heartbeat version 0 without the last two bytes of its member id.
-    let whole = request_of("000c 0000", 7, "0005 67726f7570 00000003 0006 6d656d626572");
-    for (more, is_cut) in [(2, true), (20, false)] {
-        let mut cut = whole[..whole.len() - 2].to_vec();
-        let size = u8::try_from(cut.len() - 4 + more).unwrap();
-        cut[3] = size;
-        assert_eq!(first(Claim::Requests, &cut) == "nothing", is_cut, "{more}");
+    let complete = request_of("000c 0000", 7, "0005 67726f7570 00000003 0006 6d656d626572");
+    for (more, is_truncated) in [(2, true), (20, false)] {
+        let mut truncated = complete[..complete.len() - 2].to_vec();
+        let size = u8::try_from(truncated.len() - 4 + more).unwrap();
+        truncated[3] = size;
+        assert_eq!(
+            first_diagnosis(Claim::Requests, &truncated) == "nothing",
+            is_truncated,
+            "{more}"
+        );
     }
 }

@@ -1,5 +1,5 @@
-//! Known mistakes, made in real messages of every API at every place where they can be made: the
-//! first repair must name the mistake, at its place.
+//! Injects known encoding mistakes at every possible position in messages of every API. The first
+//! repair must identify the mistake and its offset.
 
 use std::collections::BTreeMap;
 
@@ -13,13 +13,13 @@ use kafscope::{
 
 use crate::vectors::vectors;
 
-/// Where a message can be got wrong, as its decode tells.
+/// Collects the fields of a message at which a mistake can be injected.
 #[derive(Default)]
 struct Leaves {
     found: Vec<Leaf>,
     errors: usize,
-    /// Compounds that are open, and which of them is the outermost tagged field: its size counts
-    /// what is inside, so that no mistake in there comes alone.
+    /// The current nesting depth, and that of the outermost tagged-fields section. That section is
+    /// skipped: its sizes would turn one mistake into two.
     depth: usize,
     tagged: Option<usize>,
 }
@@ -32,8 +32,8 @@ struct Leaf {
 
 #[derive(Clone, Copy, PartialEq)]
 enum LeafKind {
-    /// The length of a text, of bytes or of an array: bytes of it where it is not compact, the
-    /// length.
+    /// The length prefix of a string, bytes or array. `fixed` is its width in non-flexible
+    /// versions.
     Length {
         fixed: usize,
         length: usize,
@@ -99,15 +99,15 @@ impl Sink for Leaves {
 }
 
 /// A message with one mistake.
-struct Wrong {
+struct Mutant {
     mistake: &'static str,
-    /// A word of the repair.
-    says: &'static str,
+    /// Phrases, separated by `|`, of which the repair must contain one.
+    phrases: &'static str,
     at: usize,
     bytes: Vec<u8>,
 }
 
-/// Replaces `len` bytes at `at` and sets the size right.
+/// Replaces `len` bytes at `at` and updates the size prefix.
 fn splice(frame: &[u8], at: usize, len: usize, with: &[u8]) -> Vec<u8> {
     let mut bytes = [&frame[..at], with, &frame[at + len..]].concat();
     let size = i32::try_from(bytes.len() - 4).unwrap();
@@ -115,13 +115,13 @@ fn splice(frame: &[u8], at: usize, len: usize, with: &[u8]) -> Vec<u8> {
     bytes
 }
 
-/// `frame` with each mistake at each place.
-fn spoil(frame: &[u8], leaves: &[Leaf]) -> Vec<Wrong> {
-    let mut wrongs = Vec::new();
-    let mut push = |mistake, says, at, bytes| {
-        wrongs.push(Wrong {
+/// Every variant of `frame` that has exactly one mistake.
+fn inject_mistakes(frame: &[u8], leaves: &[Leaf]) -> Vec<Mutant> {
+    let mut mutants = Vec::new();
+    let mut push = |mistake, phrases, at, bytes| {
+        mutants.push(Mutant {
             mistake,
-            says,
+            phrases,
             at,
             bytes,
         });
@@ -233,22 +233,27 @@ fn spoil(frame: &[u8], leaves: &[Leaf]) -> Vec<Wrong> {
     sized[..4].copy_from_slice(&i32::try_from(frame.len()).unwrap().to_be_bytes());
     push("size counts itself", "counts itself", 0, sized);
     push("size missing", "size", 0, frame[4..].to_vec());
-    push("size cut", "2 of the 4 bytes", 0, frame[2..].to_vec());
-    push("glued", "behind it", frame.len(), [frame, frame].concat());
-    wrongs
+    push("size truncated", "2 of the 4 bytes", 0, frame[2..].to_vec());
+    push(
+        "concatenated",
+        "behind it",
+        frame.len(),
+        [frame, frame].concat(),
+    );
+    mutants
 }
 
 #[derive(Default)]
 struct Score {
-    made: usize,
-    silent: usize,
+    injected: usize,
+    undetected: usize,
     first: usize,
-    named: usize,
+    diagnosed: usize,
     misses: Vec<String>,
 }
 
 #[test]
-fn every_known_mistake_is_named_at_its_place() {
+fn every_known_mistake_is_diagnosed_at_its_offset() {
     let catalogue = Catalogue::current();
     let mut scores: BTreeMap<&str, Score> = BTreeMap::new();
     for vector in vectors().iter().step_by(5) {
@@ -292,58 +297,58 @@ fn every_known_mistake_is_named_at_its_place() {
             };
             leaves
         };
-        let whole = leaves(&frame);
-        assert_eq!(whole.errors, 0);
-        for wrong in spoil(&frame, &whole.found) {
-            let score = scores.entry(wrong.mistake).or_default();
-            score.made += 1;
-            if leaves(&wrong.bytes).errors == 0 {
-                score.silent += 1;
+        let valid = leaves(&frame);
+        assert_eq!(valid.errors, 0);
+        for mutant in inject_mistakes(&frame, &valid.found) {
+            let score = scores.entry(mutant.mistake).or_default();
+            score.injected += 1;
+            if leaves(&mutant.bytes).errors == 0 {
+                score.undetected += 1;
                 continue;
             }
             let subject = Subject::Message(claim, Framing::Sized);
-            let repairs = diagnose(catalogue, subject, &wrong.bytes);
-            let names = |repair: &kafscope::decode::Repair| {
-                wrong
-                    .says
+            let repairs = diagnose(catalogue, subject, &mutant.bytes);
+            let identifies = |repair: &kafscope::decode::Repair| {
+                mutant
+                    .phrases
                     .split('|')
                     .any(|word| repair.message.contains(word))
-                    && repair.span.at.abs_diff(wrong.at) <= 4
+                    && repair.span.at.abs_diff(mutant.at) <= 4
             };
-            if repairs.first().is_some_and(names) {
+            if repairs.first().is_some_and(identifies) {
                 score.first += 1;
             } else if score.misses.len() < 10 {
                 score.misses.push(format!(
                     "{} {} at {:#x} of {}: {:?}",
                     vector.message,
                     vector.version,
-                    wrong.at,
-                    wrong.bytes.len(),
+                    mutant.at,
+                    mutant.bytes.len(),
                     repairs
                         .iter()
                         .map(|r| format!("{:#x} {}", r.span.at, r.message))
                         .collect::<Vec<_>>()
                 ));
             }
-            if repairs.iter().any(names) {
-                score.named += 1;
+            if repairs.iter().any(identifies) {
+                score.diagnosed += 1;
             }
         }
     }
     for (mistake, score) in &scores {
-        let n = score.made - score.silent;
-        // A field left out can be told from others of its kind by luck alone, and so can zeros.
-        let (first, named) = match *mistake {
+        let n = score.injected - score.undetected;
+        // A missing field is ambiguous among neighbours of the same type, and so are runs of zeros.
+        let (first, diagnosed) = match *mistake {
             "field missing" => (0.35, 0.6),
             "int64 as int32" | "int32 as int64" => (0.4, 0.6),
             _ => (0.9, 0.97),
         };
         let share = |count: usize| count as f64 / n as f64;
         assert!(
-            n > 100 && share(score.first) > first && share(score.named) > named,
-            "{mistake}: {n} made, {} named first, {} named\n{}",
+            n > 100 && share(score.first) > first && share(score.diagnosed) > diagnosed,
+            "{mistake}: {n} injected, {} diagnosed first, {} diagnosed\n{}",
             score.first,
-            score.named,
+            score.diagnosed,
             score.misses.join("\n")
         );
     }

@@ -1,4 +1,4 @@
-//! Names of topic ids and addresses of node ids, from wherever in a capture they were seen.
+//! Resolution of topic ids to names and node ids to addresses, across a whole capture.
 
 mod topic_ids;
 
@@ -21,19 +21,19 @@ const OFFSETS: &str = "0f0e0d0c-0b0a-0908-0706-050403020100";
 const ORDERS: &str = "1f1e1d1c-1b1a-1918-1716-151413121110";
 const LOG: &str = "00000000-0000-0000-0000-000000000001";
 
-/// A capture of connections to one server, in which messages follow each other.
+/// Builds a capture of sequential exchanges on connections to one server.
 #[derive(Default)]
 pub(crate) struct Traffic {
     packets: Vec<u8>,
     n_packets: u32,
-    /// Where the last one starts.
+    /// File offset of the last packet.
     last_packet: usize,
     /// Bytes sent by client and server, by connection.
     sent: [[u32; 2]; 4],
 }
 
 impl Traffic {
-    /// An exchange on a connection.
+    /// Appends an exchange on a connection.
     pub(crate) fn exchange(
         mut self,
         connection: usize,
@@ -57,7 +57,7 @@ impl Traffic {
         self
     }
 
-    /// Adds a zero to the message in the last packet, which has a header of 54 bytes.
+    /// Appends a zero byte to the message in the last packet, whose headers take 54 bytes.
     fn lengthen(&mut self) {
         let at = self.last_packet;
         let message = self.packets[at + 16 + 54..].to_vec();
@@ -114,8 +114,8 @@ pub(crate) fn opened(session: &Session, n: usize, direction: Direction) -> Tree 
         .tree
 }
 
-/// The value at a path as the tree shows it.
-fn shown(tree: &Tree, path: &str) -> String {
+/// The value at a path, as rendered in the tree.
+fn rendered_value(tree: &Tree, path: &str) -> String {
     let id = tree
         .nodes()
         .filter(|&id| tree.value(id).is_some())
@@ -127,7 +127,7 @@ fn shown(tree: &Tree, path: &str) -> String {
         .unwrap()
 }
 
-/// A batch with the commit of an offset.
+/// A batch with one offset commit record.
 fn commit() -> Vec<u8> {
     let key = [&[0, 1], &smallest(plan("OffsetCommitKey", 0))[..]].concat();
     let value = [&[0, 3], &smallest(plan("OffsetCommitValue", 3))[..]].concat();
@@ -154,7 +154,7 @@ fn metadata(id: i32, host: &str, topic: &str, name: &str) -> Json {
 }
 
 #[test]
-fn names_are_known_in_the_whole_capture() {
+fn names_resolve_across_the_capture() {
     let (request, response) = fetched(OFFSETS, &commit());
     let session = Traffic::default()
         .exchange(0, "Fetch", 13, &request, &response)
@@ -175,17 +175,17 @@ fn names_are_known_in_the_whole_capture() {
         .open();
     let tree = opened(&session, 1, Direction::Request);
     let id = format!("{OFFSETS} (Dw4NDAsKCQgHBgUEAwIBAA, __consumer_offsets)");
-    assert_eq!(shown(&tree, "Topics[0].TopicId"), id);
-    assert_eq!(shown(&tree, "ReplicaId"), "-1 (consumer)");
+    assert_eq!(rendered_value(&tree, "Topics[0].TopicId"), id);
+    assert_eq!(rendered_value(&tree, "ReplicaId"), "-1 (consumer)");
     let tree = opened(&session, 1, Direction::Response);
-    assert_eq!(shown(&tree, "Responses[0].TopicId"), id);
+    assert_eq!(rendered_value(&tree, "Responses[0].TopicId"), id);
     let leader = "Responses[0].Partitions[0].CurrentLeader.LeaderId";
-    // Both addresses, and nothing that would turn the terminal's text.
+    // Both addresses are listed, with the bidi override escaped.
     assert_eq!(
-        shown(&tree, leader),
+        rendered_value(&tree, leader),
         "3 (kafka-3:9092, \\u{202e}moved:9092)"
     );
-    // Records of a topic whose name is known are read.
+    // Records of an internal topic are decoded once its name is known.
     let key = "Responses[0].Partitions[0].Records[0].records[0].key";
     let ty = tree
         .nodes()
@@ -193,15 +193,18 @@ fn names_are_known_in_the_whole_capture() {
         .and_then(|id| columns(&tree, id, Wording::Counted, Cut::Wide))
         .map(|columns| columns.ty);
     assert_eq!(ty.as_deref(), Some("OffsetCommitKey"));
-    // What the message says itself goes before what others say.
+    // Names in the message itself take precedence.
     let tree = opened(&session, 3, Direction::Response);
-    assert_eq!(shown(&tree, "ControllerId"), "3 (\\u{202e}moved:9092)");
+    assert_eq!(
+        rendered_value(&tree, "ControllerId"),
+        "3 (\\u{202e}moved:9092)"
+    );
     let replica = "Topics[0].Partitions[0].ReplicaNodes[1]";
-    assert_eq!(shown(&tree, replica), "9");
+    assert_eq!(rendered_value(&tree, replica), "9");
 }
 
 #[test]
-fn records_of_the_metadata_log_name_topics_and_nodes() {
+fn metadata_log_records_resolve_topic_and_node_ids() {
     let framed = |ty: u8, version: u8, name: &str, values: &Json| {
         let body = encoded(name, version.into(), values);
         [&[1, ty, version], &body[..]].concat()
@@ -235,7 +238,7 @@ fn records_of_the_metadata_log_name_topics_and_nodes() {
         .exchanges()
         .map(|exchange| index.topics(&exchange).collect())
         .collect();
-    // The log has a fixed id. Topics that its records name are not topics of the exchange.
+    // The metadata log has a fixed id. Topics in its records are not topics of the exchange.
     assert_eq!(
         topics,
         [
@@ -245,16 +248,16 @@ fn records_of_the_metadata_log_name_topics_and_nodes() {
     );
     drop(index);
     let tree = opened(&session, 2, Direction::Response);
-    assert!(shown(&tree, "Responses[0].TopicId").ends_with(", orders)"));
+    assert!(rendered_value(&tree, "Responses[0].TopicId").ends_with(", orders)"));
     assert_eq!(
-        shown(&tree, "Responses[0].Partitions[0].CurrentLeader.LeaderId"),
+        rendered_value(&tree, "Responses[0].Partitions[0].CurrentLeader.LeaderId"),
         "3 (kafka-3:9092, kafka-3:9093)"
     );
 }
 
-/// Brokers exist whose every Metadata response has a byte too many.
+/// Some brokers append an extra byte to every Metadata response.
 #[test]
-fn names_before_the_first_fault_of_a_message_count() {
+fn names_before_the_first_decode_error_are_used() {
     let (request, _) = fetched(ORDERS, &[]);
     let mut traffic = Traffic::default().exchange(
         0,
@@ -263,7 +266,7 @@ fn names_before_the_first_fault_of_a_message_count() {
         &json!({"Topics": null}),
         &metadata(3, "kafka-3", ORDERS, "orders"),
     );
-    // Makes the response, which the last packet holds alone, a byte longer.
+    // The last packet contains only the response.
     traffic.lengthen();
     let session = traffic
         .exchange(1, "Fetch", 13, &request, &json!({}))
@@ -275,7 +278,7 @@ fn names_before_the_first_fault_of_a_message_count() {
 }
 
 #[test]
-fn a_message_by_itself_knows_what_it_says() {
+fn a_standalone_message_resolves_its_own_ids() {
     let bytes = encoded(
         "MetadataResponse",
         12,
@@ -283,9 +286,9 @@ fn a_message_by_itself_knows_what_it_says() {
     );
     let (tree, _) = decoded("MetadataResponse", 12, &bytes);
     let leader = "Topics[0].Partitions[0].LeaderId";
-    assert_eq!(shown(&tree, leader), "3 (kafka-3:9092)");
-    assert!(shown(&tree, "Topics[0].TopicId").ends_with(", orders)"));
-    // Addresses that come behind all that they are of.
+    assert_eq!(rendered_value(&tree, leader), "3 (kafka-3:9092)");
+    assert!(rendered_value(&tree, "Topics[0].TopicId").ends_with(", orders)"));
+    // The addresses come after the node ids that refer to them.
     let values = json!({
         "Responses": [{"TopicId": ORDERS, "Partitions": [
             {"CurrentLeader": {"LeaderId": 3, "LeaderEpoch": 1}}]}],
@@ -293,8 +296,8 @@ fn a_message_by_itself_knows_what_it_says() {
     });
     let (tree, _) = decoded("FetchResponse", 16, &encoded("FetchResponse", 16, &values));
     let leader = "Responses[0].Partitions[0].CurrentLeader.LeaderId";
-    assert_eq!(shown(&tree, leader), "3 ([::1]:9092)");
-    // The addresses there are the leader's, and the candidate was named last.
+    assert_eq!(rendered_value(&tree, leader), "3 ([::1]:9092)");
+    // These endpoints belong to the leader, although the candidate's id comes last.
     let values = json!({
         "Topics": [{"TopicName": "t", "Partitions": [
             {"LeaderId": 3, "PreferredCandidates": [{"CandidateId": 4}]}]}],
@@ -303,12 +306,11 @@ fn a_message_by_itself_knows_what_it_says() {
     let bytes = encoded("EndQuorumEpochRequest", 1, &values);
     let (tree, _) = decoded("EndQuorumEpochRequest", 1, &bytes);
     let candidate = "Topics[0].Partitions[0].PreferredCandidates[0].CandidateId";
-    assert_eq!(shown(&tree, candidate), "4");
+    assert_eq!(rendered_value(&tree, candidate), "4");
 }
 
-/// Every field that holds the id of a node is known to do so.
 #[test]
-fn every_node_id_is_one() {
+fn every_node_id_field_has_the_broker_id_role() {
     use kafscope::{
         event::Role,
         schema::{FieldPlan, StructPlan, TypePlan},
@@ -336,7 +338,7 @@ fn every_node_id_is_one() {
         let definition = catalogue.definition(name).unwrap().unwrap();
         for version in definition.ever.iter() {
             walk(&plan(name, version).body, &mut |field, role| {
-                let of = |part: &&str| field.node.name.to_lowercase().contains(part);
+                let name_contains = |part: &&str| field.node.name.to_lowercase().contains(part);
                 let is_int32 = field.field.ty_name.ends_with("int32");
                 let is_named = [
                     "brokerid",
@@ -347,7 +349,7 @@ fn every_node_id_is_one() {
                     "isr",
                 ]
                 .iter()
-                .any(of);
+                .any(name_contains);
                 if is_int32 && is_named {
                     assert_eq!(role, Role::BrokerId, "{name} {}", field.node.name);
                 }

@@ -8,8 +8,8 @@ use std::{
 
 #[test]
 fn an_output_that_is_an_input_is_refused() {
-    let folder = tempfile::tempdir().unwrap();
-    let at = |name: &str| folder.path().join(name);
+    let dir = tempfile::tempdir().unwrap();
+    let at = |name: &str| dir.path().join(name);
     for name in ["in", "site"] {
         fs::create_dir(at(name)).unwrap();
     }
@@ -35,7 +35,7 @@ fn an_output_that_is_an_input_is_refused() {
     };
     let run = |line: &str| {
         Command::new(env!("CARGO_BIN_EXE_kafscope"))
-            .current_dir(folder.path())
+            .current_dir(dir.path())
             .args(line.split(' '))
             .stdin(File::open(at("in/t.pcap")).unwrap())
             .output()
@@ -66,8 +66,8 @@ fn an_output_that_is_an_input_is_refused() {
 
 #[test]
 fn the_tui_does_not_save_over_its_input() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("dump.txt");
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("dump.txt");
     fs::copy("samples/wrong-size.txt", &path).unwrap();
     let name = path.to_str().unwrap();
     let mut terminal = crate::pty::Terminal::start(&[name], 160, 30);

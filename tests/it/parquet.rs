@@ -1,4 +1,4 @@
-//! Parquet files, read back by a reader that knows nothing of what wrote them.
+//! Parquet export, read back with an independent reader.
 
 use std::{fs, fs::File, path::Path};
 
@@ -16,10 +16,10 @@ use crate::{
 const TOPICS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/topics.pcap");
 const WORKLOAD: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/workload.pcap.zst");
 
-/// The usual columns that are no members of a line of JSON.
+/// Default columns that the JSON output does not have.
 const ADDED: [&str; 2] = ["time", "bytes"];
 
-/// Members that a line has only where there is something to say.
+/// Members that the JSON output omits when they have these default values.
 const OPTIONAL: [(&str, Json); 5] = [
     ("topics_cut", Json::Bool(false)),
     ("tls", Json::Null),
@@ -28,19 +28,19 @@ const OPTIONAL: [(&str, Json); 5] = [
     ("proxied_client", Json::Null),
 ];
 
-/// What a file holds.
+/// The contents of a Parquet file.
 struct Table {
-    /// The schema as text, a column a line.
+    /// The schema as text, one column per line.
     schema: String,
     rows: Vec<Json>,
-    /// Rows of each row group.
+    /// Row count of each row group.
     groups: Vec<i64>,
 }
 
-/// Exports to a file, and reads it.
+/// Exports to a Parquet file and reads it back.
 fn table(args: &[&str], input: impl AsRef<[u8]>) -> (Run, Table) {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("exchanges.parquet");
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("exchanges.parquet");
     let name = path.to_str().unwrap();
     let run = kafscope(&[&["export"], args, &["-o", name]].concat(), input);
     assert!(path.exists(), "{args:?}: {}", run.stderr);
@@ -63,7 +63,7 @@ fn row(row: parquet::errors::Result<Row>) -> Json {
     Json::Object(columns.map(|(name, field)| (name, cell(&field))).collect())
 }
 
-/// A cell as the contract of JSON has it.
+/// Converts a cell to its documented JSON representation.
 fn cell(field: &Field) -> Json {
     match field {
         Field::Null => Json::Null,
@@ -84,7 +84,7 @@ fn cell(field: &Field) -> Json {
                     .collect(),
             )
         }
-        other => panic!("no column is made of {other:?}"),
+        other => panic!("unexpected column type: {other:?}"),
     }
 }
 
@@ -96,13 +96,13 @@ fn lines(args: &[&str], input: impl AsRef<[u8]>) -> Vec<Map<String, Json>> {
         .collect()
 }
 
-/// The line of JSON that a row stands for.
+/// The JSON line that corresponds to a row.
 fn as_line(row: &Json) -> Map<String, Json> {
     let mut line = row.as_object().unwrap().clone();
     line.retain(|name, _| !ADDED.contains(&name.as_str()));
-    for (name, usual) in OPTIONAL {
+    for (name, default) in OPTIONAL {
         assert!(line.contains_key(name), "{name}");
-        if line[name] == usual {
+        if line[name] == default {
             line.remove(name);
         }
     }
@@ -114,8 +114,8 @@ fn as_line(row: &Json) -> Map<String, Json> {
     line
 }
 
-/// Compares each cell of a file with the member of the line.
-fn agree(path: &str) -> usize {
+/// Compares every cell with the output of `list --json`; returns the row count.
+fn assert_matches_json(path: &str) -> usize {
     let lines = lines(&["list", "--json", path], "");
     let (_, table) = table(&[path], "");
     assert_eq!(lines.len(), table.rows.len(), "{path}");
@@ -131,15 +131,15 @@ fn agree(path: &str) -> usize {
 }
 
 #[test]
-fn every_cell_is_the_member_of_the_line() {
+fn every_cell_matches_the_json_output() {
     let mut n_rows = 0;
-    for folder in ["samples", "tests/data/captures"] {
-        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(folder);
-        for entry in fs::read_dir(folder).unwrap() {
+    for dir in ["samples", "tests/data/captures"] {
+        let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join(dir);
+        for entry in fs::read_dir(dir).unwrap() {
             let path = entry.unwrap().path();
             let name = path.to_str().unwrap();
             if name.contains(".pcap") {
-                n_rows += agree(name);
+                n_rows += assert_matches_json(name);
             }
         }
     }
@@ -147,16 +147,16 @@ fn every_cell_is_the_member_of_the_line() {
 }
 
 #[test]
-fn whatever_is_on_the_wire_comes_through() {
+fn extreme_and_hostile_values_round_trip() {
     let mut other = request("日本 \"a\",b\n".as_bytes());
-    // The largest correlation ids, a client id that is no UTF-8, and none.
+    // Extreme correlation ids, a client id that is not UTF-8, and a null client id.
     other[8..12].copy_from_slice(&i32::MIN.to_be_bytes());
     other[14..16].copy_from_slice(b"\xff\x00");
-    let mut nameless = request(b"");
-    nameless.splice(12..16, [0xff, 0xff]);
-    nameless[3] -= 2;
-    nameless[8..12].copy_from_slice(&i32::MAX.to_be_bytes());
-    let bytes = capture(&[request(HOSTILE.as_bytes()), other, nameless]);
+    let mut anonymous = request(b"");
+    anonymous.splice(12..16, [0xff, 0xff]);
+    anonymous[3] -= 2;
+    anonymous[8..12].copy_from_slice(&i32::MAX.to_be_bytes());
+    let bytes = capture(&[request(HOSTILE.as_bytes()), other, anonymous]);
     let lines = lines(&["list", "--json", "-"], &bytes);
     let (run, table) = table(&["-"], &bytes);
     assert_eq!(run.status, 0, "{}", run.stderr);
@@ -173,18 +173,18 @@ fn whatever_is_on_the_wire_comes_through() {
 }
 
 #[test]
-fn columns_are_chosen_and_have_types() {
+fn selected_columns_are_typed() {
     let columns = "n,request.time,request,latency,body.Topics[].Name,body.ThrottleTimeMs,\
                    response.body.Topics[0].ErrorCode,body.ValidateOnly,body.GenerationId,\
                    body.MemberId,body.Topics,request.body.Topics[0],problems";
-    let (_, chosen) = table(&[TOPICS, "--columns", columns], "");
-    insta::assert_snapshot!("parquet_schema", chosen.schema);
+    let (_, selected) = table(&[TOPICS, "--columns", columns], "");
+    insta::assert_snapshot!("parquet_schema", selected.schema);
     for path in [TOPICS, WORKLOAD] {
-        let (_, chosen) = table(&[path, "--columns", &format!("{columns},n")], "");
+        let (_, selected) = table(&[path, "--columns", &format!("{columns},n")], "");
         let args = ["export", path, "--format", "json", "--columns", columns];
         let lines = lines(&args, "");
-        assert_eq!(lines.len(), chosen.rows.len());
-        for (line, row) in lines.iter().zip(&chosen.rows) {
+        assert_eq!(lines.len(), selected.rows.len());
+        for (line, row) in lines.iter().zip(&selected.rows) {
             assert_eq!(row.as_object().unwrap().len(), line.len());
             for (name, cell) in row.as_object().unwrap() {
                 let as_text = |json: &Json| match json {
@@ -195,7 +195,7 @@ fn columns_are_chosen_and_have_types() {
                 let expected = match &line[name] {
                     Json::Array(list) if is_text => list.iter().map(as_text).collect(),
                     one @ Json::Object(_) if is_text => as_text(one),
-                    // Requests and responses have it, so it is a list everywhere.
+                    // The field occurs in requests and responses, so the column is always a list.
                     Json::Null if cell.is_array() => json!([]),
                     one if cell.is_array() && !one.is_array() => json!([one]),
                     other => other.clone(),
@@ -204,7 +204,7 @@ fn columns_are_chosen_and_have_types() {
             }
         }
     }
-    // What is added and taken away is so of the usual columns.
+    // `+` and `-` modify the default columns.
     let (_, changed) = table(&[TOPICS, "--columns", "+body.ThrottleTimeMs,-kind"], "");
     let row = changed.rows[0].as_object().unwrap();
     assert!(row.contains_key("problems") && !row.contains_key("kind"));
@@ -218,7 +218,7 @@ fn columns_are_chosen_and_have_types() {
 }
 
 #[test]
-fn rows_are_those_that_were_asked_for_in_their_order() {
+fn rows_follow_filter_sort_and_limit() {
     let args = [
         "--filter",
         "api == 'CreateTopics' || api == 'DeleteTopics'",
@@ -239,21 +239,21 @@ fn rows_are_those_that_were_asked_for_in_their_order() {
 }
 
 #[test]
-fn a_file_without_rows_has_its_columns() {
+fn an_empty_file_has_the_full_schema() {
     let (full, some) = table(&[TOPICS], "");
     let (run, none) = table(&[TOPICS, "--filter", "api == 'Fetch'"], "");
     assert_eq!((full.status, run.status), (0, 1));
     assert!(run.stderr.contains("the filter takes none of 24 exchanges"));
-    let (nothing, nobody) = table(&["-"], capture(&[]));
-    assert_eq!(nothing.status, 1, "{}", nothing.stderr);
-    for empty in [none, nobody] {
+    let (empty_run, empty_capture) = table(&["-"], capture(&[]));
+    assert_eq!(empty_run.status, 1, "{}", empty_run.stderr);
+    for empty in [none, empty_capture] {
         assert!(empty.rows.is_empty());
         assert_eq!(empty.schema, some.schema);
     }
 }
 
 #[test]
-fn many_rows_are_several_row_groups() {
+fn large_exports_use_several_row_groups() {
     let requests = vec![request(b"orders"); 70_000];
     let (_, table) = table(
         &["-", "--columns", "n,topics,client_id"],
@@ -270,7 +270,7 @@ fn many_rows_are_several_row_groups() {
 
 #[test]
 #[cfg(target_os = "linux")]
-fn what_cannot_be_written_is_said_in_a_sentence() {
+fn write_errors_are_reported_in_one_line() {
     let run = kafscope(
         &["export", TOPICS, "--format", "parquet", "-o", "/dev/full"],
         "",

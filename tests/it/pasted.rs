@@ -1,4 +1,4 @@
-//! Several messages that were pasted: their list, the way through them, a search in them.
+//! Several messages pasted into the TUI: listing, navigation and search.
 
 use crate::{browsing::capture, screens::Session};
 use kafscope::{
@@ -7,7 +7,7 @@ use kafscope::{
 };
 use ratatui::crossterm::event::KeyCode;
 
-/// DeleteTopics 6 of topic "orders", and a Heartbeat 0 with a size that is wrong.
+/// DeleteTopics v6 for topic "orders", and a Heartbeat v0 with a wrong size prefix.
 const TWO: &str = "
 0000002a 0014 0006 00000005 0001 61 00
 02 07 6f7264657273 00000000000000000000000000000000 00 00007530 00
@@ -34,7 +34,7 @@ fn heading<E: Exchanges>(session: &Session<E>) -> String {
 }
 
 #[test]
-fn they_are_listed_and_the_list_is_walked() {
+fn pasted_messages_are_listed_and_navigable() {
     let mut session = pasted(Bare);
     let screen = lines(&session);
     assert_eq!(heading(&session), "pasted message 1 of 2");
@@ -51,7 +51,7 @@ fn they_are_listed_and_the_list_is_walked() {
     assert!(footer.contains("n/p message"), "{footer}");
     assert!(footer.ends_with("2 messages"), "{footer}");
     assert!(!footer.contains("exchange"), "{footer}");
-    // The keys of the footer keep the focus.
+    // `n` and `p` do not move the focus.
     session.press("n");
     assert_eq!(heading(&session), "pasted message 2 of 2");
     assert!(
@@ -63,7 +63,7 @@ fn they_are_listed_and_the_list_is_walked() {
     assert_eq!(heading(&session), "pasted message 2 of 2");
     session.press("p");
     assert_eq!(heading(&session), "pasted message 1 of 2");
-    // In the list rows are moved through, and what is wrong is gone to.
+    // In the list, `j` and `k` move between rows and `e` jumps to the next problem.
     session.press("<esc> j");
     assert_eq!(heading(&session), "pasted message 2 of 2");
     session.press("k e");
@@ -75,7 +75,7 @@ fn they_are_listed_and_the_list_is_walked() {
 }
 
 #[test]
-fn nothing_is_left_for_an_empty_screen() {
+fn escape_leaves_pasted_messages_only_if_there_is_a_capture() {
     let mut session = pasted(Bare);
     session.press("<esc> <esc> <esc>");
     assert_eq!(heading(&session), "pasted message 1 of 2");
@@ -84,7 +84,7 @@ fn nothing_is_left_for_an_empty_screen() {
             .screen(80, 24)
             .contains("there is no capture behind")
     );
-    // A view is closed, not the browser.
+    // `q` closes the view, not the TUI.
     assert_eq!(session.press("A q"), Effect::None);
     assert_eq!(heading(&session), "pasted message 1 of 2");
     let mut session = pasted(Live::new(capture(), Catalogue::current()));
@@ -98,7 +98,7 @@ fn nothing_is_left_for_an_empty_screen() {
 }
 
 #[test]
-fn a_search_goes_through_all_of_them() {
+fn search_covers_all_pasted_messages() {
     let mut session = pasted(Bare);
     session.enter("/", ".generationid");
     assert_eq!(heading(&session), "pasted message 2 of 2");
@@ -107,7 +107,7 @@ fn a_search_goes_through_all_of_them() {
     session.enter("/", "orders");
     assert_eq!(heading(&session), "pasted message 1 of 2");
     assert!(session.screen(80, 24).contains("Topics[0].Name"));
-    // Around the end, to the only place that there is.
+    // The search wraps around to the only match.
     session.press(".");
     assert_eq!(heading(&session), "pasted message 1 of 2");
     session.enter("/", "nowhere");
@@ -119,7 +119,7 @@ fn a_search_goes_through_all_of_them() {
 }
 
 #[test]
-fn a_search_looks_through_messages_as_they_are_now_beside_the_screen() {
+fn search_runs_in_the_background_on_the_edited_bytes() {
     let mut session = pasted(Bare);
     // The first letter of the topic.
     session.enter(":", "offset 18");
@@ -136,11 +136,11 @@ fn a_search_looks_through_messages_as_they_are_now_beside_the_screen() {
     session.enter("/", "orders");
     let screen = session.screen(80, 24);
     assert!(screen.contains("not found in what was pasted"), "{screen}");
-    // What is taken back is found again.
+    // After undo, the original text matches again.
     session.press("u");
     session.enter("/", "orders");
     assert!(session.screen(80, 24).contains("1 of 1 in message 1"));
-    // Nobody waits for a search that was left.
+    // Esc cancels a running search.
     let effect = session.app.update(Msg::Key(KeyCode::Char('.').into()));
     assert!(matches!(effect, Effect::SearchPasted(_)));
     let screen = session.screen(80, 24);
@@ -150,7 +150,7 @@ fn a_search_looks_through_messages_as_they_are_now_beside_the_screen() {
 }
 
 #[test]
-fn a_number_is_one_of_the_list_and_keys_for_what_is_wrong_go_through_it() {
+fn numbers_and_problem_keys_apply_to_the_pasted_list() {
     let mut session = pasted(Live::new(capture(), Catalogue::current()));
     session.enter(":", "2");
     assert!(heading(&session).starts_with("pasted message 2 of 2"));
@@ -159,7 +159,7 @@ fn a_number_is_one_of_the_list_and_keys_for_what_is_wrong_go_through_it() {
     assert!(screen.contains("there is no message 3"), "{screen}");
     session.press("<esc>");
     session.enter(":", "1");
-    // From the tree as from the list.
+    // Problem navigation also works from the tree.
     session.press("] p");
     assert!(heading(&session).starts_with("pasted message 2 of 2"));
     session.press("p [ p");
@@ -171,7 +171,7 @@ fn a_number_is_one_of_the_list_and_keys_for_what_is_wrong_go_through_it() {
 }
 
 #[test]
-fn messages_of_a_file_are_counted_by_themselves() {
+fn messages_from_a_file_are_numbered_separately() {
     let mut session = pasted(Bare);
     session.app.name_file("dump.txt".to_owned(), 2);
     assert_eq!(heading(&session), "dump.txt: message 1 of 2");
@@ -182,27 +182,27 @@ fn messages_of_a_file_are_counted_by_themselves() {
 }
 
 #[test]
-fn the_footer_has_the_keys_that_count_while_bytes_are_changed() {
+fn the_footer_shows_edit_keys_while_editing() {
     let mut session = pasted(Bare);
     session.press("c");
     let screen = lines(&session);
     let footer = screen.last().unwrap();
     assert!(footer.contains("Esc end"), "{footer}");
     assert!(!footer.contains("quit"), "{footer}");
-    // Another size, and the row says that this is not what was pasted, and what is wrong by that.
+    // After the size is changed, the row is marked as edited and shows the resulting problem.
     session.press("0 0 0 0 0 0 2 e <esc>");
     let wrong = lines(&session)[2].clone();
     let (_, problem) = wrong.split_once("edited: ").expect(&wrong);
     assert!(problem.len() > 5, "{wrong}");
     session.press("n");
     assert_eq!(lines(&session)[2], wrong);
-    // That is gone to like any other problem.
+    // Problem navigation finds it too.
     session.press("<esc> <esc> E");
     assert_eq!(heading(&session), "pasted message 1 of 2");
 }
 
 #[test]
-fn without_a_capture_nothing_is_filtered() {
+fn filtering_requires_a_capture() {
     let mut session = pasted(Bare);
     session.press("f");
     assert!(
@@ -210,7 +210,7 @@ fn without_a_capture_nothing_is_filtered() {
             .screen(80, 24)
             .contains("there is no capture whose exchanges")
     );
-    // With one, a filter shows what it takes.
+    // With a capture, the filter shows the matching exchanges.
     let mut session = pasted(Live::new(capture(), Catalogue::current()));
     session.enter("f", "api == \"Produce\"");
     assert!(

@@ -1,5 +1,5 @@
-//! What is inside bytes fields: what groups, SASL and envelopes carry, in every version and cut and
-//! changed at every byte.
+//! Payloads embedded in bytes fields (group protocols, SASL, envelopes), in every version, and
+//! truncated or corrupted at every byte.
 
 use kafscope::{
     decode::{Lead, content, structure},
@@ -27,7 +27,7 @@ pub(crate) fn hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-/// The body of a message of that name with these values.
+/// Encodes the body of the named message.
 pub(crate) fn encoded(name: &str, version: i16, values: &Json) -> Vec<u8> {
     body(plan(name, version), values).unwrap()
 }
@@ -41,8 +41,8 @@ pub(crate) fn decoded(name: &str, version: i16, bytes: &[u8]) -> (Tree, Json) {
     (tree, line)
 }
 
-/// Decodes a message, checks that its bytes are tiled whatever happens to them, and returns what is
-/// inside.
+/// Returns a message's embedded payloads as JSON, after checking that spans cover every byte of it
+/// and of its corrupted variants.
 pub(crate) fn looked_into(name: &str, version: i16, bytes: &[u8]) -> Json {
     let audited = |bytes: &[u8]| {
         let mut audit = Audit::new(bytes.len());
@@ -57,7 +57,7 @@ pub(crate) fn looked_into(name: &str, version: i16, bytes: &[u8]) -> Json {
     line["embedded"].clone()
 }
 
-/// A structure behind its version.
+/// A structure prefixed with its version.
 fn versioned(version: i16, body: &[u8]) -> Vec<u8> {
     [&version.to_be_bytes(), body].concat()
 }
@@ -85,7 +85,7 @@ fn join(protocol_type: &str, name: &str, metadata: &[u8]) -> Vec<u8> {
 }
 
 #[test]
-fn what_groups_carry_is_read_in_every_version() {
+fn decodes_group_payloads_in_every_version() {
     for (protocol, subscription, assignment) in [
         (
             "consumer",
@@ -100,22 +100,22 @@ fn what_groups_carry_is_read_in_every_version() {
     ] {
         for version in 0..=plan(assignment, 0).version.max(2) {
             let metadata = versioned(version, &smallest(plan(subscription, version)));
-            let inside = looked_into("JoinGroupRequest", 9, &join(protocol, "x", &metadata));
-            assert_eq!(inside[0]["path"], "Protocols[0].Metadata");
-            assert_eq!(inside[0]["as"], subscription);
-            assert_eq!(inside[0]["version"], version);
+            let embedded = looked_into("JoinGroupRequest", 9, &join(protocol, "x", &metadata));
+            assert_eq!(embedded[0]["path"], "Protocols[0].Metadata");
+            assert_eq!(embedded[0]["as"], subscription);
+            assert_eq!(embedded[0]["version"], version);
 
             let bytes = versioned(version, &smallest(plan(assignment, version)));
-            let inside = looked_into("SyncGroupResponse", 5, &sync(protocol, &bytes));
-            assert_eq!(inside[0]["path"], "Assignment");
-            assert_eq!(inside[0]["as"], assignment);
-            assert_eq!(inside[0]["version"], version);
+            let embedded = looked_into("SyncGroupResponse", 5, &sync(protocol, &bytes));
+            assert_eq!(embedded[0]["path"], "Assignment");
+            assert_eq!(embedded[0]["as"], assignment);
+            assert_eq!(embedded[0]["version"], version);
         }
     }
 }
 
 #[test]
-fn a_group_of_unknown_type_is_read_where_it_fits() {
+fn infers_the_payload_when_the_protocol_type_is_unknown() {
     let subscription = versioned(1, &smallest(plan("ConsumerProtocolSubscription", 1)));
     let members = json!([{ "MemberId": "m", "Metadata": hex(&subscription) }]);
     let response = json!({
@@ -123,19 +123,19 @@ fn a_group_of_unknown_type_is_read_where_it_fits() {
         "MemberId": "m", "Members": members,
     });
     let bytes = encoded("JoinGroupResponse", 2, &response);
-    let inside = looked_into("JoinGroupResponse", 2, &bytes);
-    assert_eq!(inside[0]["path"], "Members[0].Metadata");
-    assert_eq!(inside[0]["as"], "ConsumerProtocolSubscription");
-    // What another kind of group says is not for us to read.
-    let inside = looked_into("JoinGroupRequest", 9, &join("sr", "v0", &subscription));
-    assert_eq!(inside, Json::Null);
+    let embedded = looked_into("JoinGroupResponse", 2, &bytes);
+    assert_eq!(embedded[0]["path"], "Members[0].Metadata");
+    assert_eq!(embedded[0]["as"], "ConsumerProtocolSubscription");
+    // Payloads of other protocol types are not decoded.
+    let embedded = looked_into("JoinGroupRequest", 9, &join("sr", "v0", &subscription));
+    assert_eq!(embedded, Json::Null);
 }
 
 #[test]
-fn short_and_newer_versions_are_read_as_far_as_they_go() {
+fn decodes_short_payloads_and_newer_versions_partially() {
     let values = json!({ "Topics": ["orders"], "UserData": null });
     let short = encoded("ConsumerProtocolSubscription", 0, &values);
-    for (version, bytes, fields, remark) in [
+    for (version, bytes, fields, note) in [
         // Version 0 without user data, and version 1 without owned partitions.
         (0, &short[..short.len() - 4], 1, "without UserData"),
         (1, &short[..], 2, "without OwnedPartitions"),
@@ -147,19 +147,19 @@ fn short_and_newer_versions_are_read_as_far_as_they_go() {
         ),
     ] {
         let message = join("consumer", "range", &versioned(version, bytes));
-        let inside = looked_into("JoinGroupRequest", 9, &message);
-        let value = inside[0]["value"].as_object().unwrap();
+        let embedded = looked_into("JoinGroupRequest", 9, &message);
+        let value = embedded[0]["value"].as_object().unwrap();
         assert_eq!(value.len(), fields, "{value:?}");
         assert_eq!(value["Topics"], json!(["orders"]));
         let (tree, _) = decoded("JoinGroupRequest", 9, &message);
         let problem = &tree.problems()[0].problem;
         assert_eq!(problem.severity, Severity::Note);
-        assert!(problem.message.contains(remark), "{}", problem.message);
+        assert!(problem.message.contains(note), "{}", problem.message);
     }
 }
 
 #[test]
-fn what_does_not_fit_stays_bytes() {
+fn a_malformed_payload_stays_raw() {
     let mut bytes = versioned(1, &smallest(plan("ConsumerProtocolAssignment", 1)));
     bytes.push(0);
     let message = sync("consumer", &bytes);
@@ -174,7 +174,7 @@ fn what_does_not_fit_stays_bytes() {
 }
 
 #[test]
-fn assignors_add_what_their_name_says() {
+fn decodes_user_data_by_assignor_name() {
     let generation = encoded(
         "CooperativeStickyAssignorUserData",
         0,
@@ -208,15 +208,15 @@ fn assignors_add_what_their_name_says() {
         let values = json!({ "Topics": ["orders"], "UserData": hex(&data) });
         let subscription = encoded("ConsumerProtocolSubscription", 1, &values);
         let message = join("consumer", assignor, &versioned(1, &subscription));
-        let inside = looked_into("JoinGroupRequest", 9, &message);
-        assert_eq!(inside[1]["path"], "Protocols[0].Metadata.UserData");
-        assert_eq!(inside[1]["as"], name);
-        assert_eq!(inside[1]["version"], version);
+        let embedded = looked_into("JoinGroupRequest", 9, &message);
+        assert_eq!(embedded[1]["path"], "Protocols[0].Metadata.UserData");
+        assert_eq!(embedded[1]["as"], name);
+        assert_eq!(embedded[1]["version"], version);
     }
 }
 
 #[test]
-fn a_worker_says_what_it_runs_already() {
+fn decodes_the_current_assignment_of_a_connect_worker() {
     let assignment = json!({
         "Leader": "w", "LeaderUrl": "http://w/",
         "Assignment": [{ "Connector": "sink", "Tasks": [-1, 0] }],
@@ -224,17 +224,20 @@ fn a_worker_says_what_it_runs_already() {
     let assignment = versioned(1, &encoded("ConnectProtocolAssignment", 1, &assignment));
     let metadata = json!({ "Url": "http://w/", "ConfigOffset": 7, "Allocation": hex(&assignment) });
     let metadata = versioned(2, &encoded("ConnectProtocolMetadata", 2, &metadata));
-    let inside = looked_into(
+    let embedded = looked_into(
         "JoinGroupRequest",
         9,
         &join("connect", "sessioned", &metadata),
     );
-    assert_eq!(inside[1]["path"], "Protocols[0].Metadata.Allocation");
-    assert_eq!(inside[1]["value"]["Assignment"][0]["Tasks"], json!([-1, 0]));
+    assert_eq!(embedded[1]["path"], "Protocols[0].Metadata.Allocation");
+    assert_eq!(
+        embedded[1]["value"]["Assignment"][0]["Tasks"],
+        json!([-1, 0])
+    );
 }
 
 #[test]
-fn an_envelope_is_read_as_the_request_and_response_in_it() {
+fn decodes_the_request_and_response_in_an_envelope() {
     let catalogue = Catalogue::current();
     let api = ApiKey::parse("CreateTopics").unwrap();
     let topics =
@@ -247,11 +250,11 @@ fn an_envelope_is_read_as_the_request_and_response_in_it() {
         "ClientHostAddress": "7f000001",
     });
     let bytes = encoded("EnvelopeRequest", 0, &envelope);
-    let inside = looked_into("EnvelopeRequest", 0, &bytes);
-    assert_eq!(inside[0]["as"], "CreateTopicsRequest");
-    assert_eq!(inside[0]["version"], 7);
-    assert_eq!(inside[0]["value"]["Topics"][0]["Name"], "orders");
-    assert_eq!(inside[1]["as"], "DefaultPrincipalData");
+    let embedded = looked_into("EnvelopeRequest", 0, &bytes);
+    assert_eq!(embedded[0]["as"], "CreateTopicsRequest");
+    assert_eq!(embedded[0]["version"], 7);
+    assert_eq!(embedded[0]["value"]["Topics"][0]["Name"], "orders");
+    assert_eq!(embedded[1]["as"], "DefaultPrincipalData");
 
     let values = json!({ "Topics": [{
         "Name": "orders", "TopicId": "00000000-0000-0000-0000-000000000007", "NumPartitions": 3,
@@ -261,13 +264,13 @@ fn an_envelope_is_read_as_the_request_and_response_in_it() {
     let response = response_frame(catalogue, api, 7, 11, &body);
     let envelope = json!({ "ResponseData": hex(&response[4..]), "ErrorCode": 0 });
     let bytes = encoded("EnvelopeResponse", 0, &envelope);
-    let inside = looked_into("EnvelopeResponse", 0, &bytes);
-    assert_eq!(inside[0]["as"], "CreateTopicsResponse");
-    assert_eq!(inside[0]["value"]["Topics"][0]["Name"], "orders");
+    let embedded = looked_into("EnvelopeResponse", 0, &bytes);
+    assert_eq!(embedded[0]["as"], "CreateTopicsResponse");
+    assert_eq!(embedded[0]["value"]["Topics"][0]["Name"], "orders");
 }
 
 #[test]
-fn a_wrapped_response_is_read_by_the_request_that_was_wrapped() {
+fn an_enveloped_response_takes_its_api_from_the_request() {
     let catalogue = Catalogue::current();
     // These two have responses of the same layout.
     for name in ["AlterConfigs", "IncrementalAlterConfigs"] {
@@ -285,7 +288,7 @@ fn a_wrapped_response_is_read_by_the_request_that_was_wrapped() {
             0,
             &encoded("EnvelopeResponse", 0, &wrapped),
         );
-        // By itself it could be either.
+        // Without the request, the response is ambiguous.
         assert_eq!(tree.problems()[0].problem.code, Code::Embedded);
         let session = Traffic::default()
             .exchange(
@@ -295,20 +298,20 @@ fn a_wrapped_response_is_read_by_the_request_that_was_wrapped() {
                 &json!({"RequestData": hex(&request[4..]), "ClientHostAddress": "7f000001"}),
                 &wrapped,
             )
-            .open();
+            .visible();
         let tree = opened(&session, 1, Direction::Response);
         assert!(tree.problems().is_empty());
-        let shown: Vec<&str> = tree
+        let names: Vec<&str> = tree
             .nodes()
             .filter_map(|id| tree.node(id))
             .map(|node| node.name)
             .collect();
-        assert!(shown.contains(&message("Response").as_str()), "{shown:?}");
+        assert!(names.contains(&message("Response").as_str()), "{names:?}");
     }
 }
 
 #[test]
-fn envelopes_in_envelopes_end() {
+fn envelope_nesting_is_limited() {
     let catalogue = Catalogue::current();
     let api = ApiKey::parse("Envelope").unwrap();
     let mut data = Vec::new();
@@ -329,7 +332,7 @@ fn envelopes_in_envelopes_end() {
     assert_eq!(line["embedded"].as_array().unwrap().len(), 4);
 }
 
-/// Tokens, what they are, a secret in them and something that is none.
+/// Each entry is a token, its type, a secret in it, and a part that is not secret.
 const TOKENS: &[(&[u8], &str, &str, &str)] = &[
     (b"\0alice\0s3cr3t-word", "SaslPlain", "s3cr3t-word", "alice"),
     (b"bob\0alice\0s3cr3t", "SaslPlain", "s3cr3t", "bob"),
@@ -396,15 +399,15 @@ const TOKENS: &[(&[u8], &str, &str, &str)] = &[
 ];
 
 #[test]
-fn tokens_are_known_and_their_secrets_hidden() {
-    for &(token, name, secret, open) in TOKENS {
+fn recognises_sasl_tokens_and_masks_their_secrets() {
+    for &(token, name, secret, visible) in TOKENS {
         let bytes = encoded(
             "SaslAuthenticateRequest",
             2,
             &json!({ "AuthBytes": hex(token) }),
         );
-        let inside = looked_into("SaslAuthenticateRequest", 2, &bytes);
-        assert_eq!(inside[0]["as"], name);
+        let embedded = looked_into("SaslAuthenticateRequest", 2, &bytes);
+        assert_eq!(embedded[0]["as"], name);
         let (mut tree, line) = decoded("SaslAuthenticateRequest", 2, &bytes);
         let outputs = |tree: &Tree, line: &Json| {
             let mut text = line.to_string();
@@ -413,7 +416,7 @@ fn tokens_are_known_and_their_secrets_hidden() {
             text
         };
         let text = outputs(&tree, &line);
-        assert!(text.contains(open), "{text}");
+        assert!(text.contains(visible), "{text}");
         if secret.is_empty() {
             assert_eq!(line["value"]["AuthBytes"], hex(token));
             continue;
@@ -428,7 +431,7 @@ fn tokens_are_known_and_their_secrets_hidden() {
 }
 
 #[test]
-fn other_tokens_stay_bytes() {
+fn unrecognised_tokens_stay_raw() {
     for token in [
         &b"\0"[..],
         b"\x01",
@@ -443,13 +446,13 @@ fn other_tokens_stay_bytes() {
     ] {
         let values = json!({ "AuthBytes": hex(token) });
         let bytes = encoded("SaslAuthenticateRequest", 0, &values);
-        let inside = looked_into("SaslAuthenticateRequest", 0, &bytes);
-        assert_eq!(inside, Json::Null, "{token:02x?}");
+        let embedded = looked_into("SaslAuthenticateRequest", 0, &bytes);
+        assert_eq!(embedded, Json::Null, "{token:02x?}");
     }
 }
 
 #[test]
-fn content_by_itself_is_read_by_its_name() {
+fn decodes_a_standalone_payload_by_name() {
     let subscription = versioned(1, &[0, 0, 0, 1, 0, 1, b't', 0xff, 0xff, 0xff, 0xff]);
     for (name, bytes) in [
         ("SaslToken", &b"\0alice\0secret"[..]),
@@ -459,8 +462,8 @@ fn content_by_itself_is_read_by_its_name() {
     ] {
         let read = |bytes: &[u8]| {
             let mut audit = Audit::new(bytes.len());
-            let reading = named_content(name, bytes).unwrap();
-            content("content", reading, bytes, &mut audit);
+            let interpretation = named_content(name, bytes).unwrap();
+            content("content", interpretation, bytes, &mut audit);
             audit.finish()
         };
         let errors = read(bytes)
@@ -475,7 +478,7 @@ fn content_by_itself_is_read_by_its_name() {
 }
 
 #[test]
-fn what_streams_assigns_is_said_to_be_raw() {
+fn reports_undecodable_streams_user_data() {
     let assignment = |data: &str| {
         let values = json!({ "AssignedPartitions": [], "UserData": data });
         versioned(1, &encoded("ConsumerProtocolAssignment", 1, &values))

@@ -1,4 +1,5 @@
-//! Records of Kafka's own topics, and metrics: every definition in every version, cut and changed.
+//! Records of Kafka's internal topics, and client metrics: every definition in every version, also
+//! truncated and corrupted.
 
 use kafscope::{
     encode::smallest,
@@ -13,7 +14,7 @@ use crate::{
 };
 
 /// A Produce request with one record.
-fn produced(topic: &str, key: Option<&[u8]>, value: Option<&[u8]>) -> Vec<u8> {
+fn produce_request(topic: &str, key: Option<&[u8]>, value: Option<&[u8]>) -> Vec<u8> {
     let batch = Batch::new(0, 1_700_000_000_000).record(0, key, value, &[]);
     let partition = json!({ "Index": 0, "Records": hex(&batch.bytes()) });
     let values = json!({
@@ -32,7 +33,7 @@ fn topic_of(key: &str) -> &'static str {
 }
 
 #[test]
-fn every_coordinator_record_is_read_in_every_version() {
+fn decodes_every_coordinator_record_in_every_version() {
     let catalogue = Catalogue::current();
     let mut n_records = 0;
     for key_name in catalogue.names() {
@@ -47,18 +48,18 @@ fn every_coordinator_record_is_read_in_every_version() {
         for version in values.ever.iter() {
             let value = smallest(plan(&value_name, version));
             let value = [&version.to_be_bytes()[..], &value].concat();
-            let bytes = produced(topic_of(key_name), Some(&key), Some(&value));
-            let inside = looked_into("ProduceRequest", 9, &bytes);
+            let bytes = produce_request(topic_of(key_name), Some(&key), Some(&value));
+            let embedded = looked_into("ProduceRequest", 9, &bytes);
             let path = "TopicData[0].PartitionData[0].Records[0].records[0]";
-            assert_eq!(inside[0]["path"], format!("{path}.key"));
-            assert_eq!(inside[0]["as"], key_name);
-            assert_eq!(inside[1]["path"], format!("{path}.value"));
-            assert_eq!(inside[1]["as"], value_name);
-            assert_eq!(inside[1]["version"], version);
+            assert_eq!(embedded[0]["path"], format!("{path}.key"));
+            assert_eq!(embedded[0]["as"], key_name);
+            assert_eq!(embedded[1]["path"], format!("{path}.value"));
+            assert_eq!(embedded[1]["as"], value_name);
+            assert_eq!(embedded[1]["version"], version);
             n_records += 1;
         }
         // A tombstone.
-        let bytes = produced(topic_of(key_name), Some(&key), None);
+        let bytes = produce_request(topic_of(key_name), Some(&key), None);
         let (tree, line) = decoded("ProduceRequest", 9, &bytes);
         assert_eq!(line["embedded"].as_array().unwrap().len(), 1);
         assert_eq!(tree.problems().len(), 0);
@@ -67,7 +68,7 @@ fn every_coordinator_record_is_read_in_every_version() {
 }
 
 #[test]
-fn every_metadata_record_is_read_in_every_version() {
+fn decodes_every_metadata_record_in_every_version() {
     let catalogue = Catalogue::current();
     for name in catalogue.names() {
         let definition = catalogue.definition(name).unwrap().unwrap();
@@ -77,27 +78,27 @@ fn every_metadata_record_is_read_in_every_version() {
         for version in definition.ever.iter() {
             let head = [1, definition.api_key.unwrap() as u8, version as u8];
             let value = [&head[..], &smallest(plan(name, version))].concat();
-            let bytes = produced("__cluster_metadata", None, Some(&value));
-            let inside = looked_into("ProduceRequest", 9, &bytes);
-            assert_eq!(inside[0]["as"], name);
-            assert_eq!(inside[0]["version"], version);
+            let bytes = produce_request("__cluster_metadata", None, Some(&value));
+            let embedded = looked_into("ProduceRequest", 9, &bytes);
+            assert_eq!(embedded[0]["as"], name);
+            assert_eq!(embedded[0]["version"], version);
         }
     }
 }
 
 #[test]
-fn a_snapshot_is_metadata_whatever_its_topic_is_called() {
+fn snapshots_are_decoded_as_metadata_regardless_of_topic() {
     let value = [&[1, 2, 0][..], &smallest(plan("TopicRecord", 0))].concat();
     let records = Batch::new(0, 0).record(0, None, Some(&value), &[]).bytes();
     let values = json!({ "Topics": [{ "Name": "other", "Partitions": [{
         "UnalignedRecords": hex(&records) }] }] });
     let bytes = encoded("FetchSnapshotResponse", 0, &values);
-    let inside = looked_into("FetchSnapshotResponse", 0, &bytes);
-    assert_eq!(inside[0]["as"], "TopicRecord");
+    let embedded = looked_into("FetchSnapshotResponse", 0, &bytes);
+    assert_eq!(embedded[0]["as"], "TopicRecord");
 }
 
 #[test]
-fn metadata_of_groups_is_read_within_their_records() {
+fn decodes_subscriptions_in_group_metadata_records() {
     let subscription = encoded(
         "ConsumerProtocolSubscription",
         0,
@@ -112,19 +113,19 @@ fn metadata_of_groups_is_read_within_their_records() {
         "members": [member],
     });
     let value = [&[0, 3][..], &encoded("GroupMetadataValue", 3, &group)].concat();
-    let bytes = produced(
+    let bytes = produce_request(
         "__consumer_offsets",
         Some(&[0, 2, 0, 1, b'g']),
         Some(&value),
     );
-    let inside = looked_into("ProduceRequest", 9, &bytes);
-    assert_eq!(inside[2]["as"], "ConsumerProtocolSubscription");
-    let path = inside[2]["path"].as_str().unwrap();
+    let embedded = looked_into("ProduceRequest", 9, &bytes);
+    assert_eq!(embedded[2]["as"], "ConsumerProtocolSubscription");
+    let path = embedded[2]["path"].as_str().unwrap();
     assert!(path.ends_with(".value.members[0].subscription"), "{path}");
 }
 
 #[test]
-fn records_that_do_not_fit_are_raw_with_the_reason() {
+fn undecodable_records_stay_raw_with_a_reason() {
     for (topic, key, value, reason) in [
         (
             "__consumer_offsets",
@@ -149,7 +150,7 @@ fn records_that_do_not_fit_are_raw_with_the_reason() {
         let (tree, line) = decoded(
             "ProduceRequest",
             9,
-            &produced(topic, Some(key), Some(value)),
+            &produce_request(topic, Some(key), Some(value)),
         );
         let messages: Vec<&str> = tree
             .problems()
@@ -168,7 +169,7 @@ fn records_that_do_not_fit_are_raw_with_the_reason() {
     }
 }
 
-/// A protobuf field with content.
+/// A length-delimited protobuf field.
 fn field(number: u8, content: &[u8]) -> Vec<u8> {
     [&[number << 3 | 2, content.len() as u8], content].concat()
 }
@@ -186,7 +187,7 @@ fn metrics() -> Vec<u8> {
     field(1, &field(2, &scope))
 }
 
-fn pushed(codec: i16, metrics: &[u8]) -> Vec<u8> {
+fn push_telemetry_request(codec: i16, metrics: &[u8]) -> Vec<u8> {
     let values = json!({
         "ClientInstanceId": "00000000-0000-0000-0000-000000000001", "SubscriptionId": 1,
         "Terminating": false, "CompressionType": codec, "Metrics": hex(metrics),
@@ -195,7 +196,7 @@ fn pushed(codec: i16, metrics: &[u8]) -> Vec<u8> {
 }
 
 #[test]
-fn metrics_are_read_with_every_codec() {
+fn decodes_metrics_with_every_codec() {
     let plain = metrics();
     let all: Vec<(i16, Vec<u8>)> = std::iter::once((0, plain.clone()))
         .chain(
@@ -205,9 +206,13 @@ fn metrics_are_read_with_every_codec() {
         )
         .collect();
     for (codec, bytes) in all {
-        let inside = looked_into("PushTelemetryRequest", 0, &pushed(codec, &bytes));
-        assert_eq!(inside[0]["as"], "MetricsData", "{codec}");
-        let metrics = &inside[0]["value"]["resource_metrics"][0]["scope_metrics"][0]["metrics"];
+        let embedded = looked_into(
+            "PushTelemetryRequest",
+            0,
+            &push_telemetry_request(codec, &bytes),
+        );
+        assert_eq!(embedded[0]["as"], "MetricsData", "{codec}");
+        let metrics = &embedded[0]["value"]["resource_metrics"][0]["scope_metrics"][0]["metrics"];
         assert_eq!(metrics[0]["name"], "org.apache.kafka.a");
         assert_eq!(metrics[0]["sum"]["data_points"][0]["as_int"], 42);
         assert_eq!(metrics[0]["sum"]["is_monotonic"], true);
@@ -216,7 +221,7 @@ fn metrics_are_read_with_every_codec() {
 }
 
 #[test]
-fn histograms_summaries_and_attributes_are_read() {
+fn decodes_histograms_summaries_and_attributes() {
     let double = |number: u8, value: f64| [&[number << 3 | 1][..], &value.to_le_bytes()].concat();
     let fixed = |number: u8, value: u64| [&[number << 3 | 1][..], &value.to_le_bytes()].concat();
     let attribute = [field(1, b"k"), field(2, &field(1, b"v"))].concat();
@@ -236,16 +241,20 @@ fn histograms_summaries_and_attributes_are_read() {
     let summary = [field(1, b"s"), field(11, &field(1, &point))].concat();
     let exemplar = [fixed(6, 1), field(7, &attribute)].concat();
     let gauge = [field(1, b"g"), field(5, &field(1, &field(5, &exemplar)))].concat();
-    for (metric, check) in [
+    for (metric, kind) in [
         (exponential, "exponential_histogram"),
         (summary, "summary"),
         (gauge, "gauge"),
     ] {
         let bytes = field(1, &field(2, &field(2, &metric)));
-        let inside = looked_into("PushTelemetryRequest", 0, &pushed(0, &bytes));
-        let metric = &inside[0]["value"]["resource_metrics"][0]["scope_metrics"][0]["metrics"][0];
-        let point = &metric[check]["data_points"][0];
-        let expected = match check {
+        let embedded = looked_into(
+            "PushTelemetryRequest",
+            0,
+            &push_telemetry_request(0, &bytes),
+        );
+        let metric = &embedded[0]["value"]["resource_metrics"][0]["scope_metrics"][0]["metrics"][0];
+        let point = &metric[kind]["data_points"][0];
+        let expected = match kind {
             "exponential_histogram" => json!({
                 "attributes": [{"key": "k", "value": {"string_value": "v"}}],
                 "count": 16, "scale": -1, "zero_count": 2,
@@ -258,23 +267,27 @@ fn histograms_summaries_and_attributes_are_read() {
                 "as_int": 1, "filtered_attributes": [{"key": "k", "value": {"string_value": "v"}}],
             }]}),
         };
-        assert_eq!(*point, expected, "{check}");
+        assert_eq!(*point, expected, "{kind}");
     }
 }
 
 #[test]
-fn what_is_no_metrics_stays_bytes() {
+fn invalid_metrics_stay_raw() {
     for bytes in [&[0x0a, 9, 1][..], &[1, 2, 3], b"{\"metrics\":[]}"] {
-        let (_, line) = decoded("PushTelemetryRequest", 0, &pushed(0, bytes));
+        let (_, line) = decoded("PushTelemetryRequest", 0, &push_telemetry_request(0, bytes));
         assert_eq!(line["embedded"], Json::Null);
         assert_eq!(line["value"]["Metrics"], hex(bytes));
     }
-    // Nesting without end.
+    // Excessive nesting.
     let mut value = Vec::new();
     for _ in 0..60 {
         value = field(5, &field(1, &value));
     }
     let attribute = [field(1, b"k"), field(2, &value)].concat();
     let resource = field(1, &field(1, &field(1, &attribute)));
-    looked_into("PushTelemetryRequest", 0, &pushed(0, &resource));
+    looked_into(
+        "PushTelemetryRequest",
+        0,
+        &push_telemetry_request(0, &resource),
+    );
 }

@@ -1,4 +1,4 @@
-//! Runs the built program.
+//! Runs the `kafscope` binary, and tests its handling of standard input, signals and bad input.
 
 use std::{
     io::Write,
@@ -38,7 +38,7 @@ pub(crate) fn kafscope(args: &[&str], input: impl AsRef<[u8]>) -> Run {
     }
 }
 
-/// A message as the program prints it, all of it.
+/// A message as the program prints it, with all parts and no truncation.
 pub(crate) fn text(tree: &Tree) -> String {
     let mut text = String::new();
     message(
@@ -54,7 +54,7 @@ pub(crate) fn text(tree: &Tree) -> String {
 }
 
 #[test]
-fn a_piped_capture_is_listed_whole_without_a_command() {
+fn lists_a_piped_capture_without_a_subcommand() {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/topics.pcap");
     let run = kafscope(&["-"], std::fs::read(path).unwrap());
     assert_eq!(
@@ -66,7 +66,7 @@ fn a_piped_capture_is_listed_whole_without_a_command() {
 }
 
 #[test]
-fn json_never_steers_a_terminal() {
+fn json_escapes_terminal_control_characters() {
     let client_id = "\u{7f}\u{9b}31m\u{202e}日\u{1b}[2J";
     let mut frame = vec![0, 18, 0, 0, 0, 0, 0, 1, 0, client_id.len() as u8];
     frame.extend(client_id.bytes());
@@ -77,7 +77,7 @@ fn json_never_steers_a_terminal() {
     assert_eq!(line["client_id"], client_id);
 }
 
-/// What a growing pipe shows, and how an interrupt ends it.
+/// Live input from a pipe, and signals.
 #[cfg(unix)]
 mod live {
     use std::{
@@ -91,7 +91,7 @@ mod live {
     use crate::timed::Traffic;
 
     #[test]
-    fn a_growing_pipe_is_listed_as_it_comes() {
+    fn lists_exchanges_as_they_arrive_on_a_pipe() {
         for (json, first) in [(false, " n  time"), (true, "{\"type\":\"exchange\"")] {
             let path = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/topics.pcap");
             let capture = std::fs::read(path).unwrap();
@@ -102,7 +102,7 @@ mod live {
                 .stdout(Stdio::piped())
                 .spawn()
                 .unwrap();
-            // Half of it, and the pipe stays open.
+            // Write half of the capture and keep the pipe open.
             let mut stdin = child.stdin.take().unwrap();
             stdin.write_all(&capture[..capture.len() / 2]).unwrap();
             stdin.flush().unwrap();
@@ -132,9 +132,9 @@ mod live {
         }
     }
 
-    /// The signal that a mapped file which became shorter is to its reader.
+    /// Reading a memory-mapped file that was truncated raises SIGBUS.
     #[test]
-    fn a_capture_that_becomes_shorter_is_no_silent_end() {
+    fn sigbus_is_reported_as_a_truncated_capture() {
         let mut child = Command::new(env!("CARGO_BIN_EXE_kafscope"))
             .args(["list", "-"])
             .stdin(Stdio::piped())
@@ -156,14 +156,14 @@ mod live {
         assert!(sent.unwrap().success());
         let output = child.wait_with_output().unwrap();
         assert_eq!(output.status.code(), Some(2));
-        let words = String::from_utf8(output.stderr).unwrap();
-        assert!(words.contains("became shorter"), "{words}");
+        let stderr = String::from_utf8(output.stderr).unwrap();
+        assert!(stderr.contains("became shorter"), "{stderr}");
         drop(stdin);
     }
 
-    /// Whoever looks at a running capture looks for what is slow.
+    /// Slow responses matter most in a live capture.
     #[test]
-    fn a_response_that_comes_late_is_listed_after_all() {
+    fn a_late_response_is_still_listed() {
         let mut traffic = Traffic::new();
         let (request, response) = (json!({}), json!({"ErrorCode": 35}));
         let sent = traffic.exchange_in_parts(18, 0, &request, &response, 2500);
@@ -183,7 +183,7 @@ mod live {
                 stdout.read_line(&mut line).unwrap();
                 assert!(line.contains("\"unanswered\""), "{line}");
             } else {
-                // Longer than the row waits for its response.
+                // Longer than a row is held back for its response.
                 std::thread::sleep(Duration::from_millis(1500));
             }
             stdin.write_all(&sent[1]).unwrap();
@@ -201,7 +201,7 @@ mod live {
 }
 
 #[test]
-fn an_input_without_command_is_told_by_its_first_bytes() {
+fn detects_the_input_type_without_a_subcommand() {
     let capture = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/topics.pcap");
     let listed = kafscope(&[capture], "");
     assert!(listed.stdout.contains("CreateTopics"));
@@ -220,7 +220,7 @@ fn an_input_without_command_is_told_by_its_first_bytes() {
 }
 
 #[test]
-fn numbers_of_logs_are_json_when_json_is_asked_for() {
+fn numbers_in_logs_are_printed_as_json() {
     let log = "received size 369295616 from client\n";
     let run = kafscope(&["decode", "--json"], log);
     let line: serde_json::Value = serde_json::from_str(&run.stdout).unwrap();
@@ -230,7 +230,7 @@ fn numbers_of_logs_are_json_when_json_is_asked_for() {
 }
 
 #[test]
-fn remarks_come_to_an_end() {
+fn the_number_of_warnings_is_limited() {
     let paste = "[]byte{0x00, 0x03, 0x00}\n".repeat(500) + &"0x00, ..., ".repeat(500);
     let run = kafscope(&["decode", "--only", "tree"], paste);
     assert!(run.stderr.lines().count() <= 33, "{}", run.stderr);
@@ -241,7 +241,7 @@ fn remarks_come_to_an_end() {
 }
 
 #[test]
-fn what_cannot_be_read_is_named() {
+fn read_errors_name_the_file() {
     let error = |path| kafscope(&["decode", path], "").stderr;
     assert!(error("no-such-file").starts_with("kafscope: cannot read no-such-file: "));
     assert_eq!(
@@ -251,7 +251,7 @@ fn what_cannot_be_read_is_named() {
 }
 
 #[test]
-fn a_capture_that_is_pasted_is_known() {
+fn recognises_a_hex_dump_of_a_capture() {
     let capture = std::fs::read("samples/topics.pcap").unwrap();
     let pairs: Vec<String> = capture.iter().map(|byte| format!("{byte:02x}")).collect();
     let rows = pairs.chunks(16).enumerate();
@@ -261,15 +261,15 @@ fn a_capture_that_is_pasted_is_known() {
     for paste in [dump, pairs.concat()] {
         let run = kafscope(&["decode"], paste);
         assert_eq!(run.status, 2);
-        let said =
+        let expected =
             "kafscope: standard input: these are the bytes of a pcap capture, not of a message";
-        assert!(run.stderr.starts_with(said), "{}", run.stderr);
+        assert!(run.stderr.starts_with(expected), "{}", run.stderr);
     }
 }
 
 #[cfg(unix)]
 #[test]
-fn an_input_without_end_is_refused() {
+fn rejects_endless_input() {
     let run = kafscope(&["decode", "/dev/zero"], "");
     assert_eq!(run.status, 2);
     assert!(run.stderr.contains("is longer than"), "{}", run.stderr);

@@ -1,6 +1,6 @@
-//! The program in a pseudo-terminal, whose screen a parser of escape sequences keeps.
+//! Runs the program in a pseudo-terminal and emulates the screen.
 //!
-//! Keys go in as a terminal sends them; what is looked at is what a person would see.
+//! Tests send keys as a terminal would and assert on what a user would see.
 
 use std::{
     io::{Read, Write},
@@ -14,31 +14,31 @@ use std::{
 use portable_pty::{Child, CommandBuilder, ExitStatus, MasterPty, PtySize, native_pty_system};
 use vt100::{MouseProtocolMode, Parser, Screen};
 
-/// What has not happened by then never will.
-const PATIENCE: Duration = Duration::from_secs(30);
+/// How long to wait before a test fails.
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 /// A terminal in which a program runs.
 pub(crate) struct Terminal {
     child: Box<dyn Child + Send + Sync>,
     master: Box<dyn MasterPty + Send>,
     keys: Keyboard,
-    shown: Arc<Shown>,
-    /// Settings and history of the user, of whom there is none before.
+    shared: Arc<SharedScreen>,
+    /// An initially empty home directory for configuration and history.
     home: tempfile::TempDir,
 }
 
-/// Where keys go, and answers of the terminal.
+/// The program's input: keys and replies from the terminal.
 type Keyboard = Arc<Mutex<Box<dyn Write + Send>>>;
 
-/// The question for the attributes of the terminal, which all terminals answer.
-const QUESTION: &[u8] = b"\x1b[c";
+/// The primary device attributes query (DA1), which every terminal answers.
+const DA1_QUERY: &[u8] = b"\x1b[c";
 
-const ANSWER: &[u8] = b"\x1b[?62c";
+const DA1_REPLY: &[u8] = b"\x1b[?62c";
 
-/// What the program has written.
-struct Shown {
+/// The emulated screen, shared with the thread that reads the program's output.
+struct SharedScreen {
     parser: Mutex<Parser>,
-    news: Condvar,
+    updated: Condvar,
 }
 
 fn size(columns: u16, rows: u16) -> PtySize {
@@ -54,68 +54,68 @@ fn cells(n: u16) -> NonZeroU16 {
 }
 
 impl Terminal {
-    /// Starts the program in a terminal of that size.
+    /// Starts the program in a terminal of the given size.
     pub(crate) fn start(args: &[&str], columns: u16, rows: u16) -> Terminal {
         let mut command = CommandBuilder::new(env!("CARGO_BIN_EXE_kafscope"));
         command.args(args);
         Terminal::run(command, columns, rows)
     }
 
-    /// Runs a line of a shell, in which `kafscope` is the program.
+    /// Runs a shell command with the built `kafscope` on `PATH`.
     pub(crate) fn shell(line: &str, columns: u16, rows: u16) -> Terminal {
         let program = Path::new(env!("CARGO_BIN_EXE_kafscope"));
-        let folder = program.parent().expect("a folder").display();
+        let dir = program.parent().expect("a directory").display();
         let mut command = CommandBuilder::new("sh");
         command.args(["-c", line]);
         let path = std::env::var("PATH").unwrap_or_default();
-        command.env("PATH", format!("{folder}:{path}"));
+        command.env("PATH", format!("{dir}:{path}"));
         Terminal::run(command, columns, rows)
     }
 
     fn run(mut command: CommandBuilder, columns: u16, rows: u16) -> Terminal {
-        let home = tempfile::tempdir().expect("a folder");
+        let home = tempfile::tempdir().expect("a directory");
         command.cwd(env!("CARGO_MANIFEST_DIR"));
         command.env("TERM", "xterm-256color");
         command.env("HOME", home.path());
-        for folder in ["XDG_STATE_HOME", "XDG_CONFIG_HOME", "NO_COLOR"] {
-            command.env_remove(folder);
+        for variable in ["XDG_STATE_HOME", "XDG_CONFIG_HOME", "NO_COLOR"] {
+            command.env_remove(variable);
         }
         let pair = native_pty_system()
             .openpty(size(columns, rows))
             .expect("a pseudo-terminal");
         let child = pair.slave.spawn_command(command).expect("the program");
-        let mut output = pair.master.try_clone_reader().expect("its output");
-        let shown = Arc::new(Shown {
+        let mut output = pair.master.try_clone_reader().expect("a pty reader");
+        let shared = Arc::new(SharedScreen {
             parser: Mutex::new(Parser::new(cells(rows), cells(columns), 0)),
-            news: Condvar::new(),
+            updated: Condvar::new(),
         });
-        let screen = Arc::clone(&shown);
-        let keys: Keyboard = Arc::new(Mutex::new(pair.master.take_writer().expect("its keys")));
+        let screen = Arc::clone(&shared);
+        let keys: Keyboard = Arc::new(Mutex::new(pair.master.take_writer().expect("a pty writer")));
         let keyboard = Arc::clone(&keys);
         thread::spawn(move || {
             let mut bytes = [0; 1 << 16];
-            // The end of the program is an error on some systems.
+            // On some systems the read fails when the program exits.
             while let Ok(n @ 1..) = output.read(&mut bytes) {
                 let new = &bytes[..n];
-                if new.windows(QUESTION.len()).any(|part| part == QUESTION) {
+                if new.windows(DA1_QUERY.len()).any(|part| part == DA1_QUERY) {
                     let mut keyboard = keyboard.lock().unwrap();
-                    // Who has left does not want to know.
-                    let _ = keyboard.write_all(ANSWER);
+                    // The program may have exited already.
+                    let _ = keyboard.write_all(DA1_REPLY);
                 }
                 screen.parser.lock().unwrap().process(new);
-                screen.news.notify_all();
+                screen.updated.notify_all();
             }
         });
         Terminal {
             child,
             keys,
             master: pair.master,
-            shown,
+            shared,
             home,
         }
     }
 
-    /// The folder of the user's settings.
+    /// The program's home directory.
     pub(crate) fn home(&self) -> &Path {
         self.home.path()
     }
@@ -128,36 +128,36 @@ impl Terminal {
     }
 
     pub(crate) fn resize(&self, columns: u16, rows: u16) {
-        let mut parser = self.shown.parser.lock().unwrap();
+        let mut parser = self.shared.parser.lock().unwrap();
         parser.set_size(cells(rows), cells(columns));
         self.master.resize(size(columns, rows)).expect("a size");
     }
 
-    /// Waits until the screen is as wanted; returns its text.
+    /// Waits until the screen satisfies the predicate and returns its text.
     ///
     /// # Panics
-    /// If that never comes, with the screen as it is.
-    pub(crate) fn wait(&self, what: &str, is_wanted: impl Fn(&Screen) -> bool) -> String {
-        let end = Instant::now() + PATIENCE;
-        let mut parser = self.shown.parser.lock().unwrap();
-        while !is_wanted(parser.screen()) {
+    /// On timeout, printing the screen.
+    pub(crate) fn wait(&self, what: &str, predicate: impl Fn(&Screen) -> bool) -> String {
+        let end = Instant::now() + TIMEOUT;
+        let mut parser = self.shared.parser.lock().unwrap();
+        while !predicate(parser.screen()) {
             let left = end.saturating_duration_since(Instant::now());
             if left.is_zero() {
                 let contents = parser.screen().contents();
                 drop(parser);
-                panic!("no {what} on\n{contents}");
+                panic!("timed out waiting for {what}; screen:\n{contents}");
             }
-            parser = self.shown.news.wait_timeout(parser, left).unwrap().0;
+            parser = self.shared.updated.wait_timeout(parser, left).unwrap().0;
         }
         parser.screen().contents()
     }
 
-    /// Waits until a text is on the screen; returns all of it.
+    /// Waits until `text` is on the screen and returns the screen's text.
     pub(crate) fn wait_for(&self, text: &str) -> String {
         self.wait(text, |screen| screen.contents().contains(text))
     }
 
-    /// Where a text begins on the screen: column and row from 1, as mice are reported.
+    /// The column and row at which `text` starts, 1-based as in mouse reports.
     pub(crate) fn position(&self, text: &str) -> (usize, usize) {
         let screen = self.wait_for(text);
         let found = screen.lines().enumerate().find_map(|(row, line)| {
@@ -167,7 +167,7 @@ impl Terminal {
         found.expect("on one line")
     }
 
-    /// Presses and releases the left button there.
+    /// Clicks the left mouse button at a position.
     pub(crate) fn click(&mut self, (column, row): (usize, usize)) {
         self.send(&format!("\x1b[<0;{column};{row}M\x1b[<0;{column};{row}m"));
     }
@@ -177,26 +177,26 @@ impl Terminal {
         self.child.process_id().expect("a process")
     }
 
-    /// Waits for the end of the program; returns what became of it. Asserts that it gave the terminal
-    /// back as it was.
+    /// Waits for the program to exit, asserts that it restored the terminal, and returns its
+    /// status.
     pub(crate) fn end(mut self) -> ExitStatus {
-        let end = Instant::now() + PATIENCE;
+        let end = Instant::now() + TIMEOUT;
         let status = loop {
             if let Some(status) = self.child.try_wait().expect("a status") {
                 break status;
             }
             if Instant::now() > end {
-                self.child.kill().expect("the end");
-                panic!("it did not end");
+                self.child.kill().expect("the program can be killed");
+                panic!("timed out waiting for the program to exit");
             }
             thread::sleep(Duration::from_millis(5));
         };
-        self.wait("screen given back", is_given_back);
+        self.wait("the terminal to be restored", is_restored);
         status
     }
 }
 
-fn is_given_back(screen: &Screen) -> bool {
+fn is_restored(screen: &Screen) -> bool {
     !screen.alternate_screen()
         && !screen.hide_cursor()
         && !screen.bracketed_paste()

@@ -1,5 +1,5 @@
-//! What records say: offsets, times, keys, values, headers, in every format and codec; checksums
-//! and contradictions.
+//! Record decoding in every format and codec: offsets, timestamps, keys, values, headers, checksums
+//! and consistency checks.
 
 use kafscope::{
     decode::{Lead, log, structure},
@@ -16,7 +16,7 @@ use crate::{
     batches::{Batch, CODECS, captured, compress, message},
 };
 
-/// Decodes a piece of a log; what the events must keep to is checked on the way.
+/// Decodes log bytes, also checking the invariants of the event stream.
 pub(crate) fn decode(bytes: &[u8]) -> (Tree, Json) {
     let mut audit = Audit::new(bytes.len());
     log(bytes, &mut audit);
@@ -26,7 +26,7 @@ pub(crate) fn decode(bytes: &[u8]) -> (Tree, Json) {
     (tree, json["value"].clone())
 }
 
-/// Offsets, times, keys and values of all records.
+/// Offsets, timestamps, keys and values of all records.
 fn records(batches: &Json) -> Vec<(i64, Option<i64>, Json, Json)> {
     batches
         .as_array()
@@ -77,7 +77,7 @@ fn sample() -> Batch {
 }
 
 #[test]
-fn a_batch_is_told_with_offsets_and_times() {
+fn decodes_a_batch_with_absolute_offsets_and_timestamps() {
     let batch = sample();
     let (tree, json) = decode(&batch.bytes());
     assert_eq!(problems(&tree), []);
@@ -103,7 +103,7 @@ fn a_batch_is_told_with_offsets_and_times() {
 }
 
 #[test]
-fn every_codec_gives_the_same_records_in_a_buffer_of_their_own() {
+fn every_codec_yields_the_same_records_in_a_separate_buffer() {
     let (_, plain) = decode(&sample().bytes());
     for codec in CODECS {
         let (tree, json) = decode(&sample().compressed(codec).bytes());
@@ -117,7 +117,7 @@ fn every_codec_gives_the_same_records_in_a_buffer_of_their_own() {
 }
 
 #[test]
-fn a_byte_of_a_decompressed_buffer_leads_to_its_field() {
+fn a_decompressed_byte_maps_to_its_field() {
     let (tree, _) = decode(&sample().compressed(Codec::Zstd).bytes());
     let value = tree
         .nodes()
@@ -130,7 +130,7 @@ fn a_byte_of_a_decompressed_buffer_leads_to_its_field() {
 }
 
 #[test]
-fn log_append_time_is_the_time_of_all_records() {
+fn log_append_time_applies_to_all_records() {
     let mut batch = sample();
     batch.attributes |= 8;
     batch.max_timestamp = 42;
@@ -150,7 +150,7 @@ fn log_append_time_is_the_time_of_all_records() {
 }
 
 #[test]
-fn real_batches_of_one_client_hold_the_same_in_every_codec() {
+fn decodes_captured_batches_in_every_codec() {
     let captured = captured();
     let json = |wanted: &str| {
         let (_, bytes) = captured.iter().find(|(name, _)| *name == wanted).unwrap();
@@ -177,7 +177,7 @@ fn real_batches_of_one_client_hold_the_same_in_every_codec() {
 }
 
 #[test]
-fn relative_offsets_count_to_the_one_of_the_message_around() {
+fn inner_offsets_are_relative_to_the_wrapper_message() {
     let inner = [
         message(0, 0, Some(10), Some(b"x"), Some(b"a")),
         message(1, 0, Some(11), None, Some(b"b")),
@@ -195,7 +195,7 @@ fn relative_offsets_count_to_the_one_of_the_message_around() {
             found
         };
         assert_eq!(offsets(104), [100, 101, 104]);
-        // As some producers write it.
+        // Some producers leave the wrapper's offset at 0.
         assert_eq!(offsets(0), [0, 1, 4]);
     }
     let set = compress(Codec::Gzip, &inner);
@@ -211,7 +211,7 @@ fn relative_offsets_count_to_the_one_of_the_message_around() {
 }
 
 #[test]
-fn sets_within_sets_and_all_formats_side_by_side() {
+fn decodes_nested_message_sets_and_mixed_formats() {
     let innermost = message(5, 0, None, None, Some(b"deep"));
     let middle = message(5, 1, None, None, Some(&compress(Codec::Gzip, &innermost)));
     let outer = compress(Codec::Snappy, &middle);
@@ -230,23 +230,26 @@ fn sets_within_sets_and_all_formats_side_by_side() {
 }
 
 #[test]
-fn a_wrong_checksum_is_told_with_what_made_it() {
+fn a_wrong_checksum_is_reported_with_its_likely_cause() {
     let good = sample().bytes();
     let crc = u32::from_be_bytes(*good[17..].first_chunk().unwrap());
     let mut gzip = flate2::Crc::new();
     gzip.update(&good[21..]);
     let covered = &good[21..];
-    let over = |parts: &[&[u8]]| crc32c::crc32c(&parts.concat());
+    let crc_of = |parts: &[&[u8]]| crc32c::crc32c(&parts.concat());
     for (stored, hint) in [
         (!crc, "the stored value is its bitwise NOT"),
         (crc.swap_bytes(), "bytes in reverse order"),
         (gzip.sum(), "the CRC-32 of these bytes"),
-        (over(&[&[0], covered]), "one byte more at the start"),
-        (over(&[&[0; 4], covered]), "the checksum's own bytes too"),
-        (over(&[&[2], covered]), "the CRC-32C of magic too"),
-        (over(&[&[2, 0, 0, 0, 0], covered]), "magic too, with zeros"),
+        (crc_of(&[&[0], covered]), "one byte more at the start"),
+        (crc_of(&[&[0; 4], covered]), "the checksum's own bytes too"),
+        (crc_of(&[&[2], covered]), "the CRC-32C of magic too"),
         (
-            over(&[&good[..17], &[0; 4], covered]),
+            crc_of(&[&[2, 0, 0, 0, 0], covered]),
+            "magic too, with zeros",
+        ),
+        (
+            crc_of(&[&good[..17], &[0; 4], covered]),
             "all bytes from the first on",
         ),
         (crc32c::crc32c(&good[22..]), "one byte less at the start"),
@@ -278,7 +281,7 @@ fn a_wrong_checksum_is_told_with_what_made_it() {
 }
 
 #[test]
-fn claims_that_the_records_contradict_are_told() {
+fn reports_header_fields_that_contradict_the_records() {
     let mut batch = sample();
     batch.count = 4;
     let message = problem(&batch.bytes(), Severity::Error, Code::Inconsistent);
@@ -303,7 +306,7 @@ fn claims_that_the_records_contradict_are_told() {
         "{message}"
     );
     let mut batch = Batch::new(0, 0).record(0, None, Some(b"value"), &[]);
-    // The record claims a byte more than its content takes.
+    // The record's length is one byte more than its content.
     batch.records[0] += 2;
     batch.records.push(0);
     let message = problem(&batch.bytes(), Severity::Error, Code::Inconsistent);
@@ -314,7 +317,7 @@ fn claims_that_the_records_contradict_are_told() {
 }
 
 #[test]
-fn a_length_that_the_checksum_refutes_does_not_hide_the_batch() {
+fn decodes_a_batch_with_a_wrong_length_but_a_valid_checksum() {
     let mut bytes = sample().bytes();
     bytes[10] = 1;
     let (tree, json) = decode(&bytes);
@@ -323,7 +326,7 @@ fn a_length_that_the_checksum_refutes_does_not_hide_the_batch() {
 }
 
 #[test]
-fn zstd_in_old_messages_is_read_and_remarked_on() {
+fn zstd_in_legacy_messages_is_decoded_with_a_warning() {
     let set = compress(Codec::Zstd, &message(0, 0, Some(1), None, Some(b"v")));
     let bytes = message(0, 4, Some(1), None, Some(&set));
     let message = problem(&bytes, Severity::Warning, Code::Inconsistent);
@@ -332,7 +335,7 @@ fn zstd_in_old_messages_is_read_and_remarked_on() {
 }
 
 /// A Fetch response, version 4, with these records.
-fn fetched(records: &[u8]) -> (Tree, Json) {
+fn decode_fetch(records: &[u8]) -> (Tree, Json) {
     let mut body = vec![0; 4];
     body.extend([0, 0, 0, 1, 0, 1, b't', 0, 0, 0, 1]);
     body.extend([0; 4 + 2 + 8 + 8 + 4]);
@@ -351,17 +354,17 @@ fn fetched(records: &[u8]) -> (Tree, Json) {
 }
 
 #[test]
-fn a_cut_batch_in_a_fetch_response_is_a_note() {
+fn a_truncated_batch_in_a_fetch_response_is_a_note() {
     let first = Batch::new(0, 10).record(0, None, Some(b"whole"), &[]);
     let (first, second) = (first.bytes(), sample().compressed(Codec::Lz4).bytes());
-    let whole = [first.clone(), second.clone()].concat();
-    for len in 0..=whole.len() {
-        let (tree, json) = fetched(&whole[..len]);
+    let complete = [first.clone(), second.clone()].concat();
+    for len in 0..=complete.len() {
+        let (tree, json) = decode_fetch(&complete[..len]);
         let problems = problems(&tree);
-        if [0, first.len(), whole.len()].contains(&len) {
+        if [0, first.len(), complete.len()].contains(&len) {
             assert_eq!(problems, [], "{len}");
         } else if len < 12 {
-            // Not enough to be told from any other bytes, but most likely.
+            // Too short to recognise, but most likely a partial batch.
             assert!(json.is_string(), "{len}");
             assert_eq!(problems[0].1, Code::PartialBatch, "{len}");
         } else {
@@ -373,11 +376,11 @@ fn a_cut_batch_in_a_fetch_response_is_a_note() {
             assert_eq!(last.get("base_offset").is_some(), left == 0 || left >= 8);
         }
     }
-    assert_eq!(fetched(&[]).1, json!([]));
+    assert_eq!(decode_fetch(&[]).1, json!([]));
 }
 
 #[test]
-fn bytes_that_are_no_records_stay_one_value() {
+fn non_record_bytes_stay_a_single_value() {
     for bytes in [
         &[0, 1][..],
         &[0; 40],
@@ -385,11 +388,11 @@ fn bytes_that_are_no_records_stay_one_value() {
         b"GET / HTTP/1.1\r\nHost: example.com\r\n",
     ] {
         assert!(!are_records(bytes), "{bytes:?}");
-        let (tree, json) = fetched(bytes);
+        let (tree, json) = decode_fetch(bytes);
         assert_eq!(problems(&tree), []);
         assert!(json.is_string());
     }
-    // Random bytes, from a generator that is the same everywhere.
+    // Deterministic pseudo-random bytes.
     let mut state = 0x2545_f491_4f6c_dd1d_u64;
     let mut random = || {
         state ^= state << 13;
@@ -401,7 +404,7 @@ fn bytes_that_are_no_records_stay_one_value() {
         let bytes: Vec<u8> = (0..len % 300).map(|_| random()).collect();
         assert!(!are_records(&bytes), "{bytes:?}");
     }
-    // And one byte changed in a batch does not make it none.
+    // A batch with one corrupt byte is still recognised.
     let good = sample().bytes();
     for at in 0..good.len() {
         for mask in [0x01, 0x80, 0xff] {

@@ -1,4 +1,4 @@
-//! Broken, hostile and huge records: no panic, every byte accounted for, no runaway time or memory.
+//! Corrupt, hostile and huge records: no panics, every byte accounted for, bounded time and memory.
 
 use std::{
     sync::Arc,
@@ -25,7 +25,7 @@ fn audited(bytes: &[u8]) -> Vec<Problem> {
     audit.finish()
 }
 
-/// Sizes and codecs of everything that this can read.
+/// Samples of every supported format and codec.
 fn samples() -> Vec<Vec<u8>> {
     let mut samples: Vec<Vec<u8>> = captured().into_iter().map(|(_, bytes)| bytes).collect();
     let batch = Batch::new(3, 5)
@@ -48,7 +48,7 @@ fn samples() -> Vec<Vec<u8>> {
 }
 
 #[test]
-fn every_prefix_and_every_changed_byte_is_described_to_the_last_byte() {
+fn every_byte_is_covered_after_truncation_or_corruption() {
     for sample in samples() {
         assert_eq!(audited(&sample), []);
         for end in 0..sample.len() {
@@ -62,22 +62,21 @@ fn every_prefix_and_every_changed_byte_is_described_to_the_last_byte() {
                 bytes[at] ^= mask;
                 let problems = audited(&bytes);
                 bytes[at] ^= mask;
-                // Offsets and the leader's epoch are in front of what the checksum covers, of every
-                // entry.
+                // The checksum does not cover an entry's offset or leader epoch.
                 let is_covered = at >= 16 || (8..12).contains(&at);
                 if is_covered && is_single {
-                    let is_told = problems.iter().any(|p| p.severity > Severity::Note);
-                    assert!(is_told, "byte {at} ^ {mask:02x} of {sample:02x?}");
+                    let is_reported = problems.iter().any(|p| p.severity > Severity::Note);
+                    assert!(is_reported, "byte {at} ^ {mask:02x} of {sample:02x?}");
                 }
             }
         }
     }
 }
 
-/// Skips records; to be given a buffer would mean that they were decompressed.
-struct Skipping;
+/// Skips records, and panics if they are decompressed anyway.
+struct SkippingSink;
 
-impl Sink for Skipping {
+impl Sink for SkippingSink {
     fn enter(&mut self, node: &Node, _: BufferId, _: usize) -> Descend {
         match node.role {
             Role::Records | Role::Compressed => Descend::Skip,
@@ -92,33 +91,33 @@ impl Sink for Skipping {
         panic!("{problem:?}");
     }
     fn buffer(&mut self, _: BufferId, _: Span, _: &Arc<Vec<u8>>) {
-        panic!("decompressed for nobody");
+        panic!("skipped records were decompressed");
     }
 }
 
 #[test]
-fn who_skips_records_pays_nothing_for_them() {
+fn skipped_records_are_not_decoded() {
     let bytes = Batch::new(0, 0).record(0, None, None, &[]);
     let mut bytes = bytes.compressed(Codec::Gzip).bytes();
     bytes[17] ^= 1;
-    log(&bytes, &mut Skipping);
+    log(&bytes, &mut SkippingSink);
 
     let catalogue = Catalogue::current();
     let produce = catalogue
         .api_plan(ApiKey(0), Direction::Request, 13)
         .unwrap();
     let frame = request_frame(catalogue, ApiKey(0), 13, 1, None, &smallest(produce));
-    request(catalogue, Framing::Sized, &frame, &mut Skipping);
+    request(catalogue, Framing::Sized, &frame, &mut SkippingSink);
 }
 
-/// Keeps the offsets of the messages in compressed ones, and notes.
+/// Collects the offsets of inner messages, and notes.
 #[derive(Default)]
-struct Offsets {
+struct OffsetSink {
     inside: Vec<Option<i64>>,
     notes: Vec<String>,
 }
 
-impl Sink for Offsets {
+impl Sink for OffsetSink {
     fn enter(&mut self, _: &Node, _: BufferId, _: usize) -> Descend {
         Descend::Into
     }
@@ -144,39 +143,39 @@ fn offsets_are_unknown_where_the_last_message_may_be_missing() {
     let set: Vec<u8> = (0..3)
         .flat_map(|n| message(n, 0, Some(5), Some(b"k"), Some(&[b'v'; 9])))
         .collect();
-    let offsets = |offset: i64, packed: &[u8]| {
-        let mut offsets = Offsets::default();
-        let bytes = message(offset, 1, Some(5), None, Some(packed));
+    let offsets = |offset: i64, compressed: &[u8]| {
+        let mut offsets = OffsetSink::default();
+        let bytes = message(offset, 1, Some(5), None, Some(compressed));
         log(&bytes, &mut offsets);
         (offsets.inside, offsets.notes)
     };
     let gzip = compress(Codec::Gzip, &set);
     let known = vec![Some(100), Some(101), Some(102)];
     assert_eq!(offsets(102, &gzip), (known, vec![]));
-    // Cut where it is compressed, behind what it holds, and where it holds less.
+    // Truncated in the compression trailer, and truncated before compression.
     let unknown = "the offsets inside count back from the last message, which is that of offset 102 \
                    and may be missing: they are unknown";
-    let behind = gzip.len() - 2;
-    let cut = compress(Codec::Gzip, &set[..set.len() - 5]);
-    for packed in [&gzip[..behind], &cut] {
+    let in_trailer = gzip.len() - 2;
+    let truncated = compress(Codec::Gzip, &set[..set.len() - 5]);
+    for compressed in [&gzip[..in_trailer], &truncated] {
         assert_eq!(
-            offsets(102, packed),
+            offsets(102, compressed),
             (vec![None; 3], vec![unknown.to_owned()])
         );
     }
-    // Set by the producer, they are not relative.
-    assert_eq!(offsets(0, &cut).0, [Some(0), Some(1), Some(2)]);
+    // With the wrapper offset 0 that producers send, inner offsets are used as they are.
+    assert_eq!(offsets(0, &truncated).0, [Some(0), Some(1), Some(2)]);
 }
 
-/// Counts, and keeps nothing.
+/// Counts events and decompressed bytes.
 #[derive(Default)]
-struct Count {
+struct CountingSink {
     nodes: usize,
-    unpacked: usize,
+    decompressed: usize,
     codes: Vec<Code>,
 }
 
-impl Sink for Count {
+impl Sink for CountingSink {
     fn enter(&mut self, _: &Node, _: BufferId, _: usize) -> Descend {
         self.nodes += 1;
         Descend::Into
@@ -189,21 +188,21 @@ impl Sink for Count {
         self.codes.push(problem.code);
     }
     fn buffer(&mut self, _: BufferId, _: Span, bytes: &Arc<Vec<u8>>) {
-        self.unpacked += bytes.len();
+        self.decompressed += bytes.len();
     }
 }
 
-fn counted(bytes: &[u8]) -> Count {
+fn counted(bytes: &[u8]) -> CountingSink {
     let start = Instant::now();
-    let mut count = Count::default();
+    let mut count = CountingSink::default();
     log(bytes, &mut count);
-    // Far above what it takes, for machines that do something else as well.
+    // A generous limit, to allow for loaded machines.
     assert!(start.elapsed() < Duration::from_secs(20));
     count
 }
 
 #[test]
-fn a_bomb_is_cut_and_it_is_said() {
+fn a_decompression_bomb_is_truncated_and_reported() {
     let zeros = vec![0; 300 << 20];
     for codec in CODECS {
         let mut batch = Batch::new(0, 0);
@@ -212,35 +211,38 @@ fn a_bomb_is_cut_and_it_is_said() {
         let bytes = batch.bytes();
         let count = counted(&bytes);
         assert!(count.codes.contains(&Code::Bound), "{codec}");
-        assert!(count.unpacked <= (128 << 20) + 8 * bytes.len(), "{codec}");
+        assert!(
+            count.decompressed <= (128 << 20) + 8 * bytes.len(),
+            "{codec}"
+        );
         assert!(count.nodes < 10_000, "{codec} {}", count.nodes);
         assert!(count.codes.len() < 100, "{codec} {}", count.codes.len());
     }
 }
 
 #[test]
-fn large_records_are_read_whole() {
+fn large_records_are_decoded_completely() {
     let value = vec![b'x'; 100 << 20];
     let batch = Batch::new(0, 0).record(0, None, Some(&value), &[]);
     for codec in CODECS {
         let count = counted(&batch.clone().compressed(codec).bytes());
         assert_eq!(count.codes, [], "{codec}");
-        assert!(count.unpacked > value.len(), "{codec}");
+        assert!(count.decompressed > value.len(), "{codec}");
     }
 }
 
 #[test]
-fn many_bombs_share_one_bound() {
+fn decompression_bombs_share_one_limit() {
     let one = Batch::new(0, 0).record(0, None, Some(&vec![0; 20 << 20]), &[]);
     let bytes = one.compressed(Codec::Zstd).bytes().repeat(100);
     let count = counted(&bytes);
     assert!(count.codes.contains(&Code::Bound));
-    assert!(count.unpacked <= (128 << 20) + 8 * bytes.len());
+    assert!(count.decompressed <= (128 << 20) + 8 * bytes.len());
 }
 
 #[test]
-fn tiny_records_and_headers_are_counted() {
-    // The smallest records, a million of them.
+fn tiny_records_and_headers_count_towards_the_limit() {
+    // A million records of minimal size.
     let mut batch = Batch::new(0, 0).record(0, None, None, &[]);
     batch.records = batch.records.repeat(1 << 20);
     let count = counted(&batch.compressed(Codec::Zstd).bytes());
@@ -255,7 +257,7 @@ fn tiny_records_and_headers_are_counted() {
 }
 
 #[test]
-fn empty_parts_without_end_are_cut() {
+fn many_empty_compressed_frames_decode_in_bounded_time() {
     let gzip = compress(Codec::Gzip, b"").repeat(50_000);
     let lz4 = compress(Codec::Lz4, b"").repeat(50_000);
     let mut snappy = b"\x82SNAPPY\0\0\0\0\x01\0\0\0\x01".to_vec();
@@ -270,7 +272,7 @@ fn empty_parts_without_end_are_cut() {
 }
 
 #[test]
-fn sets_within_sets_end_somewhere() {
+fn message_set_nesting_is_limited() {
     let mut set = message(0, 0, None, None, Some(b"v"));
     for _ in 0..8 {
         set = message(0, 1, None, None, Some(&compress(Codec::Gzip, &set)));
@@ -281,7 +283,7 @@ fn sets_within_sets_end_somewhere() {
 }
 
 #[test]
-fn offsets_out_of_order_are_told_once() {
+fn out_of_order_offsets_are_reported_once() {
     // Without key, value and headers a record takes seven bytes, the fourth of which is the delta.
     let with = |deltas: [u8; 3]| {
         let mut batch = (0..3).fold(Batch::new(5, 0), |batch, _| {
@@ -293,20 +295,26 @@ fn offsets_out_of_order_are_told_once() {
         batch.last_offset_delta = i32::from(deltas[2]);
         batch
     };
-    let told = |bytes: &[u8], direction| -> Vec<String> {
+    let messages = |bytes: &[u8], direction| -> Vec<String> {
         let mut audit = Audit::new(bytes.len());
         record_set(direction, bytes, &mut audit);
         let problems = audit.finish().into_iter();
         problems.map(|found| found.message).collect()
     };
-    assert_eq!(told(&with([0, 1, 2]).bytes(), Direction::Request), [""; 0]);
-    assert_eq!(told(&with([3, 5, 9]).bytes(), Direction::Response), [""; 0]);
     assert_eq!(
-        told(&with([0, 0, 0]).bytes(), Direction::Response),
+        messages(&with([0, 1, 2]).bytes(), Direction::Request),
+        [""; 0]
+    );
+    assert_eq!(
+        messages(&with([3, 5, 9]).bytes(), Direction::Response),
+        [""; 0]
+    );
+    assert_eq!(
+        messages(&with([0, 0, 0]).bytes(), Direction::Response),
         ["offset_delta is 0, the record before has 0; they rise"]
     );
     assert_eq!(
-        told(&with([0, 2, 3]).bytes(), Direction::Request),
+        messages(&with([0, 2, 3]).bytes(), Direction::Request),
         ["offset_delta is 2, 1 is due: producers number records without a hole"]
     );
     let mut batch = with([0, 1, 2]);
@@ -317,8 +325,8 @@ fn offsets_out_of_order_are_told_once() {
 }
 
 #[test]
-fn what_a_control_record_marks_is_said_or_why_not() {
-    for (key, value, why) in [
+fn explains_why_a_control_record_cannot_be_decoded() {
+    for (key, value, reason) in [
         (&b"\0\0\0\x01"[..], &b"\0\0\0\0\0\x05"[..], None),
         (b"\0\0", b"x", Some("no key of 4 bytes")),
         (b"\0\0\0\x09", b"x", Some("no control record has type 9")),
@@ -332,9 +340,13 @@ fn what_a_control_record_marks_is_said_or_why_not() {
         let mut batch = Batch::new(0, 0).record(0, Some(key), Some(value), &[]);
         batch.attributes = 0x20;
         let problems = audited(&batch.bytes());
-        assert_eq!(problems.len(), usize::from(why.is_some()), "{problems:?}");
-        if let Some(why) = why {
-            assert!(problems[0].message.contains(why), "{problems:?}");
+        assert_eq!(
+            problems.len(),
+            usize::from(reason.is_some()),
+            "{problems:?}"
+        );
+        if let Some(reason) = reason {
+            assert!(problems[0].message.contains(reason), "{problems:?}");
         }
     }
 }

@@ -1,5 +1,5 @@
-//! Captures that are not whole: what can be recovered is, and nothing is invented. The traffic is
-//! made here, so that every message's place in its stream is known.
+//! Recovery from incomplete captures: every recoverable message is found and none is invented. The
+//! traffic is synthetic, so the stream offset of every message is known.
 
 mod inside_records;
 mod snapped;
@@ -14,14 +14,14 @@ const ACK: u8 = 16;
 
 /// A message as it was sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-struct Sent {
+struct SentMessage {
     direction: Direction,
     at: usize,
     len: usize,
     correlation_id: i32,
 }
 
-/// A packet of the one pair of ends that talks here.
+/// A packet between the one client and the one server of these tests.
 #[derive(Clone, Debug)]
 struct Packet {
     from_client: bool,
@@ -33,38 +33,38 @@ struct Packet {
     payload: Vec<u8>,
 }
 
-/// A connection that is written down as it talks.
+/// A synthetic connection that records its packets and messages.
 #[derive(Clone, Debug)]
-struct Talk {
+struct Connection {
     packets: Vec<Packet>,
-    messages: Vec<Sent>,
-    first: [u32; 2],
+    messages: Vec<SentMessage>,
+    initial_seq: [u32; 2],
     sent: [usize; 2],
     client_id: Option<&'static str>,
 }
 
-impl Talk {
-    fn new(client_id: Option<&'static str>, first: [u32; 2]) -> Talk {
-        Talk {
+impl Connection {
+    fn new(client_id: Option<&'static str>, initial_seq: [u32; 2]) -> Connection {
+        Connection {
             packets: Vec::new(),
             messages: Vec::new(),
-            first,
+            initial_seq,
             sent: [0, 0],
             client_id,
         }
     }
 
-    fn opened(client_id: Option<&'static str>, first: [u32; 2]) -> Talk {
-        let mut talk = Talk::new(client_id, first);
-        talk.packet(true, SYN, &[]);
-        talk.packet(false, SYN | ACK, &[]);
-        talk
+    fn opened(client_id: Option<&'static str>, initial_seq: [u32; 2]) -> Connection {
+        let mut conn = Connection::new(client_id, initial_seq);
+        conn.packet(true, SYN, &[]);
+        conn.packet(false, SYN | ACK, &[]);
+        conn
     }
 
     fn packet(&mut self, from_client: bool, flags: u8, payload: &[u8]) {
         let (own, other) = if from_client { (0, 1) } else { (1, 0) };
         let back = u32::from(flags & SYN > 0);
-        let number = |side: usize| self.first[side].wrapping_add(self.sent[side] as u32);
+        let number = |side: usize| self.initial_seq[side].wrapping_add(self.sent[side] as u32);
         self.packets.push(Packet {
             from_client,
             flags,
@@ -76,12 +76,12 @@ impl Talk {
         self.sent[own] += payload.len();
     }
 
-    /// Messages in one write, cut into segments of `mss`.
+    /// Sends messages in one write, split into segments of `mss` bytes.
     fn write(&mut self, from_client: bool, frames: &[Vec<u8>], mss: usize) {
         let mut at = self.sent[usize::from(!from_client)];
         for frame in frames {
             let id = if from_client { 8 } else { 4 };
-            self.messages.push(Sent {
+            self.messages.push(SentMessage {
                 direction: if from_client {
                     Direction::Request
                 } else {
@@ -98,11 +98,11 @@ impl Talk {
         }
     }
 
-    fn ask(&mut self, frames: &[Vec<u8>]) {
+    fn send_requests(&mut self, frames: &[Vec<u8>]) {
         self.write(true, frames, 1400);
     }
 
-    fn answer(&mut self, frames: &[Vec<u8>]) {
+    fn send_responses(&mut self, frames: &[Vec<u8>]) {
         self.write(false, frames, 1400);
     }
 
@@ -140,7 +140,7 @@ impl Talk {
         self.request(0, 3, correlation_id, &body.concat())
     }
 
-    /// Fetch 0, and the answer with so many bytes that nobody can read.
+    /// Fetch 0.
     fn fetch(&self, correlation_id: i32) -> Vec<u8> {
         let body = b"\xff\xff\xff\xff\0\0\x01\0\0\0\0\x01\0\0\0\0";
         self.request(1, 0, correlation_id, body)
@@ -166,6 +166,7 @@ fn produce(correlation_id: i32) -> Vec<u8> {
     frame(&[&correlation_id.to_be_bytes(), b"\0\0\0\0\0\0\0\0"])
 }
 
+/// A Fetch 0 response with `n_bytes` of noise as its records.
 fn fetch(correlation_id: i32, n_bytes: usize) -> Vec<u8> {
     let noise: Vec<u8> = (0..n_bytes as u32)
         .map(|n| (n.wrapping_mul(2_654_435_761) >> 13) as u8 | 0x80)
@@ -178,7 +179,7 @@ fn fetch(correlation_id: i32, n_bytes: usize) -> Vec<u8> {
     ])
 }
 
-/// The packets as a capture, cut to `snap` bytes each.
+/// A pcap file of the packets, each truncated to `snap` bytes.
 fn capture<'a>(packets: impl IntoIterator<Item = &'a Packet>, snap: usize) -> Vec<u8> {
     let mut file = b"\xd4\xc3\xb2\xa1\x02\0\x04\0\0\0\0\0\0\0\0\0\xff\xff\0\0\x65\0\0\0".to_vec();
     for (n, packet) in packets.into_iter().enumerate() {
@@ -218,9 +219,9 @@ fn exchanges(file: Vec<u8>) -> Vec<Exchange> {
     session(file).index().exchanges().collect()
 }
 
-/// What was found of the messages that `talk` sent, when only `kept` was captured. Anything else
-/// that was found is a failure, and so is a response given to another request.
-fn found(talk: &Talk, kept: &[&Packet], snap: usize) -> BTreeSet<Sent> {
+/// The messages of `conn` that are recovered from the packets in `kept`. Panics on an invented,
+/// duplicate or wrongly paired message.
+fn found(conn: &Connection, kept: &[&Packet], snap: usize) -> BTreeSet<SentMessage> {
     let exchanges = exchanges(capture(kept.iter().copied(), snap));
     let mut found = BTreeSet::new();
     for exchange in &exchanges {
@@ -230,7 +231,7 @@ fn found(talk: &Talk, kept: &[&Packet], snap: usize) -> BTreeSet<Sent> {
             };
             let packet = kept[message.packet as usize - 1];
             let span = packet.at..packet.at + packet.payload.len();
-            let sent = talk.messages.iter().find(|sent| {
+            let sent = conn.messages.iter().find(|sent| {
                 sent.direction == direction
                     && packet.from_client == (direction == Direction::Request)
                     && sent.correlation_id == exchange.correlation_id
@@ -239,78 +240,86 @@ fn found(talk: &Talk, kept: &[&Packet], snap: usize) -> BTreeSet<Sent> {
                     && sent.at + sent.len > span.start
             });
             let sent = sent.unwrap_or_else(|| panic!("invented: {exchange:?}"));
-            assert!(found.insert(*sent), "twice: {exchange:?}");
+            assert!(found.insert(*sent), "duplicate: {exchange:?}");
         }
     }
     found
 }
 
-/// The messages of which all bytes are among `kept`.
-fn whole(talk: &Talk, kept: &[&Packet]) -> BTreeSet<Sent> {
-    let mut held: BTreeMap<bool, BTreeSet<usize>> = BTreeMap::new();
+/// The messages whose bytes are all in `kept`.
+fn fully_captured(conn: &Connection, kept: &[&Packet]) -> BTreeSet<SentMessage> {
+    let mut captured: BTreeMap<bool, BTreeSet<usize>> = BTreeMap::new();
     for packet in kept {
         let bytes = packet.at..packet.at + packet.payload.len();
-        held.entry(packet.from_client).or_default().extend(bytes);
+        captured
+            .entry(packet.from_client)
+            .or_default()
+            .extend(bytes);
     }
-    let is_whole = |sent: &&Sent| {
-        let bytes = held.get(&(sent.direction == Direction::Request));
+    let is_complete = |sent: &&SentMessage| {
+        let bytes = captured.get(&(sent.direction == Direction::Request));
         bytes.is_some_and(|bytes| (sent.at..sent.at + sent.len).all(|at| bytes.contains(&at)))
     };
-    talk.messages.iter().filter(is_whole).copied().collect()
+    conn.messages.iter().filter(is_complete).copied().collect()
 }
 
-/// Requests in writes of up to five, some in one segment, answered in writes of up to three.
-fn pipelined() -> Talk {
-    let mut talk = Talk::opened(Some("a-client"), [u32::MAX - 300, 77]);
-    let mut answers = Vec::new();
+/// Pipelined traffic: up to five requests and up to three responses per write.
+fn pipelined() -> Connection {
+    let mut conn = Connection::opened(Some("a-client"), [u32::MAX - 300, 77]);
+    let mut responses = Vec::new();
     for round in 0..6 {
-        let mut asked = Vec::new();
+        let mut requests = Vec::new();
         for n in 0..=round % 5 {
             let id = round * 10 + n;
             let (request, response) = match id % 3 {
-                0 => (talk.heartbeat(id), heartbeat(id)),
-                1 => (talk.metadata(id), metadata(id)),
-                _ => (talk.fetch(id), fetch(id, 100 * (round as usize + 1))),
+                0 => (conn.heartbeat(id), heartbeat(id)),
+                1 => (conn.metadata(id), metadata(id)),
+                _ => (conn.fetch(id), fetch(id, 100 * (round as usize + 1))),
             };
-            asked.push(request);
-            answers.push(response);
+            requests.push(request);
+            responses.push(response);
         }
-        talk.write(true, &asked, 90);
-        let rest = answers.split_off(answers.len().min(3));
-        talk.write(false, &answers, 120);
-        answers = rest;
+        conn.write(true, &outgoing, 90);
+        let rest = responses.split_off(responses.len().min(3));
+        conn.write(false, &responses, 120);
+        responses = rest;
     }
-    talk.write(false, &answers, 120);
-    talk
+    conn.write(false, &responses, 120);
+    conn
 }
 
 #[test]
-fn whatever_packet_is_lost_all_whole_messages_are_found() {
-    let talk = pipelined();
-    let all: Vec<&Packet> = talk.packets.iter().collect();
-    assert_eq!(found(&talk, &all, 65535).len(), talk.messages.len());
-    let (mut n_found, mut n_whole) = (0, 0);
+fn finds_all_complete_messages_whichever_packet_is_lost() {
+    let conn = pipelined();
+    let all: Vec<&Packet> = conn.packets.iter().collect();
+    assert_eq!(found(&conn, &all, 65535).len(), conn.messages.len());
+    let (mut n_found, mut n_complete) = (0, 0);
     for lost in 0..all.len() {
         let mut kept = all.clone();
         kept.remove(lost);
-        let found = found(&talk, &kept, 65535);
-        let whole = whole(&talk, &kept);
-        let missed: Vec<_> = whole.difference(&found).collect();
-        assert_eq!(missed, [] as [&Sent; 0], "without packet {}", lost + 1);
+        let found = found(&conn, &kept, 65535);
+        let fully_captured = fully_captured(&conn, &kept);
+        let missed: Vec<_> = fully_captured.difference(&found).collect();
+        assert_eq!(
+            missed,
+            [] as [&SentMessage; 0],
+            "without packet {}",
+            lost + 1
+        );
         n_found += found.len();
-        n_whole += whole.len();
+        n_complete += fully_captured.len();
     }
-    // Those that lost their middle are found as well.
-    assert!(n_found > n_whole);
+    // Messages with a gap in the middle are found too.
+    assert!(n_found > n_complete);
 }
 
 #[test]
-fn wherever_a_capture_starts_the_requests_are_found() {
-    let talk = pipelined();
-    for from in 0..talk.packets.len() - 8 {
-        let kept: Vec<&Packet> = talk.packets[from..].iter().collect();
-        let found = found(&talk, &kept, 65535);
-        let missed = whole(&talk, &kept)
+fn finds_requests_wherever_the_capture_starts() {
+    let conn = pipelined();
+    for from in 0..conn.packets.len() - 8 {
+        let kept: Vec<&Packet> = conn.packets[from..].iter().collect();
+        let found = found(&conn, &kept, 65535);
+        let missed = fully_captured(&conn, &kept)
             .difference(&found)
             .filter(|sent| sent.direction == Direction::Request)
             .count();
@@ -319,35 +328,35 @@ fn wherever_a_capture_starts_the_requests_are_found() {
 }
 
 #[test]
-fn packets_cut_to_the_header_lead_from_one_segment_to_the_next() {
+fn finds_requests_at_segment_starts_when_only_headers_are_captured() {
     // 14 bytes of payload: the size, API, version and correlation id of the first message.
-    let talk = pipelined();
-    let all: Vec<&Packet> = talk.packets.iter().collect();
-    let found = found(&talk, &all, 54);
-    let leads = |sent: &&Sent| {
+    let conn = pipelined();
+    let all: Vec<&Packet> = conn.packets.iter().collect();
+    let found = found(&conn, &all, 54);
+    let starts_segment = |sent: &&SentMessage| {
         let starts = |packet: &Packet| {
             packet.from_client == (sent.direction == Direction::Request)
                 && packet.at == sent.at
                 && !packet.payload.is_empty()
         };
-        talk.packets.iter().any(starts)
+        conn.packets.iter().any(starts)
     };
-    let n_requests = talk.messages.iter().filter(leads);
+    let n_requests = conn.messages.iter().filter(starts_segment);
     let missed: Vec<_> = n_requests
         .filter(|sent| sent.direction == Direction::Request && !found.contains(sent))
         .collect();
-    assert_eq!(missed, [] as [&Sent; 0]);
+    assert_eq!(missed, [] as [&SentMessage; 0]);
 }
 
 #[test]
-fn a_connection_may_take_the_ports_of_another_one_without_a_word() {
-    let mut first = Talk::new(Some("first"), [1000, 2000]);
-    let mut second = Talk::new(Some("second"), [3_000_000_000, 1_500_000_000]);
+fn detects_port_reuse_without_a_handshake() {
+    let mut first = Connection::new(Some("first"), [1000, 2000]);
+    let mut second = Connection::new(Some("second"), [3_000_000_000, 1_500_000_000]);
     for id in 0..4 {
-        for talk in [&mut first, &mut second] {
-            let (asked, answered) = (talk.metadata(id), metadata(id));
-            talk.ask(&[asked]);
-            talk.answer(&[answered]);
+        for conn in [&mut first, &mut second] {
+            let (request, response) = (conn.metadata(id), metadata(id));
+            conn.send_requests(&[request]);
+            conn.send_responses(&[response]);
         }
     }
     let session = session(capture(first.packets.iter().chain(&second.packets), 65535));
@@ -359,7 +368,7 @@ fn a_connection_may_take_the_ports_of_another_one_without_a_word() {
         .map(|exchange| exchange.connection)
         .collect();
     assert_eq!(answered, [1, 1, 1, 1, 2, 2, 2, 2]);
-    // One packet with other numbers is somebody's mistake, and ends nothing.
+    // A single stray packet with other sequence numbers does not end the connection.
     let mut stray = second.packets[0].clone();
     stray.payload.truncate(20);
     let mut packets: Vec<&Packet> = first.packets.iter().collect();
@@ -370,44 +379,44 @@ fn a_connection_may_take_the_ports_of_another_one_without_a_word() {
 }
 
 #[test]
-fn a_client_without_a_name_is_known_by_the_answers() {
+fn responses_confirm_requests_without_a_client_id() {
     for ids in [[7, 7, 7], [-5, 1_234_567_890, 3]] {
-        let mut talk = Talk::new(None, [1, 1]);
+        let mut conn = Connection::new(None, [1, 1]);
         for id in ids {
-            let (asked, answered) = (talk.metadata(id), metadata(id));
-            talk.ask(&[asked]);
-            talk.answer(&[answered]);
+            let (outgoing, response) = (conn.metadata(id), metadata(id));
+            conn.send_requests(&[outgoing]);
+            conn.send_responses(&[response]);
         }
-        let all: Vec<&Packet> = talk.packets.iter().collect();
-        assert_eq!(found(&talk, &all, 65535).len(), 6, "{ids:?}");
+        let all: Vec<&Packet> = conn.packets.iter().collect();
+        assert_eq!(found(&conn, &all, 65535).len(), 6, "{ids:?}");
     }
 }
 
 #[test]
-fn equal_correlation_ids_are_told_apart_or_left_alone() {
-    let mut talk = Talk::opened(Some("one-id"), [1, 1]);
-    // A produce without acks between them waits for nothing.
-    let asked = [talk.produce(0, 0), talk.heartbeat(0), talk.metadata(0)];
-    talk.ask(&asked);
-    let asked = [talk.metadata(0), talk.metadata(0), talk.metadata(0)];
-    talk.ask(&asked);
-    let asked = talk.heartbeat(0);
-    talk.ask(&[asked]);
-    let answers = [heartbeat(0), metadata(0)];
-    talk.answer(&answers);
-    for answer in [metadata(0), metadata(0), metadata(0), heartbeat(0)] {
-        talk.answer(&[answer]);
+fn duplicate_correlation_ids_are_paired_only_when_unambiguous() {
+    let mut conn = Connection::opened(Some("one-id"), [1, 1]);
+    // A Produce with acks=0 expects no response.
+    let outgoing = [conn.produce(0, 0), conn.heartbeat(0), conn.metadata(0)];
+    conn.send_requests(&outgoing);
+    let outgoing = [conn.metadata(0), conn.metadata(0), conn.metadata(0)];
+    conn.send_requests(&outgoing);
+    let outgoing = conn.heartbeat(0);
+    conn.send_requests(&[outgoing]);
+    let responses = [heartbeat(0), metadata(0)];
+    conn.send_responses(&responses);
+    for response in [metadata(0), metadata(0), metadata(0), heartbeat(0)] {
+        conn.send_responses(&[response]);
     }
     let statuses = |packets: Vec<&Packet>| -> Vec<Status> {
         let exchanges = exchanges(capture(packets, 65535));
         exchanges.iter().map(|exchange| exchange.status).collect()
     };
-    let all: Vec<&Packet> = talk.packets.iter().collect();
-    let (free, answered) = (Status::NoResponseExpected, Status::Answered);
-    let mut expected = [vec![free], vec![answered; 6]].concat();
+    let all: Vec<&Packet> = conn.packets.iter().collect();
+    let (no_response, answered) = (Status::NoResponseExpected, Status::Answered);
+    let mut expected = [vec![no_response], vec![answered; 6]].concat();
     assert_eq!(statuses(all.clone()), expected);
-    // Without the answer to the first of three requests, the next may be to either of the others,
-    // and the one behind it only to the last.
+    // If the first of three Metadata responses is lost, the second is ambiguous, and the third can
+    // only belong to the last request.
     let mut thinned = all.clone();
     thinned.remove(all.len() - 4);
     expected[3..5].fill(Status::ResponseNotCaptured);
@@ -416,21 +425,21 @@ fn equal_correlation_ids_are_told_apart_or_left_alone() {
 }
 
 #[test]
-fn every_exchange_has_the_status_that_the_capture_shows() {
-    let mut talk = Talk::opened(Some("a-client"), [1, 1]);
-    let asked: Vec<Vec<u8>> = (0..6).map(|id| talk.metadata(id)).collect();
-    talk.ask(&asked);
-    talk.answer(&[metadata(0)]);
-    // The third before the second, the first once more, one that nobody asked for.
-    talk.answer(&[metadata(2), metadata(1)]);
-    talk.answer(&[metadata(0)]);
-    talk.answer(&[metadata(40)]);
-    talk.answer(&[metadata(3)]);
-    let asked = [talk.produce(6, 0), talk.produce(7, 0), talk.metadata(8)];
-    talk.ask(&asked);
-    talk.answer(&[produce(7), metadata(8)]);
-    talk.packet(false, FIN | ACK, &[]);
-    let of = |packets: &[&Packet]| -> BTreeMap<(i32, bool), &str> {
+fn assigns_every_exchange_status() {
+    let mut conn = Connection::opened(Some("a-client"), [1, 1]);
+    let requests: Vec<Vec<u8>> = (0..6).map(|id| conn.metadata(id)).collect();
+    conn.send_requests(&requests);
+    conn.send_responses(&[metadata(0)]);
+    // Two responses out of order, a duplicate, and one without a request.
+    conn.send_responses(&[metadata(2), metadata(1)]);
+    conn.send_responses(&[metadata(0)]);
+    conn.send_responses(&[metadata(40)]);
+    conn.send_responses(&[metadata(3)]);
+    let outgoing = [conn.produce(6, 0), conn.produce(7, 0), conn.metadata(8)];
+    conn.send_requests(&outgoing);
+    conn.send_responses(&[produce(7), metadata(8)]);
+    conn.packet(false, FIN | ACK, &[]);
+    let statuses_of = |packets: &[&Packet]| -> BTreeMap<(i32, bool), &str> {
         let exchanges = exchanges(capture(packets.iter().copied(), 65535));
         let named = exchanges.iter().map(|exchange| {
             let key = (exchange.correlation_id, exchange.request.is_some());
@@ -438,7 +447,7 @@ fn every_exchange_has_the_status_that_the_capture_shows() {
         });
         named.collect()
     };
-    let all: Vec<&Packet> = talk.packets.iter().collect();
+    let all: Vec<&Packet> = conn.packets.iter().collect();
     let expected = [
         ((0, false), "duplicate"),
         ((0, true), "answered"),
@@ -452,48 +461,48 @@ fn every_exchange_has_the_status_that_the_capture_shows() {
         ((8, true), "answered"),
         ((40, false), "unexpected"),
     ];
-    assert_eq!(of(&all), BTreeMap::from(expected));
-    // One side alone says nothing about the other.
-    let asking: Vec<&Packet> = all.iter().copied().filter(|it| it.from_client).collect();
-    let statuses = of(&asking);
+    assert_eq!(statuses_of(&all), BTreeMap::from(expected));
+    // A one-sided capture proves nothing about the other direction.
+    let client_only: Vec<&Packet> = all.iter().copied().filter(|it| it.from_client).collect();
+    let statuses = statuses_of(&client_only);
     assert_eq!(statuses[&(4, true)], "response-not-captured");
     assert_eq!(statuses[&(6, true)], "no-response-expected");
-    let answering: Vec<&Packet> = all.iter().copied().filter(|it| !it.from_client).collect();
+    let server_only: Vec<&Packet> = all.iter().copied().filter(|it| !it.from_client).collect();
     assert!(
-        of(&answering)
+        statuses_of(&server_only)
             .values()
             .all(|&it| it == "request-not-captured")
     );
 }
 
 #[test]
-fn a_hole_in_a_large_message_or_over_a_size_ends_at_the_next_message() {
-    let mut talk = Talk::opened(Some("a-client"), [1, 1]);
+fn resynchronises_after_a_gap_in_a_body_or_size_prefix() {
+    let mut conn = Connection::opened(Some("a-client"), [1, 1]);
     for id in 0..6 {
-        let asked = talk.fetch(id);
-        talk.ask(&[asked]);
+        let outgoing = conn.fetch(id);
+        conn.send_requests(&[outgoing]);
         let n_bytes = if id == 2 { 3 << 20 } else { 3000 };
-        talk.answer(&[fetch(id, n_bytes)]);
+        conn.send_responses(&[fetch(id, n_bytes)]);
     }
-    // Ten segments out of the middle of the large one; the first of the one behind it, with its
-    // size; and a request.
-    let large = talk
+    // Drop ten segments from the middle of the large response, the first segment of the next
+    // response (with its size prefix), and one request.
+    let large = conn
         .messages
         .iter()
         .find(|sent| sent.len > 1 << 20)
         .unwrap();
     let middle = large.at + 1_000_000;
-    let (end, asked) = (large.at + large.len, talk.messages[8].at);
-    let kept: Vec<&Packet> = talk
+    let (end, outgoing) = (large.at + large.len, conn.messages[8].at);
+    let kept: Vec<&Packet> = conn
         .packets
         .iter()
         .filter(|packet| match packet.from_client {
-            true => packet.at != asked || packet.payload.is_empty(),
+            true => packet.at != outgoing || packet.payload.is_empty(),
             false => !(middle..middle + 14_000).contains(&packet.at) && packet.at != end,
         })
         .collect();
-    let found = found(&talk, &kept, 65535);
-    let lost: Vec<(Direction, i32)> = talk
+    let found = found(&conn, &kept, 65535);
+    let lost: Vec<(Direction, i32)> = conn
         .messages
         .iter()
         .filter(|sent| !found.contains(sent))
@@ -502,15 +511,15 @@ fn a_hole_in_a_large_message_or_over_a_size_ends_at_the_next_message() {
     assert_eq!(lost, [(Direction::Response, 3), (Direction::Request, 4)]);
 }
 
-/// A conversation of ZooKeeper: frames with sizes, ids that count and come back.
-fn zookeeper() -> Talk {
-    let mut talk = Talk::opened(None, [1, 1]);
-    let packet = |talk: &mut Talk, from_client: bool, parts: &[&[u8]]| {
-        talk.packet(from_client, ACK, &frame(parts));
+/// A ZooKeeper session, which also has size-prefixed frames and increasing, echoed ids.
+fn zookeeper() -> Connection {
+    let mut conn = Connection::opened(None, [1, 1]);
+    let packet = |conn: &mut Connection, from_client: bool, parts: &[&[u8]]| {
+        conn.packet(from_client, ACK, &frame(parts));
     };
     let connect = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0x75, 0x30];
     packet(
-        &mut talk,
+        &mut conn,
         true,
         &[
             &connect[..12],
@@ -521,7 +530,7 @@ fn zookeeper() -> Talk {
         ],
     );
     packet(
-        &mut talk,
+        &mut conn,
         false,
         &[
             &[0; 4],
@@ -534,24 +543,24 @@ fn zookeeper() -> Talk {
     for xid in 1_i32..40 {
         let op = [3_i32, 4, 8][xid as usize % 3].to_be_bytes();
         let path = &b"\0\0\0\x0f/brokers/topics\0"[..];
-        packet(&mut talk, true, &[&xid.to_be_bytes(), &op, path]);
+        packet(&mut conn, true, &[&xid.to_be_bytes(), &op, path]);
         let head = [&xid.to_be_bytes()[..], &[0, 0, 0, 1, 0, 0, 0, 9], &[0; 4]].concat();
         packet(
-            &mut talk,
+            &mut conn,
             false,
             &[&head, &[0; 68][..(xid as usize % 3) * 34]],
         );
     }
-    talk
+    conn
 }
 
 #[test]
-fn other_protocols_with_sizes_and_ids_are_not_taken_for_kafka() {
-    let talk = zookeeper();
-    for from in 0..talk.packets.len() - 1 {
+fn similar_protocols_are_not_detected_as_kafka() {
+    let conn = zookeeper();
+    for from in 0..conn.packets.len() - 1 {
         for side in [None, Some(true), Some(false)] {
             for snap in [65535, 54, 60] {
-                let kept = talk.packets[from..]
+                let kept = conn.packets[from..]
                     .iter()
                     .filter(|packet| side.is_none_or(|side| packet.from_client == side));
                 let exchanges = exchanges(capture(kept, snap));
@@ -559,21 +568,21 @@ fn other_protocols_with_sizes_and_ids_are_not_taken_for_kafka() {
             }
         }
     }
-    let session = session(capture(&talk.packets, 65535));
+    let session = session(capture(&conn.packets, 65535));
     assert!(session.absence().contains("ZooKeeper"));
 }
 
 #[test]
-fn what_the_first_packets_have_overtaken_is_found_and_paired() {
-    let mut talk = Talk::new(Some("a-client"), [u32::MAX - 30, 77]);
+fn pairs_messages_reordered_at_the_start_of_a_capture() {
+    let mut conn = Connection::new(Some("a-client"), [u32::MAX - 30, 77]);
     for id in 0..4 {
-        talk.ask(&[talk.metadata(id)]);
-        talk.packet(true, ACK, &[]);
-        talk.answer(&[metadata(id)]);
+        conn.send_requests(&[conn.metadata(id)]);
+        conn.packet(true, ACK, &[]);
+        conn.send_responses(&[metadata(id)]);
     }
     for late in 0..3 {
         for by in 1..8 {
-            let mut kept: Vec<&Packet> = talk.packets.iter().collect();
+            let mut kept: Vec<&Packet> = conn.packets.iter().collect();
             kept[late..=late + by].rotate_left(1);
             let exchanges = exchanges(capture(kept, 65535));
             let statuses: Vec<Status> = exchanges.iter().map(|exchange| exchange.status).collect();
@@ -587,16 +596,16 @@ fn what_the_first_packets_have_overtaken_is_found_and_paired() {
 }
 
 #[test]
-fn the_last_token_of_kerberos_expects_no_answer() {
-    let mut talk = Talk::opened(Some("a-client"), [1, 2]);
-    talk.ask(&[talk.request(17, 0, 1, b"\0\x06GSSAPI")]);
-    talk.answer(&[frame(&[b"\0\0\0\x01\0\0\0\0\0\x01\0\x06GSSAPI"])]);
-    talk.packet(true, ACK, &frame(&[b"\x60\x20", &[0x9c; 32]]));
-    talk.packet(false, ACK, &frame(&[b"\x05\x04\x01\xff", &[0x9c; 28]]));
-    talk.packet(true, ACK, &frame(&[b"\x05\x04\0\xff", &[0x9c; 28]]));
-    talk.ask(&[talk.metadata(2)]);
-    talk.answer(&[metadata(2)]);
-    let exchanges = exchanges(capture(&talk.packets, 65535));
+fn the_last_kerberos_token_expects_no_response() {
+    let mut conn = Connection::opened(Some("a-client"), [1, 2]);
+    conn.send_requests(&[conn.request(17, 0, 1, b"\0\x06GSSAPI")]);
+    conn.send_responses(&[frame(&[b"\0\0\0\x01\0\0\0\0\0\x01\0\x06GSSAPI"])]);
+    conn.packet(true, ACK, &frame(&[b"\x60\x20", &[0x9c; 32]]));
+    conn.packet(false, ACK, &frame(&[b"\x05\x04\x01\xff", &[0x9c; 28]]));
+    conn.packet(true, ACK, &frame(&[b"\x05\x04\0\xff", &[0x9c; 28]]));
+    conn.send_requests(&[conn.metadata(2)]);
+    conn.send_responses(&[metadata(2)]);
+    let exchanges = exchanges(capture(&conn.packets, 65535));
     let statuses: Vec<&str> = exchanges
         .iter()
         .map(|exchange| exchange.status.name())
@@ -608,14 +617,14 @@ fn the_last_token_of_kerberos_expects_no_answer() {
 }
 
 #[test]
-fn a_message_is_complete_when_its_last_hole_is_filled() {
-    let mut talk = Talk::opened(Some("app"), [1, 2]);
-    talk.write(true, &[talk.heartbeat(1)], 12);
-    talk.write(false, &[heartbeat(1)], 4);
-    // Three segments each, a millisecond apart; those in the middle come last.
-    talk.packets.swap(3, 4);
-    talk.packets.swap(6, 7);
-    let exchange = exchanges(capture(&talk.packets, 2000))[0];
+fn a_message_is_complete_when_its_last_gap_is_filled() {
+    let mut conn = Connection::opened(Some("app"), [1, 2]);
+    conn.write(true, &[conn.heartbeat(1)], 12);
+    conn.write(false, &[heartbeat(1)], 4);
+    // Three segments each, a millisecond apart; the middle ones arrive last.
+    conn.packets.swap(3, 4);
+    conn.packets.swap(6, 7);
+    let exchange = exchanges(capture(&conn.packets, 2000))[0];
     assert_eq!(exchange.latency(), Some(1_000_000));
     assert_eq!(exchange.latency_to_last(), Some(3_000_000));
 }

@@ -1,4 +1,4 @@
-//! The documented layouts, reproduced to the letter.
+//! The documented layouts, reproduced exactly.
 
 use crate::program::kafscope;
 
@@ -20,12 +20,12 @@ const PAGES: [(&str, &str, &str, &str); 4] = [
 ];
 
 fn golden(name: &str) -> String {
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/golden/reference");
-    std::fs::read_to_string(format!("{folder}/{name}")).unwrap()
+    let dir = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/golden/reference");
+    std::fs::read_to_string(format!("{dir}/{name}")).unwrap()
 }
 
 #[test]
-fn layouts_are_the_documented_ones() {
+fn layouts_match_the_reference() {
     for (page, api, version, direction) in PAGES {
         let part = |part: &str| {
             kafscope(
@@ -48,7 +48,7 @@ fn layouts_are_the_documented_ones() {
 }
 
 #[test]
-fn decoding_them_differs_in_nothing_but_the_count() {
+fn decoded_reference_bytes_differ_only_in_count_wording() {
     for (page, api, version, direction) in PAGES {
         let hex = golden(&format!("{page}.hex"));
         let mut args = vec!["decode", "--only", "tree", direction];
@@ -62,7 +62,7 @@ fn decoding_them_differs_in_nothing_but_the_count() {
 }
 
 #[test]
-fn an_unknown_layout_is_an_error_of_one_line() {
+fn an_unknown_layout_is_a_one_line_error() {
     for args in [
         &["layout"][..],
         &["layout", "Fetch", "--version", "99"],
@@ -79,10 +79,10 @@ fn an_unknown_layout_is_an_error_of_one_line() {
     }
 }
 
-/// The page does not show by indents how structs nest, and neither does it tell which fields are
-/// tagged: that is said below the diagram.
+/// The reference has no indentation and does not mark tagged fields; a note below the diagram lists
+/// those.
 #[test]
-fn the_wire_diagram_is_the_documented_one() {
+fn the_wire_diagram_matches_the_reference() {
     let run = kafscope(
         &[
             "layout",
@@ -95,19 +95,19 @@ fn the_wire_diagram_is_the_documented_one() {
         ],
         "",
     );
-    let (diagram, remarks) = run.stdout.split_once("\n\n").unwrap();
+    let (diagram, notes) = run.stdout.split_once("\n\n").unwrap();
     let lines: Vec<&str> = diagram.lines().map(str::trim_start).collect();
     let documented = golden("create-topics-response-v7.wire");
     assert_eq!(lines, documented.lines().collect::<Vec<_>>());
     assert_eq!(
-        remarks,
+        notes,
         "TopicConfigErrorCode of CreatableTopicResult travels in tagged, with tag 0, and only if it \
          is not its default\n"
     );
 }
 
 #[test]
-fn the_schema_notation_is_the_documented_one() {
+fn the_schema_notation_matches_the_reference() {
     let args = ["schema", "CreateTopicsResponse:7", "--notation"];
     let run = kafscope(&args, "");
     let documented = golden("create-topics-response-v7.notation");

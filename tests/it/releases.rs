@@ -1,4 +1,4 @@
-//! `--schemas`: the definitions of another release, from a jar that is made here and from folders.
+//! `--schemas`: loading the definitions of another release from a jar or a directory.
 
 mod kafka44;
 
@@ -12,7 +12,7 @@ use zip::{ZipWriter, write::SimpleFileOptions};
 
 use crate::program::{Run, kafscope};
 
-/// DeleteGroups as a release might have it that knows versions 2 and 3.
+/// DeleteGroups in a fictitious release that supports versions 2 and 3.
 const DELETE_GROUPS: &str = r#"// Licensed to nobody.
 {
   "apiKey": 42,
@@ -44,7 +44,7 @@ const PONG: &str = r#"{
   ]
 }"#;
 
-/// What a release keeps of an API that it does not speak any more.
+/// The stub that a release keeps for a removed API.
 const REMOVED: &str = r#"{
   "apiKey": 6, "type": "request", "listeners": [], "name": "UpdateMetadataRequest",
   // Removed.
@@ -58,9 +58,9 @@ const FILES: [(&str, &str); 4] = [
     ("PingResponse.json", PONG),
 ];
 
-/// A file with a name of its own in a folder that goes away.
-fn jar(folder: &Path, files: &[(&str, &str)]) -> PathBuf {
-    let path = folder.join("kafka-clients-9.9.9.jar");
+/// Writes a jar containing `files` to `dir`.
+fn jar(dir: &Path, files: &[(&str, &str)]) -> PathBuf {
+    let path = dir.join("kafka-clients-9.9.9.jar");
     let mut jar = ZipWriter::new(fs::File::create(&path).unwrap());
     for (name, text) in files {
         jar.start_file(*name, SimpleFileOptions::default()).unwrap();
@@ -70,7 +70,7 @@ fn jar(folder: &Path, files: &[(&str, &str)]) -> PathBuf {
     path
 }
 
-fn clients_jar(folder: &Path) -> PathBuf {
+fn clients_jar(dir: &Path) -> PathBuf {
     let named = FILES.map(|(name, text)| (format!("common/message/{name}"), text));
     let mut files = vec![
         ("META-INF/MANIFEST.MF", "Manifest-Version: 1.0\n"),
@@ -78,7 +78,7 @@ fn clients_jar(folder: &Path) -> PathBuf {
         ("other/Thing.json", "no definition at all"),
     ];
     files.extend(named.iter().map(|(name, text)| (name.as_str(), *text)));
-    jar(folder, &files)
+    jar(dir, &files)
 }
 
 fn run(schemas: &Path, args: &[&str], input: &str) -> Run {
@@ -86,28 +86,28 @@ fn run(schemas: &Path, args: &[&str], input: &str) -> Run {
     kafscope(&[args, &["--schemas", schemas]].concat(), input)
 }
 
-fn fine(schemas: &Path, args: &[&str], input: &str) -> String {
+fn run_ok(schemas: &Path, args: &[&str], input: &str) -> String {
     let run = run(schemas, args, input);
     assert_eq!((run.status, run.stderr.as_str()), (0, ""), "{args:?}");
     run.stdout
 }
 
 #[test]
-fn a_jar_brings_versions_apis_and_its_own_words() {
-    let folder = tempfile::tempdir().unwrap();
-    let jar = clients_jar(folder.path());
-    let tree = fine(&jar, &["layout", "DeleteGroups", "--only", "tree"], "");
+fn a_jar_adds_versions_apis_and_descriptions() {
+    let dir = tempfile::tempdir().unwrap();
+    let jar = clients_jar(dir.path());
+    let tree = run_ok(&jar, &["layout", "DeleteGroups", "--only", "tree"], "");
     assert!(tree.contains("DeleteGroupsRequest"), "{tree}");
     assert!(tree.contains("message v3"), "{tree}");
     assert!(tree.contains("Groups that have to go."), "{tree}");
     assert!(tree.contains("The reason for it."), "{tree}");
 
-    let hex = fine(
+    let hex = run_ok(
         &jar,
         &["encode", "Ping", "--version", "1", "--response", "--hex"],
         r#"{"Token": 7, "AtTimestamp": 1790000000000}"#,
     );
-    let decoded = fine(
+    let decoded = run_ok(
         &jar,
         &[
             "decode",
@@ -123,11 +123,11 @@ fn a_jar_brings_versions_apis_and_its_own_words() {
     );
     assert!(decoded.contains("Time of the broker."), "{decoded}");
     assert!(decoded.contains("2026-09-21T14:13:20.000Z"), "{decoded}");
-    let asked = fine(&jar, &["encode", "120", "--hex"], r#"{"Token": 7}"#);
-    let decoded = fine(&jar, &["decode", "--only", "tree"], &asked);
+    let request = run_ok(&jar, &["encode", "120", "--hex"], r#"{"Token": 7}"#);
+    let decoded = run_ok(&jar, &["decode", "--only", "tree"], &request);
     assert!(decoded.contains("= 120 (Ping)"), "{decoded}");
 
-    let apis = fine(&jar, &["apis"], "");
+    let apis = run_ok(&jar, &["apis"], "");
     assert!(apis.contains("120  Ping "), "{apis}");
     assert!(
         apis.contains(" 42  DeleteGroups                           2-3     0-3 "),
@@ -135,115 +135,113 @@ fn a_jar_brings_versions_apis_and_its_own_words() {
     );
 }
 
-/// A release forgets versions; captures do not.
+/// Captures can contain versions that a release has dropped.
 #[test]
-fn what_the_release_does_not_define_stays_known() {
-    let folder = tempfile::tempdir().unwrap();
-    let jar = clients_jar(folder.path());
+fn built_in_definitions_remain_as_a_fallback() {
+    let dir = tempfile::tempdir().unwrap();
+    let jar = clients_jar(dir.path());
     let args = ["layout", "DeleteGroups", "--version", "0", "--only", "tree"];
-    assert_eq!(fine(&jar, &args, ""), kafscope(&args, "").stdout);
+    assert_eq!(run_ok(&jar, &args, ""), kafscope(&args, "").stdout);
     for args in [
         ["layout", "Fetch", "--only", "hex"],
         ["layout", "UpdateMetadata", "--only", "hex"],
     ] {
-        assert_eq!(fine(&jar, &args, ""), kafscope(&args, "").stdout);
+        assert_eq!(run_ok(&jar, &args, ""), kafscope(&args, "").stdout);
     }
     let args = ["layout", "Produce", "--only", "hex"];
-    assert_eq!(fine(&jar, &args, ""), kafscope(&args, "").stdout);
+    assert_eq!(run_ok(&jar, &args, ""), kafscope(&args, "").stdout);
 }
 
 #[test]
-fn definitions_are_found_in_folders_as_people_have_them() {
+fn finds_definitions_in_common_directory_layouts() {
     let expected = {
-        let folder = tempfile::tempdir().unwrap();
-        let jar = clients_jar(folder.path());
-        fine(&jar, &["layout", "Ping"], "")
+        let dir = tempfile::tempdir().unwrap();
+        let jar = clients_jar(dir.path());
+        run_ok(&jar, &["layout", "Ping"], "")
     };
-    let places = [
+    let subdirs = [
         "",
         "clients/src/main/resources/common/message",
         "resources/common/metadata",
     ];
-    for place in places {
-        let folder = tempfile::tempdir().unwrap();
-        let at = folder.path().join(place);
+    for subdir in subdirs {
+        let dir = tempfile::tempdir().unwrap();
+        let at = dir.path().join(subdir);
         fs::create_dir_all(&at).unwrap();
         for (name, text) in FILES {
             fs::write(at.join(name), text).unwrap();
         }
-        // What a checkout has beside them.
-        let tests = folder
-            .path()
-            .join("clients/src/test/resources/common/message");
+        // Unrelated JSON files in a source checkout.
+        let tests = dir.path().join("clients/src/test/resources/common/message");
         fs::create_dir_all(&tests).unwrap();
         fs::write(tests.join("SimpleExampleMessage.json"), "{}").unwrap();
-        fs::write(folder.path().join("package.json"), "{}").unwrap();
+        fs::write(dir.path().join("package.json"), "{}").unwrap();
         assert_eq!(
-            fine(folder.path(), &["layout", "Ping"], ""),
+            run_ok(dir.path(), &["layout", "Ping"], ""),
             expected,
-            "{place}"
+            "{subdir}"
         );
     }
     // A distribution: its jars are in libs.
-    let folder = tempfile::tempdir().unwrap();
-    let libs = folder.path().join("libs");
+    let dir = tempfile::tempdir().unwrap();
+    let libs = dir.path().join("libs");
     fs::create_dir_all(&libs).unwrap();
     clients_jar(&libs);
-    assert_eq!(fine(folder.path(), &["layout", "Ping"], ""), expected);
+    assert_eq!(run_ok(dir.path(), &["layout", "Ping"], ""), expected);
 }
 
 #[test]
-fn what_is_no_release_is_refused_with_its_place() {
-    let folder = tempfile::tempdir().unwrap();
-    let complaint = |path: &Path| {
+fn invalid_schemas_are_rejected_with_their_location() {
+    let dir = tempfile::tempdir().unwrap();
+    let error_for = |path: &Path| {
         let run = run(path, &["apis"], "");
         assert_eq!((run.status, run.stdout.as_str()), (2, ""));
         assert_eq!(run.stderr.lines().count(), 1, "{}", run.stderr);
         run.stderr
     };
-    let holds = |text: String, parts: &[&str]| {
+    let assert_contains = |text: String, parts: &[&str]| {
         for part in parts {
             assert!(text.contains(part), "{text}");
         }
     };
-    holds(
-        complaint(folder.path()),
+    assert_contains(
+        error_for(dir.path()),
         &["holds no message definitions", "expected"],
     );
-    holds(
-        complaint(&folder.path().join("none")),
+    assert_contains(
+        error_for(&dir.path().join("none")),
         &["none", "No such file"],
     );
-    let text = folder.path().join("text.jar");
+    let text = dir.path().join("text.jar");
     fs::write(&text, "not a zip file").unwrap();
-    holds(
-        complaint(&text),
+    assert_contains(
+        error_for(&text),
         &["text.jar", "neither a folder nor a jar"],
     );
     let broken = jar(
-        folder.path(),
+        dir.path(),
         &[(
             "common/message/PingRequest.json",
             &PING.replace("int32", "int31"),
         )],
     );
-    holds(
-        complaint(&broken),
+    assert_contains(
+        error_for(&broken),
         &["common/message/PingRequest.json", "Token", "int31"],
     );
     let twice = jar(
-        folder.path(),
+        dir.path(),
         &[
             ("common/message/PingRequest.json", PING),
             ("common/message/Copy.json", PING),
         ],
     );
-    holds(
-        complaint(&twice),
+    assert_contains(
+        error_for(&twice),
         &["PingRequest is defined twice", "Copy.json"],
     );
-    let mut cut = fs::read(&twice).unwrap();
-    cut.truncate(cut.len() / 2);
-    fs::write(&twice, cut).unwrap();
-    holds(complaint(&twice), &["neither a folder nor a jar"]);
+    let mut truncated = fs::read(&twice).unwrap();
+    truncated.truncate(truncated.len() / 2);
+    fs::write(&twice, truncated).unwrap();
+    assert_contains(error_for(&twice), &["neither a folder nor a jar"]);
 }

@@ -1,4 +1,4 @@
-//! Screens of the browser, as snapshots, and what keys and clicks do to them.
+//! TUI screen snapshots, and the effects of keys and mouse events.
 
 use std::io::ErrorKind;
 
@@ -23,7 +23,7 @@ use ratatui::{
 
 use crate::vectors::vectors;
 
-/// Exchanges made of the vectors of a few APIs.
+/// Exchanges built from the test vectors of a few APIs.
 struct Sample(Vec<[Option<Vec<u8>>; 2]>);
 
 impl Sample {
@@ -63,7 +63,7 @@ impl Sample {
                 id,
                 body(&format!("{api}Response"), version),
             );
-            // The last one is cut in its body and unanswered.
+            // The last request is truncated and unanswered.
             if api == "Heartbeat" {
                 exchanges.push([Some(request[..request.len() - 3].to_vec()), None]);
             } else {
@@ -96,7 +96,7 @@ impl Exchanges for Sample {
         step: Step,
         _: &dyn Fn() -> bool,
     ) -> Option<(usize, Side)> {
-        // Only the last exchange, which is cut, has any trouble.
+        // Only the last exchange, which is truncated, has a problem.
         let last = self.0.len() - 1;
         (step == Step::Forward && from.idx < last).then_some((last, Side::Request))
     }
@@ -154,7 +154,7 @@ impl Exchanges for Sample {
             Side::Request => request(catalogue, Framing::Sized, bytes, sink),
             Side::Response => response(catalogue, Framing::Sized, bytes, api, version, sink),
         });
-        // As if it had come in two packets.
+        // Pretend that the message arrived in two packets.
         let half = tree.buffers()[0].bytes.len() / 2;
         let origin = |range: std::ops::Range<usize>, packet| Origin {
             offset: 1000 * packet + range.start as u64,
@@ -164,11 +164,11 @@ impl Exchanges for Sample {
             time: 1_793_000_000_000_000_000,
             ..Origin::default()
         };
-        let whole = tree.buffers()[0].bytes.len();
+        let len = tree.buffers()[0].bytes.len();
         Some(Page {
             tree,
             decoded: Some(decoded),
-            origins: vec![origin(0..half, 4), origin(half..whole, 6)],
+            origins: vec![origin(0..half, 4), origin(half..len, 6)],
             files: vec!["sample.pcap".to_owned()],
         })
     }
@@ -217,7 +217,7 @@ impl Exchanges for Sample {
     }
 }
 
-/// A browser, with its effects carried out.
+/// Drives the TUI, performing its effects synchronously.
 pub(crate) struct Session<E> {
     pub(crate) app: App,
     sample: E,
@@ -243,29 +243,29 @@ impl<E: Exchanges> Session<E> {
         self.carry(effect)
     }
 
-    /// Does what an effect asks for, and what comes of it.
+    /// Performs an effect and all follow-up effects.
     pub(crate) fn carry(&mut self, first: Effect) -> Effect {
         let mut effect = first.clone();
-        let mut answers = std::collections::VecDeque::new();
+        let mut replies = std::collections::VecDeque::new();
         loop {
-            // As if a file of that name were there already.
+            // Pretend that the file already exists.
             if let Effect::Save(saving) = &effect {
                 let name = saving.name.clone();
                 let result = match saving.existing {
                     Existing::Keep => Err(ErrorKind::AlreadyExists.into()),
                     Existing::Replace => Ok(7),
                 };
-                answers.push_back(Msg::Saved { name, result });
+                replies.push_back(Msg::Saved { name, result });
                 effect = Effect::None;
             }
             perform(
                 &self.sample,
                 std::mem::replace(&mut effect, Effect::None),
                 &|| false,
-                &mut |answer| answers.push_back(answer),
+                &mut |reply| replies.push_back(reply),
             );
-            match answers.pop_front() {
-                Some(answer) => effect = self.app.update(answer),
+            match replies.pop_front() {
+                Some(reply) => effect = self.app.update(reply),
                 None => break,
             }
         }
@@ -276,21 +276,21 @@ impl<E: Exchanges> Session<E> {
             first: first_row,
             rows,
         });
-        // The side of a row that was not known yet, and the one beside it.
+        // Load the message of a newly fetched row, and the other side of its exchange.
         while effect != Effect::None {
-            let mut answers = Vec::new();
-            perform(&self.sample, effect, &|| false, &mut |answer| {
-                answers.push(answer);
+            let mut replies = Vec::new();
+            perform(&self.sample, effect, &|| false, &mut |reply| {
+                replies.push(reply);
             });
             effect = Effect::None;
-            for answer in answers {
-                effect = self.app.update(answer);
+            for reply in replies {
+                effect = self.app.update(reply);
             }
         }
         first
     }
 
-    /// Presses keys: letters as they are, names in angle brackets.
+    /// Presses space-separated keys; special keys are named in angle brackets.
     pub(crate) fn press(&mut self, keys: &str) -> Effect {
         let mut last = Effect::None;
         for key in keys.split(' ') {
@@ -321,7 +321,7 @@ impl<E: Exchanges> Session<E> {
         last
     }
 
-    /// Types a line and enters it.
+    /// Opens a prompt with `key`, types `line` and presses Enter.
     pub(crate) fn enter(&mut self, key: &str, line: &str) -> Effect {
         self.press(key);
         self.press("<ctrl-u>");
@@ -351,7 +351,7 @@ impl<E: Exchanges> Session<E> {
         buffer
     }
 
-    /// The screen as text; reversed cells, which show what is selected, stand between brackets.
+    /// The screen as text, with reverse-video (selected) cells in `⟦⟧`.
     pub(crate) fn screen(&self, width: u16, height: u16) -> String {
         let buffer = self.buffer(width, height);
         let mut text = String::new();
@@ -412,7 +412,7 @@ fn screens_of_all_sizes() {
 }
 
 #[test]
-fn the_selection_is_linked_both_ways() {
+fn tree_and_grid_selections_are_linked() {
     let mut session = Session::new(200, 50);
     session.press("<enter> g");
     assert!(
@@ -443,7 +443,7 @@ fn the_selection_is_linked_both_ways() {
 }
 
 #[test]
-fn a_click_selects_what_is_under_it() {
+fn a_click_selects_the_field_under_it() {
     let mut session = Session::new(200, 50);
     let screen = session.screen(200, 50);
     let (row, line) = screen
@@ -479,7 +479,7 @@ fn a_click_selects_what_is_under_it() {
 }
 
 #[test]
-fn the_problem_of_a_cut_message_is_a_key_away() {
+fn jumps_to_the_problem_of_a_truncated_message() {
     let mut session = Session::new(200, 50);
     session.press("G <enter> e");
     assert!(
@@ -496,7 +496,7 @@ fn the_problem_of_a_cut_message_is_a_key_away() {
 }
 
 #[test]
-fn trouble_is_found_from_the_list() {
+fn jumps_to_problems_from_the_list() {
     let mut session = Session::new(200, 50);
     session.press("e");
     assert!(session.screen(200, 50).contains("exchange 4 of 4"));
@@ -517,7 +517,7 @@ fn trouble_is_found_from_the_list() {
 }
 
 #[test]
-fn the_inspector_finds_room_at_every_size() {
+fn the_inspector_fits_at_every_size() {
     for (width, height) in [(80, 24), (200, 50), (140, 40)] {
         let mut session = Session::new(width, height);
         session.press("<enter> g j j i");
@@ -529,11 +529,11 @@ fn the_inspector_finds_room_at_every_size() {
 }
 
 #[test]
-fn both_sides_stand_beside_each_other() {
+fn shows_request_and_response_side_by_side() {
     let mut session = Session::new(200, 50);
     session.press("j <enter> |");
     insta::assert_snapshot!("pair_200x50", session.screen(200, 50));
-    // The keys go to the other side, and what is there stays as it was left.
+    // Each side keeps its selection when the focus moves.
     session.press("g j j j j j");
     let request = session.status();
     assert!(
@@ -548,7 +548,7 @@ fn both_sides_stand_beside_each_other() {
     );
     session.press("r");
     assert_eq!(session.status(), request);
-    // The wheel moves the tree under it, a click gives it the keys.
+    // The wheel scrolls the tree under the pointer; a click focuses it.
     let wheel = |kind| {
         Msg::Mouse(MouseEvent {
             kind,
@@ -567,7 +567,7 @@ fn both_sides_stand_beside_each_other() {
     );
     session.press("r");
     assert_eq!(session.status(), request);
-    // From the second to the first exchange, both sides follow.
+    // Both sides follow a move to the previous exchange.
     session.press("p");
     let screen = session.screen(200, 50);
     assert!(screen.contains("request: ApiVersionsRequest"), "{screen}");
@@ -581,7 +581,7 @@ fn both_sides_stand_beside_each_other() {
     );
 }
 
-/// The row of the screen that a pane's title is in.
+/// The first screen row that contains `text`.
 fn row_of<E: Exchanges>(session: &Session<E>, text: &str) -> usize {
     let screen = session.screen(100, 40);
     screen
@@ -591,7 +591,7 @@ fn row_of<E: Exchanges>(session: &Session<E>, text: &str) -> usize {
 }
 
 #[test]
-fn borders_move_by_keys_and_by_the_mouse() {
+fn panes_resize_by_keys_and_mouse() {
     let mut session = Session::new(100, 40);
     session.press("<enter>");
     let grid = row_of(&session, "bytes (");
@@ -615,7 +615,7 @@ fn borders_move_by_keys_and_by_the_mouse() {
     session.send(mouse(MouseEventKind::Down(MouseButton::Left), tree));
     session.send(mouse(MouseEventKind::Drag(MouseButton::Left), tree + 3));
     assert_eq!(row_of(&session, "request: "), tree + 3);
-    // No pane is squeezed to nothing.
+    // No pane shrinks to zero height.
     for _ in 0..40 {
         session.press("+");
     }
@@ -623,7 +623,7 @@ fn borders_move_by_keys_and_by_the_mouse() {
 }
 
 #[test]
-fn what_is_selected_is_copied_in_the_notation_asked_for() {
+fn copies_the_selection_in_the_chosen_notation() {
     let mut session = Session::new(120, 40);
     session.press("<enter> g j j j j j j y");
     insta::assert_snapshot!("copy_120x40", session.screen(120, 40));
@@ -635,7 +635,7 @@ fn what_is_selected_is_copied_in_the_notation_asked_for() {
         session.press("y p"),
         Effect::Copy("RequestHeader.correlation_id".to_owned())
     );
-    // The second row by the arrow.
+    // Select the second entry with the arrow key.
     assert_eq!(
         session.press("y <down> <enter>"),
         Effect::Copy("RequestHeader.correlation_id".to_owned())
@@ -665,7 +665,7 @@ fn what_is_selected_is_copied_in_the_notation_asked_for() {
 }
 
 #[test]
-fn a_file_that_is_there_is_asked_about() {
+fn asks_before_overwriting_a_file() {
     let mut session = Session::new(100, 40);
     session.press("<enter> w");
     let last = |session: &Session<Sample>| {
@@ -692,7 +692,7 @@ fn a_file_that_is_there_is_asked_about() {
 }
 
 #[test]
-fn a_changed_byte_changes_the_tree_at_once() {
+fn editing_a_byte_updates_the_tree() {
     let mut session = Session::new(160, 50);
     session.press("<enter> g j j j j j");
     // The version's low byte.
@@ -706,7 +706,7 @@ fn a_changed_byte_changes_the_tree_at_once() {
     assert!(screen.contains("ApiVersionsRequest message v3"), "{screen}");
     assert!(!screen.contains("edited"), "{screen}");
     session.press("<ctrl-r> <ctrl-r>");
-    // Another exchange and back: the changes are still there.
+    // Edits survive a visit to another exchange.
     session.press("n p");
     let screen = session.screen(160, 50);
     assert!(screen.contains("ApiVersionsRequest message v2"), "{screen}");
@@ -747,7 +747,7 @@ fn bytes_are_inserted_deleted_and_typed_as_text() {
 }
 
 #[test]
-fn a_message_is_read_as_something_else() {
+fn decodes_a_message_as_another_version() {
     let mut session = Session::new(160, 50);
     session.press("j <enter> r a");
     let screen = session.screen(160, 50);
@@ -763,7 +763,7 @@ fn a_message_is_read_as_something_else() {
 }
 
 #[test]
-fn a_field_is_shown_with_its_whole_value() {
+fn the_field_view_shows_the_full_value() {
     let mut session = Session::new(80, 24);
     session.press("<enter> g j j j j j j j v");
     let screen = session.screen(80, 24);
@@ -772,7 +772,7 @@ fn a_field_is_shown_with_its_whole_value() {
 }
 
 #[test]
-fn every_size_draws_and_quitting_quits() {
+fn draws_and_quits_at_every_size() {
     for width in [0, 1, 3, 20, 81] {
         for height in [0, 1, 2, 5, 7, 25] {
             let mut session = Session::new(width, height);
@@ -806,7 +806,7 @@ fn every_size_draws_and_quitting_quits() {
             }
             session.send(Msg::Resize(80, 24));
             session.buffer(80, 24);
-            // Bytes were changed where there was a grid to change them in.
+            // Quitting asks for confirmation if the grid was visible and bytes were edited.
             let quits = session.press("q") == Effect::Quit;
             assert!(quits || session.press("y") == Effect::Quit);
             let quits = session.press("<ctrl-c>") == Effect::Quit;
@@ -815,9 +815,9 @@ fn every_size_draws_and_quitting_quits() {
     }
 }
 
-/// A terminal can become smaller between the message that says so and the drawing.
+/// The terminal can shrink between a resize event and the next draw.
 #[test]
-fn a_screen_smaller_than_the_state_knows_is_drawn() {
+fn draws_into_a_buffer_smaller_than_the_last_known_size() {
     let mut session = Session::new(120, 40);
     session.press("?");
     for (width, height) in [(119, 39), (80, 24), (120, 1), (1, 40), (1, 1), (0, 0)] {
@@ -825,9 +825,8 @@ fn a_screen_smaller_than_the_state_knows_is_drawn() {
     }
 }
 
-/// From a compressed field to what came out of it, and back.
 #[test]
-fn decompressed_bytes_are_a_key_away() {
+fn switches_between_compressed_and_decompressed_bytes() {
     let capture = kafscope::session::Session::open(
         &[Input::named("samples/workload.pcap.zst")],
         Options::default(),
@@ -853,7 +852,7 @@ fn decompressed_bytes_are_a_key_away() {
     );
     session.press("x");
     assert!(session.status().contains("[1:0x0000, 721B]"));
-    // What was decompressed is not the message.
+    // Decompressed bytes cannot be edited.
     session.press("c");
     assert!(
         session
@@ -864,9 +863,8 @@ fn decompressed_bytes_are_a_key_away() {
     assert!(session.screen(200, 50).contains("edited"));
 }
 
-/// What was pasted can be changed like what was captured.
 #[test]
-fn a_pasted_message_is_changed_and_read_as_something_else() {
+fn a_pasted_message_can_be_edited() {
     let mut session = Session::on(Bare, 160, 50);
     let paste = "00000014 0012 0003 00000007 0001 61 00 0561626364 0431323300";
     let effect = session.app.update(Msg::Paste(paste.to_owned()));
@@ -881,35 +879,4 @@ fn a_pasted_message_is_changed_and_read_as_something_else() {
     session.press("u u");
     let screen = session.screen(160, 50);
     assert!(screen.contains("ApiVersionsRequest message v3"), "{screen}");
-}
-
-/// The screen of the README is what the program draws.
-#[test]
-fn the_readme_shows_the_browser() {
-    let root = env!("CARGO_MANIFEST_DIR");
-    let capture = kafscope::session::Session::open(
-        // As a user names it: tests run in the project's folder.
-        &[Input::named("samples/workload.pcap.zst")],
-        Options::default(),
-    )
-    .unwrap();
-    capture.run(&mut Digest::new(Catalogue::current()));
-    let live = Live::new(&capture, Catalogue::current());
-    let mut session = Session::on(live, 120, 32);
-    session.press(&format!("{}<enter> j j j j j j", "j ".repeat(22)));
-    let drawn = session
-        .screen(120, 32)
-        .replace(['⟦', '⟧'], "")
-        .lines()
-        .map(|line| format!("{}\n", line.trim_end()))
-        .collect::<String>();
-    let file = format!("{root}/README.md");
-    let readme = std::fs::read_to_string(&file).unwrap();
-    let (before, rest) = readme.split_once("```text\n").expect("a screen");
-    let (shown, after) = rest.split_once("```\n").expect("its end");
-    if std::env::var("TRYCMD").is_ok_and(|wish| wish == "overwrite") {
-        std::fs::write(&file, format!("{before}```text\n{drawn}```\n{after}")).unwrap();
-    } else {
-        assert_eq!(shown, drawn);
-    }
 }

@@ -1,4 +1,4 @@
-//! Secrets in tokens that few clients write, and in the places where outputs repeat bytes.
+//! Masking of secrets in unusual tokens, and wherever output repeats bytes.
 
 use kafscope::{
     decode::{Lead, Subject, diagnose, structure},
@@ -15,8 +15,8 @@ use crate::{
 const API: &str = "SaslAuthenticateRequest";
 
 #[test]
-fn what_is_nearly_a_token_is_hidden_as_well() {
-    // RFC 4616 lets a password be anything but empty, and RFC 7628 ends with two bytes 0x01.
+fn secrets_in_unusual_or_malformed_tokens_are_masked() {
+    // RFC 4616 allows any non-empty password; an RFC 7628 token ends with two 0x01 bytes.
     for (token, name, n_problems) in [
         (&b"\0alice\0\ts3cr3t\n"[..], "SaslPlain", 0),
         (b"\0alice\0\xe9s3cr3t", "SaslPlain", 0),
@@ -35,7 +35,7 @@ fn what_is_nearly_a_token_is_hidden_as_well() {
 }
 
 #[test]
-fn the_bytes_beside_a_diagnosis_hide_what_the_grid_hides() {
+fn diagnosis_excerpts_mask_the_same_bytes_as_the_grid() {
     let token = b"v=rmF9pqV8S7suAoZWja4dJRkFsKQ=";
     let mut bytes = encoded(API, 1, &json!({ "AuthBytes": hex(token) }));
     bytes.extend([0, 0]);

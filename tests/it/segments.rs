@@ -1,4 +1,4 @@
-//! Log segments: batches one after another in a file, with what brokers leave at its end.
+//! Log segment files, including preallocated tails, torn writes and corruption.
 
 use std::{fs, io::Write};
 
@@ -21,13 +21,13 @@ fn batch(base_offset: i64, n: usize) -> Batch {
     })
 }
 
-/// A file of that name for as long as the test runs.
+/// Writes a temporary file that exists until the returned directory is dropped.
 fn file(name: &str, bytes: &[u8]) -> (tempfile::TempDir, String) {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join(name);
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join(name);
     fs::write(&path, bytes).unwrap();
     let path = path.to_str().unwrap().to_owned();
-    (folder, path)
+    (dir, path)
 }
 
 fn segment() -> Vec<u8> {
@@ -49,9 +49,9 @@ fn rows(path: &str) -> (Vec<Json>, String) {
 
 #[test]
 fn a_segment_is_listed_batch_by_batch() {
-    let (_folder, path) = file("0.log", &segment());
-    let (rows, remarks) = rows(&path);
-    assert_eq!(remarks, "");
+    let (_dir, path) = file("0.log", &segment());
+    let (rows, stderr) = rows(&path);
+    assert_eq!(stderr, "");
     let column = |name: &str| rows.iter().map(|row| row[name].clone()).collect::<Vec<_>>();
     assert_eq!(column("n"), [1, 2, 3]);
     assert_eq!(column("base_offset"), [10, 13, 53]);
@@ -60,11 +60,11 @@ fn a_segment_is_listed_batch_by_batch() {
     assert_eq!(column("magic"), [2, 2, 1]);
     assert_eq!(rows[1]["codec"], "zstd");
     assert_eq!(rows[1]["position"], rows[0]["size"]);
-    // Without a command, and as a table.
+    // Without a subcommand, the output is a table.
     let table = kafscope(&[&path], "").stdout;
     assert_eq!(table.lines().count(), 4, "{table}");
     assert!(table.contains("13-52"));
-    // The records of one, and numbers that there are not.
+    // Show one existing batch and one that is out of range.
     let run = kafscope(&["show", "--json", &path, "2", "9"], "");
     assert_eq!(run.status, 1);
     let line: Json = serde_json::from_str(&run.stdout).unwrap();
@@ -74,13 +74,13 @@ fn a_segment_is_listed_batch_by_batch() {
 }
 
 #[test]
-fn zeros_at_the_end_are_no_error_and_a_torn_batch_is_one_row() {
+fn trailing_zeros_are_a_note_and_a_torn_batch_is_one_row() {
     let mut zeros = segment();
     zeros.resize(zeros.len() + 5_000, 0);
-    let (_folder, path) = file("zeros", &zeros);
-    let (found, remarks) = rows(&path);
+    let (_dir, path) = file("zeros", &zeros);
+    let (found, stderr) = rows(&path);
     assert_eq!(found.len(), 3);
-    assert!(remarks.contains("5000 bytes of zeros"), "{remarks}");
+    assert!(stderr.contains("5000 bytes of zeros"), "{stderr}");
     let line = kafscope(&["decode", "--json", &path], "").stdout;
     let line: Json = serde_json::from_str(&line).unwrap();
     assert_eq!(line["kind"], "records");
@@ -88,13 +88,13 @@ fn zeros_at_the_end_are_no_error_and_a_torn_batch_is_one_row() {
     assert_eq!(line["problems"][0]["severity"], "note");
 
     let torn = [segment(), batch(54, 9).bytes()[..70].to_vec()].concat();
-    let (_folder, path) = file("torn", &torn);
+    let (_dir, path) = file("torn", &torn);
     let (found, _) = rows(&path);
     assert_eq!(found.len(), 4);
     assert_eq!(found[3]["problems"][0]["code"], "partial-batch");
     for len in [11, 16, 17, 60] {
         let torn = [segment(), batch(54, 9).bytes()[..len].to_vec()].concat();
-        let (_folder, path) = file("torn", &torn);
+        let (_dir, path) = file("torn", &torn);
         let table = kafscope(&["list", &path], "").stdout;
         assert!(table.ends_with("cut\n"), "{len}: {table}");
     }
@@ -107,21 +107,21 @@ fn a_wrong_checksum_is_one_row_and_the_next_batch_is_found() {
     let at = bytes.len() - 3;
     bytes[at] ^= 1;
     bytes.extend(batch(56, 2).bytes());
-    let (_folder, path) = file("wrong", &bytes);
+    let (_dir, path) = file("wrong", &bytes);
     let (found, _) = rows(&path);
     assert_eq!(found.len(), 5);
     assert_eq!(found[3]["problems"][0]["code"], "checksum");
     assert_eq!(found[4]["problems"], Json::Array(vec![]));
 }
 
-/// A batch of a later format has a size like any other; where the size cannot be right, the next batch
-/// is found by its checksum, and of what lies before it only the start is shown.
+/// A batch with an unknown magic is skipped by its size. If the size is implausible, the next batch
+/// is found by its checksum, and only the start of the skipped bytes is shown.
 #[test]
 fn bytes_without_a_header_are_one_row() {
     let mut later = batch(10, 1).bytes();
     later[16] = 3;
     let bytes = [segment(), later, batch(11, 1).bytes()].concat();
-    let (_folder, path) = file("later", &bytes);
+    let (_dir, path) = file("later", &bytes);
     let (found, _) = rows(&path);
     assert_eq!(found.len(), 5);
     assert_eq!(found[3]["problems"][0]["code"], "unknown-version");
@@ -131,7 +131,7 @@ fn bytes_without_a_header_are_one_row() {
     assert!(table.contains("unknown magic\n"), "{table}");
 
     let bytes = [segment(), vec![0xff; 1 << 20], batch(11, 1).bytes()].concat();
-    let (_folder, path) = file("torn", &bytes);
+    let (_dir, path) = file("torn", &bytes);
     let (found, _) = rows(&path);
     assert_eq!((found.len(), &found[4]["base_offset"]), (5, &11.into()));
     let codes = found[3]["problems"].as_array().unwrap();
@@ -146,7 +146,7 @@ fn bytes_without_a_header_are_one_row() {
 
 #[test]
 fn a_compressed_segment_is_read_like_any_other() {
-    let (_folder, plain) = file("0.log", &segment());
+    let (_dir, plain) = file("0.log", &segment());
     let gzip = |bytes: &[u8]| {
         let mut gzip = GzEncoder::new(Vec::new(), Compression::fast());
         gzip.write_all(bytes).unwrap();
@@ -171,14 +171,14 @@ fn a_compressed_segment_is_read_like_any_other() {
             assert_eq!(of(path), of(&plain));
         }
     }
-    // A first batch that is damaged, in a file that has a segment's name.
+    // A corrupt first batch in a file that is named like a segment.
     let mut damaged = segment();
     damaged[30] ^= 1;
     let (_named, path) = file("00000000000000000010.log.gz", &gzip(&damaged));
     assert!(rows(&path).0.len() > 1);
-    // One that breaks off, and what is something else.
-    let whole = gzip(&segment());
-    let (_cut, path) = file("0.log.gz", &whole[..whole.len() - 12]);
+    // A truncated gzip file, and one that does not contain a segment.
+    let complete = gzip(&segment());
+    let (_truncated, path) = file("0.log.gz", &complete[..complete.len() - 12]);
     let run = kafscope(&["list", &path], "");
     assert_eq!(run.status, 2);
     assert!(
@@ -193,8 +193,8 @@ fn a_compressed_segment_is_read_like_any_other() {
 }
 
 #[test]
-fn a_segment_is_read_by_itself() {
-    let (_folder, path) = file("0.log", &segment());
+fn a_segment_cannot_be_combined_with_other_inputs() {
+    let (_dir, path) = file("0.log", &segment());
     for args in [
         ["list", &path, "samples/topics.pcap"].as_slice(),
         &["list", &path, &path],
@@ -209,12 +209,12 @@ fn a_segment_is_read_by_itself() {
     assert_eq!((run.status, run.stdout.lines().count()), (1, 3));
 }
 
-/// Batches tile the file up to its zeros, wherever it is cut and whatever is changed.
+/// Batches and trailing zeros cover the file exactly, however it is truncated or corrupted.
 #[test]
-fn batches_tile_whatever_the_bytes_are() {
-    let whole = segment();
+fn batches_cover_every_byte_of_a_corrupt_segment() {
+    let complete = segment();
     let check = |bytes: &[u8]| {
-        let (_folder, path) = file("any", bytes);
+        let (_dir, path) = file("any", bytes);
         let plain = Plain::open(path.as_ref()).unwrap();
         let mut segment = Segment::new(&plain);
         let mut at = 0;
@@ -226,18 +226,18 @@ fn batches_tile_whatever_the_bytes_are() {
         }
         assert_eq!(at + segment.preallocated(), bytes.len());
     };
-    for len in (0..whole.len()).step_by(7) {
-        check(&whole[..len]);
+    for len in (0..complete.len()).step_by(7) {
+        check(&complete[..len]);
     }
-    for at in 0..whole.len().min(100) {
-        let mut bytes = whole.clone();
+    for at in 0..complete.len().min(100) {
+        let mut bytes = complete.clone();
         bytes[at] ^= 0x81;
         check(&bytes);
     }
 }
 
 #[test]
-fn requests_and_text_are_no_segments() {
+fn requests_and_text_are_not_segments() {
     for bytes in [
         unhex("00000012001200030000000000016b000a6b61666b61"),
         b"0000000000000000 hex".to_vec(),
@@ -249,11 +249,11 @@ fn requests_and_text_are_no_segments() {
 }
 
 #[test]
-fn what_is_in_a_segment_is_counted() {
+fn stats_summarises_a_segment() {
     let mut bytes = segment();
     bytes.extend(batch(60, 1).bytes());
     bytes.resize(bytes.len() + 5_000, 0);
-    let (_folder, path) = file("0.log", &bytes);
+    let (_dir, path) = file("0.log", &bytes);
     let run = kafscope(&["stats", "--json", &path], "");
     let stats: Json = serde_json::from_str(&run.stdout).unwrap();
     let of = |name: &str| stats[name].clone();
@@ -285,32 +285,32 @@ fn what_is_in_a_segment_is_counted() {
 }
 
 #[test]
-fn a_segment_whose_first_batch_is_damaged_is_one() {
-    let sound = [
+fn detects_a_segment_with_a_corrupt_first_batch() {
+    let valid = [
         batch(10, 3).bytes(),
         batch(13, 40).bytes(),
         batch(53, 1).bytes(),
     ]
     .concat();
     let first = batch(10, 3).bytes().len();
-    let mut flipped = sound.clone();
+    let mut flipped = valid.clone();
     flipped[first - 3] ^= 1;
-    let mut sized = sound.clone();
+    let mut sized = valid.clone();
     sized[10] ^= 1;
-    // It leads over the second batch as well, exactly.
-    let mut spanning = sound.clone();
+    // The size covers exactly the first two batches.
+    let mut spanning = valid.clone();
     let two = (first + batch(13, 40).bytes().len() - 12) as u32;
     spanning[8..12].copy_from_slice(&two.to_be_bytes());
-    let fronted = |front: &[u8]| [front, &sound].concat();
+    let with_prefix = |prefix: &[u8]| [prefix, &valid].concat();
     for (name, bytes, n_batches) in [
         ("checksum", flipped, 3),
         ("size", sized, 3),
         ("size of two", spanning, 3),
-        ("zeros", fronted(&[0; 4096]), 4),
-        ("garbage", fronted(&[0xa5; 777]), 4),
-        ("a byte", fronted(&[7]), 4),
+        ("zeros", with_prefix(&[0; 4096]), 4),
+        ("garbage", with_prefix(&[0xa5; 777]), 4),
+        ("a byte", with_prefix(&[7]), 4),
     ] {
-        let (_folder, path) = file("damaged", &bytes);
+        let (_dir, path) = file("damaged", &bytes);
         let (found, _) = rows(&path);
         assert_eq!(found.len(), n_batches, "{name}");
         assert_ne!(found[0]["problems"], Json::Array(vec![]), "{name}");
@@ -325,17 +325,17 @@ fn a_segment_whose_first_batch_is_damaged_is_one() {
             "{name}"
         );
     }
-    // One batch alone is enough where the file is called so.
+    // One valid batch is enough if the file is named like a segment.
     let alone = [[0xa5; 777].as_slice(), &batch(13, 4).bytes()].concat();
-    let (_folder, path) = file("00000000000000000010.log", &alone);
+    let (_dir, path) = file("00000000000000000010.log", &alone);
     assert_eq!(rows(&path).0.len(), 2);
-    let (_folder, path) = file("any", &alone);
+    let (_dir, path) = file("any", &alone);
     assert_ne!(kafscope(&["list", &path], "").status, 0);
 }
 
-/// What holds batches is no segment: messages begin with their size.
+/// Kafka messages can contain batches too, but start with a size prefix.
 #[test]
-fn messages_with_batches_are_no_segment() {
+fn messages_containing_batches_are_not_segments() {
     let body = [
         [1; 40].as_slice(),
         &batch(10, 3).bytes(),
@@ -349,7 +349,7 @@ fn messages_with_batches_are_no_segment() {
         true
     ));
     assert!(!Segment::is_one(&[&frame, &frame[..90]].concat(), false));
-    // Saved without its size: something follows the batches, or their size stands in front of them.
+    // A message without its size prefix: data follows the batches, or their length precedes them.
     let tail = [0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 9, 0, 0, 0, 0];
     assert!(!Segment::is_one(&[body.as_slice(), &tail].concat(), false));
     let batches = &body[40..];
@@ -361,13 +361,13 @@ fn messages_with_batches_are_no_segment() {
     let varint = [(len + 1) as u8 | 0x80, ((len + 1) >> 7) as u8];
     let flexible = [&body[..40], &varint, batches, &[0; 3]].concat();
     assert!(!Segment::is_one(&flexible, false));
-    // Otherwise they are what is left of a segment, also of one that ends in zeros or was cut.
+    // Otherwise the bytes are a damaged segment, even if preallocated or truncated.
     for end in [&batches[..0], &[0; 4096], &batches[..70], &batches[..30]] {
         assert!(Segment::is_one(&[body.as_slice(), end].concat(), false));
     }
 }
 
-/// The header of a file in a tar archive, with a checksum that is right or not.
+/// A tar file header whose checksum is off by `wrong_by`.
 fn tar_header(magic: &[u8], wrong_by: u32) -> Vec<u8> {
     let mut header = vec![0; 512];
     header[..5].copy_from_slice(b"0.log");
@@ -379,7 +379,7 @@ fn tar_header(magic: &[u8], wrong_by: u32) -> Vec<u8> {
 }
 
 #[test]
-fn an_archive_whose_last_file_is_a_segment_is_none() {
+fn an_archive_ending_in_a_segment_is_not_a_segment() {
     let batches = [
         batch(10, 3).bytes(),
         batch(13, 40).bytes(),
@@ -391,23 +391,23 @@ fn an_archive_whose_last_file_is_a_segment_is_none() {
         bytes.resize(bytes.len().next_multiple_of(512) + 1024, 0);
         bytes
     };
-    // As POSIX and GNU have it, and as it was before them.
+    // The POSIX, GNU and pre-POSIX formats.
     for magic in [b"ustar\x0000".as_slice(), b"ustar  \0", b""] {
         for is_named in [true, false] {
             assert!(!Segment::is_one(&in_tar(magic, 0), is_named), "{magic:?}");
         }
     }
     assert!(Segment::is_one(&in_tar(b"", 1), false));
-    for front in [b"!<arch>\n".as_slice(), b"070701"] {
+    for prefix in [b"!<arch>\n".as_slice(), b"070701"] {
         assert!(
-            !Segment::is_one(&[front, &batches].concat(), false),
-            "{front:?}"
+            !Segment::is_one(&[prefix, &batches].concat(), false),
+            "{prefix:?}"
         );
     }
 }
 
 #[test]
-fn a_size_over_two_batches_hides_neither() {
+fn a_size_spanning_two_batches_hides_neither() {
     let [a, b] = [batch(10, 3).bytes(), batch(13, 4).bytes()];
     let mut damaged = [a.as_slice(), &b].concat();
     let size = (damaged.len() - 12) as u32;
@@ -416,35 +416,35 @@ fn a_size_over_two_batches_hides_neither() {
         "its size is wrong, a batch begins inside it at byte {};",
         a.len()
     );
-    // Nothing else is in the file, offsets are missing behind them, or the end is laid out.
+    // Followed by nothing, by an offset gap, or by preallocated zeros.
     for end in [vec![], batch(99, 2).bytes(), vec![0; 4096]] {
         let text = findings(&[damaged.as_slice(), &end].concat());
         assert!(text.contains(&expected), "{text}");
     }
 }
 
-/// A batch that takes offsets of the one before is told by itself, and so are those that are in none.
+/// An overlap with the previous batch and an offset gap are reported separately.
 #[test]
-fn overlapping_offsets_are_told_where_they_are() {
+fn overlapping_offsets_are_reported_at_their_batch() {
     let batches = [batch(0, 10), batch(12, 9), batch(15, 11), batch(26, 2)];
     let bytes = batches.map(|batch| batch.bytes()).concat();
-    let (_folder, path) = file("0.log", &bytes);
+    let (_dir, path) = file("0.log", &bytes);
     let all = kafscope(&["check", "--all", &path], "").stdout;
-    let told = "batch 3, offsets: offset 15 comes behind 20";
-    assert!(all.contains(told), "{all}");
+    let overlap = "batch 3, offsets: offset 15 comes behind 20";
+    assert!(all.contains(overlap), "{all}");
     let gap = "batch 2, offsets: offsets 10 to 11 are in no batch";
     assert!(all.contains(gap), "{all}");
     assert!(all.contains("1 error, 1 note in 4 batches"), "{all}");
 }
 
 #[test]
-fn a_damaged_offset_is_wrong_alone() {
+fn a_corrupt_base_offset_causes_only_one_error() {
     let mut batches: Vec<Vec<u8>> = (0..9).map(|n| batch(n * 3, 3).bytes()).collect();
     batches[4][4] = 1;
     let text = findings(&batches.concat());
     assert!(text.contains("1 error in 9 batches"), "{text}");
     assert!(text.contains("batch 5"), "{text}");
-    // Far too low, and in the very first one.
+    // An offset that is far too low, and a corrupt offset in the first batch.
     for (idx, byte) in [(4, 0), (0, 1)] {
         let mut batches: Vec<Vec<u8>> = (0..9).map(|n| batch(600 + n * 3, 3).bytes()).collect();
         batches[idx][6] = byte;
@@ -454,16 +454,16 @@ fn a_damaged_offset_is_wrong_alone() {
     }
 }
 
-/// The text of what `check` finds in these bytes.
+/// The output of `check` for a segment with these bytes.
 fn findings(bytes: &[u8]) -> String {
-    let (_folder, path) = file("0.log", bytes);
+    let (_dir, path) = file("0.log", bytes);
     kafscope(&["check", &path], "").stdout
 }
 
 #[test]
-fn a_damaged_size_hides_nothing_silently() {
+fn a_corrupt_size_is_reported_and_hides_no_batch() {
     let (first, last) = (segment(), batch(56, 2).bytes());
-    // What a flipped bit makes of a size: more than all of the file, or less than a header.
+    // Sizes larger than the file or smaller than a header.
     for size in [0x0100_0000_i32, 0x7fff_ffff, 0, -1] {
         let mut damaged = batch(54, 2).bytes();
         damaged[8..12].copy_from_slice(&size.to_be_bytes());
@@ -491,17 +491,17 @@ fn a_damaged_size_hides_nothing_silently() {
 }
 
 #[test]
-fn a_batch_of_an_unknown_magic_is_found() {
-    let mut strange = batch(54, 2).bytes();
-    strange[16] = 9;
-    let text = findings(&[segment(), strange, batch(56, 2).bytes()].concat());
+fn check_reports_an_unknown_magic() {
+    let mut unknown = batch(54, 2).bytes();
+    unknown[16] = 9;
+    let text = findings(&[segment(), unknown, batch(56, 2).bytes()].concat());
     assert!(text.contains("error [malformed]"), "{text}");
     assert!(text.contains("unknown-version"), "{text}");
 }
 
 #[test]
-fn options_for_exchanges_are_refused() {
-    let (_folder, path) = file("0.log", &segment());
+fn rejects_options_that_apply_only_to_captures() {
+    let (_dir, path) = file("0.log", &segment());
     for (args, subject) in [
         (
             ["stats", "--keylog", "k", "--top", "3"].as_slice(),
@@ -535,8 +535,8 @@ fn options_for_exchanges_are_refused() {
         let run = kafscope(&args, "");
         assert_eq!((run.status, &*run.stdout), (2, ""), "{args:?}");
         let expected = format!("and {subject} for the exchanges of captures");
-        let is_told = subject.is_empty() || run.stderr.contains(&expected);
-        assert!(is_told, "{args:?}: {}", run.stderr);
+        let is_reported = subject.is_empty() || run.stderr.contains(&expected);
+        assert!(is_reported, "{args:?}: {}", run.stderr);
     }
     let plain = kafscope(&["stats", &path], "").stdout;
     assert_eq!(
@@ -546,8 +546,8 @@ fn options_for_exchanges_are_refused() {
 }
 
 #[test]
-fn the_tables_of_captures_and_of_segments_are_told_apart() {
-    let (_folder, path) = file("0.log", &segment());
+fn captures_and_segments_have_different_stats_tables() {
+    let (_dir, path) = file("0.log", &segment());
     let plain = kafscope(&["stats", &path], "").stdout;
     let codec = kafscope(&["stats", "--by", "codec", &path], "");
     assert_eq!((codec.status, codec.stdout), (0, plain));
@@ -559,15 +559,15 @@ fn the_tables_of_captures_and_of_segments_are_told_apart() {
     );
     let run = kafscope(&["stats", "--by", "api,codec", "samples/topics.pcap"], "");
     assert_eq!((run.status, &*run.stdout), (2, ""));
-    let said = "--by codec is for a log segment; captures have api, client, topic";
-    assert!(run.stderr.contains(said), "{}", run.stderr);
+    let expected = "--by codec is for a log segment; captures have api, client, topic";
+    assert!(run.stderr.contains(expected), "{}", run.stderr);
 }
 
 #[test]
-fn a_negative_count_is_no_compressed_message_set() {
+fn a_negative_count_is_not_treated_as_a_compressed_message_set() {
     let mut negative = batch(54, 2).bytes();
     negative[57..61].copy_from_slice(&(-1_i32).to_be_bytes());
-    let (_folder, path) = file("0.log", &[segment(), negative].concat());
+    let (_dir, path) = file("0.log", &[segment(), negative].concat());
     let text = kafscope(&["stats", &path], "").stdout;
     assert!(text.contains(", 44 records, 1 malformed\n"), "{text}");
     let run = kafscope(&["stats", "--json", &path], "");
@@ -579,11 +579,11 @@ fn a_negative_count_is_no_compressed_message_set() {
 }
 
 #[test]
-fn what_is_wrong_in_a_segment_is_found() {
-    let (_folder, path) = file("0.log", &segment());
-    let sound = kafscope(&["check", &path], "");
+fn check_reports_segment_problems() {
+    let (_dir, path) = file("0.log", &segment());
+    let valid = kafscope(&["check", &path], "");
     assert_eq!(
-        (sound.status, &*sound.stdout),
+        (valid.status, &*valid.stdout),
         (0, "nothing found in 3 batches\n")
     );
     let mut damaged = batch(54, 2).bytes();
@@ -596,7 +596,7 @@ fn what_is_wrong_in_a_segment_is_found() {
         batch(70, 1).bytes()[..65].to_vec(),
     ]
     .concat();
-    let (_folder, path) = file("0.log", &bytes);
+    let (_dir, path) = file("0.log", &bytes);
     let run = kafscope(&["check", "--json", &path], "");
     assert_eq!(run.status, 1);
     let lines = run.stdout.lines();
@@ -610,7 +610,7 @@ fn what_is_wrong_in_a_segment_is_found() {
         .collect();
     let expected = [
         ("error", "checksum", serde_json::json!([5])),
-        // Batch 5 follows batch 3, so it is batch 4 that says the wrong offset.
+        // Batch 5 continues from batch 3, so batch 4 has the wrong offset.
         ("error", "offset-order", serde_json::json!([4])),
         ("warning", "incomplete", serde_json::json!([6])),
         ("note", "offset-gap", serde_json::json!([6])),

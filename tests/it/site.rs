@@ -1,5 +1,5 @@
-//! `site`: every page is well-formed, every link leads somewhere, figures are those of `layout`, and
-//! what another release says stays text.
+//! `site`: pages are well-formed, links resolve, figures match `layout`, and text from external
+//! schemas is escaped.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -16,33 +16,33 @@ use crate::{
     program::kafscope,
 };
 
-/// The pages of a site by the names of their files.
+/// Page contents by file name.
 type Pages = BTreeMap<String, String>;
 
-fn pages(folder: &Path) -> Pages {
-    let names = fs::read_dir(folder)
+fn pages(dir: &Path) -> Pages {
+    let names = fs::read_dir(dir)
         .unwrap()
         .map(|entry| entry.unwrap().file_name().into_string().unwrap());
     names
         .filter(|name| name.ends_with(".html"))
         .map(|name| {
-            let text = fs::read_to_string(folder.join(&name)).unwrap();
+            let text = fs::read_to_string(dir.join(&name)).unwrap();
             (name, text)
         })
         .collect()
 }
 
-/// The reference of the carried definitions, written once.
+/// The site for the built-in definitions, generated once.
 fn reference() -> &'static Pages {
     static PAGES: OnceLock<Pages> = OnceLock::new();
     PAGES.get_or_init(|| {
-        let folder = tempfile::tempdir().unwrap();
-        let folder = folder.path().join("site");
-        let run = kafscope(&["site", folder.to_str().unwrap()], "");
+        let dir = tempfile::tempdir().unwrap();
+        let dir = dir.path().join("site");
+        let run = kafscope(&["site", dir.to_str().unwrap()], "");
         assert_eq!((run.status, run.stderr.as_str()), (0, ""));
-        let pages = pages(&folder);
-        let told = format!("{} pages, ", pages.len());
-        assert!(run.stdout.starts_with(&told), "{}", run.stdout);
+        let pages = pages(&dir);
+        let summary = format!("{} pages, ", pages.len());
+        assert!(run.stdout.starts_with(&summary), "{}", run.stdout);
         pages
     })
 }
@@ -74,19 +74,19 @@ fn crawl(pages: &Pages) {
         let page = if page.is_empty() { from } else { page };
         let known = anchors
             .get_key_value(page)
-            .unwrap_or_else(|| panic!("{from}: {link} leads nowhere"));
+            .unwrap_or_else(|| panic!("{from}: broken link {link}"));
         if let Some(anchor) = anchor {
-            assert!(known.1.contains(anchor), "{from}: {link} leads nowhere");
+            assert!(known.1.contains(anchor), "{from}: broken link {link}");
         }
         if page != *from {
             reached.insert(known.0);
         }
     }
     let all: BTreeSet<&str> = pages.keys().map(String::as_str).collect();
-    assert_eq!(reached, all, "pages that nothing leads to");
+    assert_eq!(reached, all, "some pages are unreachable");
 }
 
-/// Rows of the tables of fields and of comparisons have as many cells as their heads say.
+/// Checks that every table row has as many cells as the table's header.
 fn check_tables(name: &str, elements: &[Element]) {
     let mut width = 0;
     let mut cells = None;
@@ -104,7 +104,7 @@ fn check_tables(name: &str, elements: &[Element]) {
             "tr" if cells.is_some() => {
                 assert!(
                     cells == Some(0) || cells == Some(width),
-                    "{name}: a row of another width"
+                    "{name}: row and header differ in width"
                 );
                 cells = Some(0);
             }
@@ -116,7 +116,7 @@ fn check_tables(name: &str, elements: &[Element]) {
 }
 
 #[test]
-fn every_page_is_well_formed_and_every_link_leads_somewhere() {
+fn pages_are_well_formed_and_links_resolve() {
     crawl(reference());
 }
 
@@ -154,7 +154,7 @@ fn every_api_version_pair_and_structure_has_its_page() {
 
 /// Nothing is loaded, and only hashed scripts run.
 #[test]
-fn pages_stand_by_themselves() {
+fn pages_are_self_contained() {
     for (name, text) in reference() {
         assert!(
             text.contains("default-src 'none'; style-src 'sha256-"),
@@ -168,24 +168,24 @@ fn pages_stand_by_themselves() {
                 .split("<script>")
                 .next()
                 .unwrap();
-        for no in [" src=", "http:", "https:", "url("] {
-            assert!(!markup.contains(no), "{name}: {no}");
+        for forbidden in [" src=", "http:", "https:", "url("] {
+            assert!(!markup.contains(forbidden), "{name}: {forbidden}");
         }
         assert!(text.len() < 1_000_000, "{name} is too long to read");
     }
 }
 
-/// Facts of a page, as the descriptions under their terms.
+/// The `<dd>` text of every `<dt>` called `name`.
 fn fact<'p>(page: &'p str, name: &str) -> Vec<&'p str> {
     let term = format!("<dt>{name}</dt><dd>");
     page.split(term.as_str())
         .skip(1)
-        .map(|behind| behind.split('<').next().unwrap())
+        .map(|after| after.split('<').next().unwrap())
         .collect()
 }
 
 #[test]
-fn figures_are_those_of_layout() {
+fn figures_match_the_layout_command() {
     let pages = reference();
     for (api, versions) in [
         ("DeleteTopics", 0..=6),
@@ -213,14 +213,14 @@ fn figures_are_those_of_layout() {
             }
             let sizes = [line("Request size"), line("Response size")];
             assert_eq!(fact(page, "On the wire"), sizes);
-            // Every row of the printed tree is one of the page.
+            // The page has a row for every row of the printed tree.
             let rows = text.lines().filter(|line| line.contains("+-- ")).count();
-            let shown: usize = ["request-n", "response-n"]
+            let page_rows: usize = ["request-n", "response-n"]
                 .iter()
                 .map(|anchor| page.matches(&format!("<tr id=\"{anchor}")).count())
                 .sum();
-            // The message itself stands above the branches of each tree.
-            assert_eq!(shown, rows + 2, "{api} {version}");
+            // Each of the two trees also has a root row.
+            assert_eq!(page_rows, rows + 2, "{api} {version}");
             let history = &pages[&format!("{api}.html")];
             let row = history
                 .split(&format!("<tr id=\"v{version}\">"))
@@ -238,7 +238,7 @@ fn figures_are_those_of_layout() {
 }
 
 #[test]
-fn errors_are_told_with_their_apis_and_found_from_them() {
+fn errors_and_apis_link_to_each_other() {
     let pages = reference();
     let errors = &pages["errors.html"];
     let article = errors
@@ -252,7 +252,7 @@ fn errors_are_told_with_their_apis_and_found_from_them() {
     assert!(article.contains("DeleteTopics responses from version 3 (KIP-322)"));
     let link = "href=\"errors.html#TOPIC_DELETION_DISABLED\"";
     assert!(pages["DeleteTopics.html"].contains(link));
-    // It is a matter of the version there, and no more from version 3 on.
+    // The error depends on the version in v2, but not from v3 on.
     assert!(pages["DeleteTopics-v2.html"].contains("Errors in this version"));
     assert!(pages["DeleteTopics-v2.html"].contains(link));
     assert!(pages["DeleteTopics-v2-v3.html"].contains(link));
@@ -260,7 +260,7 @@ fn errors_are_told_with_their_apis_and_found_from_them() {
 }
 
 #[test]
-fn differences_say_what_came_and_where_the_rest_went() {
+fn diff_pages_show_added_removed_and_moved_fields() {
     let page = &reference()["DeleteTopics-v5-v6.html"];
     for part in [
         "Added <code>Topics[].TopicId</code>",
@@ -280,8 +280,8 @@ fn differences_say_what_came_and_where_the_rest_went() {
     assert!(page.contains("<tr class=\"resized\">"));
 }
 
-/// A release whose names and sentences are meant for mischief.
-fn hostile(folder: &Path) -> PathBuf {
+/// Writes schemas whose names and descriptions contain markup and path separators.
+fn hostile(dir: &Path) -> PathBuf {
     let about = "<script>document.title='pwned'</script>\\\"onload='x \\u202e";
     let message = |kind: &str, extra: &str| {
         format!(
@@ -293,7 +293,7 @@ fn hostile(folder: &Path) -> PathBuf {
     let name = "../<script>alert(1)</script>";
     let request = format!(r#""name": "{name}Request", "listeners": ["<i>broker</i>"],"#);
     let response = format!(r#""name": "{name}Response","#);
-    let schemas = folder.join("schemas");
+    let schemas = dir.join("schemas");
     fs::create_dir(&schemas).unwrap();
     fs::write(schemas.join("A.json"), message("request", &request)).unwrap();
     fs::write(schemas.join("B.json"), message("response", &response)).unwrap();
@@ -306,7 +306,7 @@ fn hostile(folder: &Path) -> PathBuf {
 }
 
 #[test]
-fn what_another_release_says_stays_text() {
+fn text_from_external_schemas_is_escaped() {
     let temporary = tempfile::tempdir().unwrap();
     let schemas = hostile(temporary.path());
     let site = temporary.path().join("site");
@@ -322,9 +322,13 @@ fn what_another_release_says_stays_text() {
     assert_eq!((run.status, run.stderr.as_str()), (0, ""));
     let pages = pages(&site);
     crawl(&pages);
-    let beside: Vec<_> = fs::read_dir(temporary.path()).unwrap().collect();
-    assert_eq!(beside.len(), 2, "something was written beside the folder");
-    // Its API and its structure have pages, under names that no file system minds.
+    let entries: Vec<_> = fs::read_dir(temporary.path()).unwrap().collect();
+    assert_eq!(
+        entries.len(),
+        2,
+        "something was written outside the output directory"
+    );
+    // The API and the structure get pages with sanitised file names.
     let name = "scriptalert1script-v0-v1.html";
     for name in [
         "scriptalert1script.html",
@@ -348,10 +352,10 @@ fn what_another_release_says_stays_text() {
 }
 
 #[test]
-fn nothing_of_others_is_written_over() {
-    let folder = tempfile::tempdir().unwrap();
-    let site = folder.path().to_str().unwrap();
-    fs::write(folder.path().join("index.html"), "mine").unwrap();
+fn foreign_files_are_not_overwritten() {
+    let dir = tempfile::tempdir().unwrap();
+    let site = dir.path().to_str().unwrap();
+    fs::write(dir.path().join("index.html"), "mine").unwrap();
     let run = kafscope(&["site", site], "");
     assert_eq!(run.status, 2);
     assert_eq!(
@@ -362,12 +366,12 @@ fn nothing_of_others_is_written_over() {
         )
     );
     assert_eq!(
-        fs::read_to_string(folder.path().join("index.html")).unwrap(),
+        fs::read_to_string(dir.path().join("index.html")).unwrap(),
         "mine"
     );
-    assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 1);
-    // A file is no folder.
-    let file = folder.path().join("index.html");
+    assert_eq!(fs::read_dir(dir.path()).unwrap().count(), 1);
+    // The output path is a file.
+    let file = dir.path().join("index.html");
     let run = kafscope(&["site", file.to_str().unwrap()], "");
     assert_eq!(run.status, 2);
     assert!(
@@ -377,8 +381,8 @@ fn nothing_of_others_is_written_over() {
     );
 }
 
-/// Rows of a document that are not hidden, by the name of their API.
-fn shown(document: &str) -> Vec<String> {
+/// The API names of the rows that are not hidden.
+fn visible_apis(document: &str) -> Vec<String> {
     let rows = document.split("<tr data-key=\"").skip(1);
     rows.filter(|row| !row.split('>').next().unwrap().contains(" hidden=\"\""))
         .map(|row| {
@@ -388,22 +392,22 @@ fn shown(document: &str) -> Vec<String> {
         .collect()
 }
 
-/// The page's own policy lets its script run, or nothing would be filtered.
+/// Also verifies that the page's content security policy allows its script.
 #[test]
-fn an_address_filters_the_index() {
+fn the_url_fragment_filters_the_index() {
     let index = &reference()["index.html"];
-    assert_eq!(shown(index).len(), ApiKey::all().count());
+    assert_eq!(visible_apis(index).len(), ApiKey::all().count());
     assert!(index.contains("<div id=\"search\" class=\"search\"") && !index.contains("<input"));
     let Some(found) = document(index, "#q=quorum") else {
         return;
     };
-    let found = shown(&found);
+    let found = visible_apis(&found);
     assert!(found.contains(&"DescribeQuorum".to_owned()), "{found:?}");
     assert!(found.len() < 20, "{found:?}");
 }
 
 #[test]
-fn the_box_finds_names_keys_errors_and_proposals() {
+fn search_finds_names_keys_errors_and_kips() {
     let harness = r##"
 <script>
 const seen = [];
@@ -452,7 +456,7 @@ document.body.dataset.seen = seen.join(" | ");
 }
 
 #[test]
-fn grid_and_tree_of_a_version_are_one() {
+fn grid_and_tree_selections_are_linked() {
     let page = &reference()["DeleteTopics-v6.html"];
     let harness = r##"
 <script>
@@ -489,7 +493,7 @@ setTimeout(() => {
 }
 
 #[test]
-fn an_address_names_a_field_of_a_version() {
+fn the_url_fragment_selects_a_field() {
     let page = &reference()["DeleteTopics-v6.html"];
     let Some(document) = document(page, "#response-n3") else {
         return;

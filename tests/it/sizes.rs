@@ -1,4 +1,4 @@
-//! The browser on screens of all sizes: what the keys are about is on the screen, and nothing panics.
+//! The TUI at all terminal sizes: the selection stays visible and nothing panics.
 
 use std::sync::OnceLock;
 
@@ -13,13 +13,13 @@ use ratatui::{
 
 use crate::{browsing::capture, screens::Session};
 
-/// The exchange on the screen: one with a grid of many rows.
+/// Index of an exchange whose hex grid has many rows.
 const EXCHANGE: usize = 22;
 
 const SMALLEST: (u16, u16) = (20, 6);
 const LARGEST: (u16, u16) = (220, 60);
 
-/// Every size of a small screen, and of larger ones every tenth, another one for another `seed`.
+/// Every small size, and one in ten of the larger ones, chosen by `seed`.
 fn sizes(seed: usize) -> impl Iterator<Item = (u16, u16)> {
     let widths = SMALLEST.0..=LARGEST.0;
     let all = widths.flat_map(|width| (SMALLEST.1..=LARGEST.1).map(move |height| (width, height)));
@@ -38,22 +38,22 @@ fn bytes() -> &'static [u8] {
     })
 }
 
-/// A browser at a byte of the exchange, with the focus in the grid.
+/// A TUI with the grid focused and the cursor on `byte`.
 fn at_byte(byte: usize) -> Session<Live<'static>> {
     let live = Live::new(capture(), Catalogue::current());
-    let mut browser = Session::on(live, LARGEST.0, LARGEST.1);
-    browser.enter(":", &(EXCHANGE + 1).to_string());
-    browser.press("<enter> <tab>");
-    browser.enter(":", &format!("offset {byte}"));
-    browser
+    let mut tui = Session::on(live, LARGEST.0, LARGEST.1);
+    tui.enter(":", &(EXCHANGE + 1).to_string());
+    tui.press("<enter> <tab>");
+    tui.enter(":", &format!("offset {byte}"));
+    tui
 }
 
-fn resized(browser: &mut Session<Live<'static>>, (width, height): (u16, u16)) -> Buffer {
-    browser.send(Msg::Resize(width, height));
-    browser.buffer(width, height)
+fn resized(tui: &mut Session<Live<'static>>, (width, height): (u16, u16)) -> Buffer {
+    tui.send(Msg::Resize(width, height));
+    tui.buffer(width, height)
 }
 
-fn shown(buffer: &Buffer) -> String {
+fn screen_text(buffer: &Buffer) -> String {
     let area = buffer.area;
     let lines = (0..area.height).map(|y| {
         let cells = (0..area.width).map(|x| buffer[(x, y)].symbol());
@@ -62,21 +62,21 @@ fn shown(buffer: &Buffer) -> String {
     lines.collect()
 }
 
-/// The place of the bracket before the byte at the cursor of the grid.
+/// The position of the opening bracket of the grid cursor.
 fn bracket(buffer: &Buffer) -> Option<(u16, u16)> {
     let is = |cell: &Cell, symbol: &str| {
         cell.symbol() == symbol && cell.modifier.contains(Modifier::BOLD)
     };
     let area = buffer.area;
-    let mut places = (0..area.height)
+    let mut positions = (0..area.height)
         .flat_map(|y| (0..area.width.saturating_sub(3)).map(move |x| (x, y)))
         .filter(|&(x, y)| is(&buffer[(x, y)], "[") && is(&buffer[(x + 3, y)], "]"));
-    let place = places.next();
-    assert_eq!(places.next(), None, "{}", shown(buffer));
-    place
+    let position = positions.next();
+    assert_eq!(positions.next(), None, "{}", screen_text(buffer));
+    position
 }
 
-/// What stands between the brackets.
+/// The hex digits under the grid cursor.
 fn bracketed(buffer: &Buffer) -> Option<String> {
     let (x, y) = bracket(buffer)?;
     let cells = [&buffer[(x + 1, y)], &buffer[(x + 2, y)]];
@@ -84,24 +84,24 @@ fn bracketed(buffer: &Buffer) -> Option<String> {
 }
 
 #[test]
-fn the_byte_at_the_cursor_is_on_every_screen() {
+fn the_cursor_byte_is_visible_at_every_size() {
     let len = bytes().len();
     let mut seed = 0;
-    // As it is, alone on the screen, with the inspector, and while bytes are changed.
+    // Default layout, zoomed, with the inspector, and in edit mode.
     for keys in ["", "z", "i", "z i", "c", "c <tab>"] {
         for byte in [0, 15, 100, len - 1] {
             seed += 1;
-            let mut browser = at_byte(byte);
+            let mut tui = at_byte(byte);
             if !keys.is_empty() {
-                browser.press(keys);
+                tui.press(keys);
             }
             for size in sizes(seed) {
-                let buffer = resized(&mut browser, size);
+                let buffer = resized(&mut tui, size);
                 assert_eq!(
                     bracketed(&buffer),
                     Some(format!("{:02x}", bytes()[byte])),
                     "{size:?}, {keys:?}, byte {byte}:\n{}",
-                    shown(&buffer)
+                    screen_text(&buffer)
                 );
             }
         }
@@ -111,37 +111,37 @@ fn the_byte_at_the_cursor_is_on_every_screen() {
 #[test]
 fn the_cursor_moves_through_all_of_a_narrow_grid() {
     for (width, height) in [(20, 6), (33, 9), (40, 12), (41, 12), (53, 12), (72, 16)] {
-        let mut browser = at_byte(0);
-        resized(&mut browser, (width, height));
+        let mut tui = at_byte(0);
+        resized(&mut tui, (width, height));
         for byte in &bytes()[..120] {
-            let buffer = browser.buffer(width, height);
+            let buffer = tui.buffer(width, height);
             let expected = Some(format!("{byte:02x}"));
-            assert_eq!(bracketed(&buffer), expected, "{}", shown(&buffer));
-            browser.press("l");
+            assert_eq!(bracketed(&buffer), expected, "{}", screen_text(&buffer));
+            tui.press("l");
         }
         // A row up and down again.
-        let before = bracketed(&browser.buffer(width, height));
-        browser.press("k j");
-        assert_eq!(bracketed(&browser.buffer(width, height)), before);
+        let before = bracketed(&tui.buffer(width, height));
+        tui.press("k j");
+        assert_eq!(bracketed(&tui.buffer(width, height)), before);
     }
 }
 
 #[test]
 fn a_click_in_a_narrow_grid_selects_the_byte_under_it() {
     for (width, height) in [(40, 12), (60, 14), (100, 30), (200, 50)] {
-        let mut browser = at_byte(0);
-        resized(&mut browser, (width, height));
-        let buffer = browser.buffer(width, height);
+        let mut tui = at_byte(0);
+        resized(&mut tui, (width, height));
+        let buffer = tui.buffer(width, height);
         let (x, y) = bracket(&buffer).unwrap();
-        browser.click(x + 3 * 6 + 1, y);
-        let buffer = browser.buffer(width, height);
+        tui.click(x + 3 * 6 + 1, y);
+        let buffer = tui.buffer(width, height);
         let expected = Some(format!("{:02x}", bytes()[6]));
-        assert_eq!(bracketed(&buffer), expected, "{}", shown(&buffer));
+        assert_eq!(bracketed(&buffer), expected, "{}", screen_text(&buffer));
     }
 }
 
 #[test]
-fn the_selected_exchange_and_field_are_on_every_screen() {
+fn the_selected_exchange_and_field_are_visible_at_every_size() {
     let mut seed = 0;
     for (keys, text) in [
         ("i", "23 "),
@@ -153,14 +153,14 @@ fn the_selected_exchange_and_field_are_on_every_screen() {
     ] {
         seed += 1;
         let live = Live::new(capture(), Catalogue::current());
-        let mut browser = Session::on(live, LARGEST.0, LARGEST.1);
-        browser.enter(":", &(EXCHANGE + 1).to_string());
+        let mut tui = Session::on(live, LARGEST.0, LARGEST.1);
+        tui.enter(":", &(EXCHANGE + 1).to_string());
         if !keys.is_empty() {
-            browser.press(keys);
+            tui.press(keys);
         }
         for (width, height) in sizes(seed) {
-            browser.send(Msg::Resize(width, height));
-            let screen = browser.screen(width, height);
+            tui.send(Msg::Resize(width, height));
+            let screen = tui.screen(width, height);
             let mut lines = screen.lines().skip(1);
             assert!(
                 lines.any(|line| line.contains('⟦') && line.contains(text)),

@@ -1,4 +1,4 @@
-//! What the state of a message makes of its fields, in the meaning column of the tree.
+//! Field meanings that depend on the values of other fields in the message.
 
 use kafscope::render::{Cut, Wording, columns};
 use serde_json::{Value as Json, json};
@@ -14,7 +14,7 @@ fn meaning(message: &str, version: i16, values: &Json, path: &str) -> String {
 }
 
 #[test]
-fn the_fields_around_one_decide() {
+fn a_sibling_error_code_changes_the_meaning() {
     let partition = |code| {
         json!({"Responses": [{"Name": "t", "PartitionResponses": [
             {"Index": 0, "ErrorCode": 0, "BaseOffset": 5},
@@ -24,14 +24,14 @@ fn the_fields_around_one_decide() {
         let path = format!("Responses[0].PartitionResponses[{idx}].BaseOffset");
         meaning("ProduceResponse", 9, &partition(code), &path)
     };
-    // The error of one partition is none of the other's business.
+    // An error in one partition does not affect the other.
     assert!(!offset(6, 0).starts_with("means nothing"));
     assert!(offset(6, 1).starts_with("means nothing beside an error; "));
     assert!(!offset(0, 1).starts_with("means nothing"));
 }
 
 #[test]
-fn fields_above_and_tagged_ones_count() {
+fn ancestor_and_tagged_fields_change_the_meaning() {
     let fetch = |replica| {
         json!({"ReplicaId": replica, "Topics": [{"Topic": "t", "Partitions": [
             {"Partition": 0, "LogStartOffset": 3}]}]})

@@ -1,4 +1,4 @@
-//! `stats`: against what `list` says of the same captures, and on traffic made for it.
+//! `stats`, checked against the output of `list` and on synthetic traffic.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -26,8 +26,8 @@ fn by<'l>(lines: &'l [Json], by: &str) -> Vec<&'l Json> {
     lines.iter().filter(|line| line["by"] == *by).collect()
 }
 
-/// What a row of `stats` should say of these lines of `list`.
-fn counted(exchanges: &[&Json]) -> Json {
+/// The `stats` row expected for these `list` lines.
+fn expected_row(exchanges: &[&Json]) -> Json {
     let sum = |of: &dyn Fn(&Json) -> u64| exchanges.iter().map(|line| of(line)).sum::<u64>();
     let size = |side: &'static str| move |line: &Json| line[side]["size"].as_u64().unwrap_or(0);
     let is_produce = |line: &Json| line["api_key"] == 0;
@@ -60,9 +60,9 @@ fn counted(exchanges: &[&Json]) -> Json {
     })
 }
 
-/// The part of a row that [`counted`] gives.
+/// The members of a row that [`expected_row`] computes.
 fn sums(row: &Json) -> Json {
-    let names = counted(&[]);
+    let names = expected_row(&[]);
     let names = names.as_object().unwrap().keys();
     names
         .map(|name| (name.clone(), row[name].clone()))
@@ -70,7 +70,7 @@ fn sums(row: &Json) -> Json {
 }
 
 #[test]
-fn rows_are_what_a_slow_count_of_the_list_gives() {
+fn rows_match_totals_computed_from_list() {
     for name in [
         "full_same_as_snaplen.pcap",
         "snaplen200_tansu.pcap",
@@ -84,7 +84,7 @@ fn rows_are_what_a_slow_count_of_the_list_gives() {
         let sections = "api,connection,server,error,topic,time";
         let stats = lines(&run(&["stats", "--json", "--by", sections], &path));
         let all: Vec<&Json> = list.iter().collect();
-        assert_eq!(sums(by(&stats, "total")[0]), counted(&all), "{name}");
+        assert_eq!(sums(by(&stats, "total")[0]), expected_row(&all), "{name}");
 
         let key = |line: &Json| match line["kind"].as_str() {
             Some("sasl-token") => "sasl-token".to_owned(),
@@ -128,7 +128,7 @@ fn rows_are_what_a_slow_count_of_the_list_gives() {
             },
             |line| format!("{} {}", line["error"], line["api_key"]),
         );
-        // Which topic records belong to, the list cannot say of several.
+        // `list` cannot attribute records to one of several topics, so compare only the names.
         let topics: BTreeSet<String> = list
             .iter()
             .flat_map(|line| line["topics"].as_array().unwrap())
@@ -149,7 +149,10 @@ fn rows_are_what_a_slow_count_of_the_list_gives() {
                 .sum::<u64>()
         };
         assert_eq!(total("exchanges"), list.len() as u64, "{name}");
-        assert_eq!(total("errors"), counted(&all)["errors"].as_u64().unwrap());
+        assert_eq!(
+            total("errors"),
+            expected_row(&all)["errors"].as_u64().unwrap()
+        );
     }
 }
 
@@ -168,10 +171,10 @@ fn compare(
     }
     let expected: BTreeMap<String, Json> = expected
         .into_iter()
-        .map(|(key, lines)| (key, counted(&lines)))
+        .map(|(key, lines)| (key, expected_row(&lines)))
         .collect();
     let found: BTreeMap<String, Json> = rows.iter().map(|row| (key(row), sums(row))).collect();
-    assert_eq!(found.len(), rows.len(), "{name}: the same row twice");
+    assert_eq!(found.len(), rows.len(), "{name}: duplicate row");
     assert_eq!(found, expected, "{name}");
     let order: Vec<u64> = rows
         .iter()
@@ -184,7 +187,7 @@ fn batch(n_records: usize) -> Json {
     json!([{"records": vec![json!({"value": "61"}); n_records]}])
 }
 
-/// Records to two topics of which one refuses, and a fetch of one of them.
+/// A Produce to two topics, one of which fails, and a Fetch from the other.
 fn mixed() -> Traffic {
     let mut traffic = Traffic::new();
     let request = json!({"ClientSoftwareName": "made-up", "ClientSoftwareVersion": "1.2"});
@@ -201,7 +204,7 @@ fn mixed() -> Traffic {
     let response = json!({"Responses": [{"Topic": "orders", "Partitions": [
         {"PartitionIndex": 7, "Records": batch(2)}]}]});
     traffic.exchange(2, "reader", ("Fetch", 12), &request, &response);
-    // An error of the group, behind the partitions of the response, is none of the partition.
+    // A group-level error after the partitions must not be attributed to a partition.
     let request = json!({"GroupId": "g", "Topics": [{"Name": "orders", "PartitionIndexes": [0]}]});
     let response = json!({"ErrorCode": 16, "Topics": [
         {"Name": "orders", "Partitions": [{"PartitionIndex": 0}]}]});
@@ -211,7 +214,7 @@ fn mixed() -> Traffic {
 }
 
 #[test]
-fn records_and_errors_go_to_the_partitions_that_they_are_of() {
+fn records_and_errors_are_attributed_to_their_partitions() {
     let stats = mixed().json(&["stats", "--by", "partition,topic"]);
     let row = |section: &str, topic: &str, partition: Option<i64>| {
         let rows = by(&stats, section);
@@ -231,14 +234,14 @@ fn records_and_errors_go_to_the_partitions_that_they_are_of() {
     assert_eq!(row("partition", "orders", Some(7)), [2, 2, 2, 0]);
     assert_eq!(row("partition", "bad\u{1b}[2J", Some(0)), [1, 5, 0, 1]);
     assert_eq!(row("topic", "bad\u{1b}[2J", None), [1, 5, 0, 1]);
-    // The whole exchange failed, and there is no other topic in it.
+    // A top-level error counts for the topic if the exchange has only one.
     assert_eq!(row("topic", "orders", None), [3, 5, 2, 1]);
     let bytes = by(&stats, "partition")[0]["record_bytes"].as_u64().unwrap();
     assert!(bytes > 61, "{bytes}");
 }
 
 #[test]
-fn clients_are_told_apart_by_software_and_said_to_wait() {
+fn client_rows_show_software_and_unanswered_requests() {
     let stats = mixed().json(&["stats", "--by", "client"]);
     let rows = by(&stats, "client");
     let software = json!({"name": "made-up", "version": "1.2"});
@@ -261,16 +264,16 @@ fn clients_are_told_apart_by_software_and_said_to_wait() {
 }
 
 #[test]
-fn text_is_cut_where_asked_and_shows_nothing_that_steers_a_terminal() {
+fn text_output_honours_top_and_escapes_control_characters() {
     let traffic = mixed();
     let all = traffic.run(&["stats", "--by", "partition,client,topic,time", "--all"]);
     assert!(!all.stdout.contains('\u{1b}'), "{}", all.stdout);
     assert!(all.stdout.contains("bad\\u{1b}[2J-0"), "{}", all.stdout);
     assert!(!all.stdout.contains(" more"), "{}", all.stdout);
-    let cut = traffic.run(&["stats", "--by", "partition", "--top", "1"]);
-    assert!(cut.stdout.contains("and 2 more"), "{}", cut.stdout);
+    let top = traffic.run(&["stats", "--by", "partition", "--top", "1"]);
+    assert!(top.stdout.contains("and 2 more"), "{}", top.stdout);
     assert_eq!(traffic.run(&["stats", "--by", "nonsense"]).status, 2);
-    // A capture without Kafka is no failure of the program.
+    // A capture without Kafka traffic exits with 1, not 2.
     let none = kafscope(&["stats", "-"], Traffic::new().file());
     assert_eq!((none.status, none.stdout.as_str()), (1, ""));
 }

@@ -1,4 +1,4 @@
-//! The browser in a pseudo-terminal, from the first key to the last.
+//! End-to-end tests of the TUI in a pseudo-terminal.
 
 use std::{
     process::Command,
@@ -9,7 +9,7 @@ use crate::pty::Terminal;
 
 const TOPICS: &str = "samples/topics.pcap";
 
-/// Waits until the list of the sample is there.
+/// Opens the sample capture and waits for its exchange list.
 fn open(columns: u16, rows: u16) -> Terminal {
     let terminal = Terminal::start(&[TOPICS], columns, rows);
     terminal.wait_for("24 exchanges");
@@ -17,7 +17,7 @@ fn open(columns: u16, rows: u16) -> Terminal {
 }
 
 #[test]
-fn the_terminal_is_given_back_at_the_end() {
+fn restores_the_terminal_on_quit() {
     for keys in ["q", ":q\r"] {
         let mut terminal = open(80, 24);
         terminal.send(keys);
@@ -27,7 +27,7 @@ fn the_terminal_is_given_back_at_the_end() {
 
 #[cfg(unix)]
 #[test]
-fn the_terminal_is_given_back_at_a_signal() {
+fn restores_the_terminal_on_a_signal() {
     for signal in ["TERM", "HUP", "INT"] {
         let terminal = open(80, 24);
         let pid = terminal.pid().to_string();
@@ -37,10 +37,10 @@ fn the_terminal_is_given_back_at_a_signal() {
     }
 }
 
-/// What a capture that becomes shorter does to who looks at it.
+/// Truncating a memory-mapped capture raises SIGBUS.
 #[cfg(unix)]
 #[test]
-fn the_terminal_is_given_back_at_a_fault() {
+fn restores_the_terminal_on_sigbus() {
     let terminal = open(80, 24);
     let pid = terminal.pid().to_string();
     let sent = Command::new("kill").args(["-s", "BUS", &pid]).status();
@@ -48,19 +48,19 @@ fn the_terminal_is_given_back_at_a_fault() {
     assert_eq!(terminal.end().exit_code(), 2);
 }
 
-/// An expression that no exchange is done with within a minute.
+/// A filter that takes more than a minute per exchange.
 fn slow_filter() -> String {
     let open = (0..9).map(|n| format!("[0,1,2,3,4,5,6,7,8,9].all(x{n}, "));
     format!("{}n > 0{}", open.collect::<String>(), ")".repeat(9))
 }
 
 #[test]
-fn nobody_waits_for_a_slow_filter_at_the_end() {
+fn exit_does_not_wait_for_a_slow_filter() {
     for keys in ["q", "\x03", ""] {
         let mut terminal = open(100, 30);
         terminal.send(&format!("f{}\r", slow_filter()));
         terminal.wait_for("looking through the exchanges");
-        let begun = Instant::now();
+        let start = Instant::now();
         match keys {
             "" => {
                 let pid = terminal.pid().to_string();
@@ -70,12 +70,12 @@ fn nobody_waits_for_a_slow_filter_at_the_end() {
             keys => terminal.send(keys),
         }
         assert_eq!(terminal.end().success(), !keys.is_empty());
-        assert!(begun.elapsed() < Duration::from_secs(3), "{keys:?}");
+        assert!(start.elapsed() < Duration::from_secs(3), "{keys:?}");
     }
 }
 
 #[test]
-fn any_size_and_back() {
+fn redraws_after_extreme_resizes() {
     let mut terminal = open(120, 40);
     terminal.send("j");
     terminal.wait_for("MetadataRequest message");
@@ -84,10 +84,10 @@ fn any_size_and_back() {
         terminal.send("kj");
     }
     terminal.resize(120, 40);
-    // Keys may have come before the sizes did, and the list may be scrolled for one of those.
+    // Keys may arrive before the resizes, leaving the list scrolled for an earlier size.
     terminal.wait_for(": command   q quit                    24 exchanges");
     terminal.send("kj");
-    // All panes are there again, with nothing left of other sizes.
+    // All panes are back, with no leftovers from other sizes.
     terminal.wait("screen of this size", |screen| {
         let contents = screen.contents();
         let parts = [
@@ -104,7 +104,7 @@ fn any_size_and_back() {
 }
 
 #[test]
-fn a_mouse_chooses_a_row_and_a_field() {
+fn clicks_select_a_row_and_a_field() {
     let mut terminal = open(120, 40);
     let row = terminal.position("GetTelemetrySubscrip");
     terminal.click(row);
@@ -133,9 +133,9 @@ fn a_paste_opens_as_a_message() {
 }
 
 #[test]
-fn a_file_of_hex_text_or_raw_bytes_opens_as_what_is_pasted() {
-    let folder = tempfile::tempdir().unwrap();
-    let raw = folder.path().join("raw");
+fn hex_and_raw_files_open_like_pasted_messages() {
+    let dir = tempfile::tempdir().unwrap();
+    let raw = dir.path().join("raw");
     let hex = "000000250014000600000007000163000202610000000000000000000000000000000000000003e800";
     let digits = hex.as_bytes().chunks(2);
     let bytes: Vec<u8> = digits
@@ -158,22 +158,22 @@ fn a_file_of_hex_text_or_raw_bytes_opens_as_what_is_pasted() {
 }
 
 #[test]
-fn what_is_no_message_is_printed_as_decode_does() {
-    for (path, said) in [
+fn input_without_a_framed_message_is_printed_like_decode() {
+    for (path, expected) in [
         ("samples/heartbeat-body.hex", "HeartbeatRequest     struct"),
         ("samples/broker-log.txt", "a TLS handshake starts like this"),
     ] {
         let terminal = Terminal::start(&[path], 120, 40);
-        terminal.wait_for(said);
+        terminal.wait_for(expected);
         assert!(terminal.end().success(), "{path}");
     }
 }
 
 #[test]
-fn a_name_that_cannot_be_written_is_kept_to_be_mended() {
+fn a_failed_save_keeps_the_file_name_for_editing() {
     let mut terminal = open(120, 40);
     let home = terminal.home().to_owned();
-    // Before it is open there is nothing to save, nor is there of the list.
+    // Saving needs a loaded message, and the focus outside the list.
     terminal.wait_for("request: ApiVersionsRequest");
     terminal.send("\tw\x15~/none/a.txt\r");
     terminal.wait_for("cannot write");
@@ -186,7 +186,7 @@ fn a_name_that_cannot_be_written_is_kept_to_be_mended() {
 }
 
 #[test]
-fn a_pipe_that_grows_is_shown_as_it_comes() {
+fn shows_exchanges_as_they_arrive_on_a_pipe() {
     let line =
         format!("(head -c 3000 {TOPICS}; read _ < $HOME/go; tail -c +3001 {TOPICS}) | kafscope -");
     let fifo = "mkfifo $HOME/go; ";

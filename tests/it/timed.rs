@@ -1,4 +1,4 @@
-//! Captures made for a test: requests and responses with chosen bodies and times.
+//! Builds single-connection captures with chosen bodies and latencies.
 
 use std::io::Write;
 
@@ -10,7 +10,7 @@ use kafscope::{
 };
 use serde_json::Value as Json;
 
-/// One connection, whose exchanges follow each other; a pcap file with times in nanoseconds.
+/// Sequential exchanges on one connection, as a pcap file with nanosecond timestamps.
 pub(crate) struct Traffic {
     file: Vec<u8>,
     /// Nanoseconds since 1970.
@@ -36,7 +36,7 @@ impl Traffic {
         traffic
     }
 
-    /// A request with its response, which starts so many milliseconds later.
+    /// Appends a request, and a response that starts `latency_ms` later.
     pub(crate) fn exchange(
         &mut self,
         api: i16,
@@ -63,7 +63,7 @@ impl Traffic {
         self.now += 1_000_000;
     }
 
-    /// The same, and the file in two parts: up to the request, and what comes behind it.
+    /// Like `exchange`, but returns the file split after the request.
     pub(crate) fn exchange_in_parts(
         &mut self,
         api: i16,
@@ -109,7 +109,7 @@ impl Traffic {
         self.file.extend(packet);
     }
 
-    /// The capture as a file, which lives as long as what is returned.
+    /// Writes the capture to a temporary file.
     pub(crate) fn file(&self) -> tempfile::NamedTempFile {
         let mut file = tempfile::NamedTempFile::with_suffix(".pcap").unwrap();
         file.write_all(&self.file).unwrap();
@@ -117,7 +117,7 @@ impl Traffic {
     }
 }
 
-/// A capture, indexed.
+/// Opens and indexes a capture.
 pub(crate) fn session(path: &std::path::Path) -> Session {
     let session = Session::open(&[Input::named(path)], Options::default()).unwrap();
     session.run(&mut Digest::new(Catalogue::current()));

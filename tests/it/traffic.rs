@@ -1,4 +1,4 @@
-//! A made-up conversation between clients and a broker, as a capture: who says what when.
+//! Builds synthetic captures of traffic between several clients and a broker.
 
 use std::collections::{HashMap, hash_map::Entry};
 
@@ -11,19 +11,19 @@ use serde_json::Value as Json;
 
 use crate::program::{Run, kafscope};
 
-/// Packets of connections to one server, from one client address each.
+/// A capture of connections to one server, each from its own client address.
 pub(crate) struct Traffic {
     file: Vec<u8>,
-    /// Microseconds since 1970 at which the next packet comes.
+    /// Timestamp of the next packet, in microseconds since 1970.
     pub(crate) now: u64,
     /// The next sequence numbers of client and server, by connection.
     next: HashMap<u8, [u32; 2]>,
     n_requests: i32,
-    /// Bytes that are cut off the payload of each request.
+    /// Number of payload bytes truncated from each request packet.
     pub(crate) n_cut: usize,
 }
 
-/// What a packet is for.
+/// The kind of a TCP segment.
 #[derive(Clone, Copy, PartialEq)]
 pub(crate) enum Sign {
     Syn,
@@ -32,7 +32,7 @@ pub(crate) enum Sign {
     Reset,
 }
 
-/// A request that waits for its answer.
+/// A request that awaits its response.
 pub(crate) struct Asked {
     connection: u8,
     api: ApiKey,
@@ -40,7 +40,7 @@ pub(crate) struct Asked {
     correlation_id: i32,
 }
 
-/// Noon of a day.
+/// Timestamp of the first packet: noon UTC.
 const START: u64 = 1_793_016_000_000_000;
 
 impl Traffic {
@@ -59,7 +59,7 @@ impl Traffic {
         self.now += micros;
     }
 
-    /// A request of the client of a connection.
+    /// Sends a request on a connection.
     pub(crate) fn ask(
         &mut self,
         connection: u8,
@@ -72,41 +72,41 @@ impl Traffic {
         let plan = catalogue.api_plan(api, Direction::Request, version);
         let values = body(plan.unwrap(), values).unwrap();
         self.n_requests += 1;
-        let asked = Asked {
+        let pending = Asked {
             connection,
             api,
             version,
             correlation_id: self.n_requests,
         };
-        let id = asked.correlation_id;
+        let id = pending.correlation_id;
         let frame = request_frame(catalogue, api, version, id, Some(client), &values);
         self.send(connection, Direction::Request, &frame);
-        asked
+        pending
     }
 
-    /// The answer to a request.
-    pub(crate) fn answer(&mut self, asked: &Asked, values: &Json) {
+    /// Sends the response to a request.
+    pub(crate) fn answer(&mut self, pending: &Asked, values: &Json) {
         let catalogue = Catalogue::current();
-        let plan = catalogue.api_plan(asked.api, Direction::Response, asked.version);
+        let plan = catalogue.api_plan(pending.api, Direction::Response, pending.version);
         let values = body(plan.unwrap(), values).unwrap();
-        let id = asked.correlation_id;
-        let frame = response_frame(catalogue, asked.api, asked.version, id, &values);
-        self.send(asked.connection, Direction::Response, &frame);
+        let id = pending.correlation_id;
+        let frame = response_frame(catalogue, pending.api, pending.version, id, &values);
+        self.send(pending.connection, Direction::Response, &frame);
     }
 
-    /// The answer to a request that the capture does not have.
+    /// Sends a response whose request is not in the capture.
     pub(crate) fn answer_unheard(&mut self, connection: u8, api: (&str, i16), values: &Json) {
         self.n_requests += 1;
-        let asked = Asked {
+        let pending = Asked {
             connection,
             api: ApiKey::parse(api.0).unwrap(),
             version: api.1,
             correlation_id: self.n_requests,
         };
-        self.answer(&asked, values);
+        self.answer(&pending, values);
     }
 
-    /// A request that is answered after a millisecond; another passes before the next.
+    /// Sends a request and its response, advancing the clock by 1 ms after each.
     pub(crate) fn exchange(
         &mut self,
         connection: u8,
@@ -115,20 +115,20 @@ impl Traffic {
         request: &Json,
         response: &Json,
     ) {
-        let asked = self.ask(connection, client, api, request);
+        let pending = self.ask(connection, client, api, request);
         self.wait(1_000);
-        self.answer(&asked, response);
+        self.answer(&pending, response);
         self.wait(1_000);
     }
 
-    /// Bytes that the capture does not hold.
+    /// Skips `n` bytes of a stream, leaving a gap in the capture.
     pub(crate) fn lose(&mut self, connection: u8, direction: Direction, n: u32) {
         let side = usize::from(direction == Direction::Response);
         let next = self.next.get_mut(&connection).unwrap();
         next[side] = next[side].wrapping_add(n);
     }
 
-    /// Any bytes of one end.
+    /// Sends raw bytes, opening the connection first if necessary.
     pub(crate) fn send(&mut self, connection: u8, direction: Direction, bytes: &[u8]) {
         if let Entry::Vacant(entry) = self.next.entry(connection) {
             entry.insert([1_001, 5_001]);
@@ -150,11 +150,11 @@ impl Traffic {
         }
     }
 
-    /// One end of a connection closes or aborts it.
-    pub(crate) fn close(&mut self, connection: u8, direction: Direction, sign: Sign) {
+    /// Closes or resets a connection from one side.
+    pub(crate) fn close(&mut self, connection: u8, direction: Direction, kind: Sign) {
         let next = self.next[&connection];
-        self.packet(connection, direction, next, sign, &[]);
-        if sign == Sign::Fin {
+        self.packet(connection, direction, next, kind, &[]);
+        if kind == Sign::Fin {
             self.lose(connection, direction, 1);
         }
     }
@@ -164,7 +164,7 @@ impl Traffic {
         connection: u8,
         direction: Direction,
         [client_seq, server_seq]: [u32; 2],
-        sign: Sign,
+        kind: Sign,
         payload: &[u8],
     ) {
         let client = ([10, 0, 0, connection], 40_000 + u16::from(connection));
@@ -176,13 +176,13 @@ impl Traffic {
         let mut tcp = PacketBuilder::ethernet2([2; 6], [4; 6])
             .ipv4(from, to, 64)
             .tcp(from_port, to_port, seq, 65_535);
-        tcp = match sign {
+        tcp = match kind {
             Sign::Syn => tcp.syn(),
             Sign::Data => tcp,
             Sign::Fin => tcp.fin(),
             Sign::Reset => tcp.rst(),
         };
-        if sign != Sign::Syn || direction == Direction::Response {
+        if kind != Sign::Syn || direction == Direction::Response {
             tcp = tcp.ack(ack);
         }
         let mut packet = Vec::new();
@@ -203,18 +203,18 @@ impl Traffic {
         self.file.clone()
     }
 
-    /// What the program says of the capture: standard input is the last of `args`.
+    /// Runs the program with the capture on standard input.
     pub(crate) fn run(&self, args: &[&str]) -> Run {
         kafscope(&[args, &["-"]].concat(), &self.file)
     }
 
-    /// The lines of JSON that the program prints of it.
+    /// Runs the program with `--json` and parses its output.
     pub(crate) fn json(&self, args: &[&str]) -> Vec<Json> {
         lines(&self.run(&[args, &["--json"]].concat()))
     }
 }
 
-/// The lines of JSON that a run printed.
+/// Parses the JSON lines that a run printed.
 pub(crate) fn lines(run: &Run) -> Vec<Json> {
     assert_ne!(run.status, 2, "{}", run.stderr);
     let lines = run.stdout.lines();
@@ -223,7 +223,7 @@ pub(crate) fn lines(run: &Run) -> Vec<Json> {
         .collect()
 }
 
-/// The values of a field in the lines of a type.
+/// The values of `field` in the lines of type `ty`.
 pub(crate) fn values<'l>(lines: &'l [Json], ty: &str, field: &str) -> Vec<&'l Json> {
     let lines = lines.iter().filter(|line| line["type"] == *ty);
     lines.map(|line| &line[field]).collect()

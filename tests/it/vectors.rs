@@ -1,4 +1,4 @@
-//! Bodies encoded by an independent encoder: all decode to their values and to the last byte.
+//! Test vectors from independent encoders: each must decode completely, to the expected values.
 
 use std::sync::OnceLock;
 
@@ -57,8 +57,8 @@ pub(crate) fn unhex(text: &str) -> Vec<u8> {
 }
 
 #[test]
-fn every_vector_decodes_to_its_value_and_its_last_byte() {
-    let mut wrong = Vec::new();
+fn every_vector_decodes_completely_to_its_value() {
+    let mut failures = Vec::new();
     let vectors = vectors();
     for vector in vectors {
         let mut audit = Audit::new(vector.body.len());
@@ -69,19 +69,19 @@ fn every_vector_decodes_to_its_value_and_its_last_byte() {
         });
         tree.set_secrecy(Secrecy::Show);
         let line = json_message(&tree, &Head::Structure(vector.plan()));
-        // Some values of tagged fields say nothing that the default would not; both forms are read.
+        // A tagged field at its default value may be present or omitted.
         if !problems.is_empty() || !covers(&vector.value, &line["value"]) {
-            wrong.push(format!(
+            failures.push(format!(
                 "{} {}: {problems:?}\n want {}\n got  {}",
                 vector.message, vector.version, vector.value, line["value"]
             ));
         }
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
     assert!(vectors.len() > 700);
 }
 
-/// Whether `got` says all that `want` says.
+/// Whether `got` contains everything in `want`.
 fn covers(want: &Json, got: &Json) -> bool {
     match (want, got) {
         (Json::Object(want), Json::Object(got)) => want
@@ -90,14 +90,14 @@ fn covers(want: &Json, got: &Json) -> bool {
         (Json::Array(want), Json::Array(got)) => {
             want.len() == got.len() && want.iter().zip(got).all(|(want, got)| covers(want, got))
         }
-        // Records of no bytes are no batches.
+        // An empty records field decodes to an empty list of batches.
         (Json::String(want), Json::Array(got)) => want.is_empty() && got.is_empty(),
         _ => want == got,
     }
 }
 
 #[test]
-fn every_vector_fits_its_own_plan_only_as_a_whole() {
+fn every_vector_fits_its_plan_only_at_its_exact_length() {
     for vector in vectors() {
         assert!(vector.plan().fits(&vector.body));
         let longer = [&vector.body[..], &[0]].concat();
@@ -109,7 +109,7 @@ fn every_vector_fits_its_own_plan_only_as_a_whole() {
 }
 
 #[test]
-fn every_vector_is_encoded_from_its_own_json() {
+fn every_vector_round_trips_through_json() {
     for vector in vectors() {
         let (mut tree, ()) = Builder::build(vector.body.clone(), |bytes, sink| {
             structure(vector.plan(), Lead::None, bytes, sink);

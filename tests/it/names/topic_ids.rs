@@ -1,4 +1,4 @@
-//! Topics that a capture gives only by id.
+//! Topics that a capture identifies only by id.
 
 use std::fs;
 
@@ -99,7 +99,7 @@ fn names_come_from_describe_output_or_a_log_directory() {
     }
 }
 
-/// Exchanges that each give one topic by id.
+/// Exchanges that each refer to one topic by id.
 fn by_id() -> Traffic {
     let mut traffic = Traffic::new();
     let topic = |field: &str| json!({field: [{"TopicId": ORDERS}]});
@@ -154,7 +154,7 @@ fn a_large_file_is_read_until_the_name_is_found() {
     let mut traffic = by_id();
     let mut bytes = traffic.file();
     let before_name = bytes.len();
-    // 76 MB of other packets: smaller files are always indexed whole.
+    // 76 MB of other packets: smaller files are always indexed completely.
     let mut packet = [(traffic.now / 1_000_000 + 1) as u32, 0, 60, 60]
         .map(u32::to_le_bytes)
         .concat();
@@ -188,7 +188,7 @@ fn a_large_file_is_read_until_the_name_is_found() {
 }
 
 #[test]
-fn the_browser_repeats_a_topic_filter_when_the_name_arrives() {
+fn the_tui_reapplies_a_topic_filter_when_the_name_arrives() {
     use std::io::Write;
 
     let mut traffic = by_id();

@@ -1,4 +1,4 @@
-//! Searches that begin inside of records, which hold whatever applications send.
+//! Resynchronisation that starts inside records, which contain arbitrary application data.
 
 use kafscope::encode::{body, request_frame, response_frame};
 use kafscope::schema::{ApiKey, Catalogue};
@@ -6,11 +6,11 @@ use serde_json::{Value as Json, json};
 
 use super::*;
 
-/// Makes the value of a record from numbers that look random.
-type Values = fn(&mut dyn FnMut() -> u32) -> Vec<u8>;
+/// Generates a record value from a pseudo-random source.
+type ValueGenerator = fn(&mut dyn FnMut() -> u32) -> Vec<u8>;
 
-/// Values in which sizes, small API keys and ids that count up abound.
-const VALUES: [(&str, Values); 5] = [
+/// Values full of plausible sizes, API keys and increasing ids.
+const VALUES: [(&str, ValueGenerator); 5] = [
     ("zeros", |_| vec![0; 100]),
     ("padded", |next| {
         format!("event-{:\0<94}", next()).into_bytes()
@@ -33,8 +33,8 @@ const VALUES: [(&str, Values); 5] = [
     }),
 ];
 
-/// A batch of so many records.
-fn batch(values: Values, n_records: usize) -> Json {
+/// A batch of `n_records` records.
+fn batch(values: ValueGenerator, n_records: usize) -> Json {
     let mut state = 1_u32;
     let mut next = || {
         state = state.wrapping_mul(1_664_525).wrapping_add(1_013_904_223);
@@ -50,60 +50,60 @@ fn batch(values: Values, n_records: usize) -> Json {
     json!([{"records": (0..n_records).map(record).collect::<Json>()}])
 }
 
-/// The same exchange, so many times.
+/// The same exchange, repeated `n_times`.
 fn repeated(
     client_id: Option<&'static str>,
     (api, version): (ApiKey, i16),
-    [asked, answered]: [Json; 2],
+    [request, response]: [Json; 2],
     n_times: i32,
-) -> Talk {
+) -> Connection {
     let catalogue = Catalogue::current();
     let encode = |direction, values| {
         body(catalogue.api_plan(api, direction, version).unwrap(), values).unwrap()
     };
-    let asked = encode(Direction::Request, &asked);
-    let answered = encode(Direction::Response, &answered);
-    let mut talk = Talk::opened(client_id, [1_000, 5_000]);
+    let request = encode(Direction::Request, &request);
+    let response = encode(Direction::Response, &response);
+    let mut conn = Connection::opened(client_id, [1_000, 5_000]);
     for id in 20..20 + n_times {
-        talk.ask(&[request_frame(
-            catalogue, api, version, id, client_id, &asked,
+        conn.send_requests(&[request_frame(
+            catalogue, api, version, id, client_id, &request,
         )]);
-        talk.answer(&[response_frame(catalogue, api, version, id, &answered)]);
+        conn.send_responses(&[response_frame(catalogue, api, version, id, &response)]);
     }
-    talk
+    conn
 }
 
-fn producing(client_id: Option<&'static str>, records: &Json) -> Talk {
-    let asked = json!({"Acks": -1, "TimeoutMs": 30_000, "TopicData": [
+fn producing(client_id: Option<&'static str>, records: &Json) -> Connection {
+    let request = json!({"Acks": -1, "TimeoutMs": 30_000, "TopicData": [
         {"Name": "orders", "PartitionData": [{"Index": 3, "Records": records}]}]});
-    let answered = json!({"Responses": [
+    let response = json!({"Responses": [
         {"Name": "orders", "PartitionResponses": [{"Index": 3, "BaseOffset": 4711}]}]});
-    repeated(client_id, (ApiKey::PRODUCE, 9), [asked, answered], 4)
+    repeated(client_id, (ApiKey::PRODUCE, 9), [request, response], 4)
 }
 
-fn fetching(client_id: Option<&'static str>, records: &Json) -> Talk {
+fn fetching(client_id: Option<&'static str>, records: &Json) -> Connection {
     let id = "6a1f3c52-9b7e-4d21-8c44-5e2f7b9d1a63";
-    let asked = json!({"MaxWaitMs": 500, "Topics": [{"TopicId": id}]});
-    let answered = json!({"Responses": [{"TopicId": id, "Partitions": [{"Records": records}]}]});
-    repeated(client_id, (ApiKey::FETCH, 16), [asked, answered], 4)
+    let request = json!({"MaxWaitMs": 500, "Topics": [{"TopicId": id}]});
+    let response = json!({"Responses": [{"TopicId": id, "Partitions": [{"Records": records}]}]});
+    repeated(client_id, (ApiKey::FETCH, 16), [request, response], 4)
 }
 
-/// The packets of `talk` but that with the front of the `nth` message of a direction.
-fn beheaded(talk: &Talk, direction: Direction, nth: usize) -> Vec<&Packet> {
-    let mut messages = talk
+/// The packets of `conn` without the first packet of the `nth` message in a direction.
+fn without_message_start(conn: &Connection, direction: Direction, nth: usize) -> Vec<&Packet> {
+    let mut messages = conn
         .messages
         .iter()
         .filter(|sent| sent.direction == direction);
-    let front = (
+    let start = (
         direction == Direction::Request,
         messages.nth(nth).unwrap().at,
     );
-    // Without the first the capture begins in the middle.
+    // For the first message, drop the handshake too, so that the capture starts mid-stream.
     let is_kept = |packet: &&Packet| match packet.flags & SYN {
-        0 => (packet.from_client, packet.at) != front,
+        0 => (packet.from_client, packet.at) != start,
         _ => nth > 0,
     };
-    talk.packets.iter().filter(is_kept).collect()
+    conn.packets.iter().filter(is_kept).collect()
 }
 
 fn one_side<'p>(packets: &[&'p Packet], direction: Direction) -> Vec<&'p Packet> {
@@ -112,19 +112,23 @@ fn one_side<'p>(packets: &[&'p Packet], direction: Direction) -> Vec<&'p Packet>
 }
 
 #[test]
-fn what_records_hold_is_no_message_and_hides_none() {
+fn record_data_neither_creates_nor_hides_messages() {
     for (name, values) in VALUES {
         let records = batch(values, 100);
         for client_id in [Some("a-client"), None] {
-            for (talk, direction) in [
+            for (conn, direction) in [
                 (producing(client_id, &records), Direction::Request),
                 (fetching(client_id, &records), Direction::Response),
             ] {
                 for nth in [0, 1] {
-                    let both = beheaded(&talk, direction, nth);
+                    let both = without_message_start(&conn, direction, nth);
                     for kept in [one_side(&both, direction), both] {
-                        let what = format!("{name}, {client_id:?}, {direction:?} {nth}");
-                        assert_eq!(found(&talk, &kept, 65535), whole(&talk, &kept), "{what}");
+                        let case = format!("{name}, {client_id:?}, {direction:?} {nth}");
+                        assert_eq!(
+                            found(&conn, &kept, 65535),
+                            fully_captured(&conn, &kept),
+                            "{case}"
+                        );
                     }
                 }
             }
@@ -133,64 +137,64 @@ fn what_records_hold_is_no_message_and_hides_none() {
 }
 
 #[test]
-fn the_front_of_a_request_in_a_record_swallows_nothing() {
-    let sample: Values = |_| {
+fn a_request_header_inside_a_record_hides_no_messages() {
+    let sample: ValueGenerator = |_| {
         let other = producing(Some("sampled"), &batch(|_| vec![7; 50_000], 1));
         other.packets[2].payload[..200].to_vec()
     };
-    let talk = producing(Some("a-client"), &batch(sample, 12));
+    let conn = producing(Some("a-client"), &batch(sample, 12));
     for nth in [0, 1] {
-        let kept = beheaded(&talk, Direction::Request, nth);
-        assert_eq!(found(&talk, &kept, 65535), whole(&talk, &kept));
+        let kept = without_message_start(&conn, Direction::Request, nth);
+        assert_eq!(found(&conn, &kept, 65535), fully_captured(&conn, &kept));
     }
 }
 
 #[test]
-fn messages_that_begin_no_segment_are_not_crowded_out_by_their_records() {
+fn finds_unaligned_messages_despite_false_candidates_in_records() {
     for (name, values) in VALUES {
         let records = batch(values, 100);
-        for (apart, direction) in [
+        for (aligned, direction) in [
             (producing(Some("a-client"), &records), Direction::Request),
             (producing(None, &records), Direction::Request),
             (fetching(None, &records), Direction::Response),
         ] {
-            let packets = one_side(&Vec::from_iter(&apart.packets), direction).into_iter();
+            let packets = one_side(&Vec::from_iter(&aligned.packets), direction).into_iter();
             let stream: Vec<u8> = packets.flat_map(|packet| packet.payload.clone()).collect();
             let frames: Vec<Vec<u8>> = stream.chunks(stream.len() / 4).map(Vec::from).collect();
-            let mut talk = Talk::new(None, [1, 2]);
-            talk.write(direction == Direction::Request, &frames, 1400);
-            let kept = beheaded(&talk, direction, 0);
-            assert_eq!(found(&talk, &kept, 65535).len(), 3, "{name} {direction:?}");
+            let mut conn = Connection::new(None, [1, 2]);
+            conn.write(direction == Direction::Request, &frames, 1400);
+            let kept = without_message_start(&conn, direction, 0);
+            assert_eq!(found(&conn, &kept, 65535).len(), 3, "{name} {direction:?}");
         }
     }
 }
 
 #[test]
-fn messages_of_megabytes_are_known_by_their_fronts() {
+fn recognises_huge_messages_by_their_first_bytes() {
     let records = json!([{"records": [{"value": "6b".repeat(5 << 20)}]}]);
-    for (talk, direction) in [
+    for (conn, direction) in [
         (producing(Some("a-client"), &records), Direction::Request),
         (fetching(Some("a-client"), &records), Direction::Response),
     ] {
-        let mut kept = one_side(&beheaded(&talk, direction, 0), direction);
-        assert_eq!(found(&talk, &kept, 65535).len(), 3, "{direction:?}");
-        // None of them is whole.
+        let mut kept = one_side(&without_message_start(&conn, direction, 0), direction);
+        assert_eq!(found(&conn, &kept, 65535).len(), 3, "{direction:?}");
+        // Now every message has gaps.
         kept.retain(|packet| packet.at % 1_000_000 >= 1_400);
-        assert_eq!(found(&talk, &kept, 65535).len(), 3, "{direction:?}");
+        assert_eq!(found(&conn, &kept, 65535).len(), 3, "{direction:?}");
     }
 }
 
 #[test]
-fn answers_to_an_idle_consumer_are_known_by_their_session() {
+fn recognises_empty_fetch_responses_by_session_id() {
     for version in [11, 16] {
         for (session, n_found) in [(912_345_678, 12), (7, 0)] {
             let values = [json!({}), json!({"SessionId": session})];
-            let talk = repeated(None, (ApiKey::FETCH, version), values, 13);
+            let conn = repeated(None, (ApiKey::FETCH, version), values, 13);
             let kept = one_side(
-                &beheaded(&talk, Direction::Response, 0),
+                &without_message_start(&conn, Direction::Response, 0),
                 Direction::Response,
             );
-            assert_eq!(found(&talk, &kept, 65535).len(), n_found, "{version}");
+            assert_eq!(found(&conn, &kept, 65535).len(), n_found, "{version}");
         }
     }
 }

@@ -1,59 +1,62 @@
-//! Packets that a snap length has cut in or near the headers of their messages.
+//! Packets truncated by the snap length in or near a message header.
 
 use super::*;
 
 const CLIENT: Option<&str> = Some("producer-of-orders-1");
 
-/// Bytes of IP and TCP in front of the payload.
+/// Length of the IP and TCP headers.
 const HEADERS: usize = 40;
 
 #[test]
-fn what_is_cut_off_is_not_read_as_zeros() {
-    let mut talk = Talk::opened(CLIENT, [1, 2]);
+fn uncaptured_bytes_are_not_read_as_zeros() {
+    let mut conn = Connection::opened(CLIENT, [1, 2]);
     for id in 1..4 {
-        talk.ask(&[talk.produce(id, -1)]);
-        talk.answer(&[produce(id)]);
+        conn.send_requests(&[conn.produce(id, -1)]);
+        conn.send_responses(&[produce(id)]);
     }
     for len in 20..46 {
-        let all = exchanges(capture(&talk.packets, HEADERS + len));
+        let all = exchanges(capture(&conn.packets, HEADERS + len));
         let statuses: Vec<Status> = all.iter().map(|exchange| exchange.status).collect();
         assert_eq!(statuses, [Status::Answered; 3], "{len}");
     }
 }
 
 #[test]
-fn the_front_of_a_name_tells_requests_that_nobody_answers() {
-    for mut talk in [Talk::opened(CLIENT, [1, 2]), Talk::new(CLIENT, [1, 2])] {
+fn a_partial_client_id_identifies_unanswered_requests() {
+    for mut conn in [
+        Connection::opened(CLIENT, [1, 2]),
+        Connection::new(CLIENT, [1, 2]),
+    ] {
         for id in 1..6 {
-            talk.ask(&[talk.produce(id, 0)]);
+            conn.send_requests(&[conn.produce(id, 0)]);
         }
-        let all: Vec<&Packet> = talk.packets.iter().collect();
+        let all: Vec<&Packet> = conn.packets.iter().collect();
         for len in 20..46 {
-            assert_eq!(found(&talk, &all, HEADERS + len).len(), 5, "{len}");
+            assert_eq!(found(&conn, &all, HEADERS + len).len(), 5, "{len}");
         }
     }
 }
 
 #[test]
 fn requests_are_found_where_responses_came_first() {
-    let mut talk = Talk::new(CLIENT, [1, 2]);
-    (1..8).for_each(|id| talk.answer(&[metadata(id)]));
-    talk.ask(&[talk.heartbeat(8), talk.heartbeat(9)]);
-    talk.answer(&[heartbeat(8)]);
-    let all = exchanges(capture(&talk.packets, HEADERS + metadata(1).len()));
+    let mut conn = Connection::new(CLIENT, [1, 2]);
+    (1..8).for_each(|id| conn.send_responses(&[metadata(id)]));
+    conn.send_requests(&[conn.heartbeat(8), conn.heartbeat(9)]);
+    conn.send_responses(&[heartbeat(8)]);
+    let all = exchanges(capture(&conn.packets, HEADERS + metadata(1).len()));
     assert_eq!((all.len(), all[7].status), (8, Status::Answered));
 }
 
 #[test]
-fn a_cut_request_behind_a_login_is_no_token() {
-    let mut talk = Talk::opened(CLIENT, [1, 2]);
-    talk.ask(&[talk.request(17, 0, 1, b"\0\x05PLAIN")]);
-    talk.answer(&[frame(&[b"\0\0\0\x01\0\0\0\0\0\x01\0\x05PLAIN"])]);
-    talk.packet(true, ACK, &frame(&[b"\0alice\0secret"]));
-    talk.packet(false, ACK, &frame(&[]));
-    talk.ask(&[talk.heartbeat(2)]);
-    talk.answer(&[heartbeat(2)]);
-    let all = exchanges(capture(&talk.packets, HEADERS + 44));
+fn a_truncated_request_after_sasl_is_not_a_token() {
+    let mut conn = Connection::opened(CLIENT, [1, 2]);
+    conn.send_requests(&[conn.request(17, 0, 1, b"\0\x05PLAIN")]);
+    conn.send_responses(&[frame(&[b"\0\0\0\x01\0\0\0\0\0\x01\0\x05PLAIN"])]);
+    conn.packet(true, ACK, &frame(&[b"\0alice\0secret"]));
+    conn.packet(false, ACK, &frame(&[]));
+    conn.send_requests(&[conn.heartbeat(2)]);
+    conn.send_responses(&[heartbeat(2)]);
+    let all = exchanges(capture(&conn.packets, HEADERS + 44));
     assert_eq!(
         (all[2].api, all[2].status),
         (Some((12, 0)), Status::Answered)
@@ -61,35 +64,35 @@ fn a_cut_request_behind_a_login_is_no_token() {
 }
 
 #[test]
-fn responses_alone_are_known_by_the_front_of_a_message_set() {
+fn recognises_responses_by_the_start_of_a_message_set() {
     let message = b"\0\0\0\0\0\0\0\x07\0\0\x01\x0e\xc1\xc2\xc3\xc4\0\0\xff\xff\xff\xff\0\0\x01\0";
     let mut response = fetch(5, message.len() + 256);
     response[42..][..message.len()].copy_from_slice(message);
-    let mut talk = Talk::new(CLIENT, [1, 2]);
-    talk.answer(&[response]);
-    assert_eq!(found(&talk, &[&talk.packets[0]], HEADERS + 100).len(), 1);
+    let mut conn = Connection::new(CLIENT, [1, 2]);
+    conn.send_responses(&[response]);
+    assert_eq!(found(&conn, &[&conn.packets[0]], HEADERS + 100).len(), 1);
 }
 
 #[test]
-fn other_protocols_do_not_become_kafka_by_being_cut() {
+fn truncated_foreign_protocols_are_not_detected_as_kafka() {
     let text = b"{\"a\":1}".repeat(30);
-    // A call with an id of 64 bits and a name, and setData of ZooKeeper.
+    // An RPC with a 64-bit id and a service name, and ZooKeeper's setData.
     let calls: [(&[u8], &[u8]); 2] = [
         (&[0; 4], b"\0\x14com.acme.UserService"),
         (&[], b"\0\0\0\x05\0\0\0\x0f/brokers/topics\0\0\0\xd2"),
     ];
-    for (before, behind) in calls {
-        let mut talk = Talk::opened(None, [1, 2]);
+    for (before, after) in calls {
+        let mut conn = Connection::opened(None, [1, 2]);
         for id in (1..30_i32).map(i32::to_be_bytes) {
-            talk.packet(true, ACK, &frame(&[before, &id, behind, &text]));
-            talk.packet(false, ACK, &frame(&[before, &id, &text]));
+            conn.packet(true, ACK, &frame(&[before, &id, after, &text]));
+            conn.packet(false, ACK, &frame(&[before, &id, &text]));
         }
         for (skip, len) in [14, 30, 62, 134]
             .into_iter()
             .flat_map(|len| [(0, len), (6, len)])
         {
             assert_eq!(
-                exchanges(capture(&talk.packets[skip..], HEADERS + len)),
+                exchanges(capture(&conn.packets[skip..], HEADERS + len)),
                 [],
                 "{skip} {len}"
             );
@@ -98,41 +101,41 @@ fn other_protocols_do_not_become_kafka_by_being_cut() {
 }
 
 #[test]
-fn a_first_request_that_says_too_little_is_proved_by_the_next() {
-    let mut talk = Talk::opened(None, [1, 2]);
-    talk.ask(&[talk.heartbeat(0)]);
-    (1..5).for_each(|id| talk.ask(&[talk.metadata(id)]));
-    let all: Vec<&Packet> = talk.packets.iter().collect();
+fn an_ambiguous_first_request_is_confirmed_by_the_next() {
+    let mut conn = Connection::opened(None, [1, 2]);
+    conn.send_requests(&[conn.heartbeat(0)]);
+    (1..5).for_each(|id| conn.send_requests(&[conn.metadata(id)]));
+    let all: Vec<&Packet> = conn.packets.iter().collect();
     assert_eq!(
-        found(&talk, &all, HEADERS + talk.metadata(1).len()).len(),
+        found(&conn, &all, HEADERS + conn.metadata(1).len()).len(),
         5
     );
 }
 
 #[test]
-fn the_next_id_tells_a_nameless_request_in_front_of_a_cut_one() {
-    let mut talk = Talk::opened(None, [1, 2]);
+fn the_next_correlation_id_confirms_a_request_without_a_client_id() {
+    let mut conn = Connection::opened(None, [1, 2]);
     for id in [1, 4, 7] {
-        talk.ask(&[id, id + 1, id + 2].map(|id| talk.fetch(id)));
+        conn.send_requests(&[id, id + 1, id + 2].map(|id| conn.fetch(id)));
     }
-    let all: Vec<&Packet> = talk.packets.iter().collect();
+    let all: Vec<&Packet> = conn.packets.iter().collect();
     assert_eq!(
-        found(&talk, &all, HEADERS + talk.fetch(1).len() + 16).len(),
+        found(&conn, &all, HEADERS + conn.fetch(1).len() + 16).len(),
         6
     );
 }
 
 #[test]
-fn cut_noise_with_the_size_of_all_that_follows_does_not_lose_the_connection() {
-    let mut talk = Talk::opened(None, [1, 2]);
-    let noise = talk.request(3, 0, 0, &[0x7f; 50_000]);
-    talk.ask(&[noise[..300].to_vec()]);
-    talk.client_id = CLIENT;
+fn truncated_noise_with_a_large_size_does_not_hide_later_messages() {
+    let mut conn = Connection::opened(None, [1, 2]);
+    let noise = conn.request(3, 0, 0, &[0x7f; 50_000]);
+    conn.send_requests(&[noise[..300].to_vec()]);
+    conn.client_id = CLIENT;
     for id in 1..9 {
-        talk.ask(&[talk.metadata(id)]);
-        talk.answer(&[metadata(id)]);
+        conn.send_requests(&[conn.metadata(id)]);
+        conn.send_responses(&[metadata(id)]);
     }
-    let all = exchanges(capture(&talk.packets, HEADERS + 200));
+    let all = exchanges(capture(&conn.packets, HEADERS + 200));
     let answered = all
         .iter()
         .filter(|exchange| exchange.status == Status::Answered);

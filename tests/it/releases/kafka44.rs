@@ -68,7 +68,7 @@ fn a_reused_name_is_not_an_alias() {
 }
 
 #[test]
-fn filters_and_columns_know_both_names() {
+fn filters_and_columns_accept_both_names() {
     let [former, current] = ["GenerationId", "GenerationIdOrMemberEpoch"].map(|name| {
         let column = format!("request.body.{name}");
         let filter = format!("api == 'TxnOffsetCommit' && {column} >= -1");
