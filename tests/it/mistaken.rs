@@ -93,14 +93,14 @@ fn diagnoses_wrong_direction_swapped_header_and_byte_order() {
     };
     assert_eq!(
         first_diagnosis(claim, &request),
-        "0x0004 the bytes are a request, and no response: exactly JoinGroupRequest version 5"
+        "0x0004 expected a response, but the bytes are a valid JoinGroupRequest version 5"
     );
     let mut swapped = request.clone();
     swapped[4..8].rotate_left(2);
     assert_eq!(
         first_diagnosis(Claim::Requests, &swapped),
-        "0x0004 API key and version have changed places: with key 11 in front of version 5 the \
-         bytes are exactly JoinGroupRequest"
+        "0x0004 the API key and version are swapped: with key 11 before version 5, the \
+         bytes are a valid JoinGroupRequest"
     );
     // DeleteGroups v1 from client "me" for group "g", with all integers little-endian.
     let bytes = unhex(
@@ -109,8 +109,8 @@ fn diagnoses_wrong_direction_swapped_header_and_byte_order() {
             .as_str(),
     );
     let mut bytes = [&[0x13], &bytes[1..]].concat();
-    let little = "all numbers are little-endian, and Kafka's are big-endian (network byte order): so \
-                  they are exactly DeleteGroupsRequest version 1";
+    let little = "all integers are little-endian, expected big-endian (network byte order); \
+         otherwise the bytes are a valid DeleteGroupsRequest version 1";
     assert_eq!(
         first_diagnosis(Claim::Requests, &bytes),
         format!("0x0000 {little}")
@@ -126,7 +126,7 @@ fn diagnoses_wrong_direction_swapped_header_and_byte_order() {
     let response = response_frame(catalogue, ApiKey(22), 4, 7, &body);
     let repair = first_diagnosis(Claim::Requests, &response);
     assert!(
-        repair.starts_with("0x0004 the bytes are exactly a response of InitProducerId 5"),
+        repair.starts_with("0x0004 the bytes are a valid response of InitProducerId 5"),
         "{repair}"
     );
 }
@@ -158,7 +158,8 @@ fn a_mistake_in_embedded_data_is_attributed_to_that_data() {
     );
     assert!(
         repair.ends_with(
-            "in Metadata: the length of Topics is an unsigned varint where this version has an int16"
+            "in Metadata: the length of Topics is an unsigned varint, but this version uses \
+         an int16"
         ),
         "{repair}"
     );
@@ -179,7 +180,8 @@ fn a_mistake_in_embedded_data_is_attributed_to_that_data() {
     let repair = first_diagnosis(Claim::Requests, &bytes);
     assert!(
         repair.ends_with(
-            "in RequestData: the tagged-fields byte (00) that ends HeartbeatRequest is missing"
+            "in RequestData: the tagged-fields byte (00) at the end of HeartbeatRequest is \
+         missing"
         ),
         "{repair}"
     );
@@ -232,58 +234,67 @@ fn diagnoses_record_batch_encoding_mistakes() {
         (one.clone(), "nothing"),
         (
             batch(2, batch_length.swap_bytes() - batch_length, &right),
-            "batch_length is little-endian; it should be 58",
+            "batch_length is little-endian, expected 58",
         ),
         (
             batch(2, 0, &[14, 0, 0, 2, b'k', 2, b'v', 0]),
-            "the records lack the attributes byte",
+            "the records are missing the attributes byte",
         ),
         // No key: -1 as a plain varint.
         (
             batch(2, 0, &[11, 0, 0, 0, 255, 255, 255, 255, 15, 1, b'v', 0]),
-            "the varints of the records are plain",
+            "the records use plain varints",
         ),
         // Preceded by a valid batch.
         (
             [one, batch(2, 4, &right)].concat(),
-            "batch_length counts itself: it is 62, and should be 58",
+            "batch_length is 62, expected 58: it includes itself",
         ),
         (
             batch(2, 12, &right),
-            "batch_length counts base_offset and itself",
+            "batch_length is 70, expected 58: it includes base_offset and itself",
         ),
-        (batch(2, 4, &right), "batch_length counts itself"),
-        (batch(2, -4, &right), "batch_length is 54, and should be 58"),
-        (batch(1, 0, &right), "magic is 1, but layout and checksum"),
+        (
+            batch(2, 4, &right),
+            "batch_length is 62, expected 58: it includes itself",
+        ),
+        (
+            batch(2, -4, &right),
+            "batch_length is 54, expected 58: the rest",
+        ),
+        (
+            batch(1, 0, &right),
+            "magic is 1, expected 2: the layout and CRC",
+        ),
         (
             batch(2, 0, &[8, 0, 0, 0, 1, b'k', 1, b'v', 0]),
-            "the varints of the records are plain",
+            "the records use plain varints",
         ),
         (
             batch(2, 0, &[14, 0, 0, 0, 2, b'k', 2, b'v']),
-            "the records end without their number of headers",
+            "the records are missing their header count",
         ),
         // All offset deltas are 0.
         (
             batch_of(2, 2, 0, &[14, 0, 0, 0, 2, b'k', 2, b'v'].repeat(2)),
-            "the records end without their number of headers",
+            "the records are missing their header count",
         ),
         (batch_of(2, 2, 0, &right.repeat(2)), "nothing"),
         (
             batch(2, 0, &[18, 0, 0, 0, 2, b'k', 2, b'v', 0]),
-            "the lengths of the records count themselves",
+            "the record lengths include the length field itself",
         ),
         (
             batch(2, 0, &[8, 0, 0, 0, 2, b'k', 2, b'v', 0]),
-            "the lengths of the records are plain varints",
+            "the record lengths are plain varints",
         ),
         (
             batch(2, 0, &[0, 0, 0, 8, 0, 0, 0, 2, b'k', 2, b'v', 0]),
-            "the lengths of the records are int32",
+            "the record lengths are int32",
         ),
         (
             batch(2, 0, &[22, 0, 0, 0, 2, b'k', 2, b'v', 0, 0, 0, 0]),
-            "the numbers of headers are int32",
+            "the header counts are int32",
         ),
     ];
     for (records, expected) in cases {
@@ -308,7 +319,7 @@ fn reports_legacy_messages_in_produce_v3_and_later() {
     let message = [&message[..12], &crc, &message[16..]].concat();
     for (version, is_refused) in [(2, false), (3, true), (7, true)] {
         let run = kafscope(&["decode", "--only", "tree"], produce(version, &message));
-        let expected = "magic 0; brokers refuse all but batches of magic 2";
+        let expected = "magic 0, but brokers require magic 2";
         assert_eq!(run.stdout.contains(expected), is_refused, "{}", run.stdout);
         assert_eq!(run.status, 0);
     }
@@ -321,7 +332,7 @@ fn reports_a_second_batch_for_one_partition() {
     let two = [one.clone(), one.clone()].concat();
     for (records, n_reports) in [(&one, 0), (&two, 1)] {
         let run = kafscope(&["decode", "--only", "tree"], produce(7, records));
-        let expected = "a second record batch; brokers refuse all but exactly one";
+        let expected = "a second record batch, but brokers require exactly one";
         assert_eq!(
             run.stdout.matches(expected).count(),
             n_reports,
@@ -338,11 +349,11 @@ fn reports_timestamps_in_seconds() {
     let mut one = batch(2, 0, &[16, 0, 0, 0, 2, b'k', 2, b'v', 0]);
     let output = |batch: &[u8]| kafscope(&["decode", "--only", "tree"], produce(7, batch)).stdout;
     one[27..35].copy_from_slice(&1_730_455_200_i64.to_be_bytes());
-    let expected =
-        "1970-01-21T00:40:55.200Z; in seconds 2024-11-01T10:00:00Z, and milliseconds belong here";
+    let expected = "1970-01-21T00:40:55.200Z; 2024-11-01T10:00:00Z if read as seconds, but \
+         milliseconds are expected";
     assert!(output(&one).contains(expected), "{}", output(&one));
     one[27..35].copy_from_slice(&1_730_455_200_000_i64.to_be_bytes());
-    assert!(!output(&one).contains("in seconds"), "{}", output(&one));
+    assert!(!output(&one).contains("as seconds"), "{}", output(&one));
 }
 
 #[test]
@@ -362,8 +373,8 @@ fn diagnoses_a_missing_records_length() {
         assert_eq!(
             first_diagnosis(Claim::Requests, &bytes),
             format!(
-                "{at:#06x} the length of Records is missing, {right}: the record batch starts where \
-                 it belongs"
+                "{at:#06x} the length of Records is missing: expected {right} before the record \
+         batch"
             )
         );
     }
@@ -390,7 +401,7 @@ fn misread_error_codes_are_not_explained() {
     assert_eq!(right.status, 0);
     let wrong = kafscope(&args("5"), &bytes);
     assert!(
-        wrong.stdout.contains("version 6, not 5"),
+        wrong.stdout.contains("version 6, not version 5"),
         "{}",
         wrong.stdout
     );
@@ -430,7 +441,10 @@ fn error_codes_unaffected_by_a_mistake_are_explained() {
     // A wrong size prefix does not affect the error code either.
     bytes[3] = bytes[3].wrapping_add(1);
     let output = decode("DescribeGroups", "4", &bytes);
-    assert!(output.contains("everything but the size fits"), "{output}");
+    assert!(
+        output.contains("the rest of the message is valid"),
+        "{output}"
+    );
     assert!(output.contains("note [error 15]"), "{output}");
     // The first four bytes of a bare body are not a size prefix.
     let plan = catalogue
@@ -453,7 +467,7 @@ fn fail_on_fails_for_undecoded_input() {
         for (severity, status) in [("error", 1), ("warning", 1), ("note", 1), ("never", 0)] {
             let run = kafscope(&["decode", "--fail-on", severity], paste);
             assert_eq!(run.status, status, "{paste} {severity}");
-            let expected = "standard input: nothing in it is decoded";
+            let expected = "standard input: nothing was decoded";
             assert_eq!(run.stderr.contains(expected), status == 1, "{}", run.stderr);
         }
         assert_eq!(kafscope(&["decode"], paste).status, 0);
@@ -463,7 +477,7 @@ fn fail_on_fails_for_undecoded_input() {
     let both = format!("{request}\n\n00000000");
     let run = kafscope(&["decode", "--fail-on", "error"], &both);
     assert_eq!(run.status, 1, "{}", run.stdout);
-    assert!(run.stderr.contains("1 of 2 pieces"), "{}", run.stderr);
+    assert!(run.stderr.contains("1 of 2 items"), "{}", run.stderr);
     // Metadata v0; interpreted as a hex dump, it is a malformed response.
     let twice = "0000 0012 0003 0000 0000 0001 0004 7465 7374 0000 0000";
     let run = kafscope(&["decode", "--json", "--fail-on", "error"], twice);
@@ -485,7 +499,7 @@ fn diagnoses_two_requests_without_size_prefixes() {
     let both = [&request[4..], &request[4..]].concat();
     let repair = first_diagnosis(Claim::Requests, &both);
     assert!(
-        repair.contains("are another one without its size: exactly HeartbeatRequest version 4"),
+        repair.contains("followed by a valid HeartbeatRequest version 4 without a size prefix"),
         "{repair}"
     );
 }
@@ -532,26 +546,26 @@ fn diagnoses_corruption_by_text_conversion() {
     crlf.insert(26, b'\r');
     assert_eq!(
         sized(&crlf),
-        "0x001a a line feed (0a) has become carriage return and line feed (0d 0a), as files opened \
-         in text mode make of it, at 1 place"
+        "0x001a LF (0a) was converted to CRLF (0d 0a), as happens to files opened in \
+         text mode (in 1 place)"
     );
     let latin: String = frame.iter().copied().map(char::from).collect();
     assert!(
-        sized(latin.as_bytes()).starts_with("0x000b a byte from 80 on has become two"),
+        sized(latin.as_bytes()).starts_with("0x000b the data was written as text"),
         "{}",
         sized(latin.as_bytes())
     );
     let lossy = String::from_utf8_lossy(&frame);
     assert!(
-        sized(lossy.as_bytes()).starts_with("0x000b ef bf bd (U+FFFD) stands for a byte"),
+        sized(lossy.as_bytes()).starts_with("0x000b the data was decoded as UTF-8"),
         "{}",
         sized(lossy.as_bytes())
     );
     let newline = [frame.as_slice(), b"\n"].concat();
     assert_eq!(
         sized(&newline),
-        "0x0025 the message ends at 0x0025, and behind it stands a line feed, as `echo` and println \
-         put one"
+        "0x0025 the message ends at 0x0025 and is followed by a newline, as added by \
+         `echo` or println"
     );
 }
 
@@ -562,7 +576,8 @@ fn diagnoses_a_doubled_size_prefix() {
         let twice = [&size.to_be_bytes(), frame.as_slice()].concat();
         assert_eq!(
             first_diagnosis(Claim::Requests, &twice),
-            "0x0000 the message is framed twice: behind these 4 bytes stands its size, 33 (0x21)"
+            "0x0000 the message has two size prefixes: these 4 bytes are followed by the \
+         real size, 33 (0x21)"
         );
     }
 }
@@ -575,12 +590,12 @@ fn a_request_of_a_newer_version_stays_a_request() {
         let size = 0x1a;
         let text = format!("{size:08x} 000c {version} 00000000 ffff 00 {body}");
         let run = kafscope(&["decode"], text);
-        (run.stdout.contains("Heartbeat has versions"), run.stderr)
+        (run.stdout.contains("Heartbeat has no version"), run.stderr)
     };
     assert_eq!(decode("0005"), (true, String::new()));
     let (is_unknown, stderr) = decode("0029");
     assert!(
-        is_unknown && stderr.contains("no Heartbeat request"),
+        is_unknown && stderr.contains("not a valid Heartbeat request"),
         "{stderr}"
     );
 }
@@ -593,13 +608,13 @@ fn diagnoses_nul_terminated_strings() {
     };
     assert_eq!(
         repair("00000002 0003 6f6e65 00 0003 74776f 00"),
-        "0x0019 GroupsNames ends with a NUL (00) that its length does not count; no text of Kafka's \
-         has one, and so at 1 more place"
+        "0x0019 GroupsNames is followed by a NUL (00) that its length does not include; \
+         Kafka strings are not NUL-terminated, and likewise in 1 more place"
     );
     assert_eq!(
         repair("00000002 6f6e6500 74776f00"),
-        "0x0014 GroupsNames ends with a NUL (00) instead of having its length in front, an int16 \
-         (3), and so at 1 more place"
+        "0x0014 GroupsNames is NUL-terminated (00), expected a length prefix instead: an \
+         int16 (3), and likewise in 1 more place"
     );
 }
 
@@ -609,7 +624,7 @@ fn diagnoses_swapped_fields() {
     let body = "00000001 00000001 00000000 0000000000000009 0001 74 00007530";
     assert_eq!(
         first_diagnosis(Claim::Requests, &request_of("0015 0000", 7, body)),
-        "0x0014 Partitions stands in front of Name, and should stand behind it"
+        "0x0014 Partitions comes before Name, but should come after it"
     );
 }
 

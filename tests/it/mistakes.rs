@@ -130,15 +130,10 @@ fn inject_mistakes(frame: &[u8], leaves: &[Leaf]) -> Vec<Mutant> {
         let at = leaf.span.at;
         match leaf.kind {
             LeafKind::NoTags => {
-                push(
-                    "tags missing",
-                    "missing|lacks",
-                    at,
-                    splice(frame, at, 1, &[]),
-                );
+                push("tags missing", "missing", at, splice(frame, at, 1, &[]));
                 push(
                     "tags extra",
-                    "too many|tagged-fields byte",
+                    "extra 00 byte|unexpected byte|one too high|tagged-fields byte",
                     at,
                     splice(frame, at, 0, &[0]),
                 );
@@ -168,7 +163,7 @@ fn inject_mistakes(frame: &[u8], leaves: &[Leaf]) -> Vec<Mutant> {
                 }
                 push(
                     "count one more",
-                    "says|n+1",
+                    "is valid with|n+1",
                     at,
                     splice(frame, at, 1, &[length as u8 + 2]),
                 );
@@ -180,7 +175,7 @@ fn inject_mistakes(frame: &[u8], leaves: &[Leaf]) -> Vec<Mutant> {
             } if length < 126 => {
                 push(
                     "compact length",
-                    "varint|compact length|one byte",
+                    "varint|compact length|1 byte wide",
                     at,
                     splice(frame, at, fixed, &[length as u8 + 1]),
                 );
@@ -188,7 +183,7 @@ fn inject_mistakes(frame: &[u8], leaves: &[Leaf]) -> Vec<Mutant> {
                 more[fixed - 1] = length as u8 + 1;
                 push(
                     "plus one",
-                    "one too many|says",
+                    "one too high|is valid with",
                     at,
                     splice(frame, at, fixed, &more),
                 );
@@ -196,7 +191,7 @@ fn inject_mistakes(frame: &[u8], leaves: &[Leaf]) -> Vec<Mutant> {
                     more[fixed - 1] = length as u8 - 1;
                     push(
                         "count one less",
-                        "says",
+                        "is valid with",
                         at,
                         splice(frame, at, fixed, &more),
                     );
@@ -213,13 +208,13 @@ fn inject_mistakes(frame: &[u8], leaves: &[Leaf]) -> Vec<Mutant> {
                 match field {
                     [0, 0, 0, 0, low @ ..] if low.len() == 4 => push(
                         "int64 as int32",
-                        "takes 4 bytes|missing",
+                        "written as 4 bytes|missing",
                         at,
                         splice(frame, at, 8, low),
                     ),
                     &[high, ..] if field.len() == 4 => push(
                         "int32 as int64",
-                        "takes 8 bytes|says|too many",
+                        "written as 8 bytes|is valid with|unexpected byte|extra 00 byte|one too high",
                         at,
                         splice(frame, at, 0, &[if high < 0x80 { 0 } else { 0xff }; 4]),
                     ),
@@ -231,12 +226,12 @@ fn inject_mistakes(frame: &[u8], leaves: &[Leaf]) -> Vec<Mutant> {
     }
     let mut sized = frame.to_vec();
     sized[..4].copy_from_slice(&i32::try_from(frame.len()).unwrap().to_be_bytes());
-    push("size counts itself", "counts itself", 0, sized);
+    push("size counts itself", "includes its own 4 bytes", 0, sized);
     push("size missing", "size", 0, frame[4..].to_vec());
-    push("size truncated", "2 of the 4 bytes", 0, frame[2..].to_vec());
+    push("size truncated", "2 of its 4 bytes", 0, frame[2..].to_vec());
     push(
         "concatenated",
-        "behind it",
+        "is followed by",
         frame.len(),
         [frame, frame].concat(),
     );

@@ -143,7 +143,7 @@ fn decodes_short_payloads_and_newer_versions_partially() {
             9,
             &encoded("ConsumerProtocolSubscription", 3, &values)[..],
             5,
-            "read as version 3",
+            "decoded as the newest known version, 3",
         ),
     ] {
         let message = join("consumer", "range", &versioned(version, bytes));

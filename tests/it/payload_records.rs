@@ -143,7 +143,7 @@ fn undecodable_records_stay_raw_with_a_reason() {
             "__share_group_state",
             &[0, 0, 1],
             &[0, 0, 1],
-            "no ShareSnapshotKey",
+            "not a valid ShareSnapshotKey",
         ),
         ("__cluster_metadata", &[], &[9, 9, 9], "frame version"),
     ] {

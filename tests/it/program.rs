@@ -157,7 +157,7 @@ mod live {
         let output = child.wait_with_output().unwrap();
         assert_eq!(output.status.code(), Some(2));
         let stderr = String::from_utf8(output.stderr).unwrap();
-        assert!(stderr.contains("became shorter"), "{stderr}");
+        assert!(stderr.contains("truncated while being read"), "{stderr}");
         drop(stdin);
     }
 
@@ -214,7 +214,7 @@ fn detects_the_input_type_without_a_subcommand() {
         (twice.status, twice.stderr.as_str()),
         (
             2,
-            "kafscope: standard input is given twice, and can be read once\n"
+            "kafscope: standard input is given more than once but can only be read once\n"
         )
     );
 }
@@ -236,7 +236,7 @@ fn the_number_of_warnings_is_limited() {
     assert!(run.stderr.lines().count() <= 33, "{}", run.stderr);
     let paste = "0x00, ..., ".repeat(500);
     let run = kafscope(&["decode", "--only", "tree"], paste);
-    assert!(run.stderr.ends_with("further remarks are left out\n"));
+    assert!(run.stderr.ends_with("further notes omitted\n"));
     assert_eq!(run.stderr.lines().count(), 33);
 }
 
@@ -262,7 +262,7 @@ fn recognises_a_hex_dump_of_a_capture() {
         let run = kafscope(&["decode"], paste);
         assert_eq!(run.status, 2);
         let expected =
-            "kafscope: standard input: these are the bytes of a pcap capture, not of a message";
+            "kafscope: standard input: input is a hex dump of a pcap capture, not of a message";
         assert!(run.stderr.starts_with(expected), "{}", run.stderr);
     }
 }
@@ -272,5 +272,9 @@ fn recognises_a_hex_dump_of_a_capture() {
 fn rejects_endless_input() {
     let run = kafscope(&["decode", "/dev/zero"], "");
     assert_eq!(run.status, 2);
-    assert!(run.stderr.contains("is longer than"), "{}", run.stderr);
+    assert!(
+        run.stderr.contains("is larger than the limit"),
+        "{}",
+        run.stderr
+    );
 }

@@ -206,7 +206,8 @@ fn inner_offsets_are_relative_to_the_wrapper_message() {
     );
     assert_eq!(
         wrong,
-        "records[0].value: the message has offset 3, which is below 4, the last one inside it"
+        "records[0].value: wrapper message has offset 3, expected at least 4, the last \
+         inner offset"
     );
 }
 
@@ -238,30 +239,36 @@ fn a_wrong_checksum_is_reported_with_its_likely_cause() {
     let covered = &good[21..];
     let crc_of = |parts: &[&[u8]]| crc32c::crc32c(&parts.concat());
     for (stored, hint) in [
-        (!crc, "the stored value is its bitwise NOT"),
-        (crc.swap_bytes(), "bytes in reverse order"),
+        (!crc, "the stored value is the bitwise NOT"),
+        (crc.swap_bytes(), "in reverse byte order"),
         (gzip.sum(), "the CRC-32 of these bytes"),
-        (crc_of(&[&[0], covered]), "one byte more at the start"),
-        (crc_of(&[&[0; 4], covered]), "the checksum's own bytes too"),
-        (crc_of(&[&[2], covered]), "the CRC-32C of magic too"),
+        (
+            crc_of(&[&[0], covered]),
+            "these bytes plus one at the start",
+        ),
+        (
+            crc_of(&[&[0; 4], covered]),
+            "these bytes and the zeroed crc field",
+        ),
+        (
+            crc_of(&[&[2], covered]),
+            "the CRC-32C of these bytes and the magic",
+        ),
         (
             crc_of(&[&[2, 0, 0, 0, 0], covered]),
-            "magic too, with zeros",
+            "the magic and the zeroed crc field",
         ),
-        (
-            crc_of(&[&good[..17], &[0; 4], covered]),
-            "all bytes from the first on",
-        ),
-        (crc32c::crc32c(&good[22..]), "one byte less at the start"),
+        (crc_of(&[&good[..17], &[0; 4], covered]), "the entire entry"),
+        (crc32c::crc32c(&good[22..]), "these bytes without the first"),
         (
             crc32c::crc32c(&good[21..good.len() - 1]),
-            "one byte less at the end",
+            "these bytes without the last",
         ),
         (
             crc32c::crc32c(&[&good[21..], &[0]].concat()),
-            "one byte more at the end",
+            "these bytes plus one at the end",
         ),
-        (0, "as if none had been computed"),
+        (0, "probably never computed"),
         (crc ^ 0x10, "computed 0x"),
     ] {
         let mut bytes = good.clone();
@@ -277,7 +284,7 @@ fn a_wrong_checksum_is_reported_with_its_likely_cause() {
     let covered = crc32c::crc32c(&bytes[16..]);
     bytes[12..16].copy_from_slice(&covered.to_be_bytes());
     let message = problem(&bytes, Severity::Error, Code::Checksum);
-    assert!(message.contains("the CRC-32C of these bytes"), "{message}");
+    assert!(message.ends_with("the CRC-32C of these bytes"), "{message}");
 }
 
 #[test]
@@ -287,7 +294,7 @@ fn reports_header_fields_that_contradict_the_records() {
     let message = problem(&batch.bytes(), Severity::Error, Code::Inconsistent);
     assert_eq!(
         message,
-        "records[0].records_count: records_count is 4, 3 records found"
+        "records[0].records_count: records_count is 4, but the batch has 3 records"
     );
     let mut batch = sample();
     batch.last_offset_delta = 1;
@@ -301,17 +308,14 @@ fn reports_header_fields_that_contradict_the_records() {
     let mut batch = sample();
     batch.attributes = 5;
     let message = problem(&batch.bytes(), Severity::Error, Code::Inconsistent);
-    assert!(
-        message.contains("codec 5, which does not exist"),
-        "{message}"
-    );
+    assert!(message.contains("unknown compression codec 5"), "{message}");
     let mut batch = Batch::new(0, 0).record(0, None, Some(b"value"), &[]);
     // The record's length is one byte more than its content.
     batch.records[0] += 2;
     batch.records.push(0);
     let message = problem(&batch.bytes(), Severity::Error, Code::Inconsistent);
     assert!(
-        message.contains("record length is 12, its content takes 11"),
+        message.contains("record length is 12, but its content ends after 11"),
         "{message}"
     );
 }

@@ -153,8 +153,8 @@ fn offsets_are_unknown_where_the_last_message_may_be_missing() {
     let known = vec![Some(100), Some(101), Some(102)];
     assert_eq!(offsets(102, &gzip), (known, vec![]));
     // Truncated in the compression trailer, and truncated before compression.
-    let unknown = "the offsets inside count back from the last message, which is that of offset 102 \
-                   and may be missing: they are unknown";
+    let unknown = "inner offsets are unknown: they are relative to the last message (offset 102), \
+         which may be missing";
     let in_trailer = gzip.len() - 2;
     let truncated = compress(Codec::Gzip, &set[..set.len() - 5]);
     for compressed in [&gzip[..in_trailer], &truncated] {
@@ -311,31 +311,34 @@ fn out_of_order_offsets_are_reported_once() {
     );
     assert_eq!(
         messages(&with([0, 0, 0]).bytes(), Direction::Response),
-        ["offset_delta is 0, the record before has 0; they rise"]
+        ["offset_delta is 0, expected more than the previous record's 0"]
     );
     assert_eq!(
         messages(&with([0, 2, 3]).bytes(), Direction::Request),
-        ["offset_delta is 2, 1 is due: producers number records without a hole"]
+        ["offset_delta is 2, expected 1: producers number records consecutively"]
     );
     let mut batch = with([0, 1, 2]);
     batch.base_offset = i64::MAX - 1;
     let problems = audited(&batch.bytes());
     assert_eq!(problems.len(), 1, "{problems:?}");
-    assert!(problems[0].message.contains("64 bits"), "{problems:?}");
+    assert!(
+        problems[0].message.contains("overflows an int64"),
+        "{problems:?}"
+    );
 }
 
 #[test]
 fn explains_why_a_control_record_cannot_be_decoded() {
     for (key, value, reason) in [
         (&b"\0\0\0\x01"[..], &b"\0\0\0\0\0\x05"[..], None),
-        (b"\0\0", b"x", Some("no key of 4 bytes")),
-        (b"\0\0\0\x09", b"x", Some("no control record has type 9")),
+        (b"\0\0", b"x", Some("needs a 4-byte key")),
+        (b"\0\0\0\x09", b"x", Some("unknown control record type 9")),
         (
             b"\0\0\0\x01",
             b"\0\x01\0\0\0\x05",
             Some("EndTxnMarker has no version 1"),
         ),
-        (b"\0\0\0\x01", b"\0", Some("too short for the version")),
+        (b"\0\0\0\x01", b"\0", Some("too short to hold the version")),
     ] {
         let mut batch = Batch::new(0, 0).record(0, Some(key), Some(value), &[]);
         batch.attributes = 0x20;

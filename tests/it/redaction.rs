@@ -90,7 +90,7 @@ fn record_data_is_removed_from_every_format_and_codec() {
         stderr.contains("11 record keys, 21 record values, 10 header values"),
         "{stderr}"
     );
-    assert!(stderr.contains("what remains: IP addresses"), "{stderr}");
+    assert!(stderr.contains("not redacted: IP addresses"), "{stderr}");
     let text = decoded(&redacted);
     assert!(leaks(decoded(&original)) && !leaks(&text) && !leaks(&redacted));
     assert!(!text.contains("error ["), "{text}");

@@ -70,7 +70,7 @@ fn a_segment_is_listed_batch_by_batch() {
     let line: Json = serde_json::from_str(&run.stdout).unwrap();
     let records = line["value"][0]["records"].as_array().unwrap();
     assert_eq!((records.len(), &records[39]["offset"]), (40, &52.into()));
-    assert!(run.stderr.contains("they go from 1 to 3"), "{}", run.stderr);
+    assert!(run.stderr.contains("valid range: 1 to 3"), "{}", run.stderr);
 }
 
 #[test]
@@ -80,7 +80,7 @@ fn trailing_zeros_are_a_note_and_a_torn_batch_is_one_row() {
     let (_dir, path) = file("zeros", &zeros);
     let (found, stderr) = rows(&path);
     assert_eq!(found.len(), 3);
-    assert!(stderr.contains("5000 bytes of zeros"), "{stderr}");
+    assert!(stderr.contains("5000 zero bytes"), "{stderr}");
     let line = kafscope(&["decode", "--json", &path], "").stdout;
     let line: Json = serde_json::from_str(&line).unwrap();
     assert_eq!(line["kind"], "records");
@@ -141,7 +141,7 @@ fn bytes_without_a_header_are_one_row() {
     let table = kafscope(&["list", &path], "").stdout;
     assert!(table.contains("no batch\n"), "{table}");
     let shown = kafscope(&["show", &path, "4"], "").stdout;
-    assert!(shown.contains("65536 of 1048576 bytes are shown: no batch can be read here"));
+    assert!(shown.contains("showing 65536 of 1048576 bytes: no batch can be read here"));
 }
 
 #[test]
@@ -189,7 +189,11 @@ fn a_compressed_segment_is_read_like_any_other() {
     let (_text, path) = file("text.gz", &gzip(b"no segment, no capture, a text"));
     let run = kafscope(&["list", &path], "");
     assert_eq!(run.status, 2);
-    assert!(run.stderr.contains("is no capture"), "{}", run.stderr);
+    assert!(
+        run.stderr.contains("is not a packet capture"),
+        "{}",
+        run.stderr
+    );
 }
 
 #[test]
@@ -505,24 +509,24 @@ fn rejects_options_that_apply_only_to_captures() {
     for (args, subject) in [
         (
             ["stats", "--keylog", "k", "--top", "3"].as_slice(),
-            "--keylog and --top are",
+            "--keylog and --top apply",
         ),
-        (&["stats", "--sort", "bytes"], "--sort is"),
+        (&["stats", "--sort", "bytes"], "--sort applies"),
         (
             &["stats", "--port", "9092", "--groups", "--buckets", "3"],
             "",
         ),
-        (&["stats", "--buckets", "20"], "--buckets is"),
-        (&["check", "--port", "9092"], "--port is"),
+        (&["stats", "--buckets", "20"], "--buckets applies"),
+        (&["check", "--port", "9092"], "--port applies"),
         (
             &["check", "--slow", "1", "--filter", "n > 1"],
-            "--filter and --slow are",
+            "--filter and --slow apply",
         ),
         (
             &["list", "--port", "9092", "--follow", "--limit", "1"],
-            "--port, --follow and --limit are",
+            "--port, --follow and --limit apply",
         ),
-        (&["show", "--response"], "--response is"),
+        (&["show", "--response"], "--response applies"),
     ] {
         let number = ["1"];
         let numbers = number.iter().filter(|_| args[0] == "show");
@@ -534,7 +538,7 @@ fn rejects_options_that_apply_only_to_captures() {
             .collect();
         let run = kafscope(&args, "");
         assert_eq!((run.status, &*run.stdout), (2, ""), "{args:?}");
-        let expected = format!("and {subject} for the exchanges of captures");
+        let expected = format!("; {subject} only to captures");
         let is_reported = subject.is_empty() || run.stderr.contains(&expected);
         assert!(is_reported, "{args:?}: {}", run.stderr);
     }
@@ -553,13 +557,13 @@ fn captures_and_segments_have_different_stats_tables() {
     assert_eq!((codec.status, codec.stdout), (0, plain));
     let both = kafscope(&["stats", "--by", "codec,api", &path], "");
     assert!(
-        both.stderr.contains("the one table is codec"),
+        both.stderr.contains("only supports --by codec"),
         "{}",
         both.stderr
     );
     let run = kafscope(&["stats", "--by", "api,codec", "samples/topics.pcap"], "");
     assert_eq!((run.status, &*run.stdout), (2, ""));
-    let expected = "--by codec is for a log segment; captures have api, client, topic";
+    let expected = "--by codec requires a log segment; captures support api, client, topic";
     assert!(run.stderr.contains(expected), "{}", run.stderr);
 }
 

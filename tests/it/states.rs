@@ -25,9 +25,9 @@ fn a_sibling_error_code_changes_the_meaning() {
         meaning("ProduceResponse", 9, &partition(code), &path)
     };
     // An error in one partition does not affect the other.
-    assert!(!offset(6, 0).starts_with("means nothing"));
-    assert!(offset(6, 1).starts_with("means nothing beside an error; "));
-    assert!(!offset(0, 1).starts_with("means nothing"));
+    assert!(!offset(6, 0).starts_with("not meaningful"));
+    assert!(offset(6, 1).starts_with("not meaningful on error; "));
+    assert!(!offset(0, 1).starts_with("not meaningful"));
 }
 
 #[test]
@@ -46,7 +46,7 @@ fn ancestor_and_tagged_fields_change_the_meaning() {
         meaning("ApiVersionsResponse", 3, &values, "FinalizedFeatures")
     };
     // The epoch is not sent when it is -1.
-    assert!(!features(4).starts_with("means nothing"));
+    assert!(!features(4).starts_with("not meaningful"));
     let topics = meaning("MetadataRequest", 12, &json!({"Topics": []}), "Topics");
     assert!(topics.starts_with("no topics: brokers only"));
     let topics = meaning("MetadataRequest", 12, &json!({"Topics": null}), "Topics");
