@@ -298,7 +298,7 @@ fn an_enveloped_response_takes_its_api_from_the_request() {
                 &json!({"RequestData": hex(&request[4..]), "ClientHostAddress": "7f000001"}),
                 &wrapped,
             )
-            .visible();
+            .open();
         let tree = opened(&session, 1, Direction::Response);
         assert!(tree.problems().is_empty());
         let names: Vec<&str> = tree

@@ -279,7 +279,7 @@ fn pipelined() -> Connection {
             requests.push(request);
             responses.push(response);
         }
-        conn.write(true, &outgoing, 90);
+        conn.write(true, &requests, 90);
         let rest = responses.split_off(responses.len().min(3));
         conn.write(false, &responses, 120);
         responses = rest;
