@@ -46,7 +46,7 @@ fn pasted_messages_are_listed_and_navigable() {
         screen[3].starts_with("2  HeartbeatRequest v0"),
         "{screen:#?}"
     );
-    assert!(screen[3].contains("size is 22"), "{screen:#?}");
+    assert!(screen[3].contains("size prefix is 22"), "{screen:#?}");
     let footer = screen.last().unwrap();
     assert!(footer.contains("n/p message"), "{footer}");
     assert!(footer.ends_with("2 messages"), "{footer}");

@@ -383,8 +383,8 @@ fn responses_confirm_requests_without_a_client_id() {
     for ids in [[7, 7, 7], [-5, 1_234_567_890, 3]] {
         let mut conn = Connection::new(None, [1, 1]);
         for id in ids {
-            let (outgoing, response) = (conn.metadata(id), metadata(id));
-            conn.send_requests(&[outgoing]);
+            let (request, response) = (conn.metadata(id), metadata(id));
+            conn.send_requests(&[request]);
             conn.send_responses(&[response]);
         }
         let all: Vec<&Packet> = conn.packets.iter().collect();
@@ -396,12 +396,12 @@ fn responses_confirm_requests_without_a_client_id() {
 fn duplicate_correlation_ids_are_paired_only_when_unambiguous() {
     let mut conn = Connection::opened(Some("one-id"), [1, 1]);
     // A Produce with acks=0 expects no response.
-    let outgoing = [conn.produce(0, 0), conn.heartbeat(0), conn.metadata(0)];
-    conn.send_requests(&outgoing);
-    let outgoing = [conn.metadata(0), conn.metadata(0), conn.metadata(0)];
-    conn.send_requests(&outgoing);
-    let outgoing = conn.heartbeat(0);
-    conn.send_requests(&[outgoing]);
+    let requests = [conn.produce(0, 0), conn.heartbeat(0), conn.metadata(0)];
+    conn.send_requests(&requests);
+    let requests = [conn.metadata(0), conn.metadata(0), conn.metadata(0)];
+    conn.send_requests(&requests);
+    let request = conn.heartbeat(0);
+    conn.send_requests(&[request]);
     let responses = [heartbeat(0), metadata(0)];
     conn.send_responses(&responses);
     for response in [metadata(0), metadata(0), metadata(0), heartbeat(0)] {
@@ -435,8 +435,8 @@ fn assigns_every_exchange_status() {
     conn.send_responses(&[metadata(0)]);
     conn.send_responses(&[metadata(40)]);
     conn.send_responses(&[metadata(3)]);
-    let outgoing = [conn.produce(6, 0), conn.produce(7, 0), conn.metadata(8)];
-    conn.send_requests(&outgoing);
+    let requests = [conn.produce(6, 0), conn.produce(7, 0), conn.metadata(8)];
+    conn.send_requests(&requests);
     conn.send_responses(&[produce(7), metadata(8)]);
     conn.packet(false, FIN | ACK, &[]);
     let statuses_of = |packets: &[&Packet]| -> BTreeMap<(i32, bool), &str> {
@@ -479,8 +479,8 @@ fn assigns_every_exchange_status() {
 fn resynchronises_after_a_gap_in_a_body_or_size_prefix() {
     let mut conn = Connection::opened(Some("a-client"), [1, 1]);
     for id in 0..6 {
-        let outgoing = conn.fetch(id);
-        conn.send_requests(&[outgoing]);
+        let request = conn.fetch(id);
+        conn.send_requests(&[request]);
         let n_bytes = if id == 2 { 3 << 20 } else { 3000 };
         conn.send_responses(&[fetch(id, n_bytes)]);
     }
@@ -492,12 +492,12 @@ fn resynchronises_after_a_gap_in_a_body_or_size_prefix() {
         .find(|sent| sent.len > 1 << 20)
         .unwrap();
     let middle = large.at + 1_000_000;
-    let (end, outgoing) = (large.at + large.len, conn.messages[8].at);
+    let (end, lost_request) = (large.at + large.len, conn.messages[8].at);
     let kept: Vec<&Packet> = conn
         .packets
         .iter()
         .filter(|packet| match packet.from_client {
-            true => packet.at != outgoing || packet.payload.is_empty(),
+            true => packet.at != lost_request || packet.payload.is_empty(),
             false => !(middle..middle + 14_000).contains(&packet.at) && packet.at != end,
         })
         .collect();
