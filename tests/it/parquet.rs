@@ -214,7 +214,7 @@ fn selected_columns_are_typed() {
         "",
     );
     assert_eq!((wrong.status, wrong.stdout.as_str()), (2, ""));
-    assert!(wrong.stderr.contains("there is no column nn"));
+    assert!(wrong.stderr.contains("unknown column nn"));
 }
 
 #[test]
@@ -243,7 +243,10 @@ fn an_empty_file_has_the_full_schema() {
     let (full, some) = table(&[TOPICS], "");
     let (run, none) = table(&[TOPICS, "--filter", "api == 'Fetch'"], "");
     assert_eq!((full.status, run.status), (0, 1));
-    assert!(run.stderr.contains("the filter takes none of 24 exchanges"));
+    assert!(
+        run.stderr
+            .contains("no exchanges match the filter (24 total)")
+    );
     let (empty_run, empty_capture) = table(&["-"], capture(&[]));
     assert_eq!(empty_run.status, 1, "{}", empty_run.stderr);
     for empty in [none, empty_capture] {

@@ -82,7 +82,7 @@ fn escape_leaves_pasted_messages_only_if_there_is_a_capture() {
     assert!(
         session
             .screen(80, 24)
-            .contains("there is no capture behind")
+            .contains("there is no capture to go back to")
     );
     // `q` closes the view, not the TUI.
     assert_eq!(session.press("A q"), Effect::None);
@@ -114,7 +114,7 @@ fn search_covers_all_pasted_messages() {
     assert!(
         session
             .screen(80, 24)
-            .contains("not found in what was pasted")
+            .contains("not found in the pasted messages")
     );
 }
 
@@ -135,7 +135,10 @@ fn search_runs_in_the_background_on_the_edited_bytes() {
     assert!(screen.contains("\"arders\""), "{screen}");
     session.enter("/", "orders");
     let screen = session.screen(80, 24);
-    assert!(screen.contains("not found in what was pasted"), "{screen}");
+    assert!(
+        screen.contains("not found in the pasted messages"),
+        "{screen}"
+    );
     // After undo, the original text matches again.
     session.press("u");
     session.enter("/", "orders");
@@ -208,7 +211,7 @@ fn filtering_requires_a_capture() {
     assert!(
         session
             .screen(80, 24)
-            .contains("there is no capture whose exchanges")
+            .contains("there is no capture to filter")
     );
     // With a capture, the filter shows the matching exchanges.
     let mut session = pasted(Live::new(capture(), Catalogue::current()));

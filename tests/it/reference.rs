@@ -101,8 +101,8 @@ fn the_wire_diagram_matches_the_reference() {
     assert_eq!(lines, documented.lines().collect::<Vec<_>>());
     assert_eq!(
         notes,
-        "TopicConfigErrorCode of CreatableTopicResult travels in tagged, with tag 0, and only if it \
-         is not its default\n"
+        "TopicConfigErrorCode of CreatableTopicResult is a tagged field (tag 0), sent \
+         only if it differs from its default\n"
     );
 }
 

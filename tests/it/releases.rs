@@ -206,7 +206,7 @@ fn invalid_schemas_are_rejected_with_their_location() {
     };
     assert_contains(
         error_for(dir.path()),
-        &["holds no message definitions", "expected"],
+        &["contains no message definitions", "expected"],
     );
     assert_contains(
         error_for(&dir.path().join("none")),
@@ -216,7 +216,7 @@ fn invalid_schemas_are_rejected_with_their_location() {
     fs::write(&text, "not a zip file").unwrap();
     assert_contains(
         error_for(&text),
-        &["text.jar", "neither a folder nor a jar"],
+        &["text.jar", "neither a directory nor a jar"],
     );
     let broken = jar(
         dir.path(),
@@ -243,5 +243,5 @@ fn invalid_schemas_are_rejected_with_their_location() {
     let mut truncated = fs::read(&twice).unwrap();
     truncated.truncate(truncated.len() / 2);
     fs::write(&twice, truncated).unwrap();
-    assert_contains(error_for(&twice), &["neither a folder nor a jar"]);
+    assert_contains(error_for(&twice), &["neither a directory nor a jar"]);
 }

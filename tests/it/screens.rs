@@ -491,7 +491,7 @@ fn jumps_to_the_problem_of_a_truncated_message() {
     assert!(
         session
             .screen(200, 50)
-            .contains("the capture holds no response")
+            .contains("the response was not captured")
     );
 }
 
@@ -510,7 +510,7 @@ fn jumps_to_problems_from_the_list() {
     assert!(session.screen(200, 50).contains("packet 9 is cut"));
     session.press("<esc> g <enter> e");
     assert!(
-        session.status().starts_with("this message has no problem"),
+        session.status().starts_with("this message has no problems"),
         "{}",
         session.status()
     );
@@ -680,7 +680,7 @@ fn asks_before_overwriting_a_file() {
     );
     session.press("<enter>");
     assert!(
-        last(&session).contains("exists; replace it?"),
+        last(&session).contains("exists; overwrite?"),
         "{}",
         last(&session)
     );
@@ -755,11 +755,11 @@ fn decodes_a_message_as_another_version() {
     session.press("<ctrl-u> m e t a d a t a <space> 9 <enter>");
     let screen = session.screen(160, 50);
     assert!(screen.contains("MetadataResponse message v9"), "{screen}");
-    assert!(screen.contains("not as captured"), "{screen}");
+    assert!(screen.contains("reinterpreted"), "{screen}");
     session.press("a <ctrl-u> n o n e <space> 9 <enter>");
-    assert!(session.screen(160, 50).contains("no API is called none"));
+    assert!(session.screen(160, 50).contains("unknown API none"));
     session.press("a <ctrl-u> c a p t u r e d <enter>");
-    assert!(!session.screen(160, 50).contains("not as captured"));
+    assert!(!session.screen(160, 50).contains("reinterpreted"));
 }
 
 #[test]
@@ -857,7 +857,7 @@ fn switches_between_compressed_and_decompressed_bytes() {
     assert!(
         session
             .status()
-            .contains("only the message itself can be changed")
+            .contains("decompressed data cannot be edited")
     );
     session.press("x c 0 0");
     assert!(session.screen(200, 50).contains("edited"));

@@ -96,7 +96,7 @@ fn trailing_zeros_are_a_note_and_a_torn_batch_is_one_row() {
         let torn = [segment(), batch(54, 9).bytes()[..len].to_vec()].concat();
         let (_dir, path) = file("torn", &torn);
         let table = kafscope(&["list", &path], "").stdout;
-        assert!(table.ends_with("cut\n"), "{len}: {table}");
+        assert!(table.ends_with("truncated\n"), "{len}: {table}");
     }
 }
 
@@ -139,7 +139,7 @@ fn bytes_without_a_header_are_one_row() {
     assert!(codes.contains(&&"inconsistent".into()), "{codes:?}");
     assert!(codes.contains(&&"bound".into()), "{codes:?}");
     let table = kafscope(&["list", &path], "").stdout;
-    assert!(table.contains("no batch\n"), "{table}");
+    assert!(table.contains("not a batch\n"), "{table}");
     let shown = kafscope(&["show", &path, "4"], "").stdout;
     assert!(shown.contains("showing 65536 of 1048576 bytes: no batch can be read here"));
 }
@@ -281,7 +281,7 @@ fn stats_summarises_a_segment() {
     assert_eq!(codecs[1]["records"], 40);
     let text = kafscope(&["stats", &path], "").stdout;
     assert!(
-        text.contains("offsets 10 to 60, of which 6 are in no batch"),
+        text.contains("offsets 10 to 60, of which 6 are missing"),
         "{text}"
     );
     assert!(text.contains("  zstd         1       40"), "{text}");
@@ -417,7 +417,7 @@ fn a_size_spanning_two_batches_hides_neither() {
     let size = (damaged.len() - 12) as u32;
     damaged[8..12].copy_from_slice(&size.to_be_bytes());
     let expected = format!(
-        "its size is wrong, a batch begins inside it at byte {};",
+        "wrong batch size: another batch starts inside it at byte {};",
         a.len()
     );
     // Followed by nothing, by an offset gap, or by preallocated zeros.
@@ -434,9 +434,9 @@ fn overlapping_offsets_are_reported_at_their_batch() {
     let bytes = batches.map(|batch| batch.bytes()).concat();
     let (_dir, path) = file("0.log", &bytes);
     let all = kafscope(&["check", "--all", &path], "").stdout;
-    let overlap = "batch 3, offsets: offset 15 comes behind 20";
+    let overlap = "batch 3, offsets: offset 15 comes after 20";
     assert!(all.contains(overlap), "{all}");
-    let gap = "batch 2, offsets: offsets 10 to 11 are in no batch";
+    let gap = "batch 2, offsets: offsets 10 to 11 are missing";
     assert!(all.contains(gap), "{all}");
     assert!(all.contains("1 error, 1 note in 4 batches"), "{all}");
 }
@@ -473,7 +473,7 @@ fn a_corrupt_size_is_reported_and_hides_no_batch() {
         damaged[8..12].copy_from_slice(&size.to_be_bytes());
         let next = first.len() + damaged.len();
         let text = findings(&[first.clone(), damaged, last.clone()].concat());
-        let expected = format!("its size is wrong, a batch begins inside it at byte {next};");
+        let expected = format!("wrong batch size: another batch starts inside it at byte {next};");
         assert!(text.contains(&expected), "{size}: {text}");
         assert!(text.contains("1 error in 5 batches"), "{text}");
     }
@@ -482,13 +482,16 @@ fn a_corrupt_size_is_reported_and_hides_no_batch() {
         &[0xff; 100],
     ] {
         let text = findings(&[first.as_slice(), bytes].concat());
-        let expected = format!("no batch starts here; {} bytes from byte", bytes.len());
+        let expected = format!(
+            "no batch starts here; skipped {} bytes from byte",
+            bytes.len()
+        );
         assert!(text.contains(&expected), "{text}");
     }
     for len in [8, 11, 12, 16, 17, 60, 65] {
         let text = findings(&[first.as_slice(), &last[..len]].concat());
         assert!(
-            text.contains("last batch: the file ends inside it"),
+            text.contains("last batch: the file ends in the middle of the batch"),
             "{len}: {text}"
         );
     }
@@ -626,7 +629,7 @@ fn check_reports_segment_problems() {
     }
     let all = kafscope(&["check", "--all", &path], "").stdout;
     assert!(
-        all.contains("batch 6, offsets: offsets 56 to 69 are in no batch"),
+        all.contains("batch 6, offsets: offsets 56 to 69 are missing"),
         "{all}"
     );
     let text = kafscope(&["check", &path], "").stdout;

@@ -59,7 +59,7 @@ fn exit_does_not_wait_for_a_slow_filter() {
     for keys in ["q", "\x03", ""] {
         let mut terminal = open(100, 30);
         terminal.send(&format!("f{}\r", slow_filter()));
-        terminal.wait_for("looking through the exchanges");
+        terminal.wait_for("scanning exchanges");
         let start = Instant::now();
         match keys {
             "" => {
