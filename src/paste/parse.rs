@@ -11,7 +11,7 @@ use super::{
 };
 use crate::{
     capture::Format,
-    hextext::{self, Hole, Part, Reading},
+    hextext::{self, Gap, ParseOutcome, Part},
     schema::Catalogue,
 };
 
@@ -31,7 +31,23 @@ impl Paste {
         input: &[u8],
         options: PasteOptions,
     ) -> Result<Paste, PasteError> {
-        let mut candidates = parse_bytes(catalogue, input)?;
+        Paste::from_candidates(catalogue, parse_bytes(catalogue, input)?, options)
+    }
+
+    /// Takes `bytes` as they are, even if they look like text.
+    pub(crate) fn from_bytes(
+        catalogue: &'static Catalogue,
+        bytes: &[u8],
+        options: PasteOptions,
+    ) -> Result<Paste, PasteError> {
+        Paste::from_candidates(catalogue, vec![raw_bytes(bytes)], options)
+    }
+
+    fn from_candidates(
+        catalogue: &'static Catalogue,
+        mut candidates: Vec<ParsedBytes>,
+        options: PasteOptions,
+    ) -> Result<Paste, PasteError> {
         for candidate in &mut candidates {
             candidate.warnings.extend(prepare(&mut candidate.parts));
         }
@@ -86,9 +102,9 @@ fn parse_bytes(
         return Ok(vec![raw_bytes(&[])]);
     }
     match hextext::read(input) {
-        Reading::Binary(_) if Format::detect(input).is_some() => Err(PasteError::Capture),
-        Reading::Binary(_) => Ok(vec![raw_bytes(input)]),
-        Reading::Bytes(candidates) => {
+        ParseOutcome::Binary(_) if Format::detect(input).is_some() => Err(PasteError::Capture),
+        ParseOutcome::Binary(_) => Ok(vec![raw_bytes(input)]),
+        ParseOutcome::Bytes(candidates) => {
             let likeliest = candidates.first();
             if let Some(format) = likeliest.and_then(|first| capture_format(&first.parts)) {
                 return Err(PasteError::CaptureDump { format });
@@ -101,10 +117,10 @@ fn parse_bytes(
             });
             Ok(parsed.collect())
         }
-        Reading::Numbers(numbers) => Err(PasteError::LogNumbers(log_numbers::explain(
+        ParseOutcome::Numbers(numbers) => Err(PasteError::LogNumbers(log_numbers::explain(
             catalogue, &numbers,
         ))),
-        Reading::Refused(error) => Err(PasteError::Syntax(error)),
+        ParseOutcome::Refused(error) => Err(PasteError::Syntax(error)),
     }
 }
 
@@ -131,7 +147,7 @@ fn report_source_notes(parsed: &ParsedBytes, visitor: &mut impl PasteVisitor) {
     }
 }
 
-fn gap_note(gap: &Hole) -> PasteNote {
+fn gap_note(gap: &Gap) -> PasteNote {
     let count = match gap.len {
         Some(1) => "1 byte is".to_owned(),
         Some(len) => format!("{len} bytes are"),

@@ -35,6 +35,7 @@ mod json;
 #[path = "../fuzz/layers/mod.rs"]
 mod layers;
 mod leaks;
+mod library;
 mod line_ends;
 mod list;
 mod markup;

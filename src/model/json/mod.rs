@@ -15,9 +15,10 @@ use super::error_notes::error_notes;
 use crate::{
     decode::Decoded,
     event::{Node, Role, Shape, Value},
-    hextext::Place,
+    hextext::LineColumn,
+    paste::ItemKind,
     schema::{ApiKey, Direction, Kind, Plan},
-    tree::{Found, NodeId, Tree},
+    tree::{NodeId, NodeProblem, Tree},
     wire::BufferId,
 };
 
@@ -35,12 +36,24 @@ pub enum DecodedAs<'a> {
     Content(&'static str),
 }
 
+impl<'a> From<&'a ItemKind> for DecodedAs<'a> {
+    fn from(kind: &'a ItemKind) -> DecodedAs<'a> {
+        match kind {
+            ItemKind::Message(header) => DecodedAs::Message(header),
+            ItemKind::SaslToken => DecodedAs::SaslToken,
+            ItemKind::Structure(plan) => DecodedAs::Structure(plan),
+            ItemKind::Records => DecodedAs::Records,
+            ItemKind::Content(name) => DecodedAs::Content(name),
+        }
+    }
+}
+
 /// The JSON line of a message. It is serialised while walking the tree, never built in memory.
 pub struct JsonLine<'a> {
     pub tree: &'a Tree,
     pub head: &'a DecodedAs<'a>,
     /// The line and column of each byte in pasted text.
-    pub places: Option<&'a [Place]>,
+    pub places: Option<&'a [LineColumn]>,
     /// The packets that the bytes came from.
     pub provenance: Option<Json>,
     /// Capture comments on those packets.
@@ -317,7 +330,7 @@ pub fn json_problems(tree: &Tree) -> Json {
     problems.map(|found| problem(tree, found, None)).collect()
 }
 
-struct Problems<'a>(&'a Tree, Option<&'a [Place]>);
+struct Problems<'a>(&'a Tree, Option<&'a [LineColumn]>);
 
 impl Serialize for Problems<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
@@ -327,7 +340,7 @@ impl Serialize for Problems<'_> {
     }
 }
 
-fn problem(tree: &Tree, found: &Found, places: Option<&[Place]>) -> Json {
+fn problem(tree: &Tree, found: &NodeProblem, places: Option<&[LineColumn]>) -> Json {
     let problem = &found.problem;
     let mut json = json!({
         "severity": problem.severity.name(),
@@ -351,7 +364,7 @@ fn problem(tree: &Tree, found: &Found, places: Option<&[Place]>) -> Json {
 
 /// The position in pasted text of a problem's first byte, or of the last byte if the problem is
 /// past the end.
-pub fn problem_position(found: &Found, places: Option<&[Place]>) -> Option<Place> {
+pub fn problem_position(found: &NodeProblem, places: Option<&[LineColumn]>) -> Option<LineColumn> {
     let span = found.problem.span;
     let places = places.filter(|_| span.buffer == BufferId::FRAME)?;
     places.get(span.at).or(places.last()).copied()

@@ -1,0 +1,142 @@
+//! A decoded message and its problems.
+
+use std::{borrow::Cow, fmt, ops::Range};
+
+use super::Field;
+use crate::{
+    decode::Decoded,
+    event,
+    model::{DecodedAs, Truncation, json_message},
+    paste::ItemKind,
+    render::{self, Palette, Parts},
+    tree::{NodeProblem, Tree},
+    wire::{BufferId, Span},
+};
+
+/// A decoded request or response, or a standalone structure such as a record batch.
+///
+/// It displays as the object tree and hex grid that `kafscope decode` prints.
+#[non_exhaustive]
+pub struct Message {
+    pub(super) tree: Tree,
+    pub(super) kind: ItemKind,
+}
+
+/// A violation of the protocol, or a note about a message.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Problem {
+    /// How serious it is.
+    pub severity: Severity,
+    /// A stable identifier such as `frame-size`; `docs/JSON.md` lists them.
+    pub code: &'static str,
+    /// The path of the field concerned; empty for the message as a whole.
+    pub path: String,
+    /// The bytes concerned; `None` inside compressed records.
+    pub span: Option<Range<usize>>,
+    /// A description for people. Its wording may change between releases.
+    pub message: String,
+}
+
+/// How serious a [`Problem`] is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum Severity {
+    /// Additional information, such as the diagnosis of an error.
+    Note,
+    /// The message deviates from the protocol but can be decoded.
+    Warning,
+    /// The message is malformed.
+    Error,
+}
+
+impl Message {
+    /// The name of the API, such as `Produce`; `None` without a header or for an unknown key.
+    pub fn api(&self) -> Option<&'static str> {
+        self.header()?.api.name()
+    }
+
+    /// The version of the API; `None` whenever [`Message::api`] is.
+    pub fn version(&self) -> Option<i16> {
+        self.api().and(self.header()).map(|header| header.version)
+    }
+
+    /// The correlation id from the header.
+    pub fn correlation_id(&self) -> Option<i32> {
+        self.header()?.correlation_id
+    }
+
+    /// All fields at every depth, in wire order. A struct or array precedes its children.
+    pub fn fields(&self) -> impl Iterator<Item = Field<'_>> {
+        let tree = &self.tree;
+        let fields = tree.nodes().map(move |id| Field { tree, id });
+        fields.filter(|field| !field.path().is_empty())
+    }
+
+    /// The field with this [path](Field::path).
+    pub fn field(&self, path: &str) -> Option<Field<'_>> {
+        self.fields().find(|field| field.path() == path)
+    }
+
+    /// The problems found while decoding, followed by the diagnosis of a malformed message.
+    pub fn problems(&self) -> Vec<Problem> {
+        let problems = self.tree.problems().iter();
+        problems.map(|each| self.problem(each)).collect()
+    }
+
+    /// The wire bytes, including the size prefix. Masked secrets are `*`, and bytes that are
+    /// missing from the capture are zero.
+    pub fn bytes(&self) -> Cow<'_, [u8]> {
+        let frame = self.tree.buffers().first();
+        let len = frame.map_or(0, |frame| frame.bytes.len());
+        self.tree.masked(Span::new(BufferId::FRAME, 0, len))
+    }
+
+    /// The object that `kafscope decode --json` prints; see `docs/JSON.md`.
+    pub fn to_json(&self) -> serde_json::Value {
+        json_message(&self.tree, &DecodedAs::from(&self.kind)).into()
+    }
+
+    fn header(&self) -> Option<&Decoded> {
+        match &self.kind {
+            ItemKind::Message(header) => Some(header),
+            _ => None,
+        }
+    }
+
+    fn problem(&self, attached: &NodeProblem) -> Problem {
+        let problem = &attached.problem;
+        let span = problem.span;
+        Problem {
+            severity: match problem.severity {
+                event::Severity::Note => Severity::Note,
+                event::Severity::Warning => Severity::Warning,
+                event::Severity::Error => Severity::Error,
+            },
+            code: problem.code.name(),
+            path: self.tree.problem_path(attached),
+            span: (span.buffer == BufferId::FRAME).then(|| span.at..span.end()),
+            message: problem.message.clone(),
+        }
+    }
+}
+
+impl fmt::Display for Message {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        render::message(
+            f,
+            &self.tree,
+            Parts::All,
+            Truncation::Wide,
+            Palette::Plain,
+            |_| None,
+        )
+    }
+}
+
+/// Goes through the JSON form, so that secrets stay masked.
+impl fmt::Debug for Message {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "Message({})", self.to_json())
+    }
+}

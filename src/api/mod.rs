@@ -1,0 +1,13 @@
+//! The documented library API, re-exported at the crate root. A thin facade over the other layers.
+
+mod decode;
+mod error;
+mod field;
+mod message;
+mod trace;
+
+pub use decode::{DecodeOptions, Paste, decode_bytes, decode_text};
+pub use error::{Error, ErrorKind};
+pub use field::{Field, Value};
+pub use message::{Message, Problem, Severity};
+pub use trace::{Exchange, Filter, OpenOptions, Trace};
