@@ -4,8 +4,8 @@
 
 use crate::{
     decode::{
-        Claim, Decoded, Framing, Lead, Repair, Subject, diagnose, request, request_as, response,
-        structure, structure_from, verdict,
+        DecodeAs, Decoded, Framing, Repair, StructurePrefix, Subject, diagnose, repair_notes,
+        request, request_as, response, structure, structure_from,
     },
     schema::{ApiKey, Catalogue, Direction, Plan},
     tree::{Builder, Tree},
@@ -63,7 +63,7 @@ pub(crate) fn annotate_with(
             let (tree, decoded) = builder.decode(bytes.to_vec(), |bytes, sink| {
                 request(catalogue, framing, bytes, sink)
             });
-            let subject = Subject::Message(Claim::Requests, Framing::Sized);
+            let subject = Subject::Message(DecodeAs::Requests, Framing::Sized);
             (tree, Some(decoded), Some(subject))
         }
         &Interpretation::Message {
@@ -85,13 +85,13 @@ pub(crate) fn annotate_with(
             let (tree, decoded) = builder.decode(bytes.to_vec(), |bytes, sink| {
                 response(catalogue, framing, bytes, api, version, sink)
             });
-            let subject = Subject::Message(Claim::Responses { api, version }, Framing::Sized);
+            let subject = Subject::Message(DecodeAs::Responses { api, version }, Framing::Sized);
             (tree, Some(decoded), Some(subject))
         }
         Interpretation::Structure { name, version, at } => {
             let plan = catalogue.plan(name, *version)?;
             let (tree, ()) = builder.decode(bytes.to_vec(), |bytes, sink| match at {
-                0 => structure(plan, Lead::None, bytes, sink),
+                0 => structure(plan, StructurePrefix::None, bytes, sink),
                 &at => structure_from(plan, at, bytes, sink),
             });
             // The diagnosis requires the structure to start at the first byte.
@@ -108,20 +108,20 @@ pub(crate) fn annotate_with(
 /// Decodes one request or response without diagnosing it.
 pub(crate) fn decode_message(
     catalogue: &'static Catalogue,
-    claim: Claim,
+    claim: DecodeAs,
     framing: Framing<'_>,
     bytes: &[u8],
 ) -> (Tree, Decoded) {
     Builder::build(bytes.to_vec(), |bytes, sink| match claim {
-        Claim::Requests => request(catalogue, framing, bytes, sink),
-        Claim::Responses { api, version } => {
+        DecodeAs::Requests => request(catalogue, framing, bytes, sink),
+        DecodeAs::Responses { api, version } => {
             response(catalogue, framing, bytes, api, version, sink)
         }
     })
 }
 
 /// Decodes a standalone structure without diagnosing it.
-pub(crate) fn decode_plan(plan: &'static Plan, lead: Lead, bytes: &[u8]) -> Tree {
+pub(crate) fn decode_plan(plan: &'static Plan, lead: StructurePrefix, bytes: &[u8]) -> Tree {
     let (tree, ()) = Builder::build(bytes.to_vec(), |bytes, sink| {
         structure(plan, lead, bytes, sink);
     });
@@ -150,7 +150,7 @@ pub(crate) fn add_diagnosis(
     tree: &mut Tree,
 ) -> bool {
     let repairs = diagnose(catalogue, subject, bytes);
-    for problem in verdict(&repairs) {
+    for problem in repair_notes(&repairs) {
         tree.add_problem(problem);
     }
     repairs.first().is_some_and(Repair::is_sure)

@@ -14,7 +14,7 @@ use anyhow::anyhow;
 use clap::Parser;
 
 use crate::{
-    query::Mistake,
+    query::QueryError,
     schema::{Catalogue, release},
 };
 use args::Args;
@@ -54,7 +54,7 @@ pub fn run(args: impl IntoIterator<Item = OsString>) -> ExitCode {
         Err(error) if is_closed_pipe(&error) => ExitCode::SUCCESS,
         Err(error) => {
             output.report(&format!("{error:#}"));
-            if let Some(query_error) = error.chain().find_map(|e| e.downcast_ref::<Mistake>()) {
+            if let Some(query_error) = error.chain().find_map(|e| e.downcast_ref::<QueryError>()) {
                 output.underline(query_error);
             }
             ExitCode::from(2)

@@ -3,7 +3,9 @@
 use std::ops::Range;
 
 use super::n_problems;
-use crate::records::{Extent, Overview, are_records, fits_checksum, is_offset, is_preallocated};
+use crate::records::{
+    Extent, Overview, batch_crc_matches, is_plausible_offset, is_preallocated, looks_like_records,
+};
 
 /// How far to search for the next batch: more than the largest batch that brokers usually accept.
 const MAX_SCAN_BYTES: usize = 64 << 20;
@@ -47,7 +49,7 @@ impl BatchScanner {
             return None;
         };
         let overview = Overview::of(rest)?;
-        if !is_offset(overview.last_offset) {
+        if !is_plausible_offset(overview.last_offset) {
             return None;
         }
         (self.spend(len) && n_problems(rest.get(..len)?) == 0).then_some(len)
@@ -60,7 +62,7 @@ impl BatchScanner {
 
     /// Whether the CRC shows that `bytes` are exactly one batch; false if the budget is too small.
     pub(super) fn matches_crc(&mut self, bytes: &[u8]) -> bool {
-        self.spend(bytes.len()) && fits_checksum(bytes)
+        self.spend(bytes.len()) && batch_crc_matches(bytes)
     }
 
     /// Deducts `len` bytes from the budget; returns false if it is too small.
@@ -86,12 +88,13 @@ pub(super) fn can_follow_batch(bytes: &[u8]) -> bool {
     match Extent::of(bytes) {
         Extent::Cut(None) => true,
         Extent::Whole(_) => {
-            Overview::of(bytes).is_some_and(|overview| is_offset(overview.last_offset))
+            Overview::of(bytes).is_some_and(|overview| is_plausible_offset(overview.last_offset))
         }
         Extent::Cut(Some(_)) => {
             // The header may be truncated too.
             has_batch_prefix(bytes)
-                && Overview::of(bytes).is_none_or(|overview| is_offset(overview.last_offset))
+                && Overview::of(bytes)
+                    .is_none_or(|overview| is_plausible_offset(overview.last_offset))
         }
         Extent::Rest => is_preallocated(bytes),
     }
@@ -120,7 +123,7 @@ pub(super) fn sizes_reach_end(bytes: &[u8], at: usize) -> bool {
 /// Whether truncated bytes start like a batch. The CRC is not checked, since that would read them
 /// all.
 pub(super) fn has_batch_prefix(bytes: &[u8]) -> bool {
-    are_records(bytes.get(..MAX_HEADER_BYTES).unwrap_or(bytes))
+    looks_like_records(bytes.get(..MAX_HEADER_BYTES).unwrap_or(bytes))
 }
 
 /// The length of the complete batches at the start of `bytes`, if they are followed only by a

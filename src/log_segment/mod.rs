@@ -11,12 +11,15 @@ mod compat;
 use batch_scan::BatchScanner;
 
 use crate::{
-    capture::Plain,
+    capture::MappedFile,
     decode::log,
     event::{
-        Code, Descend, Node, Place, Problem, Role, Severity, Shape, Sink, Value, Walker, n_bytes,
+        Code, Descend, FieldRef, Node, Problem, Role, Severity, Shape, Sink, Value, Walker, n_bytes,
     },
-    records::{Extent, LOG_OVERHEAD, MAGIC_AT, Overview, are_records, is_offset, is_preallocated},
+    records::{
+        Extent, LOG_OVERHEAD, MAGIC_AT, Overview, is_plausible_offset, is_preallocated,
+        looks_like_records,
+    },
     tree::{Builder, Tree},
     wire::{BufferId, Span},
 };
@@ -47,7 +50,7 @@ pub struct Batch {
 /// An iterator over the batches of a segment. Trailing zeros are treated as preallocated space.
 #[derive(Debug)]
 pub struct Segment<'f> {
-    file: &'f Plain,
+    file: &'f MappedFile,
     at: usize,
     n: u64,
     scanner: BatchScanner,
@@ -66,7 +69,7 @@ pub enum Ending {
 
 impl<'f> Segment<'f> {
     /// Starts at the beginning of the file.
-    pub fn new(file: &'f Plain) -> Segment<'f> {
+    pub fn new(file: &'f MappedFile) -> Segment<'f> {
         Segment {
             file,
             at: 0,
@@ -88,7 +91,7 @@ impl<'f> Segment<'f> {
             return false;
         };
         let first = bytes.get(..len).unwrap_or_default();
-        are_records(bytes) && n_problems(first) == 0
+        looks_like_records(bytes) && n_problems(first) == 0
     }
 
     /// The number of the batch returned last.
@@ -196,7 +199,7 @@ impl Iterator for Segment<'_> {
 
 impl Batch {
     /// The bytes of the entry.
-    pub fn bytes<'f>(&self, file: &'f Plain) -> &'f [u8] {
+    pub fn bytes<'f>(&self, file: &'f MappedFile) -> &'f [u8] {
         let bytes = file.bytes().get(self.at..self.at + self.len);
         bytes.unwrap_or_default()
     }
@@ -220,12 +223,12 @@ impl Batch {
     }
 
     /// Decodes the batch and its records into `sink`. Only the start of a damaged entry is decoded.
-    pub fn decode_into(&self, file: &Plain, sink: &mut impl Sink) {
+    pub fn decode_into(&self, file: &MappedFile, sink: &mut impl Sink) {
         log(self.shown(file), sink);
     }
 
     /// The bytes to decode: all of them, or the start of a damaged entry.
-    fn shown<'f>(&self, file: &'f Plain) -> &'f [u8] {
+    fn shown<'f>(&self, file: &'f MappedFile) -> &'f [u8] {
         let bytes = self.bytes(file);
         match self.is_damaged() {
             true => bytes.get(..MAX_DAMAGED_BYTES_SHOWN).unwrap_or(bytes),
@@ -235,7 +238,7 @@ impl Batch {
 
     /// Decodes the batch, or the start of a damaged entry, into a tree. Offsets are relative to its
     /// first byte.
-    pub fn open(&self, file: &Plain) -> Tree {
+    pub fn open(&self, file: &MappedFile) -> Tree {
         let bytes = self.bytes(file);
         let shown = self.shown(file);
         let (tree, ()) = Builder::build(shown.to_vec(), |shown, sink| {
@@ -247,7 +250,13 @@ impl Batch {
                     n_bytes(bytes.len() as u64)
                 );
                 let end = Span::new(BufferId::FRAME, shown.len(), shown.len());
-                Walker::new(sink).problem(Severity::Note, Code::Bound, Place::Here, end, message);
+                Walker::new(sink).problem(
+                    Severity::Note,
+                    Code::Bound,
+                    FieldRef::Here,
+                    end,
+                    message,
+                );
             }
         });
         tree
@@ -265,7 +274,7 @@ fn has_plausible_header(bytes: &[u8]) -> bool {
     let offset = bytes.first_chunk().copied().map(i64::from_be_bytes);
     let magic = bytes.get(MAGIC_AT);
     let is_blank = bytes.iter().take(LOG_OVERHEAD).all(|&byte| byte == 0);
-    !is_blank && offset.is_some_and(is_offset) && magic.is_some_and(|magic| *magic <= 2)
+    !is_blank && offset.is_some_and(is_plausible_offset) && magic.is_some_and(|magic| *magic <= 2)
 }
 
 /// Number of problems in these batches, not counting those inside records.
@@ -337,7 +346,7 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("0.log");
         std::fs::write(&path, bytes).unwrap();
-        let file = Plain::open(&path).unwrap();
+        let file = MappedFile::open(&path).unwrap();
         let mut segment = Segment::new(&file);
         segment.scanner = BatchScanner::with_budget(budget);
         let n = std::iter::from_fn(|| segment.next_unvalidated()).count();

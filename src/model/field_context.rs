@@ -2,7 +2,7 @@
 
 use crate::{
     event::{Shape, Value},
-    explain::{Field, Seen, state_note},
+    explain::{FieldContext, FieldValue, state_note},
     tree::{NodeId, Tree},
 };
 
@@ -32,7 +32,7 @@ pub(super) fn context_note(tree: &Tree, id: NodeId) -> Option<&'static str> {
         }
         None
     };
-    state_note(&Field {
+    state_note(&FieldContext {
         message,
         version,
         name,
@@ -42,7 +42,7 @@ pub(super) fn context_note(tree: &Tree, id: NodeId) -> Option<&'static str> {
 }
 
 /// Finds a field of a struct by name, including tagged fields.
-fn find_field<'t>(tree: &'t Tree, id: NodeId, wanted: &str) -> Option<Seen<'t>> {
+fn find_field<'t>(tree: &'t Tree, id: NodeId, wanted: &str) -> Option<FieldValue<'t>> {
     tree.children(id).find_map(|child| {
         let node = tree.node(child)?;
         match node.shape {
@@ -55,17 +55,19 @@ fn find_field<'t>(tree: &'t Tree, id: NodeId, wanted: &str) -> Option<Seen<'t>> 
     })
 }
 
-fn seen(tree: &Tree, id: NodeId) -> Option<Seen<'_>> {
+fn seen(tree: &Tree, id: NodeId) -> Option<FieldValue<'_>> {
     Some(match (tree.value(id), tree.node(id)?.shape) {
-        (None, Shape::Array { len, .. }) => len.map_or(Seen::Null, |len| Seen::Number(len.into())),
-        (Some(Value::Null(_)), _) => Seen::Null,
-        (Some(Value::Bool(value)), _) => Seen::Number(value.into()),
-        (Some(Value::Int8(value)), _) => Seen::Number(value.into()),
-        (Some(Value::Int16(value)), _) => Seen::Number(value.into()),
-        (Some(Value::Int32(value)), _) => Seen::Number(value.into()),
-        (Some(Value::Int64(value)), _) => Seen::Number(value),
-        (Some(Value::String(text, _)), _) => Seen::Text(text),
-        (Some(Value::Bytes(bytes, _)), _) => Seen::Text(bytes),
+        (None, Shape::Array { len, .. }) => {
+            len.map_or(FieldValue::Null, |len| FieldValue::Number(len.into()))
+        }
+        (Some(Value::Null(_)), _) => FieldValue::Null,
+        (Some(Value::Bool(value)), _) => FieldValue::Number(value.into()),
+        (Some(Value::Int8(value)), _) => FieldValue::Number(value.into()),
+        (Some(Value::Int16(value)), _) => FieldValue::Number(value.into()),
+        (Some(Value::Int32(value)), _) => FieldValue::Number(value.into()),
+        (Some(Value::Int64(value)), _) => FieldValue::Number(value),
+        (Some(Value::String(text, _)), _) => FieldValue::Text(text),
+        (Some(Value::Bytes(bytes, _)), _) => FieldValue::Text(bytes),
         _ => return None,
     })
 }

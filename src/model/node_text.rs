@@ -9,7 +9,7 @@ use super::{
 };
 use crate::{
     event::{Node, Prefix, Role, Shape, Value},
-    explain::{self, Known},
+    explain::{self, ClusterLookup},
     payload::guess,
     tree::{NodeId, Tree},
     wire::{BufferId, Span},
@@ -171,7 +171,7 @@ fn compound_value(node: &Node) -> Option<String> {
 fn leaf_value(
     node: &Node,
     value: Value<'_>,
-    known: Known<'_>,
+    known: ClusterLookup<'_>,
     wording: Wording,
     truncation: Truncation,
 ) -> String {

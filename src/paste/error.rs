@@ -3,7 +3,7 @@
 use std::fmt;
 
 use super::log_numbers::ExplainedNumber;
-use crate::hextext::Refusal;
+use crate::hextext::ParseError;
 
 /// Why a paste yields no items. The message does not name the input; callers prefix that.
 #[derive(Clone, Debug)]
@@ -11,7 +11,7 @@ pub(crate) enum PasteError {
     /// The input is empty or only whitespace.
     Empty,
     /// The text is not in any supported notation.
-    Syntax(Refusal),
+    Syntax(ParseError),
     /// The input is a capture file.
     Capture,
     /// The input is a hex dump of a capture file in the named format.

@@ -1,12 +1,12 @@
 //! Splits a part where bytes are missing from the paste.
 
-use crate::hextext::{Hole, Part};
+use crate::hextext::{Gap, Part};
 
 /// Splits `part` into chunks of contiguous bytes. Each gap stays at the end of the preceding chunk.
 pub fn split_at_gaps(part: &Part) -> Vec<Part> {
     let mut chunks: Vec<Part> = Vec::new();
     let mut from = 0;
-    let is_interior = |gap: &&Hole| gap.at > 0 && gap.at < part.bytes.len();
+    let is_interior = |gap: &&Gap| gap.at > 0 && gap.at < part.bytes.len();
     let holes = part.holes.iter().filter(is_interior);
     let ends = holes.map(|gap| (gap.at, Some(*gap)));
     let last = part.holes.iter().find(|gap| gap.at == part.bytes.len());
@@ -15,7 +15,7 @@ pub fn split_at_gaps(part: &Part) -> Vec<Part> {
         if end == from
             && let (Some(before), Some(gap)) = (chunks.last_mut(), gap)
         {
-            before.holes = vec![Hole {
+            before.holes = vec![Gap {
                 at: before.bytes.len(),
                 len: None,
                 ..gap
@@ -28,7 +28,7 @@ pub fn split_at_gaps(part: &Part) -> Vec<Part> {
             label: part.label.clone(),
             way: part.way,
             places: part.places.get(from..end).unwrap_or_default().to_vec(),
-            holes: gap.map(|gap| Hole { at, ..gap }).into_iter().collect(),
+            holes: gap.map(|gap| Gap { at, ..gap }).into_iter().collect(),
             notes: Vec::new(),
             bytes,
         });
@@ -65,7 +65,7 @@ pub fn split_at(chunk: &Part, len: usize) -> (Part, Part) {
     let mut rest = part(len..chunk.bytes.len());
     let holes = chunk.holes.iter().filter(|gap| gap.at > len);
     rest.holes = holes
-        .map(|gap| Hole {
+        .map(|gap| Gap {
             at: gap.at - len,
             ..*gap
         })

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::error::PasteError;
 use crate::{
     decode::{Decoded, undecoded},
-    hextext::Place,
+    hextext::LineColumn,
     schema::Plan,
     tree::{Builder, Tree},
 };
@@ -83,7 +83,7 @@ impl PasteItem {
 
     /// The line and column of each byte, indexed by its offset in the item. The slice may extend
     /// past the end of the item. It is empty or `None` for raw input.
-    pub(crate) fn positions(&self) -> Option<&[Place]> {
+    pub(crate) fn positions(&self) -> Option<&[LineColumn]> {
         self.source.positions()
     }
 }
@@ -91,12 +91,12 @@ impl PasteItem {
 /// Maps byte offsets to text positions. All items of one part share the same table.
 #[derive(Clone, Debug)]
 pub(super) struct SourceMap {
-    table: Arc<Vec<Place>>,
+    table: Arc<Vec<LineColumn>>,
     start: usize,
 }
 
 impl SourceMap {
-    pub(super) fn new(table: Vec<Place>) -> SourceMap {
+    pub(super) fn new(table: Vec<LineColumn>) -> SourceMap {
         SourceMap {
             table: Arc::new(table),
             start: 0,
@@ -112,11 +112,11 @@ impl SourceMap {
     }
 
     /// The position of the first byte.
-    pub(super) fn first(&self) -> Option<Place> {
+    pub(super) fn first(&self) -> Option<LineColumn> {
         self.table.get(self.start).copied()
     }
 
-    fn positions(&self) -> Option<&[Place]> {
+    fn positions(&self) -> Option<&[LineColumn]> {
         self.table.get(self.start..)
     }
 }
@@ -126,7 +126,7 @@ impl SourceMap {
 pub(crate) struct PasteNote {
     pub kind: NoteKind,
     /// The line and column concerned; `None` for raw input and for notes on the entire paste.
-    pub position: Option<Place>,
+    pub position: Option<LineColumn>,
     /// One sentence without a final full stop.
     pub text: String,
 }
@@ -143,7 +143,7 @@ pub(crate) enum NoteKind {
 }
 
 impl PasteNote {
-    pub(super) fn source(position: Place, text: String) -> PasteNote {
+    pub(super) fn source(position: LineColumn, text: String) -> PasteNote {
         PasteNote {
             kind: NoteKind::Source,
             position: Some(position),

@@ -2,7 +2,7 @@
 //! receive size. Every statement follows from the number's bytes alone.
 
 use crate::{
-    hextext::{LogNumber, NumberRole, Place},
+    hextext::{LineColumn, LogNumber, NumberRole},
     kafka::Protocol,
     schema::{ApiKey, Catalogue, Direction},
 };
@@ -47,7 +47,7 @@ const DEFAULT_LIMITS: [(i64, &str); 4] = [
 /// A number from a log line, with its explanation.
 #[derive(Clone, Debug)]
 pub(crate) struct ExplainedNumber {
-    pub position: Place,
+    pub position: LineColumn,
     pub value: i64,
     /// What the log line calls the number, such as `size`.
     pub role: &'static str,

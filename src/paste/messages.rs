@@ -9,8 +9,8 @@ use super::{
 use crate::{
     annotate::{add_diagnosis, decode_message, decode_plan},
     decode::{
-        Claim, Decoded, Framing, Known, Subject, Talk, Turn, pieces, sasl_token,
-        structure_candidates,
+        DecodeAs, Decoded, Framing, Identification, IdentifiedMessage, PasteCorrelator, Subject,
+        sasl_token, split_messages, structure_candidates,
     },
     event::{self, Code, Problem, Severity},
     hextext::Part,
@@ -34,17 +34,17 @@ const EMPTY_FRAME: &str = "empty frame";
 pub(super) struct MessageDecoder {
     catalogue: &'static Catalogue,
     /// The message type given by the caller; `None` to detect it.
-    claim: Option<Claim>,
-    correlator: Talk,
+    claim: Option<DecodeAs>,
+    correlator: PasteCorrelator,
     n_malformed: usize,
 }
 
 impl MessageDecoder {
-    pub(super) fn new(catalogue: &'static Catalogue, claim: Option<Claim>) -> MessageDecoder {
+    pub(super) fn new(catalogue: &'static Catalogue, claim: Option<DecodeAs>) -> MessageDecoder {
         MessageDecoder {
             catalogue,
             claim,
-            correlator: Talk::new(catalogue),
+            correlator: PasteCorrelator::new(catalogue),
             n_malformed: 0,
         }
     }
@@ -82,7 +82,7 @@ impl MessageDecoder {
     fn decode_frame<V: PasteVisitor>(
         &mut self,
         chunk: &Part,
-        frame: &Turn,
+        frame: &IdentifiedMessage,
         source: &SourceMap,
         visitor: &mut V,
     ) -> Result<(), V::Error> {
@@ -90,10 +90,10 @@ impl MessageDecoder {
         let bytes = chunk.bytes.get(frame.range.clone()).unwrap_or_default();
         let (mut tree, header) = decode_message(catalogue, frame.claim, frame.framing, bytes);
         // Only the frame's own header suggests that it is a request.
-        let is_assumed_request = self.claim.is_none() && frame.known == Known::Header;
+        let is_assumed_request = self.claim.is_none() && frame.known == Identification::Header;
 
         // After SaslHandshake v0, tokens are sent without a request header.
-        let is_token = frame.known == Known::EmptyToken
+        let is_token = frame.known == Identification::EmptyToken
             || header.plan.is_none() && self.correlator.has_raw_tokens()
             || tree.has_errors() && is_sasl_token(bytes);
         if !is_token
@@ -137,23 +137,23 @@ impl MessageDecoder {
 
         let hint = match &frame.known {
             _ if !visitor.wants_notes() => None,
-            Known::Paired => Some(hints::matched_response(header.api)),
-            Known::Guessed(candidates) => hints::guessed_response(candidates),
-            Known::Header
+            Identification::Paired => Some(hints::matched_response(header.api)),
+            Identification::Guessed(candidates) => hints::guessed_response(candidates),
+            Identification::Header
                 if is_unidentified
                     && !has_diagnosis(&tree)
                     && !self.is_from_newer_release(&header, &tree) =>
             {
                 hints::other_types(catalogue, frame.framing, bytes, &header, &structures)
             }
-            Known::Header | Known::EmptyToken => None,
+            Identification::Header | Identification::EmptyToken => None,
         };
         let kind = match is_token {
             true => ItemKind::SaslToken,
             false => ItemKind::Message(header),
         };
         visitor.item(PasteItem {
-            is_guess: matches!(frame.known, Known::Guessed(_)),
+            is_guess: matches!(frame.known, Identification::Guessed(_)),
             ..PasteItem::new(tree, kind, source.clone())
         })?;
         if let Some(hint) = hint {
@@ -164,7 +164,7 @@ impl MessageDecoder {
 
     /// Adds a diagnosis to `tree`. Returns true if no other type need be tried, because the
     /// diagnosis is certain or [`MAX_DIAGNOSED`] has been reached.
-    fn diagnose(&mut self, frame: &Turn, bytes: &[u8], tree: &mut Tree) -> bool {
+    fn diagnose(&mut self, frame: &IdentifiedMessage, bytes: &[u8], tree: &mut Tree) -> bool {
         self.n_malformed += 1;
         if self.n_malformed > MAX_DIAGNOSED {
             tree.add_problem(diagnosis_limit_problem());
@@ -189,14 +189,18 @@ impl MessageDecoder {
 }
 
 /// Splits `bytes` into frames of the type given by the caller.
-fn frames_of_type(catalogue: &'static Catalogue, claim: Claim, bytes: &[u8]) -> Vec<Turn> {
-    pieces(catalogue, claim, bytes)
+fn frames_of_type(
+    catalogue: &'static Catalogue,
+    claim: DecodeAs,
+    bytes: &[u8],
+) -> Vec<IdentifiedMessage> {
+    split_messages(catalogue, claim, bytes)
         .into_iter()
-        .map(|piece| Turn {
+        .map(|piece| IdentifiedMessage {
             range: piece.range,
             framing: piece.framing,
             claim,
-            known: Known::Header,
+            known: Identification::Header,
         })
         .collect()
 }
@@ -225,7 +229,7 @@ fn diagnosis_limit_problem() -> Problem {
         severity: Severity::Note,
         code: Code::Bound,
         span: Span::default(),
-        place: event::Place::Here,
+        place: event::FieldRef::Here,
         message: format!("not diagnosed: {MAX_DIAGNOSED} malformed messages came before it"),
     }
 }

@@ -1,7 +1,7 @@
 //! The caller's choices for decoding a paste.
 
 use crate::{
-    decode::{Claim, Lead},
+    decode::{DecodeAs, StructurePrefix},
     schema::Plan,
 };
 
@@ -20,12 +20,12 @@ pub(crate) enum DecodeMode {
     #[default]
     Auto,
     /// Requests, or responses of one API and version.
-    Messages(Claim),
+    Messages(DecodeAs),
     /// A message body or data structure, without frame or header.
     Structure {
         plan: &'static Plan,
         /// The int16 type or version that precedes the structure in storage, if any.
-        lead: Lead,
+        lead: StructurePrefix,
         /// Whether the caller chose the version of `plan`. If not, a version in the bytes wins.
         is_version_fixed: bool,
     },

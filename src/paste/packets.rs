@@ -11,10 +11,10 @@ use std::ops::Range;
 
 use memchr::memmem;
 
-use crate::capture::{LinkType, Packet, Place};
+use crate::capture::{FileOffset, LinkType, Packet};
 use crate::flow::Endpoint;
-use crate::hextext::{self, Hole, Part};
-use crate::net::Reader;
+use crate::hextext::{self, Gap, Part};
+use crate::net::SegmentParser;
 
 /// Supported link types with the offset of the IP header: raw IP (`-x`), Ethernet (`-xx`) without
 /// and with a VLAN tag, Linux cooked v1 and v2, and loopback.
@@ -137,11 +137,11 @@ fn parse_packet(part: &Part) -> Option<PastedSegment> {
         link,
         bytes,
         original_len: u32::try_from(bytes.len()).ok()?,
-        record: Place::default(),
-        header: Place::default(),
-        place: Place::default(),
+        record: FileOffset::default(),
+        header: FileOffset::default(),
+        place: FileOffset::default(),
     };
-    let segment = Reader::new().read(&packet)?;
+    let segment = SegmentParser::new().read(&packet)?;
     Some(PastedSegment {
         idx: 0,
         endpoints: (segment.source, segment.destination),
@@ -307,8 +307,8 @@ fn append(target: &mut Part, part: &Part, range: Range<usize>) {
     target.places.extend_from_slice(places);
 }
 
-fn push_gap(target: &mut Part, len: u32, place: Option<hextext::Place>) {
-    target.holes.push(Hole {
+fn push_gap(target: &mut Part, len: u32, place: Option<hextext::LineColumn>) {
+    target.holes.push(Gap {
         at: target.bytes.len(),
         len: Some(u64::from(len)),
         place: place.unwrap_or_default(),
@@ -358,7 +358,7 @@ mod tests {
     }
 
     fn part(label: &str, bytes: Vec<u8>) -> Part {
-        let places = (1..).map(|column| hextext::Place { line: 1, column });
+        let places = (1..).map(|column| hextext::LineColumn { line: 1, column });
         Part {
             label: Some(label.to_owned()),
             places: places.take(bytes.len()).collect(),
@@ -438,10 +438,10 @@ mod tests {
         for (len, kept) in [(45, &REQUEST[..5]), (39, &[]), (10, &[])] {
             let mut packets = parts(&[packet(true, 7, RESPONSE), truncated[..len].to_vec()]);
             assert!(extract_payloads(&packets).is_none());
-            packets[1].holes.push(Hole {
+            packets[1].holes.push(Gap {
                 at: len,
                 len: None,
-                place: hextext::Place::default(),
+                place: hextext::LineColumn::default(),
             });
             let payloads = extract_payloads(&packets).unwrap();
             let bytes: Vec<u8> = payloads.parts[1..]

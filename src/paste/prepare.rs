@@ -6,7 +6,7 @@ use super::{
 };
 use crate::{
     capture::Format,
-    hextext::{Part, Place, Remark},
+    hextext::{LineColumn, ParseWarning, Part},
 };
 
 /// Length of the shortest capture file header.
@@ -26,12 +26,12 @@ pub fn capture_dump_message(parts: &[Part]) -> Option<String> {
 
 /// Strips packet headers and joins size prefixes to their frames. Returns a note if the parts were
 /// packets.
-pub fn prepare(parts: &mut Vec<Part>) -> Option<Remark> {
+pub fn prepare(parts: &mut Vec<Part>) -> Option<ParseWarning> {
     let mut note = None;
     if let Some(payloads) = extract_payloads(parts) {
         let first = parts.first().and_then(|part| part.places.first());
-        note = Some(Remark {
-            place: first.copied().unwrap_or(Place { line: 1, column: 1 }),
+        note = Some(ParseWarning {
+            place: first.copied().unwrap_or(LineColumn { line: 1, column: 1 }),
             text: describe_packets(&payloads),
         });
         *parts = payloads.parts;

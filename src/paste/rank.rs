@@ -12,9 +12,9 @@ use super::{
 };
 use crate::{
     annotate::{decode_message, decode_plan},
-    decode::{Claim, Known, Talk, log, pieces},
+    decode::{DecodeAs, Identification, PasteCorrelator, log, split_messages},
     event::Severity,
-    hextext::{Part, Remark},
+    hextext::{ParseWarning, Part},
     schema::Catalogue,
     tree::{Builder, Tree},
 };
@@ -27,7 +27,7 @@ pub(crate) struct ParsedBytes {
     /// Why the text matches the notation, as a short phrase.
     pub evidence: String,
     pub parts: Vec<Part>,
-    pub warnings: Vec<Remark>,
+    pub warnings: Vec<ParseWarning>,
 }
 
 /// One interpretation of a paste, with the result of decoding it on trial.
@@ -146,7 +146,7 @@ pub fn measure_fit(
     accepts_any_type: bool,
     find_error: impl Fn(&[u8]) -> Option<String>,
 ) -> (Fit, Option<String>) {
-    let mut correlator = Talk::new(catalogue);
+    let mut correlator = PasteCorrelator::new(catalogue);
     let mut worst = Fit::Sound;
     let mut first_error = None;
     for part in parts {
@@ -171,9 +171,11 @@ pub fn measure_fit(
 }
 
 /// Whether `bytes` contain a response, or are a SASL token or record data.
-fn is_other_known_type(correlator: &mut Talk, bytes: &[u8]) -> bool {
+fn is_other_known_type(correlator: &mut PasteCorrelator, bytes: &[u8]) -> bool {
     let frames = correlator.turns(bytes);
-    frames.iter().any(|frame| frame.known != Known::Header)
+    frames
+        .iter()
+        .any(|frame| frame.known != Identification::Header)
         || is_sasl_token(bytes)
         || is_record_data(bytes)
 }
@@ -181,7 +183,7 @@ fn is_other_known_type(correlator: &mut Talk, bytes: &[u8]) -> bool {
 /// Decodes `bytes` in `mode` and returns the first error.
 fn trial_decode(catalogue: &'static Catalogue, mode: DecodeMode, bytes: &[u8]) -> Option<String> {
     match mode {
-        DecodeMode::Auto => first_message_error(catalogue, Claim::Requests, bytes),
+        DecodeMode::Auto => first_message_error(catalogue, DecodeAs::Requests, bytes),
         DecodeMode::Messages(claim) => first_message_error(catalogue, claim, bytes),
         DecodeMode::Records => first_error(&Builder::build(bytes.to_vec(), log).0),
         DecodeMode::Structure { plan, lead, .. } => first_error(&decode_plan(plan, lead, bytes)),
@@ -192,10 +194,10 @@ fn trial_decode(catalogue: &'static Catalogue, mode: DecodeMode, bytes: &[u8]) -
 /// Decodes `bytes` as messages of the given type and returns the first error.
 pub fn first_message_error(
     catalogue: &'static Catalogue,
-    claim: Claim,
+    claim: DecodeAs,
     bytes: &[u8],
 ) -> Option<String> {
-    pieces(catalogue, claim, bytes)
+    split_messages(catalogue, claim, bytes)
         .into_iter()
         .find_map(|piece| {
             let frame = bytes.get(piece.range).unwrap_or_default();

@@ -2,11 +2,11 @@
 
 use crate::{
     annotate::decode_message,
-    decode::{Claim, StructureCandidate, log, pieces, structure_candidates},
+    decode::{DecodeAs, StructureCandidate, log, split_messages, structure_candidates},
     event::Severity,
     log_segment::Segment,
     payload::Token,
-    records::are_records,
+    records::looks_like_records,
     schema::Catalogue,
     tree::Builder,
 };
@@ -16,21 +16,23 @@ const MAX_BATCH_BYTES: i32 = 100 << 20;
 
 /// Whether `bytes` consist entirely of valid requests.
 pub fn is_request(catalogue: &'static Catalogue, bytes: &[u8]) -> bool {
-    pieces(catalogue, Claim::Requests, bytes)
+    split_messages(catalogue, DecodeAs::Requests, bytes)
         .into_iter()
         .all(|piece| {
             let frame = bytes.get(piece.range).unwrap_or_default();
-            let (tree, _) = decode_message(catalogue, Claim::Requests, piece.framing, frame);
+            let (tree, _) = decode_message(catalogue, DecodeAs::Requests, piece.framing, frame);
             !tree.has_errors()
         })
 }
 
 /// Whether `bytes` start like a known request with a printable client id.
 pub(super) fn starts_like_request(catalogue: &'static Catalogue, bytes: &[u8]) -> bool {
-    let first = pieces(catalogue, Claim::Requests, bytes).into_iter().next();
+    let first = split_messages(catalogue, DecodeAs::Requests, bytes)
+        .into_iter()
+        .next();
     first.is_some_and(|piece| {
         let frame = bytes.get(piece.range).unwrap_or_default();
-        let (_, header) = decode_message(catalogue, Claim::Requests, piece.framing, frame);
+        let (_, header) = decode_message(catalogue, DecodeAs::Requests, piece.framing, frame);
         let client_id = header.client_id.unwrap_or_default();
         let is_printable = client_id.chars().all(|c| c.is_ascii_graphic());
         header.plan.is_some() && !client_id.is_empty() && is_printable
@@ -65,7 +67,7 @@ pub fn is_record_data(bytes: &[u8]) -> bool {
         .map(i32::from_be_bytes)
         .is_some_and(|size| size <= MAX_BATCH_BYTES && is_key_length_plausible(bytes, size));
     Segment::starts(bytes)
-        || is_plausible && are_records(bytes) && {
+        || is_plausible && looks_like_records(bytes) && {
             let (tree, ()) = Builder::build(bytes.to_vec(), log);
             let mut problems = tree.problems().iter();
             problems.all(|found| found.problem.severity < Severity::Error)

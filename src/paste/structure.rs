@@ -6,8 +6,8 @@ use super::{
 };
 use crate::{
     annotate::{add_diagnosis, decode_plan},
-    decode::{Lead, Subject, content},
-    payload::{Reading, named_content},
+    decode::{StructurePrefix, Subject, content},
+    payload::{ContentFormat, named_content},
     schema::{Catalogue, Kind, Plan},
     tree::Builder,
 };
@@ -26,26 +26,28 @@ const SELF_VERSIONED: [&str; 5] = [
 pub(super) fn decode_structure(
     catalogue: &'static Catalogue,
     plan: &'static Plan,
-    lead: Lead,
+    lead: StructurePrefix,
     is_version_fixed: bool,
     bytes: &[u8],
     source: SourceMap,
 ) -> Result<PasteItem, PasteError> {
     // Clients omit fields and write unknown versions; the content decoder tolerates both.
-    if lead != Lead::None
-        && let Some(Reading::Structure(found)) = named_content(plan.name, bytes)
+    if lead != StructurePrefix::None
+        && let Some(ContentFormat::Structure(found)) = named_content(plan.name, bytes)
         && found.remark.is_some()
     {
-        let format = Reading::Structure(found);
+        let format = ContentFormat::Structure(found);
         return Ok(content_item(plan.name, format, bytes.to_vec(), source));
     }
     let plan = match lead {
-        Lead::None if is_version_fixed => plan,
-        Lead::None => plan_from_version_field(catalogue, plan.name, bytes).unwrap_or(plan),
+        StructurePrefix::None if is_version_fixed => plan,
+        StructurePrefix::None => {
+            plan_from_version_field(catalogue, plan.name, bytes).unwrap_or(plan)
+        }
         _ => plan_from_prefix(catalogue, plan, bytes)?,
     };
     let mut tree = decode_plan(plan, lead, bytes);
-    if lead == Lead::None && tree.has_errors() {
+    if lead == StructurePrefix::None && tree.has_errors() {
         add_diagnosis(catalogue, Subject::Structure(plan), bytes, &mut tree);
     }
     Ok(PasteItem::new(tree, ItemKind::Structure(plan), source))
@@ -53,17 +55,17 @@ pub(super) fn decode_structure(
 
 /// Decodes `bytes` as the named content of a bytes field.
 pub(super) fn decode_content(name: &'static str, bytes: Vec<u8>, source: SourceMap) -> PasteItem {
-    let format = named_content(name, &bytes).unwrap_or(Reading::Opaque);
+    let format = named_content(name, &bytes).unwrap_or(ContentFormat::Opaque);
     content_item(name, format, bytes, source)
 }
 
 fn content_item(
     name: &'static str,
-    format: Reading,
+    format: ContentFormat,
     bytes: Vec<u8>,
     source: SourceMap,
 ) -> PasteItem {
-    let is_decoded = !matches!(format, Reading::Opaque | Reading::Doubtful(_));
+    let is_decoded = !matches!(format, ContentFormat::Opaque | ContentFormat::Doubtful(_));
     let (tree, ()) = Builder::build(bytes, |bytes, sink| content(name, format, bytes, sink));
     PasteItem {
         is_decoded,

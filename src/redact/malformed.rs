@@ -3,8 +3,8 @@
 
 use super::Identification;
 use crate::{
-    event::{Code, Place, Role, Section, Severity, Shape, Value},
-    tree::{Found, NodeId, Tree},
+    event::{Code, FieldRef, Role, Section, Severity, Shape, Value},
+    tree::{NodeId, NodeProblem, Tree},
 };
 
 /// A higher version means that the bytes are not a Kafka header; text starts at 0x2020.
@@ -12,7 +12,7 @@ const MAX_PLAUSIBLE_VERSION: i16 = 9999;
 
 /// For each node, whether it must be removed together with its descendants.
 pub(super) fn untrusted_nodes(tree: &Tree, identification: Identification) -> Vec<bool> {
-    let errors: Vec<&Found> = tree
+    let errors: Vec<&NodeProblem> = tree
         .problems()
         .iter()
         .filter(|found| may_misalign(found))
@@ -52,7 +52,7 @@ pub(super) fn header(tree: &Tree) -> Option<NodeId> {
 }
 
 /// Whether a problem can mean that bytes were read as the wrong field.
-fn may_misalign(found: &Found) -> bool {
+fn may_misalign(found: &NodeProblem) -> bool {
     found.problem.severity == Severity::Error
         && !matches!(
             found.problem.code,
@@ -65,7 +65,7 @@ fn enclosing(tree: &Tree, id: NodeId, roles: &[Role]) -> Option<NodeId> {
     nodes.find(|&id| tree.node(id).is_some_and(|node| roles.contains(&node.role)))
 }
 
-fn in_batch(tree: &Tree, batch: NodeId, found: &Found) -> Vec<NodeId> {
+fn in_batch(tree: &Tree, batch: NodeId, found: &NodeProblem) -> Vec<NodeId> {
     if found.problem.code == Code::UnknownVersion {
         return with_later_siblings(tree, batch).collect();
     }
@@ -81,7 +81,7 @@ fn in_batch(tree: &Tree, batch: NodeId, found: &Found) -> Vec<NodeId> {
             .collect();
     }
     match enclosing(tree, found.node, &[Role::Record]) {
-        Some(record) if found.problem.place != Place::Field("offset_delta") => {
+        Some(record) if found.problem.place != FieldRef::Field("offset_delta") => {
             with_later_siblings(tree, record).collect()
         }
         _ => Vec::new(),

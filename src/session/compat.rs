@@ -3,8 +3,10 @@
 use super::{Cluster, Exchange, Facts, Index, Message, SchemaSummariser, Session};
 
 pub use super::{
-    DecodedMessage as Opened, FirstBytes as First, ReassembledMessage as Gathered,
-    SchemaSummariser as Digest, Termination as Ended,
+    BOOKMARKS_EXTENSION as BOOKMARKS, CaptureWarning as Trouble, DecodedMessage as Opened,
+    DecryptionFailure as Refusal, FirstBytes as First, FoundInputs as Found, GapCause as Lost,
+    MappedFile as Plain, ReassembledMessage as Gathered, RequestHeader as RequestHead,
+    SchemaSummariser as Digest, StreamStats as Counts, Termination as Ended,
 };
 pub use crate::annotate::{Annotated as Reread, Interpretation as Reading, annotate as reread};
 pub use crate::log_segment::{Batch, Ending, Segment};

@@ -15,9 +15,9 @@ use std::{
 };
 
 use crate::{
-    capture::{Capture, Packet, Step, Survey, Walk, Writer},
-    flow::{Nat, Pairs},
-    net::{Endpoint, Ends, Flags, Hop, Reader, Segment},
+    capture::{Capture, CaptureWriter, Packet, PacketReader, Step, WriterProfile},
+    flow::{EndpointPairs, Nat},
+    net::{Endpoint, Ends, Flags, Hop, Segment, SegmentParser},
 };
 
 use super::{Direction, Exchange, Index, Kind, Message, Session, tls::TLS_KEY_LOG};
@@ -30,7 +30,7 @@ const MAX_RECENT_PACKETS: usize = 256;
 pub struct Excerpt<'s> {
     capture: &'s Capture,
     numbers: HashSet<u64>,
-    survey: Survey,
+    survey: WriterProfile,
     /// Whether any selected connection is decrypted TLS.
     is_decrypted: bool,
     /// The lines of the key log file for the selected connections.
@@ -83,7 +83,7 @@ impl<'s> Excerpt<'s> {
         let mut excerpt = Excerpt {
             capture,
             numbers: HashSet::new(),
-            survey: Survey::default(),
+            survey: WriterProfile::default(),
             is_decrypted,
             key_log: key_log.map_or_else(Vec::new, |log| log.lines_for(&randoms)),
             full_connections: selection.full_connections.clone(),
@@ -117,7 +117,7 @@ impl<'s> Excerpt<'s> {
             CarriedSecrets::Keep => self.secrets(),
             CarriedSecrets::LeaveOut => Vec::new(),
         };
-        let mut writer = Writer::new(out, self.survey.clone(), &secrets)?;
+        let mut writer = CaptureWriter::new(out, self.survey.clone(), &secrets)?;
         for packet in packets(self.capture) {
             if self.numbers.contains(&packet.number) {
                 writer.packet(&packet)?;
@@ -189,8 +189,9 @@ impl<'s> Excerpt<'s> {
 
     /// Scans the capture once and selects the packets.
     fn select_packets(&mut self, selection: &Selection, ports: &[u16]) {
-        let (mut pairs, mut nat, mut copies) = (Pairs::default(), Nat::default(), Vec::new());
-        let mut reader = Reader::new();
+        let (mut pairs, mut nat, mut copies) =
+            (EndpointPairs::default(), Nat::default(), Vec::new());
+        let mut reader = SegmentParser::new();
         let mut recent: VecDeque<Packet<'_>> = VecDeque::new();
         let mut streams: HashMap<(Endpoint, Endpoint), StreamState<'_>> = HashMap::new();
         for packet in packets(self.capture) {
@@ -337,7 +338,7 @@ fn is_fin_or_rst(segment: &Segment) -> bool {
 
 /// All packets of a complete capture.
 pub(super) fn packets(capture: &Capture) -> impl Iterator<Item = Packet<'_>> {
-    let mut walk = Walk::new();
+    let mut walk = PacketReader::new();
     std::iter::from_fn(move || match walk.next(capture) {
         Step::Packet(packet) => Some(packet),
         Step::Pending | Step::End => None,

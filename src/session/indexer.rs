@@ -10,7 +10,7 @@ use super::index::{Index, Subject};
 use super::pipeline::{MorePackets, SegmentBatch, SummaryQueue};
 use super::tls::{DecryptedRecords, TlsStage};
 use crate::capture::Capture;
-use crate::flow::{Flows, Next};
+use crate::flow::{NextBatch, Reassembler};
 
 /// The accumulated time without packets after which a live capture counts as paused.
 const IDLE_TIMEOUT: Duration = Duration::from_millis(1500);
@@ -18,7 +18,7 @@ const IDLE_TIMEOUT: Duration = Duration::from_millis(1500);
 /// Owns the stages that run on the indexing thread.
 pub(super) struct Indexer<'s, 'a> {
     capture: &'a Capture,
-    flows: Flows,
+    flows: Reassembler,
     connections: ConnectionTable<'a>,
     tls: TlsStage<'a>,
     summaries: SummaryQueue<'s, 'a>,
@@ -38,7 +38,7 @@ impl<'s, 'a> Indexer<'s, 'a> {
     ) -> Self {
         Indexer {
             capture,
-            flows: Flows::new(),
+            flows: Reassembler::new(),
             connections: ConnectionTable::new(options),
             tls: TlsStage::new(capture, options.keylog.as_ref(), decrypted),
             summaries,
@@ -63,8 +63,8 @@ impl<'s, 'a> Indexer<'s, 'a> {
         let rows = RowWriter::new(self.capture, index, &mut self.summaries);
         let mut receiver = FlowReceiver::new(&mut self.connections, &mut self.tls, rows);
         let next = match batch.more {
-            MorePackets::Yes => Next::AtOnce,
-            MorePackets::Later | MorePackets::No => Next::Unknown,
+            MorePackets::Yes => NextBatch::AtOnce,
+            MorePackets::Later | MorePackets::No => NextBatch::Unknown,
         };
         self.flows
             .push_all(&batch.segments, &batch.senders, next, &mut receiver);

@@ -40,11 +40,13 @@ pub use summary::{Facts, NoSummary, SchemaSummariser, Summariser};
 pub use tls::{KeyLogError, KeyLogFile};
 pub(crate) use topic_ids::{read_topic_ids, unresolved_note};
 
-pub use crate::capture::{BOOKMARKS, Capture, Error, Finder, Found, Input, Plain, Trouble};
-pub use crate::flow::{Counts, Endpoint, Lost};
-pub use crate::kafka::{Protocol, RequestHead, Side};
+pub use crate::capture::{
+    BOOKMARKS_EXTENSION, Capture, CaptureWarning, Error, Finder, FoundInputs, Input, MappedFile,
+};
+pub use crate::flow::{Endpoint, GapCause, StreamStats};
+pub use crate::kafka::{Protocol, RequestHeader, Side};
 pub use crate::schema::Direction;
-pub use crate::tls::{Alert, Refusal, Suite, Version};
+pub use crate::tls::{Alert, DecryptionFailure, Suite, Version};
 
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};

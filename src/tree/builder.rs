@@ -6,8 +6,8 @@ use uuid::Uuid;
 
 use super::{Buffer, Entry, NodeId, NodeProblem, Secrecy, Stored, Tree, secrets};
 use crate::{
-    event::{Code, Descend, Node, Place, Problem, Role, Severity, Shape, Sink, Value},
-    explain::{Cluster, ErrorCode, Listener, version_note},
+    event::{Code, Descend, FieldRef, Node, Problem, Role, Severity, Shape, Sink, Value},
+    explain::{Cluster, ErrorCode, FactCollector, version_note},
     wire::{BufferId, Span},
 };
 
@@ -19,7 +19,7 @@ pub struct Builder {
     open: Vec<(NodeId, Body)>,
     /// The innermost open message body.
     body: Body,
-    listener: Listener,
+    listener: FactCollector,
 }
 
 /// The name and version of a message body.
@@ -41,7 +41,7 @@ impl Builder {
             },
             open: Vec::new(),
             body: ("", 0),
-            listener: Listener::default(),
+            listener: FactCollector::default(),
         }
     }
 
@@ -92,7 +92,7 @@ impl Builder {
                 severity: Severity::Note,
                 code: Code::ErrorVersion,
                 span,
-                place: Place::from(node),
+                place: FieldRef::from(node),
                 message,
             });
         }

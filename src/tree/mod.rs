@@ -15,7 +15,7 @@ use std::{borrow::Cow, ops::Range, sync::Arc};
 
 use crate::{
     event::{Code, Node, Prefix, Problem, Role, Severity, Shape, Value},
-    explain::{Cluster, Known},
+    explain::{Cluster, ClusterLookup},
     wire::{BufferId, Span},
 };
 
@@ -331,8 +331,8 @@ impl Tree {
     }
 
     /// The topic names and broker addresses known for this message.
-    pub fn cluster(&self) -> Known<'_> {
-        Known {
+    pub fn cluster(&self) -> ClusterLookup<'_> {
+        ClusterLookup {
             here: Some(&self.own_cluster),
             elsewhere: self.capture_cluster.as_deref(),
         }

@@ -3,7 +3,7 @@
 use std::fmt::Write;
 
 use super::{NodeId, NodeProblem, Tree};
-use crate::event::{Place, Role, Shape};
+use crate::event::{FieldRef, Role, Shape};
 
 impl Tree {
     /// The path of a node. Paths of body fields start inside the body, those of header fields with
@@ -59,11 +59,11 @@ impl Tree {
         };
         let mut path = self.path(found.node);
         match found.problem.place {
-            Place::Here => {}
-            Place::Element(index) => {
+            FieldRef::Here => {}
+            FieldRef::Element(index) => {
                 let _ = write!(path, "[{index}]");
             }
-            Place::Field(name) => {
+            FieldRef::Field(name) => {
                 // Skip the wrappers around a tagged field, as `path` does.
                 let owner = std::iter::successors(Some(found.node), |&id| self.parent(id))
                     .find(|&id| !is_tag_wrapper(id));

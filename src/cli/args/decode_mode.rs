@@ -4,7 +4,7 @@ use anyhow::anyhow;
 
 use super::{DecodeArgs, api_spec::api, structure_spec};
 use crate::{
-    decode::Claim,
+    decode::DecodeAs,
     paste::{DecodeMode, PasteOptions},
     payload::Token,
     schema::{Catalogue, Direction},
@@ -38,13 +38,13 @@ fn message_mode(args: &DecodeArgs) -> anyhow::Result<DecodeMode> {
                 Some(versions) if !versions.contains(version) => {
                     Err(anyhow!("{api} has versions {versions}, not {version}"))
                 }
-                _ => Ok(DecodeMode::Messages(Claim::Responses { api, version })),
+                _ => Ok(DecodeMode::Messages(DecodeAs::Responses { api, version })),
             }
         }
         (false, Some(_), _) | (false, _, Some(_)) => Err(anyhow!(
             "--api and --version require --response; a request has both in its header"
         )),
-        _ if args.request => Ok(DecodeMode::Messages(Claim::Requests)),
+        _ if args.request => Ok(DecodeMode::Messages(DecodeAs::Requests)),
         _ => Ok(DecodeMode::Auto),
     }
 }

@@ -3,7 +3,7 @@
 use anyhow::anyhow;
 
 use crate::{
-    decode::{CONTROL_KEY, Lead, VERSIONED},
+    decode::{CONTROL_KEY, StructurePrefix, VERSIONED},
     schema::{ApiKey, Catalogue, Kind, Plan, nearest},
 };
 
@@ -35,7 +35,7 @@ pub(in crate::cli) fn plan(
     name: &str,
     version: Option<i16>,
     others: &[&'static str],
-) -> anyhow::Result<(&'static Plan, Lead)> {
+) -> anyhow::Result<(&'static Plan, StructurePrefix)> {
     let catalogue = Catalogue::current();
     let name = match name.eq_ignore_ascii_case(CONTROL_KEY.0) {
         true => CONTROL_KEY.1,
@@ -61,11 +61,11 @@ pub(in crate::cli) fn plan(
         .definition(known)
         .ok_or_else(|| anyhow!("{known} is unknown"))??;
     let lead = match (version, definition.kind) {
-        (Some(_), _) => Lead::None,
-        (None, Kind::CoordinatorKey) => Lead::TYPE,
-        (None, Kind::CoordinatorValue) => Lead::VERSION,
-        (None, Kind::Data) if VERSIONED.contains(&known) => Lead::VERSION,
-        (None, _) => Lead::None,
+        (Some(_), _) => StructurePrefix::None,
+        (None, Kind::CoordinatorKey) => StructurePrefix::TYPE,
+        (None, Kind::CoordinatorValue) => StructurePrefix::VERSION,
+        (None, Kind::Data) if VERSIONED.contains(&known) => StructurePrefix::VERSION,
+        (None, _) => StructurePrefix::None,
     };
     let version = version.unwrap_or(definition.newest());
     let plan = catalogue
@@ -75,9 +75,9 @@ pub(in crate::cli) fn plan(
 }
 
 /// The value of the int16 prefix for `plan`, if it has one.
-pub(in crate::cli) fn prefix_value(plan: &Plan, lead: Lead) -> Option<i16> {
+pub(in crate::cli) fn prefix_value(plan: &Plan, lead: StructurePrefix) -> Option<i16> {
     match (lead, plan.kind) {
-        (Lead::None, _) => None,
+        (StructurePrefix::None, _) => None,
         (_, Kind::CoordinatorKey) => plan.api_key,
         _ => Some(plan.version),
     }

@@ -21,7 +21,8 @@ use crate::{
             segment_input, sigbus,
         },
     },
-    render::{Palette, escape_str},
+    model::escape_str,
+    render::Palette,
     schema::Catalogue,
     tui::{
         self, Bare, Bookmarks, Colours, Config, Ended, Exchanges, Live, Memory, Setup, View,

@@ -17,7 +17,7 @@ use crate::{
     },
     query::Filter,
     render::{finding_json, findings_summary, findings_text},
-    session::{Exchange, Plain},
+    session::{Exchange, MappedFile},
 };
 
 /// Maximum number of exchanges listed per finding, without `--all`.
@@ -76,7 +76,7 @@ pub(super) fn run(args: &CheckArgs, output: &mut Output) -> anyhow::Result<Outco
 fn run_on_segment(
     args: &CheckArgs,
     path: &Path,
-    file: &Plain,
+    file: &MappedFile,
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
     segment_input::reject_exchange_options(path, &args.exchange_options, &[])?;

@@ -8,16 +8,12 @@ use crate::{
     cli::{
         Outcome,
         args::{DecodeArgs, FailOn, decode_mode::paste_options},
-        support::{
-            input,
-            output::Output,
-            paste_input::{PasteInput, head},
-            screen,
-        },
+        support::{input, output::Output, paste_input::PasteInput, screen},
     },
     event::Severity,
+    model::{JsonLine, hex, problem_position},
     paste::{PasteItem, RankedInterpretation},
-    render::{JsonLine, hex, message, place},
+    render::message,
 };
 
 pub(super) fn run(args: &DecodeArgs, output: &mut Output) -> anyhow::Result<Outcome> {
@@ -94,7 +90,7 @@ fn print_item(
         output.json(&JsonLine {
             places: positions,
             shows_tree: args.tree,
-            ..JsonLine::new(tree, &head(item))
+            ..JsonLine::new(tree, &(&item.kind).into())
         })?;
         return Ok(());
     }
@@ -105,7 +101,7 @@ fn print_item(
             out.write_char('\n')?;
         }
         message(out, tree, args.only.into(), cut, palette, |found| {
-            let position = place(found, positions)?;
+            let position = problem_position(found, positions)?;
             Some(format!(
                 "line {}, column {}",
                 position.line, position.column

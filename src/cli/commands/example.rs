@@ -7,10 +7,8 @@ use crate::{
         support::{output::Output, screen},
     },
     encode::{example, example_frame},
-    render::{
-        Head, JsonLine, Parts, Wording, framed_tree, grid, hex, legend, message, object_tree,
-        value_notation,
-    },
+    model::{DecodedAs, JsonLine, Wording, hex},
+    render::{Parts, framed_tree, grid, legend, message, object_tree, value_notation},
     schema::Catalogue,
     tree::Secrecy,
     wire::BufferId,
@@ -36,7 +34,7 @@ pub(super) fn run(args: &ExampleArgs, output: &mut Output) -> anyhow::Result<Out
         // The values are made up, and `encode` needs them unmasked.
         tree.set_secrecy(Secrecy::Show);
         if args.json {
-            output.json(&JsonLine::new(&tree, &Head::Message(&decoded)))?;
+            output.json(&JsonLine::new(&tree, &DecodedAs::Message(&decoded)))?;
             continue;
         }
         if idx > 0 {

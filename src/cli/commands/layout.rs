@@ -6,9 +6,10 @@ use crate::{
         args::{LayoutArgs, LayoutPart, api_spec},
         support::{output::Output, screen},
     },
+    model::{Truncation, Wording, hex},
     render::{
-        Cut, Palette, Wording, api_purpose, grid, hex, layout, notations, object_tree,
-        related_errors, schema_text, smallest_tree, version_history, wire,
+        Palette, api_purpose, grid, layout, notations, object_tree, related_errors, schema_text,
+        smallest_tree, version_history, wire,
     },
     schema::{ApiKey, Catalogue, Direction},
     wire::BufferId,
@@ -50,7 +51,7 @@ fn message_part(
     text: &mut String,
     part: LayoutPart,
     (api, direction, version): (ApiKey, Direction, i16),
-    cut: Cut,
+    cut: Truncation,
     palette: Palette,
 ) -> anyhow::Result<()> {
     let catalogue = Catalogue::current();

@@ -9,11 +9,9 @@ use crate::{
         support::{output::Output, screen},
     },
     log_segment::{Batch, Segment},
-    render::{
-        Head, JsonLine, batch_head, batch_json, batch_row, escape_str, json_problems, message,
-        segment_json, segment_text,
-    },
-    session::Plain,
+    model::{DecodedAs, JsonLine, escape_str, json_problems},
+    render::{batch_head, batch_json, batch_row, message, segment_json, segment_text},
+    session::MappedFile,
     stats::segment_stats,
     tree::Secrecy,
 };
@@ -22,7 +20,7 @@ use crate::{
 pub(super) fn list(
     args: &ListArgs,
     path: &Path,
-    file: &Plain,
+    file: &MappedFile,
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
     let name = escape_str(&path.display().to_string());
@@ -49,7 +47,7 @@ pub(super) fn list(
 pub(super) fn show(
     args: &ShowArgs,
     path: &Path,
-    file: &Plain,
+    file: &MappedFile,
     numbers: &[RangeInclusive<usize>],
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
@@ -82,7 +80,7 @@ pub(super) fn show(
 fn print_batch(
     args: &ShowArgs,
     name: &str,
-    file: &Plain,
+    file: &MappedFile,
     batch: &Batch,
     output: &mut Output,
 ) -> anyhow::Result<()> {
@@ -93,7 +91,7 @@ fn print_batch(
     if args.json {
         output.json(&JsonLine {
             shows_tree: args.tree,
-            ..JsonLine::new(&tree, &Head::Records)
+            ..JsonLine::new(&tree, &DecodedAs::Records)
         })?;
         return Ok(());
     }
@@ -116,7 +114,7 @@ fn print_batch(
 pub(super) fn stats(
     args: &StatsArgs,
     path: &Path,
-    file: &Plain,
+    file: &MappedFile,
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
     let name = escape_str(&path.display().to_string());

@@ -19,9 +19,10 @@ use crate::{
             screen, segment_input,
         },
     },
-    render::{ExchangeRow, Head, JsonLine, escape_str, message, provenance},
+    model::{DecodedAs, JsonLine, escape_str},
+    render::{ExchangeRow, message, provenance},
     schema::{Catalogue, Direction},
-    session::{Exchange, Opened, Session},
+    session::{DecodedMessage, Exchange, Session},
     tree::Secrecy,
 };
 
@@ -129,14 +130,14 @@ fn print_hosts(session: &Session, exchange: &Exchange, output: &mut Output) -> a
 fn print_message(
     args: &ShowArgs,
     session: &Session,
-    opened: &Opened,
+    opened: &DecodedMessage,
     output: &mut Output,
 ) -> anyhow::Result<()> {
     let tree = &opened.tree;
     if args.json {
         let head = match &opened.decoded {
-            Some(decoded) => Head::Message(decoded),
-            None => Head::SaslToken,
+            Some(decoded) => DecodedAs::Message(decoded),
+            None => DecodedAs::SaslToken,
         };
         let provenance = || provenance::json(session, &opened.gathered);
         output.json(&JsonLine {

@@ -5,7 +5,7 @@ use std::{fs, path::Path, time::Instant};
 use crate::{
     capture::InputFiles,
     cli::{Outcome, args::SiteArgs, support::output::Output},
-    render::escape_str,
+    model::escape_str,
     site::write_site,
 };
 

@@ -16,8 +16,8 @@ use crate::{
         },
     },
     render::{
-        Extent, Room, encrypted_json, encrypted_text, group_json, group_text, row_json, stats_text,
-        total_json, transactions_json, transactions_text,
+        LineWidth, RowLimit, encrypted_json, encrypted_text, group_json, group_text, row_json,
+        stats_text, total_json, transactions_json, transactions_text,
     },
     session::{Exchange, Index, Session},
     stats::{
@@ -102,7 +102,7 @@ fn print_transactions(
         return Ok(Outcome::Success);
     }
     let (palette, marks) = (output.palette(), screen::marks());
-    let extent = args.top.map_or(Extent::All, Extent::Top);
+    let extent = args.top.map_or(RowLimit::All, RowLimit::Top);
     output.stream(|out| transactions_text(out, timelines, palette, marks, extent))?;
     Ok(Outcome::Success)
 }
@@ -117,7 +117,7 @@ fn print_groups(
         return Ok(Outcome::Failure);
     }
     let (palette, marks) = (output.palette(), screen::marks());
-    let extent = args.top.map_or(Extent::All, Extent::Top);
+    let extent = args.top.map_or(RowLimit::All, RowLimit::Top);
     let cut = screen::truncation(args.wide);
     for (nth, group) in groups.iter().enumerate() {
         if args.json {
@@ -156,7 +156,7 @@ fn print_tables(
     }
     let (palette, marks) = (output.palette(), screen::marks());
     let width = match (screen::line_width(), args.wide) {
-        (Room::Bound(columns), true) => Room::Free(columns),
+        (LineWidth::Bound(columns), true) => LineWidth::Free(columns),
         (width, _) => width,
     };
     output.stream(|out| stats_text(out, &stats, palette, marks, extent(args), width))?;
@@ -184,10 +184,10 @@ fn print_encrypted(
 }
 
 /// The number of rows to print per table.
-fn extent(args: &StatsArgs) -> Extent {
+fn extent(args: &StatsArgs) -> RowLimit {
     match args.all {
-        true => Extent::All,
-        false => Extent::Top(args.top.unwrap_or(DEFAULT_ROWS)),
+        true => RowLimit::All,
+        false => RowLimit::Top(args.top.unwrap_or(DEFAULT_ROWS)),
     }
 }
 

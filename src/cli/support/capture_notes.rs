@@ -75,7 +75,7 @@ fn group_by_kind(notes: &[Note]) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::session::{Lost, Subject};
+    use crate::session::{GapCause, Subject};
 
     #[test]
     fn collapses_many_notes_of_one_kind() {
@@ -84,7 +84,7 @@ mod tests {
             subject: Subject::Gap {
                 from: "10.0.0.1:9092".to_owned(),
                 len: 1380,
-                lost: Lost::Segment,
+                lost: GapCause::Segment,
             },
         };
         let framing = Note {

@@ -9,8 +9,9 @@ use serde::Serialize;
 
 use crate::{
     cli::args::ColorWhen,
-    query::Mistake,
-    render::{Palette, escape_typed, write_json},
+    model::escape_user_input,
+    query::QueryError,
+    render::{Palette, write_json},
 };
 
 /// Buffered standard output for results, and standard error for notes and errors.
@@ -112,11 +113,11 @@ impl Output {
     pub(in crate::cli) fn report(&mut self, message: &str) {
         let _ = self.out.flush();
         let one_line = message.split_whitespace().collect::<Vec<_>>().join(" ");
-        let _ = writeln!(io::stderr(), "kafscope: {}", escape_typed(&one_line));
+        let _ = writeln!(io::stderr(), "kafscope: {}", escape_user_input(&one_line));
     }
 
     /// Prints the expression with the location of `error` marked.
-    pub(in crate::cli) fn underline(&mut self, error: &Mistake) {
+    pub(in crate::cli) fn underline(&mut self, error: &QueryError) {
         let _ = writeln!(io::stderr(), "{}", error.pointer());
     }
 

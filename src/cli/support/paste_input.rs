@@ -7,11 +7,12 @@ use serde_json::{Value as Json, json};
 
 use super::{input, output::Output};
 use crate::{
+    model::{DecodedAs, escape_str, hex},
     paste::{
         ExplainedNumber, ItemKind, NoteKind, Paste, PasteError, PasteItem, PasteNote, PasteOptions,
         PasteVisitor, RankedInterpretation,
     },
-    render::{Head, ascii, escape_str, hex},
+    render::ascii,
     schema::Catalogue,
 };
 
@@ -120,17 +121,6 @@ impl PasteVisitor for NotePrinter<'_, '_> {
 
     fn wants_notes(&self) -> bool {
         self.output.wants_notes()
-    }
-}
-
-/// The item's kind in the form that the renderers take.
-pub(in crate::cli) fn head(item: &PasteItem) -> Head<'_> {
-    match &item.kind {
-        ItemKind::Message(header) => Head::Message(header),
-        ItemKind::SaslToken => Head::SaslToken,
-        ItemKind::Structure(plan) => Head::Structure(plan),
-        ItemKind::Records => Head::Records,
-        ItemKind::Content(name) => Head::Content(name),
     }
 }
 

@@ -9,14 +9,14 @@ use crate::{
     capture::may_be_capture,
     cli::args::{ExchangeOptions, applies_phrase},
     log_segment::Segment,
-    session::Plain,
+    session::MappedFile,
 };
 
 /// Offset of the magic byte, which is the same in every batch format.
 const MAGIC_OFFSET: usize = 16;
 
 /// Opens the input if it is a single log segment. Fails if a segment is one of several inputs.
-pub(in crate::cli) fn detect(paths: &[PathBuf]) -> anyhow::Result<Option<(&Path, Plain)>> {
+pub(in crate::cli) fn detect(paths: &[PathBuf]) -> anyhow::Result<Option<(&Path, MappedFile)>> {
     if let [path] = paths {
         return Ok(open(path)?.map(|file| (path.as_path(), file)));
     }
@@ -51,11 +51,11 @@ pub(in crate::cli) fn reject_exchange_options(
 ///
 /// # Errors
 /// Fails if a compressed segment cannot be decompressed.
-fn open(path: &Path) -> anyhow::Result<Option<Plain>> {
+fn open(path: &Path) -> anyhow::Result<Option<MappedFile>> {
     if !path.is_file() {
         return Ok(None);
     }
-    let Ok(start) = Plain::lead(path, SNIFF_BYTES) else {
+    let Ok(start) = MappedFile::lead(path, SNIFF_BYTES) else {
         return Ok(None);
     };
     if start.is_empty() || may_be_capture(&start) {
@@ -67,7 +67,7 @@ fn open(path: &Path) -> anyhow::Result<Option<Plain>> {
     if is_compressed && !may_be_batch && !has_segment_name(path) {
         return Ok(None);
     }
-    let file = match Plain::open(path) {
+    let file = match MappedFile::open(path) {
         Ok(file) => file,
         Err(error) if is_compressed => return Err(error.into()),
         Err(_) => return Ok(None),

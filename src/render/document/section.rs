@@ -7,14 +7,14 @@ use std::fmt;
 use crate::{
     decode::Decoded,
     event::n_bytes,
-    hextext::Place,
+    hextext::LineColumn,
     model::{
         DecodedAs, ExchangeField as F, Truncation, Wording, escape_str, problem_position, timestamp,
     },
     render::{list::ExchangeRow, text::latency_text},
     schema::{ApiKey, Direction},
     session::{Exchange, Index, Kind, Message},
-    tree::{Found, Tree},
+    tree::{NodeProblem, Tree},
 };
 
 /// A labelled value, such as `Latency` and `0.221 ms`.
@@ -45,7 +45,7 @@ pub struct MessageSection<'a> {
     pub wording: Wording,
     pub cut: Truncation,
     /// The line and column of each byte in pasted text.
-    pub places: Option<&'a [Place]>,
+    pub places: Option<&'a [LineColumn]>,
 }
 
 impl<'a> MessageSection<'a> {
@@ -63,7 +63,7 @@ impl<'a> MessageSection<'a> {
     }
 
     /// The line and column of a problem's first byte, if known.
-    pub(super) fn source(&self, found: &Found) -> Option<String> {
+    pub(super) fn source(&self, found: &NodeProblem) -> Option<String> {
         let place = problem_position(found, self.places)?;
         Some(format!("line {}, column {}", place.line, place.column))
     }

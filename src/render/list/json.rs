@@ -244,7 +244,7 @@ mod tests {
     use super::*;
     use crate::{
         schema::Catalogue,
-        session::{Digest, Input, Options},
+        session::{Input, Options, SchemaSummariser},
     };
 
     #[test]
@@ -278,7 +278,7 @@ mod tests {
         ] {
             let file = format!("{}/samples/{sample}", env!("CARGO_MANIFEST_DIR"));
             let session = Session::open(&[Input::named(file)], Options::default()).unwrap();
-            session.run(&mut Digest::new(Catalogue::current()));
+            session.run(&mut SchemaSummariser::new(Catalogue::current()));
             let index = session.index();
             let mut cached = ColumnLine::new(F::ALL.iter().copied().map(Column::of).collect());
             let mut uncached = ExchangeJson::default();

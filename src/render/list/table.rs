@@ -379,7 +379,7 @@ mod tests {
     use crate::{
         render::list::push_cell,
         schema::Catalogue,
-        session::{Digest, Input, Options},
+        session::{Input, Options, SchemaSummariser},
     };
 
     #[test]
@@ -455,7 +455,7 @@ mod tests {
         for sample in ["topics.pcap", "malformed.pcap", "workload.pcap.zst"] {
             let file = format!("{}/samples/{sample}", env!("CARGO_MANIFEST_DIR"));
             let session = Session::open(&[Input::named(file)], Options::default()).unwrap();
-            session.run(&mut Digest::new(Catalogue::current()));
+            session.run(&mut SchemaSummariser::new(Catalogue::current()));
             let index = session.index();
             let unmeasured = ExchangeTable::new();
             let mut measured = ExchangeTable::new();

@@ -148,7 +148,7 @@ mod tests {
     use super::*;
     use crate::{
         decode::{Framing, request},
-        event::{Code, Place, Problem},
+        event::{Code, FieldRef, Problem},
         schema::Catalogue,
         tree::Builder,
         wire::Span,
@@ -192,7 +192,7 @@ mod tests {
             severity: Severity::Error,
             code: Code::Short,
             span: Span::new(BufferId::FRAME, 17, 19),
-            place: Place::Here,
+            place: FieldRef::Here,
             message: String::new(),
         });
         let rows = grid_rows(&tree, BufferId::FRAME, 19);

@@ -45,7 +45,7 @@ pub fn notes(out: &mut impl Write, tree: &Tree, palette: Palette) -> fmt::Result
 mod tests {
     use super::*;
     use crate::{
-        decode::{Lead, structure},
+        decode::{StructurePrefix, structure},
         explain::ErrorCode,
         schema::Catalogue,
         tree::Builder,
@@ -55,7 +55,7 @@ mod tests {
     fn explains_an_error_code() {
         let plan = Catalogue::current().plan("HeartbeatResponse", 0).unwrap();
         let (tree, ()) = Builder::build(vec![0, 27], |bytes, sink| {
-            structure(plan, Lead::None, bytes, sink);
+            structure(plan, StructurePrefix::None, bytes, sink);
         });
         let mut text = String::new();
         notes(&mut text, &tree, Palette::Plain).unwrap();
@@ -80,7 +80,7 @@ mod tests {
             bytes.extend([0, 1, b't', 0, 73]);
         }
         let (tree, ()) = Builder::build(bytes, |bytes, sink| {
-            structure(plan, Lead::None, bytes, sink);
+            structure(plan, StructurePrefix::None, bytes, sink);
         });
         let found = error_notes(&tree);
         assert_eq!(found.len(), 1);

@@ -22,7 +22,7 @@ use crate::{
     event::n_bytes,
     model::{Truncation, Wording, range},
     render::text::Palette,
-    tree::{Found, Tree},
+    tree::{NodeProblem, Tree},
     wire::BufferId,
 };
 
@@ -52,7 +52,7 @@ pub fn message(
     parts: Parts,
     truncation: Truncation,
     palette: Palette,
-    source: impl Fn(&Found) -> Option<String>,
+    source: impl Fn(&NodeProblem) -> Option<String>,
 ) -> fmt::Result {
     if parts != Parts::Grid {
         object_tree(out, tree, Wording::Counted, truncation, palette)?;

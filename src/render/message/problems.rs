@@ -7,7 +7,7 @@ use crate::{
     event::Code,
     model::{escape_str, range},
     render::text::Palette,
-    tree::{Found, Tree},
+    tree::{NodeProblem, Tree},
     wire::Span,
 };
 
@@ -17,7 +17,7 @@ pub fn problems(
     out: &mut impl Write,
     tree: &Tree,
     palette: Palette,
-    source: impl Fn(&Found) -> Option<String>,
+    source: impl Fn(&NodeProblem) -> Option<String>,
 ) -> fmt::Result {
     for found in tree.problems() {
         let problem = &found.problem;

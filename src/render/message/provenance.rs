@@ -6,12 +6,12 @@ use serde_json::{Value as Json, json};
 
 use crate::{
     model::{escape_str, timestamp},
-    session::{Gathered, Origin, Session},
+    session::{Origin, ReassembledMessage, Session},
 };
 
 /// Writes one line per run of bytes from the same packet. With several input files, it shows the
 /// packet's number within its file as well as its overall number.
-pub fn text(out: &mut impl Write, session: &Session, message: &Gathered) -> fmt::Result {
+pub fn text(out: &mut impl Write, session: &Session, message: &ReassembledMessage) -> fmt::Result {
     let has_several_files = session.capture().names().nth(1).is_some();
     let in_file = if has_several_files { "in file   " } else { "" };
     writeln!(
@@ -57,7 +57,7 @@ pub fn text(out: &mut impl Write, session: &Session, message: &Gathered) -> fmt:
 }
 
 /// The same information as [`text`], as JSON.
-pub fn json(session: &Session, message: &Gathered) -> Json {
+pub fn json(session: &Session, message: &ReassembledMessage) -> Json {
     message
         .origins
         .iter()
@@ -96,7 +96,7 @@ pub fn byte(origin: &Origin, at: usize, file: &str) -> String {
 }
 
 /// The pcapng comments that apply to a message's packets, or `None` if there are none.
-pub fn comments_json(session: &Session, message: &Gathered) -> Option<Json> {
+pub fn comments_json(session: &Session, message: &ReassembledMessage) -> Option<Json> {
     let comments: Vec<Json> = comments(session, message)
         .into_iter()
         .map(|comment| match comment.subject {
@@ -135,7 +135,7 @@ impl fmt::Display for Subject {
 
 /// The comments on a message's packets, then the distinct comments on their interfaces and
 /// sections.
-fn comments(session: &Session, message: &Gathered) -> Vec<Comment> {
+fn comments(session: &Session, message: &ReassembledMessage) -> Vec<Comment> {
     let mut on_packets = Vec::new();
     let mut on_others: Vec<Comment> = Vec::new();
     let mut last = 0;

@@ -1,7 +1,7 @@
 //! Builds the sample messages of the reference by encoding and then decoding them.
 
 use crate::{
-    decode::{Decoded, Framing, Lead, request, response, structure},
+    decode::{Decoded, Framing, StructurePrefix, request, response, structure},
     encode::{request_frame, response_frame, smallest},
     schema::{ApiKey, Catalogue, Direction, Plan},
     tree::{Builder, Tree},
@@ -45,7 +45,7 @@ pub fn smallest_tree(direction: Option<Direction>, plan: &'static Plan) -> Optio
         }
         _ => {
             let (tree, ()) = Builder::build(smallest(plan), |bytes, sink| {
-                structure(plan, Lead::None, bytes, sink);
+                structure(plan, StructurePrefix::None, bytes, sink);
             });
             Some(tree)
         }

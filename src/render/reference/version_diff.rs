@@ -6,7 +6,9 @@ use serde_json::{Map, Value as Json, json};
 
 use super::{api_facts::version_fact, sample::smallest_tree};
 use crate::{
-    compare::{Change, Encoding, Placed, PlacedPair, Spelled, changes, placed_pairs},
+    compare::{
+        Change, Encoding, FieldLocation, FieldSignature, LocationPair, changes, location_pairs,
+    },
     explain::{VersionFact, VersionNote, api_facts, version_notes_of},
     render::{
         report::{changes_text, encoding_text, facts_text, side_by_side_text},
@@ -186,7 +188,7 @@ impl VersionDiff {
             out,
             [&from, &to],
             [&title(self.from, &from), &title(self.to, &to)],
-            &placed_pairs(&from, &to),
+            &location_pairs(&from, &to),
             palette,
         )
     }
@@ -216,7 +218,7 @@ impl VersionDiff {
             let Some([from, to]) = side.trees() else {
                 continue;
             };
-            for pair in placed_pairs(&from, &to) {
+            for pair in location_pairs(&from, &to) {
                 let mut line = head("place");
                 put_pair(&mut line, &pair);
                 lines.push(line.into());
@@ -263,7 +265,7 @@ fn encoding_json(encoding: Encoding) -> Json {
 }
 
 fn put_change(line: &mut Map<String, Json>, change: &Change) {
-    let field_type = |field_type: &Option<Spelled>| match field_type {
+    let field_type = |field_type: &Option<FieldSignature>| match field_type {
         Some(field_type) => json!({
             "type": field_type.ty, "nullable": field_type.nullable, "tag": field_type.tag,
         }),
@@ -275,9 +277,9 @@ fn put_change(line: &mut Map<String, Json>, change: &Change) {
     line.insert("about".into(), change.about.into());
 }
 
-fn put_pair(line: &mut Map<String, Json>, pair: &PlacedPair) {
+fn put_pair(line: &mut Map<String, Json>, pair: &LocationPair) {
     let path = pair.to.as_ref().or(pair.from.as_ref());
-    let place = |placed: &Option<Placed>| match placed {
+    let place = |placed: &Option<FieldLocation>| match placed {
         Some(placed) => json!({ "offset": placed.span.at, "size": placed.span.len }),
         None => Json::Null,
     };

@@ -3,7 +3,7 @@
 use std::fmt::{self, Write};
 
 use crate::{
-    compare::{Change, Difference, Encoding, Placed, PlacedPair},
+    compare::{Change, Difference, Encoding, FieldLocation, LocationPair},
     event::Section,
     model::{NodeText, Truncation, Wording, node_text},
     render::text::{Palette, wrap},
@@ -86,7 +86,7 @@ pub fn side_by_side_text(
     out: &mut impl Write,
     trees: [&Tree; 2],
     titles: [&str; 2],
-    pairs: &[PlacedPair],
+    pairs: &[LocationPair],
     palette: Palette,
 ) -> fmt::Result {
     let path_width = pairs
@@ -126,7 +126,7 @@ pub fn side_by_side_text(
 }
 
 /// The marker for how a leaf changed from the first message to the second.
-fn mark_of(pair: &PlacedPair) -> char {
+fn mark_of(pair: &LocationPair) -> char {
     match (&pair.from, &pair.to) {
         (None, _) => '+',
         (_, None) => '-',
@@ -137,7 +137,7 @@ fn mark_of(pair: &PlacedPair) -> char {
 }
 
 /// The offset and first bytes of a leaf.
-fn offset_and_hex(tree: &Tree, placed: &Placed) -> String {
+fn offset_and_hex(tree: &Tree, placed: &FieldLocation) -> String {
     let bytes = tree.masked(placed.span);
     let mut hex: String = bytes
         .iter()

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::ops::Range;
 
-use crate::capture::{Capture, Piece, Place};
+use crate::capture::{Capture, FileOffset, Piece};
 use crate::flow::Run;
 use crate::kafka::Window;
 
@@ -44,7 +44,7 @@ pub(super) struct SegmentAt<'r> {
 
 impl SegmentAt<'_> {
     /// The capture location of the byte at stream offset `at`.
-    pub(super) fn place(&self, at: u64) -> Place {
+    pub(super) fn place(&self, at: u64) -> FileOffset {
         self.piece.place.plus(at - self.at)
     }
 }

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use super::backlog::{Backlog, SegmentAt};
-use crate::capture::{Piece, Place};
+use crate::capture::{FileOffset, Piece};
 use crate::kafka::Frame;
 use crate::session::index::Extent;
 
@@ -90,9 +90,9 @@ fn piece_at(backlog: &Backlog, at: u64) -> Piece {
 }
 
 /// A location at or after the packet record of `piece`, given one of its bytes at `place`.
-fn upper_bound(piece: Piece, place: Place) -> Place {
+fn upper_bound(piece: Piece, place: FileOffset) -> FileOffset {
     match piece.record.number() {
-        Some(_) => Place::numbered(piece.packet),
+        Some(_) => FileOffset::numbered(piece.packet),
         None => place,
     }
 }

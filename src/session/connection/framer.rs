@@ -7,7 +7,7 @@ use super::backlog::{BacklogWindow, Scratch, SegmentAt};
 use super::rows::RowWriter;
 use super::streams::KafkaStreams;
 use crate::flow::{Both, End, Endpoint, FlowId, Run};
-use crate::kafka::{Found, Hints, Side, Ticket};
+use crate::kafka::{ExchangeId, Hints, Side, StreamEvent};
 use crate::session::index::Index;
 use crate::session::stream_event::side_of;
 
@@ -48,11 +48,11 @@ impl Framer {
                 backlog: &mut streams.backlogs.b,
                 scratch: &mut self.scratch.b,
             };
-            let next_row = Ticket(rows.index.len() as u32);
+            let next_row = ExchangeId(rows.index.len() as u32);
             let Some(event) = streams.conversation.next(&mut a, &mut b, hints, next_row) else {
                 break;
             };
-            if let Found::Client { side } = event
+            if let StreamEvent::Client { side } = event
                 && streams.conversation.confidence() >= MIN_BROKER_CONFIDENCE
             {
                 let server = rows.index.endpoint(streams.connection_idx, side.other());
@@ -107,7 +107,7 @@ pub(super) fn index_in_segment<'a>(
         side_of(from),
         (segment.at + u64::from(skip), bytes),
         other_end,
-        Ticket(rows.index.len() as u32),
+        ExchangeId(rows.index.len() as u32),
         #[inline(always)]
         |event| rows.record_in_segment(connection_idx, event, &segment, bytes),
     )?;

@@ -2,15 +2,15 @@
 
 use crate::capture::Capture;
 use crate::flow::{Both, End};
-use crate::kafka::Prelude;
+use crate::kafka::ProxyProtocolHeader;
 use crate::session::index::ProxyHeader;
 use crate::session::stream_event::StreamEvent;
-use crate::tls::{self, Start};
+use crate::tls::{self, StreamStart};
 
 /// How a connection starts.
 pub(super) struct Preamble {
     /// Whether it starts with a TLS hello, with something else, or with too few bytes to decide.
-    pub(super) start: Start,
+    pub(super) start: StreamStart,
     /// The endpoint whose bytes determined `start`.
     pub(super) from: End,
     /// Its first four bytes after any PROXY protocol header, read as a frame size.
@@ -23,7 +23,7 @@ impl Preamble {
     /// Inspects the events so far. A hello from either endpoint identifies TLS.
     pub(super) fn detect(capture: &Capture, events: &[StreamEvent]) -> Preamble {
         let mut preamble = Preamble {
-            start: Start::Cut,
+            start: StreamStart::Cut,
             from: End::A,
             first_word: None,
             proxy_header: None,
@@ -31,25 +31,25 @@ impl Preamble {
         };
         for end in [End::A, End::B] {
             let bytes = leading_bytes(capture, events, end);
-            let payload = match Prelude::of(&bytes) {
-                Some(Prelude::Proxy(len)) => {
+            let payload = match ProxyProtocolHeader::of(&bytes) {
+                Some(ProxyProtocolHeader::Proxy(len)) => {
                     let (header, rest) = bytes.split_at(len.min(bytes.len()));
                     *preamble.proxy_header_len.of_mut(end) = len as u64;
                     preamble.proxy_header = first_word(header).map(|size| ProxyHeader {
-                        client: Prelude::client(header),
+                        client: ProxyProtocolHeader::client(header),
                         size,
                     });
                     rest
                 }
-                Some(Prelude::ProxyCut) => continue,
+                Some(ProxyProtocolHeader::ProxyCut) => continue,
                 None => &bytes,
             };
-            let start = Start::of(payload);
-            if start != Start::Cut {
+            let start = StreamStart::of(payload);
+            if start != StreamStart::Cut {
                 (preamble.start, preamble.from) = (start, end);
                 preamble.first_word = first_word(payload);
             }
-            if let Start::Hello(_) = start {
+            if let StreamStart::Hello(_) = start {
                 break;
             }
         }
@@ -63,7 +63,8 @@ fn leading_bytes(capture: &Capture, events: &[StreamEvent], end: End) -> Vec<u8>
     for event in events {
         match *event {
             StreamEvent::Data { from, run } if from == end => {
-                let len = (Prelude::MAX + tls::LEAD).saturating_sub(bytes.len());
+                let len =
+                    (ProxyProtocolHeader::MAX + tls::DETECTION_LEN).saturating_sub(bytes.len());
                 let len = len.min(run.piece.len as usize);
                 bytes.extend_from_slice(capture.bytes(run.piece.place, len));
             }

@@ -4,8 +4,8 @@ use super::framer::{Framer, index_in_segment};
 use super::rows::RowWriter;
 use super::streams::KafkaStreams;
 use super::transport::Transport;
-use crate::capture::{Capture, Piece, Place};
-use crate::flow::{Both, Close, Counts, End, Endpoint, FlowId, Lost, Receiver, Run};
+use crate::capture::{Capture, FileOffset, Piece};
+use crate::flow::{Both, Close, End, Endpoint, FlowId, GapCause, Receiver, Run, StreamStats};
 use crate::kafka::{Conversation, Hints, Side};
 use crate::session::Options;
 use crate::session::index::{Connection, Subject};
@@ -156,7 +156,7 @@ impl Receiver for FlowReceiver<'_, '_, '_> {
         }
     }
 
-    fn gap(&mut self, flow: FlowId, from: End, len: u64, lost: Lost) {
+    fn gap(&mut self, flow: FlowId, from: End, len: u64, lost: GapCause) {
         if let Some(idx) = self.connections.connection_idx(flow) {
             let subject = |from| Subject::Gap { from, len, lost };
             self.rows.index.add_sender_note(idx, side_of(from), subject);
@@ -184,7 +184,7 @@ impl Receiver for FlowReceiver<'_, '_, '_> {
         }
     }
 
-    fn finished(&mut self, flow: FlowId, counts: Both<Counts>) {
+    fn finished(&mut self, flow: FlowId, counts: Both<StreamStats>) {
         let ConnectionTable { slots, framer, .. } = &mut *self.connections;
         let Some(connection) = slots.get_mut(flow.idx()).and_then(Option::take) else {
             return;
@@ -201,7 +201,7 @@ impl Receiver for FlowReceiver<'_, '_, '_> {
         self.rows.finish_connection(&mut streams, counts);
     }
 
-    fn bytes(&self, place: Place, len: u32) -> &[u8] {
+    fn bytes(&self, place: FileOffset, len: u32) -> &[u8] {
         self.rows.capture.bytes(place, len as usize)
     }
 }
@@ -210,7 +210,7 @@ impl Receiver for FlowReceiver<'_, '_, '_> {
 /// it too, which saves a lookup in the capture.
 #[derive(Default)]
 struct InputCache<'a> {
-    start: Place,
+    start: FileOffset,
     bytes: &'a [u8],
 }
 
@@ -228,13 +228,13 @@ impl<'a> InputCache<'a> {
 
     /// The cached bytes from `place` onwards.
     #[inline(always)]
-    fn rest(&self, place: Place) -> Option<&'a [u8]> {
+    fn rest(&self, place: FileOffset) -> Option<&'a [u8]> {
         let at = place.to_bits().wrapping_sub(self.start.to_bits());
         self.bytes.get(usize::try_from(at).ok()?..)
     }
 
     #[cold]
-    fn move_to(&mut self, place: Place, capture: &'a Capture) {
+    fn move_to(&mut self, place: FileOffset, capture: &'a Capture) {
         self.start = place;
         self.bytes = capture.bytes(place, usize::MAX);
     }

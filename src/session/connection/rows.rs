@@ -4,8 +4,10 @@ use super::backlog::SegmentAt;
 use super::extent::{self, stream_range};
 use super::streams::KafkaStreams;
 use crate::capture::Capture;
-use crate::flow::{Both, Counts};
-use crate::kafka::{Answers, Found, Frame, Protocol, RequestHead, Side, Standing};
+use crate::flow::{Both, StreamStats};
+use crate::kafka::{
+    Frame, MatchStatus, MatchedRequest, Protocol, RequestHeader, Side, StreamEvent,
+};
 use crate::session::index::{Extent, FirstBytes, Index, IndexRow, RowFlags, Subject};
 use crate::session::pipeline::SummaryQueue;
 use crate::session::stream_event::end_of;
@@ -32,11 +34,11 @@ impl<'w, 's, 'a> RowWriter<'w, 's, 'a> {
     }
 
     /// Records an event of the general path, whose frames are in the backlogs of `streams`.
-    pub(super) fn record(&mut self, streams: &KafkaStreams, event: &Found) {
+    pub(super) fn record(&mut self, streams: &KafkaStreams, event: &StreamEvent) {
         let connection = streams.connection_idx;
         let extent_of = |frame: &Frame| extent::in_backlog(streams.backlog(frame.side), frame);
         match event {
-            Found::Request {
+            StreamEvent::Request {
                 frame,
                 head,
                 answered,
@@ -44,7 +46,7 @@ impl<'w, 's, 'a> RowWriter<'w, 's, 'a> {
                 let row = self.add_request(connection, &extent_of(frame), head, *answered);
                 self.queue_summary(streams, frame, row, MessageKind::Request(*head));
             }
-            Found::Response {
+            StreamEvent::Response {
                 frame,
                 answers: Some(request),
                 standing,
@@ -59,7 +61,7 @@ impl<'w, 's, 'a> RowWriter<'w, 's, 'a> {
                 }
                 self.queue_summary(streams, frame, request.ticket.0, kind);
             }
-            Found::Response {
+            StreamEvent::Response {
                 frame,
                 correlation_id,
                 answers: None,
@@ -78,7 +80,7 @@ impl<'w, 's, 'a> RowWriter<'w, 's, 'a> {
                 });
                 self.queue_summary(streams, frame, row, MessageKind::Orphan);
             }
-            Found::TokenFromClient { frame, answered } => {
+            StreamEvent::TokenFromClient { frame, answered } => {
                 let request = self.index.pack(&extent_of(frame));
                 let mut flags = RowFlags::TOKEN;
                 if !answered {
@@ -91,7 +93,7 @@ impl<'w, 's, 'a> RowWriter<'w, 's, 'a> {
                     ..IndexRow::default()
                 });
             }
-            Found::TokenFromServer { frame, answers } => {
+            StreamEvent::TokenFromServer { frame, answers } => {
                 let response = self.index.pack(&extent_of(frame));
                 if let Some(row) = answers.and_then(|request| self.index.row_mut(request.0)) {
                     row.response = response;
@@ -104,17 +106,17 @@ impl<'w, 's, 'a> RowWriter<'w, 's, 'a> {
                     });
                 }
             }
-            &Found::Client { side } => self.set_kafka_client(streams, side),
-            &Found::Other {
+            &StreamEvent::Client { side } => self.set_kafka_client(streams, side),
+            &StreamEvent::Other {
                 side,
                 protocol,
                 first,
             } => self.set_other_protocol(connection, side, protocol, first),
-            &Found::GivenUp { side, len } => {
+            &StreamEvent::GivenUp { side, len } => {
                 let subject = |from| Subject::GivenUp { from, len };
                 self.index.add_sender_note(connection, side, subject);
             }
-            &Found::LostFraming { side, .. } => {
+            &StreamEvent::LostFraming { side, .. } => {
                 let subject = |from| Subject::LostFraming { from };
                 self.index.add_sender_note(connection, side, subject);
             }
@@ -126,12 +128,12 @@ impl<'w, 's, 'a> RowWriter<'w, 's, 'a> {
     pub(super) fn record_in_segment(
         &mut self,
         connection: u32,
-        event: Found,
+        event: StreamEvent,
         segment: &SegmentAt<'_>,
         bytes: &'a [u8],
     ) {
         let (frame, row, kind) = match event {
-            Found::Request {
+            StreamEvent::Request {
                 frame,
                 head,
                 answered,
@@ -140,7 +142,7 @@ impl<'w, 's, 'a> RowWriter<'w, 's, 'a> {
                 let row = self.add_request(connection, &extent, &head, answered);
                 (frame, row, MessageKind::Request(head))
             }
-            Found::Response {
+            StreamEvent::Response {
                 frame,
                 answers: Some(request),
                 standing,
@@ -159,7 +161,11 @@ impl<'w, 's, 'a> RowWriter<'w, 's, 'a> {
     }
 
     /// Records the final state of a connection whose backlogs have been processed.
-    pub(super) fn finish_connection(&mut self, streams: &mut KafkaStreams, counts: Both<Counts>) {
+    pub(super) fn finish_connection(
+        &mut self,
+        streams: &mut KafkaStreams,
+        counts: Both<StreamStats>,
+    ) {
         // If the server's packets were captured and carried no data, no response can be lost.
         let server = streams.conversation.client().map(Side::other);
         let is_server_silent = server.is_some_and(|server| {
@@ -223,7 +229,7 @@ impl<'w, 's, 'a> RowWriter<'w, 's, 'a> {
         &mut self,
         connection: u32,
         extent: &Extent,
-        header: &RequestHead,
+        header: &RequestHeader,
         expects_response: bool,
     ) -> u32 {
         let mut flags = RowFlags::API;
@@ -248,8 +254,8 @@ impl<'w, 's, 'a> RowWriter<'w, 's, 'a> {
     fn add_response(
         &mut self,
         extent: &Extent,
-        request: &Answers,
-        status: Standing,
+        request: &MatchedRequest,
+        status: MatchStatus,
     ) -> MessageKind {
         let response = self.index.pack(extent);
         if let Some(row) = self.index.row_mut(request.ticket.0) {

@@ -9,7 +9,7 @@ use super::streams::KafkaStreams;
 use crate::kafka::Protocol;
 use crate::session::stream_event::{StreamEvent, side_of};
 use crate::session::tls::{TlsConnection, TlsStage};
-use crate::tls::{Peer, Start};
+use crate::tls::{Peer, StreamStart};
 
 /// Events buffered before an undetected connection is treated as plaintext. Enough for a PROXY
 /// protocol line that arrives one byte at a time.
@@ -79,15 +79,15 @@ impl Transport {
             rows.index.set_proxy_header(idx + 1, header);
         }
         let client = match preamble.start {
-            Start::Cut if events.len() < MAX_UNDETECTED_EVENTS => {
+            StreamStart::Cut if events.len() < MAX_UNDETECTED_EVENTS => {
                 return Transport::Undetected(events);
             }
-            Start::Cut | Start::Other => {
+            StreamStart::Cut | StreamStart::Other => {
                 replay_as_plaintext(events, streams, framer, rows);
                 return Transport::Plaintext;
             }
-            Start::Hello(Peer::Client) => preamble.from,
-            Start::Hello(Peer::Server) => preamble.from.other(),
+            StreamStart::Hello(Peer::Client) => preamble.from,
+            StreamStart::Hello(Peer::Server) => preamble.from.other(),
         };
         // The protocol is listed as TLS until another one is recognised in the plaintext.
         let side = side_of(preamble.from);

@@ -3,10 +3,10 @@
 use std::fmt;
 use std::net::SocketAddr;
 
-use crate::flow::{Both, Close, Counts, Endpoint};
+use crate::flow::{Both, Close, Endpoint, StreamStats};
 use crate::kafka::{Protocol, Side};
 use crate::schema::Direction;
-use crate::tls::{Refusal, Suite, Version};
+use crate::tls::{DecryptionFailure, Suite, Version};
 
 /// A TCP connection, Kafka or not.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -28,7 +28,7 @@ pub struct Connection {
     /// Number of exchanges.
     pub n_exchanges: u32,
     /// Bytes, losses and retransmissions of the client (`a`) and the server (`b`).
-    pub counts: Both<Counts>,
+    pub counts: Both<StreamStats>,
     client_side: Side,
     /// The side that closed first.
     closed_by: Option<Side>,
@@ -81,7 +81,7 @@ impl Connection {
     }
 
     /// Stores the final counts, which the flow layer orders by address instead of by role.
-    pub(crate) fn set_counts(&mut self, counts: Both<Counts>) {
+    pub(crate) fn set_counts(&mut self, counts: Both<StreamStats>) {
         self.counts = match self.client_side {
             Side::A => counts,
             Side::B => Both {
@@ -148,7 +148,7 @@ pub struct TlsFacts {
     /// Whether any record was decrypted.
     pub is_decrypted: bool,
     /// Why the connection, or one of its directions, is not decrypted.
-    pub refusal: Option<Refusal>,
+    pub refusal: Option<DecryptionFailure>,
 }
 
 impl fmt::Display for TlsFacts {

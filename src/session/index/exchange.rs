@@ -3,7 +3,7 @@
 use super::connection::{Connection, Termination};
 use super::extent::Extent;
 use super::names::{ListId, NameId};
-use crate::capture::Place;
+use crate::capture::FileOffset;
 use crate::flow::Endpoint;
 use crate::schema::Direction;
 
@@ -169,8 +169,8 @@ pub struct Message {
     /// How the connection ended, if that is why the message is incomplete.
     pub ended: Option<Termination>,
     /// See the fields of the same name in `Extent`.
-    pub(crate) place: Place,
-    pub(crate) last: Place,
+    pub(crate) place: FileOffset,
+    pub(crate) last: FileOffset,
     pub(crate) seq: u32,
 }
 

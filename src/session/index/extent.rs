@@ -1,6 +1,6 @@
 //! The location of a message in the capture: just enough to reassemble it later.
 
-use crate::capture::Place;
+use crate::capture::FileOffset;
 
 /// Bounds the memory allocated for uncaptured bytes, since a size prefix can claim any length.
 pub(crate) const MAX_UNCAPTURED_BYTES: usize = 64 << 20;
@@ -10,10 +10,10 @@ pub(crate) const MAX_UNCAPTURED_BYTES: usize = 64 << 20;
 pub(crate) struct Extent {
     /// For a message in one packet, its first byte. Otherwise the first packet record that holds
     /// any of it.
-    pub(crate) place: Place,
+    pub(crate) place: FileOffset,
     /// For a message in one packet, the packet record. Otherwise the last file offset that holds
     /// any of it or, in merged files, the last packet record.
-    pub(crate) last: Place,
+    pub(crate) last: FileOffset,
     /// Timestamps of the first and the last byte.
     pub(crate) time: i64,
     pub(crate) last_time: i64,

@@ -3,9 +3,9 @@
 use std::fmt;
 
 use crate::capture;
-use crate::flow::{Lost, Translation};
-use crate::net::Unread;
-use crate::tls::{Alert, BadLine, Refusal};
+use crate::flow::{GapCause, Translation};
+use crate::net::UnsupportedLink;
+use crate::tls::{Alert, BadLine, DecryptionFailure};
 
 /// A problem with the capture, or a reason why its analysis is incomplete.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -22,7 +22,11 @@ pub enum Subject {
     /// An input is damaged.
     Capture { input: String, note: capture::Note },
     /// Bytes that an endpoint sent are not in the capture.
-    Gap { from: String, len: u64, lost: Lost },
+    Gap {
+        from: String,
+        len: u64,
+        lost: GapCause,
+    },
     /// A retransmission differs from the first copy.
     Conflict { from: String, packet: u64 },
     /// The first bytes from an endpoint were discarded before their protocol could be identified.
@@ -32,7 +36,7 @@ pub enum Subject {
     /// An endpoint sent a TLS alert.
     TlsAlert { from: String, alert: Alert },
     /// Secrets are available, but the connection, or one of its directions, is not decrypted.
-    NotDecrypted { refusal: Refusal },
+    NotDecrypted { refusal: DecryptionFailure },
     /// Some TLS sessions have no secrets in the key log. Without a `name`, the key log is the one
     /// embedded in the capture.
     NotInKeyLog {
@@ -52,7 +56,7 @@ pub enum Subject {
     /// Packets are not in timestamp order and could not be sorted.
     Disorder(Disorder),
     /// Packets have an unknown link type.
-    Unread(Unread),
+    UnsupportedLink(UnsupportedLink),
     /// Packets were captured both before and after address translation; this is the first.
     Translated(Box<Translation>),
 }
@@ -78,12 +82,12 @@ impl fmt::Display for Note {
             Subject::Gap {
                 from,
                 len,
-                lost: Lost::Segment,
+                lost: GapCause::Segment,
             } => write!(f, "{len} bytes from {from} were not captured"),
             Subject::Gap {
                 from,
                 len,
-                lost: Lost::SnapLength,
+                lost: GapCause::SnapLength,
             } => write!(f, "{len} bytes from {from} were cut off by the snap length"),
             Subject::Conflict { from, packet } => write!(
                 f,
@@ -142,7 +146,7 @@ impl fmt::Display for Note {
                     alias.0, alias.1, original.0, original.1
                 )
             }
-            Subject::Unread(Unread { link, packet }) => write!(
+            Subject::Unread(UnsupportedLink { link, packet }) => write!(
                 f,
                 "packet {packet} has unknown link type {link}; packets of this type are skipped"
             ),

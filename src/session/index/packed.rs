@@ -5,7 +5,7 @@
 
 use bytemuck::{Pod, Zeroable};
 
-use crate::capture::Place;
+use crate::capture::FileOffset;
 
 use super::extent::Extent;
 use super::table::Table;
@@ -14,7 +14,7 @@ use super::table::Table;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Pod, Zeroable)]
 #[repr(C)]
 pub(crate) struct PackedExtent {
-    place: Place,
+    place: FileOffset,
     time: i64,
     /// 0 means that there is no message.
     size: u32,
@@ -105,7 +105,7 @@ impl ExtentPacker {
             captured,
         } = match packed.end.0 {
             EndCode::NUMBERED => {
-                ExtentEnd::in_one_packet(packed, Place::numbered(packed.packet.into()))
+                ExtentEnd::in_one_packet(packed, FileOffset::numbered(packed.packet.into()))
             }
             back @ 0..EndCode::NUMBERED => {
                 ExtentEnd::in_one_packet(packed, packed.place.minus(back.into()))
@@ -135,7 +135,7 @@ impl ExtentPacker {
                 packed.place.plus(distance.into())
             } else {
                 let [low, high, ..] = entry(idx + 1);
-                Place::from_bits(join_halves([low, high]))
+                FileOffset::from_bits(join_halves([low, high]))
             },
         }
     }
@@ -143,13 +143,13 @@ impl ExtentPacker {
 
 /// The fields of an extent that its packed form does not store directly.
 struct ExtentEnd {
-    last: Place,
+    last: FileOffset,
     last_time: i64,
     captured: u32,
 }
 
 impl ExtentEnd {
-    fn in_one_packet(packed: &PackedExtent, last: Place) -> ExtentEnd {
+    fn in_one_packet(packed: &PackedExtent, last: FileOffset) -> ExtentEnd {
         ExtentEnd {
             last,
             last_time: packed.time,
@@ -163,14 +163,14 @@ fn in_one_packet(extent: &Extent) -> Option<EndCode> {
     if extent.captured != extent.size || extent.last_time != extent.time {
         return None;
     }
-    if extent.last == Place::numbered(extent.packet.into()) {
+    if extent.last == FileOffset::numbered(extent.packet.into()) {
         return Some(EndCode(EndCode::NUMBERED));
     }
     let back = distance(extent.last, extent.place)?;
     (back < EndCode::NUMBERED).then_some(EndCode(back))
 }
 
-fn distance(from: Place, to: Place) -> Option<u32> {
+fn distance(from: FileOffset, to: FileOffset) -> Option<u32> {
     u32::try_from(to.to_bits().checked_sub(from.to_bits())?).ok()
 }
 
@@ -188,15 +188,15 @@ mod tests {
     use proptest::prelude::*;
 
     /// Offsets close to each other and to the 32-bit limit, packet numbers, and spool offsets.
-    fn place() -> impl Strategy<Value = Place> {
+    fn place() -> impl Strategy<Value = FileOffset> {
         let near = prop_oneof![
             0..300_u64,
             u64::from(u32::MAX) - 2..u64::from(u32::MAX) + 300
         ];
         prop_oneof![
-            (0..2_usize, near).prop_map(|(file, offset)| Place::new(file, offset)),
-            (0..9_u64).prop_map(Place::numbered),
-            any::<u32>().prop_map(|offset| Place::derived(offset.into())),
+            (0..2_usize, near).prop_map(|(file, offset)| FileOffset::new(file, offset)),
+            (0..9_u64).prop_map(FileOffset::numbered),
+            any::<u32>().prop_map(|offset| FileOffset::derived(offset.into())),
         ]
     }
 
@@ -235,15 +235,15 @@ mod tests {
     fn a_complete_single_packet_message_needs_no_overflow_entry() {
         let mut packer = ExtentPacker::default();
         let mut extent = Extent {
-            place: Place::new(1, 166),
-            last: Place::new(1, 100),
+            place: FileOffset::new(1, 166),
+            last: FileOffset::new(1, 100),
             size: 9,
             captured: 9,
             packet: 3,
             ..Extent::default()
         };
         packer.pack(&extent);
-        extent.last = Place::numbered(3);
+        extent.last = FileOffset::numbered(3);
         packer.pack(&extent);
         assert_eq!(packer.0.len(), 0);
         extent.captured = 8;

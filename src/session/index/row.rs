@@ -5,7 +5,7 @@ use bytemuck::{Pod, Zeroable};
 use super::connection::Connection;
 use super::exchange::Status;
 use super::packed::PackedExtent;
-use crate::kafka::Standing;
+use crate::kafka::MatchStatus;
 
 /// A stored exchange.
 #[derive(Clone, Copy, Debug, Default, Pod, Zeroable)]
@@ -89,12 +89,12 @@ impl RowFlags {
     const PENDING_SUMMARY: u16 = 1 << 14;
 
     /// The flags that record how a response was matched.
-    pub(crate) fn for_response(status: Standing) -> RowFlags {
+    pub(crate) fn for_response(status: MatchStatus) -> RowFlags {
         match status {
-            Standing::InTurn | Standing::Unknown => RowFlags::default(),
-            Standing::Late => RowFlags::LATE,
-            Standing::Duplicate => RowFlags::DUPLICATE,
-            Standing::Unexpected => RowFlags::UNEXPECTED,
+            MatchStatus::InTurn | MatchStatus::Unknown => RowFlags::default(),
+            MatchStatus::Late => RowFlags::LATE,
+            MatchStatus::Duplicate => RowFlags::DUPLICATE,
+            MatchStatus::Unexpected => RowFlags::UNEXPECTED,
         }
     }
 

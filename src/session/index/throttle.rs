@@ -6,7 +6,7 @@ use std::collections::HashMap;
 use super::{Exchange, Index};
 use crate::{
     event::Role,
-    explain::holds_back,
+    explain::may_delay_response,
     schema::{ApiKey, Catalogue, Direction, Plan},
 };
 
@@ -47,7 +47,8 @@ impl Index {
         let throttle = i64::from(self.throttle_ms(exchange).unwrap_or(0).max(0)) * 1_000_000;
         let was_delayed = throttle > 0
             && latency >= throttle
-            && response_plan(exchange).is_some_and(|plan| holds_back(plan.name, plan.version));
+            && response_plan(exchange)
+                .is_some_and(|plan| may_delay_response(plan.name, plan.version));
         Some(if was_delayed {
             latency - throttle
         } else {

@@ -8,7 +8,7 @@
 
 use std::time::Duration;
 
-use crate::capture::{Capture, Packet, Place, Step, Walk};
+use crate::capture::{Capture, FileOffset, Packet, PacketReader, Step};
 
 use crate::session::index::Disorder;
 
@@ -39,14 +39,14 @@ pub(crate) struct OrderedPackets {
 
 #[derive(Debug)]
 enum PacketSource {
-    File(Walk),
+    File(PacketReader),
     Timestamp(SortedPackets),
 }
 
 impl OrderedPackets {
     /// Reads packets in file order.
     pub(crate) fn in_file_order() -> OrderedPackets {
-        OrderedPackets::new(PacketSource::File(Walk::new()))
+        OrderedPackets::new(PacketSource::File(PacketReader::new()))
     }
 
     /// Reads packets in timestamp order, or in file order if there are too many to sort.
@@ -65,7 +65,7 @@ impl OrderedPackets {
     }
 
     /// The fast path: passes packets to `take` until it returns `false` or a packet needs
-    /// [`OrderedPackets::next`]. See [`Walk::run`].
+    /// [`OrderedPackets::next`]. See [`PacketReader::run`].
     #[inline]
     pub(super) fn run<'a>(
         &mut self,
@@ -160,7 +160,7 @@ pub(crate) fn may_be_sorted(capture: &Capture) -> bool {
 
 /// Determines the required order from timestamps alone; `None` if `is_wanted` turns false.
 pub(crate) fn prescan(capture: &Capture, is_wanted: impl Fn() -> bool) -> Option<PacketOrder> {
-    let mut walk = Walk::new();
+    let mut walk = PacketReader::new();
     let mut detector = DisorderDetector::default();
     while let Step::Packet(packet) = walk.next(capture) {
         if !is_wanted() {
@@ -234,16 +234,16 @@ impl DisorderDetector {
 /// The timestamp, record location and number of every packet, sorted by timestamp.
 #[derive(Debug)]
 struct SortedPackets {
-    packets: Vec<(i64, Place, u32)>,
+    packets: Vec<(i64, FileOffset, u32)>,
     next: usize,
     /// The reader that listed the packets, kept for its warnings.
-    walk: Walk,
+    walk: PacketReader,
 }
 
 impl SortedPackets {
     /// `None` if there are too many packets.
     fn new(capture: &Capture) -> Option<SortedPackets> {
-        let mut walk = Walk::new();
+        let mut walk = PacketReader::new();
         let mut packets = Vec::new();
         while let Step::Packet(packet) = walk.next(capture) {
             if packets.len() >= MAX_SORTED_PACKETS {
@@ -266,11 +266,11 @@ impl SortedPackets {
         };
         self.next += 1;
         let number = u64::from(number);
-        match Walk::at(capture, header, number, time).next(capture) {
+        match PacketReader::at(capture, header, number, time).next(capture) {
             Step::Packet(packet) => Step::Packet(Packet {
                 time,
                 record: match capture.is_merged() {
-                    true => Place::numbered(number),
+                    true => FileOffset::numbered(number),
                     false => header,
                 },
                 ..packet
@@ -301,9 +301,9 @@ mod tests {
                 link: LinkType(1),
                 bytes: &[],
                 original_len: 0,
-                record: Place::default(),
-                header: Place::default(),
-                place: Place::default(),
+                record: FileOffset::default(),
+                header: FileOffset::default(),
+                place: FileOffset::default(),
             };
             detector.observe(&packet, || done);
         }

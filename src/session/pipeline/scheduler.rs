@@ -246,7 +246,7 @@ mod tests {
 
     use super::*;
     use crate::capture::Capture;
-    use crate::kafka::RequestHead;
+    use crate::kafka::RequestHeader;
     use crate::session::pipeline::OrderedPackets;
     use crate::session::{Facts, NoSummary, Options, Session, Summariser};
 
@@ -291,7 +291,7 @@ mod tests {
     struct PanicsOnResponse;
 
     impl Summariser for PanicsOnResponse {
-        fn request(&mut self, _: &RequestHead, _: &[u8], _: &mut Facts) {}
+        fn request(&mut self, _: &RequestHeader, _: &[u8], _: &mut Facts) {}
 
         fn orphan(&mut self, _: &[u8], _: &mut Facts) {}
 

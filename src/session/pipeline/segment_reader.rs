@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use crate::capture::{Capture, Note, Packet, Step};
-use crate::flow::{Nat, Pairs, Sender, Translation};
-use crate::net::{Hop, Reader, Segment, Unread, usual_segment};
+use crate::flow::{EndpointPairs, Nat, Sender, Translation};
+use crate::net::{Hop, Segment, SegmentParser, UnsupportedLink, plain_segment};
 
 use super::order::{OrderedPackets, PacketOrder};
 use crate::session::index::Disorder;
@@ -22,7 +22,7 @@ pub(crate) struct SegmentBatch {
     /// Warnings about the inputs.
     pub(crate) notes: Vec<Note>,
     /// Packets with an unknown link type.
-    pub(crate) unread: Vec<Unread>,
+    pub(crate) unread: Vec<UnsupportedLink>,
     /// Timestamp disorder to report.
     pub(crate) disorder: Option<Disorder>,
     /// The order in which packets must be read, once that is certain.
@@ -60,8 +60,8 @@ pub(crate) struct SegmentReader<'a> {
     /// Only segments from or to these ports are kept; empty for all ports.
     ports: &'a [u16],
     packets: OrderedPackets,
-    reader: Reader,
-    pairs: Pairs,
+    reader: SegmentParser,
+    pairs: EndpointPairs,
     nat: Nat,
     /// The state after the previous batch.
     more: MorePackets,
@@ -77,8 +77,8 @@ impl<'a> SegmentReader<'a> {
             capture,
             ports,
             packets,
-            reader: Reader::new(),
-            pairs: Pairs::default(),
+            reader: SegmentParser::new(),
+            pairs: EndpointPairs::default(),
             nat: Nat::default(),
             more: MorePackets::Yes,
         }
@@ -101,7 +101,7 @@ impl<'a> SegmentReader<'a> {
                 |packet| {
                     n_packets += 1;
                     n_bytes += packet.bytes.len();
-                    match usual_segment(packet) {
+                    match plain_segment(packet) {
                         Some(segment) => batch.add(packet, segment, ports),
                         // Pass a copy, so that the fast path can keep the packet in registers.
                         None => batch.parse(&{ *packet }, reader, ports),
@@ -143,7 +143,7 @@ impl<'a> SegmentReader<'a> {
 impl SegmentBatch {
     /// The general path: adds the segments of any packet.
     #[inline(never)]
-    fn parse(&mut self, packet: &Packet<'_>, reader: &mut Reader, ports: &[u16]) {
+    fn parse(&mut self, packet: &Packet<'_>, reader: &mut SegmentParser, ports: &[u16]) {
         if let Some(segment) = reader.read(packet) {
             self.add(packet, segment, ports);
             while let Some(segment) = reader.released() {

@@ -15,8 +15,8 @@ use super::{
 };
 use crate::{
     capture::Packet,
-    flow::{Nat, Pairs},
-    net::{Ends, Flags, Hop, Reader, Segment},
+    flow::{EndpointPairs, Nat},
+    net::{Ends, Flags, Hop, Segment, SegmentParser},
     redact::{RedactionReport, Serialized, serialize},
     session::{DecodedMessage, Direction, Exchange, Kind, Session, excerpt::packets},
 };
@@ -47,7 +47,11 @@ pub(crate) fn write_redacted_capture(
     result.decrypted_connections = all.filter(|it| it.is_tls && it.has_selected).count();
 
     let mut writer = PacketWriter::new(out, packets(session.capture()))?;
-    let (mut reader, mut pairs, mut nat) = (Reader::new(), Pairs::default(), Nat::default());
+    let (mut reader, mut pairs, mut nat) = (
+        SegmentParser::new(),
+        EndpointPairs::default(),
+        Nat::default(),
+    );
     for packet in packets(session.capture()) {
         let mut is_written = false;
         let first = reader.read(&packet);

@@ -6,7 +6,7 @@ use std::{io, net::IpAddr};
 use etherparse::{PacketBuilder, TcpHeader, TcpHeaderSlice, TcpOptionElement};
 
 use crate::{
-    capture::{LinkType, Packet, Survey, Writer},
+    capture::{CaptureWriter, LinkType, Packet, WriterProfile},
     net::{Ends, Flags, Segment},
 };
 
@@ -24,19 +24,19 @@ pub(super) struct Payload {
     pub(super) missing: usize,
 }
 
-pub(super) struct PacketWriter<W>(Writer<W>);
+pub(super) struct PacketWriter<W>(CaptureWriter<W>);
 
 impl<W: io::Write> PacketWriter<W> {
     /// Starts a file whose timestamp resolution suits the `originals`.
     pub(super) fn new<'a>(out: W, originals: impl Iterator<Item = Packet<'a>>) -> io::Result<Self> {
-        let mut survey = Survey::default();
+        let mut survey = WriterProfile::default();
         originals.for_each(|packet| {
             survey.see(&Packet {
                 link: ETHERNET,
                 ..packet
             })
         });
-        Writer::new(out, survey, &[]).map(PacketWriter)
+        CaptureWriter::new(out, survey, &[]).map(PacketWriter)
     }
 
     /// Writes a segment with the timestamp of `original`, in several packets if it is too large.

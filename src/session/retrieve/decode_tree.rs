@@ -6,10 +6,10 @@ use super::reassembly::ReassembledMessage;
 use crate::{
     annotate::diagnose_if_suspect,
     decode::{
-        Claim, Decoded, Framing, Subject, envelope_response, request, response,
+        DecodeAs, Decoded, Framing, Subject, envelope_response, request, response,
         response_candidates, sasl_token, wrapped_request,
     },
-    event::{Code, Place, Problem, Severity},
+    event::{Code, FieldRef, Problem, Severity},
     redact::RedactionReport,
     schema::{ApiKey, Catalogue, Direction},
     session::{Exchange, Kind, Message, Session, Termination},
@@ -143,11 +143,11 @@ impl Session {
 /// What to diagnose a message as; `None` for a response whose API is unknown.
 pub(super) fn diagnosis_subject(exchange: &Exchange, direction: Direction) -> Option<Subject> {
     let claim = match direction {
-        Direction::Request => Claim::Requests,
+        Direction::Request => DecodeAs::Requests,
         Direction::Response => {
             let (key, version) = exchange.api?;
             let api = ApiKey(key);
-            Claim::Responses { api, version }
+            DecodeAs::Responses { api, version }
         }
     };
     Some(Subject::Message(claim, Framing::Sized))
@@ -203,7 +203,7 @@ fn decode_orphan(
         severity: Severity::Note,
         code: Code::Orphan,
         span: Span::default(),
-        place: Place::Here,
+        place: FieldRef::Here,
         message,
     });
     (tree, Some(decoded))
@@ -228,7 +228,7 @@ fn gap_problem(
         severity: Severity::Error,
         code: Code::Gap,
         span: Span::new(BufferId::FRAME, first.start, first.end),
-        place: Place::Here,
+        place: FieldRef::Here,
         message: match (after_gap, message.ended) {
             (0, Some(ended)) => {
                 let cause = describe_termination(ended, direction);

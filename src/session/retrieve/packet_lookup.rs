@@ -3,7 +3,7 @@
 //! The index only stores the number of each message's first packet. Messages that may extend into
 //! the packet, judging by their file offsets, are therefore reassembled, nearest first.
 
-use crate::capture::Place;
+use crate::capture::FileOffset;
 use crate::schema::Direction;
 
 use crate::session::{Exchange, Index, Message, Session};
@@ -69,8 +69,8 @@ fn messages(index: &Index) -> impl Iterator<Item = (Exchange, Direction, Message
 /// The nearest known packet records before and after the wanted packet.
 #[derive(Default)]
 struct RecordBounds {
-    before: Option<Place>,
-    after: Option<Place>,
+    before: Option<FileOffset>,
+    after: Option<FileOffset>,
 }
 
 impl RecordBounds {

@@ -3,9 +3,9 @@
 use std::ops::Range;
 
 use super::nat_aliases::NatAliases;
-use crate::capture::{Capture, Packet, Place, Step, Walk};
+use crate::capture::{Capture, FileOffset, Packet, PacketReader, Step};
 use crate::decode::Framing;
-use crate::net::{Flags, Reader, Segment};
+use crate::net::{Flags, Segment, SegmentParser};
 use crate::session::index::{MAX_UNCAPTURED_BYTES, Message};
 use crate::session::tls::DecryptedRecords;
 
@@ -36,7 +36,7 @@ pub struct Origin {
     /// The offset of the first byte of the range in that input.
     pub offset: u64,
     /// The location of the packet record.
-    pub header: Place,
+    pub header: FileOffset,
 }
 
 /// Packets to read beyond the last known location of a message. An IP fragment is only released
@@ -81,8 +81,8 @@ pub(crate) fn reassemble(
         return reassembled;
     }
     // Absolute packet numbers are only known in advance for merged files.
-    let mut walk = Walk::at(capture, message.place, 0, message.time);
-    let mut reader = Reader::new();
+    let mut walk = PacketReader::at(capture, message.place, 0, message.time);
+    let mut reader = SegmentParser::new();
     let mut reassembled = ReassembledMessage {
         bytes: vec![0; size],
         ..ReassembledMessage::default()
@@ -177,8 +177,14 @@ fn reassemble_decrypted(
 
 /// Finds the packet that holds `place`, reading from the record `from` with the given number and
 /// timestamp. Only `packet_in_file` and `header` of the result are set.
-fn locate_packet(capture: &Capture, from: Place, number: u64, time: i64, place: Place) -> Origin {
-    let mut walk = Walk::at(capture, from, number, time);
+fn locate_packet(
+    capture: &Capture,
+    from: FileOffset,
+    number: u64,
+    time: i64,
+    place: FileOffset,
+) -> Origin {
+    let mut walk = PacketReader::at(capture, from, number, time);
     let packets = std::iter::from_fn(|| match walk.next(capture) {
         Step::Packet(packet) => Some(packet),
         Step::Pending | Step::End => None,
@@ -198,7 +204,7 @@ fn locate_packet(capture: &Capture, from: Place, number: u64, time: i64, place: 
 
 /// The number, number within its file and record location of each packet read, in order.
 #[derive(Default)]
-struct PacketLog(Vec<(u64, u64, Place)>);
+struct PacketLog(Vec<(u64, u64, FileOffset)>);
 
 impl PacketLog {
     fn push(&mut self, packet: &Packet<'_>) {

@@ -1,7 +1,7 @@
 //! A batch of framed messages that await summarising, held as references into the capture.
 
 use super::sparse::SparseMessage;
-use crate::kafka::RequestHead;
+use crate::kafka::RequestHeader;
 
 /// Batch size that amortises waking a worker thread.
 const MAX_BATCH_MESSAGES: usize = 2048;
@@ -12,7 +12,7 @@ const MAX_BATCH_BYTES: usize = 256 << 10;
 /// How to decode a message.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum MessageKind {
-    Request(RequestHead),
+    Request(RequestHeader),
     Response {
         api_key: i16,
         version: i16,

@@ -7,15 +7,15 @@ use uuid::Uuid;
 use crate::session::index::{Dictionary, NameId};
 use crate::wire::Pieces;
 use crate::{
-    explain::{Fact, base64},
-    kafka::RequestHead,
+    explain::{ClusterFact, base64},
+    kafka::RequestHeader,
     schema::Direction,
 };
 
 /// Extracts [`Facts`] from each message once, during indexing.
 pub trait Summariser: Send {
     /// Summarises a request. `frame` starts with the size prefix.
-    fn request(&mut self, head: &RequestHead, frame: &[u8], facts: &mut Facts);
+    fn request(&mut self, head: &RequestHeader, frame: &[u8], facts: &mut Facts);
     /// Summarises a response whose body has this API and `version`.
     fn response(&mut self, api_key: i16, version: i16, frame: &[u8], facts: &mut Facts);
     /// Summarises a response whose request is not in the capture.
@@ -35,7 +35,7 @@ pub trait Summariser: Send {
 
     /// Summarises a complete request that spans several packets, without copying it. Returns
     /// `false` to have it reassembled and passed to [`Summariser::request`] instead.
-    fn request_in_pieces(&mut self, _: &RequestHead, _: Pieces<'_>, _: &mut Facts) -> bool {
+    fn request_in_pieces(&mut self, _: &RequestHeader, _: Pieces<'_>, _: &mut Facts) -> bool {
         false
     }
 
@@ -50,7 +50,7 @@ pub trait Summariser: Send {
 pub struct NoSummary;
 
 impl Summariser for NoSummary {
-    fn request(&mut self, _: &RequestHead, _: &[u8], _: &mut Facts) {}
+    fn request(&mut self, _: &RequestHeader, _: &[u8], _: &mut Facts) {}
     fn response(&mut self, _: i16, _: i16, _: &[u8], _: &mut Facts) {}
     fn orphan(&mut self, _: &[u8], _: &mut Facts) {}
 }
@@ -77,7 +77,7 @@ pub struct Facts {
     pub problems: u32,
 }
 
-/// An owned [`Fact`] about the cluster that no earlier message contained.
+/// An owned [`ClusterFact`] about the cluster that no earlier message contained.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum ClusterFact {
     Topic(Uuid, Box<str>),
@@ -157,20 +157,22 @@ impl Facts {
     }
 
     /// Adds a topic name or node address that no earlier message contained.
-    pub fn name(&mut self, fact: Fact<'_>) {
+    pub fn name(&mut self, fact: ClusterFact<'_>) {
         if self.names.len() < MAX_TOPICS {
             self.names.push(match fact {
-                Fact::Topic { id, name } => ClusterFact::Topic(id, name.into()),
-                Fact::Node { node, host, port } => ClusterFact::Node(node, host.into(), port),
+                ClusterFact::Topic { id, name } => ClusterFact::Topic(id, name.into()),
+                ClusterFact::Node { node, host, port } => {
+                    ClusterFact::Node(node, host.into(), port)
+                }
             });
         }
     }
 
     /// The topic names and node addresses added with [`Facts::name`].
-    pub fn names(&self) -> impl ExactSizeIterator<Item = Fact<'_>> {
+    pub fn names(&self) -> impl ExactSizeIterator<Item = ClusterFact<'_>> {
         self.names.iter().map(|name| match name {
-            ClusterFact::Topic(id, name) => Fact::Topic { id: *id, name },
-            &ClusterFact::Node(node, ref host, port) => Fact::Node { node, host, port },
+            ClusterFact::Topic(id, name) => ClusterFact::Topic { id: *id, name },
+            &ClusterFact::Node(node, ref host, port) => ClusterFact::Node { node, host, port },
         })
     }
 

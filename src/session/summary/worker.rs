@@ -6,7 +6,7 @@ use super::batch::{MessageBatch, MessageBytes, MessageKind};
 use super::facts::{Facts, Summariser};
 use super::sparse::SparseMessage;
 use crate::explain::Cluster;
-use crate::kafka::RequestHead;
+use crate::kafka::RequestHeader;
 use crate::schema::Direction;
 use crate::session::index::{Interner, MessageSummary, NameId, Summaries};
 use crate::wire::Pieces;
@@ -178,7 +178,7 @@ impl<'a> SummaryWorker<'a> {
 
     /// Returns the name id of a request's client id plus one, or 0 if it has none.
     #[inline(always)]
-    fn intern_client_id(&mut self, header: &RequestHead, bytes: &[u8]) -> u32 {
+    fn intern_client_id(&mut self, header: &RequestHeader, bytes: &[u8]) -> u32 {
         let Some(name) = header.client_id(bytes) else {
             return 0;
         };

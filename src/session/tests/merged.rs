@@ -42,7 +42,7 @@ fn split(n_files: usize, mut file_of: impl FnMut(usize) -> usize) -> Vec<Vec<u8>
 /// Asserts that every origin refers to the right packet, both overall and within its file.
 fn assert_traced(session: &Session, found: &FoundMessages) {
     let capture = session.capture();
-    let mut walk = crate::capture::Walk::new();
+    let mut walk = crate::capture::PacketReader::new();
     let mut all = Vec::new();
     let mut n_in_file = BTreeMap::new();
     while let crate::capture::Step::Packet(packet) = walk.next(capture) {

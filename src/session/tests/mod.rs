@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::*;
-use crate::capture::Place;
+use crate::capture::FileOffset;
 
 mod encapsulation;
 mod encrypted;
@@ -66,7 +66,7 @@ fn collect_messages(session: &Session) -> FoundMessages {
                 "{exchange:?}"
             );
             for origin in &reassembled.origins {
-                let place = Place::new(origin.file, origin.offset);
+                let place = FileOffset::new(origin.file, origin.offset);
                 let bytes = session.capture().bytes(place, origin.range.len());
                 assert_eq!(bytes, &reassembled.bytes[origin.range.clone()]);
             }

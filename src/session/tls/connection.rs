@@ -8,7 +8,7 @@ use crate::capture::Piece;
 use crate::flow::{Both, End};
 use crate::session::index::{Index, Subject, TlsFacts};
 use crate::session::stream_event::StreamEvent;
-use crate::tls::{Peer, Refusal, Tls};
+use crate::tls::{DecryptionFailure, Peer, Tls};
 
 /// A connection that started with a TLS hello.
 pub(crate) struct TlsConnection {
@@ -91,7 +91,7 @@ impl TlsConnection {
             index.set_client_random(idx + 1, random);
         }
         match facts.refusal {
-            None | Some(Refusal::NoSession) => {}
+            None | Some(DecryptionFailure::NoSession) => {}
             // Without any secrets, other reasons for not decrypting are irrelevant.
             Some(_) if before.refusal.is_some() || keyring.is_empty() => {}
             Some(refusal) => index.add_connection_note(idx, Subject::NotDecrypted { refusal }),

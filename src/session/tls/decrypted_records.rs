@@ -5,7 +5,7 @@
 
 use std::sync::{PoisonError, RwLock, RwLockReadGuard};
 
-use crate::capture::{Piece, Place};
+use crate::capture::{FileOffset, Piece};
 
 /// The decrypted records of a capture, linked into one list per direction.
 #[derive(Debug, Default)]
@@ -15,30 +15,30 @@ pub(crate) struct DecryptedRecords(RwLock<Vec<DecryptedRecord>>);
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct DecryptedRecord {
     /// The location of the plaintext in the spool.
-    pub(crate) place: Place,
+    pub(crate) place: FileOffset,
     pub(crate) len: u32,
     /// The one-based number of the next record in the same direction; 0 for none.
     next: u32,
     /// The offset of the first byte in the plaintext stream.
     pub(crate) at: u64,
     /// The location of the record header in the capture.
-    pub(crate) record: Place,
+    pub(crate) record: FileOffset,
     /// The number and timestamp of the packet that holds the record's last byte.
     pub(crate) packet: u64,
     pub(crate) time: i64,
     /// The location from which a reader reaches that packet, and the location of its payload.
-    pub(crate) packet_record: Place,
-    pub(crate) payload: Place,
+    pub(crate) packet_record: FileOffset,
+    pub(crate) payload: FileOffset,
 }
 
 impl DecryptedRecord {
     /// A record that starts at `record`, ends in the segment `last`, and decrypts to `len` bytes at
     /// `place`.
     pub(super) fn new(
-        place: Place,
+        place: FileOffset,
         len: u32,
         at: u64,
-        record: Place,
+        record: FileOffset,
         last: Piece,
     ) -> DecryptedRecord {
         DecryptedRecord {
@@ -68,7 +68,7 @@ impl DecryptedRecords {
     }
 
     /// The record whose plaintext contains `place`.
-    pub(crate) fn containing(&self, place: Place) -> Option<DecryptedRecord> {
+    pub(crate) fn containing(&self, place: FileOffset) -> Option<DecryptedRecord> {
         let entries = self.entries();
         let after = entries.partition_point(|entry| entry.place <= place);
         entries.get(after.checked_sub(1)?).copied()

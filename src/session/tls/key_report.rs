@@ -4,7 +4,7 @@ use super::keyring::Keyring;
 use crate::capture::Capture;
 use crate::kafka::Protocol;
 use crate::session::index::{Index, Subject, TlsFacts};
-use crate::tls::Refusal;
+use crate::tls::DecryptionFailure;
 
 /// Counts of finished TLS sessions.
 #[derive(Default)]
@@ -16,7 +16,7 @@ pub(super) struct KeyReport {
 impl KeyReport {
     pub(super) fn count(&mut self, session: TlsFacts) {
         self.n_sessions += 1;
-        self.n_without_secrets += u64::from(session.refusal == Some(Refusal::NoSession));
+        self.n_without_secrets += u64::from(session.refusal == Some(DecryptionFailure::NoSession));
     }
 
     pub(super) fn add_notes(&self, keyring: &Keyring, capture: &Capture, index: &mut Index) {
@@ -42,7 +42,7 @@ impl KeyReport {
 
 /// Gives the reason for TLS connections whose handshake precedes the capture or was lost.
 fn mark_missing_handshakes(index: &mut Index, has_secrets: bool) {
-    let refusal = Refusal::NoClientHello;
+    let refusal = DecryptionFailure::NoClientHello;
     for idx in 0..index.connections().len() as u32 {
         if let Some(connection) = index.connection_mut(idx)
             && connection.protocol == Some(Protocol::Tls)

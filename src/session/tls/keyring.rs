@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use thiserror::Error;
 
-use crate::capture::{Capture, Step, Walk};
+use crate::capture::{Capture, PacketReader, Step};
 use crate::tls::{BadLine, KeyLog};
 
 /// An opened TLS key log: its content at that time, and its path for reading later additions.
@@ -187,7 +187,7 @@ impl Keyring {
         if self.may_have_embedded {
             // Secrets may follow the packets that need them. A complete input is scanned once.
             if can_prescan(capture) {
-                let mut walk = Walk::new();
+                let mut walk = PacketReader::new();
                 while let Step::Packet(_) = walk.next(capture) {}
                 self.may_have_embedded = false;
             }

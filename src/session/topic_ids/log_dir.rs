@@ -12,7 +12,7 @@ use std::{
 
 use super::{TopicIdsError, add, read_text};
 use crate::{
-    explain::{Cluster, Fact},
+    explain::{Cluster, ClusterFact},
     session::summary::metadata_log_facts,
 };
 
@@ -70,7 +70,7 @@ fn read_metadata_log(dir: &Path, cluster: &mut Cluster) -> Result<bool, TopicIds
             let facts = metadata_log_facts(&or_empty(fs::read(&file), &file)?);
             for fact in facts
                 .names()
-                .filter(|fact| matches!(fact, Fact::Topic { .. }))
+                .filter(|fact| matches!(fact, ClusterFact::Topic { .. }))
             {
                 cluster.learn(fact);
                 has_ids = true;

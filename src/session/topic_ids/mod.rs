@@ -12,7 +12,7 @@ use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use uuid::Uuid;
 
 use super::Index;
-use crate::explain::{self, Cluster, Fact};
+use crate::explain::{self, Cluster, ClusterFact};
 
 /// Unresolved ids that the note spells out.
 const EXAMPLE_IDS: usize = 3;
@@ -86,7 +86,7 @@ fn add(cluster: &mut Cluster, name: &str, id: &str) -> Result<(), String> {
             quoted(id)
         )
     })?;
-    cluster.learn(Fact::Topic { id, name });
+    cluster.learn(ClusterFact::Topic { id, name });
     match cluster.topic(id) {
         Some(known) if known == name => Ok(()),
         Some(known) => Err(format!(

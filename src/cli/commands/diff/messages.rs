@@ -18,8 +18,9 @@ use crate::{
         support::{indexing, input, output::Output, paste_input::PasteInput},
     },
     compare::differences,
+    model::{Truncation, Wording, node_text},
     paste::{ItemKind, PasteOptions},
-    render::{Cut, ExchangeRow, Wording, columns, differences_text},
+    render::{ExchangeRow, differences_text},
     schema::{Catalogue, Direction},
     session::{Exchange, Session},
     tree::{NodeId, Secrecy, Tree},
@@ -136,14 +137,18 @@ fn compare(
         output.line(format_args!("{title}{}{title:#}", from.name))?;
         output.line(format_args!("{title}{}{title:#}", to.name))?;
         let palette = output.palette();
-        let cut = if args.wide { Cut::Wide } else { Cut::Short };
+        let cut = if args.wide {
+            Truncation::Wide
+        } else {
+            Truncation::Short
+        };
         output.stream(|out| differences_text(out, [&from.tree, &to.tree], &list, cut, palette))?;
         output.line("")?;
         return Ok(true);
     }
     for difference in list {
         let side = |tree: &Tree, id: Option<NodeId>| {
-            let columns = columns(tree, id?, Wording::Counted, Cut::Wide)?;
+            let columns = node_text(tree, id?, Wording::Counted, Truncation::Wide)?;
             let span = tree.span(id?);
             Some(json!({
                 "value": columns.value, "buffer": span.buffer.0, "offset": span.at,

@@ -2,7 +2,7 @@
 
 use std::fmt::{self, Write};
 
-use crate::{cli::support::output::Output, render::markdown::ISSUE};
+use crate::{cli::support::output::Output, render::markdown::MAX_ISSUE_CHARS};
 
 /// The number of characters written.
 #[derive(Default)]
@@ -27,9 +27,9 @@ impl CharCount {
     }
 
     pub(super) fn warn_if_too_long(&self, output: &mut Output) {
-        if self.0 > ISSUE {
+        if self.0 > MAX_ISSUE_CHARS {
             output.note(&format!(
-                "the Markdown has {} characters, but a GitHub issue allows {ISSUE}; select fewer \
+                "the Markdown has {} characters, but a GitHub issue allows {MAX_ISSUE_CHARS}; select fewer \
                  exchanges, or use --request or --response",
                 self.0
             ));

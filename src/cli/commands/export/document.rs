@@ -5,10 +5,10 @@ use std::fmt::{self, Write};
 use crate::{
     cli::args::ExportFormat,
     render::{
-        Fact, Sheet,
+        Fact, MessageSection,
         html::{self, page},
         markdown,
-        svg::Picture,
+        svg::SvgImage,
     },
 };
 
@@ -17,7 +17,7 @@ pub(super) enum Document {
     Html,
     Markdown,
     /// Buffered until the document is closed.
-    Svg(Picture),
+    Svg(SvgImage),
 }
 
 /// A row of the exchange list.
@@ -34,7 +34,7 @@ impl Document {
         Some(match format {
             ExportFormat::Html => Document::Html,
             ExportFormat::Markdown => Document::Markdown,
-            ExportFormat::Svg => Document::Svg(Picture::default()),
+            ExportFormat::Svg => Document::Svg(SvgImage::default()),
             ExportFormat::Json | ExportFormat::Csv | ExportFormat::Parquet | ExportFormat::Pcap => {
                 return None;
             }
@@ -106,12 +106,12 @@ impl Document {
     pub(super) fn message(
         &mut self,
         out: &mut dyn Write,
-        sheet: &Sheet<'_>,
+        sheet: &MessageSection<'_>,
         level: u8,
     ) -> fmt::Result {
         match self {
             Document::Html => html::message(out, sheet, level),
-            Document::Markdown => markdown::sheet(out, sheet, level.into()),
+            Document::Markdown => markdown::message(out, sheet, level.into()),
             Document::Svg(svg) => {
                 svg.sheet(sheet);
                 Ok(())
@@ -122,7 +122,7 @@ impl Document {
     /// Adds a paragraph of plain text.
     pub(super) fn paragraph(&mut self, out: &mut dyn Write, text: &str) -> fmt::Result {
         match self {
-            Document::Html => html::remark(out, text),
+            Document::Html => html::note(out, text),
             Document::Markdown => writeln!(out, "{text}\n"),
             Document::Svg(svg) => {
                 svg.remark(text);

@@ -21,14 +21,15 @@ use crate::{
             parallel::write_in_order,
         },
     },
-    query::{Column, ColumnCells, ColumnCsv, ColumnLine, ParquetColumns, columns},
-    redact::Report,
+    model::{DecodedAs, JsonLine},
+    query::{Column, columns},
+    redact::RedactionReport,
     render::{
-        ExchangeJson, Fact, Head, JsonLine, Sheet, exchange_facts, exchange_title, message_facts,
-        provenance, write_json,
+        ColumnCells, ColumnCsv, ColumnLine, ExchangeJson, Fact, MessageSection, ParquetColumns,
+        exchange_facts, exchange_title, message_facts, provenance, write_json,
     },
     schema::{Catalogue, Direction},
-    session::{Exchange, Index, Opened, Session},
+    session::{DecodedMessage, Exchange, Index, Session},
     tree::Secrecy,
 };
 
@@ -119,9 +120,9 @@ pub(super) fn run(
 }
 
 /// Counts the data that redaction removes from the exchanges with these numbers.
-fn redaction_report(args: &ExportArgs, session: &Session, numbers: &[usize]) -> Report {
+fn redaction_report(args: &ExportArgs, session: &Session, numbers: &[usize]) -> RedactionReport {
     let index = session.index();
-    let mut report = Report::default();
+    let mut report = RedactionReport::default();
     for exchange in numbers.iter().filter_map(|&n| index.exchange(n)) {
         for &direction in args.directions() {
             session.redacted_message(&exchange, direction, &mut report);
@@ -193,7 +194,7 @@ impl SelectedExchanges<'_> {
         target.finish()
     }
 
-    fn message_line(&self, opened: &Opened, lines: &mut Vec<u8>) -> anyhow::Result<()> {
+    fn message_line(&self, opened: &DecodedMessage, lines: &mut Vec<u8>) -> anyhow::Result<()> {
         let head = head(opened);
         let line = JsonLine {
             comments: provenance::comments_json(self.session, &opened.gathered)
@@ -334,7 +335,8 @@ impl SelectedExchanges<'_> {
                 document.paragraph(out, &none)?;
                 continue;
             };
-            let mut sheet = Sheet::new(&opened.tree, &head(&opened), self.args.truncation());
+            let mut sheet =
+                MessageSection::new(&opened.tree, &head(&opened), self.args.truncation());
             let (title, mark) = match direction {
                 Direction::Request => ("Request", 'q'),
                 Direction::Response => ("Response", 'r'),
@@ -347,7 +349,7 @@ impl SelectedExchanges<'_> {
         Ok(())
     }
 
-    fn open(&self, exchange: &Exchange, direction: Direction) -> Option<Opened> {
+    fn open(&self, exchange: &Exchange, direction: Direction) -> Option<DecodedMessage> {
         let catalogue = Catalogue::current();
         let mut opened = self.session.open_message(catalogue, exchange, direction)?;
         if self.args.show_secrets {
@@ -357,9 +359,9 @@ impl SelectedExchanges<'_> {
     }
 }
 
-fn head(opened: &Opened) -> Head<'_> {
+fn head(opened: &DecodedMessage) -> DecodedAs<'_> {
     match &opened.decoded {
-        Some(decoded) => Head::Message(decoded),
-        None => Head::SaslToken,
+        Some(decoded) => DecodedAs::Message(decoded),
+        None => DecodedAs::SaslToken,
     }
 }

@@ -22,8 +22,8 @@ use crate::{
         },
         support::{input, output::Output},
     },
-    redact::Report,
-    render::Cut,
+    model::Truncation,
+    redact::RedactionReport,
 };
 use target::Target;
 
@@ -91,10 +91,10 @@ impl ExportArgs {
         }
     }
 
-    fn truncation(&self) -> Cut {
+    fn truncation(&self) -> Truncation {
         match self.wide {
-            true => Cut::Wide,
-            false => Cut::Short,
+            true => Truncation::Wide,
+            false => Truncation::Short,
         }
     }
 
@@ -123,7 +123,7 @@ impl ExportArgs {
 }
 
 /// Prints what `--redact` removed and what remains.
-fn print_redaction(report: &Report, output: &mut Output) {
+fn print_redaction(report: &RedactionReport, output: &mut Output) {
     output.report(&format!("redaction removed {report}"));
     output.report(
         "not redacted: IP addresses and ports; host, topic, group and user names; client and \

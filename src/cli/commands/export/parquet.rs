@@ -3,7 +3,7 @@
 use super::target::Target;
 use crate::{
     cli::support::parallel::write_in_order,
-    query::{ParquetColumns, ParquetFile, ParquetRows},
+    render::{ParquetColumns, ParquetFile, ParquetRows},
     session::Session,
 };
 

@@ -11,12 +11,13 @@ use crate::{
         args::{DecodeArgs, ExportArgs, ExportFormat, decode_mode::paste_options},
         support::{
             output::{self, Output},
-            paste_input::{ItemHandler, PasteInput, head},
+            paste_input::{ItemHandler, PasteInput},
         },
     },
+    model::{JsonLine, Truncation, Wording},
     paste::{ItemKind, PasteItem},
-    redact::{Identification, Report, redact, redact_header},
-    render::{Cut, Fact, JsonLine, Sheet, Wording, write_json},
+    redact::{Identification, RedactionReport, redact, redact_header},
+    render::{Fact, MessageSection, write_json},
 };
 
 pub(super) fn run(
@@ -59,7 +60,7 @@ fn each_item(
     output: &mut Output,
     handle: &mut ItemHandler<'_>,
 ) -> anyhow::Result<Outcome> {
-    let mut report = Report::default();
+    let mut report = RedactionReport::default();
     let mut outcome = Outcome::Failure;
     let options = paste_options(decode)?;
     if let Some(input) = PasteInput::read(&decode.input, options, decode.json, output)? {
@@ -77,7 +78,7 @@ fn each_item(
     Ok(outcome)
 }
 
-fn redact_item(item: &mut PasteItem, report: &mut Report, output: &mut Output) {
+fn redact_item(item: &mut PasteItem, report: &mut RedactionReport, output: &mut Output) {
     let identification = if item.is_guess {
         output.note(
             "the message type is a guess, so the entire body is redacted; confirm it with \
@@ -102,7 +103,7 @@ fn json(args: &ExportArgs, decode: &DecodeArgs, output: &mut Output) -> anyhow::
             &JsonLine {
                 places: item.positions(),
                 shows_tree: args.tree,
-                ..JsonLine::new(&item.tree, &head(&item))
+                ..JsonLine::new(&item.tree, &(&item.kind).into())
             },
         )?;
         lines.push(b'\n');
@@ -123,12 +124,13 @@ struct PendingItem {
 
 impl PendingItem {
     fn new(item: PasteItem, args: &ExportArgs) -> PendingItem {
-        let Sheet { title, facts, .. } = Sheet::new(&item.tree, &head(&item), args.truncation());
+        let MessageSection { title, facts, .. } =
+            MessageSection::new(&item.tree, &(&item.kind).into(), args.truncation());
         PendingItem { item, title, facts }
     }
 
-    fn sheet(&self, anchor: String, title: String, cut: Cut) -> Sheet<'_> {
-        Sheet {
+    fn sheet(&self, anchor: String, title: String, cut: Truncation) -> MessageSection<'_> {
+        MessageSection {
             tree: &self.item.tree,
             title,
             facts: self.facts.clone(),

@@ -10,8 +10,9 @@ use crate::{
         args::ListArgs,
         support::{output::Output, parallel::write_in_order},
     },
-    query::{ColumnLine, ColumnTable, Filter, Selection, columns},
-    render::{ExchangeJson, ExchangeTable, date},
+    model::date,
+    query::{Filter, Selection, columns},
+    render::{ColumnLine, ColumnTable, ExchangeJson, ExchangeTable},
     session::{Exchange, Index, Session},
 };
 

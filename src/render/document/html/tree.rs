@@ -7,10 +7,10 @@ use std::{collections::HashMap, fmt};
 
 use super::{Ids, grid::first_run, section_class, severity_class};
 use crate::{
-    event::{Place, Severity},
+    event::{FieldRef, Severity},
     model::{NodeText, Truncation, Wording, full_meaning, node_text},
     render::text::Markup,
-    tree::{Found, NodeId, Tree},
+    tree::{NodeId, NodeProblem, Tree},
 };
 
 /// Rows shown without `--wide`; browsers are slow to lay out more.
@@ -175,17 +175,17 @@ fn severities(tree: &Tree) -> HashMap<NodeId, Severity> {
 }
 
 /// The node that a problem refers to: the field or element it names if present, else the parent.
-pub(super) fn node_of(tree: &Tree, found: &Found) -> NodeId {
+pub(super) fn node_of(tree: &Tree, found: &NodeProblem) -> NodeId {
     let is_target = |&child: &NodeId| {
         let node = tree.node(child);
         node.is_some_and(|node| match found.problem.place {
-            Place::Here => false,
-            Place::Field(name) => node.index.is_none() && node.name == name,
-            Place::Element(index) => node.index == Some(index),
+            FieldRef::Here => false,
+            FieldRef::Field(name) => node.index.is_none() && node.name == name,
+            FieldRef::Element(index) => node.index == Some(index),
         })
     };
     match found.problem.place {
-        Place::Here => found.node,
+        FieldRef::Here => found.node,
         _ => tree
             .children(found.node)
             .find(is_target)

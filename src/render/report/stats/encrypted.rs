@@ -8,7 +8,9 @@ use super::{
     Glyphs, RowLimit, bytes, counted,
     text_table::{Align, TextTable},
 };
-use crate::{model::escape_str, render::text::Palette, session::Refusal, stats::Encrypted};
+use crate::{
+    model::escape_str, render::text::Palette, session::DecryptionFailure, stats::Encrypted,
+};
 
 /// Writes a table of the connections, if there are any.
 pub fn encrypted_text(
@@ -58,7 +60,7 @@ pub fn encrypted_text(
         writeln!(out, "  {}", glyphs.and_more(encrypted.len() - shown))?;
     }
     // A key log cannot help with these.
-    let refusal = Refusal::NoClientHello;
+    let refusal = DecryptionFailure::NoClientHello;
     match encrypted
         .iter()
         .filter(|connection| connection.refusal == Some(refusal))

@@ -1,7 +1,7 @@
 //! Locates the body and plan of a message on the fast path, which requires a correct size prefix
 //! and a header without tagged fields.
 
-use crate::kafka::RequestHead;
+use crate::kafka::RequestHeader;
 use crate::schema::{
     ApiKey, Catalogue, Direction, Plan, request_header_version, response_header_version,
 };
@@ -41,7 +41,7 @@ impl BodyLocator {
     #[inline(always)]
     pub(super) fn request<'b>(
         &mut self,
-        head: &RequestHead,
+        head: &RequestHeader,
         frame: &'b [u8],
     ) -> Option<(&'static Plan, &'b [u8])> {
         let plan = self.request_plan(head)?;
@@ -64,7 +64,7 @@ impl BodyLocator {
 
     /// The plan of a request body; `None` if the header does not qualify for the fast path.
     #[inline(always)]
-    pub(super) fn request_plan(&mut self, head: &RequestHead) -> Option<&'static Plan> {
+    pub(super) fn request_plan(&mut self, head: &RequestHeader) -> Option<&'static Plan> {
         let layout = self.layout(ApiKey(head.api_key), Direction::Request, head.version)?;
         let client_id_len = head.client_id.map_or(0, |(_, len)| len);
         let body_at = match layout.header_version {

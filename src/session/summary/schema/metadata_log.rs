@@ -4,7 +4,7 @@ use super::{Facts, add_if_new};
 use crate::{
     decode::metadata_log,
     event::{Descend, Node, Problem, Sink, Value},
-    explain::{Cluster, Listener},
+    explain::{Cluster, FactCollector},
     wire::{BufferId, Span},
 };
 
@@ -20,7 +20,7 @@ pub(super) fn read(batches: &[u8], cluster: &Cluster, facts: &mut Facts) {
     let mut sink = MetadataLogSink {
         facts,
         cluster,
-        listener: Listener::default(),
+        listener: FactCollector::default(),
     };
     metadata_log(batches, &mut sink);
 }
@@ -28,7 +28,7 @@ pub(super) fn read(batches: &[u8], cluster: &Cluster, facts: &mut Facts) {
 struct MetadataLogSink<'d> {
     facts: &'d mut Facts,
     cluster: &'d Cluster,
-    listener: Listener,
+    listener: FactCollector,
 }
 
 impl Sink for MetadataLogSink<'_> {

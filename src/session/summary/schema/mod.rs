@@ -16,12 +16,12 @@ use uuid::Uuid;
 use super::{Facts, Summariser};
 use crate::{
     decode::{
-        Framing, are_refused, count_records, count_records_in_pieces, only_response, request,
-        response,
+        Framing, broker_rejects_records, count_records, count_records_in_pieces, only_response,
+        request, response,
     },
     event::{Descend, Node, Problem, Role, Severity, Shape, Sink, Value},
-    explain::{Cluster, Fact, Listener},
-    kafka::RequestHead,
+    explain::{Cluster, ClusterFact, FactCollector},
+    kafka::RequestHeader,
     schema::{ApiKey, Catalogue, Direction, Plan, Surveyor},
     wire::{BufferId, Pieces, Span},
 };
@@ -37,7 +37,7 @@ pub struct SchemaSummariser {
     catalogue: &'static Catalogue,
     bodies: BodyLocator,
     cluster: Cluster,
-    listener: Listener,
+    listener: FactCollector,
     /// For responses without a request, the API and version if exactly one fits. The key is a hash
     /// of the bytes after the correlation id, since most such responses repeat.
     orphans: HashMap<u64, Option<(ApiKey, i16)>>,
@@ -60,7 +60,7 @@ impl SchemaSummariser {
             catalogue,
             bodies: BodyLocator::new(catalogue),
             cluster: Cluster::default(),
-            listener: Listener::default(),
+            listener: FactCollector::default(),
             orphans: HashMap::new(),
             orphan_budget: ORPHAN_BUDGET_BYTES,
         }
@@ -155,7 +155,7 @@ impl SchemaSummariser {
 }
 
 impl Summariser for SchemaSummariser {
-    fn request(&mut self, head: &RequestHead, frame: &[u8], facts: &mut Facts) {
+    fn request(&mut self, head: &RequestHeader, frame: &[u8], facts: &mut Facts) {
         let catalogue = self.catalogue;
         let body = self.bodies.request(head, frame);
         if !self.try_fast_path(body, Direction::Request, facts) {
@@ -191,7 +191,7 @@ impl Summariser for SchemaSummariser {
 
     fn request_in_pieces(
         &mut self,
-        head: &RequestHead,
+        head: &RequestHeader,
         frame: Pieces<'_>,
         facts: &mut Facts,
     ) -> bool {
@@ -274,7 +274,7 @@ fn framing(frame: &[u8]) -> Framing<'static> {
 
 /// Adds `fact` unless it is already known. After a decoding problem any value may be garbage, so
 /// nothing is added.
-fn add_if_new(fact: Option<Fact<'_>>, cluster: &Cluster, facts: &mut Facts) {
+fn add_if_new(fact: Option<ClusterFact<'_>>, cluster: &Cluster, facts: &mut Facts) {
     if let Some(fact) = fact.filter(|&fact| cluster.lacks(fact))
         && facts.problems == 0
     {
@@ -286,7 +286,7 @@ fn add_if_new(fact: Option<Fact<'_>>, cluster: &Cluster, facts: &mut Facts) {
 struct FactSink<'d> {
     facts: &'d mut Facts,
     cluster: &'d Cluster,
-    listener: &'d mut Listener,
+    listener: &'d mut FactCollector,
     /// Whether the most recent topic is `__cluster_metadata`.
     is_metadata_log: bool,
 }
@@ -357,7 +357,7 @@ impl Surveyor for FactScanner<'_> {
         let n_records = count_records(self.direction, bytes, &mut self.sink);
         let facts = &mut self.sink.facts;
         facts.records = facts.records.saturating_add(n_records);
-        facts.problems += u32::from(are_refused(self.plan, bytes));
+        facts.problems += u32::from(broker_rejects_records(self.plan, bytes));
         self.sink.listener.boundary();
         if self.sink.is_metadata_log {
             metadata_log::read(bytes, self.sink.cluster, self.sink.facts);
