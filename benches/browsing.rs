@@ -11,7 +11,7 @@ use kafscope::{
     decode::{Framing, response},
     schema::{ApiKey, Catalogue},
     tree::{Builder, Tree},
-    tui::{App, Msg, Page, Side, Status, draw},
+    tui::{App, DecodedMessage, Msg, Side, Status, draw},
 };
 use ratatui::{
     buffer::Buffer,
@@ -46,7 +46,7 @@ fn main() {
     app.update(Msg::Opened {
         idx: 0,
         side: Side::Request,
-        page: Some(Box::new(Page {
+        page: Some(Box::new(DecodedMessage {
             tree,
             decoded: None,
             origins: Vec::new(),

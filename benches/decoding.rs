@@ -40,7 +40,7 @@ use kafscope::{
     decode::{Framing, request, response},
     event::{Descend, Node, Problem, Shape, Sink, Value},
     schema::{Catalogue, Direction},
-    session::{Digest, Facts, Summariser},
+    session::{Facts, SchemaSummariser, Summariser},
     tree::Builder,
     wire::{BufferId, Span},
 };
@@ -139,7 +139,7 @@ fn decode<S: Sink>(message: &Message, sink: &mut S) {
 fn summarise(message: &Message) -> Facts {
     let mut facts = Facts::default();
     if message.direction == Direction::Response {
-        let mut digest = Digest::new(Catalogue::current());
+        let mut digest = SchemaSummariser::new(Catalogue::current());
         digest.response(message.api.0, message.version, &message.frame, &mut facts);
     }
     facts

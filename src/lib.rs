@@ -25,14 +25,13 @@
 //! The modules below the crate root are the program's layers (see `docs/ARCHITECTURE.md`). They are
 //! hidden from this documentation, and stay public for code written against release 0.1.0.
 
-#![warn(missing_docs)]
-
 pub use api::{
     DecodeOptions, Error, ErrorKind, Exchange, Field, Filter, Message, OpenOptions, Paste, Problem,
     Severity, Trace, Value, decode_bytes, decode_text,
 };
 
 mod annotate;
+#[warn(missing_docs)]
 mod api;
 mod log_segment;
 mod model;

@@ -136,7 +136,7 @@ pub(crate) fn diagnose_if_suspect(
     bytes: &[u8],
     tree: &mut Tree,
 ) {
-    if !matches!(framing, Framing::Cut { .. }) && tree.is_doubtful() {
+    if !matches!(framing, Framing::Cut { .. }) && tree.needs_diagnosis() {
         add_diagnosis(catalogue, subject, bytes, tree);
     }
 }
@@ -153,5 +153,5 @@ pub(crate) fn add_diagnosis(
     for problem in repair_notes(&repairs) {
         tree.add_problem(problem);
     }
-    repairs.first().is_some_and(Repair::is_sure)
+    repairs.first().is_some_and(Repair::is_confident)
 }

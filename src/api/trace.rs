@@ -97,7 +97,7 @@ impl Trace {
         let capture = Finder::new(&paths).find().and_then(Capture::open);
         let capture = capture.map_err(|error| Error::new(ErrorKind::Capture, error))?;
         let session = Session::new(capture, session_options);
-        session.run(&mut session.digest());
+        session.run(&mut session.summariser());
         if let Some(exceeded) = take_limit_error() {
             return Err(Error::new(ErrorKind::Capture, exceeded));
         }
@@ -117,7 +117,7 @@ impl Trace {
     pub fn matching(&self, filter: &Filter) -> impl Iterator<Item = Exchange<'_>> {
         self.exchanges().filter(|exchange| {
             let index = self.session.index();
-            filter.0.takes(&self.session, &index, &exchange.entry)
+            filter.0.matches(&self.session, &index, &exchange.entry)
         })
     }
 
@@ -143,7 +143,6 @@ impl fmt::Debug for Trace {
 }
 
 /// A CEL expression that selects exchanges; see `docs/FILTER.md`.
-#[derive(Debug)]
 #[non_exhaustive]
 pub struct Filter(query::Filter);
 
@@ -156,6 +155,12 @@ impl Filter {
         query::Filter::parse(expression)
             .map(Filter)
             .map_err(|error| Error::new(ErrorKind::Filter, format!("{error}\n{}", error.pointer())))
+    }
+}
+
+impl fmt::Debug for Filter {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Filter").finish_non_exhaustive()
     }
 }
 
@@ -186,7 +191,7 @@ impl Exchange<'_> {
     pub fn addresses(&self) -> Option<(SocketAddr, SocketAddr)> {
         let index = self.trace.session.index();
         let connection = index.connection(self.entry.connection)?;
-        Some((connection.client, connection.server))
+        Some((connection.client.into(), connection.server.into()))
     }
 
     /// The name of the API; `None` for an unknown key, a raw SASL token or a missing request.

@@ -228,7 +228,7 @@ fn may_have_acks_zero(index: &Index, exchange: &Exchange) -> bool {
         .is_some_and(|(key, _)| ApiKey(key) == ApiKey::PRODUCE)
         && exchange
             .request
-            .is_some_and(|request| !request.is_whole() && request.ended.is_none())
+            .is_some_and(|request| !request.is_fully_captured() && request.ended.is_none())
         && index.topics(exchange).next().is_none()
 }
 

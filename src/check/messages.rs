@@ -32,7 +32,7 @@ pub(super) fn check(
             let Some(message) = exchange.message(direction) else {
                 continue;
             };
-            if !message.is_whole() {
+            if !message.is_fully_captured() {
                 let occurrence = Occurrence {
                     detail: format!("{} of {} bytes", message.captured, message.size),
                     ..occurrence_at(&exchange)

@@ -8,7 +8,7 @@ use super::{
     findings::{Findings, Kind, Occurrence},
 };
 use crate::{
-    session::{Index, Lost, Note, Subject, Trouble},
+    session::{CaptureWarning, GapCause, Index, Note, Subject},
     stats::ExchangeFilter,
 };
 
@@ -89,16 +89,16 @@ fn classify(index: &Index, note: &Note) -> Classification {
         Subject::Capture { input, note } => {
             // A killed capture program commonly leaves a truncated last packet.
             let severity = match note.trouble {
-                Trouble::Cut { .. } | Trouble::NoTime { .. } => Severity::Warning,
-                Trouble::Comment { .. } => Severity::Note,
+                CaptureWarning::Cut { .. } | CaptureWarning::NoTime { .. } => Severity::Warning,
+                CaptureWarning::Comment { .. } => Severity::Note,
                 _ => Severity::Error,
             };
             (severity, Kind::Capture, input.clone(), None)
         }
         Subject::Gap { from, lost, .. } => {
             let (kind, detail) = match lost {
-                Lost::Segment => (Kind::Gap, "bytes sent by this host were not captured"),
-                Lost::SnapLength => (
+                GapCause::Segment => (Kind::Gap, "bytes sent by this host were not captured"),
+                GapCause::SnapLength => (
                     Kind::SnapCut,
                     "packets were truncated by the capture's snap length",
                 ),

@@ -2,7 +2,7 @@
 
 use super::{Severity, findings::Kind};
 use crate::{
-    event::{Code, Descend, Node, Place, Problem, Shape, Sink, Value},
+    event::{Code, Descend, FieldRef, Node, Problem, Shape, Sink, Value},
     wire::{BufferId, Span},
 };
 
@@ -87,9 +87,9 @@ impl Sink for ProblemCollector {
             return;
         }
         let last = match problem.place {
-            Place::Here => PathStep::Nothing,
-            Place::Field(name) => PathStep::Field(name),
-            Place::Element(_) => PathStep::Element,
+            FieldRef::Here => PathStep::Nothing,
+            FieldRef::Field(name) => PathStep::Field(name),
+            FieldRef::Element(_) => PathStep::Element,
         };
         let mut path = String::new();
         for step in self.open.iter().chain([&last]) {

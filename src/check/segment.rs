@@ -8,15 +8,15 @@ use super::{
 use crate::{
     event::n_bytes,
     log_segment::{Batch, Ending, Segment},
-    session::Plain,
+    session::MappedFile,
 };
 
 /// Checks a log segment. Returns the findings, most severe first, and the number of batches.
-pub fn check_segment(file: &Plain, extent: Extent) -> (Vec<Finding>, u64) {
+pub fn check_segment(file: &MappedFile, extent: Extent) -> (Vec<Finding>, u64) {
     let mut findings = Findings::new(extent);
     let mut segment = Segment::new(file);
     let mut order = OffsetOrder::default();
-    while let Some(batch) = segment.step() {
+    while let Some(batch) = segment.next_unvalidated() {
         match Offsets::of(&batch).filter(|_| batch.is_batch()) {
             Some(offsets) => order.add(offsets, &mut findings),
             None => order.skip(),
@@ -142,7 +142,7 @@ fn report_out_of_order(batch: &Batch, detail: String, findings: &mut Findings) {
 }
 
 /// Reports the problems in a batch and its records.
-fn check_batch(batch: &Batch, file: &Plain, findings: &mut Findings) {
+fn check_batch(batch: &Batch, file: &MappedFile, findings: &mut Findings) {
     if let Some(ending) = batch.ending {
         report_bad_ending(batch, ending, findings);
         return;

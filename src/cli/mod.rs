@@ -15,7 +15,7 @@ use clap::Parser;
 
 use crate::{
     query::QueryError,
-    schema::{Catalogue, release},
+    schema::{Catalogue, load_release},
 };
 use args::Args;
 use support::{input, output::Output, sigbus};
@@ -81,7 +81,7 @@ fn apply_global_args(args: &Args) -> anyhow::Result<()> {
         return Err(anyhow!("{argument} must come after the command"));
     }
     if let Some(path) = &args.schemas {
-        Catalogue::with(release(path)?).install();
+        Catalogue::with(load_release(path)?).install();
     }
     Ok(())
 }

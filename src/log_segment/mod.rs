@@ -124,7 +124,7 @@ impl<'f> Segment<'f> {
         let at = self.at;
         self.at += len;
         self.n += 1;
-        self.file.passed(at, self.at);
+        self.file.release_pages(at, self.at);
         Some(Batch {
             n: self.n,
             at,

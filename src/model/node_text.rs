@@ -79,7 +79,7 @@ pub fn node_text(
         ty: ty(node),
         value: match tree.value(id) {
             Some(_) if tree.is_hidden(id) => Some("*** (hidden)".to_owned()),
-            Some(value) => Some(leaf_value(node, value, tree.known(), wording, truncation)),
+            Some(value) => Some(leaf_value(node, value, tree.cluster(), wording, truncation)),
             None => compound_value(node),
         },
         range: range(span),

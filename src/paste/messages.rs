@@ -56,10 +56,10 @@ impl MessageDecoder {
         source: &SourceMap,
         visitor: &mut V,
     ) -> Result<(), V::Error> {
-        self.correlator.came(chunk.way);
+        self.correlator.set_endpoints(chunk.way);
         let frames = match self.claim {
             Some(claim) => frames_of_type(self.catalogue, claim, &chunk.bytes),
-            None => self.correlator.turns(&chunk.bytes),
+            None => self.correlator.identify(&chunk.bytes),
         };
         for frame in frames {
             self.decode_frame(chunk, &frame, &source.skip(frame.range.start), visitor)?;
@@ -69,13 +69,13 @@ impl MessageDecoder {
 
     /// The first offset in `bytes` from which complete messages fill the rest exactly.
     pub(super) fn find_boundary(&mut self, bytes: &[u8]) -> Option<usize> {
-        self.correlator.resume(bytes)
+        self.correlator.find_resume_offset(bytes)
     }
 
     /// Whether `bytes` are a frame, a recognisable response or a likely structure.
     pub(super) fn recognises(&mut self, bytes: &[u8]) -> bool {
         is_size_prefixed(bytes)
-            || self.correlator.knows(bytes)
+            || self.correlator.recognises(bytes)
             || is_likely_structure(self.catalogue, bytes)
     }
 
@@ -111,7 +111,7 @@ impl MessageDecoder {
             (tree, ()) = Builder::build(bytes.to_vec(), |bytes, sink| {
                 sasl_token(Framing::Sized, bytes, sink);
             });
-        } else if tree.is_doubtful() && !is_truncated {
+        } else if tree.needs_diagnosis() && !is_truncated {
             let is_settled = self.diagnose(frame, bytes, &mut tree);
             // A warning about embedded content does not call the message type into question.
             has_unexplained_errors = !is_settled && tree.has_errors();

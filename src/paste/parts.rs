@@ -124,7 +124,7 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
         !is_sasl_token(bytes)
             && is_record_data(bytes)
             && !is_request(self.catalogue, bytes)
-            && (Segment::starts(bytes) || !self.messages.recognises(bytes))
+            && (Segment::starts_with_valid_batch(bytes) || !self.messages.recognises(bytes))
     }
 }
 

@@ -151,7 +151,7 @@ pub fn measure_fit(
     let mut first_error = None;
     for part in parts {
         let bytes = part.bytes.as_slice();
-        correlator.came(part.way);
+        correlator.set_endpoints(part.way);
         let error = find_error(bytes);
         if error.is_none() || accepts_any_type && is_other_known_type(&mut correlator, bytes) {
             continue;
@@ -172,7 +172,7 @@ pub fn measure_fit(
 
 /// Whether `bytes` contain a response, or are a SASL token or record data.
 fn is_other_known_type(correlator: &mut PasteCorrelator, bytes: &[u8]) -> bool {
-    let frames = correlator.turns(bytes);
+    let frames = correlator.identify(bytes);
     frames
         .iter()
         .any(|frame| frame.known != Identification::Header)

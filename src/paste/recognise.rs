@@ -66,7 +66,7 @@ pub fn is_record_data(bytes: &[u8]) -> bool {
     let is_plausible = size
         .map(i32::from_be_bytes)
         .is_some_and(|size| size <= MAX_BATCH_BYTES && is_key_length_plausible(bytes, size));
-    Segment::starts(bytes)
+    Segment::starts_with_valid_batch(bytes)
         || is_plausible && looks_like_records(bytes) && {
             let (tree, ()) = Builder::build(bytes.to_vec(), log);
             let mut problems = tree.problems().iter();

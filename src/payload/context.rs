@@ -4,29 +4,29 @@ use uuid::Uuid;
 
 use crate::{
     event::{Assignor, Context, GroupType, Topic},
-    schema::Tells,
+    schema::ContextField,
 };
 
 /// Updates `context` from a string field; `None` means null.
-pub fn update_context_from_string(tells: Tells, text: Option<&[u8]>, context: &mut Context) {
+pub fn update_context_from_string(tells: ContextField, text: Option<&[u8]>, context: &mut Context) {
     match tells {
-        Tells::Topic => context.topic = text.map_or(Topic::Ordinary, topic),
-        Tells::GroupType => context.group = text.map_or(GroupType::Unknown, group),
-        Tells::Assignor => context.assignor = text.map_or(Assignor::Unknown, assignor),
-        Tells::TopicId | Tells::Codec => {}
+        ContextField::Topic => context.topic = text.map_or(Topic::Ordinary, topic),
+        ContextField::GroupType => context.group = text.map_or(GroupType::Unknown, group),
+        ContextField::Assignor => context.assignor = text.map_or(Assignor::Unknown, assignor),
+        ContextField::TopicId | ContextField::Codec => {}
     }
 }
 
 /// Updates `context` from a UUID field. `name` is the topic that the id resolves to, if known.
 pub fn update_context_from_uuid(
-    tells: Tells,
+    tells: ContextField,
     uuid: Uuid,
     name: Option<Topic>,
     context: &mut Context,
 ) {
     // Only the metadata log has the same id in every cluster.
     const METADATA: Uuid = Uuid::from_u128(1);
-    if tells == Tells::TopicId {
+    if tells == ContextField::TopicId {
         context.topic = match uuid {
             METADATA => Topic::ClusterMetadata,
             // Old versions identify the topic by name and have a zero id or none.
@@ -37,8 +37,8 @@ pub fn update_context_from_uuid(
 }
 
 /// Updates `context` from an int8 field.
-pub fn update_context_from_int8(tells: Tells, number: i8, context: &mut Context) {
-    if tells == Tells::Codec {
+pub fn update_context_from_int8(tells: ContextField, number: i8, context: &mut Context) {
+    if tells == ContextField::Codec {
         context.codec = number;
     }
 }

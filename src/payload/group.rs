@@ -76,7 +76,7 @@ pub(super) fn structure(name: &str, bytes: &[u8]) -> ContentFormat {
     if plan.fits(body) {
         return ContentFormat::Structure(Structure::complete(plan, StructurePrefix::VERSION));
     }
-    match plan.body.short(body) {
+    match plan.body.count_leading_fields(body) {
         Some(n_fields) => ContentFormat::Structure(Structure {
             plan,
             lead: StructurePrefix::VERSION,

@@ -1,7 +1,7 @@
 //! Identifies the content of bytes fields: group protocol structures, records of internal topics,
 //! SASL tokens, client metrics and application data.
 //!
-//! The field ([`Inside`]) and earlier fields ([`Context`]) select a [`ContentFormat`]. Content that
+//! The field ([`FieldContent`]) and earlier fields ([`Context`]) select a [`ContentFormat`]. Content that
 //! does not match it exactly stays as bytes, so that a guess is never shown as fact. The `decode`
 //! layer decodes schema-defined structures; tokens and metrics have no schema and are decoded here.
 
@@ -32,7 +32,7 @@ pub use telemetry::{METRICS, is_otlp_metrics, metrics};
 
 use crate::{
     event::Context,
-    schema::{Catalogue, Inside},
+    schema::{Catalogue, FieldContent},
 };
 
 /// The format in which to decode some content.
@@ -55,22 +55,22 @@ pub enum ContentFormat {
 }
 
 /// Identifies the format of a bytes field's content.
-pub fn content_format(inside: Inside, context: Context, bytes: &[u8]) -> ContentFormat {
+pub fn content_format(inside: FieldContent, context: Context, bytes: &[u8]) -> ContentFormat {
     if bytes.is_empty() {
         return ContentFormat::Opaque;
     }
     match inside {
-        Inside::Subscription => group::subscription(context, bytes),
-        Inside::Assignment => group::assignment(context, bytes),
-        Inside::SubscriptionUserData => group::user_data(context, bytes),
-        Inside::AssignmentUserData => group::assignment_user_data(context, bytes),
-        Inside::Allocation => group::allocation(bytes),
-        Inside::Request => ContentFormat::Request,
-        Inside::Response => ContentFormat::Response,
-        Inside::Principal => prefixed::versioned("DefaultPrincipalData", bytes),
-        Inside::Sasl => Token::of(bytes).map_or(ContentFormat::Opaque, ContentFormat::Sasl),
-        Inside::Telemetry => ContentFormat::Telemetry,
-        Inside::MetadataLog => ContentFormat::Opaque,
+        FieldContent::Subscription => group::subscription(context, bytes),
+        FieldContent::Assignment => group::assignment(context, bytes),
+        FieldContent::SubscriptionUserData => group::user_data(context, bytes),
+        FieldContent::AssignmentUserData => group::assignment_user_data(context, bytes),
+        FieldContent::Allocation => group::allocation(bytes),
+        FieldContent::Request => ContentFormat::Request,
+        FieldContent::Response => ContentFormat::Response,
+        FieldContent::Principal => prefixed::versioned("DefaultPrincipalData", bytes),
+        FieldContent::Sasl => Token::of(bytes).map_or(ContentFormat::Opaque, ContentFormat::Sasl),
+        FieldContent::Telemetry => ContentFormat::Telemetry,
+        FieldContent::MetadataLog => ContentFormat::Opaque,
     }
 }
 

@@ -3,7 +3,7 @@
 use super::{ContentFormat, content_format, group, internal, prefixed};
 use crate::{
     event::{Context, Topic},
-    schema::Inside,
+    schema::FieldContent,
 };
 
 /// The format of `bytes` when they are declared to be `name`; `None` if the name needs no handling
@@ -17,7 +17,7 @@ pub fn named_content(name: &str, bytes: &[u8]) -> Option<ContentFormat> {
         "DefaultPrincipalData" => prefixed::versioned(name, bytes),
         "MetadataRecord" => internal::value(Topic::ClusterMetadata, None, bytes),
         "RemoteLogMetadataRecord" => internal::value(Topic::RemoteLogMetadata, None, bytes),
-        "SaslToken" => content_format(Inside::Sasl, Context::default(), bytes),
+        "SaslToken" => content_format(FieldContent::Sasl, Context::default(), bytes),
         "MetricsData" => ContentFormat::Telemetry,
         _ => return None,
     })

@@ -6,14 +6,12 @@
 //! Invariant: the new tree's buffers start as filler, and only the bytes that `policy` approves
 //! are copied into them.
 
-mod compat;
 mod malformed;
 mod policy;
 mod rebuild;
 mod report;
 mod serialize;
 
-pub(crate) use compat::*;
 pub(crate) use policy::is_plain_text;
 pub(crate) use report::RedactionReport;
 pub(crate) use serialize::{Serialized, serialize};

@@ -147,8 +147,8 @@ fn prefix_len(tree: &Tree, id: NodeId, node: &Node) -> usize {
     // A record that a capture gap interrupts is not decoded. Its length leads to the next record.
     let starts_truncated_record = node.role == Role::Undecoded
         && node.section == Section::Record
-        && tree.hole_at(span.buffer, span.end()).is_some()
-        && tree.hole_at(span.buffer, span.at.wrapping_sub(1)).is_none();
+        && tree.gap_at(span.buffer, span.end()).is_some()
+        && tree.gap_at(span.buffer, span.at.wrapping_sub(1)).is_none();
     if starts_truncated_record {
         let mut cursor = Cursor::new(tree.bytes(span), span.buffer);
         return cursor.varint().map_or(0, |_| cursor.at());

@@ -1,6 +1,6 @@
 //! Names from release 0.1.0 that have since been moved or renamed.
 
-use super::{Cluster, Exchange, Facts, Index, Message, SchemaSummariser, Session};
+use super::{Exchange, Facts, Index, Message, Session};
 
 pub use super::{
     BOOKMARKS_EXTENSION as BOOKMARKS, CaptureWarning as Trouble, DecodedMessage as Opened,
@@ -38,24 +38,6 @@ impl Session {
     #[deprecated(note = "renamed to `abandon`")]
     pub fn leave(&self) {
         self.abandon()
-    }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `was_abandoned`")]
-    pub(crate) fn was_left(&self) -> bool {
-        self.was_abandoned()
-    }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `summariser`")]
-    pub(crate) fn digest(&self) -> SchemaSummariser {
-        self.summariser()
-    }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `with_cluster`")]
-    pub(crate) fn knowing(self, cluster: Cluster) -> Session {
-        self.with_cluster(cluster)
     }
 }
 

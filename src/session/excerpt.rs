@@ -201,7 +201,7 @@ impl<'s> Excerpt<'s> {
             recent.push_back(packet);
             let mut next = reader.read(&packet);
             while let Some(mut segment) = next {
-                if segment.is_at(ports) {
+                if segment.matches_ports(ports) {
                     let mut sender = pairs.sender(&segment);
                     let first = nat.undo(&mut segment, &mut sender, Hop::of(&packet));
                     copies.extend(first.map(|first| [first, packet.number]));
@@ -280,7 +280,7 @@ impl<'s> Excerpt<'s> {
 
     fn keep(&mut self, packet: &Packet<'_>) {
         if self.numbers.insert(packet.number) {
-            self.survey.see(packet);
+            self.survey.observe(packet);
         }
     }
 }

@@ -11,7 +11,7 @@ use crate::{
     explain::{ApiFacts, errors_of},
     render::{
         Fact, Markup,
-        html::{code, facts, page::Dress},
+        html::{code, facts, page::PageAssets},
         schema_text, smallest_frame,
     },
     schema::{Catalogue, Direction, request_header_version, response_header_version},
@@ -21,7 +21,7 @@ use crate::{
 pub(super) fn page(out: &mut String, entry: &ApiEntry) -> fmt::Result {
     let template = Template {
         part: SiteSection::Apis,
-        dress: Dress::REFERENCE,
+        dress: PageAssets::REFERENCE,
         heading: &entry.name,
         place: Position::Below {
             above: &[],

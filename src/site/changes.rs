@@ -4,16 +4,16 @@
 use std::fmt::{self, Write};
 
 use crate::{
-    compare::{Placed, PlacedPair, changes, placed_pairs},
+    compare::{FieldLocation, LocationPair, changes, location_pairs},
     render::{
-        Markup, Sides, encoding_changes,
+        Markup, PlanPair, encoding_changes,
         html::{node_anchor, section_class},
     },
     tree::Tree,
 };
 
 /// Writes the encoding changes and the added, removed and changed fields.
-pub(super) fn fields(out: &mut String, side: &Sides) -> fmt::Result {
+pub(super) fn fields(out: &mut String, side: &PlanPair) -> fmt::Result {
     let [from, to] = side.encodings();
     writeln!(out, "<ul class=\"changes\">")?;
     let class = if from == to { "" } else { " class=\"resized\"" };
@@ -72,7 +72,7 @@ pub(super) fn layouts(out: &mut String, columns: [&Column<'_>; 2]) -> fmt::Resul
         Markup(&from.title),
         Markup(&to.title)
     )?;
-    for pair in placed_pairs(from.tree, to.tree) {
+    for pair in location_pairs(from.tree, to.tree) {
         let (class, mark) = mark(&pair);
         write!(out, "<tr class=\"{class}\">")?;
         cells(out, "was", from, pair.from.as_ref())?;
@@ -83,7 +83,7 @@ pub(super) fn layouts(out: &mut String, columns: [&Column<'_>; 2]) -> fmt::Resul
     writeln!(out, "</tbody></table></div></div>")
 }
 
-fn mark(pair: &PlacedPair) -> (&'static str, &'static str) {
+fn mark(pair: &LocationPair) -> (&'static str, &'static str) {
     match (&pair.from, &pair.to) {
         (None, _) => ("came", "+"),
         (_, None) => ("went", "−"),
@@ -97,7 +97,7 @@ fn cells(
     out: &mut String,
     side: &str,
     column: &Column<'_>,
-    placed: Option<&Placed>,
+    placed: Option<&FieldLocation>,
 ) -> fmt::Result {
     let Some(placed) = placed else {
         return write!(

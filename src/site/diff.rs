@@ -10,7 +10,7 @@ use super::{
 };
 use crate::{
     event::n_bytes,
-    render::{Markup, Sides, VersionDiff, html::page::Dress, version_fact},
+    render::{Markup, PlanPair, VersionDiff, html::page::PageAssets, version_fact},
     schema::Direction,
     tree::Tree,
 };
@@ -22,7 +22,7 @@ pub(super) fn page(out: &mut String, entry: &ApiEntry, from: i16, to: i16) -> fm
     let above = [(entry.name.as_str(), entry.page())];
     let template = Template {
         part: SiteSection::Apis,
-        dress: Dress::REFERENCE,
+        dress: PageAssets::REFERENCE,
         heading: &heading,
         place: Position::Below {
             above: &above,
@@ -85,7 +85,7 @@ fn version_nav(out: &mut String, entry: &ApiEntry, from: i16, to: i16) -> fmt::R
     writeln!(out, "</nav>")
 }
 
-fn side(out: &mut String, entry: &ApiEntry, side: &Sides) -> fmt::Result {
+fn side(out: &mut String, entry: &ApiEntry, side: &PlanPair) -> fmt::Result {
     let (title, anchor) = match side.direction {
         Some(direction @ Direction::Request) => ("Request", direction.name()),
         Some(direction @ Direction::Response) => ("Response", direction.name()),

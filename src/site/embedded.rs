@@ -5,7 +5,7 @@ use std::fmt::{self, Write};
 use super::map::{SiteMap, TYPES};
 use crate::{
     render::Markup,
-    schema::{FieldPlan, Inside, Plan, StructPlan, TypePlan},
+    schema::{FieldContent, FieldPlan, Plan, StructPlan, TypePlan},
 };
 
 /// Writes a sentence for each field that contains records or an embedded structure.
@@ -42,7 +42,7 @@ pub(super) fn embedded_fields(out: &mut String, map: &SiteMap, plan: &Plan) -> f
 #[derive(Clone, Copy)]
 enum Content {
     Records,
-    Inside(Inside),
+    Inside(FieldContent),
 }
 
 fn collect_fields(plan: &StructPlan, path: &str, fields: &mut Vec<(String, Content)>) {
@@ -75,17 +75,17 @@ fn content(field: &FieldPlan) -> Option<Content> {
 }
 
 /// Returns a description of the embedded content and the names of its possible definitions.
-fn describe(kind: Inside) -> (&'static str, &'static [&'static str]) {
+fn describe(kind: FieldContent) -> (&'static str, &'static [&'static str]) {
     match kind {
-        Inside::Subscription => (
+        FieldContent::Subscription => (
             "the member's subscription metadata",
             &["ConsumerProtocolSubscription", "ConnectProtocolMetadata"],
         ),
-        Inside::Assignment => (
+        FieldContent::Assignment => (
             "the member's assignment",
             &["ConsumerProtocolAssignment", "ConnectProtocolAssignment"],
         ),
-        Inside::SubscriptionUserData => (
+        FieldContent::SubscriptionUserData => (
             "assignor-specific user data",
             &[
                 "StickyAssignorUserData",
@@ -93,20 +93,22 @@ fn describe(kind: Inside) -> (&'static str, &'static [&'static str]) {
                 "SubscriptionInfoData",
             ],
         ),
-        Inside::AssignmentUserData => ("assignor-specific user data", &["StreamsAssignmentInfo"]),
-        Inside::Allocation => (
+        FieldContent::AssignmentUserData => {
+            ("assignor-specific user data", &["StreamsAssignmentInfo"])
+        }
+        FieldContent::Allocation => (
             "the worker's previous assignment, prefixed with its version",
             &["ConnectProtocolAssignment"],
         ),
-        Inside::Request => ("a request with its header but no size prefix", &[]),
-        Inside::Response => ("a response with its header but no size prefix", &[]),
-        Inside::Principal => (
+        FieldContent::Request => ("a request with its header but no size prefix", &[]),
+        FieldContent::Response => ("a response with its header but no size prefix", &[]),
+        FieldContent::Principal => (
             "the principal that sent the forwarded request, prefixed with its version",
             &["DefaultPrincipalData"],
         ),
-        Inside::Sasl => ("a SASL token", &[]),
-        Inside::Telemetry => ("compressed OpenTelemetry metrics", &[]),
-        Inside::MetadataLog => ("a chunk of a metadata log snapshot, as record batches", &[]),
+        FieldContent::Sasl => ("a SASL token", &[]),
+        FieldContent::Telemetry => ("compressed OpenTelemetry metrics", &[]),
+        FieldContent::MetadataLog => ("a chunk of a metadata log snapshot, as record batches", &[]),
     }
 }
 
@@ -119,11 +121,11 @@ mod tests {
     fn every_linked_definition_has_a_page() {
         let map = SiteMap::new(Catalogue::current());
         for kind in [
-            Inside::Subscription,
-            Inside::Assignment,
-            Inside::SubscriptionUserData,
-            Inside::Allocation,
-            Inside::Principal,
+            FieldContent::Subscription,
+            FieldContent::Assignment,
+            FieldContent::SubscriptionUserData,
+            FieldContent::Allocation,
+            FieldContent::Principal,
         ] {
             let (_, names) = describe(kind);
             assert!(!names.is_empty());

@@ -9,14 +9,14 @@ use super::{
 };
 use crate::{
     explain::{ErrorCode, version_notes},
-    render::{Markup, html::page::Dress},
+    render::{Markup, html::page::PageAssets},
 };
 
 /// Writes the page.
 pub(super) fn page(out: &mut String, map: &SiteMap) -> fmt::Result {
     let template = Template {
         part: SiteSection::Errors,
-        dress: Dress::REFERENCE,
+        dress: PageAssets::REFERENCE,
         heading: "Errors",
         place: Position::Top,
     };

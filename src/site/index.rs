@@ -9,14 +9,14 @@ use super::{
 };
 use crate::{
     explain::{ErrorCode, api_facts, errors_of},
-    render::{Markup, html::page::Dress},
+    render::{Markup, html::page::PageAssets},
 };
 
 /// Writes the page.
 pub(super) fn page(out: &mut String, map: &SiteMap) -> fmt::Result {
     let template = Template {
         part: SiteSection::Apis,
-        dress: Dress::REFERENCE,
+        dress: PageAssets::REFERENCE,
         heading: "The Kafka protocol, byte by byte",
         place: Position::Top,
     };

@@ -6,11 +6,12 @@ use serde_json::Value as Json;
 
 use super::{embedded::embedded_fields, map::SiteMap};
 use crate::{
-    decode::{Lead, structure},
+    decode::{StructurePrefix, structure},
     encode::{body, example, example_frame},
     event::n_bytes,
+    model::{Truncation, Wording},
     render::{
-        Cut, Sheet, WireDiagram, Wording, framed_tree,
+        MessageSection, WireDiagram, framed_tree,
         html::{code, message, wire},
         schema_notation, value_notation,
     },
@@ -61,13 +62,13 @@ fn example_bytes(out: &mut String, tree: &Tree, anchor: &str) -> fmt::Result {
         "<details><summary>The example byte by byte, {}</summary>",
         n_bytes(size as u64)
     )?;
-    let sheet = Sheet {
+    let sheet = MessageSection {
         tree,
         title: String::new(),
         facts: Vec::new(),
         anchor: format!("{anchor}-example"),
         wording: Wording::Counted,
-        cut: Cut::Wide,
+        cut: Truncation::Wide,
         places: None,
     };
     message(out, &sheet, 4)?;
@@ -84,7 +85,7 @@ fn example_tree(direction: Option<Direction>, plan: &'static Plan, value: &Json)
         _ => {
             let bytes = body(plan, value).ok()?;
             let (tree, ()) = Builder::build(bytes, |bytes, sink| {
-                structure(plan, Lead::None, bytes, sink);
+                structure(plan, StructurePrefix::None, bytes, sink);
             });
             Some(tree)
         }

@@ -11,9 +11,10 @@ use super::{
 use crate::{
     decode::VERSIONED,
     event::n_bytes,
+    model::{Truncation, Wording},
     render::{
-        Cut, Fact, Markup, Sheet, Sides, WireDiagram, Wording,
-        html::{code, facts, message, page::Dress},
+        Fact, Markup, MessageSection, PlanPair, WireDiagram,
+        html::{code, facts, message, page::PageAssets},
         schema_text, smallest_tree,
     },
     schema::{Catalogue, Definition, Kind},
@@ -24,7 +25,7 @@ pub(super) fn page(out: &mut String, map: &SiteMap, entry: &StructureEntry) -> f
     let definition = entry.definition;
     let template = Template {
         part: SiteSection::Structures,
-        dress: Dress::LAYOUT,
+        dress: PageAssets::LAYOUT,
         heading: &definition.name,
         place: Position::Below {
             above: &[],
@@ -110,13 +111,13 @@ fn section(
         .first()
         .map_or(0, |buffer| buffer.bytes.len());
     let anchor = format!("v{version}");
-    let sheet = Sheet {
+    let sheet = MessageSection {
         tree: &tree,
         title: format!("Version {version}"),
         facts: vec![Fact::new("Minimum size", n_bytes(size as u64))],
         anchor: anchor.clone(),
         wording: Wording::Sample,
-        cut: Cut::Wide,
+        cut: Truncation::Wide,
         places: None,
     };
     writeln!(out, "<section>")?;
@@ -131,7 +132,7 @@ fn section(
             "<h3>Changes since v{}</h3>",
             Markup(older.version.to_string())
         )?;
-        let sides = Sides {
+        let sides = PlanPair {
             direction: None,
             from: older,
             to: plan_here,

@@ -7,7 +7,7 @@ use super::{
     template::{Position, SiteSection, Template, search},
 };
 use crate::{
-    render::{Markup, html::page::Dress},
+    render::{Markup, html::page::PageAssets},
     schema::Kind,
 };
 
@@ -54,7 +54,7 @@ const GROUPS: [Group; 4] = [
 pub(super) fn page(out: &mut String, map: &SiteMap) -> fmt::Result {
     let template = Template {
         part: SiteSection::Structures,
-        dress: Dress::REFERENCE,
+        dress: PageAssets::REFERENCE,
         heading: "Structures",
         place: Position::Top,
     };

@@ -5,7 +5,7 @@ use std::fmt::{self, Write};
 use super::map::{ERRORS, INDEX, STRUCTURES, TYPES};
 use crate::render::{
     Markup,
-    html::page::{Dress, foot, head},
+    html::page::{PageAssets, foot, head},
 };
 
 /// The site name used in page titles.
@@ -50,7 +50,7 @@ impl SiteSection {
 /// The template parameters of a page.
 pub(super) struct Template<'a> {
     pub part: SiteSection,
-    pub dress: Dress,
+    pub dress: PageAssets,
     pub heading: &'a str,
     pub place: Position<'a>,
 }

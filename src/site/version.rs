@@ -12,9 +12,10 @@ use super::{
 use crate::{
     event::n_bytes,
     explain::version_notes_of,
+    model::{Truncation, Wording},
     render::{
-        Cut, Fact, Markup, Sheet, WireDiagram, Wording,
-        html::{facts, message, page::Dress},
+        Fact, Markup, MessageSection, WireDiagram,
+        html::{facts, message, page::PageAssets},
         layout_facts, layout_intro, smallest_tree, version_fact,
     },
     schema::{Catalogue, Definition, Direction, request_header_version, response_header_version},
@@ -27,7 +28,7 @@ pub(super) fn page(out: &mut String, map: &SiteMap, entry: &ApiEntry, version: i
     let above = [(entry.name.as_str(), entry.page())];
     let template = Template {
         part: SiteSection::Apis,
-        dress: Dress::LAYOUT,
+        dress: PageAssets::LAYOUT,
         heading: &heading,
         place: Position::Below {
             above: &above,
@@ -171,7 +172,7 @@ fn message_section(
         .buffers()
         .first()
         .map_or(0, |buffer| buffer.bytes.len());
-    let sheet = Sheet {
+    let sheet = MessageSection {
         tree: &tree,
         title: title.to_owned(),
         facts: vec![
@@ -181,7 +182,7 @@ fn message_section(
         ],
         anchor: anchor.to_owned(),
         wording: Wording::Sample,
-        cut: Cut::Wide,
+        cut: Truncation::Wide,
         places: None,
     };
     writeln!(out, "<section>")?;

@@ -1,6 +1,6 @@
 //! Summarises TLS connections that were not decrypted, from what is visible without keys.
 
-use crate::session::{Endpoint, Index, Protocol, Refusal, Suite, Version};
+use crate::session::{DecryptionFailure, Endpoint, Index, Protocol, Suite, Version};
 
 /// A TLS connection that was not decrypted.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -18,7 +18,7 @@ pub struct Encrypted {
     /// Bytes captured from the server, including TLS overhead.
     pub server_bytes: u64,
     /// Why it was not decrypted, if known.
-    pub refusal: Option<Refusal>,
+    pub refusal: Option<DecryptionFailure>,
 }
 
 /// Returns the undecrypted TLS connections, ordered by connection number.

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::{log_segment::Segment, records::Overview, session::Plain};
+use crate::{log_segment::Segment, records::Overview, session::MappedFile};
 
 /// Statistics of a log segment, taken from its batch headers.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -42,7 +42,7 @@ pub struct CodecShare {
 }
 
 /// Computes the statistics of a log segment.
-pub fn segment_stats(file: &Plain) -> SegmentStats {
+pub fn segment_stats(file: &MappedFile) -> SegmentStats {
     let mut stats = SegmentStats::default();
     let mut segment = Segment::new(file);
     for batch in segment.by_ref() {

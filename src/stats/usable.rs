@@ -29,7 +29,9 @@ fn is_unknown_version(exchange: &Exchange) -> bool {
 
 /// Whether the message has every field that timelines read, apart from record batches.
 fn is_usable(session: &Session, exchange: &Exchange, direction: Direction) -> bool {
-    if exchange.message(direction).is_none_or(Message::is_whole)
+    if exchange
+        .message(direction)
+        .is_none_or(Message::is_fully_captured)
         && !stops_early(session, exchange, direction)
     {
         return true;
@@ -84,10 +86,12 @@ impl Sink for Stopped {
 pub fn timeline_caveat(index: &Index, keep: ExchangeFilter<'_>) -> Option<String> {
     let is_incomplete = |exchange: &Exchange| {
         exchange.kind == Kind::Api
-            && (exchange.request.is_none_or(|request| !request.is_whole())
+            && (exchange
+                .request
+                .is_none_or(|request| !request.is_fully_captured())
                 || exchange
                     .response
-                    .is_some_and(|response| !response.is_whole()))
+                    .is_some_and(|response| !response.is_fully_captured()))
     };
     let count = |is_omitted: &dyn Fn(&Exchange) -> bool| {
         index

@@ -10,7 +10,7 @@ use super::{
 };
 use crate::{
     annotate::Interpretation,
-    query::{Mistake, Occurring},
+    query::{ObservedValues, QueryError},
     wire::Span,
 };
 
@@ -60,11 +60,11 @@ pub enum Msg {
         chosen: QueryResult,
     },
     /// The result of [`Effect::Gather`].
-    Occurring(Occurring),
+    Occurring(ObservedValues),
     /// The result of [`Effect::List`]: the directory and its entries.
     Listed(String, Vec<String>),
     /// The query of [`Effect::Choose`] is invalid.
-    Mistaken(Mistake),
+    Mistaken(QueryError),
     /// A batch of cells from [`Effect::Fill`], by exchange index.
     Filled {
         names: Vec<String>,

@@ -4,7 +4,7 @@ use kafscope::{
     decode::log,
     event::{Code, Prefix, Role, Value},
     records::Codec,
-    render::{Cut, Wording, columns},
+    render::{Truncation, Wording, node_text},
     tree::Builder,
 };
 
@@ -44,7 +44,7 @@ fn oversized_values_are_truncated_at_a_character_boundary() {
             tree.node(id).unwrap().role == Role::Payload && tree.value(id).is_some_and(is_value)
         })
         .unwrap();
-    let shown = columns(&tree, id, Wording::Counted, Cut::Wide).unwrap();
+    let shown = node_text(&tree, id, Wording::Counted, Truncation::Wide).unwrap();
     let shown = shown.value.unwrap();
     assert!(shown.len() < (1 << 20) + 100);
     assert!(

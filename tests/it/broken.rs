@@ -2,7 +2,7 @@
 //! every byte covered, and with an error where bytes are missing.
 
 use kafscope::{
-    decode::{Framing, Lead, request, response, structure, structure_from},
+    decode::{Framing, StructurePrefix, request, response, structure, structure_from},
     encode::{request_frame, response_frame, smallest},
     event::Severity,
     schema::{ApiKey, Catalogue, Direction},
@@ -34,7 +34,7 @@ fn corrupt_bodies_are_fully_covered() {
         }
         broken(&vector.body, |bytes| {
             let mut audit = Audit::new(bytes.len());
-            structure(vector.plan(), Lead::None, bytes, &mut audit);
+            structure(vector.plan(), StructurePrefix::None, bytes, &mut audit);
             let problems = audit.finish();
             if bytes.len() < vector.body.len() {
                 let errors = problems.iter().any(|p| p.severity == Severity::Error);

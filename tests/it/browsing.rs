@@ -4,8 +4,8 @@ use std::sync::OnceLock;
 
 use kafscope::{
     schema::Catalogue,
-    session::{Digest, Input, Options},
-    tui::{Bare, Effect, Exchanges, Live, Msg, Status, View},
+    session::{Input, Options, SchemaSummariser},
+    tui::{Effect, EmptySource, Exchanges, Msg, SessionSource, Status, View},
 };
 use ratatui::crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 
@@ -19,16 +19,16 @@ pub(crate) fn capture() -> &'static kafscope::session::Session {
             Options::default(),
         )
         .unwrap();
-        capture.run(&mut Digest::new(Catalogue::current()));
+        capture.run(&mut SchemaSummariser::new(Catalogue::current()));
         capture
     })
 }
 
-pub(crate) fn browser() -> Session<Live<'static>> {
-    Session::on(Live::new(capture(), Catalogue::current()), 140, 40)
+pub(crate) fn browser() -> Session<SessionSource<'static>> {
+    Session::on(SessionSource::new(capture(), Catalogue::current()), 140, 40)
 }
 
-impl Session<Live<'static>> {
+impl Session<SessionSource<'static>> {
     pub(crate) fn heading(&self) -> String {
         let screen = self.screen(140, 40).replace(['⟦', '⟧'], "");
         screen.lines().next().unwrap().trim().to_owned()
@@ -305,7 +305,7 @@ fn view_shows_progress_until_it_is_ready() {
     assert!(tui.shows("at exchange 57 of 132"));
     tui.carry(effect);
     assert!(!tui.shows("at exchange") && tui.shows("132 exchanges on 32 connections"));
-    let live = Live::new(capture(), Catalogue::current());
+    let live = SessionSource::new(capture(), Catalogue::current());
     let mut numbers = Vec::new();
     live.view(&View::Stats, None, 80, &|| false, &mut |n| numbers.push(n));
     assert_eq!(numbers.last(), Some(&132));
@@ -375,8 +375,8 @@ fn clearing_the_filter_keeps_the_sort_order() {
 
 #[test]
 fn layouts_can_be_browsed_without_a_capture() {
-    let mut tui = Session::on(Bare, 100, 30);
-    let effect = tui.app.begin_with(View::Apis);
+    let mut tui = Session::on(EmptySource, 100, 30);
+    let effect = tui.app.open_view(View::Apis);
     tui.carry(effect);
     let screen = tui.screen(100, 30);
     assert!(screen.contains("Appends record batches"), "{screen}");
@@ -472,7 +472,7 @@ fn bookmarks_have_notes_and_can_be_jumped_to() {
 fn columns_can_be_chosen_and_header_clicks_sort() {
     let mut tui = browser();
     tui.enter(":", "columns n,api,latency");
-    let header = |tui: &Session<Live<'static>>| {
+    let header = |tui: &Session<SessionSource<'static>>| {
         let screen = tui.screen(140, 40).replace(['⟦', '⟧'], "");
         screen
             .lines()
@@ -551,7 +551,7 @@ fn pasted_packets_open_as_their_messages() {
 #[test]
 fn ambiguous_paste_uses_the_interpretation_that_decodes() {
     let text = r#""\0\0\0\26\0\f\0\0\0\0\0\1\0\28x\0\1g\0\0\0\1\0\1m""#;
-    let pages = Bare.pasted(text).unwrap();
+    let pages = EmptySource.pasted(text).unwrap();
     let heartbeat = b"\0\0\0\x16\0\x0c\0\0\0\0\0\x01\0\x028x\0\x01g\0\0\0\x01\0\x01m";
     assert_eq!(pages.len(), 1);
     assert_eq!(*pages[0].tree.buffers()[0].bytes, *heartbeat);
@@ -592,7 +592,7 @@ fn all_occurrences_of_a_problem_are_reachable() {
 /// A truncated line is repeated in full below the view, and a prefix key lists its continuations.
 #[test]
 fn footer_shows_truncated_lines_and_pending_keys() {
-    let mut session = Session::on(Live::new(capture(), Catalogue::current()), 80, 24);
+    let mut session = Session::on(SessionSource::new(capture(), Catalogue::current()), 80, 24);
     session.press("P");
     let screen = session.screen(80, 24);
     assert!(screen.contains("expects non…"), "{screen}");

@@ -2,7 +2,7 @@
 
 use kafscope::{
     schema::Catalogue,
-    tui::{Chosen, Effect, Exchanges, Live, Query},
+    tui::{Effect, Exchanges, Query, QueryResult, SessionSource},
 };
 use ratatui::crossterm::event::{MouseButton, MouseEventKind};
 
@@ -11,7 +11,7 @@ use crate::{
     screens::Session,
 };
 
-impl Session<Live<'static>> {
+impl Session<SessionSource<'static>> {
     /// The screen column of `title` in the list header.
     fn title_at(&self, title: &str) -> Option<usize> {
         let screen = self.screen(140, 40).replace(['⟦', '⟧'], "");
@@ -28,7 +28,7 @@ impl Session<Live<'static>> {
     }
 }
 
-fn on_four_columns() -> Session<Live<'static>> {
+fn on_four_columns() -> Session<SessionSource<'static>> {
     let mut tui = browser();
     tui.enter(":", "columns n:5,api:20,v:4,error:20");
     assert_eq!(tui.title_at("API"), Some(7));
@@ -47,10 +47,10 @@ fn dragged_column_width_is_remembered() {
     assert!(tui.shows("column api is 30 wide"));
     // The drag does not count as a header click, which would sort the list.
     assert!(!tui.heading().contains("by"), "{}", tui.heading());
-    assert!(tui.app.has_typed());
-    let memory = tui.app.memory().clone();
+    assert!(tui.app.take_history_changed());
+    let memory = tui.app.history().clone();
     let mut later = browser();
-    later.app.recall(memory);
+    later.app.set_history(memory);
     later.enter(":", "columns n,api,v,error");
     assert_eq!(later.title_at("error"), Some(45));
     // An explicit width wins, and `columns` without arguments restores the defaults.
@@ -92,10 +92,10 @@ fn numbers_are_never_truncated_and_widths_can_be_reset() {
     let open = browser;
     let mut tui = open();
     tui.press("{ { {");
-    assert!(tui.app.has_typed());
+    assert!(tui.app.take_history_changed());
     // Simulates a width remembered from a capture with few exchanges.
     let mut later = open();
-    later.app.recall(tui.app.memory().clone());
+    later.app.set_history(tui.app.history().clone());
     let len = capture().index().len().to_string();
     later.press("G");
     let last = format!("\n{len}  ");
@@ -103,7 +103,7 @@ fn numbers_are_never_truncated_and_widths_can_be_reset() {
     later.press("~");
     assert!(later.shows("column n has automatic width"));
     let mut fresh = open();
-    fresh.app.recall(later.app.memory().clone());
+    fresh.app.set_history(later.app.history().clone());
     assert_eq!(fresh.title_at("API"), open().title_at("API"));
 }
 
@@ -147,14 +147,14 @@ fn tree_field_becomes_a_sortable_column() {
 /// Sorting by a field decodes every exchange, which can be slow.
 #[test]
 fn sorting_by_a_field_can_be_cancelled() {
-    let live = Live::new(capture(), Catalogue::current());
+    let live = SessionSource::new(capture(), Catalogue::current());
     let query = Query {
         filter: String::new(),
         sort: "request.body.TimeoutMs".to_owned(),
     };
     let mut n_reports = 0;
     let mut on_progress = |_| n_reports += 1;
-    live.choose(&query, Chosen::default(), &|| true, &mut on_progress)
+    live.choose(&query, QueryResult::default(), &|| true, &mut on_progress)
         .unwrap();
     assert_eq!(n_reports, 0);
 }
@@ -178,8 +178,8 @@ fn invalid_columns_are_reported() {
 
 #[test]
 fn hidden_columns_can_be_scrolled_to() {
-    let mut session = Session::on(Live::new(capture(), Catalogue::current()), 60, 24);
-    let header = |session: &Session<Live<'_>>| {
+    let mut session = Session::on(SessionSource::new(capture(), Catalogue::current()), 60, 24);
+    let header = |session: &Session<SessionSource<'_>>| {
         let screen = session.screen(60, 24).replace(['⟦', '⟧'], "");
         screen.lines().nth(1).unwrap().to_owned()
     };
@@ -204,9 +204,9 @@ fn hidden_columns_can_be_scrolled_to() {
 
 #[test]
 fn truncated_tree_lines_can_be_scrolled() {
-    let mut session = Session::on(Live::new(capture(), Catalogue::current()), 60, 24);
+    let mut session = Session::on(SessionSource::new(capture(), Catalogue::current()), 60, 24);
     session.press("<enter>");
-    let tree = |session: &Session<Live<'_>>| {
+    let tree = |session: &Session<SessionSource<'_>>| {
         let screen = session.screen(60, 24);
         let lines: Vec<&str> = screen.lines().skip(6).take(9).collect();
         lines.join("\n")

@@ -1,7 +1,7 @@
 //! Introduces each known encoding mistake and checks that the diagnosis names the right repair.
 
 use kafscope::{
-    decode::{Claim, Framing, Subject, diagnose},
+    decode::{DecodeAs, Framing, Subject, diagnose},
     encode::{request_frame, response_frame, smallest},
     schema::{ApiKey, Catalogue, Definition, Direction},
 };
@@ -21,13 +21,13 @@ fn best_repair(subject: Subject, bytes: &[u8]) -> String {
 
 fn diagnose_request(hex: &str) -> String {
     let bytes = unhex(&hex.replace(' ', ""));
-    best_repair(Subject::Message(Claim::Requests, Framing::Sized), &bytes)
+    best_repair(Subject::Message(DecodeAs::Requests, Framing::Sized), &bytes)
 }
 
 fn diagnose_response(api: &str, version: i16, hex: &str) -> String {
     let api = ApiKey::parse(api).unwrap();
     let bytes = unhex(&hex.replace(' ', ""));
-    let claim = Claim::Responses { api, version };
+    let claim = DecodeAs::Responses { api, version };
     best_repair(Subject::Message(claim, Framing::Sized), &bytes)
 }
 
@@ -354,7 +354,7 @@ fn one_mistake_deep_in_a_large_message() {
     let frame = request_frame(Catalogue::current(), ApiKey(42), 2, 7, Some("me"), &body);
     let at = at + frame.len() - body.len();
     assert_eq!(
-        best_repair(Subject::Message(Claim::Requests, Framing::Sized), &frame),
+        best_repair(Subject::Message(DecodeAs::Requests, Framing::Sized), &frame),
         format!(
             "{at:#06x}+1 the length of GroupsNames is written as 7, expected 8: compact \
              lengths are n+1"
@@ -366,7 +366,7 @@ fn one_mistake_deep_in_a_large_message() {
 fn mistake_before_a_truncation_is_diagnosed() {
     // An ApiVersions 0 response without its error code, truncated in the second of 60 entries.
     let bytes = unhex("000000010000003c0000000000090001000000");
-    let claim = Claim::Responses {
+    let claim = DecodeAs::Responses {
         api: ApiKey::API_VERSIONS,
         version: 0,
     };
@@ -394,8 +394,8 @@ fn missing_or_extra_final_tagged_fields_byte_is_diagnosed() {
                     Direction::Response => response_frame(catalogue, api, version, 7, body),
                 };
                 let claim = match direction {
-                    Direction::Request => Claim::Requests,
-                    Direction::Response => Claim::Responses { api, version },
+                    Direction::Request => DecodeAs::Requests,
+                    Direction::Response => DecodeAs::Responses { api, version },
                 };
                 let subject = Subject::Message(claim, Framing::Sized);
                 let repairs = |bytes: &[u8]| diagnose(catalogue, subject, bytes);

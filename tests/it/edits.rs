@@ -3,7 +3,7 @@
 
 use kafscope::{
     schema::Catalogue,
-    tui::{Bare, Effect, Exchanges, Live, Msg},
+    tui::{Effect, EmptySource, Exchanges, Msg, SessionSource},
 };
 
 use crate::{browsing::capture, screens::Session};
@@ -17,7 +17,7 @@ fn paste(session: &mut Session<impl Exchanges>, text: &str) {
 
 #[test]
 fn quitting_with_edits_asks_for_confirmation() {
-    let mut session = Session::on(Live::new(capture(), Catalogue::current()), 100, 30);
+    let mut session = Session::on(SessionSource::new(capture(), Catalogue::current()), 100, 30);
     session.press("<enter> c 0 1 <esc> n");
     assert_eq!(session.press("q"), Effect::None);
     let screen = session.screen(100, 30);
@@ -37,7 +37,7 @@ fn quitting_with_edits_asks_for_confirmation() {
 
 #[test]
 fn edits_to_a_paste_survive_closing_it() {
-    let mut session = Session::on(Live::new(capture(), Catalogue::current()), 160, 50);
+    let mut session = Session::on(SessionSource::new(capture(), Catalogue::current()), 160, 50);
     assert_eq!(session.press("V"), Effect::None);
     assert!(session.screen(160, 50).contains("nothing has been pasted"));
     paste(&mut session, PASTE);
@@ -62,7 +62,7 @@ fn edits_to_a_paste_survive_closing_it() {
 
 #[test]
 fn structure_is_decoded_from_the_cursor() {
-    let mut session = Session::on(Bare, 160, 50);
+    let mut session = Session::on(EmptySource, 160, 50);
     paste(&mut session, PASTE);
     // The paste opens at its size field, which is wrong. The body starts after the header.
     assert!(session.screen(160, 50).contains("error: size prefix is 20"));

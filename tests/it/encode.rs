@@ -1,13 +1,13 @@
 //! Encode and decode round trips for every message, version and kind of record batch.
 
 use kafscope::{
-    decode::{Lead, structure},
+    decode::{StructurePrefix, structure},
     encode::{body, example, records, smallest},
     event::{Code, Prefix, Severity, Value},
     records::{Attributes, Codec},
-    render::{Head, json_message},
+    render::{DecodedAs, json_message},
     schema::{ApiKey, Catalogue, Direction, FieldPlan, Kind, Plan, StructPlan, TypePlan},
-    tree::{Builder, Found, Secrecy, Tree},
+    tree::{Builder, NodeProblem, Secrecy, Tree},
 };
 use proptest::prelude::*;
 use serde_json::{Map, Value as Json, json};
@@ -21,10 +21,10 @@ use crate::{
 /// A body as `decode --json --show-secrets` prints it, and its number of problems.
 fn decoded(plan: &'static Plan, bytes: &[u8]) -> (Json, usize) {
     let (mut tree, ()) = Builder::build(bytes.to_vec(), |bytes, sink| {
-        structure(plan, Lead::None, bytes, sink);
+        structure(plan, StructurePrefix::None, bytes, sink);
     });
     tree.set_secrecy(Secrecy::Show);
-    let line = json_message(&tree, &Head::Structure(plan));
+    let line = json_message(&tree, &DecodedAs::Structure(plan));
     (
         line["value"].clone(),
         line["problems"].as_array().unwrap().len(),
@@ -214,7 +214,7 @@ proptest! {
             // Control records have random keys and values, which may cause notes. Other records
             // must have no problems.
             let is_control = value.to_string().contains("\"control\":");
-            let is_note = |found: &Found| {
+            let is_note = |found: &NodeProblem| {
                 let problem = &found.problem;
                 is_control && problem.code == Code::Embedded && problem.severity == Severity::Note
             };

@@ -4,7 +4,7 @@ use kafscope::{
     decode::{Framing, request, response},
     encode::{example, example_frame},
     event::{Role, Severity},
-    render::{Cut, Palette, Wording, object_tree},
+    render::{Palette, Truncation, Wording, object_tree},
     schema::{ApiKey, Catalogue, Direction, StructPlan, TypePlan},
     tree::{Builder, Tree},
 };
@@ -56,7 +56,7 @@ fn examples_decode_without_a_problem_and_their_values_have_names() {
             &mut text,
             &tree,
             Wording::Counted,
-            Cut::Wide,
+            Truncation::Wide,
             Palette::Plain,
         )
         .unwrap();

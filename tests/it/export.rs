@@ -3,7 +3,7 @@
 use std::{fs, path::Path};
 
 use kafscope::{
-    capture::{LinkType, Packet, Place, Survey, Writer},
+    capture::{CaptureWriter, FileOffset, LinkType, Packet, WriterProfile},
     net::Flags,
 };
 use serde_json::Value as Json;
@@ -93,15 +93,15 @@ pub(crate) fn capture(requests: &[Vec<u8>]) -> Vec<u8> {
             link: LinkType(101),
             bytes,
             original_len: bytes.len() as u32,
-            record: Place::default(),
-            header: Place::default(),
-            place: Place::default(),
+            record: FileOffset::default(),
+            header: FileOffset::default(),
+            place: FileOffset::default(),
         })
         .collect();
-    let mut survey = Survey::default();
-    packets.iter().for_each(|packet| survey.see(packet));
+    let mut survey = WriterProfile::default();
+    packets.iter().for_each(|packet| survey.observe(packet));
     let mut file = Vec::new();
-    let mut writer = Writer::new(&mut file, survey, &[]).unwrap();
+    let mut writer = CaptureWriter::new(&mut file, survey, &[]).unwrap();
     packets
         .iter()
         .for_each(|packet| writer.packet(packet).unwrap());

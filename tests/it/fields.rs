@@ -4,7 +4,7 @@ use std::fs;
 
 use kafscope::{
     query::{Filter, Sort, column_names},
-    render::{ExchangeField as Field, FieldType, Standing},
+    render::{ExchangeField as Field, FieldType, Presence},
 };
 use serde_json::{Map, Value as Json};
 
@@ -53,10 +53,10 @@ fn field_is_the_same_in_json_columns_and_filters() {
             let mut all = Vec::new();
             for &field in Field::ALL {
                 let value = &chosen[field.name()];
-                let is_present = match field.standing() {
-                    Standing::Line => true,
-                    Standing::Sometimes => !value.is_null() && *value != Json::Bool(false),
-                    Standing::Inside | Standing::Asked => false,
+                let is_present = match field.presence() {
+                    Presence::Line => true,
+                    Presence::Sometimes => !value.is_null() && *value != Json::Bool(false),
+                    Presence::Inside | Presence::Asked => false,
                 };
                 if is_present {
                     line.insert(field.name().to_owned(), value.clone());

@@ -30,7 +30,7 @@ pub(crate) fn taken(session: &Session, filter: &str) -> Vec<u32> {
     let index = session.index();
     index
         .exchanges()
-        .filter(|exchange| filter.takes(session, &index, exchange))
+        .filter(|exchange| filter.matches(session, &index, exchange))
         .map(|exchange| exchange.n)
         .collect()
 }
@@ -441,8 +441,8 @@ fn impossible_conditions_are_warnings_with_a_location() {
         ),
     ] {
         let filter = Filter::parse(filter).unwrap();
-        let [warning] = filter.doubts() else {
-            panic!("{:?}", filter.doubts());
+        let [warning] = filter.warnings() else {
+            panic!("{:?}", filter.warnings());
         };
         assert!(warning.to_string().starts_with(expected), "{warning}");
         assert_eq!(
@@ -460,7 +460,7 @@ fn impossible_conditions_are_warnings_with_a_location() {
         "api == \"Produce\" || body.Topics.exists(t, t.Name == \"a\")",
     ] {
         assert!(
-            Filter::parse(filter).unwrap().doubts().is_empty(),
+            Filter::parse(filter).unwrap().warnings().is_empty(),
             "{filter}"
         );
     }

@@ -4,7 +4,7 @@
 use std::{env, fs, path::Path};
 
 use kafscope::{
-    capture::{Capture, Step, Walk},
+    capture::{Capture, PacketReader, Step},
     encode::{request_frame, response_frame, smallest},
     schema::{ApiKey, Catalogue, Direction},
 };
@@ -189,7 +189,7 @@ fn packets() -> Vec<Vec<u8>> {
     let mut seeds = Vec::new();
     for bytes in captures() {
         let capture = Capture::from_bytes(vec![bytes]).unwrap();
-        let mut walk = Walk::new();
+        let mut walk = PacketReader::new();
         let mut seed = Vec::new();
         while let Step::Packet(packet) = walk.next(&capture) {
             if seed.is_empty() {

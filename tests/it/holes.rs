@@ -8,9 +8,9 @@ use kafscope::{
     event::Role,
     render::{Palette, grid},
     schema::{ApiKey, Catalogue, Direction},
-    session::{Capture, Digest, Options, Session},
+    session::{Capture, Options, SchemaSummariser, Session},
     tree::{Builder, Tree},
-    tui::{Effect, Live},
+    tui::{Effect, SessionSource},
     wire::BufferId,
 };
 use serde_json::{Value as Json, json};
@@ -48,7 +48,7 @@ fn every_gap_is_marked_as_not_captured() {
     assert_eq!(lost(&tree), holes);
     for at in 0..33 {
         let is_lost = holes.iter().any(|gap| gap.contains(&at));
-        assert_eq!(tree.hole_at(BufferId::FRAME, at).is_some(), is_lost, "{at}");
+        assert_eq!(tree.gap_at(BufferId::FRAME, at).is_some(), is_lost, "{at}");
     }
     let mut text = String::new();
     grid(&mut text, &tree, BufferId::FRAME, Palette::Plain).unwrap();
@@ -316,8 +316,8 @@ fn capture_with_gap() -> Vec<u8> {
 fn tui_never_shows_copies_or_saves_a_gap_as_zeros() {
     let capture = Capture::from_bytes(vec![capture_with_gap()]).unwrap();
     let session = Session::new(capture, Options::default());
-    session.run(&mut Digest::new(Catalogue::current()));
-    let mut tui = screens::Session::on(Live::new(&session, Catalogue::current()), 140, 40);
+    session.run(&mut SchemaSummariser::new(Catalogue::current()));
+    let mut tui = screens::Session::on(SessionSource::new(&session, Catalogue::current()), 140, 40);
     tui.press("j <enter> G i");
     let screen = tui.screen(140, 40);
     assert!(screen.contains("int32     -"), "{screen}");

@@ -3,7 +3,7 @@
 use kafscope::{
     decode::log,
     encode,
-    render::{Head, JsonLine, write_json},
+    render::{DecodedAs, JsonLine, write_json},
     tree::Builder,
 };
 use serde_json::{Value as Json, json};
@@ -87,7 +87,7 @@ impl std::io::Write for WriteSizes {
 fn large_values_are_written_in_chunks() {
     let batch = Batch::new(0, 0).record(0, None, Some(&vec![b'x'; 4 << 20]), &[]);
     let (tree, ()) = Builder::build(batch.bytes(), log);
-    let line = JsonLine::new(&tree, &Head::Records);
+    let line = JsonLine::new(&tree, &DecodedAs::Records);
     let mut out = WriteSizes::default();
     write_json(&mut out, &line).unwrap();
     assert!(out.total > 8 << 20);

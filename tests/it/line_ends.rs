@@ -3,8 +3,8 @@
 use std::fs;
 
 use kafscope::{
-    hextext::{Candidate, Reading, read},
-    tui::{Bare, Exchanges},
+    hextext::{Candidate, ParseOutcome, read},
+    tui::{EmptySource, Exchanges},
 };
 
 use crate::program::kafscope;
@@ -76,7 +76,7 @@ fn pastes() -> Vec<(String, String)> {
 
 fn candidates(text: &str) -> Option<Vec<Candidate>> {
     match read(text.as_bytes()) {
-        Reading::Bytes(candidates) => Some(candidates),
+        ParseOutcome::Bytes(candidates) => Some(candidates),
         _ => None,
     }
 }
@@ -113,7 +113,7 @@ fn decode_prints_the_same_for_every_line_end() {
 fn tui_opens_the_same_for_every_line_ending() {
     for (name, text) in pastes() {
         let [lf, crlf, cr] = endings(&text).map(|text| {
-            let pages = Bare.pasted(&text)?;
+            let pages = EmptySource.pasted(&text)?;
             Ok::<_, String>(
                 pages
                     .iter()
@@ -130,7 +130,7 @@ fn tui_opens_the_same_for_every_line_ending() {
 fn errors_have_the_same_position_for_every_line_ending() {
     let text = "00 00 00 12\n00 03 00 00\n00 00 000 2c\n";
     let [lf, crlf, cr] = endings(text).map(|text| match read(text.as_bytes()) {
-        Reading::Refused(refusal) => refusal,
+        ParseOutcome::Refused(refusal) => refusal,
         other => panic!("{other:?}"),
     });
     assert_eq!(lf.place.line, 3);

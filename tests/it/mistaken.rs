@@ -2,7 +2,7 @@
 //! and records.
 
 use kafscope::{
-    decode::{Claim, Framing, Subject, diagnose, pieces},
+    decode::{DecodeAs, Framing, Subject, diagnose, split_messages},
     encode::{body, example, request_frame, response_frame},
     records::Polynomial,
     schema::{ApiKey, Catalogue, Direction},
@@ -15,9 +15,9 @@ const PRODUCE: ApiKey = ApiKey(0);
 const JOIN_GROUP: ApiKey = ApiKey(11);
 const HEARTBEAT: ApiKey = ApiKey(12);
 
-fn first_diagnosis(claim: Claim, bytes: &[u8]) -> String {
+fn first_diagnosis(claim: DecodeAs, bytes: &[u8]) -> String {
     let catalogue = Catalogue::current();
-    let framing = pieces(catalogue, claim, bytes).remove(0).framing;
+    let framing = split_messages(catalogue, claim, bytes).remove(0).framing;
     let repairs = diagnose(catalogue, Subject::Message(claim, framing), bytes);
     repairs.first().map_or("nothing".to_owned(), |repair| {
         format!("{:#06x} {}", repair.problem().span.at, repair.message)
@@ -44,11 +44,14 @@ fn a_matching_size_prefix_is_treated_as_a_size() {
     let catalogue = Catalogue::current();
     let bytes = unhex("00000008000000070000190000");
     let bytes = &bytes[..12];
-    let claim = Claim::Responses {
+    let claim = DecodeAs::Responses {
         api: HEARTBEAT,
         version: 4,
     };
-    assert_eq!(pieces(catalogue, claim, bytes)[0].framing, Framing::Sized);
+    assert_eq!(
+        split_messages(catalogue, claim, bytes)[0].framing,
+        Framing::Sized
+    );
     assert_eq!(
         first_diagnosis(claim, bytes),
         "0x0009 ThrottleTimeMs of HeartbeatResponse is missing"
@@ -66,8 +69,11 @@ fn a_matching_size_prefix_is_treated_as_a_size() {
                 continue;
             }
             let bytes = response_without_leading_bytes(api, version, 4);
-            let claim = Claim::Responses { api, version };
-            assert_eq!(pieces(catalogue, claim, &bytes)[0].framing, Framing::Sized);
+            let claim = DecodeAs::Responses { api, version };
+            assert_eq!(
+                split_messages(catalogue, claim, &bytes)[0].framing,
+                Framing::Sized
+            );
             let repairs = diagnose(catalogue, Subject::Message(claim, Framing::Sized), &bytes);
             n_cases += 1;
             let is_named = repairs
@@ -87,7 +93,7 @@ fn diagnoses_wrong_direction_swapped_header_and_byte_order() {
     let catalogue = Catalogue::current();
     let body = example_body(JOIN_GROUP, Direction::Request, 5);
     let request = request_frame(catalogue, JOIN_GROUP, 5, 7, Some("client"), &body);
-    let claim = Claim::Responses {
+    let claim = DecodeAs::Responses {
         api: HEARTBEAT,
         version: 3,
     };
@@ -98,7 +104,7 @@ fn diagnoses_wrong_direction_swapped_header_and_byte_order() {
     let mut swapped = request.clone();
     swapped[4..8].rotate_left(2);
     assert_eq!(
-        first_diagnosis(Claim::Requests, &swapped),
+        first_diagnosis(DecodeAs::Requests, &swapped),
         "0x0004 the API key and version are swapped: with key 11 before version 5, the \
          bytes are a valid JoinGroupRequest"
     );
@@ -112,19 +118,19 @@ fn diagnoses_wrong_direction_swapped_header_and_byte_order() {
     let little = "all integers are little-endian, expected big-endian (network byte order); \
          otherwise the bytes are a valid DeleteGroupsRequest version 1";
     assert_eq!(
-        first_diagnosis(Claim::Requests, &bytes),
+        first_diagnosis(DecodeAs::Requests, &bytes),
         format!("0x0000 {little}")
     );
     // A correct size prefix is not part of the diagnosis.
     bytes[..4].reverse();
     assert_eq!(
-        first_diagnosis(Claim::Requests, &bytes),
+        first_diagnosis(DecodeAs::Requests, &bytes),
         format!("0x0004 {little}")
     );
     // InitProducerId v4 has no strings, and the correlation id looks like a Produce v7 header.
     let body = example_body(ApiKey(22), Direction::Response, 4);
     let response = response_frame(catalogue, ApiKey(22), 4, 7, &body);
-    let repair = first_diagnosis(Claim::Requests, &response);
+    let repair = first_diagnosis(DecodeAs::Requests, &response);
     assert!(
         repair.starts_with("0x0004 the bytes are a valid response of InitProducerId 5"),
         "{repair}"
@@ -147,13 +153,13 @@ fn a_mistake_in_embedded_data_is_attributed_to_that_data() {
     // Version 1, one topic, no user data, no partitions.
     assert_eq!(
         first_diagnosis(
-            Claim::Requests,
+            DecodeAs::Requests,
             &with("0001 00000001 0001 74 ffffffff 00000000")
         ),
         "nothing"
     );
     let repair = first_diagnosis(
-        Claim::Requests,
+        DecodeAs::Requests,
         &with("0001 00000001 02 74 ffffffff 00000000"),
     );
     assert!(
@@ -177,7 +183,7 @@ fn a_mistake_in_embedded_data_is_attributed_to_that_data() {
     value["RequestData"] = Json::from(hex);
     let body = body(envelope, &value).unwrap();
     let bytes = request_frame(catalogue, ApiKey(58), 0, 7, Some("client"), &body);
-    let repair = first_diagnosis(Claim::Requests, &bytes);
+    let repair = first_diagnosis(DecodeAs::Requests, &bytes);
     assert!(
         repair.ends_with(
             "in RequestData: the tagged-fields byte (00) at the end of HeartbeatRequest is \
@@ -298,12 +304,12 @@ fn diagnoses_record_batch_encoding_mistakes() {
         ),
     ];
     for (records, expected) in cases {
-        let repair = first_diagnosis(Claim::Requests, &produce(7, &records));
+        let repair = first_diagnosis(DecodeAs::Requests, &produce(7, &records));
         assert!(repair.contains(expected), "{expected}: {repair}");
     }
     // The offset points into the faulty batch, which is 70 bytes later when it comes second.
     let offset_of = |records: &[u8]| {
-        let repair = first_diagnosis(Claim::Requests, &produce(7, records));
+        let repair = first_diagnosis(DecodeAs::Requests, &produce(7, records));
         u32::from_str_radix(&repair[2..6], 16).unwrap()
     };
     let wrong = batch(2, 4, &right);
@@ -371,7 +377,7 @@ fn diagnoses_a_missing_records_length() {
         bytes.drain(at..content);
         bytes[3] -= u8::try_from(length.len()).unwrap();
         assert_eq!(
-            first_diagnosis(Claim::Requests, &bytes),
+            first_diagnosis(DecodeAs::Requests, &bytes),
             format!(
                 "{at:#06x} the length of Records is missing: expected {right} before the record \
          batch"
@@ -497,7 +503,7 @@ fn diagnoses_two_requests_without_size_prefixes() {
     let body = example_body(HEARTBEAT, Direction::Request, 4);
     let request = request_frame(catalogue, HEARTBEAT, 4, 7, Some("client"), &body);
     let both = [&request[4..], &request[4..]].concat();
-    let repair = first_diagnosis(Claim::Requests, &both);
+    let repair = first_diagnosis(DecodeAs::Requests, &both);
     assert!(
         repair.contains("followed by a valid HeartbeatRequest version 4 without a size prefix"),
         "{repair}"
@@ -540,7 +546,7 @@ fn delete_groups() -> Vec<u8> {
 #[test]
 fn diagnoses_corruption_by_text_conversion() {
     let frame = delete_groups();
-    let sized = |bytes: &[u8]| first_diagnosis(Claim::Requests, bytes);
+    let sized = |bytes: &[u8]| first_diagnosis(DecodeAs::Requests, bytes);
     assert_eq!(sized(&frame), "nothing");
     let mut crlf = frame.clone();
     crlf.insert(26, b'\r');
@@ -575,7 +581,7 @@ fn diagnoses_a_doubled_size_prefix() {
     for size in [37_u32, 33] {
         let twice = [&size.to_be_bytes(), frame.as_slice()].concat();
         assert_eq!(
-            first_diagnosis(Claim::Requests, &twice),
+            first_diagnosis(DecodeAs::Requests, &twice),
             "0x0000 the message has two size prefixes: these 4 bytes are followed by the \
          real size, 33 (0x21)"
         );
@@ -604,7 +610,7 @@ fn a_request_of_a_newer_version_stays_a_request() {
 fn diagnoses_nul_terminated_strings() {
     let repair = |body: &str| {
         let request = request_of(DELETE_GROUPS_1, 7, body);
-        first_diagnosis(Claim::Requests, &request)
+        first_diagnosis(DecodeAs::Requests, &request)
     };
     assert_eq!(
         repair("00000002 0003 6f6e65 00 0003 74776f 00"),
@@ -623,7 +629,7 @@ fn diagnoses_nul_terminated_strings() {
 fn diagnoses_swapped_fields() {
     let body = "00000001 00000001 00000000 0000000000000009 0001 74 00007530";
     assert_eq!(
-        first_diagnosis(Claim::Requests, &request_of("0015 0000", 7, body)),
+        first_diagnosis(DecodeAs::Requests, &request_of("0015 0000", 7, body)),
         "0x0014 Partitions comes before Name, but should come after it"
     );
 }
@@ -638,7 +644,7 @@ fn an_excessive_size_is_not_treated_as_truncation() {
         let size = u8::try_from(truncated.len() - 4 + more).unwrap();
         truncated[3] = size;
         assert_eq!(
-            first_diagnosis(Claim::Requests, &truncated) == "nothing",
+            first_diagnosis(DecodeAs::Requests, &truncated) == "nothing",
             is_truncated,
             "{more}"
         );

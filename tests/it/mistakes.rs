@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use kafscope::{
-    decode::{Claim, Framing, Subject, diagnose, request, response},
+    decode::{DecodeAs, Framing, Subject, diagnose, request, response},
     encode::{request_frame, response_frame},
     event::{Descend, Node, Prefix, Problem, Role, Severity, Shape, Sink, Value},
     schema::{ApiKey, Catalogue, Direction, Kind},
@@ -269,11 +269,11 @@ fn every_known_mistake_is_diagnosed_at_its_offset() {
                     Some("client-1"),
                     &vector.body,
                 ),
-                Claim::Requests,
+                DecodeAs::Requests,
             ),
             Direction::Response => (
                 response_frame(catalogue, api, plan.version, 7, &vector.body),
-                Claim::Responses {
+                DecodeAs::Responses {
                     api,
                     version: plan.version,
                 },
@@ -285,8 +285,8 @@ fn every_known_mistake_is_diagnosed_at_its_offset() {
         let leaves = |bytes: &[u8]| {
             let mut leaves = Leaves::default();
             match claim {
-                Claim::Requests => request(catalogue, Framing::Sized, bytes, &mut leaves),
-                Claim::Responses { api, version } => {
+                DecodeAs::Requests => request(catalogue, Framing::Sized, bytes, &mut leaves),
+                DecodeAs::Responses { api, version } => {
                     response(catalogue, Framing::Sized, bytes, api, version, &mut leaves)
                 }
             };

@@ -5,9 +5,9 @@ mod topic_ids;
 use etherparse::PacketBuilder;
 use kafscope::{
     encode::{body, request_frame, response_frame, smallest},
-    render::{Cut, Wording, columns},
+    render::{Truncation, Wording, node_text},
     schema::{ApiKey, Catalogue, Direction},
-    session::{Capture, Digest, Options, Session},
+    session::{Capture, Options, SchemaSummariser, Session},
     tree::Tree,
 };
 use serde_json::{Value as Json, json};
@@ -101,7 +101,7 @@ impl Traffic {
         file.extend(self.packets);
         let capture = Capture::from_bytes(vec![file]).unwrap();
         let session = Session::new(capture, Options::default());
-        session.run(&mut Digest::new(Catalogue::current()));
+        session.run(&mut SchemaSummariser::new(Catalogue::current()));
         session
     }
 }
@@ -121,7 +121,7 @@ fn rendered_value(tree: &Tree, path: &str) -> String {
         .filter(|&id| tree.value(id).is_some())
         .find(|&id| tree.path(id) == path)
         .unwrap_or_else(|| panic!("no {path}"));
-    columns(tree, id, Wording::Counted, Cut::Wide)
+    node_text(tree, id, Wording::Counted, Truncation::Wide)
         .unwrap()
         .value
         .unwrap()
@@ -190,7 +190,7 @@ fn names_resolve_across_the_capture() {
     let ty = tree
         .nodes()
         .find(|&id| tree.path(id) == key)
-        .and_then(|id| columns(&tree, id, Wording::Counted, Cut::Wide))
+        .and_then(|id| node_text(&tree, id, Wording::Counted, Truncation::Wide))
         .map(|columns| columns.ty);
     assert_eq!(ty.as_deref(), Some("OffsetCommitKey"));
     // Names in the message itself take precedence.

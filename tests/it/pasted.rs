@@ -3,7 +3,7 @@
 use crate::{browsing::capture, screens::Session};
 use kafscope::{
     schema::Catalogue,
-    tui::{Bare, Effect, Exchanges, Live, Msg, Work},
+    tui::{Effect, EmptySource, Exchanges, Msg, SessionSource, Work},
 };
 use ratatui::crossterm::event::KeyCode;
 
@@ -35,7 +35,7 @@ fn heading<E: Exchanges>(session: &Session<E>) -> String {
 
 #[test]
 fn pasted_messages_are_listed_and_navigable() {
-    let mut session = pasted(Bare);
+    let mut session = pasted(EmptySource);
     let screen = lines(&session);
     assert_eq!(heading(&session), "pasted message 1 of 2");
     assert!(
@@ -76,7 +76,7 @@ fn pasted_messages_are_listed_and_navigable() {
 
 #[test]
 fn escape_leaves_pasted_messages_only_if_there_is_a_capture() {
-    let mut session = pasted(Bare);
+    let mut session = pasted(EmptySource);
     session.press("<esc> <esc> <esc>");
     assert_eq!(heading(&session), "pasted message 1 of 2");
     assert!(
@@ -87,7 +87,7 @@ fn escape_leaves_pasted_messages_only_if_there_is_a_capture() {
     // `q` closes the view, not the TUI.
     assert_eq!(session.press("A q"), Effect::None);
     assert_eq!(heading(&session), "pasted message 1 of 2");
-    let mut session = pasted(Live::new(capture(), Catalogue::current()));
+    let mut session = pasted(SessionSource::new(capture(), Catalogue::current()));
     assert!(heading(&session).ends_with("Esc goes back to the exchanges"));
     session.press("<esc>");
     assert!(
@@ -99,7 +99,7 @@ fn escape_leaves_pasted_messages_only_if_there_is_a_capture() {
 
 #[test]
 fn search_covers_all_pasted_messages() {
-    let mut session = pasted(Bare);
+    let mut session = pasted(EmptySource);
     session.enter("/", ".generationid");
     assert_eq!(heading(&session), "pasted message 2 of 2");
     let screen = session.screen(80, 24);
@@ -120,7 +120,7 @@ fn search_covers_all_pasted_messages() {
 
 #[test]
 fn search_runs_in_the_background_on_the_edited_bytes() {
-    let mut session = pasted(Bare);
+    let mut session = pasted(EmptySource);
     // The first letter of the topic.
     session.enter(":", "offset 18");
     session.press("c 6 1 <esc> n");
@@ -154,7 +154,7 @@ fn search_runs_in_the_background_on_the_edited_bytes() {
 
 #[test]
 fn numbers_and_problem_keys_apply_to_the_pasted_list() {
-    let mut session = pasted(Live::new(capture(), Catalogue::current()));
+    let mut session = pasted(SessionSource::new(capture(), Catalogue::current()));
     session.enter(":", "2");
     assert!(heading(&session).starts_with("pasted message 2 of 2"));
     session.enter(":", "3");
@@ -175,8 +175,8 @@ fn numbers_and_problem_keys_apply_to_the_pasted_list() {
 
 #[test]
 fn messages_from_a_file_are_numbered_separately() {
-    let mut session = pasted(Bare);
-    session.app.name_file("dump.txt".to_owned(), 2);
+    let mut session = pasted(EmptySource);
+    session.app.set_paste_file("dump.txt".to_owned(), 2);
     assert_eq!(heading(&session), "dump.txt: message 1 of 2");
     session.send(Msg::Paste(TWO.to_owned()));
     assert_eq!(heading(&session), "pasted message 3 of 4");
@@ -186,7 +186,7 @@ fn messages_from_a_file_are_numbered_separately() {
 
 #[test]
 fn the_footer_shows_edit_keys_while_editing() {
-    let mut session = pasted(Bare);
+    let mut session = pasted(EmptySource);
     session.press("c");
     let screen = lines(&session);
     let footer = screen.last().unwrap();
@@ -206,7 +206,7 @@ fn the_footer_shows_edit_keys_while_editing() {
 
 #[test]
 fn filtering_requires_a_capture() {
-    let mut session = pasted(Bare);
+    let mut session = pasted(EmptySource);
     session.press("f");
     assert!(
         session
@@ -214,7 +214,7 @@ fn filtering_requires_a_capture() {
             .contains("there is no capture to filter")
     );
     // With a capture, the filter shows the matching exchanges.
-    let mut session = pasted(Live::new(capture(), Catalogue::current()));
+    let mut session = pasted(SessionSource::new(capture(), Catalogue::current()));
     session.enter("f", "api == \"Produce\"");
     assert!(
         heading(&session).contains("of 35 of 132"),

@@ -2,11 +2,11 @@
 //! truncated or corrupted at every byte.
 
 use kafscope::{
-    decode::{Lead, content, structure},
+    decode::{StructurePrefix, content, structure},
     encode::{body, request_frame, response_frame, smallest},
     event::{Code, Severity},
     payload::named_content,
-    render::{Cut, Head, Palette, Wording, grid, json_message, object_tree},
+    render::{DecodedAs, Palette, Truncation, Wording, grid, json_message, object_tree},
     schema::{ApiKey, Catalogue, Direction, Plan},
     tree::{Builder, Secrecy, Tree},
     wire::BufferId,
@@ -35,9 +35,9 @@ pub(crate) fn encoded(name: &str, version: i16, values: &Json) -> Vec<u8> {
 pub(crate) fn decoded(name: &str, version: i16, bytes: &[u8]) -> (Tree, Json) {
     let plan = plan(name, version);
     let (tree, ()) = Builder::build(bytes.to_vec(), |bytes, sink| {
-        structure(plan, Lead::None, bytes, sink);
+        structure(plan, StructurePrefix::None, bytes, sink);
     });
-    let line = Json::Object(json_message(&tree, &Head::Structure(plan)));
+    let line = Json::Object(json_message(&tree, &DecodedAs::Structure(plan)));
     (tree, line)
 }
 
@@ -46,7 +46,12 @@ pub(crate) fn decoded(name: &str, version: i16, bytes: &[u8]) -> (Tree, Json) {
 pub(crate) fn looked_into(name: &str, version: i16, bytes: &[u8]) -> Json {
     let audited = |bytes: &[u8]| {
         let mut audit = Audit::new(bytes.len());
-        structure(plan(name, version), Lead::None, bytes, &mut audit);
+        structure(
+            plan(name, version),
+            StructurePrefix::None,
+            bytes,
+            &mut audit,
+        );
         audit.finish()
     };
     audited(bytes);
@@ -411,7 +416,14 @@ fn recognises_sasl_tokens_and_masks_their_secrets() {
         let (mut tree, line) = decoded("SaslAuthenticateRequest", 2, &bytes);
         let outputs = |tree: &Tree, line: &Json| {
             let mut text = line.to_string();
-            object_tree(&mut text, tree, Wording::Counted, Cut::Wide, Palette::Plain).unwrap();
+            object_tree(
+                &mut text,
+                tree,
+                Wording::Counted,
+                Truncation::Wide,
+                Palette::Plain,
+            )
+            .unwrap();
             grid(&mut text, tree, BufferId::FRAME, Palette::Plain).unwrap();
             text
         };
@@ -424,7 +436,10 @@ fn recognises_sasl_tokens_and_masks_their_secrets() {
         assert!(!text.contains(secret), "{text}");
         assert!(!text.contains(&hex(secret.as_bytes())), "{text}");
         tree.set_secrecy(Secrecy::Show);
-        let line = json_message(&tree, &Head::Structure(plan("SaslAuthenticateRequest", 2)));
+        let line = json_message(
+            &tree,
+            &DecodedAs::Structure(plan("SaslAuthenticateRequest", 2)),
+        );
         assert_eq!(line["value"]["AuthBytes"], hex(token));
         assert!(outputs(&tree, &Json::Object(line)).contains(secret));
     }

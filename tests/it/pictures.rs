@@ -5,8 +5,8 @@ use std::fmt::Write;
 
 use kafscope::{
     schema::Catalogue,
-    session::{Digest, Input, Options},
-    tui::Live,
+    session::{Input, Options, SchemaSummariser},
+    tui::SessionSource,
 };
 use ratatui::{
     buffer::{Buffer, Cell},
@@ -34,9 +34,9 @@ fn pictures_show_what_the_program_draws() {
         Options::default(),
     )
     .unwrap();
-    capture.run(&mut Digest::new(Catalogue::current()));
+    capture.run(&mut SchemaSummariser::new(Catalogue::current()));
     for (name, keys) in PICTURES {
-        let live = Live::new(&capture, Catalogue::current());
+        let live = SessionSource::new(&capture, Catalogue::current());
         let mut session = Session::on(live, SIZE.0, SIZE.1);
         session.press(keys);
         let drawn = picture(&session.buffer(SIZE.0, SIZE.1));

@@ -6,7 +6,7 @@ use std::{
 };
 
 use kafscope::{
-    render::{Cut, Palette, Parts, message},
+    render::{Palette, Parts, Truncation, message},
     tree::Tree,
 };
 
@@ -45,7 +45,7 @@ pub(crate) fn text(tree: &Tree) -> String {
         &mut text,
         tree,
         Parts::All,
-        Cut::Wide,
+        Truncation::Wide,
         Palette::Plain,
         |_| None,
     )

@@ -2,10 +2,10 @@
 //! and consistency checks.
 
 use kafscope::{
-    decode::{Lead, log, structure},
+    decode::{StructurePrefix, log, structure},
     event::{Code, Severity},
-    records::{Codec, are_records},
-    render::{Head, json_message},
+    records::{Codec, looks_like_records},
+    render::{DecodedAs, json_message},
     schema::Catalogue,
     tree::{Builder, Tree},
 };
@@ -22,7 +22,7 @@ pub(crate) fn decode(bytes: &[u8]) -> (Tree, Json) {
     log(bytes, &mut audit);
     audit.finish();
     let (tree, ()) = Builder::build(bytes.to_vec(), log);
-    let json = json_message(&tree, &Head::Records);
+    let json = json_message(&tree, &DecodedAs::Records);
     (tree, json["value"].clone())
 }
 
@@ -348,11 +348,11 @@ fn decode_fetch(records: &[u8]) -> (Tree, Json) {
     let plan = Catalogue::current().plan("FetchResponse", 4).unwrap();
     let (tree, ()) = Builder::build(body, |bytes, sink| {
         let mut audit = Audit::new(bytes.len());
-        structure(plan, Lead::None, bytes, &mut audit);
+        structure(plan, StructurePrefix::None, bytes, &mut audit);
         audit.finish();
-        structure(plan, Lead::None, bytes, sink);
+        structure(plan, StructurePrefix::None, bytes, sink);
     });
-    let json = json_message(&tree, &Head::Structure(plan));
+    let json = json_message(&tree, &DecodedAs::Structure(plan));
     let records = json["value"]["Responses"][0]["Partitions"][0]["Records"].clone();
     (tree, records)
 }
@@ -391,7 +391,7 @@ fn non_record_bytes_stay_a_single_value() {
         &[0xff; 80],
         b"GET / HTTP/1.1\r\nHost: example.com\r\n",
     ] {
-        assert!(!are_records(bytes), "{bytes:?}");
+        assert!(!looks_like_records(bytes), "{bytes:?}");
         let (tree, json) = decode_fetch(bytes);
         assert_eq!(problems(&tree), []);
         assert!(json.is_string());
@@ -406,7 +406,7 @@ fn non_record_bytes_stay_a_single_value() {
     };
     for len in 0..2_000 {
         let bytes: Vec<u8> = (0..len % 300).map(|_| random()).collect();
-        assert!(!are_records(&bytes), "{bytes:?}");
+        assert!(!looks_like_records(&bytes), "{bytes:?}");
     }
     // A batch with one corrupt byte is still recognised.
     let good = sample().bytes();
@@ -414,7 +414,7 @@ fn non_record_bytes_stay_a_single_value() {
         for mask in [0x01, 0x80, 0xff] {
             let mut bytes = good.clone();
             bytes[at] ^= mask;
-            assert!(are_records(&bytes), "{at} {mask:02x}");
+            assert!(looks_like_records(&bytes), "{at} {mask:02x}");
         }
     }
 }

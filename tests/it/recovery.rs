@@ -569,7 +569,7 @@ fn similar_protocols_are_not_detected_as_kafka() {
         }
     }
     let session = session(capture(&conn.packets, 65535));
-    assert!(session.absence().contains("ZooKeeper"));
+    assert!(session.explain_no_exchanges().contains("ZooKeeper"));
 }
 
 #[test]

@@ -7,11 +7,11 @@ use kafscope::{
     encode::{request_frame, response_frame},
     render::ExchangeField as Field,
     schema::{ApiKey, Catalogue},
-    session::{Digest, Direction, Input, Options, Origin, Reading},
+    session::{Direction, Input, Options, Origin, Reading, SchemaSummariser},
     tree::Builder,
     tui::{
-        App, Bare, Effect, Exchanges, Existing, From, Live, Msg, Page, Row, Side, Status, Step,
-        Target, Text, View, draw, perform,
+        App, DecodedMessage, Effect, EmptySource, Exchanges, Existing, Msg, Row, SeekOrigin,
+        SessionSource, Side, Status, Step, Target, View, ViewText, draw, perform,
     },
 };
 use ratatui::{
@@ -91,7 +91,7 @@ impl Exchanges for Sample {
 
     fn seek(
         &self,
-        from: &From,
+        from: &SeekOrigin,
         _: Target,
         step: Step,
         _: &dyn Fn() -> bool,
@@ -108,11 +108,11 @@ impl Exchanges for Sample {
         _: usize,
         _: &dyn Fn() -> bool,
         _: &mut dyn FnMut(usize),
-    ) -> Text {
-        Text::new("remarks", "sample.pcap: packet 9 is cut")
+    ) -> ViewText {
+        ViewText::new("remarks", "sample.pcap: packet 9 is cut")
     }
 
-    fn pasted(&self, _: &str) -> Result<Vec<Page>, String> {
+    fn pasted(&self, _: &str) -> Result<Vec<DecodedMessage>, String> {
         Err("no paste".to_owned())
     }
 
@@ -146,7 +146,7 @@ impl Exchanges for Sample {
         Some(row)
     }
 
-    fn message(&self, idx: usize, side: Side) -> Option<Page> {
+    fn message(&self, idx: usize, side: Side) -> Option<DecodedMessage> {
         let (api, version) = self.api(idx);
         let bytes = self.0[idx][side as usize].clone()?;
         let catalogue = Catalogue::current();
@@ -165,7 +165,7 @@ impl Exchanges for Sample {
             ..Origin::default()
         };
         let len = tree.buffers()[0].bytes.len();
-        Some(Page {
+        Some(DecodedMessage {
             tree,
             decoded: Some(decoded),
             origins: vec![origin(0..half, 4), origin(half..len, 6)],
@@ -179,7 +179,7 @@ impl Exchanges for Sample {
         side: Side,
         bytes: &[u8],
         reading: &Reading,
-    ) -> Option<Page> {
+    ) -> Option<DecodedMessage> {
         let (api, version) = self.api(idx?);
         let catalogue = Catalogue::current();
         let (direction, api, version) = match reading {
@@ -204,7 +204,7 @@ impl Exchanges for Sample {
                     response(catalogue, Framing::Sized, bytes, api, version, sink)
                 }
             });
-        Some(Page {
+        Some(DecodedMessage {
             tree,
             decoded: Some(decoded),
             origins: Vec::new(),
@@ -832,8 +832,8 @@ fn switches_between_compressed_and_decompressed_bytes() {
         Options::default(),
     )
     .unwrap();
-    capture.run(&mut Digest::new(Catalogue::current()));
-    let live = Live::new(&capture, Catalogue::current());
+    capture.run(&mut SchemaSummariser::new(Catalogue::current()));
+    let live = SessionSource::new(&capture, Catalogue::current());
     let mut session = Session::on(live, 200, 50);
     session.press(&format!("{}<enter>", "j ".repeat(22)));
     assert!(
@@ -865,7 +865,7 @@ fn switches_between_compressed_and_decompressed_bytes() {
 
 #[test]
 fn a_pasted_message_can_be_edited() {
-    let mut session = Session::on(Bare, 160, 50);
+    let mut session = Session::on(EmptySource, 160, 50);
     let paste = "00000014 0012 0003 00000007 0001 61 00 0561626364 0431323300";
     let effect = session.app.update(Msg::Paste(paste.to_owned()));
     session.carry(effect);

@@ -1,7 +1,7 @@
 //! Masking of secrets in unusual tokens, and wherever output repeats bytes.
 
 use kafscope::{
-    decode::{Lead, Subject, diagnose, structure},
+    decode::{StructurePrefix, Subject, diagnose, structure},
     schema::Catalogue,
     tree::Builder,
 };
@@ -41,7 +41,7 @@ fn diagnosis_excerpts_mask_the_same_bytes_as_the_grid() {
     bytes.extend([0, 0]);
     let plan = plan(API, 1);
     let (mut tree, ()) = Builder::build(bytes.clone(), |bytes, sink| {
-        structure(plan, Lead::None, bytes, sink);
+        structure(plan, StructurePrefix::None, bytes, sink);
     });
     let subject = Subject::Structure(plan);
     for repair in diagnose(Catalogue::current(), subject, &bytes) {

@@ -5,7 +5,7 @@ use std::{fs, io::Write};
 use flate2::{Compression, write::GzEncoder};
 use kafscope::{
     records::Codec,
-    session::{Plain, Segment},
+    session::{MappedFile, Segment},
 };
 use serde_json::Value as Json;
 
@@ -219,7 +219,7 @@ fn batches_cover_every_byte_of_a_corrupt_segment() {
     let complete = segment();
     let check = |bytes: &[u8]| {
         let (_dir, path) = file("any", bytes);
-        let plain = Plain::open(path.as_ref()).unwrap();
+        let plain = MappedFile::open(path.as_ref()).unwrap();
         let mut segment = Segment::new(&plain);
         let mut at = 0;
         for batch in segment.by_ref() {
@@ -248,7 +248,7 @@ fn requests_and_text_are_not_segments() {
         Vec::new(),
         vec![0; 100],
     ] {
-        assert!(!Segment::starts(&bytes));
+        assert!(!Segment::starts_with_valid_batch(&bytes));
     }
 }
 
@@ -347,27 +347,33 @@ fn messages_containing_batches_are_not_segments() {
     ]
     .concat();
     let frame = [&(body.len() as u32).to_be_bytes(), body.as_slice()].concat();
-    assert!(!Segment::is_one(&frame, false));
-    assert!(!Segment::is_one(
+    assert!(!Segment::is_segment(&frame, false));
+    assert!(!Segment::is_segment(
         &[frame.clone(), frame.clone()].concat(),
         true
     ));
-    assert!(!Segment::is_one(&[&frame, &frame[..90]].concat(), false));
+    assert!(!Segment::is_segment(
+        &[&frame, &frame[..90]].concat(),
+        false
+    ));
     // A message without its size prefix: data follows the batches, or their length precedes them.
     let tail = [0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 9, 0, 0, 0, 0];
-    assert!(!Segment::is_one(&[body.as_slice(), &tail].concat(), false));
+    assert!(!Segment::is_segment(
+        &[body.as_slice(), &tail].concat(),
+        false
+    ));
     let batches = &body[40..];
     let len = batches.len();
-    assert!(!Segment::is_one(
+    assert!(!Segment::is_segment(
         &[&body[..40], &(len as u32).to_be_bytes(), batches].concat(),
         false
     ));
     let varint = [(len + 1) as u8 | 0x80, ((len + 1) >> 7) as u8];
     let flexible = [&body[..40], &varint, batches, &[0; 3]].concat();
-    assert!(!Segment::is_one(&flexible, false));
+    assert!(!Segment::is_segment(&flexible, false));
     // Otherwise the bytes are a damaged segment, even if preallocated or truncated.
     for end in [&batches[..0], &[0; 4096], &batches[..70], &batches[..30]] {
-        assert!(Segment::is_one(&[body.as_slice(), end].concat(), false));
+        assert!(Segment::is_segment(&[body.as_slice(), end].concat(), false));
     }
 }
 
@@ -398,13 +404,16 @@ fn an_archive_ending_in_a_segment_is_not_a_segment() {
     // The POSIX, GNU and pre-POSIX formats.
     for magic in [b"ustar\x0000".as_slice(), b"ustar  \0", b""] {
         for is_named in [true, false] {
-            assert!(!Segment::is_one(&in_tar(magic, 0), is_named), "{magic:?}");
+            assert!(
+                !Segment::is_segment(&in_tar(magic, 0), is_named),
+                "{magic:?}"
+            );
         }
     }
-    assert!(Segment::is_one(&in_tar(b"", 1), false));
+    assert!(Segment::is_segment(&in_tar(b"", 1), false));
     for prefix in [b"!<arch>\n".as_slice(), b"070701"] {
         assert!(
-            !Segment::is_one(&[prefix, &batches].concat(), false),
+            !Segment::is_segment(&[prefix, &batches].concat(), false),
             "{prefix:?}"
         );
     }

@@ -4,7 +4,7 @@ use std::sync::OnceLock;
 
 use kafscope::{
     schema::Catalogue,
-    tui::{Exchanges, Live, Msg, Side},
+    tui::{Exchanges, Msg, SessionSource, Side},
 };
 use ratatui::{
     buffer::{Buffer, Cell},
@@ -32,15 +32,15 @@ fn sizes(seed: usize) -> impl Iterator<Item = (u16, u16)> {
 fn bytes() -> &'static [u8] {
     static BYTES: OnceLock<Vec<u8>> = OnceLock::new();
     BYTES.get_or_init(|| {
-        let live = Live::new(capture(), Catalogue::current());
+        let live = SessionSource::new(capture(), Catalogue::current());
         let page = live.message(EXCHANGE, Side::Request).unwrap();
         page.tree.buffers()[0].bytes.to_vec()
     })
 }
 
 /// A TUI with the grid focused and the cursor on `byte`.
-fn at_byte(byte: usize) -> Session<Live<'static>> {
-    let live = Live::new(capture(), Catalogue::current());
+fn at_byte(byte: usize) -> Session<SessionSource<'static>> {
+    let live = SessionSource::new(capture(), Catalogue::current());
     let mut tui = Session::on(live, LARGEST.0, LARGEST.1);
     tui.enter(":", &(EXCHANGE + 1).to_string());
     tui.press("<enter> <tab>");
@@ -48,7 +48,7 @@ fn at_byte(byte: usize) -> Session<Live<'static>> {
     tui
 }
 
-fn resized(tui: &mut Session<Live<'static>>, (width, height): (u16, u16)) -> Buffer {
+fn resized(tui: &mut Session<SessionSource<'static>>, (width, height): (u16, u16)) -> Buffer {
     tui.send(Msg::Resize(width, height));
     tui.buffer(width, height)
 }
@@ -152,7 +152,7 @@ fn the_selected_exchange_and_field_are_visible_at_every_size() {
         ("<enter> g z", "▾ Pro"),
     ] {
         seed += 1;
-        let live = Live::new(capture(), Catalogue::current());
+        let live = SessionSource::new(capture(), Catalogue::current());
         let mut tui = Session::on(live, LARGEST.0, LARGEST.1);
         tui.enter(":", &(EXCHANGE + 1).to_string());
         if !keys.is_empty() {

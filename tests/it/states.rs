@@ -1,6 +1,6 @@
 //! Field meanings that depend on the values of other fields in the message.
 
-use kafscope::render::{Cut, Wording, columns};
+use kafscope::render::{Truncation, Wording, node_text};
 use serde_json::{Value as Json, json};
 
 use crate::payload::{decoded, encoded};
@@ -8,7 +8,7 @@ use crate::payload::{decoded, encoded};
 fn meaning(message: &str, version: i16, values: &Json, path: &str) -> String {
     let (tree, _) = decoded(message, version, &encoded(message, version, values));
     let id = tree.nodes().find(|&id| tree.path(id) == path).unwrap();
-    columns(&tree, id, Wording::Counted, Cut::Wide)
+    node_text(&tree, id, Wording::Counted, Truncation::Wide)
         .unwrap()
         .meaning
 }

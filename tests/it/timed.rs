@@ -6,7 +6,7 @@ use etherparse::PacketBuilder;
 use kafscope::{
     encode::{body, request_frame, response_frame},
     schema::{ApiKey, Catalogue, Direction},
-    session::{Digest, Input, Options, Session},
+    session::{Input, Options, SchemaSummariser, Session},
 };
 use serde_json::Value as Json;
 
@@ -120,6 +120,6 @@ impl Traffic {
 /// Opens and indexes a capture.
 pub(crate) fn session(path: &std::path::Path) -> Session {
     let session = Session::open(&[Input::named(path)], Options::default()).unwrap();
-    session.run(&mut Digest::new(Catalogue::current()));
+    session.run(&mut SchemaSummariser::new(Catalogue::current()));
     session
 }

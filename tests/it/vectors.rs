@@ -3,9 +3,9 @@
 use std::sync::OnceLock;
 
 use kafscope::{
-    decode::{Lead, structure},
+    decode::{StructurePrefix, structure},
     encode::body,
-    render::{Head, json_message},
+    render::{DecodedAs, json_message},
     schema::{Catalogue, Plan},
     tree::{Builder, Secrecy},
 };
@@ -62,13 +62,18 @@ fn every_vector_decodes_completely_to_its_value() {
     let vectors = vectors();
     for vector in vectors {
         let mut audit = Audit::new(vector.body.len());
-        structure(vector.plan(), Lead::None, &vector.body, &mut audit);
+        structure(
+            vector.plan(),
+            StructurePrefix::None,
+            &vector.body,
+            &mut audit,
+        );
         let problems = audit.finish();
         let (mut tree, ()) = Builder::build(vector.body.clone(), |bytes, sink| {
-            structure(vector.plan(), Lead::None, bytes, sink);
+            structure(vector.plan(), StructurePrefix::None, bytes, sink);
         });
         tree.set_secrecy(Secrecy::Show);
-        let line = json_message(&tree, &Head::Structure(vector.plan()));
+        let line = json_message(&tree, &DecodedAs::Structure(vector.plan()));
         // A tagged field at its default value may be present or omitted.
         if !problems.is_empty() || !covers(&vector.value, &line["value"]) {
             failures.push(format!(
@@ -112,10 +117,10 @@ fn every_vector_fits_its_plan_only_at_its_exact_length() {
 fn every_vector_round_trips_through_json() {
     for vector in vectors() {
         let (mut tree, ()) = Builder::build(vector.body.clone(), |bytes, sink| {
-            structure(vector.plan(), Lead::None, bytes, sink);
+            structure(vector.plan(), StructurePrefix::None, bytes, sink);
         });
         tree.set_secrecy(Secrecy::Show);
-        let line = json_message(&tree, &Head::Structure(vector.plan()));
+        let line = json_message(&tree, &DecodedAs::Structure(vector.plan()));
         let bytes = body(vector.plan(), &line["value"])
             .unwrap_or_else(|error| panic!("{} {}: {error}", vector.message, vector.version));
         assert_eq!(bytes, vector.body, "{} {}", vector.message, vector.version);

@@ -25,8 +25,8 @@ use crate::{
     render::Palette,
     schema::Catalogue,
     tui::{
-        self, Bare, Bookmarks, Colours, Config, Ended, Exchanges, Live, Memory, Setup, View,
-        messages_in,
+        self, Bookmarks, Colours, Config, EmptySource, Ended, Exchanges, History, SessionSource,
+        Setup, View, messages_in,
     },
 };
 
@@ -36,7 +36,7 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
             view: Some(View::Apis),
             ..setup(output)
         };
-        return Ok(outcome(browse(args, &Bare, &setup)?));
+        return Ok(outcome(browse(args, &EmptySource, &setup)?));
     }
     if args.inputs.is_empty() {
         return Err(anyhow!(
@@ -69,7 +69,7 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
             file: Some(escape_str(&input.display().to_string())),
             ..setup(output)
         };
-        return Ok(outcome(browse(args, &Bare, &setup)?));
+        return Ok(outcome(browse(args, &EmptySource, &setup)?));
     }
     if !output.is_terminal() {
         return list::run(&list, output);
@@ -85,8 +85,8 @@ fn browse_captures(args: &Args, output: &Output) -> anyhow::Result<Outcome> {
         &args.auxiliary,
         ReadUntil::from_follow_flag(args.follow),
     )?;
-    let mut digest = session.digest();
-    let live = Live::new(&session, Catalogue::current());
+    let mut digest = session.summariser();
+    let live = SessionSource::new(&session, Catalogue::current());
     let ended = thread::scope(|scope| {
         scope.spawn(|| {
             let indexing = panic::AssertUnwindSafe(|| session.run(&mut digest));
@@ -117,9 +117,9 @@ fn browse(args: &Args, exchanges: &dyn Exchanges, setup: &Setup) -> anyhow::Resu
 fn setup(output: &Output) -> Setup {
     Setup {
         colours: colours(output),
-        config: Config::of_user(),
+        config: Config::load(),
         bookmarks: None,
-        memory: Memory::file(),
+        memory: History::file(),
         view: None,
         pasted: Vec::new(),
         file: None,

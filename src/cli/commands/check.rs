@@ -41,7 +41,7 @@ pub(super) fn run(args: &CheckArgs, output: &mut Output) -> anyhow::Result<Outco
     };
     let keep = |exchange: &Exchange| {
         let filter = filter.as_ref();
-        filter.is_none_or(|filter| filter.takes(&session, &index, exchange))
+        filter.is_none_or(|filter| filter.matches(&session, &index, exchange))
     };
     let findings = check(&session, &index, &keep, options);
     if args.json {
@@ -66,7 +66,7 @@ pub(super) fn run(args: &CheckArgs, output: &mut Output) -> anyhow::Result<Outco
         ))?;
     }
     if index.is_empty() {
-        output.note(&session.absence());
+        output.note(&session.explain_no_exchanges());
         return Ok(Outcome::Failure);
     }
     let worst = findings.iter().map(|finding| finding.severity).max();

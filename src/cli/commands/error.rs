@@ -12,7 +12,7 @@ use crate::{
 
 pub(super) fn run(args: &ErrorArgs, output: &mut Output) -> anyhow::Result<Outcome> {
     let code = ErrorCode::parse(&args.code);
-    let code = code.ok_or_else(|| anyhow!(ErrorCode::unknown(&args.code)))?;
+    let code = code.ok_or_else(|| anyhow!(ErrorCode::not_found_message(&args.code)))?;
     let retriable = code.is_retriable().unwrap_or_default();
     let meaning = code.meaning().unwrap_or_default();
     let advice = code.advice().unwrap_or_default();

@@ -60,7 +60,7 @@ pub(super) fn show(
                 segment = Segment::new(file);
             }
             let is_wanted = |batch: &Batch| batch.n == number as u64;
-            match std::iter::from_fn(|| segment.step()).find(is_wanted) {
+            match std::iter::from_fn(|| segment.next_unvalidated()).find(is_wanted) {
                 Some(batch) => print_batch(args, &name, file, &batch, output)?,
                 None => {
                     let len = segment.n();

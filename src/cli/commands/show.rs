@@ -36,7 +36,7 @@ pub(super) fn run(args: &ShowArgs, output: &mut Output) -> anyhow::Result<Outcom
     let session = indexing::index_up_to(&inputs, &args.port, &args.auxiliary, &numbers, output)?;
     let len = session.index().len();
     if len == 0 {
-        output.note(&session.absence());
+        output.note(&session.explain_no_exchanges());
         return Ok(Outcome::Failure);
     }
     let mut outcome = Outcome::Success;
@@ -52,7 +52,7 @@ pub(super) fn run(args: &ShowArgs, output: &mut Output) -> anyhow::Result<Outcom
             };
             let is_wanted = filter
                 .as_ref()
-                .is_none_or(|filter| filter.takes(&session, &session.index(), &exchange));
+                .is_none_or(|filter| filter.matches(&session, &session.index(), &exchange));
             if is_wanted {
                 n_shown += 1;
                 print_exchange(args, &session, &exchange, output)?;

@@ -21,8 +21,8 @@ use crate::{
     },
     session::{Exchange, Index, Session},
     stats::{
-        By, Encrypted, Group, Keep, Sort, Transactions, encrypted, groups, stats, timeline_caveat,
-        transactions,
+        By, Encrypted, ExchangeFilter, Group, Sort, Transactions, encrypted, groups, stats,
+        timeline_caveat, transactions,
     },
 };
 
@@ -57,7 +57,7 @@ pub(super) fn run(args: &StatsArgs, output: &mut Output) -> anyhow::Result<Outco
     warn_unresolved(filter.as_ref(), &session, output);
     let index = session.index();
     if index.is_empty() {
-        output.note(&session.absence());
+        output.note(&session.explain_no_exchanges());
         if !args.groups && !args.transactions {
             print_encrypted(args, &encrypted(&index), output)?;
         }
@@ -65,7 +65,7 @@ pub(super) fn run(args: &StatsArgs, output: &mut Output) -> anyhow::Result<Outco
     }
     let keep = |exchange: &Exchange| {
         let filter = filter.as_ref();
-        filter.is_none_or(|filter| filter.takes(&session, &index, exchange))
+        filter.is_none_or(|filter| filter.matches(&session, &index, exchange))
     };
     if filter.is_some() && !index.exchanges().any(|exchange| keep(&exchange)) {
         note_no_match(index.len(), output);
@@ -139,7 +139,7 @@ fn print_tables(
     by: &[By],
     session: &Session,
     index: &Index,
-    keep: Keep<'_>,
+    keep: ExchangeFilter<'_>,
     output: &mut Output,
 ) -> anyhow::Result<()> {
     let sort = sort(args.sort.unwrap_or(StatsSort::Exchanges));

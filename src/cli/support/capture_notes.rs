@@ -13,13 +13,13 @@ const MAX_PER_KIND: usize = 2;
 
 /// Prints the notes to standard error.
 pub(in crate::cli) fn print(session: &Session, output: &mut Output) {
-    let skipped = session.capture().left_out();
+    let skipped = session.capture().skipped_inputs();
     for error in skipped
         .iter()
         .take(MAX_PRINTED)
-        .chain(&session.capture().outgrown())
+        .chain(&session.capture().grown_after_rotation())
     {
-        output.note(&error.as_left_out());
+        output.note(&error.skip_note());
     }
     if skipped.len() > MAX_PRINTED {
         let n_more = skipped.len() - MAX_PRINTED;
@@ -35,7 +35,7 @@ pub(in crate::cli) fn print(session: &Session, output: &mut Output) {
         output.note(&format!("{n_more} more notes on the capture"));
     }
     // Indexing a file stops early only if every topic id in the output is resolved.
-    if !session.was_left() || session.capture().is_live() {
+    if !session.was_abandoned() || session.capture().is_live() {
         print_unresolved(&index, output);
     }
 }

@@ -16,7 +16,7 @@ pub(in crate::cli) fn parse_filter(
 ) -> anyhow::Result<Option<Filter>> {
     let filter = arg.filter.as_deref().map(Filter::parse).transpose();
     let filter = filter.context("--filter")?;
-    for warning in filter.iter().flat_map(Filter::doubts) {
+    for warning in filter.iter().flat_map(Filter::warnings) {
         output.note(&format!("--filter: {warning}"));
         output.underline(warning);
     }
@@ -36,7 +36,7 @@ pub(in crate::cli) fn warn_unresolved(
 ) {
     let index = session.index();
     if !filter.is_some_and(Filter::uses_topics)
-        || session.was_left()
+        || session.was_abandoned()
         || index.unresolved_topic_ids().len() == 0
     {
         return;

@@ -75,7 +75,7 @@ pub(in crate::cli) fn open(
         ReadUntil::End => Capture::open(finder.find()?)?,
         ReadUntil::Interrupt => Capture::follow(finder)?,
     };
-    Ok(Session::new(capture, options).knowing(cluster))
+    Ok(Session::new(capture, options).with_cluster(cluster))
 }
 
 /// Opens and completely indexes `paths`, then prints notes about the capture to standard error. For
@@ -167,7 +167,8 @@ pub(in crate::cli) fn run_up_to_limit(session: &Session, filter: Option<&Filter>
                 let Some(exchange) = complete_exchange(index, n) else {
                     return false;
                 };
-                let is_match = filter.is_none_or(|filter| filter.takes(session, index, &exchange));
+                let is_match =
+                    filter.is_none_or(|filter| filter.matches(session, index, &exchange));
                 let needs_name = is_match || filter.is_some_and(Filter::depends_on_names);
                 if needs_name && awaits_name(session, index, &exchange) {
                     return false;
@@ -196,13 +197,13 @@ fn awaits_name(session: &Session, index: &Index, exchange: &Exchange) -> bool {
 fn run_until<W: FnMut(&Index) -> bool>(session: &Session, new_condition: impl Fn() -> W) {
     run_in_background(session, |done| {
         thread::scope(|scope| {
-            let mut prescan = Some(scope.spawn(|| session.foresee()));
+            let mut prescan = Some(scope.spawn(|| session.prescan()));
             let mut condition = new_condition();
             let mut was_settled = false;
             let mut bar = IndexProgress::new(session);
             while !done.wait(POLL_INTERVAL) {
                 // Read this before the index: once it is true, any renumbering has finished.
-                let is_settled = session.is_settled();
+                let is_settled = session.is_numbering_final();
                 if is_settled != was_settled {
                     was_settled = is_settled;
                     condition = new_condition();
@@ -210,7 +211,7 @@ fn run_until<W: FnMut(&Index) -> bool>(session: &Session, new_condition: impl Fn
                 let index = session.index();
                 let is_satisfied = condition(&index);
                 if is_satisfied && is_settled {
-                    session.leave();
+                    session.abandon();
                     break;
                 }
                 if is_satisfied && let Some(prescan) = prescan.take() {
@@ -240,7 +241,7 @@ pub(in crate::cli) fn run_in_background<T>(
     session: &Session,
     meanwhile: impl FnOnce(&IndexingDone) -> T,
 ) -> T {
-    let mut digest = session.digest();
+    let mut digest = session.summariser();
     let (sender, receiver) = mpsc::channel();
     thread::scope(|scope| {
         scope.spawn(move || {
@@ -263,7 +264,7 @@ pub(in crate::cli) fn run_to_end(session: &Session) {
                 bar.tick();
             }
         });
-        session.run(&mut session.digest());
+        session.run(&mut session.summariser());
         drop(sender);
     });
 }

@@ -7,9 +7,9 @@ use serde_json::{Value as Json, json};
 
 use super::{input, output::Output};
 use crate::{
-    model::{DecodedAs, escape_str, hex},
+    model::{escape_str, hex},
     paste::{
-        ExplainedNumber, ItemKind, NoteKind, Paste, PasteError, PasteItem, PasteNote, PasteOptions,
+        ExplainedNumber, NoteKind, Paste, PasteError, PasteItem, PasteNote, PasteOptions,
         PasteVisitor, RankedInterpretation,
     },
     render::ascii,

@@ -55,7 +55,7 @@ fn open(path: &Path) -> anyhow::Result<Option<MappedFile>> {
     if !path.is_file() {
         return Ok(None);
     }
-    let Ok(start) = MappedFile::lead(path, SNIFF_BYTES) else {
+    let Ok(start) = MappedFile::read_prefix(path, SNIFF_BYTES) else {
         return Ok(None);
     };
     if start.is_empty() || may_be_capture(&start) {
@@ -72,7 +72,7 @@ fn open(path: &Path) -> anyhow::Result<Option<MappedFile>> {
         Err(error) if is_compressed => return Err(error.into()),
         Err(_) => return Ok(None),
     };
-    Ok(Segment::is_one(file.bytes(), has_segment_name(path)).then_some(file))
+    Ok(Segment::is_segment(file.bytes(), has_segment_name(path)).then_some(file))
 }
 
 /// Whether the file name is a 20-digit base offset plus `.log`, optionally with `.gz` or `.zst`.

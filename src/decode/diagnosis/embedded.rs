@@ -8,7 +8,7 @@ use crate::{
     },
     event::{Code, Descend, Node, Problem, Severity, Sink, Value},
     payload::StructurePrefix,
-    schema::{ApiKey, Inside, TypePlan},
+    schema::{ApiKey, FieldContent, TypePlan},
     wire::{BufferId, Span},
 };
 
@@ -73,12 +73,14 @@ impl Case<'_> {
             return Vec::new();
         };
         let repairs = match inside {
-            Inside::Request if ApiKey(int16(bytes).unwrap_or(-1)) != ApiKey::ENVELOPE => {
+            FieldContent::Request if ApiKey(int16(bytes).unwrap_or(-1)) != ApiKey::ENVELOPE => {
                 let subject = Subject::Message(DecodeAs::Requests, Framing::Bare);
                 diagnose_within(self.catalogue, subject, bytes, budget)
             }
-            Inside::Principal => self.versioned("DefaultPrincipalData", bytes, budget),
-            Inside::Subscription | Inside::Assignment => self.group(inside, bytes, budget),
+            FieldContent::Principal => self.versioned("DefaultPrincipalData", bytes, budget),
+            FieldContent::Subscription | FieldContent::Assignment => {
+                self.group(inside, bytes, budget)
+            }
             _ => Vec::new(),
         };
         let name = wording::name(content.plan);
@@ -91,9 +93,11 @@ impl Case<'_> {
 
     /// Diagnoses group metadata as consumer and as Connect protocol and keeps the cheaper result.
     /// Other group types have their own formats, so expensive repairs are discarded.
-    fn group(&self, inside: Inside, bytes: &[u8], budget: &mut Budget) -> Vec<Repair> {
+    fn group(&self, inside: FieldContent, bytes: &[u8], budget: &mut Budget) -> Vec<Repair> {
         let names = match inside {
-            Inside::Subscription => ["ConsumerProtocolSubscription", "ConnectProtocolMetadata"],
+            FieldContent::Subscription => {
+                ["ConsumerProtocolSubscription", "ConnectProtocolMetadata"]
+            }
             _ => ["ConsumerProtocolAssignment", "ConnectProtocolAssignment"],
         };
         let found = names.map(|name| self.versioned(name, bytes, budget));

@@ -14,7 +14,7 @@ use crate::{
     payload::{self, ContentFormat, Structure, StructurePrefix, content_format},
     records::{Codec, compressed, decompressed},
     schema::{
-        ApiKey, Catalogue, Direction, FieldPlan, Inside, request_header_version,
+        ApiKey, Catalogue, Direction, FieldContent, FieldPlan, request_header_version,
         response_header_version,
     },
     wire::{BufferId, Cursor, Span},
@@ -439,7 +439,11 @@ pub fn undecoded<S: Sink>(name: &'static str, bytes: &[u8], sink: &mut S) {
 pub(super) fn raw_token<S: Sink>(walker: &mut Walker<'_, S>, node: Node, cursor: &mut Cursor<'_>) {
     let (from, bytes) = (cursor.at(), cursor.rest());
     let context = walker.context();
-    let Ok(found) = identify(content_format(Inside::Sasl, context, bytes), context, bytes) else {
+    let Ok(found) = identify(
+        content_format(FieldContent::Sasl, context, bytes),
+        context,
+        bytes,
+    ) else {
         cursor.finish();
         let node = Node {
             role: Role::Secret,

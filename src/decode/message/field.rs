@@ -271,7 +271,7 @@ impl<S: Sink> Walker<'_, S> {
         cursor: &mut Cursor<'_>,
     ) -> Result<(), Stop> {
         let mut last = count;
-        if element.takes_nothing() {
+        if element.is_zero_sized() {
             if count > limits::MAX_EMPTY_ELEMENTS {
                 last = limits::MAX_EMPTY_ELEMENTS;
                 let message = format!("array has {count} empty elements; showing the first {last}");

@@ -16,7 +16,7 @@ use crate::{
         RecordSetReader, Source, count_valid_batches, count_valid_batches_in_pieces,
         looks_like_records,
     },
-    schema::{Catalogue, Direction, FieldPlan, Inside, Kind, Plan, record_format},
+    schema::{Catalogue, Direction, FieldContent, FieldPlan, Kind, Plan, record_format},
     wire::{BufferId, Cursor, Pieces, Span},
 };
 
@@ -130,7 +130,7 @@ impl<S: Sink> Walker<'_, S> {
             _ => Source::Fetch,
         };
         let topic = match plan.inside {
-            Some(Inside::MetadataLog) => Topic::ClusterMetadata,
+            Some(FieldContent::MetadataLog) => Topic::ClusterMetadata,
             _ => self.context().topic,
         };
         let compound = Node {

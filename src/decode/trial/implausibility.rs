@@ -5,7 +5,7 @@ use uuid::Uuid;
 
 use crate::{
     event::{Meaning, Names, Node, Role, Section},
-    schema::{ApiKey, Inside},
+    schema::{ApiKey, FieldContent},
 };
 
 /// Score of a value that does not occur in real messages.
@@ -143,9 +143,9 @@ pub(super) fn unusual_text(node: &Node, text: &str) -> u32 {
 }
 
 /// Scores the content of a bytes field: subscriptions and assignments start with a small version.
-pub(super) fn content(inside: Inside, bytes: &[u8]) -> u32 {
+pub(super) fn content(inside: FieldContent, bytes: &[u8]) -> u32 {
     match inside {
-        Inside::Subscription | Inside::Assignment if !bytes.is_empty() => {
+        FieldContent::Subscription | FieldContent::Assignment if !bytes.is_empty() => {
             let version = bytes.first_chunk().copied().map(i16::from_be_bytes);
             unless(
                 version.is_some_and(|version| (0..16).contains(&version)),

@@ -38,7 +38,7 @@ pub(in crate::kafka) fn request_prefix_fits(
     let api = ApiKey(header.api_key);
     let n_missing = (frame_len as usize).saturating_sub(prefix.len());
     let plan = catalogue.api_plan(api, Direction::Request, header.version);
-    plan.is_some_and(|plan| plan.begins(body, n_missing))
+    plan.is_some_and(|plan| plan.accepts_prefix(body, n_missing))
         && (api != ApiKey::PRODUCE
             || matches!(acks(catalogue, body, header.version), None | Some(-1..=1)))
 }
@@ -113,7 +113,7 @@ pub(in crate::kafka) fn response_prefix_fits(
         let plan = catalogue.api_plan(api, Direction::Response, version)?;
         let header_version = response_header_version(definition, version);
         let body = header::response_body(prefix, header_version)?;
-        Some(plan.begins(prefix.get(body)?, len.saturating_sub(prefix.len())))
+        Some(plan.accepts_prefix(prefix.get(body)?, len.saturating_sub(prefix.len())))
     };
     let falls_back = || fallback_version(api).filter(|_| is_unsupported_version(prefix));
     match begins(version) {

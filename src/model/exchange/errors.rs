@@ -30,7 +30,9 @@ pub(crate) fn push_error(out: &mut Vec<u8>, index: &Index, exchange: &Exchange) 
             None => drop(write!(out, "{}", ErrorCode(code))),
         }
     }
-    let mut incomplete = messages().filter(|message| !message.is_whole()).peekable();
+    let mut incomplete = messages()
+        .filter(|message| !message.is_fully_captured())
+        .peekable();
     let problem = match (exchange.problems, incomplete.peek().is_some()) {
         (0, false) => None,
         (_, false) => Some(problem_term(exchange)),
@@ -55,7 +57,8 @@ pub(crate) fn push_error(out: &mut Vec<u8>, index: &Index, exchange: &Exchange) 
 /// Whether [`push_error`] appends only the names of error codes.
 #[inline]
 pub(crate) fn has_only_error_codes(exchange: &Exchange) -> bool {
-    let is_complete = |message: &Option<Message>| message.as_ref().is_none_or(Message::is_whole);
+    let is_complete =
+        |message: &Option<Message>| message.as_ref().is_none_or(Message::is_fully_captured);
     exchange.problems == 0
         && matches!(
             exchange.status,

@@ -26,9 +26,10 @@ impl Serialize for Subtree<'_> {
         node.serialize_entry("type", &columns.ty)?;
         match tree.value(id) {
             _ if tree.is_hidden(id) => node.serialize_entry("value", HIDDEN)?,
-            value => {
-                node.serialize_entry("value", &value.filter(|_| !tree.lacks(span)).map(Scalar))?
-            }
+            value => node.serialize_entry(
+                "value",
+                &value.filter(|_| !tree.overlaps_gap(span)).map(Scalar),
+            )?,
         }
         node.serialize_entry("text", &columns.value)?;
         node.serialize_entry("offset", &span.at)?;

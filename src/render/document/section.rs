@@ -121,7 +121,7 @@ pub fn message_facts(message: &Message) -> Vec<Fact> {
         Fact::new("Time", format!("{:.6}", timestamp(message.time))),
         Fact::new("Packet", message.packet),
     ];
-    if !message.is_whole() {
+    if !message.is_fully_captured() {
         facts.push(Fact::new(
             "Captured",
             format!("{} of {} bytes", message.captured, message.size),

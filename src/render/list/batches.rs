@@ -124,7 +124,7 @@ fn notes(batch: &Batch, overview: &Overview) -> String {
     } else if overview.attributes.is_transactional() && overview.magic == 2 {
         notes.push("transactional".to_owned());
     }
-    if batch.is_cut() {
+    if batch.is_truncated() {
         notes.push(TRUNCATED.to_owned());
     } else if matches!(batch.ending, Some(Ending::Size { .. })) {
         notes.push(WRONG_SIZE.to_owned());

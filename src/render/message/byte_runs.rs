@@ -60,7 +60,7 @@ pub(in crate::render) fn grid_rows(
         if at < shown_from {
             continue;
         }
-        if let Some(gap) = tree.hole_at(buffer, at)
+        if let Some(gap) = tree.gap_at(buffer, at)
             && gap.end().min(bytes.len()) - at >= MIN_COLLAPSED_GAP
         {
             let n_rows = (gap.end().min(bytes.len()) - at) / BYTES_PER_ROW;
@@ -98,7 +98,7 @@ pub(in crate::render) fn grid_rows(
 
 /// A byte in hex and ASCII, or placeholders if it is uncaptured or secret.
 fn display_byte(tree: &Tree, buffer: BufferId, at: usize, byte: u8) -> (String, char) {
-    if tree.hole_at(buffer, at).is_some() {
+    if tree.gap_at(buffer, at).is_some() {
         (UNCAPTURED_BYTE.to_owned(), ' ')
     } else if tree.hides(buffer, at) {
         ("**".to_owned(), '*')

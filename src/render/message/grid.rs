@@ -59,7 +59,7 @@ pub(super) fn grid_up_to(
         if at < shown_from {
             continue;
         }
-        if let Some(gap) = tree.hole_at(buffer, at)
+        if let Some(gap) = tree.gap_at(buffer, at)
             && gap.end() - at >= MIN_COLLAPSED_GAP
         {
             let rows = (gap.end() - at) / BYTES_PER_ROW;
@@ -73,7 +73,7 @@ pub(super) fn grid_up_to(
         }
         let styles = sections.get(at..).unwrap_or_default();
         write!(out, "{dim}{at:0width$x}{dim:#} ")?;
-        let is_uncaptured = |column: usize| tree.hole_at(buffer, at + column).is_some();
+        let is_uncaptured = |column: usize| tree.gap_at(buffer, at + column).is_some();
         for (column, (byte, section)) in chunk.iter().zip(styles).enumerate() {
             let style = palette.section(*section);
             if is_uncaptured(column) {

@@ -61,7 +61,7 @@ fn caret(out: &mut impl Write, tree: &Tree, span: Span) -> fmt::Result {
     let bytes = buffer.bytes.get(from..end).unwrap_or_default();
     let hex: Vec<String> = (from..)
         .zip(bytes)
-        .map(|(at, byte)| match tree.hole_at(span.buffer, at) {
+        .map(|(at, byte)| match tree.gap_at(span.buffer, at) {
             Some(_) => UNCAPTURED_BYTE.to_owned(),
             None if tree.hides(span.buffer, at) => "**".to_owned(),
             None => format!("{byte:02x}"),

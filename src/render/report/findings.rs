@@ -5,7 +5,7 @@ use std::fmt::{self, Write};
 use serde_json::{Value as Json, json};
 
 use crate::{
-    check::{Extent, Finding, Occurrence, Removed, Severity, User},
+    check::{ClientUsage, Extent, Finding, Occurrence, RemovedVersions, Severity},
     model::{escape_str, escape_unquoted, timestamp},
     render::text::{Palette, time_of_day},
 };
@@ -187,7 +187,7 @@ pub fn finding_json(finding: &Finding, extent: Extent) -> Vec<Json> {
     }
 }
 
-fn versions_json(removed: &Removed) -> Json {
+fn versions_json(removed: &RemovedVersions) -> Json {
     let versions = removed.versions.iter();
     let each = versions.map(|&(api, version, count)| {
         json!({"api_key": api.0, "api": api.name(), "version": version, "count": count})
@@ -195,8 +195,8 @@ fn versions_json(removed: &Removed) -> Json {
     each.collect()
 }
 
-fn clients_json(removed: &Removed) -> Json {
-    let each = removed.users.iter().map(|User { client, count }| {
+fn clients_json(removed: &RemovedVersions) -> Json {
+    let each = removed.users.iter().map(|ClientUsage { client, count }| {
         let software = client.software.as_ref();
         json!({
             "client_id": client.client_id,

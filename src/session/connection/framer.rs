@@ -103,7 +103,7 @@ pub(super) fn index_in_segment<'a>(
     let other_end = streams.backlogs.of(from.other()).end();
     let connection_idx = streams.connection_idx;
     let confidence = streams.conversation.confidence();
-    let len = streams.conversation.first_in(
+    let len = streams.conversation.next_in_segment(
         side_of(from),
         (segment.at + u64::from(skip), bytes),
         other_end,

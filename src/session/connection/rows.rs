@@ -173,7 +173,7 @@ impl<'w, 's, 'a> RowWriter<'w, 's, 'a> {
             counts.packets > 0 && counts.bytes + counts.lost == 0
         });
         if !is_server_silent {
-            for request in streams.conversation.unheard() {
+            for request in streams.conversation.possibly_lost_responses() {
                 if let Some(row) = self.index.row_mut(request.0) {
                     row.flags.set(RowFlags::RESPONSE_MAY_BE_LOST);
                 }

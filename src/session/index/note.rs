@@ -56,7 +56,7 @@ pub enum Subject {
     /// Packets are not in timestamp order and could not be sorted.
     Disorder(Disorder),
     /// Packets have an unknown link type.
-    UnsupportedLink(UnsupportedLink),
+    Unread(UnsupportedLink),
     /// Packets were captured both before and after address translation; this is the first.
     Translated(Box<Translation>),
 }

@@ -75,7 +75,7 @@ impl OrderedPackets {
         let PacketSource::File(walk) = &mut self.source else {
             return;
         };
-        walk.run(
+        walk.read_batch(
             capture,
             #[inline(always)]
             |packet, done| {
@@ -94,7 +94,7 @@ impl OrderedPackets {
                 let step = walk.next(capture);
                 if let Step::Packet(packet) = &step {
                     self.n_read = packet.number;
-                    self.detector.observe(packet, || walk.done());
+                    self.detector.observe(packet, || walk.bytes_read());
                 }
                 step
             }
@@ -110,7 +110,7 @@ impl OrderedPackets {
                 let n_packets = sorted.packets.len().max(1) as u128;
                 (u128::from(total) * sorted.next as u128 / n_packets) as u64
             }
-            PacketSource::File(walk) => walk.done(),
+            PacketSource::File(walk) => walk.bytes_read(),
         }
     }
 
@@ -166,13 +166,13 @@ pub(crate) fn prescan(capture: &Capture, is_wanted: impl Fn() -> bool) -> Option
         if !is_wanted() {
             return None;
         }
-        detector.observe(&packet, || walk.done());
+        detector.observe(&packet, || walk.bytes_read());
         if detector.requires_sorting {
             return Some(PacketOrder::Timestamp);
         }
         // `done` sums over all files, so call it rarely. Packets past the limit cannot change the
         // result.
-        if packet.number.is_multiple_of(1024) && walk.done() > DETECTION_BYTES {
+        if packet.number.is_multiple_of(1024) && walk.bytes_read() > DETECTION_BYTES {
             break;
         }
     }

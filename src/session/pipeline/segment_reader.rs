@@ -132,7 +132,7 @@ impl<'a> SegmentReader<'a> {
         batch.senders = self.pairs.senders(&batch.segments);
         batch.undo_translation(&mut self.nat);
         batch.notes = self.packets.take_notes();
-        batch.unread = self.reader.take_unread();
+        batch.unread = self.reader.take_unsupported_links();
         batch.disorder = self.packets.take_disorder();
         batch.required_order = self.packets.required_order(self.capture);
         batch.packets_read = self.packets.n_read();
@@ -154,7 +154,7 @@ impl SegmentBatch {
 
     #[inline(always)]
     fn add(&mut self, packet: &Packet<'_>, segment: Segment, ports: &[u16]) {
-        if !segment.is_at(ports) {
+        if !segment.matches_ports(ports) {
             return;
         }
         self.segments.push(segment);

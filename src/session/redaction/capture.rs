@@ -59,7 +59,7 @@ pub(crate) fn write_redacted_capture(
             .into_iter()
             .chain(std::iter::from_fn(|| reader.released()))
         {
-            if !segment.is_at(&session.options.ports) {
+            if !segment.matches_ports(&session.options.ports) {
                 continue;
             }
             let mut sender = pairs.sender(&segment);

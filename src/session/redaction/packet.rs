@@ -31,7 +31,7 @@ impl<W: io::Write> PacketWriter<W> {
     pub(super) fn new<'a>(out: W, originals: impl Iterator<Item = Packet<'a>>) -> io::Result<Self> {
         let mut survey = WriterProfile::default();
         originals.for_each(|packet| {
-            survey.see(&Packet {
+            survey.observe(&Packet {
                 link: ETHERNET,
                 ..packet
             })

@@ -95,7 +95,7 @@ impl Session {
         framing: Framing<'_>,
         bytes: Vec<u8>,
     ) -> (Tree, Option<Decoded>) {
-        let builder = Builder::knowing(self.cluster());
+        let builder = Builder::with_cluster(self.cluster());
         match (exchange.kind, exchange.api, direction) {
             (Kind::SaslToken, _, _) => {
                 let (tree, ()) = builder.decode(bytes, |bytes, sink| {

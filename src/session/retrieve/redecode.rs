@@ -33,7 +33,7 @@ impl Session {
             false => Framing::Cut { holes: &missing },
         };
         if *interpretation != Interpretation::Captured {
-            let builder = Builder::knowing(self.cluster());
+            let builder = Builder::with_cluster(self.cluster());
             return annotate_with(catalogue, builder, framing, bytes, interpretation);
         }
         let (mut tree, decoded) =

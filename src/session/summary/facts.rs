@@ -67,7 +67,7 @@ pub struct Facts {
     /// of its request.
     last_topic: NameId,
     topics_truncated: bool,
-    names: Vec<ClusterFact>,
+    names: Vec<OwnedFact>,
     errors: Vec<i16>,
     /// Number of records in produce requests and fetch responses.
     pub records: u32,
@@ -79,7 +79,7 @@ pub struct Facts {
 
 /// An owned [`ClusterFact`] about the cluster that no earlier message contained.
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum ClusterFact {
+enum OwnedFact {
     Topic(Uuid, Box<str>),
     Node(i32, Box<str>, u16),
 }
@@ -113,7 +113,7 @@ impl Facts {
     #[inline(always)]
     pub(super) fn resolve_placeholders(&mut self, resolved: &mut Vec<(NameId, NameId)>) {
         for name in &self.names {
-            if let ClusterFact::Topic(id, name) = name {
+            if let OwnedFact::Topic(id, name) = name {
                 resolved.extend(self.dictionary.resolve(*id, name));
             }
         }
@@ -160,10 +160,8 @@ impl Facts {
     pub fn name(&mut self, fact: ClusterFact<'_>) {
         if self.names.len() < MAX_TOPICS {
             self.names.push(match fact {
-                ClusterFact::Topic { id, name } => ClusterFact::Topic(id, name.into()),
-                ClusterFact::Node { node, host, port } => {
-                    ClusterFact::Node(node, host.into(), port)
-                }
+                ClusterFact::Topic { id, name } => OwnedFact::Topic(id, name.into()),
+                ClusterFact::Node { node, host, port } => OwnedFact::Node(node, host.into(), port),
             });
         }
     }
@@ -171,8 +169,8 @@ impl Facts {
     /// The topic names and node addresses added with [`Facts::name`].
     pub fn names(&self) -> impl ExactSizeIterator<Item = ClusterFact<'_>> {
         self.names.iter().map(|name| match name {
-            ClusterFact::Topic(id, name) => ClusterFact::Topic { id: *id, name },
-            &ClusterFact::Node(node, ref host, port) => ClusterFact::Node { node, host, port },
+            OwnedFact::Topic(id, name) => ClusterFact::Topic { id: *id, name },
+            &OwnedFact::Node(node, ref host, port) => ClusterFact::Node { node, host, port },
         })
     }
 

@@ -79,7 +79,7 @@ fn collect_decrypted(session: &Session) -> FoundMessages {
             let missing: usize = reassembled.missing.iter().map(|range| range.len()).sum();
             assert_eq!(missing, (message.size - message.captured) as usize);
             for origin in &reassembled.origins {
-                let place = Place::new(origin.file, origin.offset);
+                let place = FileOffset::new(origin.file, origin.offset);
                 assert_eq!(session.capture().bytes(place, 3), [23, 3, 3]);
                 assert!(origin.packet_in_file > 0);
             }

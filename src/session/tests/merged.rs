@@ -53,7 +53,7 @@ fn assert_traced(session: &Session, found: &FoundMessages) {
     }
     for origin in found.messages.values().flatten().flat_map(|g| &g.origins) {
         let packet = &all[origin.packet as usize - 1];
-        let place = Place::new(origin.file, origin.offset);
+        let place = FileOffset::new(origin.file, origin.offset);
         let end = packet.place.plus(packet.bytes.len() as u64);
         assert!(packet.place <= place && place < end, "{origin:?}");
         assert_eq!(origin.packet_in_file, packet.number_in_file);

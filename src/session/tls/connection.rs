@@ -68,9 +68,9 @@ impl TlsConnection {
 
     pub(super) fn facts(&self) -> TlsFacts {
         TlsFacts {
-            chosen: self.tls.chosen().or(self.tls.opened()),
-            is_decrypted: self.tls.opened().is_some(),
-            refusal: self.tls.refusal(),
+            chosen: self.tls.selected().or(self.tls.decrypted_with()),
+            is_decrypted: self.tls.decrypted_with().is_some(),
+            refusal: self.tls.failure(),
         }
     }
 

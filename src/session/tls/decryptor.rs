@@ -71,7 +71,7 @@ impl<'a> Decryptor<'a> {
             StreamEvent::Started { from, from_start } => {
                 self.plaintext.push(Plaintext::Started { from });
                 if !from_start {
-                    connection.tls.joined(peer);
+                    connection.tls.set_joined_midstream(peer);
                 }
             }
             StreamEvent::Closed { from } => self.plaintext.push(Plaintext::Closed { from }),
@@ -147,9 +147,9 @@ impl<'a> Decryptor<'a> {
         output.clear();
         self.output = output;
         for peer in [Peer::Client, Peer::Server] {
-            let (from, consumed) = (connection.end(peer), connection.tls.at(peer));
+            let (from, consumed) = (connection.end(peer), connection.tls.position(peer));
             connection.streams.of_mut(from).release(consumed);
-            let is_possible = connection.tls.is_untold(peer);
+            let is_possible = connection.tls.is_tail_uncertain(peer);
             self.plaintext
                 .push(Plaintext::PossibleGap { from, is_possible });
         }
@@ -164,7 +164,7 @@ impl<'a> Decryptor<'a> {
         bytes: &[u8],
         index: &mut Index,
     ) -> Option<Run> {
-        let place = match self.capture.keep(bytes) {
+        let place = match self.capture.store_derived(bytes) {
             Ok(place) => place,
             Err(error) => {
                 if !mem::replace(&mut self.is_spool_error_reported, true) {

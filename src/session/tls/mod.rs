@@ -98,7 +98,7 @@ impl<'a> TlsStage<'a> {
     ) -> Drain<'_, Plaintext> {
         self.stop_awaiting_secrets(connection, index);
         for peer in [Peer::Client, Peer::Server] {
-            if connection.tls.waits(peer) {
+            if connection.tls.is_waiting(peer) {
                 self.stop_awaiting_hello(connection, peer, false, index);
             }
         }
@@ -137,7 +137,7 @@ impl<'a> TlsStage<'a> {
         index: &mut Index,
     ) {
         let peer = connection.peer(event.sender());
-        if !connection.tls.waits(peer) {
+        if !connection.tls.is_waiting(peer) {
             self.decryptor
                 .decrypt(connection, event, &self.keyring, index);
             return;
@@ -154,7 +154,7 @@ impl<'a> TlsStage<'a> {
     /// Resumes each direction whose wait for a hello is over, unless secrets are still awaited.
     fn resume_ready_peers(&mut self, connection: &mut TlsConnection, index: &mut Index) {
         for peer in [Peer::Client, Peer::Server] {
-            if connection.awaiting_secrets.is_none() && connection.tls.is_due(peer) {
+            if connection.awaiting_secrets.is_none() && connection.tls.can_resume(peer) {
                 self.stop_awaiting_hello(connection, peer, false, index);
             }
         }

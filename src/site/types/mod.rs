@@ -13,7 +13,7 @@ use super::{
     map::SiteMap,
     template::{Position, SiteSection, Template},
 };
-use crate::render::{Markup, html::page::Dress};
+use crate::render::{Markup, html::page::PageAssets};
 
 /// A section's anchor, title and rendering function.
 type Section = (
@@ -39,7 +39,7 @@ const SECTIONS: [Section; 6] = [
 pub(super) fn page(out: &mut String, map: &SiteMap) -> fmt::Result {
     let template = Template {
         part: SiteSection::Types,
-        dress: Dress::LAYOUT,
+        dress: PageAssets::LAYOUT,
         heading: "Types",
         place: Position::Top,
     };

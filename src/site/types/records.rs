@@ -9,7 +9,8 @@ use crate::{
     decode::record_set,
     encode::records,
     event::n_bytes,
-    render::{Cut, Fact, Sheet, Wording, html::message},
+    model::{Truncation, Wording},
+    render::{Fact, MessageSection, html::message},
     schema::Direction,
     site::map::SiteMap,
     tree::Builder,
@@ -79,13 +80,13 @@ fn sheet(out: &mut String, anchor: &str, title: &str, batches: &Json) -> fmt::Re
     let (tree, ()) = Builder::build(bytes, |bytes, sink| {
         record_set(Direction::Request, bytes, sink);
     });
-    let sheet = Sheet {
+    let sheet = MessageSection {
         tree: &tree,
         title: title.to_owned(),
         facts: vec![Fact::new("Size", n_bytes(size as u64))],
         anchor: anchor.to_owned(),
         wording: Wording::Counted,
-        cut: Cut::Wide,
+        cut: Truncation::Wide,
         places: None,
     };
     message(out, &sheet, 3)

@@ -84,7 +84,7 @@ pub(super) fn join(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
         epoch.leader = leader.or(epoch.leader);
         epoch.protocol = non_empty(response.text("ProtocolName")).or(epoch.protocol.take());
         epoch.asked = epoch.asked.into_iter().chain(requested_at).min();
-        epoch.is_complete |= !listed.is_empty() && message.is_whole();
+        epoch.is_complete |= !listed.is_empty() && message.is_fully_captured();
         for member in listed.into_iter().chain(member) {
             if !epoch.members.contains(&member) {
                 epoch.members.push(member);

@@ -4,8 +4,8 @@ use ratatui::crossterm::event::KeyEvent;
 
 use super::App;
 use crate::{
-    query::{narrowed, text_literal},
-    render::ExchangeField,
+    model::ExchangeField,
+    query::{conjunction, text_literal},
     tui::{
         Effect, Pane, Step, Target, View,
         export::copy,
@@ -343,7 +343,7 @@ impl App {
             Some(format!("api == {}", text_literal(api)))
         });
         if let Some(condition) = condition {
-            let filter = narrowed(&self.list.query().filter, &condition);
+            let filter = conjunction(&self.list.query().filter, &condition);
             self.open_prompt(PromptKind::Filter, &filter);
         }
     }

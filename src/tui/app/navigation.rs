@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::App;
 use crate::{
-    query::narrowed,
+    query::conjunction,
     tui::{
         Effect, Link, Pane, Query, SeekOrigin, Side, Step, Target, View, Work,
         list::JumpLocation,
@@ -309,7 +309,7 @@ impl App {
             },
             Some(Link::Narrow(filter)) => {
                 let view_filter = pager.map_or("", |pager| pager.filter.as_str());
-                self.list.with_filter(narrowed(view_filter, &filter))
+                self.list.with_filter(conjunction(view_filter, &filter))
             }
         };
         self.pagers.suspend(None);

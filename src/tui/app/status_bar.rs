@@ -7,8 +7,9 @@ use super::{App, hints};
 use crate::{
     event::{Code, Problem, Role, Severity, Value},
     explain::ErrorCode,
-    render::{Cut, Wording, columns, escape_sentence, escape_str, provenance},
-    tree::{Found, NodeId},
+    model::{Truncation, Wording, escape_str, escape_unquoted, node_text},
+    render::provenance,
+    tree::{NodeId, NodeProblem},
     tui::{
         message::OpenMessage,
         widgets::{draw_wrapped, text_at},
@@ -30,7 +31,7 @@ pub(super) fn draw(app: &App, area: Rect, buffer: &mut Buffer) {
         parts.push((text, app.theme.error()));
     }
     if let Some(notice) = &app.notice {
-        let text = escape_sentence(notice);
+        let text = escape_unquoted(notice);
         parts.push((text, app.theme.error()));
     }
     if let Some((name, n_bytes)) = app.saver.progress() {
@@ -81,7 +82,7 @@ pub(super) fn overflows_into_hints(app: &App, area: Rect) -> bool {
 
 fn field(app: &App, message: &OpenMessage, parts: &mut Vec<(String, Style)>) {
     let id = message.selected();
-    let Some(columns) = columns(&message.tree, id, Wording::Counted, Cut::Short) else {
+    let Some(columns) = node_text(&message.tree, id, Wording::Counted, Truncation::Short) else {
         return;
     };
     let span = message.span();
@@ -105,7 +106,7 @@ fn field(app: &App, message: &OpenMessage, parts: &mut Vec<(String, Style)>) {
     if found.is_none() {
         parts.push((columns.range, app.theme.dim()));
     }
-    if message.tree.value(id).is_some() && !message.tree.lacks(span) {
+    if message.tree.value(id).is_some() && !message.tree.overlaps_gap(span) {
         let bytes = message.tree.bytes(span);
         let text = match message.tree.is_hidden(id) {
             true => "**".to_owned(),
@@ -133,7 +134,7 @@ fn problem(app: &App, message: &OpenMessage, problem: &Problem, parts: &mut Vec<
     if problem.severity != Severity::Error {
         return;
     }
-    let is_diagnosis = |found: &&Found| found.problem.code == Code::Diagnosis;
+    let is_diagnosis = |found: &&NodeProblem| found.problem.code == Code::Diagnosis;
     if let Some(found) = message.tree.problems().iter().find(is_diagnosis) {
         let text = escape_str(&found.problem.message);
         parts.push((format!("diagnosis: {text}"), Style::new()));

@@ -4,7 +4,7 @@ use ratatui::crossterm::event::KeyEvent;
 
 use super::App;
 use crate::{
-    query::{Column, Filter, Mistake, Sort},
+    query::{Column, Filter, QueryError, Sort},
     tui::{
         Effect, Pane, Pattern, Query, Step, Target,
         message::field_column,
@@ -30,8 +30,8 @@ impl From<&str> for InputError {
     }
 }
 
-impl From<Mistake> for InputError {
-    fn from(error: Mistake) -> InputError {
+impl From<QueryError> for InputError {
+    fn from(error: QueryError) -> InputError {
         let mut lines = vec![error.to_string()];
         lines.extend(error.pointer().lines().map(str::to_owned));
         InputError(lines)
@@ -77,7 +77,7 @@ impl App {
             )),
         };
         filter
-            .doubts()
+            .warnings()
             .first()
             .map(ToString::to_string)
             .or(unresolved)

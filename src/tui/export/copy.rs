@@ -5,7 +5,8 @@ use std::fmt::{self, Write};
 use super::osc52::MAX_CLIPBOARD_BYTES;
 use crate::{
     event::Value,
-    render::{Cut, Palette, Parts, Wording, columns, escape, json_message, message, write_json},
+    model::{Truncation, Wording, escape, json_message, node_text},
+    render::{Palette, Parts, message, write_json},
     tree::Tree,
     tui::message::OpenMessage,
 };
@@ -91,7 +92,7 @@ fn value(open: &OpenMessage) -> Result<String, &'static str> {
         Some(Value::Int64(n) | Value::Varlong(n)) => Ok(n.to_string()),
         Some(Value::Uint16(n)) => Ok(n.to_string()),
         Some(Value::Uint32(n) | Value::Uvarint(n)) => Ok(n.to_string()),
-        _ => columns(&open.tree, id, Wording::Counted, Cut::Wide)
+        _ => node_text(&open.tree, id, Wording::Counted, Truncation::Wide)
             .and_then(|columns| columns.value)
             .ok_or("this node has no value of its own; copy the message as JSON instead"),
     }
@@ -105,7 +106,7 @@ fn literal(open: &OpenMessage, format: CopyFormat) -> Result<String, &'static st
     if open.tree.hidden().iter().any(is_secret) {
         return Err(SECRET_ERROR);
     }
-    if open.tree.lacks(span) {
+    if open.tree.overlaps_gap(span) {
         return Err("some of these bytes were not captured; only captured fields can be copied");
     }
     Ok(format_bytes(open.tree.bytes(span), format))
@@ -156,7 +157,14 @@ fn json(open: &OpenMessage) -> Option<String> {
 
 /// Writes the tree, problems and grid as `show` prints them.
 pub(crate) fn write_annotated(out: &mut impl Write, tree: &Tree) -> fmt::Result {
-    message(out, tree, Parts::All, Cut::Wide, Palette::Plain, |_| None)
+    message(
+        out,
+        tree,
+        Parts::All,
+        Truncation::Wide,
+        Palette::Plain,
+        |_| None,
+    )
 }
 
 #[cfg(test)]

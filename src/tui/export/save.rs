@@ -17,8 +17,9 @@ use crate::{
     annotate::Interpretation,
     capture::InputFiles,
     decode::Decoded,
+    model::Truncation,
     render::{
-        Cut, Sheet,
+        MessageSection,
         html::{self, page},
     },
     tree::Tree,
@@ -273,7 +274,7 @@ impl SaveRequest {
     fn write_html(&self, out: &mut dyn fmt::Write) -> fmt::Result {
         let head =
             head(&self.tree, &self.interpretation, self.decoded.as_ref()).ok_or(fmt::Error)?;
-        let sheet = Sheet::new(&self.tree, &head, Cut::Short);
+        let sheet = MessageSection::new(&self.tree, &head, Truncation::Short);
         page::open(out, &sheet.title, &[])?;
         html::message(out, &sheet, 2)?;
         page::close(out)

@@ -11,7 +11,7 @@ use std::{
 
 use serde_json::{Value as Json, json};
 
-use crate::{session::BOOKMARKS, tui::Step};
+use crate::{session::BOOKMARKS_EXTENSION, tui::Step};
 
 /// The bookmarks of one capture.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -25,7 +25,7 @@ impl Bookmarks {
     pub fn file(capture: &Path) -> PathBuf {
         let mut name = capture.file_name().unwrap_or_default().to_owned();
         name.push(".");
-        name.push(BOOKMARKS);
+        name.push(BOOKMARKS_EXTENSION);
         capture.with_file_name(name)
     }
 

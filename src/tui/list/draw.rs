@@ -11,7 +11,7 @@ use unicode_width::UnicodeWidthStr;
 
 use super::{Bookmarks, ExchangeList, columns::ColumnLayout};
 use crate::{
-    render::escape_sentence,
+    model::escape_unquoted,
     tui::{
         Pane, Row,
         widgets::{
@@ -160,7 +160,7 @@ fn heading(list: &ExchangeList) -> String {
         )),
     }
     if !query.filter.is_empty() {
-        text.push_str(&format!(", filter {}", escape_sentence(&query.filter)));
+        text.push_str(&format!(", filter {}", escape_unquoted(&query.filter)));
     }
     if !query.sort.is_empty() {
         text.push_str(&format!(", sorted by {}", query.sort));

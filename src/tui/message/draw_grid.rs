@@ -15,7 +15,7 @@ use super::{
 };
 use crate::{
     event::Section,
-    render::{BYTES_PER_ROW, LEGEND, LOST, ascii, label_width},
+    render::{BYTES_PER_ROW, LEGEND, UNCAPTURED_BYTE, ascii, label_width},
     tui::{
         Pane,
         keys::Action,
@@ -250,8 +250,8 @@ impl Grid<'_> {
         let joined = is_selected && column > 0 && selected.contains(in_buffer, at - 1);
         let gap = if joined { style } else { Style::new() };
         text_at(buffer, body, x, y, " ", gap);
-        let (digits, shown) = if message.tree.hole_at(in_buffer, at).is_some() {
-            (LOST.to_owned(), ' ')
+        let (digits, shown) = if message.tree.gap_at(in_buffer, at).is_some() {
+            (UNCAPTURED_BYTE.to_owned(), ' ')
         } else if message.tree.hides(in_buffer, at) {
             ("**".to_owned(), '*')
         } else {

@@ -31,7 +31,7 @@ pub(super) fn draw(ui: DrawContext<'_>, message: &OpenMessage, area: Rect, buffe
     let end = (from..end)
         .find(|&at| {
             message.tree.hides(message.buffer(), at)
-                || message.tree.hole_at(message.buffer(), at).is_some()
+                || message.tree.gap_at(message.buffer(), at).is_some()
         })
         .unwrap_or(end);
     let shown = bytes.get(from..end).unwrap_or_default();

@@ -7,7 +7,7 @@ use super::{open_message::OpenMessage, scroll_marks::ScrollMarks};
 use crate::{
     annotate::Interpretation,
     event::Severity,
-    render::{Columns, Cut, Wording, columns},
+    model::{NodeText, Truncation, Wording, node_text},
     tree::NodeId,
     tui::{
         Pane, Side,
@@ -126,7 +126,12 @@ pub(super) fn draw(ui: DrawContext<'_>, pane: &TreePane<'_>, area: Rect, buffer:
         false => pane.side.name(),
     }
     .to_owned();
-    if let Some(columns) = columns(&message.tree, NodeId::ROOT, Wording::Counted, Cut::Short) {
+    if let Some(columns) = node_text(
+        &message.tree,
+        NodeId::ROOT,
+        Wording::Counted,
+        Truncation::Short,
+    ) {
         text = format!("{text}: {} {} {}", columns.name, columns.ty, columns.range);
     }
     if message.is_edited() {
@@ -248,14 +253,14 @@ fn lines(
     area: Rect,
     sizing: Sizing,
 ) -> Lines {
-    let shown: Vec<(usize, NodeId, Columns)> = message
+    let shown: Vec<(usize, NodeId, NodeText)> = message
         .rows()
         .iter()
         .enumerate()
         .skip(message.scroll)
         .take(usize::from(area.height))
         .filter_map(|(row, &id)| {
-            let columns = columns(&message.tree, id, Wording::Counted, Cut::Short)?;
+            let columns = node_text(&message.tree, id, Wording::Counted, Truncation::Short)?;
             Some((row, id, columns))
         })
         .collect();
@@ -297,7 +302,7 @@ fn lines(
 }
 
 /// The node name, indented by depth and prefixed with its fold marker.
-fn label(message: &OpenMessage, id: NodeId, columns: &Columns) -> String {
+fn label(message: &OpenMessage, id: NodeId, columns: &NodeText) -> String {
     let marker = match (message.has_children(id), message.is_unfolded(id)) {
         (false, _) => "  ",
         (true, true) => "▾ ",
@@ -321,10 +326,10 @@ impl Widths {
     fn of(
         options: &TreeOptions,
         message: &OpenMessage,
-        shown: &[(usize, NodeId, Columns)],
+        shown: &[(usize, NodeId, NodeText)],
         available: usize,
     ) -> Widths {
-        let widest = |width: &dyn Fn(NodeId, &Columns) -> usize, limit: usize| {
+        let widest = |width: &dyn Fn(NodeId, &NodeText) -> usize, limit: usize| {
             let widths = shown.iter().map(|(_, id, columns)| width(*id, columns));
             widths.max().unwrap_or(0).min(limit)
         };
@@ -334,7 +339,7 @@ impl Widths {
             &|id, columns| label(message, id, columns).width(),
             available / 2,
         );
-        let value = |columns: &Columns| columns.value.as_deref().unwrap_or_default().width();
+        let value = |columns: &NodeText| columns.value.as_deref().unwrap_or_default().width();
         let value = widest(&|_, columns| value(columns), available / 2);
         // A long value is truncated first, then the type, so that the offset stays visible.
         let others = name + ty + range + 6;

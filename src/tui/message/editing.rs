@@ -16,7 +16,7 @@ use crate::{
     annotate::Interpretation,
     decode::Decoded,
     event::{Role, Shape},
-    render::Head,
+    model::DecodedAs,
     schema::{Catalogue, Direction},
     tree::{NodeId, Secrecy, Tree},
     wire::BufferId,
@@ -185,7 +185,7 @@ impl OpenMessage {
     }
 
     /// The metadata that the JSON and HTML renderers need in addition to the tree.
-    pub(crate) fn head(&self) -> Option<Head<'_>> {
+    pub(crate) fn head(&self) -> Option<DecodedAs<'_>> {
         head(&self.tree, &self.interpretation, self.decoded.as_ref())
     }
 
@@ -213,9 +213,9 @@ pub(crate) fn head<'a>(
     tree: &Tree,
     interpretation: &Interpretation,
     decoded: Option<&'a Decoded>,
-) -> Option<Head<'a>> {
+) -> Option<DecodedAs<'a>> {
     if let Some(decoded) = decoded {
-        return Some(Head::Message(decoded));
+        return Some(DecodedAs::Message(decoded));
     }
     let detected = root_structure(tree);
     if let (Interpretation::Structure { name, version, .. }, _)
@@ -223,13 +223,13 @@ pub(crate) fn head<'a>(
     {
         return Catalogue::current()
             .plan(name, *version)
-            .map(Head::Structure);
+            .map(DecodedAs::Structure);
     }
     let root = tree.node(NodeId::ROOT)?;
     Some(match root.shape {
-        _ if root.role == Role::Records => Head::Records,
-        Shape::Content { .. } => Head::Content(root.name),
-        _ => Head::SaslToken,
+        _ if root.role == Role::Records => DecodedAs::Records,
+        Shape::Content { .. } => DecodedAs::Content(root.name),
+        _ => DecodedAs::SaslToken,
     })
 }
 

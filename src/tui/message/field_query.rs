@@ -2,8 +2,8 @@
 
 use super::open_message::OpenMessage;
 use crate::{
+    model::{Truncation, Wording, node_text},
     query::Column,
-    render::{Cut, Wording, columns},
     schema::Direction,
     tree::NodeId,
     wire::BufferId,
@@ -55,7 +55,7 @@ pub(crate) fn field_filter(message: &OpenMessage) -> Option<String> {
         path => format!("body.{path}"),
     };
     // Strip the annotation that the tree shows after a value, such as a string's length.
-    let value = columns(tree, id, Wording::Counted, Cut::Wide)?.value?;
+    let value = node_text(tree, id, Wording::Counted, Truncation::Wide)?.value?;
     let literal = match value.starts_with('"') {
         true => value.get(..value.rfind("\" (").map_or(value.len(), |at| at + 1))?,
         false => value.split(' ').next()?,

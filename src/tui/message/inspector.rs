@@ -7,7 +7,7 @@ use uuid::Uuid;
 
 use crate::{
     explain,
-    render::escape,
+    model::escape,
     wire::{BufferId, Cursor},
 };
 

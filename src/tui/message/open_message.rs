@@ -12,7 +12,7 @@ use crate::{
     decode::Decoded,
     event::{Role, Section, Severity, Shape, Value},
     session::Origin,
-    tree::{Found, NodeId, Secrecy, Tree},
+    tree::{NodeId, NodeProblem, Secrecy, Tree},
     tui::{DecodedMessage, Pattern, Step, widgets::scroll_to_show},
     wire::{BufferId, Span},
 };
@@ -154,7 +154,7 @@ impl OpenMessage {
 
     /// Whether some bytes of the message were not captured.
     pub(crate) fn has_holes(&self) -> bool {
-        self.tree.has_holes()
+        self.tree.has_gaps()
     }
 
     pub(crate) fn has_children(&self, id: NodeId) -> bool {
@@ -373,7 +373,7 @@ impl OpenMessage {
     }
 
     /// The problem most recently jumped to, while the cursor is still on it.
-    pub(crate) fn current_problem(&self) -> Option<&Found> {
+    pub(crate) fn current_problem(&self) -> Option<&NodeProblem> {
         let found = self.tree.problems().get(self.problem?)?;
         (found.problem.span.at == self.byte).then_some(found)
     }

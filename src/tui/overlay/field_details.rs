@@ -3,7 +3,7 @@
 use crate::{
     event::{Code, Role, Value},
     explain::ErrorCode,
-    render::{Cut, Wording, columns, escape_sentence},
+    model::{Truncation, Wording, escape_unquoted, node_text},
     tree::NodeId,
     tui::message::OpenMessage,
 };
@@ -14,7 +14,7 @@ const MAX_VALUE_CHARS: usize = 256 << 10;
 /// The title and lines that describe the selected field.
 pub(super) fn describe(message: &OpenMessage) -> Option<(String, Vec<String>)> {
     let id = message.selected();
-    let columns = columns(&message.tree, id, Wording::Counted, Cut::Wide)?;
+    let columns = node_text(&message.tree, id, Wording::Counted, Truncation::Wide)?;
     let mut paragraphs = Vec::new();
     if let Some(mut value) = columns.value {
         if let Some((end, _)) = value.char_indices().nth(MAX_VALUE_CHARS) {
@@ -50,7 +50,7 @@ fn explanations(message: &OpenMessage, id: NodeId) -> Vec<String> {
     for found in message.tree.problems() {
         let problem = &found.problem;
         if span.covers(problem.span) || problem.code == Code::Diagnosis {
-            let text = escape_sentence(&problem.message);
+            let text = escape_unquoted(&problem.message);
             texts.push(format!("{}: {text}", problem.severity.name()));
         }
     }

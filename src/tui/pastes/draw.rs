@@ -5,7 +5,7 @@ use unicode_width::UnicodeWidthStr;
 
 use super::{Pastes, worst_problem_text};
 use crate::{
-    render::{Cut, Wording, columns, escape_sentence, escape_str},
+    model::{Truncation, Wording, escape_str, escape_unquoted, node_text},
     tree::NodeId,
     tui::{
         DecodedMessage, Pane,
@@ -129,7 +129,7 @@ impl PasteListWidget<'_> {
     /// The text in the `problem` column.
     fn status_text(&self, nth: usize) -> String {
         let (is_edited, problem) = self.state(nth);
-        let problem = problem.map(|problem| escape_sentence(&problem));
+        let problem = problem.map(|problem| escape_unquoted(&problem));
         let edited = is_edited.then(|| EDITED.to_owned());
         let parts: Vec<String> = edited.into_iter().chain(problem).collect();
         parts.join(": ")
@@ -158,7 +158,12 @@ fn draw_cells(
 }
 
 fn cells(n: usize, page: &DecodedMessage) -> [String; 5] {
-    let root = columns(&page.tree, NodeId::ROOT, Wording::Counted, Cut::Short);
+    let root = node_text(
+        &page.tree,
+        NodeId::ROOT,
+        Wording::Counted,
+        Truncation::Short,
+    );
     let name = root.map(|root| root.name).unwrap_or_default();
     let n_bytes = page.tree.buffers().first().map_or(0, |it| it.bytes.len());
     let decoded = page.decoded.as_ref();

@@ -15,7 +15,7 @@ use crate::{
     annotate::Interpretation,
     decode::Decoded,
     event::Severity,
-    tree::{Found, Tree},
+    tree::{NodeProblem, Tree},
 };
 use search::MessageSnapshot;
 
@@ -224,7 +224,7 @@ impl Pastes {
 /// The text of the first of the most severe problems, ignoring notes.
 fn worst_problem_text(tree: &Tree) -> Option<String> {
     let problems = tree.problems().iter();
-    let problems = problems.filter(|found: &&Found| found.problem.severity > Severity::Note);
+    let problems = problems.filter(|found: &&NodeProblem| found.problem.severity > Severity::Note);
     let worst = problems.rev().max_by_key(|found| found.problem.severity)?;
     Some(worst.problem.message.clone())
 }

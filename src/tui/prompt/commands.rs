@@ -129,7 +129,7 @@ pub(crate) const COMMANDS: &[CommandSpec] = &[
         }
         match ErrorCode::parse(text) {
             Some(code) => Ok(Command::Show(View::Error(code.0))),
-            None => Err(ErrorCode::unknown(text)),
+            None => Err(ErrorCode::not_found_message(text)),
         }
     }),
     entry("errors", "", "list all error codes", |_| {

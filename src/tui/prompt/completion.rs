@@ -9,7 +9,7 @@ use super::{
 use crate::{
     event::Shape,
     explain::ErrorCode,
-    query::{Occurring, column_names, filter_names, paths_from},
+    query::{ObservedValues, column_names, complete_path, filter_names},
     schema::{ApiKey, Catalogue, Direction},
     tree::{NodeId, Tree},
     tui::{Effect, Theme},
@@ -19,7 +19,7 @@ use crate::{
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Completer {
     /// The values seen in the capture.
-    occurring: Occurring,
+    occurring: ObservedValues,
     /// The index revision for which those values were last requested.
     revision: Option<u64>,
     /// Whether a prompt that uses those values has just been opened.
@@ -61,7 +61,7 @@ impl Completer {
         Some(Effect::List(directory.to_owned()))
     }
 
-    pub(crate) fn set_values(&mut self, values: Occurring) {
+    pub(crate) fn set_values(&mut self, values: ObservedValues) {
         self.occurring = values;
     }
 
@@ -103,7 +103,7 @@ fn open_quote(before: &str) -> Option<usize> {
 }
 
 /// Completes a value after a comparison, and otherwise a variable name.
-fn filter(before: &str, occurring: &Occurring) -> (usize, Vec<String>) {
+fn filter(before: &str, occurring: &ObservedValues) -> (usize, Vec<String>) {
     let open = open_quote(before);
     let is_text = open.is_some();
     let start =
@@ -123,7 +123,7 @@ fn filter(before: &str, occurring: &Occurring) -> (usize, Vec<String>) {
     };
     if !is_text {
         let paths = match word.contains('.') {
-            true => paths_from(word),
+            true => complete_path(word),
             false => Vec::new(),
         };
         // The `[]` wildcard is valid in column paths but not in filters.
@@ -137,7 +137,7 @@ fn filter(before: &str, occurring: &Occurring) -> (usize, Vec<String>) {
 
 /// The values of variable `name` that start with `word`, quoted or not. If none occur in the
 /// capture, APIs and errors fall back to all known names.
-fn values(name: &str, word: &str, occurring: &Occurring) -> Vec<String> {
+fn values(name: &str, word: &str, occurring: &ObservedValues) -> Vec<String> {
     let lower = word.to_ascii_lowercase();
     let starts = |value: &&String| {
         let value = value.to_ascii_lowercase();
@@ -328,7 +328,7 @@ fn version_of(api: &str, word: &str) -> (usize, Vec<String>) {
 
 /// Completes a column name or field path.
 fn columns(word: &str) -> (usize, Vec<String>) {
-    let paths = paths_from(word);
+    let paths = complete_path(word);
     let names: Vec<&str> = column_names().collect();
     let paths = paths.iter().map(String::as_str);
     with_prefix(word, names.into_iter().chain(paths), "")

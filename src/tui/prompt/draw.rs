@@ -10,7 +10,8 @@ use unicode_width::UnicodeWidthStr;
 
 use super::editor::Prompt;
 use crate::{
-    render::{escape_sentence, wrap},
+    model::escape_unquoted,
+    render::wrap,
     tui::widgets::{DrawContext, text_at, truncate},
 };
 
@@ -43,11 +44,11 @@ pub(crate) fn draw_prompt(ui: DrawContext<'_>, prompt: &Prompt, buffer: &mut Buf
     // Scroll a long line so that the cursor stays visible.
     let available = usize::from(area.width).saturating_sub(label.width() + 2);
     let before: String = {
-        let text = escape_sentence(&before);
+        let text = escape_unquoted(&before);
         let hidden = text.chars().count().saturating_sub(available);
         text.chars().skip(hidden).collect()
     };
-    let after = escape_sentence(&after);
+    let after = escape_unquoted(&after);
     let x = text_at(buffer, area, 0, row, label, ui.theme.title(false));
     let x = text_at(buffer, area, x, row, &before, Style::new());
     let mut rest = after.chars();
@@ -82,7 +83,7 @@ fn lines_above(prompt: &Prompt, width: usize) -> Vec<String> {
                     false => completion.trim_end().to_owned(),
                 })
                 .collect();
-            let words = escape_sentence(&words.join("  "));
+            let words = escape_unquoted(&words.join("  "));
             vec![format!("{} of {}: {words}", at + 1, completions.len())]
         }
         None => Vec::new(),

@@ -15,12 +15,13 @@ use super::{
 };
 use crate::{
     check::{Extent as FindingExtent, Finding, Occurrence, Options, check},
+    model::{Truncation, escape_str},
     render::{
-        Cut, Extent, Marks, Palette, Room, StatsLine, encrypted_text, escape_str, findings_summary,
+        Glyphs, LineWidth, Palette, RowLimit, StatsLine, encrypted_text, findings_summary,
         findings_text, group_text, stats_lines, transactions_text,
     },
     session::{Error, Exchange, Index, Session, unresolved_note},
-    stats::{By, Keep, Sort, encrypted, groups, stats, timeline_caveat, transactions},
+    stats::{By, ExchangeFilter, Sort, encrypted, groups, stats, timeline_caveat, transactions},
 };
 
 /// Maximum number of capture notes shown.
@@ -147,17 +148,17 @@ fn render_to_string(write: impl FnOnce(&mut String) -> fmt::Result) -> String {
 }
 
 /// Writes the caveat about data missing from a timeline, if there is one.
-fn caveat(out: &mut impl fmt::Write, index: &Index, keep: Keep<'_>) -> fmt::Result {
+fn caveat(out: &mut impl fmt::Write, index: &Index, keep: ExchangeFilter<'_>) -> fmt::Result {
     timeline_caveat(index, keep).map_or(Ok(()), |caveat| writeln!(out, "{caveat}\n"))
 }
 
-fn all_groups(session: &Session, index: &Index, keep: Keep<'_>, scope: &str) -> ViewText {
+fn all_groups(session: &Session, index: &Index, keep: ExchangeFilter<'_>, scope: &str) -> ViewText {
     let text = render_to_string(|out| {
         caveat(out, index, keep)?;
         for group in groups(session, index, keep) {
             // No truncation: the pager scrolls horizontally.
-            let (marks, extent) = (Marks::Unicode, Extent::All);
-            group_text(out, &group, Palette::Ansi, marks, extent, Cut::Wide)?;
+            let (marks, extent) = (Glyphs::Unicode, RowLimit::All);
+            group_text(out, &group, Palette::Ansi, marks, extent, Truncation::Wide)?;
             out.push('\n');
         }
         Ok(())
@@ -165,11 +166,16 @@ fn all_groups(session: &Session, index: &Index, keep: Keep<'_>, scope: &str) -> 
     ViewText::new(format!("groups{scope}"), &text)
 }
 
-fn all_transactions(session: &Session, index: &Index, keep: Keep<'_>, scope: &str) -> ViewText {
+fn all_transactions(
+    session: &Session,
+    index: &Index,
+    keep: ExchangeFilter<'_>,
+    scope: &str,
+) -> ViewText {
     let found = transactions(session, index, keep);
     let text = render_to_string(|out| {
         caveat(out, index, keep)?;
-        transactions_text(out, &found, Palette::Ansi, Marks::Unicode, Extent::All)
+        transactions_text(out, &found, Palette::Ansi, Glyphs::Unicode, RowLimit::All)
     });
     ViewText::new(format!("transactions and producers{scope}"), &text)
 }
@@ -178,7 +184,7 @@ fn all_transactions(session: &Session, index: &Index, keep: Keep<'_>, scope: &st
 fn statistics(
     session: &Session,
     index: &Index,
-    keep: Keep<'_>,
+    keep: ExchangeFilter<'_>,
     width: usize,
     scope: &str,
 ) -> ViewText {
@@ -201,9 +207,9 @@ fn statistics(
         HISTOGRAM_BUCKETS,
     );
     // No truncation: the pager scrolls horizontally.
-    let room = Room::Free(width.saturating_sub(3));
-    let (palette, marks) = (Palette::Ansi, Marks::Unicode);
-    let lines = stats_lines(&tables, palette, marks, Extent::All, room);
+    let room = LineWidth::Free(width.saturating_sub(3));
+    let (palette, marks) = (Palette::Ansi, Glyphs::Unicode);
+    let lines = stats_lines(&tables, palette, marks, RowLimit::All, room);
     let mut lines: Vec<TextLine> = lines.into_iter().map(stats_line).collect();
     let undecrypted = encrypted(index);
     let text = render_to_string(|out| {
@@ -214,8 +220,8 @@ fn statistics(
             out,
             &undecrypted,
             Palette::Ansi,
-            Marks::Unicode,
-            Extent::All,
+            Glyphs::Unicode,
+            RowLimit::All,
         )
     });
     lines.extend(text.lines().map(TextLine::of));
@@ -368,8 +374,8 @@ fn connections(index: &Index) -> ViewText {
 }
 
 fn notes(session: &Session, index: &Index) -> ViewText {
-    let left_out = session.capture().left_out();
-    let left_out = left_out.iter().map(Error::as_left_out);
+    let left_out = session.capture().skipped_inputs();
+    let left_out = left_out.iter().map(Error::skip_note);
     let notes = index.notes().iter().map(ToString::to_string);
     let mut lines: Vec<TextLine> = left_out
         .chain(unresolved_note(index))

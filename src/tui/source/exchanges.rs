@@ -10,7 +10,7 @@ use super::{
 use crate::{
     annotate::{Annotated, Interpretation},
     decode::Decoded,
-    query::{Mistake, Occurring},
+    query::{ObservedValues, QueryError},
     session::Origin,
     tree::Tree,
     wire::Span,
@@ -265,13 +265,13 @@ pub trait Exchanges: Sync {
         _so_far: QueryResult,
         _stop: &dyn Fn() -> bool,
         _found: &mut dyn FnMut(QueryResult),
-    ) -> Result<(), Mistake> {
+    ) -> Result<(), QueryError> {
         Ok(())
     }
 
     /// Collects the values seen in the capture, for filter completion; `None` if cancelled.
-    fn occurring(&self, _stop: &dyn Fn() -> bool) -> Option<Occurring> {
-        Some(Occurring::default())
+    fn occurring(&self, _stop: &dyn Fn() -> bool) -> Option<ObservedValues> {
+        Some(ObservedValues::default())
     }
 
     /// Computes the cells of the named columns, decoding messages where needed, and passes them to

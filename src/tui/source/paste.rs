@@ -70,7 +70,7 @@ fn to_message(item: PasteItem) -> DecodedMessage {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{render::Head, tui::message::OpenMessage};
+    use crate::{model::DecodedAs, tui::message::OpenMessage};
 
     /// A size-prefixed SASL/PLAIN token for user `bob` with password `secret`.
     const TOKEN: &str = "0000000b 00 626f62 00 736563726574";
@@ -91,28 +91,31 @@ mod tests {
     #[test]
     fn sasl_token_stays_a_hidden_token_after_an_edit() {
         let mut message = open(TOKEN);
-        assert!(matches!(message.head(), Some(Head::SaslToken)));
+        assert!(matches!(message.head(), Some(DecodedAs::SaslToken)));
         message.byte = 5;
         message.overwrite(b"r");
         let message = redecoded(&message);
-        assert!(matches!(message.head(), Some(Head::SaslToken)));
+        assert!(matches!(message.head(), Some(DecodedAs::SaslToken)));
         assert!(!message.tree.hidden().is_empty());
     }
 
     #[test]
     fn records_stay_records_after_an_edit() {
         let mut message = open(RECORDS);
-        assert!(matches!(message.head(), Some(Head::Records)));
+        assert!(matches!(message.head(), Some(DecodedAs::Records)));
         message.byte = 7;
         message.overwrite(&[1]);
-        assert!(matches!(redecoded(&message).head(), Some(Head::Records)));
+        assert!(matches!(
+            redecoded(&message).head(),
+            Some(DecodedAs::Records)
+        ));
     }
 
     #[test]
     fn structure_keeps_its_type_when_decoded_again() {
         // A consumer protocol subscription to the topic `orders`.
         let message = open("0000 00000001 0006 6f7264657273 ffffffff");
-        let Some(Head::Structure(plan)) = message.head() else {
+        let Some(DecodedAs::Structure(plan)) = message.head() else {
             panic!("not a structure: {}", message.name());
         };
         assert!(matches!(

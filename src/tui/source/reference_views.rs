@@ -5,7 +5,8 @@ use std::fmt::Write;
 use super::view::{Link, TextLine, View, ViewText};
 use crate::{
     explain::{ErrorCode, api_facts, version_notes},
-    render::{Cut, Palette, VersionDiff, layout, wrap},
+    model::Truncation,
+    render::{Palette, VersionDiff, layout, wrap},
     schema::{ApiKey, Catalogue, Direction},
 };
 
@@ -17,7 +18,14 @@ pub(crate) fn reference_view(view: &View, width: usize) -> Option<ViewText> {
             let mut text = String::new();
             let both = [Direction::Request, Direction::Response];
             // Writing to a `String` cannot fail.
-            let _ = layout(&mut text, api, version, &both, Cut::Short, Palette::Ansi);
+            let _ = layout(
+                &mut text,
+                api,
+                version,
+                &both,
+                Truncation::Short,
+                Palette::Ansi,
+            );
             let mut page = ViewText::new(format!("{api} v{version}"), &wrap_prose(&text, width));
             page.lines.splice(0..0, adjacent_versions(api, version));
             page

@@ -15,8 +15,9 @@ use super::{
 };
 use crate::{
     annotate::Interpretation,
-    query::{Column, ColumnCells, Filter, Keyed, Mistake, Occurrences, Occurring, Selection, Sort},
-    render::{ExchangeRow, cut_to_width, escape_str},
+    model::escape_str,
+    query::{Column, Filter, ObservedValues, QueryError, Selection, Sort, SortKeys, ValueCounter},
+    render::{ColumnCells, ExchangeRow, cut_to_width},
     schema::{Catalogue, Direction},
     session::{Exchange, Index, Session},
     wire::Span,
@@ -155,7 +156,7 @@ impl Exchanges for SessionSource<'_> {
     fn status(&self) -> Status {
         let progress = self.session.progress();
         let index = self.session.index();
-        let n_skipped_inputs = self.session.capture().left_out().len();
+        let n_skipped_inputs = self.session.capture().skipped_inputs().len();
         let has_unresolved = index.unresolved_topic_ids().len() > 0;
         let n_notes = usize::from(has_unresolved)
             + n_skipped_inputs
@@ -175,7 +176,7 @@ impl Exchanges for SessionSource<'_> {
             is_sized: self.session.capture().size().1,
             revision,
             n_notes,
-            absence: (progress.finished && len == 0).then(|| self.session.absence()),
+            absence: (progress.finished && len == 0).then(|| self.session.explain_no_exchanges()),
             failure: self
                 .failed
                 .load(Ordering::Relaxed)
@@ -339,7 +340,7 @@ impl Exchanges for SessionSource<'_> {
         so_far: QueryResult,
         stop: &dyn Fn() -> bool,
         found: &mut dyn FnMut(QueryResult),
-    ) -> Result<(), Mistake> {
+    ) -> Result<(), QueryError> {
         let text = |text: &str| (!text.is_empty()).then(|| text.to_owned());
         let filter = text(&query.filter).map(|text| Filter::parse(&text));
         let sort = text(&query.sort).map(|text| Sort::parse(&text));
@@ -354,7 +355,7 @@ impl Exchanges for SessionSource<'_> {
         };
         let mut members = so_far.members.as_ref().clone();
         let mut examined = so_far.examined;
-        let mut keyed = Keyed::default();
+        let mut keyed = SortKeys::default();
         loop {
             // Release the index lock between batches so that indexing and drawing can proceed.
             let index = self.session.index();
@@ -388,8 +389,8 @@ impl Exchanges for SessionSource<'_> {
         }
     }
 
-    fn occurring(&self, stop: &dyn Fn() -> bool) -> Option<Occurring> {
-        let mut occurrences = Occurrences::default();
+    fn occurring(&self, stop: &dyn Fn() -> bool) -> Option<ObservedValues> {
+        let mut occurrences = ValueCounter::default();
         let mut examined = 0;
         loop {
             let index = self.session.index();
@@ -415,7 +416,7 @@ impl Exchanges for SessionSource<'_> {
         stop: &dyn Fn() -> bool,
         found: &mut dyn FnMut(usize, Vec<String>),
     ) {
-        let columns: Result<Vec<Column>, Mistake> =
+        let columns: Result<Vec<Column>, QueryError> =
             names.iter().map(|name| Column::named(name)).collect();
         let Ok(columns) = columns else {
             return;

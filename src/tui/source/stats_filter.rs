@@ -59,7 +59,7 @@ mod tests {
     use crate::{
         query::{Filter, Selection},
         schema::Catalogue,
-        session::{Digest, Input, Options, Session},
+        session::{Input, Options, SchemaSummariser, Session},
         stats::{By, Sort, stats},
     };
 
@@ -67,7 +67,7 @@ mod tests {
     fn filter_matches_as_many_exchanges_as_the_row_counts() {
         for capture in ["samples/workload.pcap.zst", "samples/topics.pcap"] {
             let session = Session::open(&[Input::named(capture)], Options::default()).unwrap();
-            session.run(&mut Digest::new(Catalogue::current()));
+            session.run(&mut SchemaSummariser::new(Catalogue::current()));
             let index = session.index();
             let counted = stats(&session, &index, &|_| true, &By::ALL, Sort::Exchanges, 40);
             for table in &counted.tables {

@@ -1,12 +1,12 @@
 //! Fuzzes the capture readers. The input is a capture file.
 
-use kafscope::capture::{Capture, Step, Walk};
+use kafscope::capture::{Capture, PacketReader, Step};
 
 pub(super) fn run(data: &[u8]) {
     let Ok(capture) = Capture::from_bytes(vec![data.to_vec()]) else {
         return;
     };
-    let mut walk = Walk::new();
+    let mut walk = PacketReader::new();
     let (mut number, mut n_packets) = (0, 0);
     while let Step::Packet(packet) = walk.next(&capture) {
         // Unreadable packets are skipped but still numbered.
@@ -17,7 +17,7 @@ pub(super) fn run(data: &[u8]) {
         assert_eq!(bytes, packet.bytes);
         n_packets += 1;
         if n_packets % 64 == 1 {
-            let mut again = Walk::at(&capture, packet.record, packet.number, packet.time);
+            let mut again = PacketReader::at(&capture, packet.record, packet.number, packet.time);
             let Step::Packet(found) = again.next(&capture) else {
                 panic!("packet {number} could not be reloaded");
             };
@@ -28,5 +28,5 @@ pub(super) fn run(data: &[u8]) {
         assert!(!format!("{note:?}").is_empty());
     }
     let _ = capture.secrets();
-    assert!(walk.done() <= capture.size().0);
+    assert!(walk.bytes_read() <= capture.size().0);
 }

@@ -4,8 +4,8 @@ use std::ops::Range;
 
 use kafscope::{
     decode::{
-        Claim, Framing, Lead, Subject, diagnose, pieces, request, response, response_candidates,
-        structure,
+        DecodeAs, Framing, StructurePrefix, Subject, diagnose, request, response,
+        response_candidates, split_messages, structure,
     },
     event::Severity,
     schema::{ApiKey, Catalogue, Plan},
@@ -34,13 +34,13 @@ pub(super) fn run(data: &[u8]) {
     let subject = match kind & 3 {
         0 => {
             request(catalogue, framing, bytes, &mut audit);
-            let claim = Claim::Requests;
+            let claim = DecodeAs::Requests;
             check_pieces(claim, bytes);
             subject(claim, kind)
         }
         1 => {
             response(catalogue, framing, bytes, api, version, &mut audit);
-            let claim = Claim::Responses { api, version };
+            let claim = DecodeAs::Responses { api, version };
             check_pieces(claim, bytes);
             subject(claim, kind)
         }
@@ -48,7 +48,7 @@ pub(super) fn run(data: &[u8]) {
             let Some(plan) = plan(selector, high_bit, version) else {
                 return;
             };
-            structure(plan, Lead::None, bytes, &mut audit);
+            structure(plan, StructurePrefix::None, bytes, &mut audit);
             Subject::Structure(plan)
         }
         _ => {
@@ -68,7 +68,7 @@ pub(super) fn run(data: &[u8]) {
     }
 }
 
-fn subject(claim: Claim, kind: u8) -> Subject {
+fn subject(claim: DecodeAs, kind: u8) -> Subject {
     let framing = match kind >> 3 & 1 {
         0 => Framing::Sized,
         _ => Framing::Bare,
@@ -85,9 +85,9 @@ fn plan(selector: u8, high_bit: bool, version: i16) -> Option<&'static Plan> {
 }
 
 /// Checks that the pieces cover all bytes in order.
-fn check_pieces(claim: Claim, bytes: &[u8]) {
+fn check_pieces(claim: DecodeAs, bytes: &[u8]) {
     let mut at = 0;
-    for piece in pieces(Catalogue::current(), claim, bytes) {
+    for piece in split_messages(Catalogue::current(), claim, bytes) {
         assert_eq!(piece.range.start, at);
         at = piece.range.end;
     }

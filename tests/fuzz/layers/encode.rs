@@ -2,9 +2,9 @@
 //! raw bytes from which values are generated.
 
 use kafscope::{
-    decode::{Lead, structure},
+    decode::{StructurePrefix, structure},
     encode::body,
-    render::{Head, json_message},
+    render::{DecodedAs, json_message},
     schema::{Catalogue, FieldPlan, Plan, StructPlan, TypePlan},
     tree::Builder,
 };
@@ -45,11 +45,11 @@ pub(super) fn run(data: &[u8]) {
 
 fn decoded(plan: &'static Plan, bytes: &[u8]) -> (Json, usize) {
     let (mut tree, ()) = Builder::build(bytes.to_vec(), |bytes, sink| {
-        structure(plan, Lead::None, bytes, sink);
+        structure(plan, StructurePrefix::None, bytes, sink);
     });
     tree.set_secrecy(kafscope::tree::Secrecy::Show);
     let n_problems = tree.problems().len();
-    let mut line = json_message(&tree, &Head::Structure(plan));
+    let mut line = json_message(&tree, &DecodedAs::Structure(plan));
     (line.remove("value").unwrap(), n_problems)
 }
 

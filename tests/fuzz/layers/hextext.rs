@@ -1,6 +1,6 @@
 //! Fuzzes the paste parser. The input is pasted text.
 
-use kafscope::hextext::{Reading, read};
+use kafscope::hextext::{ParseOutcome, read};
 
 pub(super) fn run(data: &[u8]) {
     let n_lines = 1 + data
@@ -8,8 +8,8 @@ pub(super) fn run(data: &[u8]) {
         .filter(|&&byte| matches!(byte, b'\n' | b'\r'))
         .count();
     match read(data) {
-        Reading::Binary(not_text) => assert!(not_text.at <= data.len()),
-        Reading::Bytes(candidates) => {
+        ParseOutcome::Binary(not_text) => assert!(not_text.at <= data.len()),
+        ParseOutcome::Bytes(candidates) => {
             assert!(!candidates.is_empty());
             for candidate in &candidates {
                 assert!(!candidate.parts.is_empty() && candidate.confidence <= 100);
@@ -31,7 +31,7 @@ pub(super) fn run(data: &[u8]) {
                 assert!(candidate.remarks.len() <= data.len());
             }
         }
-        Reading::Numbers(numbers) => assert!(!numbers.is_empty()),
-        Reading::Refused(_) => {}
+        ParseOutcome::Numbers(numbers) => assert!(!numbers.is_empty()),
+        ParseOutcome::Refused(_) => {}
     }
 }

@@ -2,8 +2,8 @@
 //! follow.
 
 use kafscope::{
-    capture::{Capture, Step, Walk},
-    net::Reader,
+    capture::{Capture, PacketReader, Step},
+    net::SegmentParser,
 };
 
 use super::pcap;
@@ -25,8 +25,8 @@ pub(super) fn run(data: &[u8]) {
         rest = after;
     }
     let capture = Capture::from_bytes(vec![file]).unwrap();
-    let mut walk = Walk::new();
-    let mut reader = Reader::new();
+    let mut walk = PacketReader::new();
+    let mut reader = SegmentParser::new();
     while let Step::Packet(packet) = walk.next(&capture) {
         let mut segments = reader.read(&packet);
         while let Some(segment) = segments {

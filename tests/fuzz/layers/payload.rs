@@ -4,8 +4,10 @@
 use kafscope::{
     decode::{content, sasl_token},
     event::{Context, Topic},
-    payload::{Reading, Token, are_metrics, guess, key, named_content, reading, value},
-    schema::Inside,
+    payload::{
+        ContentFormat, Token, content_format, guess, is_otlp_metrics, key, named_content, value,
+    },
+    schema::FieldContent,
 };
 
 use crate::audit::Audit;
@@ -22,16 +24,16 @@ const NAMES: [&str; 9] = [
     "MetricsData",
 ];
 
-const EMBEDDED_KINDS: [Inside; 9] = [
-    Inside::Subscription,
-    Inside::Assignment,
-    Inside::SubscriptionUserData,
-    Inside::Allocation,
-    Inside::Request,
-    Inside::Response,
-    Inside::Principal,
-    Inside::Sasl,
-    Inside::Telemetry,
+const EMBEDDED_KINDS: [FieldContent; 9] = [
+    FieldContent::Subscription,
+    FieldContent::Assignment,
+    FieldContent::SubscriptionUserData,
+    FieldContent::Allocation,
+    FieldContent::Request,
+    FieldContent::Response,
+    FieldContent::Principal,
+    FieldContent::Sasl,
+    FieldContent::Telemetry,
 ];
 
 const TOPICS: [Topic; 6] = [
@@ -53,7 +55,7 @@ pub(super) fn run(data: &[u8]) {
             let name = NAMES[selector % NAMES.len()];
             named_content(name, bytes).unwrap()
         }
-        1 => reading(
+        1 => content_format(
             EMBEDDED_KINDS[selector % EMBEDDED_KINDS.len()],
             Context::default(),
             bytes,
@@ -68,12 +70,12 @@ pub(super) fn run(data: &[u8]) {
     let mut audit = Audit::new(bytes.len());
     content("content", found.clone(), bytes, &mut audit);
     audit.finish();
-    if let Reading::Sasl(token) = found {
+    if let ContentFormat::Sasl(token) = found {
         assert_eq!(Token::of(bytes), Some(token));
     }
     let mut audit = Audit::new(bytes.len());
     sasl_token(kafscope::decode::Framing::Bare, bytes, &mut audit);
     audit.finish();
     let _ = guess(bytes);
-    let _ = are_metrics(bytes);
+    let _ = is_otlp_metrics(bytes);
 }

@@ -4,7 +4,7 @@
 use kafscope::{
     decode::{log, record_set},
     encode,
-    render::{Head, json_message},
+    render::{DecodedAs, json_message},
     schema::Direction,
     tree::Builder,
 };
@@ -25,7 +25,7 @@ pub(super) fn run(data: &[u8]) {
         log(bytes, &mut audit);
         audit.finish();
         let (tree, ()) = Builder::build(bytes.to_vec(), log);
-        let json = json_message(&tree, &Head::Records);
+        let json = json_message(&tree, &DecodedAs::Records);
         // Decoded records must either encode again or fail with a message.
         if let Err(error) = encode::records(&json["value"]) {
             assert!(!error.to_string().is_empty());

@@ -3,12 +3,12 @@
 use kafscope::{
     decode::{Framing, log, request, response},
     render::{
-        Cut, Head, JsonLine, Palette, Parts, Sheet, html, markdown, message, sections,
-        svg::Picture, write_json,
+        DecodedAs, JsonLine, MessageSection, Palette, Parts, Truncation, html, markdown, message,
+        sections, svg::SvgImage, write_json,
     },
     schema::{ApiKey, Catalogue},
     tree::{Builder, Secrecy, Tree},
-    tui::{App, Msg, Page, Side, Status, draw},
+    tui::{App, DecodedMessage, Msg, Side, Status, draw},
     wire::BufferId,
 };
 use ratatui::{
@@ -47,7 +47,9 @@ pub(super) fn run(data: &[u8]) {
     if kind & 4 != 0 {
         tree.set_secrecy(Secrecy::Show);
     }
-    let head = decoded.as_ref().map_or(Head::Records, Head::Message);
+    let head = decoded
+        .as_ref()
+        .map_or(DecodedAs::Records, DecodedAs::Message);
     check_json(&tree, &head);
     text(&tree);
     check_documents(&tree, &head);
@@ -58,7 +60,7 @@ pub(super) fn run(data: &[u8]) {
 }
 
 /// Checks that the output is one line of valid JSON without control characters.
-fn check_json(tree: &Tree, head: &Head<'_>) {
+fn check_json(tree: &Tree, head: &DecodedAs<'_>) {
     let line = JsonLine {
         shows_tree: true,
         ..JsonLine::new(tree, head)
@@ -71,7 +73,7 @@ fn check_json(tree: &Tree, head: &Head<'_>) {
 }
 
 fn text(tree: &Tree) {
-    for cut in [Cut::Short, Cut::Wide] {
+    for cut in [Truncation::Short, Truncation::Wide] {
         let mut text = String::new();
         message(&mut text, tree, Parts::All, cut, Palette::Plain, |_| None).unwrap();
         for line in text.lines() {
@@ -81,15 +83,15 @@ fn text(tree: &Tree) {
 }
 
 /// Checks that documents contain no control characters or injected markup.
-fn check_documents(tree: &Tree, head: &Head<'_>) {
-    for cut in [Cut::Short, Cut::Wide] {
-        let sheet = Sheet::new(tree, head, cut);
+fn check_documents(tree: &Tree, head: &DecodedAs<'_>) {
+    for cut in [Truncation::Short, Truncation::Wide] {
+        let sheet = MessageSection::new(tree, head, cut);
         let (mut page, mut picture, mut markdown) = (String::new(), String::new(), String::new());
         html::message(&mut page, &sheet, 2).unwrap();
-        let mut svg = Picture::default();
-        svg.sheet(&sheet);
+        let mut svg = SvgImage::default();
+        svg.message(&sheet);
         svg.close(&mut picture).unwrap();
-        markdown::sheet(&mut markdown, &sheet, 2).unwrap();
+        markdown::message(&mut markdown, &sheet, 2).unwrap();
         for line in [&page, &picture, &markdown]
             .into_iter()
             .flat_map(|text| text.lines())
@@ -135,7 +137,7 @@ fn drive_tui(tree: Tree) {
     app.update(Msg::Opened {
         idx: 0,
         side: Side::Request,
-        page: Some(Box::new(Page {
+        page: Some(Box::new(DecodedMessage {
             decoded: None,
             tree,
             origins: Vec::new(),

@@ -2,9 +2,9 @@
 
 use kafscope::{
     capture::Capture,
-    render::{ExchangeJson, ExchangeRow, Head, json_message, provenance},
+    render::{DecodedAs, ExchangeJson, ExchangeRow, json_message, provenance},
     schema::{Catalogue, Direction},
-    session::{Digest, Options, Session},
+    session::{Options, SchemaSummariser, Session},
 };
 
 /// Opening more exchanges would only slow the run down.
@@ -16,7 +16,7 @@ pub(super) fn index_and_render(file: Vec<u8>) {
     };
     let catalogue = Catalogue::current();
     let session = Session::new(capture, Options::default());
-    session.run(&mut Digest::new(catalogue));
+    session.run(&mut SchemaSummariser::new(catalogue));
     let index = session.index();
     let mut opened = 0;
     for exchange in index.exchanges() {
@@ -37,7 +37,7 @@ pub(super) fn index_and_render(file: Vec<u8>) {
             let head = message
                 .decoded
                 .as_ref()
-                .map_or(Head::SaslToken, Head::Message);
+                .map_or(DecodedAs::SaslToken, DecodedAs::Message);
             assert!(json_message(&message.tree, &head).contains_key("value"));
             let mut text = String::new();
             provenance::text(&mut text, &session, &message.gathered).unwrap();

@@ -36,7 +36,7 @@ pub(super) fn run(data: &[u8]) {
             ends[from as usize] += len as u64;
             rest = after;
         }
-        assert!(tls.at(from) <= ends[from as usize]);
+        assert!(tls.position(from) <= ends[from as usize]);
         for event in &output.events {
             if let Event::Data {
                 from,
@@ -52,5 +52,5 @@ pub(super) fn run(data: &[u8]) {
             }
         }
     }
-    let _ = tls.refusal().map(|refusal| refusal.to_string());
+    let _ = tls.failure().map(|refusal| refusal.to_string());
 }

@@ -117,7 +117,7 @@ fn compare(
         }
         [None, None] => return Ok(false),
     };
-    for message in [&from, &to].into_iter().filter(|one| one.tree.has_holes()) {
+    for message in [&from, &to].into_iter().filter(|one| one.tree.has_gaps()) {
         output.note(&format!(
             "{}: some bytes were not captured, which may explain differences after that point",
             message.name

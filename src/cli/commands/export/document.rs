@@ -113,7 +113,7 @@ impl Document {
             Document::Html => html::message(out, sheet, level),
             Document::Markdown => markdown::message(out, sheet, level.into()),
             Document::Svg(svg) => {
-                svg.sheet(sheet);
+                svg.message(sheet);
                 Ok(())
             }
         }
@@ -125,7 +125,7 @@ impl Document {
             Document::Html => html::note(out, text),
             Document::Markdown => writeln!(out, "{text}\n"),
             Document::Svg(svg) => {
-                svg.remark(text);
+                svg.note(text);
                 Ok(())
             }
         }

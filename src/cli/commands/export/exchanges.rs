@@ -72,7 +72,7 @@ pub(super) fn run(
         Ok(Outcome::Failure)
     };
     if len == 0 {
-        output.note(&session.absence());
+        output.note(&session.explain_no_exchanges());
         return write_empty(output);
     }
     let mut outcome = Outcome::Success;
@@ -301,7 +301,7 @@ impl SelectedExchanges<'_> {
         };
         let has_messages: HashSet<usize> = included.iter().copied().collect();
         let cells = ColumnCells::new(self.columns.clone());
-        let heads = cells.heads();
+        let heads = cells.headings();
         let listed = self.numbers.iter().take(max_rows);
         let mut rows = listed.filter_map(|&n| {
             let exchange = index.exchange(n)?;

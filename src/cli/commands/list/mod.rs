@@ -55,7 +55,7 @@ pub(super) fn run(args: &ListArgs, output: &mut Output) -> anyhow::Result<Outcom
     warn_unresolved(selection.filter.as_ref(), &session, output);
     let index = session.index();
     if index.is_empty() {
-        output.note(&session.absence());
+        output.note(&session.explain_no_exchanges());
         return Ok(Outcome::Failure);
     }
     if rows.n_written() == 0 && selection.filter.is_some() {

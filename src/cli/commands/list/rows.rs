@@ -162,7 +162,7 @@ impl<'a> RowWriter<'a> {
         let RowFormat::ColumnTable(table) = &self.format else {
             return;
         };
-        let names = table.left_out();
+        let names = table.omitted_columns();
         if !names.is_empty() {
             output.note(&format!(
                 "the terminal is too narrow for {}; use --wide to show all columns or --columns \
@@ -280,7 +280,7 @@ impl<'a> RowWriter<'a> {
     /// Whether the exchange passes the filter.
     pub(super) fn matches(&self, session: &Session, index: &Index, exchange: &Exchange) -> bool {
         let filter = self.selection.filter.as_ref();
-        filter.is_none_or(|filter| filter.takes(session, index, exchange))
+        filter.is_none_or(|filter| filter.matches(session, index, exchange))
     }
 
     /// Sizes the columns for the given exchanges and writes the table header.

@@ -446,7 +446,7 @@ impl TrialWalker<'_> {
         owner: &str,
         count: usize,
     ) -> Result<(), Stop> {
-        if element.takes_nothing() && count > 0 {
+        if element.is_zero_sized() && count > 0 {
             return Err(Stop::Invalid);
         }
         let array = self.n_decisions;

@@ -7,7 +7,7 @@ use crate::{
     event::Severity,
     model::{Truncation, escape_str},
     render::text::Palette,
-    stats::{Assigned, Event, Group, GroupKind, Member, Share, Task, What},
+    stats::{Assigned, AssignmentTarget, Event, Group, GroupEventKind, GroupKind, Member, Task},
 };
 
 /// Characters of a member id shown without `--wide`. Clients append a 36-character UUID to a name.
@@ -42,9 +42,9 @@ pub fn group_text(
     let n_width = n_width.unwrap_or(0).to_string().len();
     for event in group.events.iter().take(shown) {
         let style = match event.what {
-            What::Failed(_) => palette.severity(Severity::Error),
-            What::Gone { .. } => palette.severity(Severity::Warning),
-            What::Began { .. } => bold,
+            GroupEventKind::Failed(_) => palette.severity(Severity::Error),
+            GroupEventKind::Gone { .. } => palette.severity(Severity::Warning),
+            GroupEventKind::Began { .. } => bold,
             _ => Palette::Plain.dim(),
         };
         let member = event
@@ -182,15 +182,15 @@ fn event_text(group: &Group, event: &Event) -> String {
         None => String::new(),
     };
     match &event.what {
-        What::Named => "is assigned a member id to join with".to_owned(),
-        What::Asked { reason } => {
+        GroupEventKind::Named => "is assigned a member id to join with".to_owned(),
+        GroupEventKind::Asked { reason } => {
             format!(
                 "requests to join{}; no response captured",
                 reason_suffix(reason)
             )
         }
-        What::Waits => format!("has joined and is waiting for its first {epoch}"),
-        What::Joined {
+        GroupEventKind::Waits => format!("has joined and is waiting for its first {epoch}"),
+        GroupEventKind::Joined {
             epoch: number,
             is_leader,
             waited,
@@ -208,18 +208,18 @@ fn event_text(group: &Group, event: &Event) -> String {
                 reason_suffix(reason)
             )
         }
-        What::Began { epoch: at } => epoch_start_text(group, *at),
-        What::Assigned {
+        GroupEventKind::Began { epoch: at } => epoch_start_text(group, *at),
+        GroupEventKind::Assigned {
             epoch: number,
             assignment,
         } => match assignment {
             Some(assignment) => format!("is assigned {} in {epoch} {number}", assigned(assignment)),
             None => format!("receives its assignment in {epoch} {number}"),
         },
-        What::AssignedNothing { epoch: number } => {
+        GroupEventKind::AssignedNothing { epoch: number } => {
             format!("receives an empty assignment in {epoch} {number}")
         }
-        What::Moved {
+        GroupEventKind::Moved {
             from,
             to,
             assignment,
@@ -234,13 +234,17 @@ fn event_text(group: &Group, event: &Event) -> String {
                 None => moved,
             }
         }
-        What::Left { reason, comes_back } => match comes_back {
+        GroupEventKind::Left { reason, comes_back } => match comes_back {
             true => "leaves temporarily".to_owned(),
             false => format!("leaves{}", reason_suffix(reason)),
         },
-        What::Gone { since, timeout_ms } => dropout_text(group, event, *since, *timeout_ms),
-        What::Failed(failed) if event.member.is_some() => format!("receives {}", failure(failed)),
-        What::Failed(failed) => failure(failed),
+        GroupEventKind::Gone { since, timeout_ms } => {
+            dropout_text(group, event, *since, *timeout_ms)
+        }
+        GroupEventKind::Failed(failed) if event.member.is_some() => {
+            format!("receives {}", failure(failed))
+        }
+        GroupEventKind::Failed(failed) => failure(failed),
     }
 }
 
@@ -312,8 +316,8 @@ fn assigned(assignment: &[Assigned]) -> String {
         .iter()
         .map(|assigned| {
             let subject = match &assigned.of {
-                Share::Topic(name) => escape_str(name),
-                Share::Subtopology { id, task } => {
+                AssignmentTarget::Topic(name) => escape_str(name),
+                AssignmentTarget::Subtopology { id, task } => {
                     let task = match task {
                         Task::Active => String::new(),
                         task => format!(" ({})", task.name()),

@@ -3,7 +3,9 @@
 use serde_json::{Value as Json, json};
 
 use super::{failure::failure_json, ms, rfc3339};
-use crate::stats::{Assigned, Epoch, Event, Group, GroupKind, Member, Share, What};
+use crate::stats::{
+    Assigned, AssignmentTarget, Epoch, Event, Group, GroupEventKind, GroupKind, Member,
+};
 
 /// The JSON lines of a group: a summary, then one line per event.
 pub fn group_json(group: &Group) -> Vec<Json> {
@@ -76,10 +78,10 @@ fn epoch_json<'a>(epoch: &Epoch, member_id: &impl Fn(usize) -> Option<&'a str>) 
 
 fn event_json(group: &Group, event: &Event) -> Json {
     match &event.what {
-        What::Named => json!({"event": "named"}),
-        What::Asked { reason } => json!({"event": "asked", "reason": reason}),
-        What::Waits => json!({"event": "waits"}),
-        What::Joined {
+        GroupEventKind::Named => json!({"event": "named"}),
+        GroupEventKind::Asked { reason } => json!({"event": "asked", "reason": reason}),
+        GroupEventKind::Waits => json!({"event": "waits"}),
+        GroupEventKind::Joined {
             epoch,
             is_leader,
             waited,
@@ -93,21 +95,21 @@ fn event_json(group: &Group, event: &Event) -> Json {
             "reason": reason,
             "assignment": assignment.as_deref().map(assignment_json),
         }),
-        What::Began { epoch } => json!({
+        GroupEventKind::Began { epoch } => json!({
             "event": "began",
             "epoch": group.epochs.get(*epoch).map(|epoch| epoch.number),
         }),
-        What::Assigned { epoch, assignment } => json!({
+        GroupEventKind::Assigned { epoch, assignment } => json!({
             "event": "assigned",
             "epoch": epoch,
             "assignment": assignment.as_deref().map(assignment_json),
         }),
-        What::AssignedNothing { epoch } => json!({
+        GroupEventKind::AssignedNothing { epoch } => json!({
             "event": "assigned",
             "epoch": epoch,
             "assignment": [],
         }),
-        What::Moved {
+        GroupEventKind::Moved {
             from,
             to,
             assignment,
@@ -117,24 +119,24 @@ fn event_json(group: &Group, event: &Event) -> Json {
             "epoch": to,
             "assignment": assignment.as_deref().map(assignment_json),
         }),
-        What::Left { reason, comes_back } => json!({
+        GroupEventKind::Left { reason, comes_back } => json!({
             "event": "left",
             "reason": reason,
             "comes_back": comes_back,
         }),
-        What::Gone { since, timeout_ms } => json!({
+        GroupEventKind::Gone { since, timeout_ms } => json!({
             "event": "gone",
             "last_heard": rfc3339(*since),
             "session_timeout_ms": timeout_ms,
         }),
-        What::Failed(failure) => failure_json(failure),
+        GroupEventKind::Failed(failure) => failure_json(failure),
     }
 }
 
 fn assignment_json(assignment: &[Assigned]) -> Json {
     let parts = assignment.iter().map(|assigned| match &assigned.of {
-        Share::Topic(name) => json!({"topic": name, "partitions": assigned.partitions}),
-        Share::Subtopology { id, task } => json!({
+        AssignmentTarget::Topic(name) => json!({"topic": name, "partitions": assigned.partitions}),
+        AssignmentTarget::Subtopology { id, task } => json!({
             "subtopology": id,
             "task": task.name(),
             "partitions": assigned.partitions,

@@ -13,7 +13,7 @@ use crate::{
     model::escape_str,
     render::text::{Palette, latency_text, wrap},
     schema::ApiKey,
-    stats::{By, EXACT, Key, Row, Software, Stats, Table, Tally},
+    stats::{By, Key, MAX_EXACT_LATENCIES, Row, Software, Stats, Table, Tally},
 };
 
 /// How many rows of a table are shown.
@@ -130,7 +130,7 @@ fn total_text(out: &mut impl Write, stats: &Stats, line_width: LineWidth) -> fmt
         if !quantiles.exact {
             writeln!(
                 out,
-                "(~: estimated to within 0.1%, as there are more than {EXACT} latencies)"
+                "(~: estimated to within 0.1%, as there are more than {MAX_EXACT_LATENCIES} latencies)"
             )?;
         }
     }

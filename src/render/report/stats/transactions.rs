@@ -12,8 +12,8 @@ use crate::{
     model::escape_str,
     render::text::Palette,
     stats::{
-        Fault, Outcome, Producer, Transaction, TransactionEvent as Event, TransactionWhat as What,
-        Transactional, Transactions, Trouble,
+        Fault, FaultKind, Outcome, Producer, Transaction, TransactionEvent as Event,
+        TransactionEventKind as What, Transactional, Transactions,
     },
 };
 
@@ -310,7 +310,7 @@ fn sequences(
     let shown = row_limit.of(producer.faults.len());
     for fault in producer.faults.iter().take(shown) {
         let style = palette.severity(match fault.trouble {
-            Trouble::Again { .. } => Severity::Note,
+            FaultKind::Again { .. } => Severity::Note,
             _ => Severity::Warning,
         });
         writeln!(
@@ -327,13 +327,13 @@ fn sequences(
 fn fault_text(fault: &Fault) -> String {
     let partition = format!("{} {}", escape_str(&fault.topic), fault.partition);
     match fault.trouble {
-        Trouble::Gap { expected, found } => format!(
+        FaultKind::Gap { expected, found } => format!(
             "{partition}: sequence continues at {found}, expected {expected}; batches were rejected, not \
              sent or not captured"
         ),
-        Trouble::Again { first, last } => {
+        FaultKind::Again { first, last } => {
             format!("{partition}: sequence {first} to {last} is resent")
         }
-        Trouble::Refused { code } => format!("{partition}: {}", ErrorCode(code)),
+        FaultKind::Refused { code } => format!("{partition}: {}", ErrorCode(code)),
     }
 }

@@ -6,8 +6,8 @@ use super::{failure::failure_json, ms, rfc3339, transactions::Partitions};
 use crate::{
     explain::ErrorCode,
     stats::{
-        Producer, Transaction, TransactionEvent as Event, TransactionWhat as What, Transactions,
-        Trouble,
+        FaultKind, Producer, Transaction, TransactionEvent as Event, TransactionEventKind as What,
+        Transactions,
     },
 };
 
@@ -144,13 +144,13 @@ fn producer_json(producer: &Producer) -> Json {
             "partition": fault.partition,
         });
         let what = match fault.trouble {
-            Trouble::Gap { expected, found } => {
+            FaultKind::Gap { expected, found } => {
                 json!({"fault": "gap", "expected": expected, "found": found})
             }
-            Trouble::Again { first, last } => {
+            FaultKind::Again { first, last } => {
                 json!({"fault": "again", "first_sequence": first, "last_sequence": last})
             }
-            Trouble::Refused { code } => json!({
+            FaultKind::Refused { code } => json!({
                 "fault": "refused",
                 "error_code": code,
                 "error": ErrorCode(code).to_string(),

@@ -87,7 +87,7 @@ impl<'b> Source<'b> for Pieces<'b> {
     }
 
     fn bytes(self) -> Cow<'b, [u8]> {
-        match self.together() {
+        match self.as_contiguous() {
             Some(bytes) => Cow::Borrowed(bytes),
             None => self.slices().flatten().copied().collect(),
         }
@@ -95,7 +95,7 @@ impl<'b> Source<'b> for Pieces<'b> {
 
     fn take_records(&mut self, len: usize, surveyor: &mut impl Surveyor) -> Option<()> {
         let records = self.take(len)?;
-        match records.together() {
+        match records.as_contiguous() {
             Some(mut bytes) => bytes.take_records(len, surveyor),
             None => surveyor.records_in_pieces(records),
         }

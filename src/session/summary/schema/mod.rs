@@ -275,7 +275,7 @@ fn framing(frame: &[u8]) -> Framing<'static> {
 /// Adds `fact` unless it is already known. After a decoding problem any value may be garbage, so
 /// nothing is added.
 fn add_if_new(fact: Option<ClusterFact<'_>>, cluster: &Cluster, facts: &mut Facts) {
-    if let Some(fact) = fact.filter(|&fact| cluster.lacks(fact))
+    if let Some(fact) = fact.filter(|&fact| cluster.would_learn(fact))
         && facts.problems == 0
     {
         facts.name(fact);

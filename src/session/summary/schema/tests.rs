@@ -45,7 +45,7 @@ fn topic_ids_are_listed_by_name_once_the_name_is_known() {
     assert_eq!(topics(&mut summariser), ["Dw4NDAsKCQgHBgUEAwIBAA"]);
     let mut facts = Facts::default();
     summariser.response(3, 12, &response, &mut facts);
-    let name = Fact::Topic {
+    let name = ClusterFact::Topic {
         id: id.parse().unwrap(),
         name: "orders",
     };
@@ -67,7 +67,7 @@ fn facts_by_both_paths(
         Direction::Response => summariser.bodies.response(api, version, frame),
         Direction::Request => {
             let definition = catalogue.api(api, direction).unwrap();
-            let head = RequestHead {
+            let head = RequestHeader {
                 api_key: api.0,
                 version,
                 correlation_id: 1,
@@ -211,7 +211,7 @@ fn in_pieces(
     let is_done = match direction {
         Direction::Response => summariser.response_in_pieces(api.0, version, pieces, &mut facts),
         Direction::Request => {
-            let head = RequestHead {
+            let head = RequestHeader {
                 api_key: api.0,
                 version,
                 correlation_id: 1,

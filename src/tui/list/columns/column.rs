@@ -3,8 +3,8 @@
 use unicode_width::UnicodeWidthStr;
 
 use crate::{
+    model::ExchangeField,
     query::{Column, column_names},
-    render::ExchangeField,
     tui::suggest::unknown_name,
 };
 
@@ -144,7 +144,7 @@ impl ListColumn {
         let roots = ["request.body.", "response.body.", "body."];
         let inside = roots.iter().find_map(|root| self.name.strip_prefix(root));
         match self.as_default() {
-            Some(default) => default.field.head(),
+            Some(default) => default.field.heading(),
             None => inside.unwrap_or(&self.name),
         }
     }

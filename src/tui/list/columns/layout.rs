@@ -158,7 +158,7 @@ fn scrolled(all: &[ListColumn], skipped: usize, available: usize) -> ColumnLayou
 mod tests {
     use super::*;
     use crate::{
-        render::ExchangeField,
+        model::ExchangeField,
         tui::{Row, list::Columns},
     };
 

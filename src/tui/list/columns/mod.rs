@@ -8,7 +8,7 @@ use std::collections::HashMap;
 
 use unicode_width::UnicodeWidthStr;
 
-use crate::{render::ExchangeField as F, tui::Row};
+use crate::{model::ExchangeField as F, tui::Row};
 
 use column::{DEFAULT_COLUMNS, ListColumn, MAX_WIDTH, MIN_WIDTH};
 pub(crate) use layout::ColumnLayout;

@@ -1,3 +1,0 @@
-//! Former names that other layers still use.
-
-pub(crate) use super::RedactionReport as Report;
