@@ -6,8 +6,8 @@ use kafscope::schema::Direction;
 use serde_json::{Value as Json, json};
 
 use crate::{
+    capture_builder::{Sign, Traffic, lines},
     program::kafscope,
-    traffic::{Sign, Traffic, lines},
 };
 
 /// Formats each finding as its severity, kind, subject and count.

@@ -13,7 +13,7 @@ use proptest::prelude::*;
 use serde_json::{Map, Value as Json, json};
 
 use crate::{
-    batches::{Batch, CODECS, captured, compress, message, number},
+    batch_builder::{Batch, CODECS, captured, compress, message, number},
     program::kafscope,
     records::decode,
 };

@@ -4,10 +4,10 @@ use kafscope::schema::Direction;
 use serde_json::json;
 
 use crate::{
+    capture_builder::Traffic,
     filter::{CAPTURES, path, taken},
     program::kafscope,
-    timed::session,
-    traffic::Traffic,
+    timed_capture::session,
 };
 
 /// Parses a listing into exchange numbers and `error` cells.

@@ -9,7 +9,7 @@ use kafscope::{
 use serde_json::Value as Json;
 
 use crate::{
-    markup::{Element, elements},
+    html_checker::{Element, elements},
     program::{Run, kafscope},
 };
 

@@ -10,7 +10,7 @@ use serde_json::{Value as Json, json};
 
 use crate::{
     program::kafscope,
-    timed::{Traffic, session},
+    timed_capture::{Traffic, session},
 };
 
 pub(crate) const CAPTURES: [&str; 4] = [

@@ -10,7 +10,7 @@ use kafscope::{
 };
 
 use crate::{
-    batches::{Batch, CODECS, captured, message},
+    batch_builder::{Batch, CODECS, captured, message},
     layers,
     vectors::{unhex, vectors},
 };

@@ -6,8 +6,8 @@ use kafscope::schema::Direction;
 use serde_json::{Value as Json, json};
 
 use crate::{
+    capture_builder::{Asked, Traffic, values},
     payload::{encoded, hex},
-    traffic::{Asked, Traffic, values},
 };
 
 fn assignment(topic: &str, partitions: &[i32]) -> String {

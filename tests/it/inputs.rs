@@ -370,7 +370,7 @@ fn late_response_to_acks_0_is_reported_from_a_pipe() {
 
     use serde_json::json;
 
-    use crate::traffic::Traffic;
+    use crate::capture_builder::Traffic;
 
     let mut traffic = Traffic::new();
     let topics = json!([]);

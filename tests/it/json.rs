@@ -9,7 +9,7 @@ use kafscope::{
 use serde_json::{Value as Json, json};
 
 use crate::{
-    batches::{Batch, message},
+    batch_builder::{Batch, message},
     program::kafscope,
     records::decode,
 };

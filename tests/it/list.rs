@@ -4,10 +4,10 @@ use kafscope::schema::Direction;
 use serde_json::{Value as Json, json};
 
 use crate::{
+    capture_builder::Traffic,
     filter::{lines, path},
     program::kafscope,
     pty::Terminal,
-    traffic::Traffic,
 };
 
 fn capture() -> String {
@@ -329,7 +329,7 @@ fn stopping_early_at_the_limit_gives_the_same_output() {
 
 #[test]
 fn corrupt_size_affects_only_its_own_response() {
-    use crate::traffic::{Traffic, lines, values};
+    use crate::capture_builder::{Traffic, lines, values};
 
     let mut traffic = Traffic::new();
     for _ in 0..2 {

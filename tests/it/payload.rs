@@ -15,8 +15,8 @@ use serde_json::{Value as Json, json};
 
 use crate::{
     audit::Audit,
-    broken::broken,
-    names::{Traffic, opened},
+    corrupt_messages::broken,
+    id_resolution::{Traffic, opened},
 };
 
 pub(crate) fn plan(name: &str, version: i16) -> &'static Plan {

@@ -88,7 +88,7 @@ mod live {
 
     use serde_json::json;
 
-    use crate::timed::Traffic;
+    use crate::timed_capture::Traffic;
 
     #[test]
     fn lists_exchanges_as_they_arrive_on_a_pipe() {

@@ -13,7 +13,7 @@ use serde_json::{Value as Json, json};
 
 use crate::{
     audit::Audit,
-    batches::{Batch, CODECS, captured, compress, message},
+    batch_builder::{Batch, CODECS, captured, compress, message},
 };
 
 /// Decodes log bytes, also checking the invariants of the event stream.
@@ -186,7 +186,7 @@ fn inner_offsets_are_relative_to_the_wrapper_message() {
     .concat();
     for codec in [Codec::Gzip, Codec::Snappy, Codec::Lz4] {
         let set = compress(codec, &inner);
-        let bits = crate::batches::number(codec) as u8;
+        let bits = crate::batch_builder::number(codec) as u8;
         let offsets = |offset: i64| {
             let (tree, json) = decode(&message(offset, bits, Some(12), None, Some(&set)));
             assert_eq!(problems(&tree), []);

@@ -6,11 +6,11 @@ use kafscope::{records::Codec, schema::Direction};
 use serde_json::{Value as Json, json};
 
 use crate::{
-    batches::{Batch, compress, message},
-    leaks::{DOCUMENT_FORMATS, MARKER, connected, export, framed, leaks},
+    batch_builder::{Batch, compress, message},
+    capture_builder::lines,
     payload::{encoded, hex},
     program::kafscope,
-    traffic::lines,
+    secret_leaks::{DOCUMENT_FORMATS, MARKER, connected, export, framed, leaks},
 };
 
 const DATA: Option<&[u8]> = Some(MARKER.as_bytes());
@@ -120,7 +120,7 @@ fn record_data_is_removed_from_every_format_and_codec() {
 fn no_corrupt_byte_exposes_record_data() {
     let frame = produce_frame();
     for value in [0, 1, 0x20, 0x7e, 0xff] {
-        let mut traffic = crate::traffic::Traffic::new();
+        let mut traffic = crate::capture_builder::Traffic::new();
         for at in 4..frame.len() {
             let mut corrupt = frame.clone();
             corrupt[at] = value;

@@ -11,8 +11,8 @@ use std::{
 use kafscope::schema::{ApiKey, Catalogue, Direction, Kind};
 
 use crate::{
-    browser::{chosen, document, seen},
-    markup::{Element, ids, parsed},
+    html_checker::{Element, ids, parsed},
+    html_chromium::{chosen, document, seen},
     program::kafscope,
 };
 

@@ -8,8 +8,8 @@ use std::{
 use serde_json::{Value as Json, json};
 
 use crate::{
+    capture_builder::{Traffic, lines},
     program::{Run, kafscope},
-    traffic::{Traffic, lines},
 };
 
 fn capture(name: &str) -> PathBuf {

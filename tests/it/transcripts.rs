@@ -1,4 +1,4 @@
-//! Commands and what they print, as documents: `tests/cli/*.trycmd` and the README.
+//! Runs the commands in `tests/cli/*.trycmd`, the README and the guide, and compares their output.
 
 #[test]
 fn commands_print_what_the_transcripts_show() {
@@ -6,5 +6,6 @@ fn commands_print_what_the_transcripts_show() {
         .env("NO_COLOR", "1")
         .env("LC_ALL", "C.UTF-8")
         .case("tests/cli/*.trycmd")
-        .case("README.md");
+        .case("README.md")
+        .case("docs/GUIDE.md");
 }

@@ -3,7 +3,7 @@
 use kafscope::query::{Filter, Sort, columns};
 
 use super::{path, taken};
-use crate::{program::kafscope, pty::Terminal, timed::session};
+use crate::{program::kafscope, pty::Terminal, timed_capture::session};
 
 /// Start, repeated link and end of chains that are true for every exchange.
 const CHAINS: [[&str; 3]; 5] = [

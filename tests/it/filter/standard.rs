@@ -3,7 +3,7 @@
 use kafscope::query::Filter;
 
 use super::{path, taken};
-use crate::timed::session;
+use crate::timed_capture::session;
 
 #[test]
 fn standard_functions_follow_the_specification() {

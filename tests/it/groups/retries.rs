@@ -1,7 +1,7 @@
 //! Timelines with retries, timeouts, rejected requests and undecodable messages.
 
 use super::*;
-use crate::{program::kafscope, traffic::lines};
+use crate::{capture_builder::lines, program::kafscope};
 
 fn fixture(name: &str) -> Vec<Json> {
     let path = format!(

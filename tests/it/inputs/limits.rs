@@ -3,7 +3,7 @@
 use std::{fs, io::Write, process::Command};
 
 use super::{records, topics};
-use crate::{batches::Batch, program::Run};
+use crate::{batch_builder::Batch, program::Run};
 
 const INVALID: &str = "KAFSCOPE_MAX_INVALID_BYTES";
 const SPOOL: &str = "KAFSCOPE_MAX_SPOOL_BYTES";
