@@ -142,9 +142,12 @@ impl Loader<'_> {
         let valid = self.versions(object, "validVersions", path)?;
         let valid =
             valid.ok_or_else(|| self.rule_error(path, "missing \"validVersions\"".to_owned()))?;
-        if !valid.is_empty() && valid.max - valid.min >= MAX_VERSIONS {
-            let rule = format!("\"validVersions\" has more than {MAX_VERSIONS} versions: {valid}");
-            return Err(self.rule_error(path, rule));
+        let ever = self.versions(object, "allVersions", path)?.unwrap_or(valid);
+        for (key, versions) in [("validVersions", valid), ("allVersions", ever)] {
+            if !versions.is_empty() && versions.max - versions.min >= MAX_VERSIONS {
+                let rule = format!("\"{key}\" has more than {MAX_VERSIONS} versions: {versions}");
+                return Err(self.rule_error(path, rule));
+            }
         }
         let flexible = self.versions(object, "flexibleVersions", path)?;
         let api_key = match object.get("apiKey") {
@@ -172,7 +175,7 @@ impl Loader<'_> {
             api_key,
             listeners: list(object.get("listeners")).iter().map(scalar).collect(),
             valid,
-            ever: self.versions(object, "allVersions", path)?.unwrap_or(valid),
+            ever,
             flexible: flexible.unwrap_or(Versions::NONE),
             latest_version_unstable: object
                 .get("latestVersionUnstable")
@@ -180,9 +183,9 @@ impl Loader<'_> {
             fields: self.fields(object, "")?,
             structs,
         };
-        self.check_structs(&definition, &definition.fields, "")?;
+        self.check_structs(&definition, &definition.fields, "", &mut Vec::new())?;
         for common in &definition.structs {
-            self.check_structs(&definition, &common.fields, &common.name)?;
+            self.check_structs(&definition, &common.fields, &common.name, &mut Vec::new())?;
         }
         Ok(definition)
     }
@@ -255,20 +258,28 @@ impl Loader<'_> {
         Ok(Some((versions, tag)))
     }
 
-    fn check_structs(
+    /// Checks that every struct is defined and, since plans expand structs, is not recursive.
+    fn check_structs<'d>(
         &self,
-        definition: &Definition,
-        fields: &[Field],
+        definition: &'d Definition,
+        fields: &'d [Field],
         parent: &str,
+        enclosing: &mut Vec<&'d str>,
     ) -> Result<(), LoadError> {
         for field in fields {
+            let Some(name) = field.ty.struct_name() else {
+                continue;
+            };
             let path = join(parent, &field.name);
-            if let Some(name) = field.ty.struct_name()
-                && definition.struct_fields(name).is_none()
-            {
-                return Err(self.rule_error(&path, format!("struct \"{name}\" is not defined")));
+            let error = |rule| self.rule_error(&path, format!("struct \"{name}\" {rule}"));
+            if enclosing.contains(&name) {
+                return Err(error("contains itself"));
             }
-            self.check_structs(definition, &field.fields, &path)?;
+            let members = definition.struct_fields(name);
+            let members = members.ok_or_else(|| error("is not defined"))?;
+            enclosing.push(name);
+            self.check_structs(definition, members, &path, enclosing)?;
+            enclosing.pop();
         }
         Ok(())
     }
@@ -329,6 +340,22 @@ mod tests {
 
     fn error_text(text: &str) -> String {
         load("X.json", text).unwrap_err().to_string()
+    }
+
+    #[test]
+    fn rejects_recursive_structs_and_unbounded_versions() {
+        let definition = |extra: &str| {
+            error_text(&format!(
+                r#"{{ "name": "X", "type": "data", "validVersions": "0", {extra} }}"#
+            ))
+        };
+        let recursive = r#""fields": [ { "name": "Root", "type": "Node", "versions": "0+",
+            "fields": [ { "name": "Children", "type": "[]Node", "versions": "0+" } ] } ]"#;
+        assert_eq!(
+            definition(recursive),
+            "X.json: Root.Children: struct \"Node\" contains itself"
+        );
+        assert!(definition(r#""allVersions": "0+""#).contains("more than 1000 versions"));
     }
 
     #[test]
