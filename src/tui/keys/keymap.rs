@@ -52,18 +52,22 @@ impl Keymap {
         self.key_of(action).map_or(String::new(), Key::name)
     }
 
-    /// Replaces the keys of the named action in every scope.
+    /// Replaces the keys of the named action in every scope. Where two bindings of that name apply
+    /// in the same pane, the second keeps its keys, so that the two do not conflict.
     pub(crate) fn bind(&mut self, name: &str, keys: Vec<Key>) -> Result<(), String> {
-        let mut is_known = false;
+        let mut rebound: Vec<Scope> = Vec::new();
         for row in &mut self.rows {
-            if row.binding.action.name() == name {
+            let scope = row.binding.scope;
+            if row.binding.action.name() == name
+                && (keys.is_empty() || !rebound.iter().any(|&other| overlap(scope, other)))
+            {
                 row.keys.clone_from(&keys);
-                is_known = true;
+                rebound.push(scope);
             }
         }
-        match is_known {
-            true => Ok(()),
-            false => {
+        match rebound.is_empty() {
+            false => Ok(()),
+            true => {
                 let names: Vec<String> = bindings().map(|binding| binding.action.name()).collect();
                 Err(unknown_name(
                     "action",
@@ -141,12 +145,6 @@ impl Keymap {
 
     /// Describes a key that is bound to two actions in overlapping scopes, if there is one.
     pub(crate) fn find_conflict(&self) -> Option<String> {
-        let overlap = |one: Scope, other: Scope| {
-            one == other
-                || Pane::ALL
-                    .into_iter()
-                    .any(|pane| one.applies_in(pane) && other.applies_in(pane))
-        };
         self.rows.iter().enumerate().find_map(|(idx, row)| {
             let others = self.rows.iter().skip(idx + 1);
             let mut others = others.filter(|other| overlap(row.binding.scope, other.binding.scope));
@@ -161,6 +159,12 @@ impl Keymap {
             })
         })
     }
+}
+
+/// Whether both scopes can apply at once.
+fn overlap(one: Scope, other: Scope) -> bool {
+    let mut panes = Pane::ALL.into_iter();
+    one == other || panes.any(|pane| one.applies_in(pane) && other.applies_in(pane))
 }
 
 impl ActiveBinding {
@@ -250,6 +254,15 @@ mod tests {
     #[test]
     fn default_bindings_do_not_conflict() {
         assert_eq!(Keymap::default().find_conflict(), None);
+    }
+
+    #[test]
+    fn every_action_can_be_rebound() {
+        for name in bindings().map(|binding| binding.action.name()) {
+            let mut keymap = Keymap::default();
+            keymap.bind(&name, vec![Key::Code(KeyCode::F(20))]).unwrap();
+            assert_eq!(keymap.find_conflict(), None, "{name}");
+        }
     }
 
     #[test]
