@@ -23,7 +23,7 @@ type Section = (
 );
 
 const SECTIONS: [Section; 6] = [
-    ("Fixed-size types", "Types of fixed size", numbers::section),
+    ("numbers", "Fixed-size types", numbers::section),
     (
         "lengths",
         "Strings, bytes, arrays, structs",
