@@ -131,7 +131,7 @@ pub trait Receiver {
     fn closed(&mut self, flow: FlowId, from: End, close: Close);
     /// The last event of a connection.
     fn finished(&mut self, flow: FlowId, counts: Both<StreamStats>);
-    /// Never called; kept for compatibility.
+    /// A hint that `piece` will probably be delivered soon, so that it can be prefetched.
     fn expect_data(&self, _piece: &Piece) {}
     /// Never called; kept for compatibility.
     fn expect_flow(&mut self, _flow: FlowId) {}

@@ -12,6 +12,9 @@ use super::pairs::{self, Sender};
 use super::{Both, Close, End, FlowId, Receiver, limits, stream_start};
 use crate::net::{Flags, Segment};
 
+/// How many segments ahead a payload is announced, to cover the latency of a cache miss.
+const PREFETCH_SEGMENTS: usize = 8;
+
 /// Reassembles the TCP streams of all connections in a capture.
 #[derive(Debug, Default)]
 pub struct Reassembler {
@@ -157,6 +160,9 @@ impl Reassembler {
         to: &mut impl Receiver,
     ) {
         for (idx, (segment, &sender)) in segments.iter().zip(senders).enumerate() {
+            if let Some(upcoming) = segments.get(idx + PREFETCH_SEGMENTS) {
+                to.expect_data(&upcoming.payload);
+            }
             let (id, from) = (self.current(sender), sender.from);
             if let Some(id) = id
                 && let Some(Slot::Live(flow)) = self.flows.get_mut(id.idx())

@@ -10,11 +10,6 @@ pub fn prefetch<T: ?Sized>(_value: &T) {}
 /// Formerly a cache prefetch hint.
 #[deprecated(note = "has no effect")]
 #[inline]
-pub fn prefetch_front(_bytes: &[u8], _len: usize) {}
-
-/// Formerly a cache prefetch hint.
-#[deprecated(note = "has no effect")]
-#[inline]
 pub fn prefetch_later<T>(_entry: &T) {}
 
 /// Formerly a cache prefetch hint.

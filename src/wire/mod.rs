@@ -8,10 +8,12 @@ mod compat;
 mod cursor;
 mod name;
 mod pieces;
+mod prefetch;
 mod span;
 
 pub use compat::*;
 pub use cursor::{Cursor, Fault};
 pub use name::{all_bytes, is_same_name};
 pub use pieces::Pieces;
+pub use prefetch::prefetch_front;
 pub use span::{BufferId, Span};

@@ -28,7 +28,7 @@ pub struct CellCache {
 
 impl CellCache {
     /// Appends the text for `key`, calling `write` to append it if it is not cached.
-    #[inline]
+    #[inline(always)]
     pub fn push(&mut self, out: &mut Vec<u8>, key: usize, write: impl FnOnce(&mut Vec<u8>)) {
         if let Some(Some(text)) = self.texts.get(key) {
             return out.extend_from_slice(text);
@@ -104,7 +104,7 @@ pub fn cell_cache_key(field: F, index: &Index, exchange: &Exchange) -> usize {
 }
 
 /// Like [`value_key`], but for table cells, which show more than the value of `topics` and `errors`.
-#[inline]
+#[inline(always)]
 pub(super) fn table_key(by: DecidedBy, index: &Index, exchange: &Exchange) -> usize {
     match by {
         DecidedBy::Topics if exchange.topics_cut => UNCACHED,
@@ -114,7 +114,7 @@ pub(super) fn table_key(by: DecidedBy, index: &Index, exchange: &Exchange) -> us
 }
 
 /// The cache key for the values of fields that are determined by `by`.
-#[inline]
+#[inline(always)]
 pub(super) fn value_key(by: DecidedBy, index: &Index, exchange: &Exchange) -> usize {
     match by {
         DecidedBy::Kind => exchange.kind as usize,

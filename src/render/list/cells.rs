@@ -127,7 +127,7 @@ pub fn push_cell(out: &mut Vec<u8>, field: F, index: &Index, exchange: &Exchange
 }
 
 /// Appends the exchange number, right-aligned to `width`.
-#[inline]
+#[inline(always)]
 pub(super) fn push_exchange_number(out: &mut Vec<u8>, exchange: &Exchange, width: usize) {
     let mut buffer = itoa::Buffer::new();
     let digits = buffer.format(exchange.n);
@@ -136,7 +136,7 @@ pub(super) fn push_exchange_number(out: &mut Vec<u8>, exchange: &Exchange, width
 }
 
 /// Appends the request and response sizes, e.g. `53/503` or `53/-`, right-aligned to `width`.
-#[inline]
+#[inline(always)]
 pub(super) fn push_sizes(out: &mut Vec<u8>, exchange: &Exchange, width: usize) {
     fn size<'b>(buffer: &'b mut itoa::Buffer, message: Option<&Message>) -> &'b [u8] {
         message
@@ -156,7 +156,7 @@ pub(super) fn push_sizes(out: &mut Vec<u8>, exchange: &Exchange, width: usize) {
 }
 
 /// Appends the latency, if there is one, right-aligned to `width`.
-#[inline]
+#[inline(always)]
 pub(super) fn push_exchange_latency(out: &mut Vec<u8>, exchange: &Exchange, width: usize) {
     match exchange.latency() {
         Some(nanos) => push_latency(out, nanos, width),

@@ -199,6 +199,7 @@ impl ColumnTable {
         line
     }
 
+    #[inline(always)]
     fn push_row(&mut self, out: &mut Vec<u8>, row: &mut RowCells<'_>) {
         let start = out.len();
         for group in &mut self.groups {
@@ -256,7 +257,7 @@ impl ExchangeTable {
 
     /// Appends the row of exchange `n`, if it exists.
     pub fn row(&mut self, out: &mut Vec<u8>, index: &Index, n: usize) {
-        if let Some(exchange) = &index.exchange(n) {
+        if let Some(exchange) = &index.exchange_inlined(n) {
             self.0
                 .push_row(out, &mut RowCells::new(None, index, exchange));
         }
@@ -272,7 +273,7 @@ struct Spacing {
 
 impl Spacing {
     /// Appends an aligned cell and the gap after it.
-    #[inline]
+    #[inline(always)]
     fn push_cell(
         self,
         out: &mut Vec<u8>,
@@ -281,18 +282,20 @@ impl Spacing {
         width: usize,
         is_last: bool,
     ) {
-        // The default numeric cells that cannot be cached are written already aligned, which is
+        // The default cells that cannot be cached are written already aligned, which is
         // faster than shifting them afterwards.
         match column.field() {
             Some(F::N) => push_exchange_number(out, row.exchange, width),
             Some(F::Bytes) => push_sizes(out, row.exchange, width),
             Some(F::LatencyMs) => push_exchange_latency(out, row.exchange, width),
-            field => {
+            Some(F::Time) if self.max_width.is_none() => {
                 let from = out.len();
-                match field {
-                    Some(F::Time) => push_time_of_day(out, row.exchange.time()),
-                    _ => row.push(out, column),
-                }
+                push_time_of_day(out, row.exchange.time());
+                push_spaces(out, width.saturating_sub(out.len() - from));
+            }
+            _ => {
+                let from = out.len();
+                row.push(out, column);
                 self.align(out, from, column, width, is_last);
             }
         }
@@ -302,7 +305,7 @@ impl Spacing {
     }
 
     /// Pads or truncates `out[from..]` to `width`. Text in the last column needs no padding.
-    #[inline]
+    #[inline(always)]
     fn align(self, out: &mut Vec<u8>, from: usize, column: &Column, width: usize, is_last: bool) {
         if self.max_width.is_some() && !column.is_number {
             truncate(out, from, width);
@@ -316,7 +319,7 @@ impl Spacing {
     }
 
     /// Ends the line that began at `start`.
-    #[inline]
+    #[inline(always)]
     fn end_line(self, out: &mut Vec<u8>, start: usize) {
         out.truncate(start + out.get(start..).unwrap_or_default().trim_ascii_end().len());
         // Numeric columns never shrink, so the line can still be too long.

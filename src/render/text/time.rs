@@ -18,7 +18,7 @@ pub fn latency_text(nanos: i64) -> String {
 }
 
 /// Appends [`time_of_day`].
-#[inline]
+#[inline(always)]
 pub(in crate::render) fn push_time_of_day(out: &mut Vec<u8>, nanos: i64) {
     let micros = nanos.rem_euclid(NANOS_PER_DAY).unsigned_abs() / 1_000;
     let seconds = micros / 1_000_000;
@@ -30,7 +30,7 @@ pub(in crate::render) fn push_time_of_day(out: &mut Vec<u8>, nanos: i64) {
 }
 
 /// Appends [`latency_text`], right-aligned to `width`.
-#[inline]
+#[inline(always)]
 pub(in crate::render) fn push_latency(out: &mut Vec<u8>, nanos: i64, width: usize) {
     match nanos.unsigned_abs() {
         0..10_000_000 => push_rounded::<1_000_000, 3>(out, nanos, b" ms", width),
@@ -40,7 +40,7 @@ pub(in crate::render) fn push_latency(out: &mut Vec<u8>, nanos: i64, width: usiz
 }
 
 /// Appends `nanos / UNIT` with `DECIMALS` decimal places and a suffix, right-aligned to `width`.
-#[inline]
+#[inline(always)]
 fn push_rounded<const UNIT: u64, const DECIMALS: usize>(
     out: &mut Vec<u8>,
     nanos: i64,

@@ -30,7 +30,7 @@ pub fn width_of(text: &[u8]) -> usize {
 }
 
 /// Appends `n` spaces.
-#[inline]
+#[inline(always)]
 pub fn push_spaces(out: &mut Vec<u8>, n: usize) {
     const SPACES: [u8; 16] = [b' '; 16];
     let end = out.len() + n;

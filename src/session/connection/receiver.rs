@@ -11,6 +11,10 @@ use crate::session::Options;
 use crate::session::index::{Connection, Subject};
 use crate::session::stream_event::{StreamEvent, side_of};
 use crate::session::tls::TlsStage;
+use crate::wire::prefetch_front;
+
+/// Enough bytes for a typical message header.
+const PREFETCH_LEN: usize = 48;
 
 /// The open connections and the framing state that they share.
 pub(crate) struct ConnectionTable<'a> {
@@ -141,6 +145,15 @@ impl Receiver for FlowReceiver<'_, '_, '_> {
             let transport = Transport::Undetected(Vec::new());
             *slot = Some(Box::new(OpenConnection { transport, streams }));
         }
+    }
+
+    /// Another thread may have read the packet, in which case it is not in this core's cache.
+    #[inline(always)]
+    fn expect_data(&self, piece: &Piece) {
+        prefetch_front(
+            self.input.rest(piece.place).unwrap_or_default(),
+            PREFETCH_LEN,
+        );
     }
 
     fn started(&mut self, flow: FlowId, from: End, from_start: bool) {

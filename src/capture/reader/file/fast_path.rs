@@ -10,6 +10,11 @@ use super::{FileFormat, FileReader, RawPacket};
 use crate::capture::format::pcapng::{Interface, Section};
 use crate::capture::input::Source;
 use crate::capture::{FileOffset, Packet};
+use crate::wire::prefetch_front;
+
+/// How far ahead of the current record the file is prefetched. The position of each record depends
+/// on the previous one, and the hardware prefetcher stops at page boundaries.
+const PREFETCH_DISTANCE: usize = 4 << 10;
 
 /// Delimits a run of packets from one file that no packet of another file interrupts.
 #[derive(Clone, Copy, Debug)]
@@ -79,6 +84,9 @@ impl FileReader {
             let Some(raw) = parse(self, rest).filter(|raw| raw.time < bounds.before) else {
                 return;
             };
+            if let Some(ahead) = rest.get(PREFETCH_DISTANCE..) {
+                prefetch_front(ahead, raw.record_len);
+            }
             rest = rest.get(raw.record_len..).unwrap_or_default();
             let mut packet = self.advance(raw);
             if let Some(other_packets) = bounds.other_packets {
