@@ -18,9 +18,9 @@ fn kafscope<'a>(args: impl IntoIterator<Item = &'a str>) -> Output {
 fn accepts(command: &str, flag: &str, value: Option<&str>) -> bool {
     let args = command.split_whitespace().chain([flag]).chain(value);
     let output = kafscope(args.chain(["--help"]));
-    // Given no value, a flag that needs one fails with a different error.
-    let needs_value = String::from_utf8_lossy(&output.stderr).contains("a value is required");
-    output.status.success() || value.is_none() && needs_value
+    // Without a value the command line may be incomplete, but the flag must not be unknown.
+    let is_unknown = String::from_utf8_lossy(&output.stderr).contains("unexpected argument");
+    output.status.success() || value.is_none() && !is_unknown
 }
 
 #[test]

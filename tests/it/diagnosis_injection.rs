@@ -175,7 +175,7 @@ fn inject_mistakes(frame: &[u8], leaves: &[Leaf]) -> Vec<Mutant> {
             } if length < 126 => {
                 push(
                     "compact length",
-                    "varint|compact length|1 byte wide",
+                    "varint|compact length|is compact|1 byte wide",
                     at,
                     splice(frame, at, fixed, &[length as u8 + 1]),
                 );

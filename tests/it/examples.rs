@@ -76,7 +76,7 @@ fn exceptional_headers_are_annotated() {
         let tree = tree(api, direction, version, frame);
         let mut nodes = tree.nodes().filter_map(|id| tree.node(id));
         let header = nodes.find(|node| node.name.ends_with("Header")).unwrap();
-        if header.about.contains(',') {
+        if header.about.contains([',', ';']) {
             exceptions.push((name, header.about));
         }
     }

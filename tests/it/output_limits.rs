@@ -84,7 +84,7 @@ fn response_guessing_stops_at_the_diagnosis_limit() {
     };
     let found = stderr_after(1);
     assert!(
-        found.contains("exactly match a response to ListGroups"),
+        found.contains("a response to ListGroups version 0, which matches exactly"),
         "{found}"
     );
     assert_eq!(stderr_after(1000), "");

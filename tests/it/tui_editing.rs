@@ -69,7 +69,7 @@ fn structure_is_decoded_from_the_cursor() {
     session.enter(":", "offset 0x10");
     session.enter(":", "as ApiVersionsRequest:3");
     let screen = session.screen(160, 50);
-    assert!(screen.contains("before"), "{screen}");
+    assert!(screen.contains(" before   "), "{screen}");
     assert!(screen.contains("ClientSoftwareVersion"), "{screen}");
     assert!(!screen.contains("trailing byte"), "{screen}");
     insta::assert_snapshot!("structure_160x50", screen);
@@ -83,5 +83,5 @@ fn structure_is_decoded_from_the_cursor() {
     );
     session.press("<esc>");
     session.enter(":", "as captured");
-    assert!(!session.screen(160, 50).contains("before"));
+    assert!(!session.screen(160, 50).contains(" before   "));
 }

@@ -318,7 +318,7 @@ fn view_shows_progress_until_it_is_ready() {
 fn help_scrolls_to_its_end() {
     let mut tui = browser();
     tui.press("?");
-    assert!(tui.shows("everywhere") && tui.shows(" to line "));
+    assert!(tui.shows("general") && tui.shows(" to line "));
     tui.press("G");
     assert!(tui.shows("mouse: click selects"));
     // Lines that fit the screen are not truncated.
@@ -326,7 +326,7 @@ fn help_scrolls_to_its_end() {
     tui.press("<ctrl-u>");
     assert!(!tui.shows("mouse: click selects"));
     tui.press("g");
-    assert!(tui.shows("everywhere"));
+    assert!(tui.shows("general"));
 }
 
 #[test]
