@@ -133,7 +133,7 @@ pub trait Receiver {
     fn finished(&mut self, flow: FlowId, counts: Both<StreamStats>);
     /// A hint that `piece` will probably be delivered soon, so that it can be prefetched.
     fn expect_data(&self, _piece: &Piece) {}
-    /// Never called; kept for compatibility.
+    /// A hint that `flow` will probably receive data soon, so that its state can be prefetched.
     fn expect_flow(&mut self, _flow: FlowId) {}
     /// Returns the `len` bytes at `place` in the capture.
     fn bytes(&self, place: FileOffset, len: u32) -> &[u8];

@@ -11,9 +11,13 @@ use super::history::History;
 use super::pairs::{self, Sender};
 use super::{Both, Close, End, FlowId, Receiver, limits, stream_start};
 use crate::net::{Flags, Segment};
+use crate::wire::prefetch;
 
 /// How many segments ahead a payload is announced, to cover the latency of a cache miss.
 const PREFETCH_SEGMENTS: usize = 8;
+
+/// The state of up to this many connections stays in the CPU cache without prefetching.
+const MAX_CACHED_FLOWS: usize = 128;
 
 /// Reassembles the TCP streams of all connections in a capture.
 #[derive(Debug, Default)]
@@ -160,8 +164,9 @@ impl Reassembler {
         to: &mut impl Receiver,
     ) {
         for (idx, (segment, &sender)) in segments.iter().zip(senders).enumerate() {
-            if let Some(upcoming) = segments.get(idx + PREFETCH_SEGMENTS) {
-                to.expect_data(&upcoming.payload);
+            let ahead = idx + PREFETCH_SEGMENTS;
+            if let (Some(segment), Some(&sender)) = (segments.get(ahead), senders.get(ahead)) {
+                self.prefetch_for(segment, sender, to);
             }
             let (id, from) = (self.current(sender), sender.from);
             if let Some(id) = id
@@ -181,6 +186,19 @@ impl Reassembler {
                 let later = segments.get(idx + 1..).unwrap_or_default();
                 self.push(segment, sender, later, to);
             }
+        }
+    }
+
+    /// Prefetches the payload and connection state that an upcoming segment will need.
+    #[inline(always)]
+    fn prefetch_for(&self, segment: &Segment, sender: Sender, to: &mut impl Receiver) {
+        to.expect_data(&segment.payload);
+        if self.flows.len() > MAX_CACHED_FLOWS
+            && let Some(id) = self.current(sender)
+            && let Some(Slot::Live(flow)) = self.flows.get(id.idx())
+        {
+            prefetch::<Connection>(flow);
+            to.expect_flow(id);
         }
     }
 

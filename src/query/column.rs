@@ -162,6 +162,7 @@ impl Column {
     }
 
     /// The exchange field that it shows, unless it is a body path.
+    #[inline]
     pub fn field(&self) -> Option<F> {
         match self.source {
             ColumnSource::Field(field) => Some(field),

@@ -5,11 +5,6 @@ use super::Pieces;
 /// Formerly a cache prefetch hint.
 #[deprecated(note = "has no effect")]
 #[inline]
-pub fn prefetch<T: ?Sized>(_value: &T) {}
-
-/// Formerly a cache prefetch hint.
-#[deprecated(note = "has no effect")]
-#[inline]
 pub fn prefetch_later<T>(_entry: &T) {}
 
 /// Formerly a cache prefetch hint.

@@ -15,5 +15,5 @@ pub use compat::*;
 pub use cursor::{Cursor, Fault};
 pub use name::{all_bytes, is_same_name};
 pub use pieces::Pieces;
-pub use prefetch::prefetch_front;
+pub use prefetch::{prefetch, prefetch_front};
 pub use span::{BufferId, Span};

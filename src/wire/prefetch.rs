@@ -1,23 +1,29 @@
 //! Cache prefetch hints. No result depends on them.
 
+use std::ptr;
+
 /// Size of a cache line.
 const LINE_LEN: usize = 64;
 
 /// The locality hint for the L1 cache.
 const L1: i32 = 0;
 
-/// Starts loading the first `len` bytes of `bytes` into the CPU cache.
+/// Starts loading `value` into the CPU cache.
 #[inline(always)]
-pub fn prefetch_front(bytes: &[u8], len: usize) {
-    let front = bytes.get(..len).unwrap_or(bytes);
-    let hint = |byte: &u8| branches::prefetch_read_data::<u8, L1>(byte);
+pub fn prefetch<T: ?Sized>(value: &T) {
+    let first = ptr::from_ref(value).cast::<u8>();
+    // The value is not aligned to a line, so its last byte may be in one more.
+    let last = size_of_val(value).saturating_sub(1);
     let mut at = 0;
-    while let Some(byte) = front.get(at) {
-        hint(byte);
+    while at < last {
+        branches::prefetch_read_data::<u8, L1>(first.wrapping_add(at));
         at += LINE_LEN;
     }
-    // The range is not aligned, so its last byte may be in one more line.
-    if let Some(byte) = front.last() {
-        hint(byte);
-    }
+    branches::prefetch_read_data::<u8, L1>(first.wrapping_add(last));
+}
+
+/// Prefetches the first `len` bytes of `bytes`.
+#[inline(always)]
+pub fn prefetch_front(bytes: &[u8], len: usize) {
+    prefetch(bytes.get(..len).unwrap_or(bytes));
 }

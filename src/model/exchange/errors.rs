@@ -55,7 +55,7 @@ pub(crate) fn push_error(out: &mut Vec<u8>, index: &Index, exchange: &Exchange) 
 }
 
 /// Whether [`push_error`] appends only the names of error codes.
-#[inline]
+#[inline(always)]
 pub(crate) fn has_only_error_codes(exchange: &Exchange) -> bool {
     let is_complete =
         |message: &Option<Message>| message.as_ref().is_none_or(Message::is_fully_captured);

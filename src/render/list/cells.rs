@@ -52,8 +52,8 @@ impl ColumnCells {
 
 /// Formats the cells of one exchange.
 pub(super) struct RowCells<'a> {
-    pub(super) index: &'a Index,
-    pub(super) exchange: &'a Exchange,
+    index: &'a Index,
+    exchange: &'a Exchange,
     /// `None` without a session, in which case only the default columns have text.
     bodies: Option<Bodies<'a>>,
 }

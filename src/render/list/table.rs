@@ -49,6 +49,8 @@ const DROPPABLE_COLUMNS: [F; 7] = [
 const GAP: usize = 2;
 const NARROW_GAP: usize = 1;
 
+const TIME_WIDTH: usize = "00:00:00.000000".len();
+
 /// A table of exchanges.
 #[derive(Clone, Debug)]
 pub struct ColumnTable {
@@ -122,7 +124,8 @@ impl ColumnTable {
         index: &Index,
         exchange: &Exchange,
     ) {
-        self.push_row(out, &mut RowCells::new(Some(session), index, exchange));
+        let mut cells = RowCells::new(Some(session), index, exchange);
+        self.push_row(out, index, exchange, |out, column| cells.push(out, column));
     }
 
     fn measure_sample(
@@ -199,23 +202,36 @@ impl ColumnTable {
         line
     }
 
+    /// Appends a row. `push_cell` formats the cells that are neither cached nor written here.
     #[inline(always)]
-    fn push_row(&mut self, out: &mut Vec<u8>, row: &mut RowCells<'_>) {
-        let start = out.len();
+    fn push_row(
+        &mut self,
+        out: &mut Vec<u8>,
+        index: &Index,
+        exchange: &Exchange,
+        mut push_cell: impl FnMut(&mut Vec<u8>, &Column),
+    ) {
+        let (start, spacing) = (out.len(), self.spacing);
         for group in &mut self.groups {
-            let key = table_key(group.decided_by, row.index, row.exchange);
+            let columns = self.columns.get(group.columns.clone()).unwrap_or_default();
+            let widths = self.widths.get(group.columns.clone()).unwrap_or_default();
+            if let ([column], &[width]) = (columns, widths)
+                && spacing.try_push_aligned(out, exchange, column, width)
+            {
+                continue;
+            }
+            let key = table_key(group.decided_by, index, exchange);
+            let n_remaining = self.columns.len() - group.columns.start;
             group.cache.push(out, key, |out| {
-                for idx in group.columns.clone() {
-                    if let (Some(column), Some(&width)) =
-                        (self.columns.get(idx), self.widths.get(idx))
-                    {
-                        let is_last = idx + 1 == self.columns.len();
-                        self.spacing.push_cell(out, row, column, width, is_last);
-                    }
+                for (idx, (column, &width)) in columns.iter().zip(widths).enumerate() {
+                    let (from, is_last) = (out.len(), idx + 1 == n_remaining);
+                    push_cell(out, column);
+                    spacing.align(out, from, column, width, is_last);
+                    push_spaces(out, if is_last { 0 } else { spacing.gap });
                 }
             });
         }
-        self.spacing.end_line(out, start);
+        spacing.end_line(out, start);
     }
 }
 
@@ -258,8 +274,13 @@ impl ExchangeTable {
     /// Appends the row of exchange `n`, if it exists.
     pub fn row(&mut self, out: &mut Vec<u8>, index: &Index, n: usize) {
         if let Some(exchange) = &index.exchange_inlined(n) {
-            self.0
-                .push_row(out, &mut RowCells::new(None, index, exchange));
+            // Cache misses load the exchange again, so that the compiler can omit the fields that
+            // the common case does not read.
+            self.0.push_row(out, index, exchange, |out, column| {
+                if let Some(exchange) = &index.exchange(n) {
+                    RowCells::new(None, index, exchange).push(out, column);
+                }
+            });
         }
     }
 }
@@ -272,40 +293,28 @@ struct Spacing {
 }
 
 impl Spacing {
-    /// Appends an aligned cell and the gap after it.
+    /// Appends one of the default cells that differ in every row, and the gap after it. Writing
+    /// them already aligned is faster than shifting them afterwards. Returns `false` for others.
     #[inline(always)]
-    fn push_cell(
+    fn try_push_aligned(
         self,
         out: &mut Vec<u8>,
-        row: &mut RowCells<'_>,
+        exchange: &Exchange,
         column: &Column,
         width: usize,
-        is_last: bool,
-    ) {
-        // The default cells that cannot be cached are written already aligned, which is
-        // faster than shifting them afterwards.
+    ) -> bool {
         match column.field() {
-            Some(F::N) => push_exchange_number(out, row.exchange, width),
-            Some(F::Bytes) => push_sizes(out, row.exchange, width),
-            Some(F::LatencyMs) => push_exchange_latency(out, row.exchange, width),
-            Some(F::Time) if self.max_width.is_none() => {
-                let from = out.len();
-                push_time_of_day(out, row.exchange.time());
-                push_spaces(out, width.saturating_sub(out.len() - from));
-            }
-            _ => {
-                let from = out.len();
-                row.push(out, column);
-                self.align(out, from, column, width, is_last);
-            }
+            Some(F::N) => push_exchange_number(out, exchange, width),
+            Some(F::Bytes) => push_sizes(out, exchange, width),
+            Some(F::LatencyMs) => push_exchange_latency(out, exchange, width),
+            Some(F::Time) if width == TIME_WIDTH => push_time_of_day(out, exchange.time()),
+            _ => return false,
         }
-        if !is_last {
-            push_spaces(out, self.gap);
-        }
+        push_spaces(out, self.gap);
+        true
     }
 
     /// Pads or truncates `out[from..]` to `width`. Text in the last column needs no padding.
-    #[inline(always)]
     fn align(self, out: &mut Vec<u8>, from: usize, column: &Column, width: usize, is_last: bool) {
         if self.max_width.is_some() && !column.is_number {
             truncate(out, from, width);

@@ -11,7 +11,7 @@ use crate::session::Options;
 use crate::session::index::{Connection, Subject};
 use crate::session::stream_event::{StreamEvent, side_of};
 use crate::session::tls::TlsStage;
-use crate::wire::prefetch_front;
+use crate::wire::prefetch;
 
 /// Enough bytes for a typical message header.
 const PREFETCH_LEN: usize = 48;
@@ -150,10 +150,17 @@ impl Receiver for FlowReceiver<'_, '_, '_> {
     /// Another thread may have read the packet, in which case it is not in this core's cache.
     #[inline(always)]
     fn expect_data(&self, piece: &Piece) {
-        prefetch_front(
-            self.input.rest(piece.place).unwrap_or_default(),
-            PREFETCH_LEN,
-        );
+        let rest = self.input.rest(piece.place);
+        if let Some(header) = rest.and_then(<[u8]>::first_chunk::<PREFETCH_LEN>) {
+            prefetch(header);
+        }
+    }
+
+    #[inline(always)]
+    fn expect_flow(&mut self, flow: FlowId) {
+        if let Some(Some(connection)) = self.connections.slots.get(flow.idx()) {
+            prefetch::<OpenConnection>(connection);
+        }
     }
 
     fn started(&mut self, flow: FlowId, from: End, from_start: bool) {

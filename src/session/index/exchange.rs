@@ -215,6 +215,7 @@ impl Message {
     }
 
     /// Whether every byte was captured.
+    #[inline]
     pub fn is_fully_captured(&self) -> bool {
         self.captured == self.size
     }

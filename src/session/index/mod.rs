@@ -146,6 +146,7 @@ impl Index {
     }
 
     /// Connection `n`, counting from 1.
+    #[inline]
     pub fn connection(&self, n: u32) -> Option<&Connection> {
         self.connections.get(n.checked_sub(1)? as usize)
     }
