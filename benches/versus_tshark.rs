@@ -19,7 +19,7 @@ mod traffic;
 
 use std::fs;
 
-use command::{Taken, measure};
+use command::{Measurement, measure};
 use traffic::Workload;
 
 /// Runs per kafscope command. The fastest, which had the least interference, is reported.
@@ -58,13 +58,13 @@ fn main() {
     }
 }
 
-impl Taken {
+impl Measurement {
     fn ms(&self) -> f64 {
         1000.0 * self.time.as_secs_f64()
     }
 }
 
-fn report(ours: &str, theirs: &str, a: &Taken, b: &Taken) {
+fn report(ours: &str, theirs: &str, a: &Measurement, b: &Measurement) {
     println!(
         "  kafscope {ours:<36} {:>9.0} ms {:>7} KiB\n  {theirs:<45} {:>9.0} ms {:>7} KiB\n  {:.0} times faster, {:.1} % of the memory",
         a.ms(),

@@ -8,7 +8,7 @@ use std::{
 };
 
 /// The resources that a command used.
-pub struct Taken {
+pub struct Measurement {
     pub time: Duration,
     /// Peak resident memory in KiB.
     pub memory: u64,
@@ -16,7 +16,7 @@ pub struct Taken {
 
 /// The fastest time of `runs` runs, and the peak memory of the first. Only the first run is polled,
 /// because polling takes CPU time from a command that uses every core.
-pub fn measure(runs: usize, program: &str, args: &[&str]) -> Taken {
+pub fn measure(runs: usize, program: &str, args: &[&str]) -> Measurement {
     let mut usage = run_polling_memory(program, args);
     for _ in 1..runs {
         usage.time = usage.time.min(time(program, args));
@@ -49,7 +49,7 @@ fn spawn(program: &str, args: &[&str]) -> Child {
         .unwrap_or_else(|error| panic!("{program}: {error}"))
 }
 
-fn run_polling_memory(program: &str, args: &[&str]) -> Taken {
+fn run_polling_memory(program: &str, args: &[&str]) -> Measurement {
     let start = Instant::now();
     let mut child = spawn(program, args);
     let status = format!("/proc/{}/status", child.id());
@@ -67,7 +67,7 @@ fn run_polling_memory(program: &str, args: &[&str]) -> Taken {
         }
         thread::sleep(Duration::from_micros(500));
     }
-    Taken {
+    Measurement {
         time: start.elapsed(),
         memory,
     }

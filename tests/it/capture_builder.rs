@@ -25,7 +25,7 @@ pub(crate) struct Traffic {
 
 /// The kind of a TCP segment.
 #[derive(Clone, Copy, PartialEq)]
-pub(crate) enum Sign {
+pub(crate) enum SegmentKind {
     Syn,
     Data,
     Fin,
@@ -33,7 +33,7 @@ pub(crate) enum Sign {
 }
 
 /// A request that awaits its response.
-pub(crate) struct Asked {
+pub(crate) struct PendingRequest {
     connection: u8,
     api: ApiKey,
     version: i16,
@@ -66,13 +66,13 @@ impl Traffic {
         client: &str,
         (api, version): (&str, i16),
         values: &Json,
-    ) -> Asked {
+    ) -> PendingRequest {
         let catalogue = Catalogue::current();
         let api = ApiKey::parse(api).unwrap();
         let plan = catalogue.api_plan(api, Direction::Request, version);
         let values = body(plan.unwrap(), values).unwrap();
         self.n_requests += 1;
-        let pending = Asked {
+        let pending = PendingRequest {
             connection,
             api,
             version,
@@ -85,7 +85,7 @@ impl Traffic {
     }
 
     /// Sends the response to a request.
-    pub(crate) fn answer(&mut self, pending: &Asked, values: &Json) {
+    pub(crate) fn answer(&mut self, pending: &PendingRequest, values: &Json) {
         let catalogue = Catalogue::current();
         let plan = catalogue.api_plan(pending.api, Direction::Response, pending.version);
         let values = body(plan.unwrap(), values).unwrap();
@@ -95,9 +95,9 @@ impl Traffic {
     }
 
     /// Sends a response whose request is not in the capture.
-    pub(crate) fn answer_unheard(&mut self, connection: u8, api: (&str, i16), values: &Json) {
+    pub(crate) fn orphan_response(&mut self, connection: u8, api: (&str, i16), values: &Json) {
         self.n_requests += 1;
-        let pending = Asked {
+        let pending = PendingRequest {
             connection,
             api: ApiKey::parse(api.0).unwrap(),
             version: api.1,
@@ -132,18 +132,24 @@ impl Traffic {
     pub(crate) fn send(&mut self, connection: u8, direction: Direction, bytes: &[u8]) {
         if let Entry::Vacant(entry) = self.next.entry(connection) {
             entry.insert([1_001, 5_001]);
-            self.packet(connection, Direction::Request, [1_000, 0], Sign::Syn, &[]);
+            self.packet(
+                connection,
+                Direction::Request,
+                [1_000, 0],
+                SegmentKind::Syn,
+                &[],
+            );
             self.packet(
                 connection,
                 Direction::Response,
                 [1_001, 5_000],
-                Sign::Syn,
+                SegmentKind::Syn,
                 &[],
             );
         }
         for segment in bytes.chunks(1_400) {
             let next = self.next[&connection];
-            self.packet(connection, direction, next, Sign::Data, segment);
+            self.packet(connection, direction, next, SegmentKind::Data, segment);
             let side = usize::from(direction == Direction::Response);
             let next = self.next.get_mut(&connection).unwrap();
             next[side] = next[side].wrapping_add(segment.len() as u32);
@@ -151,10 +157,10 @@ impl Traffic {
     }
 
     /// Closes or resets a connection from one side.
-    pub(crate) fn close(&mut self, connection: u8, direction: Direction, kind: Sign) {
+    pub(crate) fn close(&mut self, connection: u8, direction: Direction, kind: SegmentKind) {
         let next = self.next[&connection];
         self.packet(connection, direction, next, kind, &[]);
-        if kind == Sign::Fin {
+        if kind == SegmentKind::Fin {
             self.lose(connection, direction, 1);
         }
     }
@@ -164,7 +170,7 @@ impl Traffic {
         connection: u8,
         direction: Direction,
         [client_seq, server_seq]: [u32; 2],
-        kind: Sign,
+        kind: SegmentKind,
         payload: &[u8],
     ) {
         let client = ([10, 0, 0, connection], 40_000 + u16::from(connection));
@@ -177,12 +183,12 @@ impl Traffic {
             .ipv4(from, to, 64)
             .tcp(from_port, to_port, seq, 65_535);
         tcp = match kind {
-            Sign::Syn => tcp.syn(),
-            Sign::Data => tcp,
-            Sign::Fin => tcp.fin(),
-            Sign::Reset => tcp.rst(),
+            SegmentKind::Syn => tcp.syn(),
+            SegmentKind::Data => tcp,
+            SegmentKind::Fin => tcp.fin(),
+            SegmentKind::Reset => tcp.rst(),
         };
-        if kind != Sign::Syn || direction == Direction::Response {
+        if kind != SegmentKind::Syn || direction == Direction::Response {
             tcp = tcp.ack(ack);
         }
         let mut packet = Vec::new();

@@ -6,7 +6,7 @@ use kafscope::schema::Direction;
 use serde_json::{Value as Json, json};
 
 use crate::{
-    capture_builder::{Sign, Traffic, lines},
+    capture_builder::{SegmentKind, Traffic, lines},
     program::kafscope,
 };
 
@@ -155,7 +155,7 @@ fn unanswered_unexpected_and_slow_responses_are_found() {
 #[test]
 fn unanswered_request_is_a_note_if_the_client_disconnects() {
     let group = json!({"GroupId": "g"});
-    for sign in [Sign::Fin, Sign::Reset] {
+    for sign in [SegmentKind::Fin, SegmentKind::Reset] {
         let mut traffic = healthy_traffic();
         let request = traffic.ask(1, "app", ("Heartbeat", 4), &group);
         traffic.ask(1, "app", ("Metadata", 9), &json!({"Topics": []}));
@@ -173,7 +173,7 @@ fn unanswered_request_is_a_note_if_the_client_disconnects() {
     let mut traffic = healthy_traffic();
     traffic.ask(1, "app", ("Metadata", 9), &json!({"Topics": []}));
     traffic.exchange(1, "app", ("Heartbeat", 4), &group, &json!({}));
-    traffic.close(1, Direction::Request, Sign::Fin);
+    traffic.close(1, Direction::Request, SegmentKind::Fin);
     let found = brief(&traffic.json(&["check"]));
     assert!(
         found.contains(&"warning unanswered Metadata 1".to_owned()),
@@ -357,7 +357,7 @@ fn send_truncated(traffic: &mut Traffic) {
 
 #[test]
 fn connection_closed_mid_message_is_not_blamed_on_the_capture() {
-    let output = |ends: &[(Direction, Sign)], lost: u32| -> String {
+    let output = |ends: &[(Direction, SegmentKind)], lost: u32| -> String {
         let mut traffic = healthy_traffic();
         send_truncated(&mut traffic);
         if lost > 0 {
@@ -373,21 +373,21 @@ fn connection_closed_mid_message_is_not_blamed_on_the_capture() {
     };
     for (ends, cause) in [
         (
-            &[(Direction::Request, Sign::Fin)][..],
+            &[(Direction::Request, SegmentKind::Fin)][..],
             "the client closed it",
         ),
         (
-            &[(Direction::Request, Sign::Reset)],
+            &[(Direction::Request, SegmentKind::Reset)],
             "the client aborted it",
         ),
         (
-            &[(Direction::Response, Sign::Reset)],
+            &[(Direction::Response, SegmentKind::Reset)],
             "the broker aborted it",
         ),
         (
             &[
-                (Direction::Response, Sign::Fin),
-                (Direction::Response, Sign::Reset),
+                (Direction::Response, SegmentKind::Fin),
+                (Direction::Response, SegmentKind::Reset),
             ],
             "the broker aborted it",
         ),
@@ -403,9 +403,9 @@ fn connection_closed_mid_message_is_not_blamed_on_the_capture() {
     }
     for (ends, lost) in [
         (&[][..], 0),
-        (&[(Direction::Response, Sign::Fin)], 0),
-        (&[(Direction::Request, Sign::Fin)], 25),
-        (&[(Direction::Request, Sign::Reset)], 25),
+        (&[(Direction::Response, SegmentKind::Fin)], 0),
+        (&[(Direction::Request, SegmentKind::Fin)], 25),
+        (&[(Direction::Request, SegmentKind::Reset)], 25),
     ] {
         let text = output(ends, lost);
         assert!(
@@ -429,8 +429,8 @@ fn close_by_the_broker_is_reported() {
             Direction::Request => Direction::Response,
             Direction::Response => Direction::Request,
         };
-        traffic.close(1, closes, Sign::Fin);
-        traffic.close(1, other, Sign::Fin);
+        traffic.close(1, closes, SegmentKind::Fin);
+        traffic.close(1, other, SegmentKind::Fin);
         traffic.run(&["check"]).stdout
     };
     let text = output(("ApiVersions", 3), Direction::Response);

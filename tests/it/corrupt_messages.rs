@@ -11,7 +11,7 @@ use kafscope::{
 use crate::{audit::Audit, vectors::vectors};
 
 /// Calls `check` with every proper prefix of `bytes`, and with three mutations of each byte.
-pub(crate) fn broken(bytes: &[u8], mut check: impl FnMut(&[u8])) {
+pub(crate) fn for_each_corruption(bytes: &[u8], mut check: impl FnMut(&[u8])) {
     for end in 0..bytes.len() {
         check(&bytes[..end]);
     }
@@ -32,7 +32,7 @@ fn corrupt_bodies_are_fully_covered() {
         if vector.body.len() > 400 {
             continue;
         }
-        broken(&vector.body, |bytes| {
+        for_each_corruption(&vector.body, |bytes| {
             let mut audit = Audit::new(bytes.len());
             structure(vector.plan(), StructurePrefix::None, bytes, &mut audit);
             let problems = audit.finish();
@@ -86,7 +86,7 @@ fn corrupt_messages_are_fully_covered() {
                     audit.finish()
                 };
                 assert_eq!(decode(&frame), [], "{api} {version}");
-                broken(&frame, |bytes| {
+                for_each_corruption(&frame, |bytes| {
                     decode(bytes);
                 });
             }

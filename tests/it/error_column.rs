@@ -5,7 +5,7 @@ use serde_json::json;
 
 use crate::{
     capture_builder::Traffic,
-    filter::{CAPTURES, path, taken},
+    filter::{CAPTURES, matching_numbers, path},
     program::kafscope,
     timed_capture::session,
 };
@@ -38,14 +38,17 @@ fn the_filter_finds_what_the_error_column_shows() {
             let matching = rows.iter().filter(|(_, error)| error == text);
             let shown: Vec<u32> = matching.map(|(n, _)| *n).collect();
             assert_eq!(
-                taken(&session, &format!("error == {text:?}")),
+                matching_numbers(&session, &format!("error == {text:?}")),
                 shown,
                 "{text}"
             );
         }
         let parts = rows.iter().filter(|(_, error)| error.contains("malformed"));
         let shown: Vec<u32> = parts.map(|(n, _)| *n).collect();
-        assert_eq!(taken(&session, "error.contains(\"malformed\")"), shown);
+        assert_eq!(
+            matching_numbers(&session, "error.contains(\"malformed\")"),
+            shown
+        );
     }
 }
 

@@ -9,7 +9,7 @@ use kafscope::{
 use serde_json::{Map, Value as Json};
 
 use crate::{
-    filter::{CAPTURES, lines, path, taken},
+    filter::{CAPTURES, lines, matching_numbers, path},
     program::kafscope,
     timed_capture::session,
 };
@@ -74,7 +74,7 @@ fn field_is_the_same_in_json_columns_and_filters() {
             assert_eq!(Json::Object(line), *full);
             let n = full["n"].as_u64().unwrap() as u32;
             for one in &all {
-                assert!(taken(&session, one).contains(&n), "{n}: {one}");
+                assert!(matching_numbers(&session, one).contains(&n), "{n}: {one}");
             }
         }
     }

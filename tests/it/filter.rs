@@ -25,7 +25,7 @@ pub(crate) fn path(name: &str) -> PathBuf {
 }
 
 /// The numbers of the exchanges that match `filter`.
-pub(crate) fn taken(session: &Session, filter: &str) -> Vec<u32> {
+pub(crate) fn matching_numbers(session: &Session, filter: &str) -> Vec<u32> {
     let filter = Filter::parse(filter).unwrap_or_else(|m| panic!("{m}\n{}", m.pointer()));
     let index = session.index();
     index
@@ -84,9 +84,9 @@ fn every_json_member_is_a_variable() {
             }
             let n = line["n"].as_u64().unwrap() as u32;
             for one in &all {
-                assert!(taken(&session, one).contains(&n), "{n}: {one}");
+                assert!(matching_numbers(&session, one).contains(&n), "{n}: {one}");
             }
-            assert_eq!(taken(&session, &all.join(" && ")), [n]);
+            assert_eq!(matching_numbers(&session, &all.join(" && ")), [n]);
         }
     }
 }
@@ -130,8 +130,9 @@ fn every_value_of_a_body_is_found_by_its_path() {
                     true_expressions(&root, &message["value"], 7, &mut all);
                     for expression in all {
                         n_expressions += 1;
-                        let taken = taken(&session, &format!("n == {n} && {expression}"));
-                        assert_eq!(taken, [n as u32], "{n} {expression}");
+                        let matching_numbers =
+                            matching_numbers(&session, &format!("n == {n} && {expression}"));
+                        assert_eq!(matching_numbers, [n as u32], "{n} {expression}");
                     }
                 }
             }
@@ -217,10 +218,10 @@ fn matches_agree_with_the_json() {
             .filter(|line| is_wanted(line))
             .map(|line| line["n"].as_u64().unwrap() as u32)
             .collect();
-        assert_eq!(taken(&session, filter), wanted, "{filter}");
+        assert_eq!(matching_numbers(&session, filter), wanted, "{filter}");
     }
     let middle = lines[60]["request"]["time"].as_str().unwrap();
-    let after = taken(&session, &format!("time >= timestamp(\"{middle}\")"));
+    let after = matching_numbers(&session, &format!("time >= timestamp(\"{middle}\")"));
     assert!(after.contains(&61) && !after.contains(&1));
 }
 
@@ -264,7 +265,7 @@ fn body_matches_either_request_or_response() {
         ("embedded.size() > 0", vec![]),
         ("body == null", vec![]),
     ] {
-        assert_eq!(taken(&session, filter), wanted, "{filter}");
+        assert_eq!(matching_numbers(&session, filter), wanted, "{filter}");
     }
 }
 
@@ -293,8 +294,11 @@ fn throttle_time_is_subtracted_only_if_the_broker_delayed_the_response() {
     assert_eq!(member("throttle_ms"), throttles);
     assert_eq!(member("latency_net_ms"), [10.0, 10.0, 30.0, 30.0, 30.0]);
     let session = session(file.path());
-    assert_eq!(taken(&session, "throttle_ms > 0"), [1, 2, 3]);
-    assert_eq!(taken(&session, "latency_net_ms < latency_ms"), [1]);
+    assert_eq!(matching_numbers(&session, "throttle_ms > 0"), [1, 2, 3]);
+    assert_eq!(
+        matching_numbers(&session, "latency_net_ms < latency_ms"),
+        [1]
+    );
 }
 
 #[test]

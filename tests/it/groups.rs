@@ -6,7 +6,7 @@ use kafscope::schema::Direction;
 use serde_json::{Value as Json, json};
 
 use crate::{
-    capture_builder::{Asked, Traffic, values},
+    capture_builder::{PendingRequest, Traffic, values},
     payload::{encoded, hex},
 };
 
@@ -26,7 +26,7 @@ fn subscription(topic: &str) -> String {
 }
 
 /// Sends a JoinGroup request with a session timeout of two seconds.
-fn request_join(traffic: &mut Traffic, connection: u8, member: &str) -> Asked {
+fn request_join(traffic: &mut Traffic, connection: u8, member: &str) -> PendingRequest {
     let request = json!({"GroupId": "g", "SessionTimeoutMs": 2000, "RebalanceTimeoutMs": 2000,
         "MemberId": member, "ProtocolType": "consumer", "Reason": "because",
         "Protocols": [{"Name": "range", "Metadata": subscription("orders")}]});
@@ -36,7 +36,7 @@ fn request_join(traffic: &mut Traffic, connection: u8, member: &str) -> Asked {
 /// Sends the JoinGroup response. The first of `all` is the leader and receives the member list.
 fn accept_join(
     traffic: &mut Traffic,
-    pending: &Asked,
+    pending: &PendingRequest,
     generation: i32,
     member: &str,
     all: &[&str],
@@ -545,7 +545,7 @@ fn records_whose_commit_is_not_captured_are_not_aborted_with_the_next() {
         },
         |traffic| {
             traffic.lose(1, Direction::Request, 30);
-            traffic.answer_unheard(1, ("EndTxn", 3), &json!({}));
+            traffic.orphan_response(1, ("EndTxn", 3), &json!({}));
             0
         },
         |traffic| {

@@ -100,21 +100,21 @@ pub(crate) fn document(page: &str, fragment: &str) -> Option<String> {
 
 /// Runs the script `harness` in `page`, with the content security policy removed, and returns the
 /// observations that it stores in the body's `data-seen`. `None` without Chromium.
-pub(crate) fn seen(page: &str, harness: &str) -> Option<Vec<String>> {
+pub(crate) fn observations(page: &str, harness: &str) -> Option<Vec<String>> {
     let policy = page.find("<meta http-equiv").unwrap();
     let end = policy + page[policy..].find(">\n").unwrap();
     let page = format!("{}{}{harness}", &page[..policy], &page[end + 2..]);
     let document = document(&page, "")?;
-    let seen = document
+    let observations = document
         .split("data-seen=\"")
         .nth(1)
         .expect("the harness script should have run");
-    let seen = seen.split('"').next().unwrap();
-    Some(seen.split(" | ").map(str::to_owned).collect())
+    let observations = observations.split('"').next().unwrap();
+    Some(observations.split(" | ").map(str::to_owned).collect())
 }
 
 /// The start tags of the selected elements.
-pub(crate) fn chosen(document: &str) -> Vec<&str> {
+pub(crate) fn selected_tags(document: &str) -> Vec<&str> {
     let tags = document
         .split('<')
         .map(|tag| tag.split('>').next().unwrap());
@@ -139,11 +139,17 @@ fn url_fragment_selects_a_field_and_its_bytes() {
     let Some(document) = document(&page, "#x7r-n11") else {
         return;
     };
-    let chosen = chosen(&document);
-    let rows: Vec<_> = chosen.iter().filter(|tag| tag.starts_with("tr ")).collect();
-    assert_eq!(rows.len(), 1, "{chosen:?}");
+    let selected_tags = selected_tags(&document);
+    let rows: Vec<_> = selected_tags
+        .iter()
+        .filter(|tag| tag.starts_with("tr "))
+        .collect();
+    assert_eq!(rows.len(), 1, "{selected_tags:?}");
     assert!(rows[0].contains("aria-selected=\"true\""));
-    let runs: Vec<_> = chosen.iter().filter(|tag| tag.starts_with("a ")).collect();
+    let runs: Vec<_> = selected_tags
+        .iter()
+        .filter(|tag| tag.starts_with("a "))
+        .collect();
     assert!(!runs.is_empty() && runs.iter().all(|run| run.contains("href=\"#x7r-n11\"")));
     assert!(document.contains("role=\"treegrid\""));
     assert!(document.contains("Copy hex"));
@@ -202,11 +208,11 @@ note("escape");
 document.body.dataset.seen = seen.join(" | ");
 </script>
 "##;
-    let Some(seen) = seen(&page, harness) else {
+    let Some(observations) = observations(&page, harness) else {
         return;
     };
     assert_eq!(
-        seen,
+        observations,
         [
             "byte=x7q-n6:00 00 00 05#x7q-n6",
             "row=x7q-n3:00 13 00 04 00 00 00 05 00 08 63 6b 2d 61 64 6d 69 6e#x7q-n3",

@@ -10,7 +10,7 @@ use serde_json::{Value as Json, json};
 
 use crate::{
     batch_builder::{Batch, CODECS, compress, number},
-    payload::{decoded, encoded, hex, looked_into, plan},
+    payload::{decode_with_embedded, decoded, encoded, hex, plan},
 };
 
 /// A Produce request with one record.
@@ -49,7 +49,7 @@ fn decodes_every_coordinator_record_in_every_version() {
             let value = smallest(plan(&value_name, version));
             let value = [&version.to_be_bytes()[..], &value].concat();
             let bytes = produce_request(topic_of(key_name), Some(&key), Some(&value));
-            let embedded = looked_into("ProduceRequest", 9, &bytes);
+            let embedded = decode_with_embedded("ProduceRequest", 9, &bytes);
             let path = "TopicData[0].PartitionData[0].Records[0].records[0]";
             assert_eq!(embedded[0]["path"], format!("{path}.key"));
             assert_eq!(embedded[0]["as"], key_name);
@@ -79,7 +79,7 @@ fn decodes_every_metadata_record_in_every_version() {
             let head = [1, definition.api_key.unwrap() as u8, version as u8];
             let value = [&head[..], &smallest(plan(name, version))].concat();
             let bytes = produce_request("__cluster_metadata", None, Some(&value));
-            let embedded = looked_into("ProduceRequest", 9, &bytes);
+            let embedded = decode_with_embedded("ProduceRequest", 9, &bytes);
             assert_eq!(embedded[0]["as"], name);
             assert_eq!(embedded[0]["version"], version);
         }
@@ -93,7 +93,7 @@ fn snapshots_are_decoded_as_metadata_regardless_of_topic() {
     let values = json!({ "Topics": [{ "Name": "other", "Partitions": [{
         "UnalignedRecords": hex(&records) }] }] });
     let bytes = encoded("FetchSnapshotResponse", 0, &values);
-    let embedded = looked_into("FetchSnapshotResponse", 0, &bytes);
+    let embedded = decode_with_embedded("FetchSnapshotResponse", 0, &bytes);
     assert_eq!(embedded[0]["as"], "TopicRecord");
 }
 
@@ -118,7 +118,7 @@ fn decodes_subscriptions_in_group_metadata_records() {
         Some(&[0, 2, 0, 1, b'g']),
         Some(&value),
     );
-    let embedded = looked_into("ProduceRequest", 9, &bytes);
+    let embedded = decode_with_embedded("ProduceRequest", 9, &bytes);
     assert_eq!(embedded[2]["as"], "ConsumerProtocolSubscription");
     let path = embedded[2]["path"].as_str().unwrap();
     assert!(path.ends_with(".value.members[0].subscription"), "{path}");
@@ -206,7 +206,7 @@ fn decodes_metrics_with_every_codec() {
         )
         .collect();
     for (codec, bytes) in all {
-        let embedded = looked_into(
+        let embedded = decode_with_embedded(
             "PushTelemetryRequest",
             0,
             &push_telemetry_request(codec, &bytes),
@@ -247,7 +247,7 @@ fn decodes_histograms_summaries_and_attributes() {
         (gauge, "gauge"),
     ] {
         let bytes = field(1, &field(2, &field(2, &metric)));
-        let embedded = looked_into(
+        let embedded = decode_with_embedded(
             "PushTelemetryRequest",
             0,
             &push_telemetry_request(0, &bytes),
@@ -285,7 +285,7 @@ fn invalid_metrics_stay_raw() {
     }
     let attribute = [field(1, b"k"), field(2, &value)].concat();
     let resource = field(1, &field(1, &field(1, &attribute)));
-    looked_into(
+    decode_with_embedded(
         "PushTelemetryRequest",
         0,
         &push_telemetry_request(0, &resource),

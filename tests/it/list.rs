@@ -113,7 +113,7 @@ fn response_without_a_request_has_errors_if_its_api_is_unambiguous() {
         "Brokers": [{"NodeId": 1, "Host": "broker", "Port": 9092}],
         "Topics": [{"Name": "orders", "ErrorCode": 3}],
     });
-    traffic.answer_unheard(1, ("Metadata", 4), &values);
+    traffic.orphan_response(1, ("Metadata", 4), &values);
     for _ in 0..3 {
         heartbeat(&mut traffic);
     }

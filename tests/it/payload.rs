@@ -15,7 +15,7 @@ use serde_json::{Value as Json, json};
 
 use crate::{
     audit::Audit,
-    corrupt_messages::broken,
+    corrupt_messages::for_each_corruption,
     id_resolution::{Traffic, opened},
 };
 
@@ -43,7 +43,7 @@ pub(crate) fn decoded(name: &str, version: i16, bytes: &[u8]) -> (Tree, Json) {
 
 /// Returns a message's embedded payloads as JSON, after checking that spans cover every byte of it
 /// and of its corrupted variants.
-pub(crate) fn looked_into(name: &str, version: i16, bytes: &[u8]) -> Json {
+pub(crate) fn decode_with_embedded(name: &str, version: i16, bytes: &[u8]) -> Json {
     let audited = |bytes: &[u8]| {
         let mut audit = Audit::new(bytes.len());
         structure(
@@ -55,7 +55,7 @@ pub(crate) fn looked_into(name: &str, version: i16, bytes: &[u8]) -> Json {
         audit.finish()
     };
     audited(bytes);
-    broken(bytes, |bytes| {
+    for_each_corruption(bytes, |bytes| {
         audited(bytes);
     });
     let (_, line) = decoded(name, version, bytes);
@@ -105,13 +105,14 @@ fn decodes_group_payloads_in_every_version() {
     ] {
         for version in 0..=plan(assignment, 0).version.max(2) {
             let metadata = versioned(version, &smallest(plan(subscription, version)));
-            let embedded = looked_into("JoinGroupRequest", 9, &join(protocol, "x", &metadata));
+            let embedded =
+                decode_with_embedded("JoinGroupRequest", 9, &join(protocol, "x", &metadata));
             assert_eq!(embedded[0]["path"], "Protocols[0].Metadata");
             assert_eq!(embedded[0]["as"], subscription);
             assert_eq!(embedded[0]["version"], version);
 
             let bytes = versioned(version, &smallest(plan(assignment, version)));
-            let embedded = looked_into("SyncGroupResponse", 5, &sync(protocol, &bytes));
+            let embedded = decode_with_embedded("SyncGroupResponse", 5, &sync(protocol, &bytes));
             assert_eq!(embedded[0]["path"], "Assignment");
             assert_eq!(embedded[0]["as"], assignment);
             assert_eq!(embedded[0]["version"], version);
@@ -128,11 +129,11 @@ fn infers_the_payload_when_the_protocol_type_is_unknown() {
         "MemberId": "m", "Members": members,
     });
     let bytes = encoded("JoinGroupResponse", 2, &response);
-    let embedded = looked_into("JoinGroupResponse", 2, &bytes);
+    let embedded = decode_with_embedded("JoinGroupResponse", 2, &bytes);
     assert_eq!(embedded[0]["path"], "Members[0].Metadata");
     assert_eq!(embedded[0]["as"], "ConsumerProtocolSubscription");
     // Payloads of other protocol types are not decoded.
-    let embedded = looked_into("JoinGroupRequest", 9, &join("sr", "v0", &subscription));
+    let embedded = decode_with_embedded("JoinGroupRequest", 9, &join("sr", "v0", &subscription));
     assert_eq!(embedded, Json::Null);
 }
 
@@ -152,7 +153,7 @@ fn decodes_short_payloads_and_newer_versions_partially() {
         ),
     ] {
         let message = join("consumer", "range", &versioned(version, bytes));
-        let embedded = looked_into("JoinGroupRequest", 9, &message);
+        let embedded = decode_with_embedded("JoinGroupRequest", 9, &message);
         let value = embedded[0]["value"].as_object().unwrap();
         assert_eq!(value.len(), fields, "{value:?}");
         assert_eq!(value["Topics"], json!(["orders"]));
@@ -213,7 +214,7 @@ fn decodes_user_data_by_assignor_name() {
         let values = json!({ "Topics": ["orders"], "UserData": hex(&data) });
         let subscription = encoded("ConsumerProtocolSubscription", 1, &values);
         let message = join("consumer", assignor, &versioned(1, &subscription));
-        let embedded = looked_into("JoinGroupRequest", 9, &message);
+        let embedded = decode_with_embedded("JoinGroupRequest", 9, &message);
         assert_eq!(embedded[1]["path"], "Protocols[0].Metadata.UserData");
         assert_eq!(embedded[1]["as"], name);
         assert_eq!(embedded[1]["version"], version);
@@ -229,7 +230,7 @@ fn decodes_the_current_assignment_of_a_connect_worker() {
     let assignment = versioned(1, &encoded("ConnectProtocolAssignment", 1, &assignment));
     let metadata = json!({ "Url": "http://w/", "ConfigOffset": 7, "Allocation": hex(&assignment) });
     let metadata = versioned(2, &encoded("ConnectProtocolMetadata", 2, &metadata));
-    let embedded = looked_into(
+    let embedded = decode_with_embedded(
         "JoinGroupRequest",
         9,
         &join("connect", "sessioned", &metadata),
@@ -255,7 +256,7 @@ fn decodes_the_request_and_response_in_an_envelope() {
         "ClientHostAddress": "7f000001",
     });
     let bytes = encoded("EnvelopeRequest", 0, &envelope);
-    let embedded = looked_into("EnvelopeRequest", 0, &bytes);
+    let embedded = decode_with_embedded("EnvelopeRequest", 0, &bytes);
     assert_eq!(embedded[0]["as"], "CreateTopicsRequest");
     assert_eq!(embedded[0]["version"], 7);
     assert_eq!(embedded[0]["value"]["Topics"][0]["Name"], "orders");
@@ -269,7 +270,7 @@ fn decodes_the_request_and_response_in_an_envelope() {
     let response = response_frame(catalogue, api, 7, 11, &body);
     let envelope = json!({ "ResponseData": hex(&response[4..]), "ErrorCode": 0 });
     let bytes = encoded("EnvelopeResponse", 0, &envelope);
-    let embedded = looked_into("EnvelopeResponse", 0, &bytes);
+    let embedded = decode_with_embedded("EnvelopeResponse", 0, &bytes);
     assert_eq!(embedded[0]["as"], "CreateTopicsResponse");
     assert_eq!(embedded[0]["value"]["Topics"][0]["Name"], "orders");
 }
@@ -411,7 +412,7 @@ fn recognises_sasl_tokens_and_masks_their_secrets() {
             2,
             &json!({ "AuthBytes": hex(token) }),
         );
-        let embedded = looked_into("SaslAuthenticateRequest", 2, &bytes);
+        let embedded = decode_with_embedded("SaslAuthenticateRequest", 2, &bytes);
         assert_eq!(embedded[0]["as"], name);
         let (mut tree, line) = decoded("SaslAuthenticateRequest", 2, &bytes);
         let outputs = |tree: &Tree, line: &Json| {
@@ -461,7 +462,7 @@ fn unrecognised_tokens_stay_raw() {
     ] {
         let values = json!({ "AuthBytes": hex(token) });
         let bytes = encoded("SaslAuthenticateRequest", 0, &values);
-        let embedded = looked_into("SaslAuthenticateRequest", 0, &bytes);
+        let embedded = decode_with_embedded("SaslAuthenticateRequest", 0, &bytes);
         assert_eq!(embedded, Json::Null, "{token:02x?}");
     }
 }
@@ -486,7 +487,7 @@ fn decodes_a_standalone_payload_by_name() {
             .filter(|problem| problem.severity == Severity::Error)
             .count();
         assert_eq!(errors, 0, "{name}");
-        broken(bytes, |bytes| {
+        for_each_corruption(bytes, |bytes| {
             read(bytes);
         });
     }

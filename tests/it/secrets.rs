@@ -8,7 +8,7 @@ use kafscope::{
 use serde_json::json;
 
 use crate::{
-    payload::{decoded, encoded, hex, looked_into, plan},
+    payload::{decode_with_embedded, decoded, encoded, hex, plan},
     program::text,
 };
 
@@ -25,7 +25,7 @@ fn secrets_in_unusual_or_malformed_tokens_are_masked() {
         (b"n,,\x01auth=Bearer s3cr3t", "SaslOauthbearer", 1),
     ] {
         let bytes = encoded(API, 2, &json!({ "AuthBytes": hex(token) }));
-        assert_eq!(looked_into(API, 2, &bytes)[0]["as"], name);
+        assert_eq!(decode_with_embedded(API, 2, &bytes)[0]["as"], name);
         let (tree, line) = decoded(API, 2, &bytes);
         assert_eq!(tree.problems().len(), n_problems, "{:?}", tree.problems());
         let text = line.to_string() + &text(&tree);

@@ -12,7 +12,7 @@ use kafscope::schema::{ApiKey, Catalogue, Direction, Kind};
 
 use crate::{
     html_checker::{Element, ids, parsed},
-    html_chromium::{chosen, document, seen},
+    html_chromium::{document, observations, selected_tags},
     program::kafscope,
 };
 
@@ -435,12 +435,12 @@ seen.push(document.activeElement === box());
 document.body.dataset.seen = seen.join(" | ");
 </script>
 "##;
-    let Some(seen) = seen(&reference()["index.html"], harness) else {
+    let Some(observations) = observations(&reference()["index.html"], harness) else {
         return;
     };
     let n_apis = ApiKey::all().count();
     assert_eq!(
-        seen,
+        observations,
         [
             "DescribeQuorum".to_owned(),
             "DeleteTopics".to_owned(),
@@ -477,11 +477,11 @@ setTimeout(() => {
 }, 300);
 </script>
 "##;
-    let Some(seen) = seen(page, harness) else {
+    let Some(observations) = observations(page, harness) else {
         return;
     };
     assert_eq!(
-        seen,
+        observations,
         [
             "request-n11=02",
             "response-n3=00 00 00 00 00",
@@ -498,11 +498,11 @@ fn the_url_fragment_selects_a_field() {
     let Some(document) = document(page, "#response-n3") else {
         return;
     };
-    let chosen = chosen(&document);
+    let selected_tags = selected_tags(&document);
     assert!(
-        chosen
+        selected_tags
             .iter()
             .any(|tag| tag.starts_with("tr id=\"response-n3\"")),
-        "{chosen:?}"
+        "{selected_tags:?}"
     );
 }

@@ -7,7 +7,7 @@ use kafscope::{
 use ratatui::crossterm::event::{MouseButton, MouseEventKind};
 
 use crate::{
-    tui_navigation::{browser, capture},
+    tui_navigation::{capture, workload_tui},
     tui_screens::Session,
 };
 
@@ -29,7 +29,7 @@ impl Session<SessionSource<'static>> {
 }
 
 fn on_four_columns() -> Session<SessionSource<'static>> {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     tui.enter(":", "columns n:5,api:20,v:4,error:20");
     assert_eq!(tui.title_at("API"), Some(7));
     assert_eq!(tui.title_at("error"), Some(35));
@@ -49,7 +49,7 @@ fn dragged_column_width_is_remembered() {
     assert!(!tui.heading().contains("by"), "{}", tui.heading());
     assert!(tui.app.take_history_changed());
     let memory = tui.app.history().clone();
-    let mut later = browser();
+    let mut later = workload_tui();
     later.app.set_history(memory);
     later.enter(":", "columns n,api,v,error");
     assert_eq!(later.title_at("error"), Some(45));
@@ -89,7 +89,7 @@ fn keys_resize_and_fit_the_current_column() {
 
 #[test]
 fn numbers_are_never_truncated_and_widths_can_be_reset() {
-    let open = browser;
+    let open = workload_tui;
     let mut tui = open();
     tui.press("{ { {");
     assert!(tui.app.take_history_changed());
@@ -109,7 +109,7 @@ fn numbers_are_never_truncated_and_widths_can_be_reset() {
 
 #[test]
 fn tree_field_becomes_a_sortable_column() {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     tui.enter(":", "columns n,api");
     tui.enter(":", "17");
     tui.enter(":", "path TimeoutMs");
@@ -161,7 +161,7 @@ fn sorting_by_a_field_can_be_cancelled() {
 
 #[test]
 fn invalid_columns_are_reported() {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     tui.enter(":", "17");
     tui.press("<enter> g j t");
     assert!(
@@ -233,7 +233,7 @@ fn truncated_tree_lines_can_be_scrolled() {
 
 #[test]
 fn key_of_another_pane_shows_where_it_applies() {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     tui.press("v");
     assert!(
         tui.shows("v: show the field's full value (only in the object tree and hex grid)"),

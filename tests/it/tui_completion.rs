@@ -4,11 +4,11 @@ use ratatui::crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 
 use kafscope::tui::Msg;
 
-use crate::tui_navigation::browser;
+use crate::tui_navigation::workload_tui;
 
 /// The filter after one Tab, and the number of candidates.
 fn completed(filter: &str) -> (String, usize) {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     tui.press("f");
     for c in filter.chars() {
         let event = KeyEvent::new(KeyCode::Char(c), KeyModifiers::NONE);
@@ -63,7 +63,7 @@ fn candidates_match_the_operand_type() {
 
 #[test]
 fn command_arguments_are_completed() {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     for (typed, expected) in [
         ("theme li", ":theme light"),
         ("as DeleteTop", ":as DeleteTopics"),
@@ -85,7 +85,7 @@ fn command_arguments_are_completed() {
 
 #[test]
 fn field_paths_are_completed_and_no_match_is_reported() {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     tui.press(": p a t h <space> r e q u e s t h <tab>");
     let line = |tui: &crate::tui_screens::Session<_>| {
         let screen = tui.screen(140, 40).replace(['⟦', '⟧'], "");
@@ -104,7 +104,7 @@ fn field_paths_are_completed_and_no_match_is_reported() {
 
 #[test]
 fn file_names_are_completed() {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     tui.press(": s a v e <space> s a m p l e s / b r o k e r <tab>");
     assert!(
         tui.shows(":save samples/broker-log.txt"),

@@ -24,7 +24,7 @@ pub(crate) fn capture() -> &'static kafscope::session::Session {
     })
 }
 
-pub(crate) fn browser() -> Session<SessionSource<'static>> {
+pub(crate) fn workload_tui() -> Session<SessionSource<'static>> {
     Session::on(SessionSource::new(capture(), Catalogue::current()), 140, 40)
 }
 
@@ -41,7 +41,7 @@ impl Session<SessionSource<'static>> {
 
 #[test]
 fn filter_warnings_are_shown() {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     let warning = "unknown error name UNKNOWN_TOPIC";
     tui.enter("f", r#"n < 3 || "UNKNOWN_TOPIC" in errors"#);
     assert!(tui.shows(warning), "{}", tui.screen(140, 40));
@@ -54,7 +54,7 @@ fn filter_warnings_are_shown() {
 
 #[test]
 fn packet_without_a_message_points_to_the_nearest_one() {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     tui.enter(":", "packet 999999");
     let n_packets = capture().index().n_packets();
     let expected = format!("there is no packet 999999; packets are numbered 1 to {n_packets}");
@@ -79,7 +79,7 @@ fn packet_without_a_message_points_to_the_nearest_one() {
 
 #[test]
 fn filter_narrows_the_list_and_keeps_the_selection() {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     tui.press("j j j j j j j j j j j j j j j j");
     assert!(
         tui.heading().ends_with("exchange 17 of 132"),
@@ -104,7 +104,7 @@ fn filter_narrows_the_list_and_keeps_the_selection() {
 
 #[test]
 fn filter_error_is_underlined_and_the_prompt_stays_open() {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     tui.enter("f", r#"apo == "Produce""#);
     for text in ["did you mean api?", "^^^", r#"filter: apo == "Produce""#] {
         assert!(tui.shows(text), "{text}\n{}", tui.screen(140, 40));
@@ -115,7 +115,7 @@ fn filter_error_is_underlined_and_the_prompt_stays_open() {
 
 #[test]
 fn descending_latency_sort_puts_the_slowest_first() {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     tui.enter("f", r#"api == "Produce""#);
     tui.enter(":", "sort -latency");
     tui.press("g");
@@ -137,7 +137,7 @@ fn descending_latency_sort_puts_the_slowest_first() {
 
 #[test]
 fn prompt_has_history_and_completion() {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     tui.enter("f", "records > 3");
     tui.press("f <ctrl-u> <up>");
     assert!(tui.shows("filter: records > 3"));
@@ -147,7 +147,7 @@ fn prompt_has_history_and_completion() {
 
 #[test]
 fn search_steps_through_matches_across_messages() {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     tui.enter("/", "roundrobin");
     let first = tui.heading();
     assert!(tui.shows(" here, "), "{}", tui.screen(140, 40));
@@ -166,7 +166,7 @@ fn search_steps_through_matches_across_messages() {
 
 #[test]
 fn jumps_go_to_similar_exchanges_and_back() {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     tui.enter(":", "17");
     assert!(tui.heading().ends_with("exchange 17 of 132"));
     tui.press("] a");
@@ -204,7 +204,7 @@ fn jumps_go_to_similar_exchanges_and_back() {
 
 #[test]
 fn views_summarise_the_capture_and_link_to_exchanges() {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     for (key, texts) in [
         (
             "S",
@@ -243,7 +243,7 @@ fn views_summarise_the_capture_and_link_to_exchanges() {
 /// The row's filter is combined with the filter that the statistics were computed for.
 #[test]
 fn statistics_rows_apply_a_filter() {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     tui.enter("f", r#"version >= 1"#);
     tui.press("S");
     assert!(!tui.shows("Enter filter by this"));
@@ -265,7 +265,7 @@ fn statistics_rows_apply_a_filter() {
 
 #[test]
 fn footer_explains_q_and_ctrl_c_quits_everywhere() {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     assert!(tui.shows("q quit"));
     for open in ["S", "?", "P", "y"] {
         tui.press(open);
@@ -281,7 +281,7 @@ fn footer_explains_q_and_ctrl_c_quits_everywhere() {
 
 #[test]
 fn progress_has_a_percentage_only_if_the_size_is_known() {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     for (is_sized, expected) in [
         (true, "  indexing 40%, 1 exchange\n"),
         (false, "  indexing, 1 exchange\n"),
@@ -298,7 +298,7 @@ fn progress_has_a_percentage_only_if_the_size_is_known() {
 
 #[test]
 fn view_shows_progress_until_it_is_ready() {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     let key = KeyEvent::new(KeyCode::Char('S'), KeyModifiers::NONE);
     let effect = tui.app.update(Msg::Key(key));
     tui.app.update(Msg::Showing(View::Stats, 57));
@@ -316,7 +316,7 @@ fn view_shows_progress_until_it_is_ready() {
 
 #[test]
 fn help_scrolls_to_its_end() {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     tui.press("?");
     assert!(tui.shows("general") && tui.shows(" to line "));
     tui.press("G");
@@ -331,7 +331,7 @@ fn help_scrolls_to_its_end() {
 
 #[test]
 fn jump_to_an_error_selects_the_error_field() {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     tui.press("] e");
     let screen = tui.screen(140, 40);
     let status: Vec<&str> = screen.lines().rev().take(3).collect();
@@ -340,7 +340,7 @@ fn jump_to_an_error_selects_the_error_field() {
 
 #[test]
 fn escape_closes_the_inspector_and_returns_to_the_previous_view() {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     tui.press("i");
     assert!(tui.shows("swapped"));
     tui.press("<esc>");
@@ -356,7 +356,7 @@ fn escape_closes_the_inspector_and_returns_to_the_previous_view() {
 
 #[test]
 fn clearing_the_filter_keeps_the_sort_order() {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     tui.enter(":", "sort -latency");
     tui.enter("f", r#"api == "Produce""#);
     tui.press("j j");
@@ -395,7 +395,7 @@ fn layouts_can_be_browsed_without_a_capture() {
 
 #[test]
 fn paste_opens_as_a_message_and_closes_again() {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     let hex =
         "00000023 0014 0006 00000000 0000 00 02 01 00000000000000000000000000000000 00 00000000 00";
     tui.send(Msg::Paste(hex.to_owned()));
@@ -416,7 +416,7 @@ fn paste_opens_as_a_message_and_closes_again() {
 
 #[test]
 fn error_code_is_selected_and_explained() {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     tui.enter(":", "7");
     tui.press("r <tab> e");
     assert!(tui.shows("Topics[0].ErrorCode"), "{}", tui.screen(140, 40));
@@ -430,7 +430,7 @@ fn error_code_is_selected_and_explained() {
 
 #[test]
 fn paste_is_labelled_and_diagnosed() {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     let text = std::fs::read_to_string("samples/wrong-size.txt").unwrap();
     tui.send(Msg::Paste(text));
     assert!(
@@ -448,7 +448,7 @@ fn paste_is_labelled_and_diagnosed() {
 
 #[test]
 fn bookmarks_have_notes_and_can_be_jumped_to() {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     tui.press("j j");
     tui.press("b");
     for c in "odd".chars() {
@@ -470,7 +470,7 @@ fn bookmarks_have_notes_and_can_be_jumped_to() {
 
 #[test]
 fn columns_can_be_chosen_and_header_clicks_sort() {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     tui.enter(":", "columns n,api,latency");
     let header = |tui: &Session<SessionSource<'static>>| {
         let screen = tui.screen(140, 40).replace(['⟦', '⟧'], "");
@@ -502,7 +502,7 @@ fn columns_can_be_chosen_and_header_clicks_sort() {
 
 #[test]
 fn search_matches_are_counted_and_marked_across_the_capture() {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     tui.enter("/", "roundrobin");
     let screen = tui.screen(140, 40).replace(['⟦', '⟧'], "");
     let status = screen
@@ -528,7 +528,7 @@ fn search_matches_are_counted_and_marked_across_the_capture() {
 
 #[test]
 fn pasted_packets_open_as_their_messages() {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     let text = std::fs::read_to_string("samples/tcpdump.txt").unwrap();
     tui.send(Msg::Paste(text));
     assert!(
@@ -560,7 +560,7 @@ fn ambiguous_paste_uses_the_interpretation_that_decodes() {
 
 #[test]
 fn pasted_log_numbers_point_to_the_decode_command() {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     let text = std::fs::read_to_string("samples/broker-log.txt").unwrap();
     tui.send(Msg::Paste(text));
     assert!(tui.shows("`kafscope decode` explains them"));
@@ -569,7 +569,7 @@ fn pasted_log_numbers_point_to_the_decode_command() {
 /// A frequent problem lists only its first occurrences until Enter is pressed.
 #[test]
 fn all_occurrences_of_a_problem_are_reachable() {
-    let mut tui = browser();
+    let mut tui = workload_tui();
     tui.press("P j j j j j j j j");
     assert!(
         tui.shows("and 12 more: Enter lists all 20"),

@@ -71,7 +71,7 @@ fn accepted_trailing_bytes_are_a_note_with_what_the_broker_read() {
     let findings = |error: i16| {
         let mut traffic = healthy_traffic();
         traffic.send(1, Direction::Request, &request(3));
-        traffic.answer_unheard(1, ("Metadata", 13), &json!({"ErrorCode": error}));
+        traffic.orphan_response(1, ("Metadata", 13), &json!({"ErrorCode": error}));
         // The capture ends before the second response.
         traffic.send(1, Direction::Request, &request(4));
         traffic.json(&["check"])
