@@ -130,9 +130,9 @@ fn every_value_of_a_body_is_found_by_its_path() {
                     true_expressions(&root, &message["value"], 7, &mut all);
                     for expression in all {
                         n_expressions += 1;
-                        let matching_numbers =
+                        let numbers =
                             matching_numbers(&session, &format!("n == {n} && {expression}"));
-                        assert_eq!(matching_numbers, [n as u32], "{n} {expression}");
+                        assert_eq!(numbers, [n as u32], "{n} {expression}");
                     }
                 }
             }

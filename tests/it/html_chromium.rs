@@ -51,6 +51,10 @@ pub(crate) fn document(page: &str, fragment: &str) -> Option<String> {
             "Chromium is required when CI is set"
         );
         // The test harness would capture `eprintln!` and hide it, because the test passes.
+        #[allow(
+            clippy::explicit_write,
+            reason = "the test harness captures `eprintln!`"
+        )]
         writeln!(io::stderr(), "skipped: Chromium is not installed").unwrap();
         return None;
     };
@@ -139,14 +143,14 @@ fn url_fragment_selects_a_field_and_its_bytes() {
     let Some(document) = document(&page, "#x7r-n11") else {
         return;
     };
-    let selected_tags = selected_tags(&document);
-    let rows: Vec<_> = selected_tags
+    let selected = selected_tags(&document);
+    let rows: Vec<_> = selected
         .iter()
         .filter(|tag| tag.starts_with("tr "))
         .collect();
-    assert_eq!(rows.len(), 1, "{selected_tags:?}");
+    assert_eq!(rows.len(), 1, "{selected:?}");
     assert!(rows[0].contains("aria-selected=\"true\""));
-    let runs: Vec<_> = selected_tags
+    let runs: Vec<_> = selected
         .iter()
         .filter(|tag| tag.starts_with("a "))
         .collect();

@@ -498,11 +498,11 @@ fn the_url_fragment_selects_a_field() {
     let Some(document) = document(page, "#response-n3") else {
         return;
     };
-    let selected_tags = selected_tags(&document);
+    let selected = selected_tags(&document);
     assert!(
-        selected_tags
+        selected
             .iter()
             .any(|tag| tag.starts_with("tr id=\"response-n3\"")),
-        "{selected_tags:?}"
+        "{selected:?}"
     );
 }
