@@ -2,7 +2,7 @@
 
 use kafscope::query::{Filter, Sort, columns};
 
-use super::{path, taken};
+use super::{matching_numbers, path};
 use crate::{program::kafscope, pty::Terminal, timed_capture::session};
 
 /// Start, repeated link and end of chains that are true for every exchange.
@@ -51,14 +51,14 @@ fn large_filters_within_the_limits_work() {
     for [start, link, end] in CHAINS {
         for n_links in (30..45).chain([247]) {
             let filter = format!("{start}{}{end}", link.repeat(n_links));
-            assert_eq!(taken(&session, &filter).len(), 24, "{link}");
+            assert_eq!(matching_numbers(&session, &filter).len(), 24, "{link}");
         }
     }
     let numbers: Vec<u32> = (23..5_000).collect();
     let terms: Vec<String> = numbers.iter().map(|n| format!("n == {n}")).collect();
     let nested = format!("{}n{} > 22", "int(0+".repeat(95), ")".repeat(95));
     for filter in [format!("n in {numbers:?}"), terms.join(" || "), nested] {
-        assert_eq!(taken(&session, &filter), [23, 24]);
+        assert_eq!(matching_numbers(&session, &filter), [23, 24]);
     }
 }
 

@@ -2,7 +2,7 @@
 
 use kafscope::query::Filter;
 
-use super::{path, taken};
+use super::{matching_numbers, path};
 use crate::timed_capture::session;
 
 #[test]
@@ -27,11 +27,14 @@ fn standard_functions_follow_the_specification() {
         r"'a-b.c'.matches(r'^[\w.-]+$') && '\\d'.matches(r'^\\d$')",
         r"'a.b'.matches(r'\Qa.\Eb') && !'axb'.matches(r'\Qa.\Eb')",
     ] {
-        assert_eq!(taken(&session, filter).len(), 24, "{filter}");
+        assert_eq!(matching_numbers(&session, filter).len(), 24, "{filter}");
     }
-    let typed = taken(&session, "has(request.body.Topics)");
+    let typed = matching_numbers(&session, "has(request.body.Topics)");
     assert!(!typed.is_empty());
-    assert_eq!(taken(&session, "has(dyn(request).body.Topics)"), typed);
+    assert_eq!(
+        matching_numbers(&session, "has(dyn(request).body.Topics)"),
+        typed
+    );
 }
 
 #[test]
