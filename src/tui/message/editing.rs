@@ -50,9 +50,9 @@ impl OpenMessage {
                     version: decoded.version,
                 }
             }
-            // A pasted structure has no header, so reuse the type already found.
+            // A pasted structure has no header, so reuse the type that it was detected as.
             (Interpretation::Captured, None) if is_pasted => {
-                root_structure(&self.tree).unwrap_or(Interpretation::Captured)
+                self.detected_structure.clone().unwrap_or_default()
             }
             (interpretation, _) => interpretation.clone(),
         }
@@ -234,7 +234,7 @@ pub(crate) fn head<'a>(
 }
 
 /// The standalone structure at the root of a tree that has no header, if it is one.
-fn root_structure(tree: &Tree) -> Option<Interpretation> {
+pub(super) fn root_structure(tree: &Tree) -> Option<Interpretation> {
     let root = tree.node(NodeId::ROOT)?;
     let (version, at) = match root.shape {
         Shape::Body { version } => (version, 0),

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use super::{
     edit_buffer::EditBuffer,
+    editing::root_structure,
     folding::{FoldMode, Folding},
     leaf_index::LeafIndex,
 };
@@ -40,6 +41,8 @@ pub(crate) struct OpenMessage {
     /// The edited frame, once the user has changed any byte.
     pub(super) edit: Option<EditBuffer>,
     pub(super) interpretation: Interpretation,
+    /// The standalone structure that the message was first decoded as, if any.
+    pub(super) detected_structure: Option<Interpretation>,
     origins: Vec<Origin>,
     files: Vec<String>,
     /// The search pattern and its matches, once they are known.
@@ -57,6 +60,7 @@ impl OpenMessage {
         let mut message = OpenMessage {
             folding: Folding::new(&tree, FoldMode::BySize),
             leaves: LeafIndex::new(&tree),
+            detected_structure: root_structure(&tree).filter(|_| decoded.is_none()),
             tree: tree.into(),
             decoded,
             cursor: 0,
