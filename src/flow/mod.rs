@@ -14,6 +14,7 @@
 mod compat;
 mod connection;
 mod delivery;
+mod finished;
 mod half_stream;
 mod history;
 mod limits;

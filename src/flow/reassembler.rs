@@ -2,10 +2,10 @@
 
 use std::collections::VecDeque;
 use std::mem;
-use std::ops::Range;
 
 use super::connection::Connection;
 use super::delivery::Outlet;
+use super::finished::{FinishedConnection, is_far};
 use super::half_stream::{self, Syn};
 use super::history::History;
 use super::pairs::{self, Sender};
@@ -47,72 +47,11 @@ pub enum NextBatch {
     Unknown,
 }
 
-/// Whether a sequence number is far outside a direction's `range`.
-fn is_far(number: u32, range: Option<Range<u32>>) -> bool {
-    // If nothing is known of the direction, nothing contradicts the existing connection.
-    let Some(range) = range else {
-        return false;
-    };
-    let len = range.end.wrapping_sub(range.start);
-    let margin = limits::MAX_SEQ_DISTANCE;
-    let ahead = number.wrapping_sub(range.start.wrapping_sub(margin));
-    ahead > len.saturating_add(2 * margin)
-}
-
 /// The state of a connection, indexed by [`FlowId`].
 #[derive(Debug)]
 enum Slot {
     Live(Box<Connection>),
     Finished(Box<FinishedConnection>),
-}
-
-/// What is needed to recognise late duplicates of a finished connection: a SYN with the same
-/// sequence number, or data near its ranges.
-#[derive(Debug)]
-struct FinishedConnection {
-    syns: Both<Option<Syn>>,
-    ranges: Both<Option<Range<u32>>>,
-    /// Which directions were captured. The others are known only from acknowledgments.
-    seen: Both<bool>,
-    /// Which directions ended with a FIN.
-    ended: Both<bool>,
-    /// How far each direction was acknowledged, if known.
-    acked: Both<Option<u32>>,
-    /// Like [`Connection::last_active`].
-    last_active: u32,
-}
-
-impl FinishedConnection {
-    /// Whether a segment's payload belongs to another connection, judging by its sequence and
-    /// acknowledgment numbers.
-    fn is_foreign(&self, segment: &Segment, from: End) -> bool {
-        let range = |end: End| self.ranges.of(end).clone();
-        let peer = from.other();
-        segment.payload.len > 0
-            && (is_far(segment.seq, range(from))
-                || segment.flags.has(Flags::ACK)
-                    && *self.seen.of(peer)
-                    && is_far(segment.ack, range(peer))
-                || self.is_past_end(segment, from)
-                || self.is_replayed(segment, from))
-    }
-
-    /// Like [`Connection::is_past_end`].
-    fn is_past_end(&self, segment: &Segment, from: End) -> bool {
-        let end = self.ranges.of(from).as_ref().map(|range| range.end);
-        *self.ended.of(from)
-            && !segment.flags.has(Flags::RST)
-            && end.is_some_and(|end| {
-                half_stream::seq_precedes(end, segment.seq) || end == segment.seq
-            })
-    }
-
-    /// Like [`Connection::is_replayed`].
-    fn is_replayed(&self, segment: &Segment, from: End) -> bool {
-        let range = self.ranges.of(from).clone();
-        let acked = *self.acked.of(from.other());
-        half_stream::is_replayed(segment, range, acked, self.last_active)
-    }
 }
 
 impl Reassembler {
