@@ -1,6 +1,6 @@
 //! Human-readable explanations of protocol values: enumerations, times, error codes and APIs.
 //!
-//! [`meaning`] gives the short annotation shown next to a value, and [`ErrorCode`] describes an
+//! [`meaning()`] gives the short annotation shown next to a value, and [`ErrorCode`] describes an
 //! error and how to handle it. [`version_note`] and [`state_note`] flag values whose meaning
 //! depends on the API version or on other fields. Explanations are computed on demand, at display
 //! time, and add no cost to decoding.

@@ -383,7 +383,7 @@ mod tests {
             ("time 25:00", "invalid time of day"),
             ("error NOPE", "no Kafka error"),
             ("error UNKNOWN_TOPIC", "did you mean UNKNOWN_TOPIC_ID"),
-            ("error 999", "codes go from -1 to"),
+            ("error 999", "codes range from -1 to"),
         ] {
             let result = parse_command(line);
             assert!(

@@ -1,7 +1,7 @@
 //! Self-contained HTML5 pages that can be read and printed without JavaScript.
 //!
-//! Between [`page::open`] and [`page::close`], the parts ([`message`], [`exchange_list`],
-//! [`facts`]) may be written in any order. Reference pages use [`page::head`] and [`page::foot`]
+//! Between [`page::open`] and [`page::close`], the parts ([`message()`], [`exchange_list`],
+//! [`facts()`]) may be written in any order. Reference pages use [`page::head`] and [`page::foot`]
 //! instead.
 //!
 //! Invariant: all text is escaped by [`Markup`](crate::render::Markup); ids and classes consist
