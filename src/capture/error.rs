@@ -20,13 +20,13 @@ pub enum Error {
     /// Compressed or piped input cannot be written to a temporary file.
     #[error("cannot spool {name} to a temporary file")]
     Spool { name: String, source: io::Error },
-    /// The capture format is recognised but unsupported.
+    /// The format is recognised but unsupported.
     #[error("{name} is {why}")]
     Refused { name: String, why: &'static str },
     /// A compressed file cannot be read while it grows.
     #[error(
         "cannot follow {name}: it is compressed with {kind} and can be read only once it is \
-         complete; list it without --follow, or pipe it through zcat -f"
+         complete; read it without --follow"
     )]
     FollowCompressed { name: String, kind: &'static str },
     /// `--follow` was given for standard input.
@@ -39,10 +39,10 @@ pub enum Error {
         at: usize,
         why: &'static str,
     },
-    /// A directory or pattern without captures.
+    /// A directory, pattern or archive without captures.
     #[error("{name}: no packet captures found{}", other_files(*n_others))]
     NothingFound { name: String, n_others: usize },
-    /// A directory or pattern also contains files that are not captures.
+    /// A directory, pattern or archive also contains files that are not captures.
     #[error("{name}: {}", skipped_files(*n_others))]
     Others { name: String, n_others: usize },
     /// A file grew after it was assumed to have been rotated.
@@ -58,11 +58,7 @@ pub enum Error {
     #[error("{name} is empty, expected a pcap or pcapng capture")]
     Empty { name: String },
     /// The input is neither pcap nor pcapng.
-    #[error(
-        "{name} is not a packet capture: it starts with {found}, expected pcap or pcapng, plain or \
-         compressed with gzip or zstd; use kafscope decode for pasted text, raw bytes and log \
-         segments"
-    )]
+    #[error("{name} is not a packet capture{}", found.explanation())]
     NotCapture { name: String, found: LeadingBytes },
     /// Decompression failed before it produced any output.
     #[error("{name} looks like {kind} but cannot be decompressed")]
@@ -81,6 +77,10 @@ impl Error {
     pub fn skip_note(&self) -> String {
         match self {
             Error::Others { .. } => self.to_string(),
+            Error::Read { source, .. } => format!("{self}: {source}; the rest is skipped"),
+            Error::Open { source, .. }
+            | Error::Spool { source, .. }
+            | Error::Decompress { source, .. } => format!("skipped: {self}: {source}"),
             error => format!("skipped: {error}"),
         }
     }

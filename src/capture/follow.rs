@@ -12,7 +12,9 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use super::file_offset::MAX_INPUTS;
-use super::input::{Finder, FollowedFile, Input, Source, SpoolScheduler, compression_of};
+use super::input::{
+    Content, Finder, FollowedFile, Input, Source, SpoolScheduler, ensure_followable, limits,
+};
 use super::reader::first_packet_time;
 use super::{Capture, Error};
 
@@ -96,10 +98,7 @@ impl Follower {
                 Input::Found(path) => (path, true),
                 Input::Stdin => return Err(Error::FollowStdin),
             };
-            if let Some(kind) = compression_of(path) {
-                let name = path.display().to_string();
-                let kind = kind.name();
-                let error = Error::FollowCompressed { name, kind };
+            if let Err(error) = ensure_followable(path) {
                 if !is_found {
                     return Err(error);
                 }
@@ -123,7 +122,7 @@ impl Follower {
             // Opening the file waits for its first bytes or reports what it is.
             paths.push(path.clone());
         }
-        super::raise_file_limit(usize::MAX);
+        limits::raise_file_limit(usize::MAX);
         let mut rotation = Rotation::default();
         let mut sources = Vec::new();
         for path in paths {
@@ -199,8 +198,8 @@ impl Follower {
 
 /// Time of a file's first packet, if one has been written.
 fn first_time(path: &Path, scheduler: &Arc<SpoolScheduler>) -> Option<i64> {
-    let source = Source::open(&Input::File(path.to_owned()), 0, scheduler).ok()?;
-    first_packet_time(&source)
+    let content = Content::open(&Input::File(path.to_owned()), 0, scheduler).ok()?;
+    first_packet_time(&Source::new(content).ok()?)
 }
 
 #[cfg(test)]

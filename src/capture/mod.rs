@@ -1,4 +1,4 @@
-//! Reads packets from pcap and pcapng files and pipes, plain or compressed with gzip or zstd.
+//! Reads packets from pcap and pcapng files and pipes, plain, compressed or in an archive.
 //!
 //! A [`Capture`] holds the memory-mapped inputs, whose formats are detected from their content. A
 //! [`PacketReader`] yields their [`Packet`]s, merged by time and numbered from 1. Damage within a
@@ -25,6 +25,7 @@ pub use annotation::Annotation;
 pub use compat::*;
 pub use error::Error;
 pub use file_offset::{FileOffset, Piece};
+pub(crate) use format::{Codec, SNIFF_LEN};
 pub use format::{Compression, Format, may_be_capture};
 pub use input::{BOOKMARKS_EXTENSION, Finder, FoundInputs, Input, MappedFile, Secret};
 pub(crate) use input::{InputFiles, limits::take_limit_error};
@@ -41,7 +42,7 @@ use std::thread;
 use std::time::Duration;
 
 use follow::Follower;
-use input::{DerivedStore, Source, SpoolScheduler, limits};
+use input::{Content, DerivedStore, Opened, Source, SpoolScheduler, limits};
 use reader::{Checkpoints, first_packet_time};
 
 /// A link-layer header type, by its registered number (<https://www.tcpdump.org/linktypes.html>).
@@ -118,7 +119,7 @@ pub struct Capture {
 impl Capture {
     /// Opens the inputs. Compressed files and pipes are spooled to temporary files by background
     /// threads, so this returns once each file's first packet and each pipe's first bytes are
-    /// available.
+    /// available. An archive contributes every capture in it.
     ///
     /// # Errors
     /// An input is unreadable, or is neither pcap nor pcapng. Empty inputs are skipped unless all
@@ -128,15 +129,26 @@ impl Capture {
             inputs,
             left_out: mut skipped,
         } = inputs.into();
-        raise_file_limit(inputs.len());
+        limits::raise_file_limit(inputs.len());
         let scheduler = SpoolScheduler::new(inputs.len());
         let mut sources = Vec::new();
         for (rank, input) in inputs.iter().enumerate() {
-            match (Source::open(input, rank, &scheduler), input) {
-                (Ok(source), _) => sources.push(source),
+            let content = Content::open(input, rank, &scheduler);
+            let opened = content.and_then(|content| Opened::new(content, &scheduler));
+            match (opened, input) {
+                (Ok(opened), _) => {
+                    sources.extend(opened.sources);
+                    skipped.extend(opened.skipped);
+                }
                 (Err(error @ Error::Empty { .. }), _) => skipped.push(error),
                 (
-                    Err(error @ (Error::NotCapture { .. } | Error::Decompress { .. })),
+                    Err(
+                        error @ (Error::NotCapture { .. }
+                        | Error::Decompress { .. }
+                        | Error::NothingFound { .. }
+                        | Error::Read { .. }
+                        | Error::Refused { .. }),
+                    ),
                     Input::Found(_),
                 ) => skipped.push(error),
                 (Err(error), _) => return Err(error),
@@ -165,12 +177,16 @@ impl Capture {
     /// An input is neither pcap nor pcapng.
     pub fn from_bytes(inputs: Vec<Vec<u8>>) -> Result<Capture, Error> {
         let scheduler = SpoolScheduler::new(inputs.len());
-        let sources = inputs
-            .into_iter()
-            .enumerate()
-            .map(|(idx, bytes)| Source::from_bytes(format!("input {}", idx + 1), bytes, &scheduler))
-            .collect::<Result<_, Error>>()?;
-        Capture::from_sources(sources, scheduler)
+        let (mut sources, mut skipped) = (Vec::new(), Vec::new());
+        for (number, bytes) in (1..).zip(inputs) {
+            let content = Content::from_bytes(format!("input {number}"), bytes, &scheduler)?;
+            let opened = Opened::new(content, &scheduler)?;
+            sources.extend(opened.sources);
+            skipped.extend(opened.skipped);
+        }
+        let mut capture = Capture::from_sources(sources, scheduler)?;
+        capture.skipped = skipped;
+        Ok(capture)
     }
 
     /// Sorts the inputs by their first packet.
@@ -230,7 +246,7 @@ impl Capture {
             .collect()
     }
 
-    /// File format and compression of an input.
+    /// File format of an input, and its compression if that is gzip or zstd.
     pub fn format(&self, file: usize) -> Option<(Format, Option<Compression>)> {
         self.source(file)
             .map(|source| (source.format(), source.compression()))
@@ -373,24 +389,4 @@ impl Capture {
     fn checkpoints(&self) -> &Checkpoints {
         &self.checkpoints
     }
-}
-
-/// Raises the open-file limit: each input keeps a file open, and hundreds exceed the usual soft
-/// limit.
-fn raise_file_limit(n_inputs: usize) {
-    #[cfg(unix)]
-    if n_inputs > 100 {
-        use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
-        let limit = getrlimit(Resource::Nofile);
-        // If this fails, opening the files reports the error.
-        let _ = setrlimit(
-            Resource::Nofile,
-            Rlimit {
-                current: limit.maximum,
-                ..limit
-            },
-        );
-    }
-    #[cfg(not(unix))]
-    let _ = n_inputs;
 }

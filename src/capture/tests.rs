@@ -314,7 +314,7 @@ fn explains_why_an_input_is_not_a_capture() {
     assert_eq!(
         error(b"GET / HTTP/1.1\r\n"),
         "input 1 is not a packet capture: it starts with 0x47455420 'GET ', \
-         expected pcap or pcapng, plain or compressed with gzip or zstd; \
+         expected pcap or pcapng, plain, compressed or in an archive; \
          use kafscope decode for pasted text, raw bytes and log segments"
     );
     assert_eq!(

@@ -11,6 +11,7 @@ mod connections;
 mod deadlines;
 mod exchanges;
 mod findings;
+mod index_file;
 mod messages;
 mod notes;
 mod outline;
@@ -23,6 +24,7 @@ mod tolerated;
 pub use client::{Client, ClientUsage, RemovedVersions};
 pub use compat::*;
 pub use findings::{Extent, Finding, Kind, Occurrence};
+pub(crate) use index_file::check_index_file;
 pub use segment::check_segment;
 
 pub use crate::event::Severity;

@@ -7,6 +7,7 @@
 
 mod batch_scan;
 mod compat;
+pub(crate) mod index;
 
 use batch_scan::BatchScanner;
 

@@ -73,6 +73,11 @@ impl PasteItem {
         }
     }
 
+    /// An item for a file that was identified by its name rather than by its content.
+    pub(crate) fn from_file(name: &'static str, tree: Tree) -> PasteItem {
+        PasteItem::new(tree, ItemKind::Content(name), SourceMap::new(Vec::new()))
+    }
+
     /// The header fields, if the item is a request or response.
     pub(crate) fn header(&self) -> Option<&Decoded> {
         match &self.kind {

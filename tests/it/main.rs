@@ -9,6 +9,7 @@
 
 mod apache;
 mod architecture;
+mod archives;
 mod audit;
 mod batch_builder;
 mod capture_builder;
@@ -32,6 +33,7 @@ mod html_checker;
 mod html_chromium;
 mod id_resolution;
 mod imperfect_captures;
+mod index_files;
 mod inputs;
 mod internal_topics;
 mod json;

@@ -1,7 +1,11 @@
 //! Detects the file format and compression from an input's first bytes.
 
 use std::fmt;
-use std::io::{self, Read};
+
+use super::{codec::Codec, file_type};
+
+/// Leading bytes that identify any input: one tar header.
+pub(crate) const SNIFF_LEN: u64 = 512;
 
 /// Capture file formats.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -13,7 +17,7 @@ pub enum Format {
     Pcapng,
 }
 
-/// Supported compression formats.
+/// The gzip and zstd formats. Inputs may also be compressed with xz, bzip2 or lz4.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Compression {
     Gzip,
@@ -89,38 +93,74 @@ impl Format {
     }
 }
 
-/// Creates a decoder that accepts the windows of `zstd --long=31`, which suits captures because
-/// they repeat over long distances.
-pub(crate) fn zstd_decoder(from: impl Read) -> io::Result<impl Read> {
-    let mut decoder = zstd::Decoder::new(from)?;
-    decoder.window_log_max(if usize::BITS > 32 { 31 } else { 30 })?;
-    Ok(decoder)
+/// Archive formats whose members are read.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum ArchiveFormat {
+    Tar,
+    Zip,
 }
 
-/// Whether an input that starts with `prefix` is a capture, or is compressed and may contain one.
+impl ArchiveFormat {
+    /// The format of an uncompressed input that starts with `prefix`.
+    pub(crate) fn detect(prefix: &[u8]) -> Option<ArchiveFormat> {
+        if Format::detect(prefix).is_some() {
+            return None;
+        }
+        match (prefix, prefix.get(257..265)) {
+            // A local file header, or the end record of an empty archive.
+            ([b'P', b'K', 3, 4, ..] | [b'P', b'K', 5, 6, ..], _) => Some(ArchiveFormat::Zip),
+            (_, Some(b"ustar\x0000" | b"ustar  \0")) => Some(ArchiveFormat::Tar),
+            _ => None,
+        }
+    }
+}
+
+/// Whether an input that starts with `prefix` is a capture, or is compressed or an archive and may
+/// contain one. A tar archive is recognised only from 265 bytes.
 pub fn may_be_capture(prefix: &[u8]) -> bool {
-    Compression::detect(prefix).is_some() || Format::detect(prefix).is_some()
+    Codec::detect(prefix).is_some()
+        || Format::detect(prefix).is_some()
+        || ArchiveFormat::detect(prefix).is_some()
 }
 
 /// The first bytes of an unrecognised input, safe to print.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct LeadingBytes(Vec<u8>);
+pub struct LeadingBytes {
+    bytes: Vec<u8>,
+    file_type: Option<&'static str>,
+}
 
 impl LeadingBytes {
     /// Keeps the first four of `bytes`.
     pub fn new(bytes: &[u8]) -> LeadingBytes {
-        LeadingBytes(bytes.iter().take(4).copied().collect())
+        let is_compressed = Codec::detect(bytes).is_some();
+        let nested = is_compressed.then_some("data compressed twice; decompress it once first");
+        LeadingBytes {
+            bytes: bytes.iter().take(4).copied().collect(),
+            file_type: file_type::describe(bytes).or(nested),
+        }
+    }
+
+    /// The text that follows "is not a packet capture".
+    pub(crate) fn explanation(&self) -> String {
+        match self.file_type {
+            Some(file_type) => format!(" (it looks like {file_type})"),
+            None => format!(
+                ": it starts with {self}, expected pcap or pcapng, plain, compressed or in an \
+                 archive; use kafscope decode for pasted text, raw bytes and log segments"
+            ),
+        }
     }
 }
 
 impl fmt::Display for LeadingBytes {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("0x")?;
-        for byte in &self.0 {
+        for byte in &self.bytes {
             write!(f, "{byte:02x}")?;
         }
-        if self.0.iter().all(|byte| matches!(byte, b' '..=b'~')) {
-            write!(f, " '{}'", String::from_utf8_lossy(&self.0))?;
+        if self.bytes.iter().all(|byte| matches!(byte, b' '..=b'~')) {
+            write!(f, " '{}'", String::from_utf8_lossy(&self.bytes))?;
         }
         Ok(())
     }

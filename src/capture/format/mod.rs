@@ -4,11 +4,16 @@
 //! because its buffered readers copy data and cannot seek. [`recovery`] reads what it rejects.
 
 mod clock;
+mod codec;
 mod detect;
+mod file_type;
 pub(super) mod options;
 pub(super) mod pcap;
 pub(super) mod pcapng;
 pub(super) mod recovery;
 
+pub(crate) use codec::Codec;
+pub(super) use codec::truncated;
+pub(crate) use detect::SNIFF_LEN;
+pub(super) use detect::{ArchiveFormat, LeadingBytes};
 pub use detect::{Compression, Format, may_be_capture};
-pub(super) use detect::{LeadingBytes, zstd_decoder};

@@ -9,9 +9,10 @@ use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
+use super::content::Input;
 use super::followed_file::is_same_file;
-use super::source::Input;
-use crate::capture::{Compression, Error, Format, may_be_capture};
+use crate::capture::format::{ArchiveFormat, Codec, SNIFF_LEN};
+use crate::capture::{Error, Format, may_be_capture};
 
 /// Resolves files, directories and glob patterns to inputs.
 #[derive(Debug)]
@@ -37,7 +38,7 @@ struct KnownFile {
 /// The result of [`Finder::find`].
 #[derive(Debug, Default)]
 pub struct FoundInputs {
-    /// Captures, and compressed files that may be captures.
+    /// Captures, and compressed files and archives that may contain captures.
     pub inputs: Vec<Input>,
     /// Why other files were skipped.
     pub left_out: Vec<Error>,
@@ -142,7 +143,7 @@ impl Finder {
                 name => name.files().map(|(paths, _)| paths).unwrap_or_default(),
             };
             for path in paths {
-                let Ok((prefix, metadata)) = read_prefix(&path) else {
+                let Ok((prefix, metadata)) = read_prefix(&path, PREFIX_LEN) else {
                     continue;
                 };
                 if Format::detect(&prefix).is_none() {
@@ -198,15 +199,15 @@ impl Argument {
 
 /// Whether a file may be a capture, including one in an unsupported format.
 fn is_candidate(path: &Path) -> io::Result<bool> {
-    let (prefix, _) = read_prefix(path)?;
+    let (prefix, _) = read_prefix(path, SNIFF_LEN)?;
     Ok(may_be_capture(&prefix) || Format::describe_unsupported(&prefix).is_some())
 }
 
-fn read_prefix(path: &Path) -> io::Result<(Vec<u8>, Metadata)> {
+fn read_prefix(path: &Path, len: u64) -> io::Result<(Vec<u8>, Metadata)> {
     let file = File::open(path)?;
     let metadata = file.metadata()?;
     let mut prefix = Vec::new();
-    file.take(PREFIX_LEN).read_to_end(&mut prefix)?;
+    file.take(len).read_to_end(&mut prefix)?;
     Ok((prefix, metadata))
 }
 
@@ -217,9 +218,24 @@ fn is_bookmark_file(path: &Path) -> bool {
         && path.with_extension("").is_file()
 }
 
-/// The compression of a file, if any.
-pub(crate) fn compression_of(path: &Path) -> Option<Compression> {
-    Compression::detect(&read_prefix(path).ok()?.0)
+/// Fails if a file is compressed or an archive, and so cannot be read while it grows.
+pub(crate) fn ensure_followable(path: &Path) -> Result<(), Error> {
+    // Reading from a named pipe would consume it.
+    let Some(Ok((prefix, _))) = path.is_file().then(|| read_prefix(path, SNIFF_LEN)) else {
+        return Ok(());
+    };
+    let name = path.display().to_string();
+    match (Codec::detect(&prefix), ArchiveFormat::detect(&prefix)) {
+        (Some(codec), _) => Err(Error::FollowCompressed {
+            name,
+            kind: codec.name(),
+        }),
+        (None, Some(_)) => Err(Error::Refused {
+            name,
+            why: "an archive, which cannot be followed; read it without --follow",
+        }),
+        (None, None) => Ok(()),
+    }
 }
 
 #[cfg(test)]

@@ -2,6 +2,8 @@
 
 use std::fs::File;
 use std::io;
+use std::ops::Range;
+use std::sync::Arc;
 
 use memmap2::{Mmap, MmapOptions};
 
@@ -10,6 +12,8 @@ use memmap2::{Mmap, MmapOptions};
 pub(crate) enum Map {
     File(Mmap),
     Memory(Vec<u8>),
+    /// A member of an archive.
+    Window(Window),
 }
 
 impl Map {
@@ -33,12 +37,17 @@ impl Map {
         match self {
             Map::File(map) => map,
             Map::Memory(bytes) => bytes,
+            Map::Window(window) => window.as_ref(),
         }
     }
 
     /// Maps the pages of a range in one call, which is much cheaper than faulting them in. Failure
     /// is harmless.
     pub(crate) fn populate(&self, at: usize, len: usize) {
+        if let Map::Window(window) = self {
+            let part = window.slice(at, len);
+            return window.map.populate(part.range.start, part.len());
+        }
         #[cfg(target_os = "linux")]
         if let Map::File(map) = self {
             let _ = map.advise_range(memmap2::Advice::PopulateRead, at, len);
@@ -50,6 +59,10 @@ impl Map {
     /// Unmaps the pages of a range, so that reading a large file does not inflate the resident set.
     /// The range stays readable.
     pub(crate) fn release(&self, at: usize, len: usize) {
+        if let Map::Window(window) = self {
+            let part = window.slice(at, len);
+            return window.map.release(part.range.start, part.len());
+        }
         #[cfg(unix)]
         if let Map::File(map) = self {
             // SAFETY: `DontNeed` is unchecked because private maps lose their modifications. This
@@ -60,5 +73,43 @@ impl Map {
         }
         #[cfg(not(unix))]
         let _ = (at, len);
+    }
+}
+
+/// A byte range of a shared map.
+#[derive(Clone, Debug)]
+pub(crate) struct Window {
+    map: Arc<Map>,
+    range: Range<usize>,
+}
+
+impl Window {
+    /// The first `len` bytes of `map`.
+    pub(crate) fn new(map: Map, len: usize) -> Window {
+        Window {
+            map: Arc::new(map),
+            range: 0..len,
+        }
+    }
+
+    /// The `len` bytes at offset `at`, or fewer if the window ends first.
+    pub(crate) fn slice(&self, at: usize, len: usize) -> Window {
+        let start = self.range.start.saturating_add(at).min(self.range.end);
+        Window {
+            map: Arc::clone(&self.map),
+            range: start..start.saturating_add(len).min(self.range.end),
+        }
+    }
+
+    pub(crate) fn len(&self) -> usize {
+        self.range.len()
+    }
+}
+
+impl AsRef<[u8]> for Window {
+    // Keeps the recursion out of `Map::bytes`, which runs for every packet.
+    #[inline(never)]
+    fn as_ref(&self) -> &[u8] {
+        self.map.bytes().get(self.range.clone()).unwrap_or_default()
     }
 }

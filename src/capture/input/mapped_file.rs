@@ -13,8 +13,8 @@ use super::{
     resync::is_zero,
     spool::{CHUNK_LEN, SPOOL_ADDRESS_SPACE, SpoolQuota, SpoolScheduler, create_spool},
 };
-use crate::capture::format::zstd_decoder;
-use crate::capture::{Compression, Error};
+use crate::capture::Error;
+use crate::capture::format::{Codec, SNIFF_LEN};
 
 /// The memory-mapped, decompressed content of a file.
 #[derive(Debug)]
@@ -33,16 +33,28 @@ impl MappedFile {
     /// # Errors
     /// The file cannot be opened, read or decompressed.
     pub fn read_prefix(path: &Path, len: u64) -> io::Result<Vec<u8>> {
-        let mut file = File::open(path)?;
-        let mut raw = Vec::new();
-        (&mut file).take(len).read_to_end(&mut raw)?;
-        let compression = Compression::detect(&raw);
-        let all = io::Cursor::new(raw).chain(file);
         let mut prefix = Vec::new();
-        decoder(all, compression)?
+        match MappedFile::decoder(path)?
             .take(len)
-            .read_to_end(&mut prefix)?;
-        Ok(prefix)
+            .read_to_end(&mut prefix)
+        {
+            // Later damage is reported when the file is opened.
+            Err(error) if prefix.is_empty() => Err(error),
+            _ => Ok(prefix),
+        }
+    }
+
+    /// Reads a file sequentially, decompressing it if necessary.
+    pub(crate) fn decoder(path: &Path) -> io::Result<Box<dyn Read + Send>> {
+        let mut file = File::open(path)?;
+        let mut prefix = Vec::new();
+        (&mut file).take(SNIFF_LEN).read_to_end(&mut prefix)?;
+        let codec = Codec::detect(&prefix);
+        let all = io::Cursor::new(prefix).chain(file);
+        match codec {
+            Some(codec) => codec.decoder(all),
+            None => Ok(Box::new(all)),
+        }
     }
 
     /// Maps a regular file, decompressing it if necessary.
@@ -61,8 +73,8 @@ impl MappedFile {
             return Err(Error::Directory { name });
         }
         let map = Map::new(&file, metadata.len()).map_err(failed)?;
-        match Compression::detect(map.bytes()) {
-            Some(compression) => MappedFile::decompress(&name, file, compression),
+        match Codec::detect(map.bytes()) {
+            Some(codec) => MappedFile::decompress(&name, file, codec),
             None => Ok(MappedFile {
                 len: map.bytes().len(),
                 map,
@@ -71,21 +83,21 @@ impl MappedFile {
     }
 
     /// Decompresses a log segment into a temporary file, up to its end or a limit.
-    fn decompress(name: &str, file: File, compression: Compression) -> Result<MappedFile, Error> {
+    fn decompress(name: &str, file: File, codec: Codec) -> Result<MappedFile, Error> {
         let spooling = |source| Error::Spool {
             name: name.to_owned(),
             source,
         };
         let decompressing = |source| Error::Decompress {
             name: name.to_owned(),
-            kind: compression.name(),
+            kind: codec.name(),
             source,
         };
         let (mut spool, map) = create_spool(SPOOL_ADDRESS_SPACE).map_err(spooling)?;
         let mut quota = SpoolQuota::new("compressed input is", &map, &SpoolScheduler::new(1))
             .map_err(spooling)?;
         let mut framing = BatchFraming::new(limits::INVALID_BYTES.configured().map_err(spooling)?);
-        let mut from = decoder(file, Some(compression)).map_err(decompressing)?;
+        let mut from = codec.decoder(file).map_err(decompressing)?;
         let mut chunk = vec![0; CHUNK_LEN];
         let mut len = 0;
         loop {
@@ -132,17 +144,6 @@ impl MappedFile {
                 .release(from, chunk_of(at) * RELEASE_CHUNK_LEN - from);
         }
     }
-}
-
-fn decoder(
-    from: impl Read + 'static,
-    compression: Option<Compression>,
-) -> io::Result<Box<dyn Read>> {
-    Ok(match compression {
-        None => Box::new(from),
-        Some(Compression::Gzip) => Box::new(flate2::read::MultiGzDecoder::new(from)),
-        Some(Compression::Zstd) => Box::new(zstd_decoder(from)?),
-    })
 }
 
 /// Appends `bytes`, leaving a sparse region if they are all zero, as most of a preallocated segment

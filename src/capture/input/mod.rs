@@ -1,6 +1,8 @@
-//! Finds, opens, decompresses and memory-maps input files and pipes.
+//! Finds, opens, decompresses and memory-maps input files, pipes and archives.
 
+mod archive;
 mod batch_framing;
+mod content;
 mod derived_store;
 mod finder;
 mod followed_file;
@@ -13,14 +15,17 @@ mod resync;
 mod source;
 mod spool;
 
+pub(super) use archive::Opened;
+pub(super) use content::Content;
+pub use content::Input;
 pub(super) use derived_store::DerivedStore;
-pub(super) use finder::compression_of;
+pub(super) use finder::ensure_followable;
 pub use finder::{BOOKMARKS_EXTENSION, Finder, FoundInputs};
 pub(super) use followed_file::FollowedFile;
 pub use mapped_file::MappedFile;
 pub(crate) use overwrite_guard::InputFiles;
 pub(super) use readahead::Readahead;
 pub(super) use resync::Scan;
+pub use source::Secret;
 pub(super) use source::Source;
-pub use source::{Input, Secret};
 pub(super) use spool::SpoolScheduler;

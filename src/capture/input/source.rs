@@ -1,52 +1,22 @@
-//! One open input: decompressed if necessary, and memory-mapped.
+//! One open capture file, and the state that its readers share.
 
 use std::collections::HashMap;
 use std::fs::File;
-use std::io::{self, Read};
+use std::io;
 use std::net::IpAddr;
-use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use super::content::Content;
 use super::followed_file::FollowedFile;
 use super::limits;
 use super::map::Map;
 use super::readahead::SharedReadahead;
 use super::resync::Resync;
-use super::spool::{READ_AHEAD, SpoolEnd, SpoolFailure, SpoolMode, SpoolProgress, SpoolScheduler};
-use crate::capture::format::LeadingBytes;
+use super::spool::{READ_AHEAD, SpoolEnd, SpoolFailure, SpoolProgress, SpoolScheduler};
+use crate::capture::format::Codec;
 use crate::capture::format::pcapng::Section;
 use crate::capture::{CaptureWarning, Compression, Error, FileOffset, Format};
-
-/// Where packets are read from.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Input {
-    /// A file; pipes and devices are read like standard input.
-    File(PathBuf),
-    /// A file from a directory or pattern, which is skipped if it is not a capture.
-    Found(PathBuf),
-    /// Standard input.
-    Stdin,
-}
-
-impl Input {
-    /// The input that an argument names: `-` is standard input.
-    pub fn named(name: impl Into<PathBuf>) -> Input {
-        let path = name.into();
-        if path.as_os_str() == "-" {
-            Input::Stdin
-        } else {
-            Input::File(path)
-        }
-    }
-
-    fn name(&self) -> String {
-        match self {
-            Input::File(path) | Input::Found(path) => path.display().to_string(),
-            Input::Stdin => "standard input".to_owned(),
-        }
-    }
-}
 
 /// The location of decryption secrets embedded in a pcapng file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -70,9 +40,6 @@ struct Hosts {
 /// Host names kept per input. More would not help a human reader.
 const MAX_HOSTS: usize = 10_000;
 
-/// Bytes needed to detect the format.
-const DETECTION_LEN: u64 = 12;
-
 /// The largest decompressed size that is worth waiting for: a tenth of a second of work.
 const MAX_SETTLED_LEN: u64 = 64 << 20;
 
@@ -88,8 +55,9 @@ pub(crate) struct Source {
     resync: Resync,
     progress: Arc<SpoolProgress>,
     format: Format,
-    compression: Option<Compression>,
+    codec: Option<Codec>,
     is_live: bool,
+    is_spooled: bool,
     /// The mapped file, if another process may truncate it.
     file: Option<File>,
     /// The file being followed, if any.
@@ -102,43 +70,36 @@ pub(crate) struct Source {
 }
 
 impl Source {
-    /// Opens an input. `rank` is its priority for decompression.
-    pub(crate) fn open(
-        input: &Input,
-        rank: usize,
-        scheduler: &Arc<SpoolScheduler>,
-    ) -> Result<Source, Error> {
-        let name = input.name();
-        let path = match input {
-            Input::File(path) | Input::Found(path) => path,
-            Input::Stdin => {
-                return Source::spool(name, io::stdin(), scheduler, SpoolMode::Immediate)
-                    .map(Source::live);
+    /// Opens content as a capture.
+    pub(crate) fn new(content: Content) -> Result<Source, Error> {
+        let Some(format) = Format::detect(content.available()) else {
+            return Err(content.reject());
+        };
+        let resync = match limits::INVALID_BYTES.configured() {
+            Ok(limit) => Resync::new(limit),
+            Err(source) => {
+                content.progress.abandon();
+                let name = content.name;
+                return Err(Error::Open { name, source });
             }
         };
-        let failed = |source| Error::Open {
-            name: name.clone(),
-            source,
-        };
-        let file = File::open(path).map_err(failed)?;
-        let metadata = file.metadata().map_err(failed)?;
-        if metadata.is_dir() {
-            return Err(Error::Directory { name });
-        }
-        if !metadata.is_file() {
-            return Source::spool(name, file, scheduler, SpoolMode::Immediate).map(Source::live);
-        }
-        let map = Map::new(&file, metadata.len()).map_err(|source| Error::Read {
-            name: name.clone(),
-            at: 0,
-            source,
-        })?;
-        if Compression::detect(map.bytes()).is_some() {
-            return Source::spool(name, file, scheduler, SpoolMode::Queued(rank));
-        }
-        let mut source = Source::unspooled(name, map)?;
-        source.file = Some(file);
-        Ok(source)
+        Ok(Source {
+            resync,
+            name: content.name,
+            map: content.map,
+            readahead: SharedReadahead::default(),
+            progress: content.progress,
+            format,
+            codec: content.codec,
+            is_live: content.is_live,
+            is_spooled: content.is_spooled,
+            file: content.file,
+            followed: None,
+            first_time: None,
+            sections: Mutex::default(),
+            secrets: Mutex::default(),
+            hosts: Mutex::default(),
+        })
     }
 
     /// Opens a file that is still being written.
@@ -151,135 +112,15 @@ impl Source {
             name: name.clone(),
             source,
         })?;
-        let mut source = Source::spool(name.clone(), reader, scheduler, SpoolMode::Immediate)?;
+        let mut source = Source::new(Content::live(name.clone(), reader, scheduler)?)?;
         source.followed = Some(Arc::clone(followed));
-        match source.compression {
-            Some(kind) => Err(Error::FollowCompressed {
+        match source.codec {
+            Some(codec) => Err(Error::FollowCompressed {
                 name,
-                kind: kind.name(),
+                kind: codec.name(),
             }),
-            None => Ok(source.live()),
+            None => Ok(source),
         }
-    }
-
-    pub(crate) fn from_bytes(
-        name: String,
-        bytes: Vec<u8>,
-        scheduler: &Arc<SpoolScheduler>,
-    ) -> Result<Source, Error> {
-        if Compression::detect(&bytes).is_some() {
-            return Source::spool(
-                name,
-                io::Cursor::new(bytes),
-                scheduler,
-                SpoolMode::Immediate,
-            );
-        }
-        Source::unspooled(name, Map::Memory(bytes))
-    }
-
-    fn live(mut self) -> Source {
-        self.is_live = true;
-        self
-    }
-
-    fn unspooled(name: String, map: Map) -> Result<Source, Error> {
-        let progress = SpoolProgress::completed(map.bytes().len() as u64);
-        Source::detect(name, map, Arc::new(progress), None)
-    }
-
-    fn detect(
-        name: String,
-        map: Map,
-        progress: Arc<SpoolProgress>,
-        compression: Option<Compression>,
-    ) -> Result<Source, Error> {
-        let filled = progress.filled() as usize;
-        let prefix = map.bytes().get(..filled).unwrap_or(map.bytes());
-        let Some(format) = Format::detect(prefix) else {
-            progress.abandon();
-            return Err(
-                match (prefix.is_empty(), progress.end().take(), compression) {
-                    (
-                        true,
-                        Some(SpoolEnd::Failed(SpoolFailure::Decompress(source))),
-                        Some(kind),
-                    ) => Error::Decompress {
-                        name,
-                        kind: kind.name(),
-                        source,
-                    },
-                    (true, Some(SpoolEnd::Failed(SpoolFailure::Spool(source))), _) => {
-                        Error::Spool { name, source }
-                    }
-                    (true, Some(SpoolEnd::Failed(SpoolFailure::Read(source))), _) => Error::Read {
-                        name,
-                        at: 0,
-                        source,
-                    },
-                    (true, ..) => Error::Empty { name },
-                    _ => match Format::describe_unsupported(prefix) {
-                        Some(why) => Error::Refused { name, why },
-                        None => Error::NotCapture {
-                            name,
-                            found: LeadingBytes::new(prefix),
-                        },
-                    },
-                },
-            );
-        };
-        let resync = match limits::INVALID_BYTES.configured() {
-            Ok(limit) => Resync::new(limit),
-            Err(source) => {
-                progress.abandon();
-                return Err(Error::Open { name, source });
-            }
-        };
-        Ok(Source {
-            resync,
-            name,
-            map,
-            readahead: SharedReadahead::default(),
-            progress,
-            format,
-            compression,
-            is_live: false,
-            file: None,
-            followed: None,
-            first_time: None,
-            sections: Mutex::default(),
-            secrets: Mutex::default(),
-            hosts: Mutex::default(),
-        })
-    }
-
-    /// Opens an input that can only be read sequentially, by spooling it.
-    fn spool(
-        name: String,
-        mut from: impl Read + Send + 'static,
-        scheduler: &Arc<SpoolScheduler>,
-        mode: SpoolMode,
-    ) -> Result<Source, Error> {
-        let mut prefix = Vec::new();
-        from.by_ref()
-            .take(DETECTION_LEN)
-            .read_to_end(&mut prefix)
-            .map_err(|source| Error::Read {
-                name: name.clone(),
-                at: 0,
-                source,
-            })?;
-        let compression = Compression::detect(&prefix);
-        let from = io::Cursor::new(prefix).chain(from);
-        let (map, progress) =
-            SpoolProgress::start(from, compression, scheduler, mode).map_err(|source| {
-                Error::Spool {
-                    name: name.clone(),
-                    source,
-                }
-            })?;
-        progress.wait_for(DETECTION_LEN);
-        Source::detect(name, map, progress, compression)
     }
 
     pub(crate) fn name(&self) -> &str {
@@ -296,7 +137,7 @@ impl Source {
     }
 
     pub(crate) fn compression(&self) -> Option<Compression> {
-        self.compression
+        self.codec?.compression()
     }
 
     /// Time of the first packet; `None` for inputs that are read after all others.
@@ -318,11 +159,10 @@ impl Source {
     /// The final size, `Some(None)` if it is too large to wait for, or `None` while it is unknown.
     pub(crate) fn settled(&self) -> Option<Option<u64>> {
         let (filled, complete) = self.filled();
-        match self.compression {
-            Some(_) if filled > MAX_SETTLED_LEN => Some(None),
-            _ if complete => Some(Some(filled)),
-            _ => None,
+        if self.is_spooled && filled > MAX_SETTLED_LEN {
+            return Some(None);
         }
+        complete.then_some(Some(filled))
     }
 
     /// Why the input ended prematurely, if it did.
@@ -463,6 +303,7 @@ impl Drop for Source {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::capture::Input;
     use std::io::Write;
 
     #[test]
@@ -472,7 +313,8 @@ mod tests {
         file.write_all(&head).unwrap();
         file.write_all(&[0; 100_000]).unwrap();
         let input = Input::File(file.path().to_owned());
-        let source = Source::open(&input, 0, &SpoolScheduler::new(1)).unwrap();
+        let source =
+            Source::new(Content::open(&input, 0, &SpoolScheduler::new(1)).unwrap()).unwrap();
         source.check_length();
         assert_eq!(source.filled().0, 100_008);
         file.as_file().set_len(5000).unwrap();

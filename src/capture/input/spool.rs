@@ -13,10 +13,13 @@ use std::time::Duration;
 
 use super::limits::{self, Limit};
 use super::map::Map;
-use crate::capture::format::{Compression, zstd_decoder};
+use crate::capture::format::Codec;
 
 /// Address space reserved for one spool, whose final length is unknown. Reserving it costs nothing.
 pub(crate) const SPOOL_ADDRESS_SPACE: u64 = 1 << 42;
+
+/// The least address space that a spool is given.
+const MIN_ADDRESS_SPACE: u64 = 1 << 30;
 
 /// Address space for all spools of a capture: half of what a process has.
 const TOTAL_ADDRESS_SPACE: u64 = 1 << 46;
@@ -68,7 +71,7 @@ pub(crate) struct SpoolScheduler {
     space: u64,
     n_inputs: usize,
     /// Bytes in all temporary files of the capture.
-    spooled: AtomicU64,
+    spooled: Arc<AtomicU64>,
 }
 
 #[derive(Debug)]
@@ -89,15 +92,27 @@ pub(crate) enum SpoolMode {
 impl SpoolScheduler {
     /// Creates a scheduler for `n` inputs.
     pub(crate) fn new(n: usize) -> Arc<SpoolScheduler> {
+        let space = (TOTAL_ADDRESS_SPACE / n.max(1) as u64).min(SPOOL_ADDRESS_SPACE);
+        SpoolScheduler::with_space(n, space, Arc::default())
+    }
+
+    /// Creates a scheduler for `n` members of an archive. They share the capture's size limit, and
+    /// a quarter as much address space as the archive has.
+    pub(crate) fn for_members(&self, n: usize) -> Arc<SpoolScheduler> {
+        let space = (self.space / 4 / n.max(1) as u64).max(MIN_ADDRESS_SPACE);
+        SpoolScheduler::with_space(n, space, Arc::clone(&self.spooled))
+    }
+
+    fn with_space(n_inputs: usize, space: u64, spooled: Arc<AtomicU64>) -> Arc<SpoolScheduler> {
         Arc::new(SpoolScheduler {
             state: Mutex::new(Slots {
                 n_free: MAX_CONCURRENT,
                 waiting: BTreeSet::new(),
             }),
             freed: Condvar::new(),
-            space: (TOTAL_ADDRESS_SPACE / n.max(1) as u64).min(SPOOL_ADDRESS_SPACE) & !0xffff,
-            n_inputs: n,
-            spooled: AtomicU64::new(0),
+            space: space & !0xffff,
+            n_inputs,
+            spooled,
         })
     }
 
@@ -141,7 +156,7 @@ impl SpoolProgress {
     /// Starts a thread that decompresses `from` into a new spool, and maps the spool.
     pub(crate) fn start(
         from: impl Read + Send + 'static,
-        compression: Option<Compression>,
+        codec: Option<Codec>,
         scheduler: &Arc<SpoolScheduler>,
         mode: SpoolMode,
     ) -> io::Result<(Map, Arc<SpoolProgress>)> {
@@ -155,13 +170,9 @@ impl SpoolProgress {
             mode,
         };
         thread::spawn(move || {
-            let end = match compression {
+            let end = match codec {
                 None => writer.copy(from, SpoolFailure::Read),
-                Some(Compression::Gzip) => writer.copy(
-                    flate2::read::MultiGzDecoder::new(from),
-                    SpoolFailure::Decompress,
-                ),
-                Some(Compression::Zstd) => match zstd_decoder(from) {
+                Some(codec) => match codec.decoder(from) {
                     Ok(decoder) => writer.copy(decoder, SpoolFailure::Decompress),
                     Err(error) => SpoolEnd::Failed(SpoolFailure::Decompress(error)),
                 },
@@ -180,6 +191,12 @@ impl SpoolProgress {
         while end.is_none() && self.filled() < len {
             end = self.grown.wait(end).unwrap_or_else(PoisonError::into_inner);
         }
+    }
+
+    /// Lets spooling run to the end of the input, and waits for that.
+    pub(crate) fn wait_for_end(&self) {
+        self.request_more(u64::MAX - READ_AHEAD);
+        self.wait_for(u64::MAX);
     }
 
     /// Waits for more bytes or until the timeout.
@@ -241,7 +258,7 @@ impl SpoolProgress {
 pub(crate) fn create_spool(space: u64) -> io::Result<(File, Map)> {
     let spool = tempfile::tempfile()?;
     let map = std::iter::successors(Some(space), |len| Some(len / 4))
-        .take_while(|&len| len >= 1 << 30)
+        .take_while(|&len| len >= MIN_ADDRESS_SPACE)
         .find_map(|len| Map::new(&spool, len).ok())
         .ok_or(io::ErrorKind::OutOfMemory)?;
     Ok((spool, map))

@@ -14,8 +14,8 @@ pub(in crate::cli) struct ListArgs {
     #[command(flatten)]
     pub exchange_options: ExchangeOptions,
 
-    /// Captures (files, directories or patterns), merged by time, or one log segment; - for
-    /// standard input. For a pipe, rows are printed as responses arrive. Compressed, piped and
+    /// Captures (files, directories or patterns), merged by time, or one log segment or index
+    /// file; - for standard input. For a pipe, rows are printed as responses arrive. Compressed, piped and
     /// followed input is spooled to an unnamed file in TMPDIR
     #[arg(value_name = "INPUT", required = true)]
     pub inputs: Vec<PathBuf>,

@@ -11,22 +11,25 @@ use anyhow::{Context, anyhow};
 
 use super::{decode, list, segment};
 use crate::{
+    annotate::Annotated,
     cli::{
         Outcome,
         args::{Args, DecodeArgs, ListArgs},
         support::{
+            index_input,
             indexing::{self, ReadUntil},
             input,
             output::Output,
             segment_input, sigbus,
         },
     },
+    log_segment::index::to_tree,
     model::escape_str,
     render::Palette,
     schema::Catalogue,
     tui::{
-        self, Bookmarks, Colours, Config, EmptySource, Ended, Exchanges, History, SessionSource,
-        Setup, View, messages_in,
+        self, Bookmarks, Colours, Config, DecodedMessage, EmptySource, Ended, Exchanges, History,
+        SessionSource, Setup, View, messages_in,
     },
 };
 
@@ -50,6 +53,21 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
         auxiliary: args.auxiliary.clone(),
         ..ListArgs::default()
     };
+    if let Some((input, file)) = index_input::detect(&args.inputs, &list.exchange_options)? {
+        if !output.is_terminal() {
+            return decode::run(&DecodeArgs::for_input(input), output);
+        }
+        let tree = to_tree(&file, None);
+        let setup = Setup {
+            pasted: vec![DecodedMessage::from_annotated(Annotated {
+                tree,
+                decoded: None,
+            })],
+            file: Some(escape_str(&input.display().to_string())),
+            ..setup(output)
+        };
+        return Ok(outcome(browse(args, &EmptySource, &setup)?));
+    }
     if let Some((input, file)) = segment_input::detect(&args.inputs)? {
         return segment::list(&list, input, &file, output);
     }

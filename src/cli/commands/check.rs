@@ -1,16 +1,16 @@
-//! `check`: reports problems in a capture or log segment.
+//! `check`: reports problems in a capture, log segment or index file.
 
 use std::path::Path;
 
 use crate::{
-    check::{Extent, Finding, Options, check, check_segment},
+    check::{Extent, Finding, Options, check, check_index_file, check_segment},
     cli::{
         Outcome,
         args::CheckArgs,
         support::{
             capture_notes,
             filter::{parse_filter, warn_unresolved},
-            indexing,
+            index_input, indexing,
             output::Output,
             segment_input,
         },
@@ -24,11 +24,20 @@ use crate::{
 const MAX_LISTED_EXCHANGES: usize = 5;
 
 pub(super) fn run(args: &CheckArgs, output: &mut Output) -> anyhow::Result<Outcome> {
+    if let Some((_, file)) = index_input::detect(&args.inputs, &args.exchange_options)? {
+        let findings = check_index_file(&file, extent(args));
+        let entries = match file.n_entries() {
+            1 => "1 entry".to_owned(),
+            n => format!("{n} entries"),
+        };
+        return print_file_findings(args, &findings, &entries, output);
+    }
     if let Some((path, file)) = segment_input::detect(&args.inputs)? {
         return run_on_segment(args, path, &file, output);
     }
     let filter = parse_filter(&args.filter, output)?;
     let session = indexing::index_quietly(&args.inputs, &args.port, &args.auxiliary)?;
+    capture_notes::print_skipped(&session, output);
     if filter.as_ref().is_some_and(Filter::uses_topics) {
         capture_notes::print_unresolved(&session.index(), output);
         warn_unresolved(filter.as_ref(), &session, output);
@@ -80,18 +89,28 @@ fn run_on_segment(
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
     segment_input::reject_exchange_options(path, &args.exchange_options, &[])?;
+    let (findings, n_batches) = check_segment(file, extent(args));
+    let batches = match n_batches {
+        1 => "1 batch".to_owned(),
+        n => format!("{n} batches"),
+    };
+    print_file_findings(args, &findings, &batches, output)
+}
+
+/// Prints the findings about a broker's file. `checked` counts its batches or entries.
+fn print_file_findings(
+    args: &CheckArgs,
+    findings: &[Finding],
+    checked: &str,
+    output: &mut Output,
+) -> anyhow::Result<Outcome> {
     let extent = extent(args);
-    let (findings, n_batches) = check_segment(file, extent);
     if args.json {
-        print_json(&findings, extent, output)?;
+        print_json(findings, extent, output)?;
     } else {
         let palette = output.palette();
-        output.stream(|out| findings_text(out, &findings, palette, extent))?;
-        let batches = match n_batches {
-            1 => "1 batch".to_owned(),
-            n => format!("{n} batches"),
-        };
-        output.line(format_args!("{} in {batches}", summary(&findings)))?;
+        output.stream(|out| findings_text(out, findings, palette, extent))?;
+        output.line(format_args!("{} in {checked}", summary(findings)))?;
     }
     let worst = findings.iter().map(|finding| finding.severity).max();
     Ok(args.fail_on.outcome(worst))

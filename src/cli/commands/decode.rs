@@ -8,7 +8,7 @@ use crate::{
     cli::{
         Outcome,
         args::{DecodeArgs, FailOn, decode_mode::paste_options},
-        support::{input, output::Output, paste_input::PasteInput, screen},
+        support::{index_input, input, output::Output, paste_input::PasteInput, screen},
     },
     event::Severity,
     model::{JsonLine, hex, problem_position},
@@ -19,7 +19,10 @@ use crate::{
 pub(super) fn run(args: &DecodeArgs, output: &mut Output) -> anyhow::Result<Outcome> {
     let options = paste_options(args)?;
     let mut totals = ItemTotals::default();
-    if let Some(input) = PasteInput::read(&args.input, options, args.json, output)? {
+    if let Some(item) = index_input::item(args)? {
+        print_item(args, &item, true, output)?;
+        totals.add(&item);
+    } else if let Some(input) = PasteInput::read(&args.input, options, args.json, output)? {
         input.visit(&input.paste.best, output, &mut |item, output| {
             print_item(args, &item, totals.n_items == 0, output)?;
             totals.add(&item);

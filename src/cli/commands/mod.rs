@@ -1,4 +1,5 @@
-//! One module per command. `segment` implements `list`, `show` and `stats` for log segments.
+//! One module per command. `segment` implements `list`, `show` and `stats` for log segments,
+//! and `index_file` implements `list` and `show` for the files beside them.
 
 mod apis;
 mod browse;
@@ -9,6 +10,7 @@ mod encode;
 mod error;
 mod example;
 mod export;
+mod index_file;
 mod layout;
 mod list;
 mod schema;

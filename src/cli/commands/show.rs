@@ -4,7 +4,7 @@ use std::{fmt::Write, ops::RangeInclusive, path::PathBuf};
 
 use anyhow::anyhow;
 
-use super::segment;
+use super::{index_file, segment};
 use crate::{
     cli::{
         Outcome,
@@ -14,7 +14,7 @@ use crate::{
         },
         support::{
             filter::{note_no_match, parse_filter, warn_unresolved},
-            indexing,
+            index_input, indexing,
             output::Output,
             screen, segment_input,
         },
@@ -28,6 +28,11 @@ use crate::{
 
 pub(super) fn run(args: &ShowArgs, output: &mut Output) -> anyhow::Result<Outcome> {
     let filter = parse_filter(&args.filter, output)?;
+    let (inputs, numbers) =
+        exchange_numbers::split(&args.inputs_and_numbers, NumberPolicy::Optional)?;
+    if let Some((path, file)) = index_input::detect(&inputs, &args.exchange_options)? {
+        return index_file::show(args, path, &file, &numbers, output);
+    }
     let (inputs, numbers) = args.split()?;
     if let Some((path, file)) = segment_input::detect(&inputs)? {
         segment_input::reject_exchange_options(path, &args.exchange_options, &[])?;

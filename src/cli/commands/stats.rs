@@ -10,7 +10,7 @@ use crate::{
         args::{StatsArgs, StatsBy, StatsSort},
         support::{
             filter::{note_no_match, parse_filter, warn_unresolved},
-            indexing,
+            index_input, indexing,
             output::Output,
             screen, segment_input,
         },
@@ -40,6 +40,13 @@ const DEFAULT_TABLES: [StatsBy; 5] = [
 const DEFAULT_BUCKETS: usize = 20;
 
 pub(super) fn run(args: &StatsArgs, output: &mut Output) -> anyhow::Result<Outcome> {
+    if let Some((path, file)) = index_input::detect(&args.inputs, &args.exchange_options)? {
+        return Err(anyhow!(
+            "{} is {}, which has no statistics; use list, show or check",
+            path.display(),
+            file.layout().description
+        ));
+    }
     if let Some((path, file)) = segment_input::detect(&args.inputs)? {
         let mut by = args.by.iter().flatten();
         if by.any(|by| *by != StatsBy::Codec) {

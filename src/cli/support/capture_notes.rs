@@ -13,18 +13,7 @@ const MAX_PER_KIND: usize = 2;
 
 /// Prints the notes to standard error.
 pub(in crate::cli) fn print(session: &Session, output: &mut Output) {
-    let skipped = session.capture().skipped_inputs();
-    for error in skipped
-        .iter()
-        .take(MAX_PRINTED)
-        .chain(&session.capture().grown_after_rotation())
-    {
-        output.note(&error.skip_note());
-    }
-    if skipped.len() > MAX_PRINTED {
-        let n_more = skipped.len() - MAX_PRINTED;
-        output.note(&format!("{n_more} more inputs were skipped"));
-    }
+    print_skipped(session, output);
     let index = session.index();
     let lines = group_by_kind(index.notes());
     for line in lines.iter().take(MAX_PRINTED) {
@@ -37,6 +26,22 @@ pub(in crate::cli) fn print(session: &Session, output: &mut Output) {
     // Indexing a file stops early only if every topic id in the output is resolved.
     if !session.was_abandoned() || session.capture().is_live() {
         print_unresolved(&index, output);
+    }
+}
+
+/// Reports the inputs and archive members that were not read.
+pub(in crate::cli) fn print_skipped(session: &Session, output: &mut Output) {
+    let skipped = session.capture().skipped_inputs();
+    for error in skipped
+        .iter()
+        .take(MAX_PRINTED)
+        .chain(&session.capture().grown_after_rotation())
+    {
+        output.note(&error.skip_note());
+    }
+    if skipped.len() > MAX_PRINTED {
+        let n_more = skipped.len() - MAX_PRINTED;
+        output.note(&format!("{n_more} more inputs were skipped"));
     }
 }
 

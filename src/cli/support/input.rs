@@ -8,14 +8,11 @@ use std::{
 
 use anyhow::{Context, anyhow};
 
-use crate::capture::{Compression, may_be_capture, take_limit_error};
+use crate::capture::{Codec, MappedFile, SNIFF_LEN, may_be_capture, take_limit_error};
 
 /// Maximum size of an input read into memory. It exceeds a broker's default maximum request size,
 /// and stops an endless device from exhausting memory. Captures are not subject to it.
 const MAX_INPUT_BYTES: u64 = 128 << 20;
-
-/// Number of leading bytes used to detect the input type.
-pub(in crate::cli) const SNIFF_BYTES: u64 = 64;
 
 /// Whether the input starts with bytes that no capture starts with. Does not consume the input. A
 /// named pipe cannot be peeked at, so it is assumed to be a capture.
@@ -27,7 +24,7 @@ pub(in crate::cli) fn is_not_capture(path: &Path) -> bool {
         stdin.fill_buf().map(|buffer| start.extend(buffer))
     } else if path.is_file() {
         let file = File::open(path);
-        file.and_then(|file| file.take(SNIFF_BYTES).read_to_end(&mut start).map(|_| ()))
+        file.and_then(|file| file.take(SNIFF_LEN).read_to_end(&mut start).map(|_| ()))
     } else {
         return false;
     };
@@ -38,8 +35,8 @@ pub(in crate::cli) fn is_not_capture(path: &Path) -> bool {
 pub(in crate::cli) fn is_compressed(path: &Path) -> bool {
     let mut start = Vec::new();
     let file = File::open(path);
-    let read = file.and_then(|file| file.take(SNIFF_BYTES).read_to_end(&mut start));
-    read.is_ok() && Compression::detect(&start).is_some()
+    let read = file.and_then(|file| file.take(SNIFF_LEN).read_to_end(&mut start));
+    read.is_ok() && Codec::detect(&start).is_some()
 }
 
 /// Reads a file, or standard input for `-`.
@@ -59,6 +56,19 @@ pub(in crate::cli) fn read(path: &Path) -> anyhow::Result<Vec<u8>> {
             .and_then(|file| file.take(MAX_INPUT_BYTES + 1).read_to_end(&mut bytes))
             .with_context(|| format!("cannot read {}", name(path)))?;
     }
+    within_limit(path, bytes)
+}
+
+/// Reads a file that may be compressed.
+pub(in crate::cli) fn decompress(path: &Path) -> anyhow::Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    MappedFile::decoder(path)
+        .and_then(|from| from.take(MAX_INPUT_BYTES + 1).read_to_end(&mut bytes))
+        .with_context(|| format!("cannot read {}", name(path)))?;
+    within_limit(path, bytes)
+}
+
+fn within_limit(path: &Path, bytes: Vec<u8>) -> anyhow::Result<Vec<u8>> {
     if bytes.len() as u64 > MAX_INPUT_BYTES {
         return Err(anyhow!(
             "{} is larger than the limit of {} MiB; list and show read log segments of any size",

@@ -2,6 +2,7 @@
 
 pub(super) mod capture_notes;
 pub(super) mod filter;
+pub(super) mod index_input;
 pub(super) mod indexing;
 pub(super) mod input;
 pub(super) mod interrupt;

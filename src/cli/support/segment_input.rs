@@ -4,9 +4,9 @@ use std::path::{Path, PathBuf};
 
 use anyhow::anyhow;
 
-use super::input::{self, SNIFF_BYTES};
+use super::input;
 use crate::{
-    capture::may_be_capture,
+    capture::{Codec, SNIFF_LEN, may_be_capture},
     cli::args::{ExchangeOptions, applies_phrase},
     log_segment::Segment,
     session::MappedFile,
@@ -55,7 +55,7 @@ fn open(path: &Path) -> anyhow::Result<Option<MappedFile>> {
     if !path.is_file() {
         return Ok(None);
     }
-    let Ok(start) = MappedFile::read_prefix(path, SNIFF_BYTES) else {
+    let Ok(start) = MappedFile::read_prefix(path, SNIFF_LEN) else {
         return Ok(None);
     };
     if start.is_empty() || may_be_capture(&start) {
@@ -75,14 +75,14 @@ fn open(path: &Path) -> anyhow::Result<Option<MappedFile>> {
     Ok(Segment::is_segment(file.bytes(), has_segment_name(path)).then_some(file))
 }
 
-/// Whether the file name is a 20-digit base offset plus `.log`, optionally with `.gz` or `.zst`.
+/// Whether the file name is a 20-digit base offset plus `.log`, and optionally a codec's extension.
 fn has_segment_name(path: &Path) -> bool {
     let is_offset = |stem: &str| stem.len() == 20 && stem.bytes().all(|byte| byte.is_ascii_digit());
     let name = path.file_name().and_then(|name| name.to_str());
     let name = name.unwrap_or_default();
-    let name = [".gz", ".zst"]
+    let name = Codec::EXTENSIONS
         .iter()
-        .find_map(|suffix| name.strip_suffix(suffix))
+        .find_map(|extension| name.strip_suffix(extension)?.strip_suffix('.'))
         .unwrap_or(name);
     name.strip_suffix(".log").is_some_and(is_offset)
 }

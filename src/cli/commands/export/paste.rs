@@ -10,6 +10,7 @@ use crate::{
         Outcome,
         args::{DecodeArgs, ExportArgs, ExportFormat, decode_mode::paste_options},
         support::{
+            index_input,
             output::{self, Output},
             paste_input::{ItemHandler, PasteInput},
         },
@@ -63,7 +64,11 @@ fn each_item(
     let mut report = RedactionReport::default();
     let mut outcome = Outcome::Failure;
     let options = paste_options(decode)?;
-    if let Some(input) = PasteInput::read(&decode.input, options, decode.json, output)? {
+    if let Some(item) = index_input::item(decode)? {
+        // These files contain no record data or secrets to redact.
+        outcome = Outcome::Success;
+        handle(item, output)?;
+    } else if let Some(input) = PasteInput::read(&decode.input, options, decode.json, output)? {
         input.visit_best(output, &mut |mut item, output| {
             outcome = Outcome::Success;
             if args.redact {

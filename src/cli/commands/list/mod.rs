@@ -5,13 +5,14 @@ mod rows;
 
 use std::time::Duration;
 
-use super::segment;
+use super::{index_file, segment};
 use crate::cli::{
     Outcome,
     args::ListArgs,
     support::{
         capture_notes,
         filter::{note_no_match, selection, warn_unresolved},
+        index_input,
         indexing::{self, ReadUntil},
         output::Output,
         segment_input,
@@ -25,6 +26,9 @@ const LIVE_THRESHOLD: Duration = Duration::from_millis(300);
 pub(super) fn run(args: &ListArgs, output: &mut Output) -> anyhow::Result<Outcome> {
     let selection = selection(&args.filter, args.sort.as_deref(), args.limit, output)?;
     let mut rows = RowWriter::new(args, &selection, output)?;
+    if let Some((path, file)) = index_input::detect(&args.inputs, &args.exchange_options)? {
+        return index_file::list(args, path, &file, output);
+    }
     if let Some((path, file)) = segment_input::detect(&args.inputs)? {
         segment_input::reject_exchange_options(path, &args.exchange_options, &[])?;
         return segment::list(args, path, &file, output);

@@ -1,0 +1,48 @@
+//! Parses the name of an index file, which gives its kind and base offset. The content has neither.
+
+use std::path::Path;
+
+use super::layout::IndexKind;
+use crate::capture::Codec;
+
+/// Suffixes that a broker adds during compaction and deletion, and those of manual copies.
+const SUFFIXES: [&str; 7] = ["deleted", "swap", "cleaned", "tmp", "bak", "old", "orig"];
+
+/// Number of digits to which a broker pads a base offset.
+const OFFSET_DIGITS: usize = 20;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct IndexName {
+    pub(crate) kind: IndexKind,
+    pub(crate) base_offset: Option<i64>,
+    /// Whether the name ends in the extension of a compression format.
+    pub(crate) is_compressed: bool,
+}
+
+impl IndexName {
+    /// Parses a name such as `00000000000000005000.index.deleted`.
+    pub(crate) fn of(path: &Path) -> Option<IndexName> {
+        let name = path.file_name()?.to_string_lossy();
+        let (mut stem, mut extension) = name.rsplit_once('.')?;
+        let is_compressed = Codec::EXTENSIONS.contains(&extension);
+        while SUFFIXES.contains(&extension) || Codec::EXTENSIONS.contains(&extension) {
+            (stem, extension) = stem.rsplit_once('.')?;
+        }
+        let kind = match extension {
+            "index" => IndexKind::Offset,
+            "timeindex" => IndexKind::Time,
+            "txnindex" => IndexKind::Transaction,
+            "snapshot" => IndexKind::ProducerSnapshot,
+            _ => return None,
+        };
+        // A copy may have text around the offset, as in `orders-0_00000000000000005000 (1)`.
+        let digits = stem
+            .split(|c: char| !c.is_ascii_digit())
+            .find(|digits| digits.len() == OFFSET_DIGITS || digits.len() == stem.len());
+        Some(IndexName {
+            kind,
+            base_offset: digits.and_then(|digits| digits.parse().ok()),
+            is_compressed,
+        })
+    }
+}
