@@ -16,6 +16,7 @@
 
 mod compat;
 mod error;
+pub(crate) mod flags;
 mod gaps;
 mod hints;
 mod item;
@@ -28,7 +29,9 @@ mod parts;
 mod prepare;
 mod rank;
 mod recognise;
+mod stated_request;
 mod structure;
+pub(crate) mod structure_spec;
 #[cfg(test)]
 mod tests;
 

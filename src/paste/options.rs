@@ -2,7 +2,7 @@
 
 use crate::{
     decode::{DecodeAs, StructurePrefix},
-    schema::Plan,
+    schema::{ApiKey, Plan},
 };
 
 /// How to decode a paste. The default detects the content and hides secrets.
@@ -21,6 +21,8 @@ pub(crate) enum DecodeMode {
     Auto,
     /// Requests, or responses of one API and version.
     Messages(DecodeAs),
+    /// Requests of one API and version, whatever their headers say, or the body of one.
+    Request { api: ApiKey, version: i16 },
     /// A message body or data structure, without frame or header.
     Structure {
         plan: &'static Plan,

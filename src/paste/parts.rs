@@ -7,6 +7,7 @@ use super::{
     messages::MessageDecoder,
     options::{DecodeMode, PasteOptions},
     recognise::{is_record_data, is_request, is_sasl_token},
+    stated_request::decode_stated_requests,
     structure::{decode_content, decode_structure},
 };
 use crate::{
@@ -100,6 +101,13 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
             }
             DecodeMode::Auto | DecodeMode::Messages(_) => {
                 return self.messages.decode(&chunk, &source, &mut self.visitor);
+            }
+            DecodeMode::Request { api, version } => {
+                let stated = (api, version);
+                let items = decode_stated_requests(self.catalogue, stated, &chunk.bytes, &source);
+                return items
+                    .into_iter()
+                    .try_for_each(|item| self.visitor.item(item));
             }
             DecodeMode::Records => records(chunk.bytes, source),
             DecodeMode::Content(name) => decode_content(name, chunk.bytes, source),

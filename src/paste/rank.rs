@@ -4,11 +4,12 @@
 use std::cmp::Reverse;
 
 use super::{
-    item::{NoteKind, PasteNote},
+    item::{NoteKind, PasteNote, SourceMap},
     options::DecodeMode,
     recognise::{
         is_likely_structure, is_record_data, is_sasl_token, is_size_prefixed, starts_like_request,
     },
+    stated_request::decode_stated_requests,
 };
 use crate::{
     annotate::{decode_message, decode_plan},
@@ -185,6 +186,11 @@ fn trial_decode(catalogue: &'static Catalogue, mode: DecodeMode, bytes: &[u8]) -
     match mode {
         DecodeMode::Auto => first_message_error(catalogue, DecodeAs::Requests, bytes),
         DecodeMode::Messages(claim) => first_message_error(catalogue, claim, bytes),
+        DecodeMode::Request { api, version } => {
+            let source = SourceMap::new(Vec::new());
+            let items = decode_stated_requests(catalogue, (api, version), bytes, &source);
+            items.iter().find_map(|item| first_error(&item.tree))
+        }
         DecodeMode::Records => first_error(&Builder::build(bytes.to_vec(), log).0),
         DecodeMode::Structure { plan, lead, .. } => first_error(&decode_plan(plan, lead, bytes)),
         DecodeMode::Content(_) => None,

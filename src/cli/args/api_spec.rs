@@ -2,20 +2,14 @@
 
 use anyhow::anyhow;
 
-use crate::schema::{ApiKey, Catalogue, Direction, nearest};
+use crate::{
+    paste::flags,
+    schema::{ApiKey, Catalogue, Direction},
+};
 
 /// Resolves an API name or key.
 pub(in crate::cli) fn api(name: &str) -> anyhow::Result<ApiKey> {
-    ApiKey::parse(name).ok_or_else(|| {
-        if Catalogue::current().definition(name).is_some() {
-            return anyhow!("{name} is a structure, not an API; `kafscope schema {name}` shows it");
-        }
-        let names = ApiKey::all().filter_map(ApiKey::name);
-        match nearest(name, names) {
-            Some(near) => anyhow!("{name}: unknown API name or key; did you mean {near}?"),
-            None => anyhow!("{name}: unknown API name or key; `kafscope apis` lists them"),
-        }
-    })
+    Ok(flags::api(name)?)
 }
 
 /// Resolves `API[:VERSION]` together with `--version`.

@@ -13,7 +13,8 @@ pub(in crate::cli) struct DecodeArgs {
     #[arg(value_name = "INPUT", default_value = "-")]
     pub input: PathBuf,
 
-    /// Decode the bytes as requests
+    /// Decode the bytes as requests; with --api and --version, as that request whatever its header
+    /// says, or as its body
     #[arg(long, conflicts_with_all = ["response", "structure"])]
     pub request: bool,
 
@@ -26,11 +27,11 @@ pub(in crate::cli) struct DecodeArgs {
     )]
     pub response: bool,
 
-    /// API of the responses, by name or key
+    /// API of the requests or responses, by name or key
     #[arg(long, value_name = "API")]
     pub api: Option<String>,
 
-    /// API version of the responses, as given in their requests
+    /// API version of the requests or responses
     #[arg(long, value_name = "N", allow_negative_numbers = true)]
     pub version: Option<i16>,
 

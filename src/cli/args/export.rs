@@ -60,17 +60,12 @@ pub(in crate::cli) struct ExportArgs {
     #[arg(long, conflicts_with = "structure")]
     pub response: bool,
 
-    /// API of responses in hex text or raw bytes, by name or key
-    #[arg(long, value_name = "API", requires = "response")]
+    /// API of the requests or responses in hex text or raw bytes, by name or key
+    #[arg(long, value_name = "API")]
     pub api: Option<String>,
 
-    /// API version of those responses, as given in their requests
-    #[arg(
-        long,
-        value_name = "N",
-        allow_negative_numbers = true,
-        requires = "response"
-    )]
+    /// API version of those requests or responses
+    #[arg(long, value_name = "N", allow_negative_numbers = true)]
     pub version: Option<i16>,
 
     /// Decode hex text or raw bytes as a body or data structure, as decode does

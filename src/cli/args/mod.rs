@@ -12,7 +12,6 @@ mod export;
 mod fail_on;
 mod filter;
 mod reference;
-pub(super) mod structure_spec;
 
 use std::path::PathBuf;
 

@@ -14,10 +14,11 @@ use serde_json::{Deserializer, Value as Json};
 use crate::{
     cli::{
         Outcome,
-        args::{EncodeArgs, api_spec::api, structure_spec},
+        args::{EncodeArgs, api_spec::api},
         support::{input, output::Output},
     },
     encode::{body, records, request_frame, response_frame},
+    paste::structure_spec,
     schema::{ApiKey, Catalogue, Direction, Plan, Rename},
 };
 

@@ -6,9 +6,10 @@ use serde_json::Value as Json;
 use crate::{
     cli::{
         Outcome,
-        args::{SchemaArgs, api_spec, structure_spec::is_records},
+        args::{SchemaArgs, api_spec},
         support::output::Output,
     },
+    paste::structure_spec::is_records,
     render::{definition_text, schema_notation, schema_text},
     schema::{ApiKey, Catalogue, Direction, narrowed, nearest},
 };

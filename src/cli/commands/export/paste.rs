@@ -27,11 +27,6 @@ pub(super) fn run(
     format: ExportFormat,
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
-    if args.response && (args.api.is_none() || args.version.is_none()) {
-        return Err(anyhow!(
-            "--response requires --api and --version to identify the request"
-        ));
-    }
     let decode = DecodeArgs {
         input: path.to_owned(),
         request: args.request,
