@@ -32,10 +32,11 @@ enum Outcome {
 
 /// Runs the program with `args`, which include the program name.
 pub fn run(args: impl IntoIterator<Item = OsString>) -> ExitCode {
-    let args = match Args::try_parse_from(args) {
+    let mut args = match Args::try_parse_from(args) {
         Ok(args) => args,
         Err(error) => return report_clap_error(&error),
     };
+    args.join_hex_arguments();
     sigbus::install_handler();
     let mut output = Output::new(args.color);
     let result = apply_global_args(&args)

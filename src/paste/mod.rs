@@ -1,15 +1,8 @@
 //! Decodes a paste (text in any notation, or raw bytes) into messages and notes, without any I/O.
 //!
-//! [`decode`] is the simple entry point. It returns the items and notes of the best interpretation:
-//!
-//! ```text
-//! let decoded = paste::decode(catalogue, text.as_bytes(), PasteOptions::default())?;
-//! for item in &decoded.items { /* item.tree, item.kind, item.header(), item.positions() */ }
-//! for note in &decoded.notes { /* note.text, note.position */ }
-//! ```
-//!
-//! [`decode`] holds every tree in memory. To stream the items or to inspect the other
-//! interpretations, call [`Paste::parse`] and then [`Paste::visit_best`] or [`Paste::visit`].
+//! [`Paste::parse`] ranks the interpretations of the input, and [`Paste::visit_best`] or
+//! [`Paste::visit`] passes the items and notes of one to a [`PasteVisitor`]. [`DecodedPaste`] is a
+//! visitor that keeps them all in memory.
 //!
 //! Malformed messages are not errors: their trees carry the problems. The text of notes and errors
 //! may quote the input, so escape it before display.
@@ -46,9 +39,7 @@ pub use rank::Fit;
 pub(crate) use rank::RankedInterpretation;
 pub use recognise::is_request;
 
-use crate::schema::Catalogue;
-
-/// Maximum number of notes that [`decode`] collects. A 1 MB paste can produce 100,000.
+/// Maximum number of notes that [`DecodedPaste`] collects. A 1 MB paste can produce 100,000.
 const MAX_COLLECTED_NOTES: usize = 1000;
 
 /// The items and notes of a paste's best interpretation, each in input order.
@@ -56,21 +47,6 @@ const MAX_COLLECTED_NOTES: usize = 1000;
 pub(crate) struct DecodedPaste {
     pub items: Vec<PasteItem>,
     pub notes: Vec<PasteNote>,
-}
-
-/// Decodes the best interpretation of `input`.
-///
-/// # Errors
-/// Fails if the input contains no bytes to decode, is a capture file, or contradicts the structure
-/// named in `options`.
-pub(crate) fn decode(
-    catalogue: &'static Catalogue,
-    input: &[u8],
-    options: PasteOptions,
-) -> Result<DecodedPaste, PasteError> {
-    let mut decoded = DecodedPaste::default();
-    Paste::parse(catalogue, input, options)?.visit_best(&mut decoded)?;
-    Ok(decoded)
 }
 
 impl PasteVisitor for DecodedPaste {

@@ -1,9 +1,20 @@
 use super::*;
+use crate::schema::Catalogue;
 
 /// An ApiVersions v0 request with correlation id 7 and client id "test".
 const REQUEST: &str = "0000000e 0012 0000 00000007 0004 74657374";
 /// Its response: no error and no APIs.
 const RESPONSE: &str = "0000000a 00000007 0000 00000000";
+
+fn decode(
+    catalogue: &'static Catalogue,
+    input: &[u8],
+    options: PasteOptions,
+) -> Result<DecodedPaste, PasteError> {
+    let mut decoded = DecodedPaste::default();
+    Paste::parse(catalogue, input, options)?.visit_best(&mut decoded)?;
+    Ok(decoded)
+}
 
 fn decode_text(text: &str) -> Result<DecodedPaste, PasteError> {
     decode(

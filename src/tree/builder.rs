@@ -36,6 +36,7 @@ impl Builder {
                 secrets: Vec::new(),
                 gaps: Vec::new(),
                 secrecy: Secrecy::default(),
+                notes: Vec::new(),
                 own_cluster: Cluster::default(),
                 capture_cluster: None,
             },

@@ -72,6 +72,8 @@ pub struct Tree {
     /// Byte ranges that were not captured, in order.
     gaps: Vec<Span>,
     secrecy: Secrecy,
+    /// Remarks on how the bytes were obtained or identified, which are not problems.
+    notes: Vec<String>,
     /// Cluster metadata learned from this message.
     own_cluster: Cluster,
     /// Cluster metadata learned from the whole capture.
@@ -336,6 +338,14 @@ impl Tree {
             here: Some(&self.own_cluster),
             elsewhere: self.capture_cluster.as_deref(),
         }
+    }
+
+    pub(crate) fn notes(&self) -> &[String] {
+        &self.notes
+    }
+
+    pub(crate) fn add_note(&mut self, note: String) {
+        self.notes.push(note);
     }
 
     /// All problems, in wire order.

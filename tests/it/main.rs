@@ -46,6 +46,7 @@ mod log_segments;
 mod output_limits;
 mod overwrite;
 mod parquet;
+mod paste_agreement;
 mod payload;
 mod program;
 mod pty;

@@ -4,14 +4,18 @@ use std::path::{Path, PathBuf};
 
 use clap::ValueEnum;
 
-use super::fail_on::FailOn;
+use super::{fail_on::FailOn, hex_argument};
 use crate::render::Parts;
 
 #[derive(Debug, Default, clap::Args)]
 pub(in crate::cli) struct DecodeArgs {
-    /// File with hex text or raw bytes, or - for standard input
+    /// File with hex text or raw bytes, - for standard input, or the hex digits themselves
     #[arg(value_name = "INPUT", default_value = "-")]
     pub input: PathBuf,
+
+    /// The rest of hex digits that contain spaces
+    #[arg(value_name = "HEX", hide = true)]
+    pub more_hex: Vec<PathBuf>,
 
     /// Decode the bytes as requests; with --api and --version, as that request whatever its header
     /// says, or as its body
@@ -69,6 +73,13 @@ pub(in crate::cli) struct DecodeArgs {
 }
 
 impl DecodeArgs {
+    /// Moves `more_hex` into `input` if together they are hex.
+    pub(super) fn join_hex_arguments(&mut self) {
+        self.more_hex.insert(0, self.input.clone());
+        hex_argument::join(&mut self.more_hex);
+        self.input = self.more_hex.remove(0);
+    }
+
     /// The arguments of `decode INPUT` without any flags.
     pub(in crate::cli) fn for_input(input: &Path) -> DecodeArgs {
         DecodeArgs {

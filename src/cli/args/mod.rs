@@ -11,6 +11,7 @@ mod exchange_options;
 mod export;
 mod fail_on;
 mod filter;
+pub(super) mod hex_argument;
 mod reference;
 
 use std::path::PathBuf;
@@ -38,8 +39,7 @@ pub(super) struct Args {
     pub command: Option<Command>,
 
     /// Captures to open in the TUI, or to list if standard output is not a terminal; - for standard
-    /// input. May also be a file of hex text or raw bytes; if that contains no messages, it is
-    /// printed as by decode
+    /// input. May also be hex digits, or a file of hex text or raw bytes, read as by decode
     #[arg(value_name = "INPUT")]
     pub inputs: Vec<PathBuf>,
 
@@ -66,6 +66,16 @@ pub(super) struct Args {
 }
 
 impl Args {
+    /// Joins hex digits that the shell has split at spaces into one input.
+    pub(super) fn join_hex_arguments(&mut self) {
+        match &mut self.command {
+            None => hex_argument::join(&mut self.inputs),
+            Some(Command::Decode(args)) => args.join_hex_arguments(),
+            Some(Command::Export(args)) => hex_argument::join(&mut args.inputs_and_numbers),
+            Some(_) => {}
+        }
+    }
+
     /// Names the first TUI argument that precedes a subcommand, where it would have no effect.
     pub(super) fn misplaced_argument(&self) -> Option<&'static str> {
         self.command.as_ref()?;

@@ -126,6 +126,18 @@ pub(in crate::cli) struct DiffArgs {
     #[arg(long)]
     pub response: bool,
 
+    /// API of pasted requests or responses, as for decode
+    #[arg(long, value_name = "API")]
+    pub api: Option<String>,
+
+    /// API version of those requests or responses
+    #[arg(long, value_name = "N", allow_negative_numbers = true)]
+    pub version: Option<i16>,
+
+    /// Decode pastes as a body or data structure, as decode does
+    #[arg(long = "as", value_name = "NAME[:VERSION]")]
+    pub structure: Option<String>,
+
     /// When comparing messages, ignore this field, given by name or full path
     #[arg(long, value_name = "FIELD", default_value = "correlation_id")]
     pub ignore: Vec<String>,

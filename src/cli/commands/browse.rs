@@ -18,9 +18,8 @@ use crate::{
         support::{
             index_input,
             indexing::{self, ReadUntil},
-            input,
             output::Output,
-            segment_input, sigbus,
+            paste_input, segment_input, sigbus,
         },
     },
     log_segment::index::to_tree,
@@ -72,11 +71,11 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
         return segment::list(&list, input, &file, output);
     }
     if let [input] = args.inputs.as_slice()
-        && input::is_not_capture(input)
+        && paste_input::is_paste(input)
     {
         // Standard input cannot be read again if `decode` has to take over.
-        let messages = match output.is_terminal() && input.is_file() {
-            true => messages_in(Catalogue::current(), &input::read(input)?),
+        let messages = match output.is_terminal() && input.as_os_str() != "-" {
+            true => messages_in(Catalogue::current(), &paste_input::content(input)?),
             false => None,
         };
         let Some(pasted) = messages else {
@@ -84,7 +83,7 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
         };
         let setup = Setup {
             pasted,
-            file: Some(escape_str(&input.display().to_string())),
+            file: Some(escape_str(&paste_input::name(input))),
             ..setup(output)
         };
         return Ok(outcome(browse(args, &EmptySource, &setup)?));

@@ -8,7 +8,12 @@ use crate::{
     cli::{
         Outcome,
         args::{DecodeArgs, FailOn, decode_mode::paste_options},
-        support::{index_input, input, output::Output, paste_input::PasteInput, screen},
+        support::{
+            index_input,
+            output::Output,
+            paste_input::{self, PasteInput},
+            screen,
+        },
     },
     event::Severity,
     model::{JsonLine, hex, problem_position},
@@ -137,7 +142,7 @@ impl ItemTotals {
         if fail_on == FailOn::Never || self.n_undecoded == 0 && !is_nothing_decoded {
             return fail_on.outcome(self.worst);
         }
-        let name = input::name(&args.input);
+        let name = paste_input::name(&args.input);
         output.report(&match is_nothing_decoded {
             true => format!("{name}: nothing was decoded: no Kafka message or structure found"),
             false => format!(

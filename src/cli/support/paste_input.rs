@@ -7,6 +7,7 @@ use serde_json::{Value as Json, json};
 
 use super::{input, output::Output};
 use crate::{
+    cli::args::hex_argument,
     model::{escape_str, hex},
     paste::{
         ExplainedNumber, NoteKind, Paste, PasteError, PasteItem, PasteNote, PasteOptions,
@@ -19,6 +20,28 @@ use crate::{
 /// A callback that receives each decoded item.
 pub(in crate::cli) type ItemHandler<'a> =
     dyn FnMut(PasteItem, &mut Output) -> anyhow::Result<()> + 'a;
+
+/// Whether `path` is hex digits, or an input that is not a capture.
+pub(in crate::cli) fn is_paste(path: &Path) -> bool {
+    hex_argument::text(path).is_some() || input::is_not_capture(path)
+}
+
+/// The hex digits that were given in place of `path`, or else the content of that input.
+pub(in crate::cli) fn content(path: &Path) -> anyhow::Result<Vec<u8>> {
+    match hex_argument::text(path) {
+        Some(text) => Ok(text.as_bytes().to_vec()),
+        None => input::read(path),
+    }
+}
+
+/// The name of a paste in messages and documents. Hex digits are not repeated: they may be long or
+/// contain a secret.
+pub(in crate::cli) fn name(path: &Path) -> String {
+    match hex_argument::text(path) {
+        Some(_) => "command line".to_owned(),
+        None => input::name(path),
+    }
+}
 
 /// A parsed paste with the name of its input.
 pub(in crate::cli) struct PasteInput {
@@ -35,8 +58,8 @@ impl PasteInput {
         json: bool,
         output: &mut Output,
     ) -> anyhow::Result<Option<PasteInput>> {
-        let name = input::name(path);
-        match Paste::parse(Catalogue::current(), &input::read(path)?, options) {
+        let name = name(path);
+        match Paste::parse(Catalogue::current(), &content(path)?, options) {
             Ok(paste) => Ok(Some(PasteInput { name, paste })),
             Err(PasteError::LogNumbers(numbers)) => {
                 for number in &numbers {

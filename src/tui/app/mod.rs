@@ -22,7 +22,7 @@ use super::{
     keys::Keymap,
     layout::{Areas, LayoutContent, ScreenLayout},
     list::{ExchangeList, JumpList},
-    message::{MessageId, MessagePanes},
+    message::{MessageId, MessagePanes, note_lines, notes_view},
     overlay::Overlay,
     pager::PagerStack,
     pastes::Pastes,
@@ -30,7 +30,7 @@ use super::{
     search::Search,
     widgets::DrawContext,
 };
-use crate::capture::InputFiles;
+use crate::{capture::InputFiles, tree::Tree};
 use mouse::MouseState;
 
 pub use screen::draw;
@@ -160,6 +160,11 @@ impl App {
         // A sort order alone does not exclude any exchange.
         let is_filtered = !view.is_reference() && !filter.is_empty();
         self.pagers.push(view.clone(), filter.clone());
+        if let Some(tree) = self.noted_tree().filter(|_| view == View::Notes) {
+            let text = notes_view(tree, self.layout.size.0);
+            self.pagers.set_text(&view, text);
+            return Effect::None;
+        }
         Effect::Show {
             view,
             members: self.list.members().filter(|_| is_filtered).cloned(),
@@ -207,12 +212,23 @@ impl App {
         Some((self.list.selected_exchange()?, self.wanted_side()))
     }
 
+    /// The tree of the open message, if it has notes.
+    fn noted_tree(&self) -> Option<&Tree> {
+        let tree = self.panes.message()?.tree.as_ref();
+        (!tree.notes().is_empty()).then_some(tree)
+    }
+
     fn areas(&self) -> Areas {
         self.layout.areas(LayoutContent {
             list_len: match self.pastes.is_shown() {
                 true => self.pastes.len(),
                 false => self.list.len(),
             },
+            note_rows: self.noted_tree().map_or(0, |tree| {
+                let (width, height) = self.layout.size;
+                let lines = note_lines(tree, width).take(usize::from(height));
+                u16::try_from(lines.count()).unwrap_or(height)
+            }),
             grid_width: self.panes.grid_width(),
             is_paired: self.is_paired(),
             active_side: self.panes.active_side(),

@@ -6,7 +6,8 @@ use ratatui::buffer::Buffer;
 
 use super::{App, status_bar};
 use crate::tui::{
-    list::ListWidget, pager::draw_pager, pastes::PasteListWidget, prompt::draw_prompt,
+    list::ListWidget, message::draw_notes, pager::draw_pager, pastes::PasteListWidget,
+    prompt::draw_prompt,
 };
 
 /// Draws the state into `buffer`, without decoding or changing anything.
@@ -39,6 +40,9 @@ pub fn draw(app: &App, buffer: &mut Buffer) {
         &areas,
         buffer,
     );
+    if let Some(tree) = app.noted_tree() {
+        draw_notes(ui, tree, areas.notes, buffer);
+    }
     if status_bar::overflows_into_hints(app, areas.status) {
         status_bar::draw(app, areas.status.union(areas.hints), buffer);
     } else {

@@ -144,10 +144,10 @@ impl App {
             Command::Save(name) => Effect::Save(self.saver.start(self.panes.message(), &name)?),
             Command::Quit => self.quit(),
             Command::ForceQuit => Effect::Quit,
-            Command::As(line) => {
-                self.panes.decode_as(&line)?;
-                self.redecode()
-            }
+            Command::As(line) => match self.panes.decode_as(&line)? {
+                Some(excerpt) => Effect::Decode(excerpt),
+                None => self.redecode(),
+            },
             Command::Bookmark(note) => {
                 if let Some(idx) = self.list.selected_exchange() {
                     self.bookmarks.set(idx, note);

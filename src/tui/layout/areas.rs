@@ -19,6 +19,7 @@ pub(crate) struct Areas {
     pub other: Rect,
     pub grid: Rect,
     pub inspector: Rect,
+    pub notes: Rect,
     pub status: Rect,
     pub hints: Rect,
     /// The side shown in `tree`.
@@ -93,13 +94,19 @@ pub(super) fn compute(layout: &ScreenLayout, content: LayoutContent) -> Areas {
     let bars = if area.height < 6 { 0 } else { 1 };
     // A problem or error advice needs two status lines; a small screen can spare only one.
     let status = if area.height < 20 { bars } else { 2 };
-    let [main, status, hints] = Layout::vertical([
+    let notes = match layout.zoomed || tiny {
+        true => 0,
+        false => content.note_rows.min(area.height / 4 + 1),
+    };
+    let [main, notes, status, hints] = Layout::vertical([
         Constraint::Fill(1),
+        Constraint::Length(notes),
         Constraint::Length(status),
         Constraint::Length(bars),
     ])
     .areas(area);
     let mut areas = Areas {
+        notes,
         status,
         hints,
         active_side: content.active_side,
@@ -355,6 +362,7 @@ mod tests {
     fn check(layout: &ScreenLayout, focused: Pane) {
         let areas = layout.areas(LayoutContent {
             list_len: 1_000,
+            note_rows: 0,
             grid_width: 76,
             is_paired: layout.allows_pair(),
             active_side: Side::Request,

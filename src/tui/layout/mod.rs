@@ -53,6 +53,8 @@ pub(super) struct ScreenLayout {
 pub(super) struct LayoutContent {
     /// Number of exchanges or pasted messages in the list.
     pub list_len: usize,
+    /// Number of lines in the notes of the open message.
+    pub note_rows: u16,
     /// Width of a full grid for the open message.
     pub grid_width: u16,
     /// Whether request and response are both shown.

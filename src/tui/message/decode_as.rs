@@ -1,38 +1,79 @@
-//! Parses the input of the "decode as" prompt.
+//! Parses the input of the "decode as" prompt: the flags of `decode`, or a shorthand for them.
 
 use super::open_message::OpenMessage;
 use crate::{
     annotate::Interpretation,
-    schema::{ApiKey, Catalogue, Direction, nearest},
-    tui::Side,
+    decode::DecodeAs,
+    event::Role,
+    paste::{DecodeMode, flags::DecodeFlags},
+    schema::Direction,
+    tui::{
+        Side,
+        source::{flags_of, with_flags},
+    },
     wire::BufferId,
 };
 
+/// What the input of the prompt asks for.
+#[derive(Debug, PartialEq, Eq)]
+enum Choice {
+    /// Decode the message differently.
+    Whole(Interpretation),
+    /// Decode the bytes from an offset with these flags, as a new pasted message.
+    Excerpt { flags: String, at: usize },
+}
+
 /// The initial prompt text, which describes how `message` is currently decoded.
 pub(crate) fn describe_interpretation(message: &OpenMessage) -> String {
-    match (message.interpretation(), &message.decoded) {
-        (Interpretation::Structure { name, version, at }, _) => {
+    let interpretation = message.interpretation();
+    match (flags_of(interpretation), interpretation, &message.decoded) {
+        (Some(flags), ..) => flags.to_owned(),
+        (_, Interpretation::Structure { name, version, at }, _) => {
             format!("{name}:{version}@0x{at:x}")
         }
-        (_, Some(_)) => message.name(),
+        (.., Some(_)) => message.name(),
         _ => String::new(),
     }
 }
 
-/// Sets the interpretation that `line` describes. `side` is the default direction.
-pub(super) fn decode_as(message: &mut OpenMessage, line: &str, side: Side) -> Result<(), String> {
+/// Sets the interpretation that `line` describes, or returns text to decode as a new paste. `side`
+/// is the default direction.
+pub(super) fn decode_as(
+    message: &mut OpenMessage,
+    line: &str,
+    side: Side,
+) -> Result<Option<String>, String> {
     let cursor = (message.buffer() == BufferId::FRAME).then_some(message.byte);
-    let interpretation = parse_interpretation(line, side, cursor)?;
+    let choice = parse_choice(line, side, cursor, message.frame())?;
     let len = message.frame().len();
-    if let Interpretation::Structure { at, .. } = interpretation
+    if let Choice::Whole(Interpretation::Structure { at, .. }) | Choice::Excerpt { at, .. } = choice
         && at >= len
     {
         return Err(format!(
             "offset {at} is beyond the end of the message ({len} bytes)"
         ));
     }
-    message.set_interpretation(interpretation);
-    Ok(())
+    Ok(match choice {
+        Choice::Whole(interpretation) => {
+            message.set_interpretation(interpretation);
+            None
+        }
+        Choice::Excerpt { flags, at } => Some(format!("{flags}\n{}", excerpt(message, at))),
+    })
+}
+
+/// The bytes from `at` as text, up to the end of the records field there or else of the frame.
+fn excerpt(message: &OpenMessage, at: usize) -> String {
+    let (tree, frame) = (&message.tree, message.frame());
+    let end = tree
+        .nodes_in(BufferId::FRAME)
+        .filter(|&id| tree.node(id).is_some_and(|node| node.role == Role::Records))
+        .map(|id| tree.span(id))
+        .find(|span| (span.at..span.end()).contains(&at))
+        .map_or(frame.len(), |span| span.end().min(frame.len()));
+    let bytes = frame.get(at..end).unwrap_or_default().iter();
+    let words: Vec<String> = bytes.map(|byte| format!("0x{byte:02x}")).collect();
+    words.join(" ")
 }
 
 /// Parses a decimal or `0x` hexadecimal offset.
@@ -44,77 +85,106 @@ pub(crate) fn parse_offset(text: &str) -> Result<usize, String> {
     number.map_err(|_| format!("{text}: invalid offset; expected a number such as 18 or 0x12"))
 }
 
-/// Parses `Metadata 12`, `metadata 12 response`, `3 12`, `captured`, `DeleteTopicsRequest:6` (a
-/// structure at the cursor) or `DeleteTopicsRequest:6@0x1f` (a structure at that offset).
-fn parse_interpretation(
+/// Parses `captured`, or flags or their shorthand with an optional `@OFFSET`.
+fn parse_choice(
     line: &str,
     side: Side,
     cursor: Option<usize>,
-) -> Result<Interpretation, String> {
-    let catalogue = Catalogue::current();
-    let number = |text: &str| {
-        text.parse::<i16>()
-            .map_err(|_| format!("\"{text}\" is not a valid version"))
-    };
+    frame: &[u8],
+) -> Result<Choice, String> {
+    // Notes quote the flags that they suggest.
+    let line = line.trim_matches(|c: char| c == '`' || c.is_whitespace());
     if line.eq_ignore_ascii_case("captured") {
-        return Ok(Interpretation::Captured);
+        return Ok(Choice::Whole(Interpretation::Captured));
     }
-    if let Some((name, version)) = line.split_once(':') {
-        let (version, at) = match version.split_once('@') {
-            Some((version, at)) => (version, parse_offset(at.trim())?),
-            None => (
-                version,
-                cursor.ok_or(
-                    "a structure can be decoded only in the frame, not in decompressed data",
-                )?,
-            ),
-        };
-        let version = number(version.trim())?;
-        let name = name.trim();
-        let known = catalogue
-            .names()
-            .find(|known| known.eq_ignore_ascii_case(name))
-            .ok_or_else(|| match nearest(name, catalogue.names()) {
-                Some(near) => format!("unknown structure {name}; did you mean {near}?"),
-                None => format!("unknown structure {name}"),
-            })?;
-        return match catalogue.plan(known, version) {
-            Some(_) => Ok(Interpretation::Structure {
-                name: known.to_owned(),
-                version,
-                at,
-            }),
-            None => Err(format!("{known} has no version {version}")),
-        };
-    }
-    let words: Vec<&str> = line.split_whitespace().collect();
-    let (name, version, direction) = match words.as_slice() {
-        [name, version] => (name, version, None),
-        [name, version, direction] => (name, version, Some(*direction)),
-        _ => return Err("expected an API and a version, as in Metadata 12 response".to_owned()),
+    let (line, offset) = match line.split_once('@') {
+        Some((line, at)) => (line.trim(), Some(parse_offset(at.trim())?)),
+        None => (line, None),
     };
-    let direction = match (direction, side) {
-        (Some("request"), _) | (None, Side::Request) => Direction::Request,
-        (Some("response"), _) | (None, Side::Response) => Direction::Response,
-        (Some(other), _) => {
-            return Err(format!("\"{other}\" is neither request nor response"));
+    let is_shorthand = !line.starts_with("--");
+    let flags = match is_shorthand {
+        true => expand(line, side)?,
+        false => line.to_owned(),
+    };
+    let mode = DecodeFlags::parse(&flags).and_then(DecodeFlags::mode);
+    let message = |direction, api, version| Interpretation::Message {
+        direction,
+        api,
+        version,
+    };
+    let interpretation = match mode.map_err(|error| error.to_string())? {
+        DecodeMode::Structure {
+            plan,
+            is_version_fixed: true,
+            ..
+        } => {
+            let fits = |at: usize| frame.get(at..).is_some_and(|rest| plan.fits(rest));
+            let at = match (offset, cursor) {
+                (Some(at), _) => at,
+                _ if !is_shorthand => 0,
+                (None, Some(at)) if fits(at) || !fits(0) => at,
+                (None, Some(_)) => 0,
+                (None, None) => {
+                    return Err(
+                        "a structure can be decoded only in the frame, not in decompressed data"
+                            .to_owned(),
+                    );
+                }
+            };
+            Interpretation::Structure {
+                name: plan.name.to_owned(),
+                version: plan.version,
+                at,
+            }
+        }
+        _ if offset.is_some_and(|at| at > 0) => {
+            let at = offset.unwrap_or_default();
+            return Ok(Choice::Excerpt { flags, at });
+        }
+        DecodeMode::Request { api, version } => message(Direction::Request, api, version),
+        DecodeMode::Messages(DecodeAs::Responses { api, version }) => {
+            message(Direction::Response, api, version)
+        }
+        _ => with_flags(flags),
+    };
+    Ok(Choice::Whole(interpretation))
+}
+
+/// The flags for `NAME[:VERSION]` or `API VERSION [DIRECTION]`.
+fn expand(line: &str, side: Side) -> Result<String, String> {
+    let joined = line.split(':').map(str::trim).collect::<Vec<_>>().join(":");
+    let words: Vec<&str> = joined.split_whitespace().collect();
+    let (api, version, direction) = match *words.as_slice() {
+        [name] => return Ok(format!("--as {name}")),
+        [api, version] => (api, version, side.name()),
+        [api, version, direction @ ("request" | "response")] => (api, version, direction),
+        [_, _, other] => return Err(format!("\"{other}\" is neither request nor response")),
+        _ => {
+            return Err(
+                "expected Metadata 12 response, RecordBatch or the like, or the flags \
+                        of decode"
+                    .to_owned(),
+            );
         }
     };
-    let api = ApiKey::parse(name).ok_or_else(|| format!("unknown API {name}"))?;
-    let version = number(version)?;
-    match catalogue.api_plan(api, direction, version) {
-        Some(_) => Ok(Interpretation::Message {
-            direction,
-            api,
-            version,
-        }),
-        None => Err(format!("{api} has no version {version}")),
-    }
+    Ok(format!("--{direction} --api {api} --version {version}"))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::schema::ApiKey;
+
+    fn parse_interpretation(
+        line: &str,
+        side: Side,
+        cursor: Option<usize>,
+    ) -> Result<Interpretation, String> {
+        match parse_choice(line, side, cursor, &[])? {
+            Choice::Whole(interpretation) => Ok(interpretation),
+            excerpt => panic!("{excerpt:?}"),
+        }
+    }
 
     #[test]
     fn parses_messages_structures_and_captured() {

@@ -132,7 +132,10 @@ pub(super) fn draw(ui: DrawContext<'_>, pane: &TreePane<'_>, area: Rect, buffer:
         Wording::Counted,
         Truncation::Short,
     ) {
-        text = format!("{text}: {} {} {}", columns.name, columns.ty, columns.range);
+        text = match columns.name == columns.ty {
+            true => format!("{text}: {} {}", columns.name, columns.range),
+            false => format!("{text}: {} {} {}", columns.name, columns.ty, columns.range),
+        };
     }
     if message.is_edited() {
         text.push_str(", edited");

@@ -15,10 +15,12 @@ use super::{
 use crate::{
     annotate::Interpretation,
     decode::Decoded,
-    event::{Role, Shape},
+    event::{Role, Section, Shape},
     model::DecodedAs,
+    paste::flags::DecodeFlags,
     schema::{Catalogue, Direction},
     tree::{NodeId, Secrecy, Tree},
+    tui::source::{SIZED_TOKEN_FLAGS, flags_of, with_flags},
     wire::BufferId,
 };
 
@@ -39,22 +41,9 @@ impl OpenMessage {
 
     /// The interpretation to use when decoding the frame again.
     pub(crate) fn redecode_interpretation(&self, is_pasted: bool) -> Interpretation {
-        match (&self.interpretation, &self.decoded) {
-            // A pasted response has no request, so reuse the API and version already found.
-            (Interpretation::Captured, Some(decoded))
-                if is_pasted && decoded.direction == Direction::Response =>
-            {
-                Interpretation::Message {
-                    direction: decoded.direction,
-                    api: decoded.api,
-                    version: decoded.version,
-                }
-            }
-            // A pasted structure has no header, so reuse the type that it was detected as.
-            (Interpretation::Captured, None) if is_pasted => {
-                self.detected_structure.clone().unwrap_or_default()
-            }
-            (interpretation, _) => interpretation.clone(),
+        match &self.interpretation {
+            Interpretation::Captured if is_pasted => self.detected.clone(),
+            interpretation => interpretation.clone(),
         }
     }
 
@@ -218,8 +207,9 @@ pub(crate) fn head<'a>(
         return Some(DecodedAs::Message(decoded));
     }
     let detected = root_structure(tree);
-    if let (Interpretation::Structure { name, version, .. }, _)
-    | (_, Some(Interpretation::Structure { name, version, .. })) = (interpretation, &detected)
+    let stated = Some(interpretation).filter(|stated| flags_of(stated).is_none());
+    if let (Some(Interpretation::Structure { name, version, .. }), _)
+    | (_, Some(Interpretation::Structure { name, version, .. })) = (stated, &detected)
     {
         return Catalogue::current()
             .plan(name, *version)
@@ -233,8 +223,39 @@ pub(crate) fn head<'a>(
     })
 }
 
+/// The interpretation that decodes other bytes as the same type as `tree`. Detecting the type again
+/// after each edit would lose it, and with it the masking of a token.
+pub(super) fn detected_interpretation(tree: &Tree, decoded: Option<&Decoded>) -> Interpretation {
+    let has_size = || {
+        let mut nodes = tree.nodes().filter_map(|id| tree.node(id));
+        nodes.any(|node| node.section == Section::Frame)
+    };
+    match head(tree, &Interpretation::Captured, decoded) {
+        Some(DecodedAs::Message(header)) if header.direction == Direction::Request => {
+            with_flags("--request")
+        }
+        Some(DecodedAs::Message(header)) => Interpretation::Message {
+            direction: header.direction,
+            api: header.api,
+            version: header.version,
+        },
+        Some(DecodedAs::Records) => with_flags("--as RecordBatch"),
+        Some(DecodedAs::Content(name)) if DecodeFlags::structure_names().any(|it| it == name) => {
+            with_flags(format!("--as {name}"))
+        }
+        Some(DecodedAs::SaslToken) if is_token(tree) && has_size() => with_flags(SIZED_TOKEN_FLAGS),
+        Some(DecodedAs::SaslToken) if is_token(tree) => with_flags("--as SaslToken"),
+        _ => root_structure(tree).unwrap_or_default(),
+    }
+}
+
+fn is_token(tree: &Tree) -> bool {
+    tree.node(NodeId::ROOT)
+        .is_some_and(|root| root.name == "SaslToken")
+}
+
 /// The standalone structure at the root of a tree that has no header, if it is one.
-pub(super) fn root_structure(tree: &Tree) -> Option<Interpretation> {
+fn root_structure(tree: &Tree) -> Option<Interpretation> {
     let root = tree.node(NodeId::ROOT)?;
     let (version, at) = match root.shape {
         Shape::Body { version } => (version, 0),

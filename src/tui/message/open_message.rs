@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::{
     edit_buffer::EditBuffer,
-    editing::root_structure,
+    editing::detected_interpretation,
     folding::{FoldMode, Folding},
     leaf_index::LeafIndex,
 };
@@ -41,8 +41,8 @@ pub(crate) struct OpenMessage {
     /// The edited frame, once the user has changed any byte.
     pub(super) edit: Option<EditBuffer>,
     pub(super) interpretation: Interpretation,
-    /// The standalone structure that the message was first decoded as, if any.
-    pub(super) detected_structure: Option<Interpretation>,
+    /// What the message was first decoded as, which a pasted one stays however it is edited.
+    pub(super) detected: Interpretation,
     origins: Vec<Origin>,
     files: Vec<String>,
     /// The search pattern and its matches, once they are known.
@@ -60,7 +60,7 @@ impl OpenMessage {
         let mut message = OpenMessage {
             folding: Folding::new(&tree, FoldMode::BySize),
             leaves: LeafIndex::new(&tree),
-            detected_structure: root_structure(&tree).filter(|_| decoded.is_none()),
+            detected: detected_interpretation(&tree, decoded.as_ref()),
             tree: tree.into(),
             decoded,
             cursor: 0,

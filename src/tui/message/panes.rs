@@ -393,14 +393,11 @@ impl MessagePanes {
         }
     }
 
-    /// Gives the active message the interpretation that `line` describes.
-    pub(crate) fn decode_as(&mut self, line: &str) -> Result<(), String> {
+    /// Gives the active message the interpretation that `line` describes, or returns text to paste.
+    pub(crate) fn decode_as(&mut self, line: &str) -> Result<Option<String>, String> {
         let side = self.active_side();
-        decode_as(
-            self.active.as_mut().ok_or("no message is open")?,
-            line,
-            side,
-        )
+        let message = self.active.as_mut().ok_or("no message is open")?;
+        decode_as(message, line, side)
     }
 
     /// Shows the result of decoding `bytes` again, unless they have been edited since. `id` is

@@ -3,10 +3,11 @@
 use ratatui::{buffer::Buffer, layout::Rect, style::Style};
 use unicode_width::UnicodeWidthStr;
 
-use super::{Pastes, worst_problem_text};
+use super::{Decoding, Pastes, worst_problem_text};
 use crate::{
+    decode::Decoded,
     model::{Truncation, Wording, escape_str, escape_unquoted, node_text},
-    tree::NodeId,
+    tree::{NodeId, Tree},
     tui::{
         DecodedMessage, Pane,
         layout::LIST_HEADER_ROWS,
@@ -55,7 +56,7 @@ impl PasteListWidget<'_> {
         let listed = self.pastes.listed();
         let area = self.draw_scrollbar(ui, height, area, buffer);
         let shown = listed.iter().zip(1..).skip(self.pastes.scroll).take(height);
-        let rows: Vec<[String; 5]> = shown.map(|(page, n)| cells(n, page)).collect();
+        let rows: Vec<[String; 5]> = shown.map(|(page, n)| self.row(n, page)).collect();
         let mut widths = TITLES.map(str::width);
         for cells in &rows {
             for (width, cell) in widths.iter_mut().zip(cells) {
@@ -116,6 +117,18 @@ impl PasteListWidget<'_> {
         }
     }
 
+    /// The cells of message number `n`, as it is decoded now.
+    fn row(&self, n: usize, original: &DecodedMessage) -> [String; 5] {
+        let stored = self.pastes.edits.get(&(n - 1)).map(|edit| &edit.decoding);
+        match (self.open, stored) {
+            (Some(open), _) if n - 1 == self.pastes.selected() => {
+                cells(n, &open.tree, open.decoded.as_ref())
+            }
+            (_, Some(Decoding::Done(tree, decoded))) => cells(n, tree, decoded.as_ref()),
+            _ => cells(n, &original.tree, original.decoded.as_ref()),
+        }
+    }
+
     /// Whether message `nth` has edits, and its worst problem.
     fn state(&self, nth: usize) -> (bool, Option<String>) {
         match self.open {
@@ -157,16 +170,10 @@ fn draw_cells(
     x
 }
 
-fn cells(n: usize, page: &DecodedMessage) -> [String; 5] {
-    let root = node_text(
-        &page.tree,
-        NodeId::ROOT,
-        Wording::Counted,
-        Truncation::Short,
-    );
+fn cells(n: usize, tree: &Tree, decoded: Option<&Decoded>) -> [String; 5] {
+    let root = node_text(tree, NodeId::ROOT, Wording::Counted, Truncation::Short);
     let name = root.map(|root| root.name).unwrap_or_default();
-    let n_bytes = page.tree.buffers().first().map_or(0, |it| it.bytes.len());
-    let decoded = page.decoded.as_ref();
+    let n_bytes = tree.buffers().first().map_or(0, |it| it.bytes.len());
     let correlation_id = decoded.and_then(|decoded| decoded.correlation_id);
     let client_id = decoded.and_then(|decoded| decoded.client_id.as_deref());
     [

@@ -9,8 +9,9 @@ use super::{
 use crate::{
     event::Shape,
     explain::ErrorCode,
+    paste::flags::DecodeFlags,
     query::{ObservedValues, column_names, complete_path, filter_names},
-    schema::{ApiKey, Catalogue, Direction},
+    schema::{ApiKey, Catalogue, Definition, Direction},
     tree::{NodeId, Tree},
     tui::{Effect, Theme},
 };
@@ -80,7 +81,7 @@ impl Completer {
             PromptKind::Filter => filter(before, &self.occurring),
             PromptKind::Command => command(before, self, tree),
             PromptKind::SaveAs => file(before, self),
-            PromptKind::DecodeAs => message(before, &["captured"]),
+            PromptKind::DecodeAs => decode_as(before),
             _ => (0, Vec::new()),
         }
     }
@@ -278,10 +279,10 @@ fn command(before: &str, completer: &Completer, tree: Option<&Tree>) -> (usize, 
         }
         "sort" => columns(rest.trim_start_matches('-')),
         "field" => columns(rest),
-        "as" => message(rest, &["captured"]),
+        "as" => decode_as(rest),
         "layout" => match rest.split_once(':') {
             Some((api, version)) => version_of(api, version),
-            None => message(rest, &[]),
+            None => message(rest),
         },
         "diff" => version_pair(rest),
         "error" => with_prefix(rest, ErrorCode::all().filter_map(ErrorCode::name), ""),
@@ -290,14 +291,50 @@ fn command(before: &str, completer: &Completer, tree: Option<&Tree>) -> (usize, 
     }
 }
 
-/// Completes `API VERSION DIRECTION`. `others` are keywords accepted instead of an API.
-fn message(before: &str, others: &'static [&'static str]) -> (usize, Vec<String>) {
+/// Completes the flags of `decode` and their shorthands.
+fn decode_as(before: &str) -> (usize, Vec<String>) {
+    let words: Vec<&str> = before.split(' ').collect();
+    let apis = || ApiKey::all().filter_map(ApiKey::name);
+    match *words.as_slice() {
+        [.., word] if word.starts_with('-') => {
+            with_prefix(word, DecodeFlags::NAMES.into_iter(), " ")
+        }
+        [.., "--as", word] => structure(word),
+        [.., "--api", word] => with_prefix(word, apis(), ""),
+        [.., "--version", word] => {
+            let api = words.iter().skip_while(|word| **word != "--api").nth(1);
+            version_of(api.copied().unwrap_or_default(), word)
+        }
+        [word] if word.contains(':') => structure(word),
+        [word] => {
+            // An API stands for its request and response until its name is complete.
+            let is_covered = |name: &&str| {
+                let api = name
+                    .strip_suffix("Request")
+                    .or(name.strip_suffix("Response"));
+                api.is_some_and(|api| api.len() >= word.len() && ApiKey::parse(api).is_some())
+            };
+            let structures = DecodeFlags::structure_names().filter(|name| !is_covered(name));
+            with_prefix(word, apis().chain(structures).chain(["captured"]), "")
+        }
+        _ => message(before),
+    }
+}
+
+/// Completes `NAME[:VERSION]`.
+fn structure(word: &str) -> (usize, Vec<String>) {
+    let Some((name, version)) = word.split_once(':') else {
+        return with_prefix(word, DecodeFlags::structure_names(), "");
+    };
+    let definition = Catalogue::current().definition(name).and_then(Result::ok);
+    versions(definition, version)
+}
+
+/// Completes `API VERSION DIRECTION`.
+fn message(before: &str) -> (usize, Vec<String>) {
     let words: Vec<&str> = before.split(' ').collect();
     match words.as_slice() {
-        [word] => {
-            let apis = ApiKey::all().filter_map(ApiKey::name);
-            with_prefix(word, apis.chain(others.iter().copied()), "")
-        }
+        [word] => with_prefix(word, ApiKey::all().filter_map(ApiKey::name), ""),
         [api, version] => version_of(api, version),
         [_, _, word] => with_prefix(word, ["request", "response"].into_iter(), ""),
         _ => (0, Vec::new()),
@@ -318,6 +355,10 @@ fn version_pair(before: &str) -> (usize, Vec<String>) {
 fn version_of(api: &str, word: &str) -> (usize, Vec<String>) {
     let definition =
         ApiKey::parse(api).and_then(|api| Catalogue::current().api(api, Direction::Request));
+    versions(definition, word)
+}
+
+fn versions(definition: Option<&Definition>, word: &str) -> (usize, Vec<String>) {
     let Some(ever) = definition.map(|definition| definition.ever) else {
         return (0, Vec::new());
     };

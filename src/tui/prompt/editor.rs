@@ -49,7 +49,7 @@ impl PromptKind {
             }
             PromptKind::ConfirmOverwrite | PromptKind::ConfirmQuit => "",
             PromptKind::DecodeAs => {
-                "Metadata 12 response, DeleteTopicsRequest:6 (at the cursor), or captured"
+                "Metadata 12 response, RecordBatch, NAME:VERSION@OFFSET, --flags, captured"
             }
         }
     }

@@ -15,6 +15,7 @@ mod view;
 pub use empty::EmptySource;
 pub use exchanges::{DecodedMessage, Exchanges, Row, SeekOrigin, Side, Status, Step, Target};
 pub use paste::messages_in;
+pub(super) use paste::{SIZED_TOKEN_FLAGS, flags_of, with_flags};
 pub(super) use pattern::MAX_MATCHES;
 pub use pattern::{Hit, MatchCount, Pattern};
 pub use query::{Query, QueryResult};

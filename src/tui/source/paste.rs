@@ -1,24 +1,52 @@
-//! Adapts [`crate::paste`] to the TUI, so that a paste shows the same items as `kafscope decode`.
+//! Adapts [`crate::paste`] to the TUI, so that a paste shows the same items and notes as
+//! `kafscope decode`.
 
 use super::exchanges::DecodedMessage;
 use crate::{
     annotate::{Annotated, Interpretation, annotate},
-    paste::{self, ItemKind, PasteItem, PasteOptions},
-    schema::Catalogue,
+    decode::{DecodeAs, Framing, sasl_token, undecoded},
+    paste::{
+        DecodeMode, NoteKind, Paste, PasteError, PasteItem, PasteNote, PasteOptions, PasteVisitor,
+        flags::DecodeFlags,
+    },
+    schema::{Catalogue, Direction},
+    tree::{Builder, Tree},
 };
 
-/// Decodes the contents of a file, which may be text in any notation or raw bytes. Returns `None`
-/// unless it contains at least one request or response of a known API and version.
-pub fn messages_in(catalogue: &'static Catalogue, content: &[u8]) -> Option<Vec<DecodedMessage>> {
-    let items = paste::decode(catalogue, content, PasteOptions::default())
-        .ok()?
-        .items;
-    let mut headers = items.iter().filter_map(PasteItem::header);
-    let has_message = headers.any(|header| header.plan.is_some());
-    has_message.then(|| items.into_iter().map(to_message).collect())
+/// Maximum number of notes kept for one paste. A 1 MB paste can produce 100,000.
+const MAX_NOTES: usize = 1000;
+
+/// The flags of a size-prefixed SASL token, which the command line can only detect.
+pub(crate) const SIZED_TOKEN_FLAGS: &str = "--as SaslToken (sized)";
+
+/// The interpretation that decodes bytes as `kafscope decode` does with `flags`.
+///
+/// [`Interpretation`] is released and cannot get another variant, so the flags take the place of a
+/// structure's name, which never starts with a hyphen.
+pub(crate) fn with_flags(flags: impl Into<String>) -> Interpretation {
+    Interpretation::Structure {
+        name: flags.into(),
+        version: 0,
+        at: 0,
+    }
 }
 
-/// Decodes pasted text in any notation.
+/// The inverse of [`with_flags`].
+pub(crate) fn flags_of(interpretation: &Interpretation) -> Option<&str> {
+    match interpretation {
+        Interpretation::Structure { name, .. } if name.starts_with("--") => Some(name),
+        _ => None,
+    }
+}
+
+/// Decodes the contents of a file, which may be text in any notation or raw bytes. Returns `None`
+/// if it contains no bytes to show.
+pub fn messages_in(catalogue: &'static Catalogue, content: &[u8]) -> Option<Vec<DecodedMessage>> {
+    let messages = collect(Paste::parse(catalogue, content, PasteOptions::default())).ok()?;
+    (!messages.is_empty()).then_some(messages)
+}
+
+/// Decodes pasted text in any notation. Its first line may consist of the flags of `decode`.
 ///
 /// # Errors
 /// The text contains no bytes to decode.
@@ -26,45 +54,147 @@ pub(super) fn decode_paste(
     catalogue: &'static Catalogue,
     text: &str,
 ) -> Result<Vec<DecodedMessage>, String> {
-    let decoded = paste::decode(catalogue, text.as_bytes(), PasteOptions::default());
-    let items = decoded.map_err(|error| error.to_string())?.items;
-    if items.is_empty() {
+    let stated = text
+        .split_once('\n')
+        .filter(|(first, _)| first.starts_with("--"))
+        .and_then(|(first, rest)| Some((mode_of(first)?, rest)));
+    let (mode, text) = stated.unwrap_or((DecodeMode::Auto, text));
+    let messages = collect(Paste::parse(catalogue, text.as_bytes(), options(mode)))
+        .map_err(|error| error.to_string())?;
+    if messages.is_empty() {
         return Err("the pasted text contains no bytes".to_owned());
     }
-    Ok(items.into_iter().map(to_message).collect())
+    Ok(messages)
 }
 
-/// Decodes the edited or reinterpreted bytes of a pasted item.
+/// Decodes edited or reinterpreted bytes as one item, without the context of a capture.
 pub(super) fn redecode_paste(
     catalogue: &'static Catalogue,
     bytes: &[u8],
     interpretation: &Interpretation,
 ) -> Option<DecodedMessage> {
-    let annotated = annotate(catalogue, bytes, interpretation)?;
-    // No interpretation names a SASL token or record batches, so detect them again.
-    if *interpretation == Interpretation::Captured
-        && annotated.tree.has_errors()
-        && let Some(item) = token_or_records(catalogue, bytes)
-    {
-        return Some(to_message(item));
-    }
-    Some(DecodedMessage::from_annotated(annotated))
-}
-
-/// The item for `bytes` if, taken together, they are one SASL token or one run of record batches.
-fn token_or_records(catalogue: &'static Catalogue, bytes: &[u8]) -> Option<PasteItem> {
-    let decoded = paste::decode(catalogue, bytes, PasteOptions::default()).ok()?;
-    let [item] = <[PasteItem; 1]>::try_from(decoded.items).ok()?;
-    // Bytes that happen to be text in some notation decode to different bytes.
-    let is_same_bytes = item.tree.buffers().first()?.bytes.as_slice() == bytes;
-    (is_same_bytes && matches!(item.kind, ItemKind::SaslToken | ItemKind::Records)).then_some(item)
-}
-
-fn to_message(item: PasteItem) -> DecodedMessage {
-    DecodedMessage::from_annotated(Annotated {
-        decoded: item.header().cloned(),
-        tree: item.tree,
+    let mode = match (flags_of(interpretation), interpretation) {
+        (Some(SIZED_TOKEN_FLAGS), _) => {
+            let (tree, ()) = Builder::build(bytes.to_vec(), |bytes, sink| {
+                sasl_token(Framing::Sized, bytes, sink);
+            });
+            return Some(without_header(tree));
+        }
+        (Some(flags), _) => mode_of(flags)?,
+        (None, Interpretation::Captured) => DecodeMode::Auto,
+        (
+            None,
+            &Interpretation::Message {
+                direction,
+                api,
+                version,
+            },
+        ) => match direction {
+            Direction::Request => DecodeMode::Request { api, version },
+            Direction::Response => DecodeMode::Messages(DecodeAs::Responses { api, version }),
+        },
+        (None, Interpretation::Structure { .. }) => {
+            return annotate(catalogue, bytes, interpretation).map(DecodedMessage::from_annotated);
+        }
+    };
+    let messages = match collect(Paste::from_bytes(catalogue, bytes, options(mode))) {
+        Ok(messages) => messages,
+        Err(error) => {
+            let (mut tree, ()) = Builder::build(bytes.to_vec(), |bytes, sink| {
+                undecoded("undecoded bytes", bytes, sink);
+            });
+            tree.add_note(error.to_string());
+            return Some(without_header(tree));
+        }
+    };
+    // The tree must cover exactly the bytes that are being edited.
+    let is_whole = |message: &DecodedMessage| {
+        let frame = message.tree.buffers().first();
+        frame.is_some_and(|frame| frame.bytes.as_slice() == bytes)
+    };
+    messages.into_iter().find(is_whole).or_else(|| {
+        let one_frame = match interpretation {
+            Interpretation::Message { .. } => interpretation,
+            _ => &Interpretation::Captured,
+        };
+        annotate(catalogue, bytes, one_frame).map(DecodedMessage::from_annotated)
     })
+}
+
+fn mode_of(flags: &str) -> Option<DecodeMode> {
+    DecodeFlags::parse(flags).and_then(DecodeFlags::mode).ok()
+}
+
+fn options(mode: DecodeMode) -> PasteOptions {
+    PasteOptions {
+        mode,
+        ..PasteOptions::default()
+    }
+}
+
+fn without_header(tree: Tree) -> DecodedMessage {
+    DecodedMessage::from_annotated(Annotated {
+        tree,
+        decoded: None,
+    })
+}
+
+/// Decodes the best interpretation and attaches each note to the tree of its item.
+fn collect(paste: Result<Paste, PasteError>) -> Result<Vec<DecodedMessage>, PasteError> {
+    let mut collector = Collector::default();
+    paste?.visit_best(&mut collector)?;
+    let Collector { mut items, notes } = collector;
+    for (n_before, note) in notes {
+        // A hint follows or precedes its item. Other notes precede the first item they concern.
+        let is_about_next = note.kind != NoteKind::Hint
+            || note.position.is_some_and(|position| {
+                let next = items.get(n_before).and_then(PasteItem::positions);
+                next.and_then(<[_]>::first) == Some(&position)
+            });
+        let idx = n_before.saturating_sub(usize::from(!is_about_next));
+        let idx = idx.min(items.len().saturating_sub(1));
+        if let Some(item) = items.get_mut(idx) {
+            item.tree.add_note(match note.position {
+                Some(at) if note.kind != NoteKind::Hint => {
+                    format!("line {}, column {}: {}", at.line, at.column, note.text)
+                }
+                _ => note.text,
+            });
+        }
+    }
+    let message = |item: PasteItem| {
+        DecodedMessage::from_annotated(Annotated {
+            decoded: item.header().cloned(),
+            tree: item.tree,
+        })
+    };
+    Ok(items.into_iter().map(message).collect())
+}
+
+#[derive(Default)]
+struct Collector {
+    items: Vec<PasteItem>,
+    /// Each note with the number of items before it.
+    notes: Vec<(usize, PasteNote)>,
+}
+
+impl PasteVisitor for Collector {
+    type Error = PasteError;
+
+    fn item(&mut self, item: PasteItem) -> Result<(), PasteError> {
+        self.items.push(item);
+        Ok(())
+    }
+
+    fn note(&mut self, note: PasteNote) {
+        if self.wants_notes() {
+            self.notes.push((self.items.len(), note));
+        }
+    }
+
+    fn wants_notes(&self) -> bool {
+        self.notes.len() < MAX_NOTES
+    }
 }
 
 #[cfg(test)]
@@ -126,9 +256,9 @@ mod tests {
     }
 
     #[test]
-    fn file_without_a_request_or_response_is_not_opened() {
+    fn file_without_a_request_or_response_is_opened() {
         for text in [TOKEN, RECORDS] {
-            assert!(messages_in(Catalogue::current(), text.as_bytes()).is_none());
+            assert!(messages_in(Catalogue::current(), text.as_bytes()).is_some());
         }
     }
 }

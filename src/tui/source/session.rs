@@ -8,7 +8,7 @@ use std::sync::{
 use super::{
     capture_views::{FindingsCache, capture_view},
     exchanges::{DecodedMessage, Exchanges, Row, SeekOrigin, Side, Status, Step, Target},
-    paste::{decode_paste, redecode_paste},
+    paste::{decode_paste, flags_of, redecode_paste},
     pattern::{Hit, Pattern},
     query::{Query, QueryResult},
     view::{View, ViewText},
@@ -217,7 +217,7 @@ impl Exchanges for SessionSource<'_> {
         bytes: &[u8],
         interpretation: &Interpretation,
     ) -> Option<DecodedMessage> {
-        let Some(idx) = idx else {
+        let Some(idx) = idx.filter(|_| flags_of(interpretation).is_none()) else {
             return redecode_paste(self.catalogue, bytes, interpretation);
         };
         let exchange = self.session.index().exchange(idx + 1)?;

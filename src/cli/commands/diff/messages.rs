@@ -15,11 +15,15 @@ use crate::{
     cli::{
         Outcome,
         args::{DiffArgs, api_spec},
-        support::{indexing, input, output::Output, paste_input::PasteInput},
+        support::{
+            indexing, input,
+            output::Output,
+            paste_input::{self, PasteInput},
+        },
     },
     compare::differences,
     model::{Truncation, Wording, node_text},
-    paste::{ItemKind, PasteOptions},
+    paste::{ItemKind, PasteOptions, flags::DecodeFlags},
     render::{ExchangeRow, differences_text},
     schema::{Catalogue, Direction},
     session::{Exchange, Session},
@@ -49,9 +53,14 @@ pub(super) fn run(args: &DiffArgs, output: &mut Output) -> anyhow::Result<Outcom
             pair_by_position(from, to)
         }
         (Operand::Capture(first, n), Operand::Capture(second, m)) => {
+            reject_decode_flags(args)?;
             pair_captured_messages(args, (first, *n), (second, *m), output)?
         }
-        (Operand::Capture(..), Operand::Paste(_)) | (Operand::Paste(_), Operand::Capture(..)) => {
+        (Operand::Capture(path, _), Operand::Paste(_))
+        | (Operand::Paste(_), Operand::Capture(path, _)) => {
+            if path.as_os_str() != "-" && !path.exists() {
+                return Err(anyhow!("{}: no such file", path.display()));
+            }
             return Err(anyhow!(
                 "cannot compare a capture with a paste; both inputs must be of the same kind"
             ));
@@ -76,10 +85,23 @@ pub(super) fn run(args: &DiffArgs, output: &mut Output) -> anyhow::Result<Outcom
     })
 }
 
+fn has_decode_flags(args: &DiffArgs) -> bool {
+    args.api.is_some() || args.version.is_some() || args.structure.is_some()
+}
+
+pub(super) fn reject_decode_flags(args: &DiffArgs) -> anyhow::Result<()> {
+    match has_decode_flags(args) {
+        true => Err(anyhow!(
+            "--as, --api and --version apply only to hex text or raw bytes"
+        )),
+        false => Ok(()),
+    }
+}
+
 fn parse_operands(args: &DiffArgs) -> anyhow::Result<[Operand; 2]> {
     let number = |text: &std::ffi::OsString| text.to_str()?.parse::<usize>().ok();
     let path = |text: &std::ffi::OsString| PathBuf::from(text);
-    let entire_input = |text: &std::ffi::OsString| match input::is_not_capture(Path::new(text)) {
+    let entire_input = |text: &std::ffi::OsString| match paste_input::is_paste(Path::new(text)) {
         true => Operand::Paste(path(text)),
         false => Operand::Capture(path(text), None),
     };
@@ -200,9 +222,18 @@ fn decode_paste(
     path: &Path,
     output: &mut Output,
 ) -> anyhow::Result<Vec<NamedMessage>> {
+    // On their own, --request and --response select the messages of captures.
+    let is_stated = has_decode_flags(args);
+    let flags = DecodeFlags {
+        request: args.request && is_stated,
+        response: args.response && is_stated,
+        api: args.api.as_deref(),
+        version: args.version,
+        structure: args.structure.as_deref(),
+    };
     let options = PasteOptions {
+        mode: flags.mode()?,
         show_secrets: args.show_secrets,
-        ..PasteOptions::default()
     };
     let mut messages = Vec::new();
     let Some(input) = PasteInput::read(path, options, args.json, output)? else {
@@ -210,7 +241,7 @@ fn decode_paste(
     };
     input.visit_best(output, &mut |item, _| {
         messages.push(NamedMessage {
-            name: format!("{}: {}", input::name(path), item_title(&item.kind)),
+            name: format!("{}: {}", input.name, item_title(&item.kind)),
             tree: item.tree,
         });
         Ok(())

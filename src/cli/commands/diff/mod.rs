@@ -8,7 +8,11 @@ use std::path::Path;
 use anyhow::anyhow;
 
 use crate::{
-    cli::{Outcome, args::DiffArgs, support::output::Output},
+    cli::{
+        Outcome,
+        args::{DiffArgs, hex_argument},
+        support::output::Output,
+    },
     schema::{ApiKey, Catalogue},
 };
 
@@ -24,6 +28,7 @@ pub(super) fn run(args: &DiffArgs, output: &mut Output) -> anyhow::Result<Outcom
             && (ApiKey::parse(text).is_some() || names.any(|name| name.eq_ignore_ascii_case(text)))
     };
     match texts.as_slice() {
+        [first, _] if hex_argument::text(Path::new(first)).is_some() => messages::run(args, output),
         [name, versions @ ..] if is_name(name) && versions.len() <= 2 => {
             let versions = versions
                 .iter()
@@ -33,6 +38,7 @@ pub(super) fn run(args: &DiffArgs, output: &mut Output) -> anyhow::Result<Outcom
                     })
                 })
                 .collect::<anyhow::Result<Vec<i16>>>()?;
+            messages::reject_decode_flags(args)?;
             versions::run(args, name, &versions, output)
         }
         [name, ..] if !Path::new(name).exists() && *name != "-" => {

@@ -20,7 +20,7 @@ use crate::{
             ExportArgs, ExportFormat, applies_phrase,
             exchange_numbers::{self, NumberPolicy},
         },
-        support::{index_input, input, output::Output},
+        support::{index_input, output::Output, paste_input},
     },
     model::Truncation,
     redact::RedactionReport,
@@ -51,7 +51,7 @@ pub(super) fn run(
         ));
     }
     match inputs.as_slice() {
-        [path] if input::is_not_capture(path) || index_input::recognise(path).is_some() => {
+        [path] if paste_input::is_paste(path) || index_input::recognise(path).is_some() => {
             let mut given = args.exchange_options.given(&["request", "response"]);
             if !ranges.is_empty() {
                 given.insert(0, "exchange numbers".to_owned());
@@ -59,7 +59,7 @@ pub(super) fn run(
             if let Some(phrase) = applies_phrase(&given) {
                 return Err(anyhow!(
                     "{} is not a packet capture; {phrase} only to captures",
-                    input::name(path)
+                    paste_input::name(path)
                 ));
             }
             paste::run(args, path, format, output)

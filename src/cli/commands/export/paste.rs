@@ -12,7 +12,7 @@ use crate::{
         support::{
             index_input,
             output::{self, Output},
-            paste_input::{ItemHandler, PasteInput},
+            paste_input::{self, ItemHandler, PasteInput},
         },
     },
     model::{JsonLine, Truncation, Wording},
@@ -44,7 +44,7 @@ pub(super) fn run(
         _ => Err(anyhow!(
             "{} is not a packet capture; only captures can be exported as CSV, Parquet or \
              packets",
-            path.display()
+            paste_input::name(path)
         )),
     }
 }
@@ -150,7 +150,7 @@ fn write(
     mut document: Document,
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
-    let name = source_name(&[path.to_owned()]);
+    let name = source_name(&[paste_input::name(path).into()]);
     let limit = args.message_limit(format);
     let mut messages: Vec<PendingItem> = Vec::new();
     let mut n_messages = 0_usize;
