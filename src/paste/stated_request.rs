@@ -83,12 +83,12 @@ impl StatedRequest {
         if let Some(body) = body.take_if(|body| !body.tree.has_errors()) {
             return body;
         }
-        if !bare.tree.has_errors() {
-            return bare;
-        }
         let fits_after_size = bytes
             .get(4..)
             .is_some_and(|rest| !self.message(Framing::Bare, rest, source).tree.has_errors());
+        if !bare.tree.has_errors() && !(fits_after_size && names_api(Framing::Sized)) {
+            return bare;
+        }
         // A size prefix starts like the key of Produce, so a header after it is the better sign.
         let framing = if fits_after_size || names_api(Framing::Sized) {
             Framing::Sized

@@ -79,7 +79,9 @@ fn all_four_agree() {
             panic!("{case}: {screen}");
         };
         let copied: Json = serde_json::from_str(&copied).unwrap();
-        for member in ["kind", "name", "version", "size", "value"] {
+        for member in [
+            "kind", "name", "api", "version", "size", "value", "header", "body",
+        ] {
             assert_eq!(copied[member], expected[member], "{case}: {member}");
         }
         let messages = |json: &Json| -> Vec<Json> {
@@ -177,12 +179,12 @@ fn a_stated_request_overrides_and_reports_its_header() {
     };
     for text in [REQUEST, BARE_REQUEST, "0001 67 00000001 0001 6d"] {
         let json = decode(text);
-        assert_eq!(json["name"], "HeartbeatRequest", "{text}");
+        assert_eq!(json["api"], "Heartbeat", "{text}");
         assert_eq!(json["problems"], serde_json::json!([]), "{text}");
     }
     for text in [REQUEST, BARE_REQUEST] {
         let json = decode(&text.replace("000c 0000", "0304 0009"));
-        assert_eq!(json["name"], "HeartbeatRequest", "{text}");
+        assert_eq!(json["api"], "Heartbeat", "{text}");
         assert_eq!(json["problems"].as_array().unwrap().len(), 1, "{json}");
         let message = json["problems"][0]["message"].as_str().unwrap();
         assert!(message.ends_with("v9, but the request is decoded as Heartbeat v0"));
@@ -203,7 +205,7 @@ fn hex_is_an_argument_but_a_missing_file_is_not_hex() {
             );
         }
         let export = kafscope(&[words("export --format json"), hex].concat(), "");
-        assert_eq!(first_json(&export.stdout)["name"], "HeartbeatRequest");
+        assert_eq!(first_json(&export.stdout)["api"], "Heartbeat");
     }
     let diff = kafscope(&["diff", REQUEST, &REQUEST.replace("6d", "6e")], "");
     assert!(diff.stdout.contains("MemberId"), "{}", diff.stdout);
