@@ -158,15 +158,24 @@ fn hex_and_raw_files_open_like_pasted_messages() {
 }
 
 #[test]
-fn input_without_a_framed_message_is_printed_like_decode() {
-    for (path, expected) in [
-        ("samples/heartbeat-body.hex", "HeartbeatRequest     struct"),
-        ("samples/broker-log.txt", "a TLS handshake starts like this"),
+fn every_paste_opens_in_the_tui() {
+    for (input, expected) in [
+        ("samples/heartbeat-body.hex", "pasted: HeartbeatRequest"),
+        ("samples/control-batch.hex", "pasted: records"),
+        ("0000000a0012000000000001ffff", "command line: message 1"),
     ] {
-        let terminal = Terminal::start(&[path], 120, 40);
+        let mut terminal = Terminal::start(&[input], 120, 40);
         terminal.wait_for(expected);
-        assert!(terminal.end().success(), "{path}");
+        terminal.send("q");
+        assert!(terminal.end().success(), "{input}");
     }
+}
+
+#[test]
+fn input_without_bytes_is_printed_like_decode() {
+    let terminal = Terminal::start(&["samples/broker-log.txt"], 120, 40);
+    terminal.wait_for("a TLS handshake starts like this");
+    assert!(terminal.end().success());
 }
 
 #[test]

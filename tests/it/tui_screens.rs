@@ -757,7 +757,7 @@ fn decodes_a_message_as_another_version() {
     assert!(screen.contains("MetadataResponse message v9"), "{screen}");
     assert!(screen.contains("reinterpreted"), "{screen}");
     session.press("a <ctrl-u> n o n e <space> 9 <enter>");
-    assert!(session.screen(160, 50).contains("unknown API none"));
+    assert!(session.screen(160, 50).contains("none: unknown API name"));
     session.press("a <ctrl-u> c a p t u r e d <enter>");
     assert!(!session.screen(160, 50).contains("reinterpreted"));
 }
