@@ -113,6 +113,8 @@ struct ConnectionActivity {
     first_request: Option<i64>,
     /// Number of the last exchange that has both a request and a response.
     last_answered: Option<u32>,
+    /// Number of the last response whose correlation id no request has.
+    last_misnumbered: Option<u32>,
 }
 
 impl Activity {
@@ -138,6 +140,8 @@ impl Activity {
                 activity.end = activity.end.max(response.last_time);
                 if exchange.request.is_some() {
                     seen.last_answered = seen.last_answered.max(Some(exchange.n));
+                } else if exchange.status == Status::Unexpected {
+                    seen.last_misnumbered = Some(exchange.n);
                 }
             }
         }
@@ -183,6 +187,9 @@ fn report_unanswered(
     } else if has_gaps {
         let detail = "no response in the capture, which is missing bytes from this broker";
         (Severity::Note, detail)
+    } else if seen.last_misnumbered.is_some_and(|last| last > exchange.n) {
+        let detail = "no response with its correlation id, but a later one with an unknown id";
+        (Severity::Warning, detail)
     } else if seen.last_answered.is_some_and(|last| last > exchange.n) {
         let detail = "no response, although later requests on the connection were answered";
         (Severity::Warning, detail)
@@ -261,6 +268,10 @@ fn report_orphan_response(
     } else if exchange.status != Status::Unexpected {
         let detail = "the request may be in bytes from this client that could not be decoded";
         (Severity::Note, detail)
+    } else if has_byte_swapped_id(index, exchange) {
+        let detail = "no request on the connection has this correlation id; it is the id of an \
+                      unanswered request in little-endian byte order";
+        (Severity::Warning, detail)
     } else {
         let detail = "no request on the connection has this correlation id";
         (Severity::Warning, detail)
@@ -272,6 +283,17 @@ fn report_orphan_response(
     let subject = "response".to_owned();
     let kind = Kind::UnexpectedResponse;
     findings.add_with_cause(severity, kind, subject, occurrence, detail);
+}
+
+/// Whether a response has the correlation id of a recent unanswered request, with its bytes reversed.
+fn has_byte_swapped_id(index: &Index, response: &Exchange) -> bool {
+    const MAX_LOOKBACK: usize = 256;
+    let earlier = (1..response.n as usize).rev().take(MAX_LOOKBACK);
+    earlier.filter_map(|n| index.exchange(n)).any(|request| {
+        request.connection == response.connection
+            && request.response.is_none()
+            && request.correlation_id == response.correlation_id.swap_bytes()
+    })
 }
 
 /// Reports a request whose API key or version has no definition.

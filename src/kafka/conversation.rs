@@ -4,7 +4,7 @@ use super::resync::{Progress, Resynchroniser};
 use super::state::ConnectionState;
 use super::stream::{Mode, PerSide};
 use super::stream_start::StartDetector;
-use super::{ExchangeId, Hints, Side, StreamEvent, Window, framing};
+use super::{ExchangeId, Hints, Rules, Side, StreamEvent, Window, faulty_start, framing};
 use crate::schema::Catalogue;
 
 /// Finds the Kafka messages of one connection.
@@ -18,8 +18,12 @@ pub struct Conversation {
 impl Conversation {
     /// An unclassified connection, to be validated against the definitions in `catalogue`.
     pub fn new(catalogue: &'static Catalogue) -> Conversation {
+        Conversation::with_rules(catalogue, Rules::Current)
+    }
+
+    pub(crate) fn with_rules(catalogue: &'static Catalogue, rules: Rules) -> Conversation {
         Conversation {
-            state: ConnectionState::new(catalogue),
+            state: ConnectionState::new(catalogue, rules),
             start_detectors: PerSide::default(),
             resynchronisers: PerSide::default(),
         }
@@ -28,6 +32,11 @@ impl Conversation {
     /// The client's side, once it is known.
     pub fn client(&self) -> Option<Side> {
         self.state.client()
+    }
+
+    /// The server of an unclassified connection that may be Kafka if that server is a broker.
+    pub(crate) fn possible_server(&self) -> Option<Side> {
+        self.state.classification.possible_client().map(Side::other)
     }
 
     /// Confidence that the connection is Kafka, in percent.
@@ -176,17 +185,20 @@ impl Conversation {
                 if event.is_none() && self.state.streams[side].mode() == Mode::Resync {
                     return self.resync(side, window, other, exchange);
                 }
-                event
+                event.or_else(|| faulty_start::step(&mut self.state, side, window))
             }
             Mode::Framing if at == end && !stream.is_closed() => {
                 stream.set_idle_at(end);
                 None
             }
             Mode::Framing => {
-                let event = framing::next_event(&mut self.state, side, window, exchange);
+                let event =
+                    framing::next_event(&mut self.state, side, window, other.end(), exchange);
                 let stream = &mut self.state.streams[side];
                 if event.is_none() && stream.mode() == Mode::Framing {
-                    stream.set_idle_at(end);
+                    if !stream.is_size_undecided() {
+                        stream.set_idle_at(end);
+                    }
                     window.release(stream.position().unwrap_or(end).min(end));
                 }
                 event
@@ -208,10 +220,17 @@ impl Conversation {
         other: &mut W,
         exchange: ExchangeId,
     ) -> Option<StreamEvent> {
+        // The search would skip a faulty request and accept the one after it.
+        if let Some(event) = faulty_start::step(&mut self.state, side, window) {
+            self.resynchronisers[side].clear();
+            return Some(event);
+        }
         match self.resynchronisers[side].step(&mut self.state, side, window, other) {
             Progress::NotFound => None,
             Progress::Classified(event) => Some(event),
-            Progress::Resumed => framing::next_event(&mut self.state, side, window, exchange),
+            Progress::Resumed => {
+                framing::next_event(&mut self.state, side, window, other.end(), exchange)
+            }
         }
     }
 }

@@ -13,6 +13,12 @@ pub(super) const MAX_CANDIDATE_SIZE: u32 = 100 << 20;
 /// size can delay resynchronisation.
 pub(super) const MAX_MALFORMED_LEN: u32 = 1 << 20;
 
+/// Longest message that is measured again whenever more of it arrives, if its size is in doubt.
+pub(super) const MAX_SHORT_MESSAGE_LEN: u64 = 1 << 12;
+
+/// Bytes of an unclassified stream up to which its start may be recognised as a faulty request.
+pub(super) const MAX_FAULTY_START_LEN: u64 = 1 << 20;
+
 /// Exclusive bounds for unknown APIs, which rule out text and noise. New API keys are close to the
 /// known ones, vendor extensions are far above them, and both have few versions.
 pub(super) const MAX_API_KEY: i16 = 20_000;

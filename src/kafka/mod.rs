@@ -8,17 +8,20 @@
 //! - `framing` follows size prefixes while the message boundary is known;
 //! - `resync` searches for a boundary after a gap, or when the capture starts mid-stream.
 //!
+//! While the protocol is unknown, `faulty_start` also looks for a first request with a mistake.
+//!
 //! The stages share a `state::ConnectionState`: the position in each `stream`, the protocol and
 //! roles established so far (`detect`), and the pending requests (`correlate`). `validate` holds
 //! the stateless checks against the message definitions.
 //!
 //! Invariant: no message is invented. Bytes are reported as a message only if the preceding size
-//! prefixes lead to them, or if a definition consumes them exactly and other evidence agrees.
+//! prefixes lead to them, or if a definition or a valid header fits and other evidence agrees.
 
 mod compat;
 mod conversation;
 mod correlate;
 mod detect;
+mod faulty_start;
 mod framing;
 mod header;
 mod limits;
@@ -38,6 +41,18 @@ pub use correlate::MatchStatus;
 pub use detect::{Hints, Protocol, ProxyProtocolHeader};
 pub use header::RequestHeader;
 pub use window::Window;
+
+/// The rules by which messages are found.
+///
+/// Bookmark files of release 0.1.0 store exchange numbers, so [`Rules::FirstRelease`] must keep
+/// finding the same messages in the same order. Any rule that changes them must depend on this.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Rules {
+    #[default]
+    Current,
+    /// Those of release 0.1.0.
+    FirstRelease,
+}
 
 /// One end of a connection, and the stream that it sends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

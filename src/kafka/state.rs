@@ -3,26 +3,34 @@
 use super::correlate::{Correlator, RequestLoss};
 use super::detect::{Classification, OtherProtocol};
 use super::stream::{Mode, PerSide, Stream};
-use super::{Side, StreamEvent};
+use super::{Rules, Side, StreamEvent};
 use crate::schema::Catalogue;
 
 /// Everything established about a connection so far.
 #[derive(Debug)]
 pub(super) struct ConnectionState {
     pub(super) catalogue: &'static Catalogue,
+    rules: Rules,
     pub(super) streams: PerSide<Stream>,
     pub(super) classification: Classification,
     pub(super) correlator: Correlator,
 }
 
 impl ConnectionState {
-    pub(super) fn new(catalogue: &'static Catalogue) -> ConnectionState {
+    pub(super) fn new(catalogue: &'static Catalogue, rules: Rules) -> ConnectionState {
         ConnectionState {
             catalogue,
+            rules,
             streams: PerSide::default(),
             classification: Classification::default(),
             correlator: Correlator::new(catalogue),
         }
+    }
+
+    /// Whether to recover messages that have a wrong size, version or correlation id.
+    #[inline]
+    pub(super) fn tolerates_mistakes(&self) -> bool {
+        self.rules == Rules::Current
     }
 
     /// The client's side; `None` until the connection is known to be Kafka.

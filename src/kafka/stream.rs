@@ -59,6 +59,10 @@ pub(super) struct Stream {
     header_accepted: bool,
     /// Resynchronisation must discard its progress and start again at `position`.
     restart_search: bool,
+    /// The size of the frame at `position` is in doubt, and bytes from either side may settle it.
+    size_undecided: bool,
+    /// The sender has written a wrong size prefix, so each of its messages must be measured.
+    wrong_sizes: bool,
     closed: bool,
     has_data: bool,
     /// Every byte since the first one sent belongs to a message.
@@ -152,6 +156,23 @@ impl Stream {
     /// Skips further header checks for the current frame.
     pub(super) fn accept_header(&mut self) {
         self.header_accepted = true;
+    }
+
+    pub(super) fn is_size_undecided(&self) -> bool {
+        self.size_undecided
+    }
+
+    pub(super) fn set_size_undecided(&mut self, undecided: bool) {
+        self.size_undecided = undecided;
+    }
+
+    #[inline]
+    pub(super) fn has_wrong_sizes(&self) -> bool {
+        self.wrong_sizes
+    }
+
+    pub(super) fn mark_wrong_size(&mut self) {
+        self.wrong_sizes = true;
     }
 
     /// Whether `at` is the start of the next frame, none of which has been read.

@@ -125,6 +125,10 @@ impl StartDetector {
             return Break(Some(state.accept_as_kafka(side, 80)));
         }
         suggest_unknown(state, side, at, window);
+        // `faulty_start` may still accept the stream, for example once the broker is known.
+        let n_replied = other.end() - other.start();
+        let is_retained = state.tolerates_mistakes()
+            && (n_replied == 0 || window.end() - at + n_replied <= limits::MAX_SHORT_MESSAGE_LEN);
         let stream = &mut state.streams[side];
         let end = frame_end(at, window);
         // The size of a frame with gaps may be noise, and the bytes buffered after any frame are
@@ -133,7 +137,7 @@ impl StartDetector {
             || window.end() > end + limits::MAX_UNCLASSIFIED_BYTES
         {
             stream.resync_from(at);
-        } else if stream.is_closed() {
+        } else if stream.is_closed() && !is_retained {
             stream.ignore_rest();
         }
         self.back_off(window, other);

@@ -36,6 +36,8 @@ pub struct SegmentParser {
     unsupported_links: Vec<LinkType>,
     /// Those that have not been reported yet.
     unreported_links: Vec<UnsupportedLink>,
+    /// Skips the encapsulations that release 0.1.0 did not read.
+    is_first_release: bool,
 }
 
 /// A link type that cannot be dissected.
@@ -51,6 +53,14 @@ impl SegmentParser {
     /// Creates a parser that has seen no packets.
     pub fn new() -> SegmentParser {
         SegmentParser::default()
+    }
+
+    /// A parser that finds the same segments as release 0.1.0, whose bookmark files depend on them.
+    pub(crate) fn as_of_first_release() -> SegmentParser {
+        SegmentParser {
+            is_first_release: true,
+            ..SegmentParser::default()
+        }
     }
 
     /// The TCP segment in a packet, if there is one.

@@ -11,6 +11,7 @@ use super::pipeline::{MorePackets, SegmentBatch, SummaryQueue};
 use super::tls::{DecryptedRecords, TlsStage};
 use crate::capture::Capture;
 use crate::flow::{NextBatch, Reassembler};
+use crate::kafka::Rules;
 
 /// The accumulated time without packets after which a live capture counts as paused.
 const IDLE_TIMEOUT: Duration = Duration::from_millis(1500);
@@ -33,13 +34,14 @@ impl<'s, 'a> Indexer<'s, 'a> {
     pub(super) fn new(
         capture: &'a Capture,
         options: &'a Options,
+        rules: Rules,
         decrypted: &'a DecryptedRecords,
         summaries: SummaryQueue<'s, 'a>,
     ) -> Self {
         Indexer {
             capture,
             flows: Reassembler::new(),
-            connections: ConnectionTable::new(options),
+            connections: ConnectionTable::new(options, rules),
             tls: TlsStage::new(capture, options.keylog.as_ref(), decrypted),
             summaries,
             packets_read: 0,

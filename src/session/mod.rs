@@ -18,6 +18,7 @@ mod excerpt;
 mod index;
 mod indexer;
 mod pipeline;
+mod position;
 mod redaction;
 mod retrieve;
 mod stream_event;
@@ -34,6 +35,7 @@ pub use index::{
     Connection, Disorder, Exchange, FirstBytes, Index, Kind, ListId, Message, NameId, Note,
     ProxyHeader, Status, Subject, Termination, TlsFacts,
 };
+pub(crate) use position::Position;
 pub(crate) use redaction::write_redacted_capture;
 pub use retrieve::{DecodedMessage, Origin, ReassembledMessage};
 pub use summary::{Facts, NoSummary, SchemaSummariser, Summariser};
@@ -54,6 +56,7 @@ use std::thread;
 use std::time::Duration;
 
 use crate::explain::Cluster;
+use crate::kafka::Rules;
 use crate::schema::Catalogue;
 use indexer::Indexer;
 use pipeline::{
@@ -100,6 +103,7 @@ pub struct Progress {
 pub struct Session {
     capture: Capture,
     options: Options,
+    rules: Rules,
     index: RwLock<Index>,
     /// Readers hold this while they wait for `index`, so the indexing thread can let them go first.
     reader_gate: RwLock<()>,
@@ -134,6 +138,7 @@ impl Session {
         Session {
             capture,
             options,
+            rules: Rules::Current,
             index: RwLock::default(),
             reader_gate: RwLock::default(),
             decrypted: DecryptedRecords::default(),
@@ -200,7 +205,8 @@ impl Session {
 
     /// Indexes `packets`. Returns [`PacketOrder::Timestamp`] if indexing must restart, sorted.
     fn run_pass(&self, packets: OrderedPackets, summariser: &mut dyn Summariser) -> PacketOrder {
-        let reader = SegmentReader::new(&self.capture, &self.options.ports, packets);
+        let reader =
+            SegmentReader::new(&self.capture, &self.options.ports, packets).with_rules(self.rules);
         let read_ahead = match tls::waits_for_secrets(&self.capture) {
             // The secrets that a connection finds must not depend on thread timing.
             true => ReadAhead::Disabled,
@@ -214,7 +220,13 @@ impl Session {
                 scope.spawn(|| scheduler.run_worker());
             }
             let summaries = SummaryQueue::new(&scheduler);
-            let indexer = Indexer::new(&self.capture, &self.options, &self.decrypted, summaries);
+            let indexer = Indexer::new(
+                &self.capture,
+                &self.options,
+                self.rules,
+                &self.decrypted,
+                summaries,
+            );
             self.index_batches(indexer, &scheduler)
         })
     }

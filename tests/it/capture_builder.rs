@@ -128,6 +128,11 @@ impl Traffic {
         next[side] = next[side].wrapping_add(n);
     }
 
+    /// Adds a connection that was opened before the capture began.
+    pub(crate) fn join(&mut self, connection: u8) {
+        self.next.insert(connection, [1_001, 5_001]);
+    }
+
     /// Sends raw bytes, opening the connection first if necessary.
     pub(crate) fn send(&mut self, connection: u8, direction: Direction, bytes: &[u8]) {
         if let Entry::Vacant(entry) = self.next.entry(connection) {

@@ -55,6 +55,8 @@ pub(in crate::kafka) struct Classification {
     /// The protocol to report if the connection never turns out to be Kafka.
     fallback: Option<OtherProtocol>,
     other_reported: bool,
+    /// The side whose first bytes would count as a request if its peer were a known broker.
+    possible_client: Option<Side>,
 }
 
 impl Classification {
@@ -101,6 +103,15 @@ impl Classification {
         {
             self.fallback = Some(other);
         }
+    }
+
+    pub(in crate::kafka) fn set_possible_client(&mut self, side: Side) {
+        self.possible_client = Some(side);
+    }
+
+    /// The side that may yet be accepted as the client, if the connection is unclassified.
+    pub(in crate::kafka) fn possible_client(&self) -> Option<Side> {
+        self.possible_client.filter(|_| self.client.is_none())
     }
 
     /// Reports the suggested protocol, once, if the connection ended unclassified.

@@ -1,10 +1,16 @@
 //! Lenient header checks for a frame that the preceding size prefix led to.
 
+use std::ops::Range;
+
 use crate::kafka::header::{FIXED_HEADER_LEN, HeaderFit, MAX_HEADER_LEN, RequestHeader};
 use crate::kafka::state::ConnectionState;
+use crate::kafka::validate::{self, SchemaFit};
 use crate::kafka::window::{captured_prefix, ends_segment, read_array, read_i32, read_u32};
 use crate::kafka::{Side, Window, limits};
 use crate::schema::ApiKey;
+
+/// The latest pending requests that a response with a wrong correlation id is compared with.
+const MAX_COMPARED_REQUESTS: usize = 16;
 
 /// Whether a request header is well formed and names a known or conceivable API version.
 #[inline]
@@ -66,6 +72,47 @@ pub(super) fn may_be_malformed_request(
         (0..=limits::MAX_SUCCESSOR_STEP).contains(&step)
     });
     continues_ids || ApiKey(header.api_key).name().is_some()
+}
+
+/// Whether the next frame from `side` may be a response despite its unknown correlation id, because
+/// a response is due and the stream has been in step since its start or the previous response.
+pub(super) fn may_be_misnumbered_response(
+    state: &ConnectionState,
+    side: Side,
+    frame_len: u32,
+) -> bool {
+    let is_in_step =
+        state.streams[side].is_lossless() || state.correlator.last_response_id().is_some();
+    state.tolerates_mistakes()
+        && state.client() == Some(side.other())
+        && is_in_step
+        && state.correlator.pending().len() > 0
+        && frame_len <= limits::MAX_MALFORMED_LEN
+}
+
+/// Whether such a frame is complete, and was either sent on its own or fits a pending request.
+pub(super) fn is_misnumbered_response(
+    state: &ConnectionState,
+    frame: Range<u64>,
+    window: &mut impl Window,
+) -> bool {
+    if window.end() < frame.end || window.lost(frame.clone()).is_some() {
+        return false;
+    }
+    if window.starts_segment(frame.start) && ends_segment(frame.end, window) {
+        return true;
+    }
+    let bytes = window.bytes(frame.start, (frame.end - frame.start) as usize);
+    let pending = state.correlator.pending();
+    let n_older = pending.len().saturating_sub(MAX_COMPARED_REQUESTS);
+    let mut apis = pending
+        .iter()
+        .skip(n_older)
+        .filter_map(|request| request.api);
+    apis.any(|(api_key, version)| {
+        let fit = validate::response_fit(state.catalogue, bytes, api_key, version);
+        matches!(fit, SchemaFit::Exact(_))
+    })
 }
 
 /// Whether `end` is the end of a segment or the start of another request; `None` if too few bytes

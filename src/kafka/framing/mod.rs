@@ -4,6 +4,7 @@
 mod bad_length;
 mod header_check;
 mod request;
+mod wrong_size;
 
 use std::ops::ControlFlow::{self, Break, Continue};
 
@@ -13,8 +14,10 @@ use super::stream::Mode;
 use super::window::read_u32;
 use super::{ExchangeId, Frame, Side, StreamEvent, Window, limits};
 use bad_length::FrameEnd;
+use wrong_size::Length;
 
 pub(super) use header_check::is_request_boundary;
+pub(super) use wrong_size::is_common_mistake;
 
 /// `Break(Some(_))` reports an event; `Break(None)` waits for more bytes.
 type Step<T = ()> = ControlFlow<Option<StreamEvent>, T>;
@@ -43,11 +46,13 @@ impl FrameOrigin {
     }
 }
 
-/// Reads frames from `side` until one produces an event or more bytes are needed.
+/// Reads frames from `side` until one produces an event or more bytes are needed. `other_end` is the
+/// current end of the opposite stream.
 pub(super) fn next_event(
     state: &mut ConnectionState,
     side: Side,
     window: &mut impl Window,
+    other_end: u64,
     exchange: ExchangeId,
 ) -> Option<StreamEvent> {
     loop {
@@ -58,7 +63,7 @@ pub(super) fn next_event(
             other_end: window.met(at),
             exchange,
         };
-        if let Break(event) = read_frame(state, origin, window) {
+        if let Break(event) = read_frame(state, origin, other_end, window) {
             return event;
         }
     }
@@ -75,6 +80,14 @@ pub(super) fn read_in_segment<T>(
 ) -> Option<T> {
     let size = u32::from_be_bytes(*segment.first_chunk()?);
     let bytes = segment.get(..usize::try_from(size).ok()?.checked_add(4)?)?;
+    // The rest of the segment may belong to a first message whose size is too small.
+    if state.streams[origin.side].has_wrong_sizes()
+        || bytes.len() < segment.len()
+            && wrong_size::is_first_message(state, origin.side)
+            && state.tolerates_mistakes()
+    {
+        return None;
+    }
     let frame = origin.frame(size + 4, size + 4);
     let emitted = if state.client() == Some(frame.side) {
         let (header, fit) = RequestHeader::read(state.catalogue, bytes, frame.len)?;
@@ -103,15 +116,35 @@ pub(super) fn read_in_segment<T>(
 }
 
 /// Reads one frame. Continues if the frame was skipped without an event.
-fn read_frame(state: &mut ConnectionState, origin: FrameOrigin, window: &mut impl Window) -> Step {
+fn read_frame(
+    state: &mut ConnectionState,
+    origin: FrameOrigin,
+    other_end: u64,
+    window: &mut impl Window,
+) -> Step {
     let FrameOrigin { side, at, .. } = origin;
-    if state.streams[side].frame_len() == 0 {
-        if !state.correlator.in_raw_sasl()
-            && let Some(event) = read_in_segment(state, origin, window.segment(at), |event| event)
-        {
-            return Break(Some(event));
+    state.streams[side].set_size_undecided(false);
+    let is_new = state.streams[side].frame_len() == 0;
+    if is_new
+        && !state.correlator.in_raw_sasl()
+        && let Some(event) = read_in_segment(state, origin, window.segment(at), |event| event)
+    {
+        return Break(Some(event));
+    }
+    let length = wrong_size::check(state, side, at, other_end, window);
+    let stream = &mut state.streams[side];
+    match length {
+        Length::AsDeclared if is_new => read_size(state, side, at, window)?,
+        Length::AsDeclared => {}
+        Length::Measured(len) => {
+            stream.mark_wrong_size();
+            stream.set_frame_len(len);
+            return consume(state, origin, false, window);
         }
-        read_size(state, side, at, window)?;
+        Length::Undecided => {
+            stream.set_size_undecided(true);
+            return Break(None);
+        }
     }
     let end = at + u64::from(state.streams[side].frame_len());
     let is_malformed = await_frame(state, side, at, window)?;
@@ -177,6 +210,13 @@ fn await_frame(
         }
         state.streams[side].accept_header();
         return Break(None);
+    }
+    if header_check::may_be_misnumbered_response(state, side, frame_len) {
+        return match header_check::is_misnumbered_response(state, at..end, window) {
+            true => Continue(false),
+            false if is_arriving && window.starts_segment(at) => Break(None),
+            false => lose_framing(state, side, at, at),
+        };
     }
     if !header_check::may_be_malformed_request(state, side, at, frame_len, window) {
         return lose_framing(state, side, at, at);

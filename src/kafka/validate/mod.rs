@@ -1,10 +1,12 @@
 //! Stateless checks of whether bytes are a Kafka message: exact fit to a definition, plausibility
 //! of the field values, and byte signatures of particular messages.
 
+mod measurement;
 mod plausibility;
 mod schema_fit;
 mod signatures;
 
+pub(super) use measurement::{Measurement, measure_request, measure_response};
 pub(super) use plausibility::{MIN_NAME_LEN, Plausibility, is_fetch_response_prefix};
 pub(super) use schema_fit::{
     ResponseEvidence, SchemaFit, any_response_fits, any_response_is_distinctive,

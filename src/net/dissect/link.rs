@@ -81,7 +81,7 @@ pub(in crate::net) fn read(
         CISCO_HDLC => payload(parser, ether_type_at(frame, 2)?, frame.skip(4)),
         NFLOG => ip::read(parser, nflog(frame)?),
         RAW | RAW_BSD | RAW_OPENBSD | IPV4 | IPV6 => ip::read(parser, frame),
-        PKTAP | PKTAP_DARWIN => pktap(parser, link, frame),
+        PKTAP | PKTAP_DARWIN if !parser.is_first_release => pktap(parser, link, frame),
         _ => {
             parser.note_unsupported(link, frame.packet);
             None

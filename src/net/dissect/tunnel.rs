@@ -88,7 +88,7 @@ fn gre(parser: &mut SegmentParser, frame: Frame<'_>, bytes: &[u8]) -> Option<Seg
             let inner = frame.tunnel(header_len + erspan_len)?;
             let frame_type = (bytes.get(header_len + 10)? >> 2) & 0x1f;
             match frame_type {
-                ERSPAN_FRAME_IP => ip::read(parser, inner),
+                ERSPAN_FRAME_IP if !parser.is_first_release => ip::read(parser, inner),
                 _ => link::ethernet(parser, inner),
             }
         }
@@ -123,7 +123,9 @@ fn udp(parser: &mut SegmentParser, frame: Frame<'_>, bytes: &[u8]) -> Option<Seg
             let header_len = gtp_u(payload)?;
             ip::read(parser, frame.tunnel(UDP_HEADER_LEN + header_len)?)
         }
-        (TZSP, payload) => link::ethernet(parser, frame.tunnel(UDP_HEADER_LEN + tzsp(payload)?)?),
+        (TZSP, payload) if !parser.is_first_release => {
+            link::ethernet(parser, frame.tunnel(UDP_HEADER_LEN + tzsp(payload)?)?)
+        }
         (MPLS_OVER_UDP, _) => link::mpls(parser, frame.tunnel(UDP_HEADER_LEN)?),
         _ => None,
     }

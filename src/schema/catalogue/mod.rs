@@ -1,6 +1,7 @@
 //! All known definitions, indexed by name and API key. They are parsed and compiled on first use.
 
 mod api_names;
+mod first_release;
 mod response_shapes;
 
 use std::{borrow::Cow, sync::OnceLock};

@@ -1,12 +1,12 @@
 //! Drives the `kafka` layer to find messages: in a connection's backlog (the general path), or
 //! directly in a segment that holds complete messages (the fast path).
 
-use foldhash::HashSet;
+use foldhash::{HashMap, HashSet};
 
 use super::backlog::{BacklogWindow, Scratch, SegmentAt};
 use super::rows::RowWriter;
 use super::streams::KafkaStreams;
-use crate::flow::{Both, End, Endpoint, FlowId, Run};
+use crate::flow::{Both, End, Endpoint, Run, StreamStats};
 use crate::kafka::{ExchangeId, Hints, Side, StreamEvent};
 use crate::session::index::Index;
 use crate::session::stream_event::side_of;
@@ -14,14 +14,23 @@ use crate::session::stream_event::side_of;
 /// The confidence, in percent, at which a connection's server is remembered as a broker.
 const MIN_BROKER_CONFIDENCE: u8 = 80;
 
+/// Ended connections that are kept in case their server turns out to be a broker.
+const MAX_UNDECIDED_CONNECTIONS: usize = 1024;
+
+/// The most bytes that such a connection may have carried.
+const MAX_UNDECIDED_BYTES: u64 = 1 << 16;
+
 /// The framing state shared by all connections.
 #[derive(Default)]
 pub(super) struct Framer {
     /// Addresses that have acted as Kafka servers.
     brokers: HashSet<Endpoint>,
+    /// Ended connections that may hold a faulty request, by server, with their final counts.
+    undecided: HashMap<Endpoint, Vec<(KafkaStreams, Both<StreamStats>)>>,
+    n_undecided: usize,
     scratch: Both<Scratch>,
     /// The connection whose bytes are in `scratch`.
-    scratch_owner: Option<FlowId>,
+    scratch_owner: Option<u32>,
 }
 
 impl Framer {
@@ -31,12 +40,12 @@ impl Framer {
         streams: &mut KafkaStreams,
         rows: &mut RowWriter<'_, '_, '_>,
     ) {
-        if self.scratch_owner != Some(streams.flow) {
-            self.scratch_owner = Some(streams.flow);
-            self.scratch.a.invalidate();
-            self.scratch.b.invalidate();
-        }
         loop {
+            if self.scratch_owner != Some(streams.connection_idx) {
+                self.scratch_owner = Some(streams.connection_idx);
+                self.scratch.a.invalidate();
+                self.scratch.b.invalidate();
+            }
             let hints = self.hints(streams, rows.index);
             let mut a = BacklogWindow {
                 capture: rows.capture,
@@ -54,11 +63,42 @@ impl Framer {
             };
             if let StreamEvent::Client { side } = event
                 && streams.conversation.confidence() >= MIN_BROKER_CONFIDENCE
+                && let Some(server) = rows.index.endpoint(streams.connection_idx, side.other())
             {
-                let server = rows.index.endpoint(streams.connection_idx, side.other());
-                self.brokers.extend(server);
+                self.add_broker(server, rows);
             }
             rows.record(streams, &event);
+        }
+    }
+
+    /// Keeps an ended connection that would be Kafka if its server were a known broker.
+    pub(super) fn retain_if_undecided(
+        &mut self,
+        streams: KafkaStreams,
+        counts: Both<StreamStats>,
+        index: &Index,
+    ) {
+        if let Some(side) = streams.conversation.possible_server()
+            && let Some(server) = index.endpoint(streams.connection_idx, side)
+            && !self.brokers.contains(&server)
+            && self.n_undecided < MAX_UNDECIDED_CONNECTIONS
+            && counts.a.bytes + counts.b.bytes <= MAX_UNDECIDED_BYTES
+        {
+            self.n_undecided += 1;
+            let connections = self.undecided.entry(server).or_default();
+            connections.push((streams, counts));
+        }
+    }
+
+    /// Remembers a broker, and reconsiders the earlier connections to it.
+    fn add_broker(&mut self, server: Endpoint, rows: &mut RowWriter<'_, '_, '_>) {
+        if !self.brokers.insert(server) {
+            return;
+        }
+        for (mut streams, counts) in self.undecided.remove(&server).unwrap_or_default() {
+            self.n_undecided -= 1;
+            self.index_backlog(&mut streams, rows);
+            rows.finish_connection(&mut streams, counts);
         }
     }
 

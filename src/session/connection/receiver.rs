@@ -6,7 +6,7 @@ use super::streams::KafkaStreams;
 use super::transport::Transport;
 use crate::capture::{Capture, FileOffset, Piece};
 use crate::flow::{Both, Close, End, Endpoint, FlowId, GapCause, Receiver, Run, StreamStats};
-use crate::kafka::{Conversation, Hints, Side};
+use crate::kafka::{Conversation, Hints, Rules, Side};
 use crate::session::Options;
 use crate::session::index::{Connection, Subject};
 use crate::session::stream_event::{StreamEvent, side_of};
@@ -19,6 +19,7 @@ const PREFETCH_LEN: usize = 48;
 /// The open connections and the framing state that they share.
 pub(crate) struct ConnectionTable<'a> {
     options: &'a Options,
+    rules: Rules,
     /// Indexed by flow id.
     slots: Vec<Option<Box<OpenConnection>>>,
     framer: Framer,
@@ -30,9 +31,10 @@ struct OpenConnection {
 }
 
 impl<'a> ConnectionTable<'a> {
-    pub(crate) fn new(options: &'a Options) -> ConnectionTable<'a> {
+    pub(crate) fn new(options: &'a Options, rules: Rules) -> ConnectionTable<'a> {
         ConnectionTable {
             options,
+            rules,
             slots: Vec::new(),
             framer: Framer::default(),
         }
@@ -131,9 +133,11 @@ impl Receiver for FlowReceiver<'_, '_, '_> {
         let client = hints.initiator.unwrap_or(likely_server.other());
         let connection = Connection::new(ends, client, initiator.is_some());
         let streams = KafkaStreams {
-            flow,
             connection_idx: self.rows.index.add_connection(connection),
-            conversation: Conversation::new(self.connections.options.catalogue),
+            conversation: Conversation::with_rules(
+                self.connections.options.catalogue,
+                self.connections.rules,
+            ),
             backlogs: Both::default(),
             hints,
         };
@@ -219,6 +223,7 @@ impl Receiver for FlowReceiver<'_, '_, '_> {
         }
         framer.index_backlog(&mut streams, &mut self.rows);
         self.rows.finish_connection(&mut streams, counts);
+        framer.retain_if_undecided(streams, counts, self.rows.index);
     }
 
     fn bytes(&self, place: FileOffset, len: u32) -> &[u8] {

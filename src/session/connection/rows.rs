@@ -44,6 +44,7 @@ impl<'w, 's, 'a> RowWriter<'w, 's, 'a> {
                 answered,
             } => {
                 let row = self.add_request(connection, &extent_of(frame), head, *answered);
+                self.count_oversized_prefix(streams, frame, row);
                 self.queue_summary(streams, frame, row, MessageKind::Request(*head));
             }
             StreamEvent::Response {
@@ -54,11 +55,7 @@ impl<'w, 's, 'a> RowWriter<'w, 's, 'a> {
             } => {
                 let kind = self.add_response(&extent_of(frame), request, *standing);
                 self.update_confidence(streams);
-                if self.has_wrong_size_prefix(streams, frame)
-                    && let Some(row) = self.index.row_mut(request.ticket.0)
-                {
-                    row.problems += 1;
-                }
+                self.count_oversized_prefix(streams, frame, request.ticket.0);
                 self.queue_summary(streams, frame, request.ticket.0, kind);
             }
             StreamEvent::Response {
@@ -272,13 +269,20 @@ impl<'w, 's, 'a> RowWriter<'w, 's, 'a> {
         }
     }
 
-    /// Whether a complete frame has a different length than its size prefix states.
-    fn has_wrong_size_prefix(&self, streams: &KafkaStreams, frame: &Frame) -> bool {
+    /// Counts a problem if a complete frame is shorter than its size prefix states. The summariser
+    /// cannot tell that from a truncated capture.
+    fn count_oversized_prefix(&mut self, streams: &KafkaStreams, frame: &Frame, row: u32) {
         let backlog = streams.backlog(frame.side);
-        let pieces = backlog.pieces(self.capture, frame.at..frame.at + 4);
-        let size: Vec<u8> = pieces.flatten().copied().collect();
-        let size = size.first_chunk().copied().map(u32::from_be_bytes);
-        frame.had == frame.len && size.is_some_and(|size| size != frame.len - 4)
+        let prefix = backlog
+            .pieces(self.capture, frame.at..frame.at + 4)
+            .flatten();
+        let size = prefix.fold(0, |size, &byte| size << 8 | u32::from(byte));
+        if frame.had == frame.len
+            && size > frame.len - 4
+            && let Some(row) = self.index.row_mut(row)
+        {
+            row.problems += 1;
+        }
     }
 
     fn queue_summary(

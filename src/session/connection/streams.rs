@@ -1,14 +1,13 @@
 //! The two plaintext streams of a connection and their Kafka protocol state.
 
 use super::backlog::Backlog;
-use crate::flow::{Both, End, FlowId, Run};
+use crate::flow::{Both, End, Run};
 use crate::kafka::{Conversation, Hints, Side};
 use crate::session::stream_event::{StreamEvent, end_of, side_of};
 use crate::session::tls::Plaintext;
 
 /// The state of a connection above the transport.
 pub(super) struct KafkaStreams {
-    pub(super) flow: FlowId,
     /// Zero-based position of the connection in the index.
     pub(super) connection_idx: u32,
     pub(super) conversation: Conversation,

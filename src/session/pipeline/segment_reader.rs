@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use crate::capture::{Capture, Note, Packet, Step};
 use crate::flow::{EndpointPairs, Nat, Sender, Translation};
+use crate::kafka::Rules;
 use crate::net::{Hop, Segment, SegmentParser, UnsupportedLink, plain_segment};
 
 use super::order::{OrderedPackets, PacketOrder};
@@ -82,6 +83,14 @@ impl<'a> SegmentReader<'a> {
             nat: Nat::default(),
             more: MorePackets::Yes,
         }
+    }
+
+    /// Reads only the encapsulations that `rules` include.
+    pub(crate) fn with_rules(mut self, rules: Rules) -> SegmentReader<'a> {
+        if rules == Rules::FirstRelease {
+            self.reader = SegmentParser::as_of_first_release();
+        }
+        self
     }
 
     /// Reads the next batch. If the input was idle last time, first waits briefly for more data.

@@ -123,6 +123,10 @@ impl App {
         &self.bookmarks
     }
 
+    pub(super) fn bookmarks_mut(&mut self) -> &mut Bookmarks {
+        &mut self.bookmarks
+    }
+
     /// Restores the bookmarks of an earlier run.
     pub fn set_bookmarks(&mut self, bookmarks: Bookmarks) {
         self.bookmarks = bookmarks;

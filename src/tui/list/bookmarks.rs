@@ -1,7 +1,7 @@
 //! Bookmarked exchanges with their notes, and the file that stores them.
 //!
 //! The file is kept next to the capture so that the two can be moved together. It has one JSON
-//! object per line, keyed by exchange number: `{"n":12,"note":"first rebalance"}`.
+//! object per line, which `docs/TUI.md` describes.
 
 use std::{
     collections::BTreeMap,
@@ -9,15 +9,80 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use serde_json::{Value as Json, json};
+use serde::{Deserialize, Serialize};
 
-use crate::{session::BOOKMARKS_EXTENSION, tui::Step};
+use crate::{
+    session::{BOOKMARKS_EXTENSION, Position},
+    tui::Step,
+};
+
+/// The format version of new lines. Lines of version 1 do not state theirs.
+const VERSION: u32 = 2;
 
 /// The bookmarks of one capture.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Bookmarks {
-    /// Notes by zero-based exchange index.
-    notes: BTreeMap<usize, String>,
+    /// By zero-based exchange index.
+    attached: BTreeMap<usize, Bookmark>,
+    /// Those whose exchange has not been found, each with its last known index.
+    detached: Vec<(usize, Bookmark)>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Bookmark {
+    note: String,
+    anchor: Anchor,
+}
+
+/// What identifies the exchange of a bookmark.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::tui) enum Anchor {
+    /// The number that release 0.1.0 gave it.
+    FirstReleaseNumber,
+    /// Its current number.
+    Number,
+    Position(Position),
+}
+
+/// A line of the file.
+#[derive(Serialize, Deserialize)]
+struct Line {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    version: Option<u32>,
+    n: usize,
+    note: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    position: Option<Position>,
+}
+
+impl Line {
+    fn new(idx: usize, bookmark: &Bookmark) -> Line {
+        let (version, position) = match bookmark.anchor {
+            Anchor::FirstReleaseNumber => (None, None),
+            Anchor::Number => (Some(VERSION), None),
+            Anchor::Position(position) => (Some(VERSION), Some(position)),
+        };
+        Line {
+            version,
+            n: idx + 1,
+            note: Some(bookmark.note.clone()),
+            position,
+        }
+    }
+
+    /// The exchange index and bookmark in `text`, or what is wrong with it.
+    fn parse(text: &str) -> Result<(usize, Bookmark), &'static str> {
+        const INVALID: &str = "is not a valid bookmark";
+        let line: Line = serde_json::from_str(text).map_err(|_| INVALID)?;
+        let anchor = match line.version {
+            None | Some(1) => Anchor::FirstReleaseNumber,
+            Some(VERSION) => line.position.map_or(Anchor::Number, Anchor::Position),
+            Some(_) => return Err("has an unsupported format version"),
+        };
+        let note = line.note.unwrap_or_default();
+        let idx = line.n.checked_sub(1).ok_or(INVALID)?;
+        Ok((idx, Bookmark { note, anchor }))
+    }
 }
 
 impl Bookmarks {
@@ -29,7 +94,8 @@ impl Bookmarks {
         capture.with_file_name(name)
     }
 
-    /// Reads a bookmark file. A missing file means no bookmarks.
+    /// Reads a bookmark file. A missing file means no bookmarks. The exchange numbers are those
+    /// stored; the TUI corrects them once it has the capture.
     ///
     /// # Errors
     /// The file cannot be read or contains an invalid line.
@@ -40,19 +106,19 @@ impl Bookmarks {
             }
             read => read?,
         };
-        let mut notes = BTreeMap::new();
+        let mut bookmarks = Bookmarks::default();
         for (line, number) in text.lines().zip(1..).filter(|(line, _)| !line.is_empty()) {
-            let invalid = || {
-                let message = format!("{}: line {number} is not a valid bookmark", file.display());
+            let (idx, bookmark) = Line::parse(line).map_err(|fault| {
+                let message = format!("{}: line {number} {fault}", file.display());
                 io::Error::new(io::ErrorKind::InvalidData, message)
-            };
-            let json: Json = serde_json::from_str(line).map_err(|_| invalid())?;
-            let n = json.get("n").and_then(Json::as_u64).ok_or_else(invalid)?;
-            let note = json.get("note").and_then(Json::as_str).unwrap_or_default();
-            let n = usize::try_from(n).ok().and_then(|n| n.checked_sub(1));
-            notes.insert(n.ok_or_else(invalid)?, note.to_owned());
+            })?;
+            // Lines of different versions can have the same number and mean different exchanges.
+            let displaced = bookmarks.attached.insert(idx, bookmark);
+            bookmarks
+                .detached
+                .extend(displaced.map(|other| (idx, other)));
         }
-        Ok(Bookmarks { notes })
+        Ok(bookmarks)
     }
 
     /// Writes the bookmark file, or deletes it if there are no bookmarks.
@@ -60,38 +126,40 @@ impl Bookmarks {
     /// # Errors
     /// The file cannot be written or deleted.
     pub fn write(&self, file: &Path) -> io::Result<()> {
-        if self.notes.is_empty() {
+        if self.attached.is_empty() && self.detached.is_empty() {
             return match fs::remove_file(file) {
                 Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
                 _ => Ok(()),
             };
         }
-        let lines: String = self
-            .notes
-            .iter()
-            .map(|(idx, note)| format!("{}\n", json!({ "n": idx + 1, "note": note })))
-            .collect();
+        let detached = self.detached.iter().map(|(idx, bookmark)| (idx, bookmark));
+        let mut lines = String::new();
+        for (&idx, bookmark) in detached.chain(&self.attached) {
+            lines += &serde_json::to_string(&Line::new(idx, bookmark))?;
+            lines.push('\n');
+        }
         fs::write(file, lines)
     }
 
     /// The note on an exchange; `None` if it is not bookmarked.
     pub fn note(&self, idx: usize) -> Option<&str> {
-        self.notes.get(&idx).map(String::as_str)
+        Some(&self.attached.get(&idx)?.note)
     }
 
     /// Bookmarks an exchange, replacing any previous note.
     pub fn set(&mut self, idx: usize, note: String) {
-        self.notes.insert(idx, note);
+        let anchor = Anchor::Number;
+        self.attached.insert(idx, Bookmark { note, anchor });
     }
 
     /// Removes a bookmark and returns whether it existed.
     pub fn remove(&mut self, idx: usize) -> bool {
-        self.notes.remove(&idx).is_some()
+        self.attached.remove(&idx).is_some()
     }
 
     /// The bookmarked exchanges in ascending order.
     pub fn all(&self) -> impl DoubleEndedIterator<Item = usize> + '_ {
-        self.notes.keys().copied()
+        self.attached.keys().copied()
     }
 
     /// The nearest bookmark after or before exchange `idx`.
@@ -106,6 +174,67 @@ impl Bookmarks {
     pub(crate) fn filter(&self) -> Option<String> {
         let numbers: Vec<String> = self.all().map(|idx| (idx + 1).to_string()).collect();
         (!numbers.is_empty()).then(|| format!("n in [{}]", numbers.join(", ")))
+    }
+
+    /// Gives the bookmarks that have only a current number the position of that exchange index.
+    pub(in crate::tui) fn anchor_new(&mut self, position_of: impl Fn(usize) -> Option<Position>) {
+        for (&idx, bookmark) in &mut self.attached {
+            if bookmark.anchor == Anchor::Number {
+                bookmark.anchor = position_of(idx).map_or(Anchor::Number, Anchor::Position);
+            }
+        }
+    }
+
+    /// Hides the bookmarks whose number may be out of date until they are attached again.
+    pub(in crate::tui) fn detach_all(&mut self) {
+        let is_anchored = |_: &usize, bookmark: &mut Bookmark| bookmark.anchor != Anchor::Number;
+        self.detached
+            .extend(self.attached.extract_if(.., is_anchored));
+    }
+
+    pub(in crate::tui) fn n_detached(&self) -> usize {
+        self.detached.len()
+    }
+
+    /// The highest exchange number among the detached bookmarks of release 0.1.0.
+    pub(in crate::tui) fn last_first_release_number(&self) -> Option<usize> {
+        let detached = self.detached.iter();
+        let old = detached.filter(|(_, bookmark)| bookmark.anchor == Anchor::FirstReleaseNumber);
+        old.map(|(idx, _)| idx + 1).max()
+    }
+
+    /// Gives the detached bookmarks of release 0.1.0 the position of their exchange number.
+    pub(in crate::tui) fn migrate(&mut self, position_of: impl Fn(usize) -> Option<Position>) {
+        for (idx, bookmark) in &mut self.detached {
+            if bookmark.anchor == Anchor::FirstReleaseNumber {
+                bookmark.anchor = position_of(*idx + 1).map_or(bookmark.anchor, Anchor::Position);
+            }
+        }
+    }
+
+    pub(in crate::tui) fn detached_positions(&self) -> impl Iterator<Item = Position> {
+        self.detached
+            .iter()
+            .filter_map(|(_, bookmark)| match bookmark.anchor {
+                Anchor::Position(position) => Some(position),
+                _ => None,
+            })
+    }
+
+    /// Shows the detached bookmarks with `anchor` on exchange `idx`. Notes on one exchange are joined.
+    pub(in crate::tui) fn attach(&mut self, anchor: Anchor, idx: usize) {
+        let found = self
+            .detached
+            .extract_if(.., |(_, bookmark)| bookmark.anchor == anchor);
+        for (_, mut bookmark) in found {
+            if let Some(other) = self.attached.remove(&idx) {
+                let mut notes = vec![other.note, bookmark.note];
+                notes.retain(|note| !note.is_empty());
+                notes.dedup();
+                bookmark.note = notes.join("; ");
+            }
+            self.attached.insert(idx, bookmark);
+        }
     }
 }
 

@@ -22,6 +22,7 @@ use super::{
 use active_query::ActiveQuery;
 use columns::ColumnLayout;
 
+pub(super) use bookmarks::Anchor;
 pub use bookmarks::Bookmarks;
 pub(super) use columns::Columns;
 pub(super) use draw::ListWidget;

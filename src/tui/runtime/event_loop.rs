@@ -30,11 +30,11 @@ use ratatui::{
 
 use signal_hook::consts::{SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGTSTP};
 
-use super::{background::detect_theme, worker::Worker};
+use super::{background::detect_theme, bookmark_store::BookmarkStore, worker::Worker};
 use crate::{
     capture::InputFiles,
     tui::{
-        App, Bookmarks, Config, DecodedMessage, Effect, Exchanges, History, Msg, Theme, View, draw,
+        App, Config, DecodedMessage, Effect, Exchanges, History, Msg, Theme, View, draw,
         export::osc52::{self, Multiplexer},
     },
 };
@@ -178,6 +178,8 @@ fn event_loop(
 ) -> io::Result<Ended> {
     let mut app = initial_app(exchanges, worker, setup, screen.terminal.size()?);
     app.protect_files(input_files);
+    let mut bookmarks =
+        BookmarkStore::open(setup.bookmarks.as_deref(), exchanges.session(), &mut app);
     let update = |app: &mut App, msg| dispatch(app, worker, setup, msg);
     let mut seen = None;
     let mut topics_revision = 0;
@@ -190,6 +192,7 @@ fn event_loop(
             update(&mut app, Msg::Status(status));
             changed = true;
         }
+        changed |= bookmarks.advance(&mut app);
         let was_idle = !worker.is_busy();
         for result in worker.results() {
             update(&mut app, result);
@@ -217,7 +220,7 @@ fn event_loop(
             0 => {}
             number => return Ok(Ended::Signal(i32::try_from(number).unwrap_or_default())),
         }
-        if !event::poll(if worker.is_busy() {
+        if !event::poll(if worker.is_busy() || bookmarks.is_busy() {
             BUSY_POLL_INTERVAL
         } else {
             IDLE_POLL_INTERVAL
@@ -230,6 +233,7 @@ fn event_loop(
                 changed = true;
                 match update(&mut app, msg) {
                     Effect::Quit => return Ok(Ended::Quit),
+                    Effect::Keep => bookmarks.save(&mut app),
                     Effect::Copy(text) => screen.copy(&text)?,
                     Effect::Suspend => {
                         screen.suspend()?;
@@ -270,12 +274,6 @@ fn initial_app(exchanges: &dyn Exchanges, worker: &Worker, setup: &Setup, size: 
     };
     let mut app = App::new(exchanges.title(), size.width, size.height, false)
         .configured(setup.config.clone(), theme);
-    if let Some(file) = &setup.bookmarks {
-        match Bookmarks::read(file) {
-            Ok(bookmarks) => app.set_bookmarks(bookmarks),
-            Err(error) => app.notify(format!("cannot read the bookmarks: {error}")),
-        }
-    }
     if let Some(file) = &setup.memory {
         app.set_history(History::read(file));
     }
@@ -298,17 +296,12 @@ fn initial_app(exchanges: &dyn Exchanges, worker: &Worker, setup: &Setup, size: 
 }
 
 /// Updates the state with `msg` and carries out the resulting effect. The effect is also returned,
-/// for those that need the terminal.
+/// for those that need the terminal or the bookmark file.
 fn dispatch(app: &mut App, worker: &Worker, setup: &Setup, msg: Msg) -> Effect {
     let effect = app.update(msg);
     match &effect {
-        Effect::None | Effect::Quit | Effect::Copy(_) | Effect::Suspend => {}
+        Effect::None | Effect::Quit | Effect::Copy(_) | Effect::Suspend | Effect::Keep => {}
         Effect::Stop(work) => worker.stop(*work),
-        Effect::Keep => {
-            if let Err(error) = save_bookmarks(app, setup) {
-                app.notify(format!("cannot save the bookmarks: {error}"));
-            }
-        }
         _ => worker.submit(effect.clone()),
     }
     // Save the history after every change.
@@ -319,13 +312,6 @@ fn dispatch(app: &mut App, worker: &Worker, setup: &Setup, msg: Msg) -> Effect {
         drop(app.history().write(file));
     }
     effect
-}
-
-fn save_bookmarks(app: &App, setup: &Setup) -> io::Result<()> {
-    match &setup.bookmarks {
-        Some(file) => app.bookmarks().write(file),
-        None => Ok(()),
-    }
 }
 
 /// Holds the terminal in raw mode on the alternate screen, and restores it when dropped.

@@ -1,6 +1,7 @@
 //! Runs the TUI: the event loop on the terminal, and the worker threads that perform effects.
 
 mod background;
+mod bookmark_store;
 mod event_loop;
 mod worker;
 

@@ -11,7 +11,7 @@ use crate::{
     annotate::{Annotated, Interpretation},
     decode::Decoded,
     query::{ObservedValues, QueryError},
-    session::Origin,
+    session::{Origin, Session},
     tree::Tree,
     wire::Span,
 };
@@ -189,6 +189,11 @@ impl Target {
 pub trait Exchanges: Sync {
     /// The current indexing status.
     fn status(&self) -> Status;
+
+    /// The capture that the exchanges come from, if there is one.
+    fn session(&self) -> Option<&Session> {
+        None
+    }
 
     /// Number of topic ids that could not be resolved to a name.
     fn n_unresolved_topic_ids(&self) -> usize {

@@ -184,6 +184,10 @@ impl Exchanges for SessionSource<'_> {
         }
     }
 
+    fn session(&self) -> Option<&Session> {
+        Some(self.session)
+    }
+
     fn n_unresolved_topic_ids(&self) -> usize {
         self.session.index().unresolved_topic_ids().len()
     }

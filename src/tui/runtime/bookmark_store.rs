@@ -1,0 +1,201 @@
+//! Loads and saves the bookmarks of a capture, and finds their exchanges while it is indexed.
+//!
+//! A bookmark of format version 1 has only the number that release 0.1.0 gave its exchange. The
+//! capture is indexed a second time by the rules of that release to get the position.
+//!
+//! Invariant: a bookmark is shown only on an exchange that it is known to belong to. The others stay
+//! detached, and are saved unchanged.
+
+use std::{
+    ops::Range,
+    path::{Path, PathBuf},
+    sync::Arc,
+    thread,
+};
+
+use crate::{
+    session::{Index, Message, NoSummary, Position, Session},
+    tui::{App, Bookmarks, list::Anchor},
+};
+
+/// Exchanges that are searched between two frames; this takes about ten milliseconds.
+const SEARCH_BATCH: usize = 1 << 18;
+
+/// The bookmark file of the open capture.
+#[derive(Default)]
+pub(super) struct BookmarkStore<'s> {
+    /// `None` if bookmarks are not persisted.
+    file: Option<PathBuf>,
+    /// The file could not be read, so it must not be overwritten.
+    is_unreadable: bool,
+    session: Option<&'s Session>,
+    first_release: Option<FirstReleaseIndex>,
+    /// The number of exchanges searched for a message that starts at a position.
+    n_searched: usize,
+    /// The same for a message that contains a position, which is the second choice.
+    n_searched_within: usize,
+    was_numbering_final: bool,
+    was_finished: bool,
+    is_done: bool,
+}
+
+impl<'s> BookmarkStore<'s> {
+    /// Reads `file` into `app`. Without a session, the stored numbers are used as they are.
+    pub(super) fn open(
+        file: Option<&Path>,
+        session: Option<&'s Session>,
+        app: &mut App,
+    ) -> BookmarkStore<'s> {
+        let Some(file) = file else {
+            return BookmarkStore::default();
+        };
+        let mut store = BookmarkStore {
+            file: Some(file.to_owned()),
+            session,
+            ..BookmarkStore::default()
+        };
+        let mut bookmarks = Bookmarks::read(file).unwrap_or_else(|error| {
+            app.notify(format!("cannot read the bookmarks: {error}"));
+            store.is_unreadable = true;
+            Bookmarks::default()
+        });
+        if let Some(session) = session {
+            bookmarks.detach_all();
+            if bookmarks.last_first_release_number().is_some() {
+                store.first_release = FirstReleaseIndex::start(session, &file.with_extension(""));
+            }
+        }
+        app.set_bookmarks(bookmarks);
+        store
+    }
+
+    /// Writes the bookmarks, giving new ones the position of their exchange.
+    pub(super) fn save(&self, app: &mut App) {
+        let Some(file) = &self.file else {
+            return;
+        };
+        if let Some(session) = self.session {
+            let index = session.index();
+            let position_of = |idx: usize| Position::of(&index.exchange(idx + 1)?);
+            app.bookmarks_mut().anchor_new(position_of);
+        }
+        if self.is_unreadable {
+            let file = file.display();
+            app.notify(format!("bookmarks are not saved: {file} could not be read"));
+        } else if let Err(error) = app.bookmarks().write(file) {
+            app.notify(format!("cannot save the bookmarks: {error}"));
+        }
+    }
+
+    /// Whether [`Self::advance`] has work that does not depend on more input.
+    pub(super) fn is_busy(&self) -> bool {
+        self.was_finished && !self.is_done
+    }
+
+    /// Attaches the bookmarks whose exchanges have been indexed. Returns whether `app` changed.
+    pub(super) fn advance(&mut self, app: &mut App) -> bool {
+        let is_ready = |session: &&Session| !self.is_done && session.is_numbering_final();
+        let Some(session) = self.session.filter(is_ready) else {
+            return false;
+        };
+        let bookmarks = app.bookmarks_mut();
+        let is_first_call = !std::mem::replace(&mut self.was_numbering_final, true);
+        if is_first_call {
+            // Exchanges may have been renumbered since the user bookmarked them.
+            bookmarks.detach_all();
+        }
+        if let Some(first_release) = &self.first_release {
+            if !first_release.migrate(bookmarks) {
+                return is_first_call;
+            }
+            self.first_release = None;
+        }
+        let n_detached = bookmarks.n_detached();
+        self.is_done = n_detached == 0 || self.search(session, bookmarks);
+        let n_left = bookmarks.n_detached();
+        if self.is_done && n_left > 0 {
+            app.notify(format!(
+                "bookmarks without a matching exchange: {n_left}; they stay in the file"
+            ));
+        }
+        is_first_call || self.is_done || n_left != n_detached
+    }
+
+    /// Searches the next batch of exchanges. Returns whether there will be no more.
+    fn search(&mut self, session: &Session, bookmarks: &mut Bookmarks) -> bool {
+        let progress = session.progress();
+        if progress.finished && !std::mem::replace(&mut self.was_finished, true) {
+            // Responses may have been added to the exchanges that were searched.
+            self.n_searched_within = 0;
+        }
+        let index = session.index();
+        let next_batch = |n_searched: &mut usize| {
+            let batch = *n_searched..index.len().min(*n_searched + SEARCH_BATCH);
+            *n_searched = batch.end;
+            batch
+        };
+        if self.n_searched < index.len() {
+            let batch = next_batch(&mut self.n_searched);
+            attach(bookmarks, &index, batch, Position::starts);
+        } else if progress.finished || progress.done >= progress.total {
+            let batch = next_batch(&mut self.n_searched_within);
+            attach(bookmarks, &index, batch, Position::is_in);
+        }
+        progress.finished && self.n_searched_within == index.len()
+    }
+}
+
+/// Attaches each detached bookmark to the first exchange in `batch` that has a matching message.
+fn attach(
+    bookmarks: &mut Bookmarks,
+    index: &Index,
+    batch: Range<usize>,
+    matches: fn(&Position, &Message) -> bool,
+) {
+    let mut positions: Vec<Position> = bookmarks.detached_positions().collect();
+    for idx in batch {
+        let Some(exchange) = index.exchange_inlined(idx + 1) else {
+            continue;
+        };
+        let messages = [exchange.request, exchange.response];
+        positions.retain(|position| {
+            let mut messages = messages.iter().flatten();
+            let is_match = messages.any(|message| matches(position, message));
+            if is_match {
+                bookmarks.attach(Anchor::Position(*position), idx);
+            }
+            !is_match
+        });
+    }
+}
+
+/// The capture as release 0.1.0 indexed it. Indexing runs on its own thread until this is dropped.
+struct FirstReleaseIndex(Arc<Session>);
+
+impl FirstReleaseIndex {
+    /// `None` if the capture cannot be opened again.
+    fn start(current: &Session, capture: &Path) -> Option<FirstReleaseIndex> {
+        let session = Arc::new(current.open_as_first_release(capture).ok()?);
+        let indexed = Arc::clone(&session);
+        thread::spawn(move || indexed.run(&mut NoSummary));
+        Some(FirstReleaseIndex(session))
+    }
+
+    /// Gives the bookmarks of format version 1 a position. Returns `false` if it is too early.
+    fn migrate(&self, bookmarks: &mut Bookmarks) -> bool {
+        let (is_final, is_finished) = (self.0.is_numbering_final(), self.0.progress().finished);
+        let index = self.0.index();
+        let has_all = bookmarks.last_first_release_number() <= Some(index.len());
+        let is_ready = is_finished || is_final && has_all;
+        if is_ready {
+            bookmarks.migrate(|n| Position::of(&index.exchange(n)?));
+        }
+        is_ready
+    }
+}
+
+impl Drop for FirstReleaseIndex {
+    fn drop(&mut self) {
+        self.0.abandon();
+    }
+}
