@@ -147,10 +147,10 @@ fn responses_with_wrong_sizes() {
 #[test]
 fn long_request_with_a_wrong_size() {
     let body = [&20_000_u16.to_be_bytes()[..], &[b'g'; 20_000]].concat();
-    for (mistake, _) in &SIZE_MISTAKES[..5] {
+    for (mistake, _) in SIZE_MISTAKES {
         let mut traffic = Traffic::new();
         let frame = request(10, 0, 1, Some("app"), &body);
-        traffic.send(1, Request, &with_size(frame, *mistake));
+        traffic.send(1, Request, &with_size(frame, mistake));
         assert_eq!(
             exchanges(&traffic),
             ["FindCoordinator #1 20019/0"],
@@ -250,6 +250,16 @@ fn response_with_a_wrong_correlation_id() {
             assert_check_reports(&traffic, "no response with its correlation id");
         }
     }
+}
+
+#[test]
+fn first_captured_response_with_a_wrong_correlation_id() {
+    let mut traffic = Traffic::new();
+    traffic.join(1);
+    traffic.send(1, Request, &find(41));
+    traffic.send(1, Response, &found(41 << 24));
+    let expected = ["FindCoordinator #41 26/0", "? #687865856 0/28"];
+    assert_eq!(exchanges(&traffic), expected);
 }
 
 #[test]

@@ -12,6 +12,9 @@ use crate::kafka::window::read_i32;
 use crate::kafka::{Frame, MatchedRequest, Side, StreamEvent, Window, limits};
 use crate::schema::{ApiKey, Catalogue};
 
+/// The latest pending requests that a response with a wrong correlation id is compared with.
+const MAX_COMPARED_REQUESTS: usize = 16;
+
 /// The request/response state of one connection.
 #[derive(Debug)]
 pub(in crate::kafka) struct Correlator {
@@ -85,6 +88,18 @@ impl Correlator {
             .flatten()
             .any(is_near)
             || !requests_in_sync
+    }
+
+    /// Whether `frame` fits the definition of the response to a pending request, whatever its id.
+    pub(in crate::kafka) fn fits_pending_request(&self, frame: &[u8]) -> bool {
+        let n_older = self.pending.len().saturating_sub(MAX_COMPARED_REQUESTS);
+        let latest = self.pending.iter().skip(n_older);
+        latest
+            .filter_map(|request| request.api)
+            .any(|(api_key, version)| {
+                let fit = validate::response_fit(self.catalogue, frame, api_key, version);
+                matches!(fit, SchemaFit::Exact(_))
+            })
     }
 
     /// Records a request at offset `at` of the client's stream.

@@ -4,13 +4,9 @@ use std::ops::Range;
 
 use crate::kafka::header::{FIXED_HEADER_LEN, HeaderFit, MAX_HEADER_LEN, RequestHeader};
 use crate::kafka::state::ConnectionState;
-use crate::kafka::validate::{self, SchemaFit};
 use crate::kafka::window::{captured_prefix, ends_segment, read_array, read_i32, read_u32};
 use crate::kafka::{Side, Window, limits};
 use crate::schema::ApiKey;
-
-/// The latest pending requests that a response with a wrong correlation id is compared with.
-const MAX_COMPARED_REQUESTS: usize = 16;
 
 /// Whether a request header is well formed and names a known or conceivable API version.
 #[inline]
@@ -103,16 +99,7 @@ pub(super) fn is_misnumbered_response(
         return true;
     }
     let bytes = window.bytes(frame.start, (frame.end - frame.start) as usize);
-    let pending = state.correlator.pending();
-    let n_older = pending.len().saturating_sub(MAX_COMPARED_REQUESTS);
-    let mut apis = pending
-        .iter()
-        .skip(n_older)
-        .filter_map(|request| request.api);
-    apis.any(|(api_key, version)| {
-        let fit = validate::response_fit(state.catalogue, bytes, api_key, version);
-        matches!(fit, SchemaFit::Exact(_))
-    })
+    state.correlator.fits_pending_request(bytes)
 }
 
 /// Whether `end` is the end of a segment or the start of another request; `None` if too few bytes

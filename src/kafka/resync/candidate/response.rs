@@ -173,9 +173,14 @@ impl ResponseCandidate {
             // The id is no evidence, so the content must be conclusive.
             let is_conclusive = self.is_complete && ends_segment(end, window) && {
                 let bytes = window.bytes(at, (end - at) as usize);
-                validate::has_conclusive_body(bytes)
-                    && validate::response_evidence(state.catalogue, bytes)
-                        == ResponseEvidence::Strong
+                let is_misnumbered = state.tolerates_mistakes()
+                    && self.size >= limits::MIN_DISTINCTIVE_SIZE
+                    && validate::has_nonzero_body(bytes)
+                    && state.correlator.fits_pending_request(bytes);
+                is_misnumbered
+                    || validate::has_conclusive_body(bytes)
+                        && validate::response_evidence(state.catalogue, bytes)
+                            == ResponseEvidence::Strong
             };
             return if is_conclusive {
                 Assessment::Accept
