@@ -3,6 +3,7 @@
 //!
 //! Positions are resolved only for the few candidates that survive ranking.
 
+use std::net::SocketAddr;
 use std::ops::Range;
 
 use super::normalise::NormalisedText;
@@ -17,6 +18,8 @@ pub(crate) struct RawPart {
     /// `(index of the following byte, number of missing bytes, text offset)`.
     pub(crate) gaps: Vec<(usize, Option<u64>, usize)>,
     pub(crate) label: Option<Range<usize>>,
+    /// Source and destination, if the bytes are from a conversation.
+    pub(crate) way: Option<(SocketAddr, SocketAddr)>,
     /// Indexes of the bytes that follow a blank line.
     pub(crate) breaks: Vec<usize>,
 }
@@ -35,6 +38,62 @@ impl RawPart {
         self.bytes.truncate(len);
         self.offsets.truncate(len);
         self.gaps.retain(|gap| gap.0 <= len);
+    }
+
+    /// Appends the bytes and gaps of `other`.
+    pub(crate) fn append(&mut self, other: &RawPart) {
+        let shift = self.bytes.len();
+        let gaps = other.gaps.iter();
+        self.gaps
+            .extend(gaps.map(|&(idx, len, at)| (idx + shift, len, at)));
+        self.bytes.extend(&other.bytes);
+        self.offsets.extend(&other.offsets);
+    }
+
+    /// Removes and returns the bytes from index `from` on, with the gaps after that byte.
+    pub(crate) fn split_off(&mut self, from: usize) -> RawPart {
+        let from = from.min(self.bytes.len());
+        let gaps = self.gaps.extract_if(.., |gap| gap.0 > from);
+        RawPart {
+            gaps: gaps.map(|(idx, len, at)| (idx - from, len, at)).collect(),
+            bytes: self.bytes.split_off(from),
+            offsets: self.offsets.split_off(from),
+            ..RawPart::default()
+        }
+    }
+
+    /// Makes bytes and gaps total `len`, by truncating or by adding a gap at text offset `at`.
+    pub(crate) fn resize(&mut self, len: u64, at: usize) {
+        let mut n_missing = 0u64;
+        self.gaps.retain_mut(|(idx, gap, _)| {
+            let room = len.saturating_sub(*idx as u64 + n_missing);
+            *gap = gap.map(|gap| gap.min(room));
+            n_missing += gap.unwrap_or(0);
+            room > 0
+        });
+        let n_bytes = len - n_missing;
+        let shortfall = n_bytes.saturating_sub(self.bytes.len() as u64);
+        self.truncate(usize::try_from(n_bytes).unwrap_or(usize::MAX));
+        match self.gaps.last_mut() {
+            _ if shortfall == 0 => {}
+            Some((idx, Some(gap), _)) if *idx == self.bytes.len() => *gap += shortfall,
+            _ => self.push_gap(Some(shortfall), at),
+        }
+    }
+
+    /// The bytes before the first gap.
+    pub(crate) fn head(&self) -> &[u8] {
+        let end = self.gaps.first().map_or(self.bytes.len(), |gap| gap.0);
+        self.bytes.get(..end).unwrap_or_default()
+    }
+
+    /// Each run of contiguous bytes, with the number of bytes missing after it if that is known.
+    pub(crate) fn spans(&self) -> impl Iterator<Item = (Range<usize>, Option<u64>)> {
+        let ends = self.gaps.iter().map(|gap| (gap.0, gap.1));
+        let ends = ends.chain([(self.bytes.len(), Some(0))]);
+        ends.scan(0, |from, (end, gap)| {
+            Some((std::mem::replace(from, end)..end, gap))
+        })
     }
 
     /// Whether the bytes are exactly one frame: a 4-byte size followed by that many bytes.
@@ -140,7 +199,7 @@ impl RawCandidate {
                     .label
                     .map(|range| strip_delimiters(text.bytes(), &range))
                     .filter(|label| !label.is_empty()),
-                way: None,
+                way: part.way,
                 bytes: part.bytes,
                 places,
                 holes: gaps,

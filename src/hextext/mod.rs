@@ -3,15 +3,17 @@
 //! [`read`] returns the possible interpretations, most likely first. Bytes that the paste omits are
 //! reported as gaps and never guessed. `docs/HEXTEXT.md` specifies the behaviour for users.
 //!
-//! The text passes through `normalise` and `preprocess`. The parsers in `dump`, `plain`, `literal`
-//! and `tools`, built on `lex`, then each search all of it independently and report candidates with
-//! a confidence, and `rank` selects among them.
+//! The text passes through `normalise` and `preprocess`. The parsers in `conversation`, `dump`,
+//! `plain`, `literal` and `tools`, built on `lex`, then each search all of it independently and
+//! report candidates with a confidence, and `rank` selects among them.
 //!
 //! The only protocol knowledge used is the 4-byte size prefix. It decides whether blank lines
 //! separate messages, whether `cat -v` lines or named fields form one message, where the messages
-//! of a followed stream end, and whether dots at the end of a string are data.
+//! of a stream end, and whether dots at the end of a string are data. `conversation` also looks at
+//! request headers, to tell clients from brokers and Kafka from other data.
 
 mod compat;
+mod conversation;
 mod dump;
 mod findings;
 mod lex;
@@ -28,6 +30,7 @@ mod tools;
 mod tests;
 
 pub use compat::*;
+pub(crate) use conversation::{Chunk, Clock, Connection, Conversation, Side, Timestamp};
 pub use outcome::{
     Candidate, Family, Gap, LineColumn, LogNumber, NotText, Note, NumberRole, ParseError,
     ParseOutcome, ParseWarning, Part,
@@ -40,7 +43,7 @@ use literal::{assembler, erlang, escaped_string, list, quoted_hex};
 use normalise::NormalisedText;
 use plain::{base64, fields, log_frames};
 use preprocess::nested_strings;
-use tools::{display_escapes, follow_stream, log_numbers, node_buffer, sed_list, tshark};
+use tools::{display_escapes, log_numbers, node_buffer, sed_list, tshark};
 
 /// Confidence at which a dump or tool output is accepted without trying other notations.
 const CERTAIN: u8 = 93;
@@ -58,13 +61,46 @@ pub fn read(input: &[u8]) -> ParseOutcome {
     parse_text(text, nested_strings::MAX_DEPTH)
 }
 
+/// The content of a text that may record network traffic.
+#[derive(Debug)]
+pub(crate) enum Traffic {
+    Conversation(Conversation),
+    /// Byte sequences that may be packets, and the time printed above each.
+    Parts(Vec<Part>, Vec<Option<Timestamp>>),
+}
+
+/// Parses a dump, keeping the connections and times that [`read`] discards.
+pub(crate) fn read_traffic(input: &[u8]) -> Option<Traffic> {
+    let text = NormalisedText::new(input).ok()?;
+    let parse = |text: &NormalisedText| {
+        conversation::parse(text, &preprocess::blank_decoration(text.bytes()))
+    };
+    let conversation = parse(&text).or_else(|| parse(&nested_strings::unwrap_strings(&text)?));
+    if let Some(conversation) = conversation {
+        return Some(Traffic::Conversation(conversation));
+    }
+    let code = text.bytes().to_vec();
+    let ParseOutcome::Bytes(candidates) = parse_text(text, nested_strings::MAX_DEPTH) else {
+        return None;
+    };
+    let parts = candidates.into_iter().next()?.parts;
+    let first_line = |part: &Part| part.places.first().map_or(0, |place| place.line);
+    let times = conversation::times_before(&code, &Vec::from_iter(parts.iter().map(first_line)));
+    Some(Traffic::Parts(parts, times))
+}
+
+/// Whether `input` is in an encoding that [`read`] accepts as text.
+pub(crate) fn is_text(input: &[u8]) -> bool {
+    NormalisedText::new(input).is_ok()
+}
+
 /// Parses normalised text, unwrapping up to `depth` levels of nested strings.
 fn parse_text(text: NormalisedText, depth: usize) -> ParseOutcome {
     let code = preprocess::blank_decoration(text.bytes());
     let mut found = Findings::default();
     tshark::find(&code, &mut found);
     node_buffer::find(&code, &mut found);
-    follow_stream::find(&code, &mut found);
+    conversation::find(&text, &code, &mut found);
     if found.candidates.is_empty() {
         dump::find(&code, &mut found);
     }

@@ -1,7 +1,7 @@
 //! Finds frame boundaries from Kafka's 4-byte size prefix, as evidence for an interpretation.
 
 /// Smallest valid size: a correlation id and an error code.
-const MIN_FRAME_SIZE: usize = 6;
+pub(super) const MIN_FRAME_SIZE: usize = 6;
 
 /// Maximum count of two-digit numbers at the end of a log prefix that may be mistaken for hex pairs.
 pub(super) const MAX_LEADING_NUMBERS: usize = 3;

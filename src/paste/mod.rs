@@ -8,6 +8,7 @@
 //! may quote the input, so escape it before display.
 
 mod compat;
+mod dump_capture;
 mod error;
 pub(crate) mod flags;
 mod gaps;
@@ -29,6 +30,7 @@ pub(crate) mod structure_spec;
 mod tests;
 
 pub use compat::*;
+pub(crate) use dump_capture::DumpCapture;
 pub(crate) use error::PasteError;
 pub(crate) use item::{ItemKind, NoteKind, PasteItem, PasteNote, PasteVisitor};
 pub(crate) use log_numbers::ExplainedNumber;

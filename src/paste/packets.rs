@@ -27,6 +27,9 @@ const LINK_TYPES: [(LinkType, usize); 6] = [
     (LinkType(0), 4),
 ];
 
+/// The IP protocol number of TCP.
+const TCP: u8 = 6;
+
 /// Combined length of the link, IP and TCP headers with maximal options.
 const MAX_HEADER_BYTES: usize = 20 + 60 + 60;
 
@@ -48,7 +51,7 @@ pub struct PacketPayloads {
     pub n_header_bytes: usize,
 }
 
-/// Extracts the payloads. Returns `None` unless all parts are TCP packets.
+/// Extracts the payloads. Returns `None` unless all parts are packets, and some are TCP.
 ///
 /// tshark prints a message that spans several packets again after the last one. That copy is used
 /// if some of the packets are missing from the paste.
@@ -61,7 +64,9 @@ pub fn extract_payloads(parts: &[Part]) -> Option<PacketPayloads> {
             messages.push(part);
         } else if let Some(packet) = parse_packet(part) {
             packets.push(PastedSegment { idx, ..packet });
-        } else if idx == 0 || !is_truncated(part) || part.bytes.len() >= MAX_HEADER_BYTES {
+        } else if !is_other_traffic(part)
+            && (idx == 0 || !is_truncated(part) || part.bytes.len() >= MAX_HEADER_BYTES)
+        {
             // Only a later packet that is truncated within its headers may be skipped.
             return None;
         }
@@ -127,9 +132,7 @@ struct PastedSegment {
 /// Parses a part as one packet.
 fn parse_packet(part: &Part) -> Option<PastedSegment> {
     let bytes = part.bytes.as_slice();
-    let (link, _) = LINK_TYPES
-        .into_iter()
-        .find(|&(link, at)| is_packet(link, part, at))?;
+    let (link, _) = link_layer(part)?;
     let packet = Packet {
         number: 1,
         number_in_file: 1,
@@ -152,8 +155,25 @@ fn parse_packet(part: &Part) -> Option<PastedSegment> {
     })
 }
 
-/// Whether a TCP/IP packet starts at offset `at` and extends to the end of the part.
-fn is_packet(link: LinkType, part: &Part, at: usize) -> bool {
+/// The link type and original length of a part that is a TCP packet.
+pub(super) fn link_layer(part: &Part) -> Option<(LinkType, usize)> {
+    LINK_TYPES.into_iter().find_map(|(link, at)| {
+        let (protocol, len) = ip_packet(link, part, at)?;
+        (protocol == TCP && len >= 40).then_some((link, at + len))
+    })
+}
+
+/// Whether a part is a packet of another protocol, such as UDP or ARP.
+pub(super) fn is_other_traffic(part: &Part) -> bool {
+    let mut packets = LINK_TYPES
+        .into_iter()
+        .filter_map(|(link, at)| ip_packet(link, part, at));
+    let label = part.label.as_deref().unwrap_or_default();
+    packets.any(|(protocol, _)| protocol != TCP) || label.contains("ARP")
+}
+
+/// The protocol and length of an IP packet that starts at `at` and extends to the end of the part.
+fn ip_packet(link: LinkType, part: &Part, at: usize) -> Option<(u8, usize)> {
     let bytes = part.bytes.as_slice();
     let ip = bytes.get(at..).unwrap_or_default();
     let is_ip = match (link, bytes.get(..at)) {
@@ -168,25 +188,27 @@ fn is_packet(link: LinkType, part: &Part, at: usize) -> bool {
         (_, Some(header)) => header.ends_with(&[0x08, 0x00]) || header.ends_with(&[0x86, 0xdd]),
         _ => false,
     };
-    let (declared_len, is_tcp, has_valid_checksum) = match ip {
+    let (declared_len, protocol, has_valid_checksum) = match ip {
         [0x45..=0x4f, _, high, low, _, _, _, _, _, protocol, ..] => (
             usize::from(u16::from_be_bytes([*high, *low])),
-            *protocol == 6,
+            *protocol,
             is_checksum_valid(ip),
         ),
         [0x60..=0x6f, _, _, _, high, low, next, ..] => (
             40 + usize::from(u16::from_be_bytes([*high, *low])),
-            *next == 6,
+            *next,
             false,
         ),
-        _ => return false,
+        _ => return None,
     };
     let is_padded =
         link == LinkType(1) && bytes.len() <= MIN_ETHERNET_FRAME && declared_len < ip.len();
+    let is_labelled_ipv6 = part.label.as_ref().is_some_and(|it| it.contains("IP6 "));
     let fits = declared_len == ip.len()
         || is_padded
-        || declared_len > ip.len() && (has_valid_checksum || is_truncated(part));
-    is_ip && is_tcp && declared_len >= 40 && fits
+        || declared_len > ip.len()
+            && (has_valid_checksum || is_truncated(part) || is_labelled_ipv6);
+    (is_ip && fits).then_some((protocol, declared_len))
 }
 
 /// Verifies the IPv4 header checksum.

@@ -16,6 +16,7 @@ mod bookmarks;
 mod capture_builder;
 mod capture_gaps;
 mod check;
+mod conversation_dumps;
 mod corrupt_messages;
 mod diagnosis;
 mod diagnosis_cases;

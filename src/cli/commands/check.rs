@@ -36,7 +36,7 @@ pub(super) fn run(args: &CheckArgs, output: &mut Output) -> anyhow::Result<Outco
         return run_on_segment(args, path, &file, output);
     }
     let filter = parse_filter(&args.filter, output)?;
-    let session = indexing::index_quietly(&args.inputs, &args.port, &args.auxiliary)?;
+    let session = indexing::index_quietly(&args.inputs, &args.port, &args.auxiliary, output)?;
     capture_notes::print_skipped(&session, output);
     if filter.as_ref().is_some_and(Filter::uses_topics) {
         capture_notes::print_unresolved(&session.index(), output);

@@ -10,7 +10,9 @@ use std::{
 
 use anyhow::{Context, anyhow};
 
-use super::{capture_notes, interrupt::Interrupt, output::Output, progress::IndexProgress};
+use super::{
+    capture_notes, dump_input, interrupt::Interrupt, output::Output, progress::IndexProgress,
+};
 use crate::{
     cli::args::AuxiliaryArgs,
     query::Filter,
@@ -59,6 +61,37 @@ pub(in crate::cli) fn open(
             "standard input is given more than once but can only be read once"
         ));
     }
+    new_session(ports, auxiliary, || {
+        let finder = Finder::new(paths);
+        Ok(match until {
+            ReadUntil::End => Capture::open(finder.find()?)?,
+            ReadUntil::Interrupt => Capture::follow(finder)?,
+        })
+    })
+}
+
+/// Like [`open`], but also accepts a text dump, and prints how it was converted.
+pub(in crate::cli) fn open_capture_or_dump(
+    paths: &[PathBuf],
+    ports: &[u16],
+    auxiliary: &AuxiliaryArgs,
+    until: ReadUntil,
+    output: &mut Output,
+) -> anyhow::Result<Session> {
+    if let ([path], ReadUntil::End) = (paths, until)
+        && let Some(capture) = dump_input::open(path, output)?
+    {
+        return new_session(ports, auxiliary, || Ok(capture));
+    }
+    open(paths, ports, auxiliary, until)
+}
+
+/// Reads the auxiliary files first, since opening a pipe waits for its first bytes.
+fn new_session(
+    ports: &[u16],
+    auxiliary: &AuxiliaryArgs,
+    open_capture: impl FnOnce() -> anyhow::Result<Capture>,
+) -> anyhow::Result<Session> {
     let tls_keys = auxiliary
         .keylog
         .as_deref()
@@ -70,12 +103,7 @@ pub(in crate::cli) fn open(
         ..Options::default()
     };
     let cluster = read_topic_ids(&auxiliary.topic_ids).context("--topic-ids")?;
-    let finder = Finder::new(paths);
-    let capture = match until {
-        ReadUntil::End => Capture::open(finder.find()?)?,
-        ReadUntil::Interrupt => Capture::follow(finder)?,
-    };
-    Ok(Session::new(capture, options).with_cluster(cluster))
+    Ok(Session::new(open_capture()?, options).with_cluster(cluster))
 }
 
 /// Opens and completely indexes `paths`, then prints notes about the capture to standard error. For
@@ -86,7 +114,7 @@ pub(in crate::cli) fn index(
     auxiliary: &AuxiliaryArgs,
     output: &mut Output,
 ) -> anyhow::Result<Session> {
-    let session = index_quietly(paths, ports, auxiliary)?;
+    let session = index_quietly(paths, ports, auxiliary, output)?;
     capture_notes::print(&session, output);
     Ok(session)
 }
@@ -96,8 +124,9 @@ pub(in crate::cli) fn index_quietly(
     paths: &[PathBuf],
     ports: &[u16],
     auxiliary: &AuxiliaryArgs,
+    output: &mut Output,
 ) -> anyhow::Result<Session> {
-    let session = open(paths, ports, auxiliary, ReadUntil::End)?;
+    let session = open_capture_or_dump(paths, ports, auxiliary, ReadUntil::End, output)?;
     match session.capture().is_live() {
         true => run_in_background(&session, |done| wait_for_end(&session, done))?,
         false => run_to_end(&session),
@@ -114,7 +143,7 @@ pub(in crate::cli) fn index_up_to(
     numbers: &[RangeInclusive<usize>],
     output: &mut Output,
 ) -> anyhow::Result<Session> {
-    let session = open(paths, ports, auxiliary, ReadUntil::End)?;
+    let session = open_capture_or_dump(paths, ports, auxiliary, ReadUntil::End, output)?;
     if !run_if_small(&session) {
         run_up_to(&session, numbers);
     }

@@ -9,7 +9,10 @@ pub(crate) fn skip(code: &[u8], start: usize, end: usize) -> usize {
         .iter()
         .take_while(|b| b.is_ascii_whitespace() || matches!(b, b'[' | b'(' | b'"'))
         .count();
-    if let Some(end) = syslog(line, at).or_else(|| glog(line, at)) {
+    if let Some(end) = syslog(line, at)
+        .or_else(|| glog(line, at))
+        .or_else(|| librdkafka(line, at))
+    {
         return start + end;
     }
     if let Some((end, true)) = month_and_day(line, at).and_then(|at| time(line, at)) {
@@ -79,6 +82,14 @@ fn glog(line: &[u8], at: usize) -> Option<usize> {
     Some(end + blanks + thread.count())
 }
 
+/// `%4|1772452893.123`: librdkafka's level and time.
+fn librdkafka(line: &[u8], at: usize) -> Option<usize> {
+    // The `%` has been blanked if it was taken for a comment marker.
+    let at = at + usize::from(byte(line, at) == b'%');
+    let has_level = matches!(slice(line, at..at + 2), [b'0'..=b'7', b'|']);
+    seconds(line, at + 2).filter(|_| has_level)
+}
+
 /// `1772452893.123 `: a ten-digit Unix time with a fraction.
 fn seconds(line: &[u8], at: usize) -> Option<usize> {
     let is_plausible = digits(line, at, 10)? > 1_000_000_000 && byte(line, at + 10) == b'.';
@@ -88,7 +99,7 @@ fn seconds(line: &[u8], at: usize) -> Option<usize> {
         .take_while(|byte| byte.is_ascii_digit())
         .count();
     let end = at + 11 + len;
-    let is_alone = matches!(byte(line, end), b' ' | b']' | b')' | b':');
+    let is_alone = matches!(byte(line, end), b' ' | b']' | b')' | b':' | b'|');
     (is_plausible && (3..=9).contains(&len) && is_alone).then_some(end)
 }
 

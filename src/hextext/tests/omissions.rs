@@ -64,7 +64,7 @@ fn markers_at_the_end_of_strings_become_gaps() {
         assert_gap(&format!("b'{string}{mark}'"), 8, len);
     }
     // strace puts its truncation marker after the closing quote.
-    assert_gap(r#"write(5, "\0\0\0\160\0\3\0\1"..., 26) = 26"#, 8, None);
+    assert_gap(r#"write(5, "\0\0\0\160\0\3\0\1"..., 26) = 26"#, 8, Some(18));
     // Dots that complete the frame are data.
     assert_eq!(
         parts(r"b'\x00\x00\x00\x05ab...'"),

@@ -461,10 +461,11 @@ fn ignores_numbers_in_log_text() {
         "[DEBUG] [1772452893] ",
         "HeapByteBuffer[pos=0 lim=22 cap=22] ",
         "bob  12:01 PM\n",
-        "> 2026/03/02 12:01:33.000123456  length=22 from=0 to=21\n ",
     ] {
         assert_metadata("hex bytes", &format!("{prefix}{HEX}\n"));
     }
+    let heading = "> 2026/03/02 12:01:33.000123456  length=22 from=0 to=21";
+    assert_metadata("socat -x", &format!("{heading}\n {HEX}\n"));
 }
 
 #[test]

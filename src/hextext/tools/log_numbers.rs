@@ -114,7 +114,7 @@ fn number(
     let value: i64 = digits.replace(',', "").parse().ok()?;
     let value = if negative { -value } else { value };
     let start = range.start - usize::from(negative);
-    let role = role(code, words)?;
+    let role = role_from_unit(code, range.end, words).or_else(|| role(code, words))?;
     let bytes = match role {
         NumberRole::Limit => Vec::new(),
         NumberRole::Size | NumberRole::CorrelationId | NumberRole::Count => {
@@ -130,6 +130,27 @@ fn number(
         }
     };
     Some((value, role, bytes, start))
+}
+
+/// The role given by the words after a number: `expected 1735156090 bytes > 61 remaining bytes`.
+fn role_from_unit(code: &[u8], end: usize, words: &[std::ops::Range<usize>]) -> Option<NumberRole> {
+    let unit = end + 1..word_end(code, end + 1);
+    let next = unit.end + 1..word_end(code, unit.end + 1);
+    let is_any = |word: &std::ops::Range<usize>, names: &[&str]| {
+        names
+            .iter()
+            .any(|name| is_word(code, word, name.as_bytes()))
+    };
+    let is_rest = |word| is_any(word, &["remaining", "available", "left"]);
+    let is_bytes = is_any(&unit, &["bytes"]);
+    let verbs = ["expected", "expecting", "need", "needed", "wanted"];
+    if byte(code, end) != b' ' {
+        None
+    } else if is_rest(&unit) || is_bytes && is_rest(&next) {
+        Some(NumberRole::Limit)
+    } else {
+        (is_bytes && is_any(words.last()?, &verbs)).then_some(NumberRole::Size)
+    }
 }
 
 fn role(code: &[u8], words: &[std::ops::Range<usize>]) -> Option<NumberRole> {

@@ -1,7 +1,6 @@
 //! Output formats of particular programs, other than dumps with offsets.
 
 pub(super) mod display_escapes;
-pub(super) mod follow_stream;
 pub(super) mod log_numbers;
 pub(super) mod node_buffer;
 pub(super) mod sed_list;

@@ -20,7 +20,7 @@ use crate::{
             ExportArgs, ExportFormat, applies_phrase,
             exchange_numbers::{self, NumberPolicy},
         },
-        support::{index_input, output::Output, paste_input},
+        support::{dump_input, index_input, output::Output, paste_input},
     },
     model::Truncation,
     redact::RedactionReport,
@@ -50,12 +50,17 @@ pub(super) fn run(
             "refusing to write {name} output to a terminal; use --output FILE"
         ));
     }
+    let mut given = args.exchange_options.given(&["request", "response"]);
+    if !ranges.is_empty() {
+        given.insert(0, "exchange numbers".to_owned());
+    }
+    // A dump is exported like any paste, unless the options call for its exchanges.
+    let needs_exchanges = !given.is_empty() || binary.is_some() || format == ExportFormat::Csv;
     match inputs.as_slice() {
-        [path] if paste_input::is_paste(path) || index_input::recognise(path).is_some() => {
-            let mut given = args.exchange_options.given(&["request", "response"]);
-            if !ranges.is_empty() {
-                given.insert(0, "exchange numbers".to_owned());
-            }
+        [path]
+            if (paste_input::is_paste(path) || index_input::recognise(path).is_some())
+                && !(needs_exchanges && dump_input::may_be_dump(path)) =>
+        {
             if let Some(phrase) = applies_phrase(&given) {
                 return Err(anyhow!(
                     "{} is not a packet capture; {phrase} only to captures",

@@ -33,11 +33,12 @@ pub(super) fn run(args: &ListArgs, output: &mut Output) -> anyhow::Result<Outcom
         segment_input::reject_exchange_options(path, &args.exchange_options, &[])?;
         return segment::list(args, path, &file, output);
     }
-    let session = indexing::open(
+    let session = indexing::open_capture_or_dump(
         &args.inputs,
         &args.port,
         &args.auxiliary,
         ReadUntil::from_follow_flag(args.follow),
+        output,
     )?;
     if session.capture().is_live() {
         indexing::run_in_background(&session, |done| match done.wait(LIVE_THRESHOLD) {

@@ -89,9 +89,28 @@ pub(super) fn character(code: &[u8], at: usize) -> Option<(u8, usize)> {
             });
             (u8::try_from(value).ok()?, at + 3 + count)
         }
+        (b'\\', letter @ (b'u' | b'U')) => {
+            let is_braced = byte(code, at + 3) == b'{';
+            let start = at + 3 + usize::from(is_braced);
+            let digits = code.get(start..)?.iter().take(8);
+            let end = start + digits.take_while(|b| b.is_ascii_hexdigit()).count();
+            let digits = std::str::from_utf8(slice(code, start..end)).ok()?;
+            let is_closed = is_braced && letter == b'u' && byte(code, end) == b'}';
+            (
+                u8::from_str_radix(digits, 16).ok()?,
+                end + usize::from(is_closed),
+            )
+        }
+        (lead @ 0x80.., next) => (latin1(&[lead, next])?, at + 3),
         (b'\\', letter) => (unescape::simple(letter)?, at + 3),
         (plain @ 0x20..=0x7e, _) => (plain, at + 2),
         _ => return None,
     };
     (byte(code, end) == b'\'').then_some((value, end + 1))
+}
+
+/// The value of one UTF-8 character up to U+00FF, which Go, Java and Rust convert to one byte.
+pub(super) fn latin1(character: &[u8]) -> Option<u8> {
+    let character: char = std::str::from_utf8(character).ok()?.parse().ok()?;
+    u8::try_from(character).ok()
 }

@@ -96,7 +96,8 @@ pub(super) fn score(list: &List, code: &[u8]) -> u8 {
         return 0;
     }
     let typed = typed(list, code).is_some();
-    if list.paired == n && n >= 4 {
+    // Outranks reading the `\u` characters as strings.
+    if (list.paired == n || list.unicode > 0) && n >= 4 {
         return 94;
     }
     match list.indexed {

@@ -7,6 +7,7 @@
 
 mod casts;
 mod classify;
+mod notes;
 
 use std::ops::Range;
 
@@ -26,7 +27,7 @@ const MAX_WARNINGS: usize = 5;
 pub(crate) fn find(scan: &Scan, found: &mut Findings) {
     let mut parser = ListParser {
         code: &scan.code,
-        strings: &scan.strings,
+        scan,
         at: 0,
         string_idx: 0,
         list: List::default(),
@@ -59,9 +60,13 @@ pub(super) struct List {
     pub(super) signed: usize,
     pub(super) casts: usize,
     pub(super) chars: usize,
+    /// Characters written as `\u` escapes.
+    pub(super) unicode: usize,
     /// Elements that are printed as a number and as a character.
     pub(super) paired: usize,
     pub(super) commas: usize,
+    /// Lines with a note after their elements.
+    pub(super) notes: usize,
     pub(super) wide: usize,
     /// Additional elements implied by `<repeats N times>`.
     pub(super) extra: usize,
@@ -88,7 +93,7 @@ pub(super) struct List {
 
 struct ListParser<'a> {
     code: &'a [u8],
-    strings: &'a [StringLiteral],
+    scan: &'a Scan<'a>,
     at: usize,
     string_idx: usize,
     list: List,
@@ -109,6 +114,7 @@ impl ListParser<'_> {
     fn step(&mut self) {
         let at = self.at;
         while self
+            .scan
             .strings
             .get(self.string_idx)
             .is_some_and(|s| s.end() <= at)
@@ -123,6 +129,11 @@ impl ListParser<'_> {
             return;
         }
         if self.index(at) {
+            return;
+        }
+        if let Some(end) = notes::end(self.code, &self.list, self.element_end..at) {
+            self.list.notes += 1;
+            self.at = end;
             return;
         }
         match byte(self.code, at) {
@@ -301,7 +312,7 @@ impl ListParser<'_> {
     /// A string ends a list, a character is an element.
     fn string(&mut self) {
         let at = self.at;
-        let string = self.strings.get(self.string_idx);
+        let string = self.scan.strings.get(self.string_idx);
         let string = string.filter(|string| string.start <= at);
         let end = string.map_or(at + 1, StringLiteral::end).max(at + 1);
         // `"0": 0, "1": 18` is a JavaScript typed array as JSON; Node uses single quotes.
@@ -317,6 +328,11 @@ impl ListParser<'_> {
         if byte(self.code, at) == b'\''
             && let Some((value, end)) = character(self.code, at)
         {
+            // Normalisation replaces characters such as U+00A0.
+            let value = match self.scan.substitutions(&(at + 1..end - 1)).first() {
+                Some(it) if it.at.start == at + 1 => casts::latin1(&it.original).unwrap_or(value),
+                _ => value,
+            };
             // gdb prints a byte as both number and character: `45 '-'`.
             let is_same = self.list.part.bytes.last() == Some(&value);
             if is_same && self.list.elements > 0 && self.element_end + 1 == at {
@@ -326,6 +342,8 @@ impl ListParser<'_> {
                 return;
             }
             self.list.chars += 1;
+            self.list.unicode +=
+                usize::from(matches!(slice(self.code, at + 1..at + 3), b"\\u" | b"\\U"));
             self.list.explicit += 1;
             self.list.elements += 1;
             self.list.part.push(value, at);

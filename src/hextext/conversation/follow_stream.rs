@@ -1,12 +1,14 @@
 //! "Follow TCP Stream" output of Wireshark and tshark, as a hex dump, raw digits or YAML.
-//!
-//! Each direction is reassembled across packets and split at frame boundaries. Parts are ordered by
-//! when they were completed, so a response follows its request.
 
+use std::collections::HashMap;
+use std::net::SocketAddr;
 use std::ops::Range;
 
-use crate::hextext::findings::{Findings, RawCandidate, RawPart};
-use crate::hextext::lex::bytes::{byte, hex_pair, line_end, slice};
+use super::clock::Timestamp;
+use super::model::{Connection, Conversation, Side};
+use super::syntax::{ROW_BYTES, lines, socket_address};
+use crate::hextext::findings::RawPart;
+use crate::hextext::lex::bytes::{byte, hex_pair, slice};
 use crate::hextext::outcome::Family;
 use crate::hextext::plain::base64;
 use crate::hextext::size_prefix::frame_starts;
@@ -17,9 +19,6 @@ const TITLE: &[u8] = b"Follow: ";
 /// The tag that introduces a packet's bytes in YAML.
 const BLOCK: &[u8] = b"!!binary |";
 
-/// Bytes per row of a hex dump.
-const ROW_BYTES: usize = 16;
-
 /// A contiguous chunk sent in one direction.
 struct Segment {
     side: Side,
@@ -28,44 +27,74 @@ struct Segment {
     stream: usize,
     /// Stream offset of the first byte, if the format prints one.
     offset: Option<usize>,
+    time: Option<Timestamp>,
 }
 
-/// The peer that sent a segment.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Side {
-    First,
-    Second,
-}
+const SIDES: [Side; 2] = [Side::Local, Side::Remote];
 
-const SIDES: [Side; 2] = [Side::First, Side::Second];
-
-/// Finds followed streams.
-pub(crate) fn find(code: &[u8], found: &mut Findings) {
-    let Some(segments) = yaml(code)
+pub(super) fn parse(code: &[u8]) -> Option<Conversation> {
+    let segments = yaml(code)
         .or_else(|| rows(code, b",hex", dump_row))
-        .or_else(|| rows(code, b",raw", raw_row))
-    else {
-        return;
-    };
-    let Some(first) = segments
-        .iter()
-        .find_map(|it| it.part.offsets.first().copied())
-    else {
-        return;
-    };
-    let count = segments.len();
-    found.add(RawCandidate {
-        family: Family::Hex,
-        notation: "followed stream",
-        confidence: 97,
-        why: "the text shows both directions of a stream in Wireshark's format".into(),
-        parts: messages(segments),
-        warnings: vec![(
-            first,
-            format!("reassembled both directions from {count} chunks"),
-        )],
-        comments: Vec::new(),
-    });
+        .or_else(|| rows(code, b",raw", raw_row))?;
+    let addresses = addresses(code);
+    let mut conversation = Conversation::new("followed stream", Family::Hex);
+    conversation.is_selected = true;
+    let mut current = None;
+    let mut n_sent: HashMap<Side, usize> = HashMap::new();
+    for segment in segments {
+        let sent = n_sent.get(&segment.side).copied().unwrap_or(0);
+        let offset = segment.offset.unwrap_or(sent);
+        // An offset that restarts is a new stream without a heading.
+        let continued = current.filter(|(stream, _)| *stream == segment.stream && offset >= sent);
+        let (_, idx) = *current.insert(continued.unwrap_or_else(|| {
+            n_sent.clear();
+            let address = |side: Side| addresses.get(&(segment.stream, side)).copied();
+            let connection = Connection {
+                name: format!("stream {}", conversation.connections.len() + 1),
+                local: address(Side::Local),
+                remote: address(Side::Remote),
+                ..Connection::default()
+            };
+            (segment.stream, conversation.open(connection))
+        }));
+        let mut data = RawPart::default();
+        let sent = continued.map_or(0, |_| sent);
+        let offset = segment.offset.unwrap_or(sent);
+        if offset > sent {
+            let at = segment.part.offsets.first().copied().unwrap_or(0);
+            data.push_gap(Some((offset - sent) as u64), at);
+        }
+        data.append(&segment.part);
+        n_sent.insert(segment.side, offset + data.bytes.len());
+        conversation.push(idx, segment.side, segment.time, data);
+    }
+    Some(conversation)
+}
+
+/// The addresses in the heading of each stream: `Node 0: 10.0.0.1:50000`, or YAML's `peers`.
+fn addresses(code: &[u8]) -> HashMap<(usize, Side), SocketAddr> {
+    let mut addresses = HashMap::new();
+    let (mut stream, mut side) = (0, None);
+    let mut host: &[u8] = &[];
+    let is_yaml = memchr::memmem::find(code, BLOCK).is_some();
+    for line in lines(code) {
+        let text = slice(code, line).trim_ascii();
+        let mut address = None;
+        if text == b"peers:" || !is_yaml && text.starts_with(TITLE) {
+            stream += 1;
+        } else if let Some(node) = text.strip_prefix(b"Node ") {
+            side = of_peer(node);
+            address = node.get(2..).and_then(socket_address);
+        } else if let Some(peer) = text.strip_prefix(b"- peer: ") {
+            side = of_peer(peer);
+        } else if let Some(name) = text.strip_prefix(b"host: ") {
+            host = name;
+        } else if let Some(port) = text.strip_prefix(b"port: ") {
+            address = socket_address(&[host, b":", port].concat());
+        }
+        addresses.extend(side.map(|side| (stream, side)).zip(address));
+    }
+    addresses
 }
 
 /// Parses YAML blocks: `peer: 0` with `data: !!binary |`, or `peer0_3: !!binary |` in older
@@ -75,6 +104,7 @@ fn yaml(code: &[u8]) -> Option<Vec<Segment>> {
     let mut segments: Vec<Segment> = Vec::new();
     let mut side = None;
     let mut stream = 0;
+    let mut time = None;
     let mut in_block = false;
     for line in lines(code) {
         let text = slice(code, line.clone()).trim_ascii();
@@ -90,6 +120,8 @@ fn yaml(code: &[u8]) -> Option<Vec<Segment>> {
             stream += 1;
         } else if let Some(peer) = text.strip_prefix(b"peer: ") {
             side = of_peer(peer);
+        } else if text.starts_with(b"timestamp: ") {
+            time = Timestamp::find(text);
         } else if let Some(name) = text.strip_suffix(BLOCK) {
             if let Some(peer) = name.strip_prefix(b"peer") {
                 side = of_peer(peer);
@@ -99,6 +131,7 @@ fn yaml(code: &[u8]) -> Option<Vec<Segment>> {
                 part: RawPart::default(),
                 stream,
                 offset: None,
+                time: time.take(),
             });
             in_block = true;
         }
@@ -108,8 +141,8 @@ fn yaml(code: &[u8]) -> Option<Vec<Segment>> {
 
 fn of_peer(number: &[u8]) -> Option<Side> {
     match number.first() {
-        Some(b'0') => Some(Side::First),
-        Some(b'1') => Some(Side::Second),
+        Some(b'0') => Some(Side::Local),
+        Some(b'1') => Some(Side::Remote),
         _ => None,
     }
 }
@@ -152,14 +185,15 @@ fn rows(
             continue;
         }
         let side = match len < text.len() {
-            true => Side::Second,
-            false => Side::First,
+            true => Side::Remote,
+            false => Side::Local,
         };
         segments.push(Segment {
             side,
             part,
             stream,
             offset,
+            time: None,
         });
     }
     let of_side = |side: Side| segments.iter().filter(move |segment| segment.side == side);
@@ -229,100 +263,4 @@ fn raw_row(code: &[u8], line: Range<usize>) -> Option<StreamRow> {
         part.push(hex_pair(pair), line.start + 2 * idx);
     }
     (!part.bytes.is_empty()).then_some((None, part))
-}
-
-/// Yields all lines, without trailing whitespace.
-fn lines(code: &[u8]) -> impl Iterator<Item = Range<usize>> {
-    let mut at = 0;
-    std::iter::from_fn(move || {
-        let start = at;
-        let end = (start < code.len()).then(|| line_end(code, start))?;
-        at = end + 1;
-        Some(start..start + slice(code, start..end).trim_ascii_end().len())
-    })
-}
-
-/// Reassembly state for one direction of a stream.
-#[derive(Default)]
-struct Reassembly {
-    /// Bytes that do not form a complete frame yet.
-    rest: RawPart,
-    n_bytes: usize,
-}
-
-/// Reassembles the segments into messages.
-fn messages(segments: Vec<Segment>) -> Vec<RawPart> {
-    let mut parts = Vec::new();
-    let mut sides = [Reassembly::default(), Reassembly::default()];
-    let mut stream = None;
-    for segment in segments {
-        if stream.replace(segment.stream) != Some(segment.stream) {
-            end(&mut sides, &mut parts);
-        }
-        let [first, second] = &mut sides;
-        let direction = match segment.side {
-            Side::First => first,
-            Side::Second => second,
-        };
-        direction.append(segment, &mut parts);
-    }
-    end(&mut sides, &mut parts);
-    parts
-}
-
-/// Emits the incomplete data that remains at the end of a stream.
-fn end(sides: &mut [Reassembly; 2], parts: &mut Vec<RawPart>) {
-    for direction in std::mem::take(sides) {
-        direction.finish(parts);
-    }
-}
-
-impl Reassembly {
-    /// Appends a segment and emits the frames that it completes.
-    fn append(&mut self, segment: Segment, parts: &mut Vec<RawPart>) {
-        let Segment { part, offset, .. } = segment;
-        let first = part.offsets.first().copied().unwrap_or(0);
-        match offset.map(|offset| offset.checked_sub(self.n_bytes)) {
-            None | Some(Some(0)) => {}
-            Some(Some(missing)) => {
-                self.rest.push_gap(Some(missing as u64), first);
-                self.n_bytes += missing;
-            }
-            // The offset restarted: a new stream without a heading.
-            Some(None) => {
-                std::mem::take(self).finish(parts);
-                self.n_bytes = offset.unwrap_or(0);
-            }
-        }
-        self.n_bytes += part.bytes.len();
-        self.rest.bytes.extend(part.bytes);
-        self.rest.offsets.extend(part.offsets);
-        // After a gap, frame boundaries are unknown.
-        if !self.rest.gaps.is_empty() {
-            return;
-        }
-        let mut from = 0;
-        while let Some(size) = self.rest.bytes.get(from..).and_then(|it| it.first_chunk()) {
-            let size = usize::try_from(i32::from_be_bytes(*size)).ok();
-            let to = size.and_then(|size| size.checked_add(from + 4));
-            let Some(to) = to.filter(|to| *to <= self.rest.bytes.len()) else {
-                break;
-            };
-            from = to;
-        }
-        if from > 0 {
-            let after = RawPart {
-                bytes: self.rest.bytes.split_off(from),
-                offsets: self.rest.offsets.split_off(from),
-                ..RawPart::default()
-            };
-            parts.push(std::mem::replace(&mut self.rest, after));
-        }
-    }
-
-    fn finish(self, parts: &mut Vec<RawPart>) {
-        if !self.rest.bytes.is_empty() {
-            parts.push(self.rest);
-        }
-    }
 }
