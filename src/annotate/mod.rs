@@ -4,8 +4,8 @@
 
 use crate::{
     decode::{
-        DecodeAs, Decoded, Framing, Repair, StructurePrefix, Subject, diagnose, repair_notes,
-        request, request_as, response, structure, structure_from,
+        DecodeAs, Decoded, Framing, Premises, Repair, StructurePrefix, Subject, diagnose_fully,
+        repair_notes, request, request_as, response, structure, structure_from,
     },
     schema::{ApiKey, Catalogue, Direction, Plan},
     tree::{Builder, Tree},
@@ -120,12 +120,25 @@ pub(crate) fn decode_message(
     })
 }
 
-/// Decodes a standalone structure without diagnosing it.
+/// Decodes a standalone structure. A malformed one is diagnosed only if it has a prefix, which a
+/// [`Subject`] cannot describe; for the others, call [`add_diagnosis`].
 pub(crate) fn decode_plan(plan: &'static Plan, lead: StructurePrefix, bytes: &[u8]) -> Tree {
-    let (tree, ()) = Builder::build(bytes.to_vec(), |bytes, sink| {
+    let (mut tree, ()) = Builder::build(bytes.to_vec(), |bytes, sink| {
         structure(plan, lead, bytes, sink);
     });
+    if lead != StructurePrefix::None
+        && tree.has_errors()
+        && let Some(premises) = Premises::with_prefix(lead, bytes)
+    {
+        let subject = Subject::Structure(plan);
+        add_diagnosis_given(Catalogue::current(), subject, premises, bytes, &mut tree);
+    }
     tree
+}
+
+/// Whether `tree` looks malformed and no bytes are missing from the capture.
+pub(crate) fn is_suspect(framing: Framing<'_>, tree: &Tree) -> bool {
+    !matches!(framing, Framing::Cut { .. }) && tree.needs_diagnosis()
 }
 
 /// Attaches a diagnosis if `tree` looks malformed and no bytes are missing from the capture.
@@ -136,7 +149,7 @@ pub(crate) fn diagnose_if_suspect(
     bytes: &[u8],
     tree: &mut Tree,
 ) {
-    if !matches!(framing, Framing::Cut { .. }) && tree.needs_diagnosis() {
+    if is_suspect(framing, tree) {
         add_diagnosis(catalogue, subject, bytes, tree);
     }
 }
@@ -149,9 +162,22 @@ pub(crate) fn add_diagnosis(
     bytes: &[u8],
     tree: &mut Tree,
 ) -> bool {
-    let repairs = diagnose(catalogue, subject, bytes);
-    for problem in repair_notes(&repairs) {
-        tree.add_problem(problem);
+    add_diagnosis_given(catalogue, subject, Premises::default(), bytes, tree)
+}
+
+/// Like [`add_diagnosis`], with further knowledge about the bytes.
+pub(crate) fn add_diagnosis_given(
+    catalogue: &'static Catalogue,
+    subject: Subject,
+    premises: Premises,
+    bytes: &[u8],
+    tree: &mut Tree,
+) -> bool {
+    let found = diagnose_fully(catalogue, subject, premises, bytes);
+    for repairs in [&found.repairs, &found.content_repairs] {
+        for problem in repair_notes(repairs) {
+            tree.add_problem(problem);
+        }
     }
-    repairs.first().is_some_and(Repair::is_confident)
+    found.repairs.first().is_some_and(Repair::is_confident)
 }

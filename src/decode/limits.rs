@@ -4,6 +4,10 @@
 /// time at no cost to the sender.
 pub(super) const MAX_EMPTY_ELEMENTS: u32 = 256;
 
+/// The largest count for which the elements of an incomplete array are shown. A larger one is
+/// probably not a count, so the bytes after it are not elements.
+pub(super) const MAX_PARTIAL_ARRAY_COUNT: u32 = 100_000;
+
 /// Repairs that a diagnosis returns. Further ones mostly fit by chance.
 pub(super) const MAX_REPAIRS: usize = 6;
 
@@ -31,7 +35,7 @@ pub(super) const BEAM_WIDTH: usize = 8;
 /// Distinct sites that a trace records. The largest definition has fewer.
 pub(super) const MAX_TRACED_SITES: usize = 256;
 
-/// Bytes fields whose content is diagnosed in an otherwise valid message.
+/// Bytes fields whose content is diagnosed in one message.
 pub(super) const MAX_DIAGNOSED_CONTENTS: usize = 256;
 
 /// Recent decisions that a trace keeps; decoding usually fails soon after a mistake.
@@ -45,6 +49,16 @@ pub(super) const MAX_FOLLOW_UP_STEPS: usize = 24;
 
 /// Replacement values tried for an out-of-range length.
 pub(super) const MAX_LENGTHS_TRIED: usize = 128;
+
+/// The longest run of unexpected bytes that is tried before a field.
+pub(super) const MAX_EXTRA_BYTES: usize = 32;
+
+/// Offsets at which valid messages are sought after malformed bytes, and the number of such
+/// interruptions in one input.
+pub(super) const MAX_RESYNC_ATTEMPTS: usize = 16;
+
+/// Recent requests tried for a response whose correlation id matches none.
+pub(super) const MAX_MISMATCHED_REQUESTS: usize = 8;
 
 /// Suspect lengths recorded per message. Each is tried with every replacement value.
 pub(super) const MAX_SUSPECT_LENGTHS: usize = 4;

@@ -19,6 +19,7 @@ pub use candidates::{
     structure_candidates,
 };
 pub use compat::*;
+pub(crate) use diagnosis::{Premises, diagnose_fully};
 pub use diagnosis::{Repair, Subject, diagnose, repair_notes};
 pub use framing::{DecodeAs, Framing};
 pub use identify::{

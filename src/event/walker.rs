@@ -262,6 +262,14 @@ impl<'s, S: Sink> Walker<'s, S> {
         self.gaps = gaps.to_vec();
     }
 
+    /// Runs `content` with truncation errors suppressed, because the truncation has been reported.
+    pub(crate) fn after_truncation<T>(&mut self, content: impl FnOnce(&mut Self) -> T) -> T {
+        let before = std::mem::replace(&mut self.is_truncated, true);
+        let result = content(self);
+        self.is_truncated = before;
+        result
+    }
+
     /// Marks all undecoded bytes as secret: any of them could be a credential.
     pub fn mark_undecoded_secret(&mut self) {
         self.undecoded_role = Role::Secret;

@@ -89,6 +89,10 @@ fn number_meaning(meaning: Meaning, number: i64) -> Option<Cow<'static, str>> {
                     )
                     .into(),
                 ),
+                // The largest value is the usual way to write "never".
+                (None, _) if (1..i64::MAX).contains(&number) => {
+                    Some("out of range for milliseconds since 1970".into())
+                }
                 (time, _) => time.map(Cow::from),
             },
         },

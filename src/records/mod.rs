@@ -22,6 +22,7 @@ pub use compress::compress;
 pub use count::{count_valid_batches, count_valid_batches_in_pieces};
 pub use decompress::Codec;
 pub use overview::{BatchOverview, Overview};
+pub(crate) use plausible::why_not_records;
 pub use plausible::{LOG_OVERHEAD, MAGIC_AT, is_plausible_offset, looks_like_records};
 pub use reader::{
     ControlType, Extent, Interpreter, Opaque, Part, Payload, PayloadKind, RecordSetReader, Source,

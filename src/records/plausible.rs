@@ -4,7 +4,10 @@
 //! field must still be shown as a batch. Two independent indicators are therefore required.
 
 use super::checksum::Polynomial;
-use crate::wire::{BufferId, Cursor};
+use crate::{
+    event::n_bytes,
+    wire::{BufferId, Cursor},
+};
 
 /// Offset of the magic byte, the same in all formats.
 pub const MAGIC_AT: usize = 16;
@@ -63,6 +66,16 @@ pub fn looks_like_records(bytes: &[u8]) -> bool {
     }
     // The checksum is the only remaining evidence.
     has_valid_checksum(bytes)
+}
+
+/// Says what rules out `bytes`, which do not look like records.
+pub(crate) fn why_not_records(bytes: &[u8]) -> String {
+    let why = match bytes.get(MAGIC_AT).map(|&magic| magic.cast_signed()) {
+        None => format!("the content is only {}", n_bytes(bytes.len() as u64)),
+        Some(0..=2) => "the offset or length is implausible".to_owned(),
+        Some(magic) => format!("the magic byte would be {magic}, not 0, 1 or 2"),
+    };
+    format!("expected a record batch or message set, but {why}")
 }
 
 /// Whether the entry's stored checksum matches all the bytes after it.

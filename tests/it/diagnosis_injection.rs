@@ -133,7 +133,7 @@ fn inject_mistakes(frame: &[u8], leaves: &[Leaf]) -> Vec<Mutant> {
                 push("tags missing", "missing", at, splice(frame, at, 1, &[]));
                 push(
                     "tags extra",
-                    "extra 00 byte|unexpected byte|one too high|tagged-fields byte",
+                    "extra 00 byte|unexpected data|one too high|tagged-fields byte",
                     at,
                     splice(frame, at, 0, &[0]),
                 );
@@ -214,7 +214,7 @@ fn inject_mistakes(frame: &[u8], leaves: &[Leaf]) -> Vec<Mutant> {
                     ),
                     &[high, ..] if field.len() == 4 => push(
                         "int32 as int64",
-                        "written as 8 bytes|is valid with|unexpected byte|extra 00 byte|one too high",
+                        "written as 8 bytes|is valid with|unexpected data|extra 00 byte|one too high",
                         at,
                         splice(frame, at, 0, &[if high < 0x80 { 0 } else { 0xff }; 4]),
                     ),

@@ -21,6 +21,7 @@ mod corrupt_messages;
 mod diagnosis;
 mod diagnosis_cases;
 mod diagnosis_injection;
+mod diagnosis_inputs;
 mod encode;
 mod error_column;
 mod examples;

@@ -27,6 +27,8 @@ const TRAILING_DATA_COST: u32 = 5;
 const FRAMED_TWICE_COST: u32 = 2;
 const VERSION_COST: u32 = 10;
 const API_COST: u32 = 26;
+/// Added if the expected API accounts for all the text, and the other only for the trailing bytes.
+const NO_MORE_TEXT_COST: u32 = 4;
 
 impl Case<'_> {
     /// Checks whether all or part of the size prefix, or the response header, is missing.
@@ -115,7 +117,7 @@ impl Case<'_> {
         }
     }
 
-    fn has_correct_size(&self) -> bool {
+    pub(super) fn has_correct_size(&self) -> bool {
         self.start == 4 && self.size() == Some(self.bytes.len() as i64 - 4)
     }
 
@@ -259,6 +261,7 @@ impl Case<'_> {
     /// or a response matched to the wrong request.
     pub(super) fn other_apis(&self) -> Vec<Repair> {
         let mut found: BTreeMap<(u32, usize, String), Vec<i16>> = BTreeMap::new();
+        let complete = self.baseline.as_ref().filter(|_| self.is_complete());
         let mut consider = |interpretation: Option<Interpretation>| {
             // Most interpretations fail within a few bytes, so trying them all is cheap.
             let outcome = interpretation
@@ -266,14 +269,15 @@ impl Case<'_> {
             if let Some((interpretation, outcome)) = outcome
                 && outcome.ending == Ending::Exact
                 && outcome.implausibility == 0
-                && outcome.text >= limits::MIN_TEXT_EVIDENCE
+                // The client id reads the same for every API, so it is not evidence for any.
+                && outcome.text - outcome.header_text >= limits::MIN_TEXT_EVIDENCE
             {
+                let cost = match complete {
+                    Some(baseline) if baseline.text >= outcome.text => API_COST + NO_MORE_TEXT_COST,
+                    _ => API_COST,
+                };
                 let text_rank = usize::MAX - outcome.text;
-                let key = (
-                    outcome.implausibility,
-                    text_rank,
-                    interpretation.body.name.to_owned(),
-                );
+                let key = (cost, text_rank, interpretation.body.name.to_owned());
                 found
                     .entry(key)
                     .or_default()
@@ -296,13 +300,13 @@ impl Case<'_> {
         found
             .into_iter()
             .take(limits::MAX_REPAIRS)
-            .map(|((implausibility, _, name), versions)| Repair {
+            .map(|((cost, _, name), versions)| Repair {
                 span: Span::new(BufferId::FRAME, span.0, span.1),
                 message: format!(
                     "the bytes are a valid {name} version {}{why}",
                     version_list(&versions)
                 ),
-                cost: API_COST + implausibility,
+                cost,
             })
             .collect()
     }
@@ -335,7 +339,7 @@ impl Case<'_> {
                 continue;
             }
             for version in definition.ever.iter() {
-                consider(self.version(definition, version, 0));
+                consider(self.version(definition, version, self.start));
             }
         }
     }
@@ -402,6 +406,7 @@ impl Case<'_> {
             })
         })
     }
+
     /// The name and version of the unframed request that fills the bytes from `at`, if any.
     fn bare_request(&self, at: usize) -> Option<String> {
         let (api, version, _) = request_body(self.catalogue, self.bytes.get(at..)?)?;

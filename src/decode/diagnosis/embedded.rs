@@ -1,13 +1,13 @@
-//! Diagnoses the content of bytes and records fields when the enclosing message is valid.
+//! Diagnoses the content of bytes and records fields.
 
 use super::{Budget, Case, Repair, Subject, batch, diagnose_within};
 use crate::{
     decode::{
-        DecodeAs, Framing, request, response, structure,
+        DecodeAs, Framing, request, response, structure_from,
         trial::{trace::EmbeddedContent, wording},
     },
     event::{Code, Descend, Node, Problem, Severity, Sink, Value},
-    payload::StructurePrefix,
+    records::{looks_like_records, why_not_records},
     schema::{ApiKey, FieldContent, TypePlan},
     wire::{BufferId, Span},
 };
@@ -37,6 +37,28 @@ impl Case<'_> {
             .unwrap_or_default()
     }
 
+    /// Finds the first `records` field that holds something else, unless the decoder reports it.
+    pub(super) fn foreign_records(&self) -> Option<Repair> {
+        let contents = &self.baseline.as_ref()?.contents;
+        let (content, bytes) = contents.iter().find_map(|content| {
+            let bytes = self.bytes.get(content.span.at..content.span.end())?;
+            // A chunk of a snapshot may start in the middle of a batch, and a fetch may end in one.
+            let is_foreign = matches!(content.plan.ty, TypePlan::Records)
+                && content.plan.inside.is_none()
+                && bytes.iter().take(2).any(|&byte| byte != 0)
+                && !looks_like_records(bytes);
+            is_foreign.then_some((content, bytes))
+        })?;
+        let is_inside =
+            |span: &Span| span.at <= content.span.at && span.end() == content.span.end();
+        let name = wording::name(content.plan);
+        (!self.problem_spans().iter().any(is_inside)).then(|| Repair {
+            span: content.span,
+            message: format!("in {name}: {}", why_not_records(bytes)),
+            cost: 0,
+        })
+    }
+
     /// The spans at which the decoder reports errors or undecodable content.
     fn problem_spans(&self) -> Vec<Span> {
         let mut problem_spans = ProblemSpans::default();
@@ -55,7 +77,7 @@ impl Case<'_> {
                 );
             }
             Subject::Structure(plan) => {
-                structure(plan, StructurePrefix::None, self.bytes, &mut problem_spans)
+                structure_from(plan, self.start, self.bytes, &mut problem_spans);
             }
         }
         problem_spans.0

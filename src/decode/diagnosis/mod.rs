@@ -11,18 +11,19 @@ mod embedded;
 mod field_order;
 mod misidentified;
 mod search;
+mod surplus;
 mod text_mode;
 
 use search::{Attempt, Budget, SearchResult, search};
 
 use super::{
-    DecodeAs, Framing, limits,
+    DecodeAs, Framing, StructurePrefix, limits,
     trial::{Ending, Interpretation, Outcome},
 };
 use crate::{
-    event::{Code, FieldRef, Problem, Severity},
+    event::{Code, FieldRef, Problem, Section, Severity},
     schema::{ApiKey, Catalogue, Direction, Plan},
-    wire::{BufferId, Span},
+    wire::{BufferId, Cursor, Span},
 };
 
 /// A mistake that would explain a malformed message, and its location.
@@ -94,6 +95,71 @@ pub fn diagnose(catalogue: &'static Catalogue, subject: Subject, bytes: &[u8]) -
     diagnose_within(catalogue, subject, bytes, &mut budget)
 }
 
+/// What is known about the bytes beyond their [`Subject`].
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Premises {
+    /// The length of the version or type prefix before a structure.
+    pub prefix_len: usize,
+    /// Whether the peer's valid response shows that the request has the right API key.
+    pub is_api_confirmed: bool,
+}
+
+impl Premises {
+    /// For a structure that starts with `lead`; `None` if `bytes` end inside that prefix.
+    pub(crate) fn with_prefix(lead: StructurePrefix, bytes: &[u8]) -> Option<Premises> {
+        let (n_fixed_bytes, n_varints) = match lead {
+            StructurePrefix::None => (0, 0),
+            StructurePrefix::Int16 { .. } => (2, 0),
+            StructurePrefix::TypeAndVersion => (0, 2),
+            StructurePrefix::Framed => (0, 3),
+        };
+        let mut cursor = Cursor::new(bytes, BufferId::FRAME);
+        cursor.take(n_fixed_bytes).ok()?;
+        for _ in 0..n_varints {
+            cursor.uvarint().ok()?;
+        }
+        Some(Premises {
+            prefix_len: cursor.at(),
+            ..Premises::default()
+        })
+    }
+}
+
+/// The result of diagnosing a message and the content of its fields.
+#[derive(Debug)]
+pub(crate) struct Diagnosis {
+    /// Alternative explanations, most likely first.
+    pub repairs: Vec<Repair>,
+    /// Alternative explanations of a further mistake, inside a field before the first error.
+    pub content_repairs: Vec<Repair>,
+}
+
+/// Like [`diagnose`], but uses `premises` and also diagnoses the content of a malformed message.
+pub(crate) fn diagnose_fully(
+    catalogue: &'static Catalogue,
+    subject: Subject,
+    premises: Premises,
+    bytes: &[u8],
+) -> Diagnosis {
+    let mut budget = Budget::of(limits::MAX_TRIAL_BYTES);
+    let case = Case::with_premises(catalogue, subject, premises, bytes);
+    let repairs = find_repairs(&case, &mut budget);
+    let mut content_repairs = Vec::new();
+    if !case.fits() {
+        content_repairs = case.embedded_repairs(&mut budget);
+        if content_repairs.is_empty() {
+            content_repairs.extend(case.foreign_records());
+        }
+        // Fields after a mistake are probably misaligned.
+        let valid_end = repairs.first().map_or(bytes.len(), |best| best.span.at);
+        content_repairs.retain(|repair| repair.span.end() <= valid_end);
+    }
+    Diagnosis {
+        repairs,
+        content_repairs,
+    }
+}
+
 /// Like [`diagnose`], with a budget that embedded messages share with the enclosing one.
 fn diagnose_within(
     catalogue: &'static Catalogue,
@@ -101,7 +167,10 @@ fn diagnose_within(
     bytes: &[u8],
     budget: &mut Budget,
 ) -> Vec<Repair> {
-    let case = Case::new(catalogue, subject, bytes);
+    find_repairs(&Case::new(catalogue, subject, bytes), budget)
+}
+
+fn find_repairs(case: &Case<'_>, budget: &mut Budget) -> Vec<Repair> {
     if case.fits() {
         let mut repairs: Vec<Repair> = case.wrong_size().into_iter().collect();
         if !repairs.is_empty()
@@ -110,6 +179,7 @@ fn diagnose_within(
             return vec![text_mode_damage];
         }
         repairs.extend(case.embedded_repairs(budget));
+        repairs.extend(case.without_size_prefix(budget));
         return repairs;
     }
     let mut repairs = case.other_starts();
@@ -119,23 +189,20 @@ fn diagnose_within(
         return repairs;
     }
     repairs.extend(case.misidentifications());
-    repairs.extend(case.trailing_data());
-    let mut found = match case.expected.zip(case.baseline.as_ref()) {
-        Some((interpretation, baseline)) => search(interpretation, bytes, baseline, budget),
-        None => SearchResult::default(),
-    };
+    let trailing_data = case.trailing_data();
+    let surplus = case.trailing_surplus().filter(|_| trailing_data.is_none());
+    repairs.extend(trailing_data);
+    let mut found = case.search(budget);
     let moved_field = case.moved_field();
     if moved_field.is_some() {
         // In a two-field struct, the moved field and a swap are the same mistake.
         found.exact.retain(|attempt| !attempt.is_swap());
     }
-    repairs.extend(explanations(&found.exact));
+    repairs.extend(explanations(case, &found.exact));
+    repairs.extend(surplus);
     repairs.extend(moved_field);
     repairs.extend(case.other_versions());
-    if repairs
-        .iter()
-        .all(|repair| repair.cost > limits::MAX_CONFIDENT_COST)
-    {
+    if !case.is_api_confirmed && !repairs.iter().any(Repair::is_confident) {
         repairs.extend(case.other_apis());
         repairs.extend(case.is_response());
     }
@@ -155,10 +222,13 @@ fn diagnose_within(
 }
 
 /// Converts attempts to repairs, merging those that differ only in position.
-fn explanations(exact: &[Attempt]) -> Vec<Repair> {
+fn explanations(case: &Case<'_>, exact: &[Attempt]) -> Vec<Repair> {
     let mut sorted: Vec<&Attempt> = exact.iter().collect();
     let text_rank = |attempt: &Attempt| usize::MAX - attempt.outcome.text;
-    sorted.sort_by_key(|attempt| (attempt.cost(), text_rank(attempt), attempt.span().at));
+    sorted.sort_by_cached_key(|attempt| {
+        let repair = case.explanation(attempt);
+        (repair.cost, text_rank(attempt), repair.span.at)
+    });
     let mut kinds: Vec<Vec<_>> = Vec::new();
     let mut repairs = Vec::new();
     for attempt in sorted {
@@ -173,11 +243,7 @@ fn explanations(exact: &[Attempt]) -> Vec<Repair> {
             continue;
         }
         kinds.push(kind);
-        repairs.push(Repair {
-            span: attempt.span(),
-            message: attempt.text(),
-            cost: attempt.cost(),
-        });
+        repairs.push(case.explanation(attempt));
     }
     repairs
 }
@@ -196,13 +262,24 @@ struct Case<'a> {
     expected: Option<Interpretation>,
     /// The result of decoding it without tolerating any mistake.
     baseline: Option<Outcome>,
+    is_api_confirmed: bool,
 }
 
 impl<'a> Case<'a> {
     fn new(catalogue: &'static Catalogue, subject: Subject, bytes: &'a [u8]) -> Case<'a> {
+        Case::with_premises(catalogue, subject, Premises::default(), bytes)
+    }
+
+    fn with_premises(
+        catalogue: &'static Catalogue,
+        subject: Subject,
+        premises: Premises,
+        bytes: &'a [u8],
+    ) -> Case<'a> {
         let start = match subject {
             Subject::Message(_, Framing::Sized | Framing::Cut { .. }) => bytes.len().min(4),
-            _ => 0,
+            Subject::Message(_, Framing::Bare) => 0,
+            Subject::Structure(_) => bytes.len().min(premises.prefix_len),
         };
         let mut case = Case {
             catalogue,
@@ -214,6 +291,7 @@ impl<'a> Case<'a> {
             version: -1,
             expected: None,
             baseline: None,
+            is_api_confirmed: premises.is_api_confirmed,
         };
         match subject {
             Subject::Message(DecodeAs::Requests, _) => {
@@ -230,7 +308,7 @@ impl<'a> Case<'a> {
             Subject::Structure(plan) => {
                 case.version = plan.version;
                 case.expected = Some(Interpretation {
-                    start: 0,
+                    start,
                     header: None,
                     body: plan,
                 });
@@ -247,8 +325,10 @@ impl<'a> Case<'a> {
         Some(i16::from_be_bytes(*bytes))
     }
 
+    /// The first four bytes of a message as a size prefix.
     fn size(&self) -> Option<i64> {
-        let bytes = self.bytes.first_chunk()?;
+        let is_message = matches!(self.subject, Subject::Message(..));
+        let bytes = self.bytes.first_chunk().filter(|_| is_message)?;
         Some(i64::from(i32::from_be_bytes(*bytes)))
     }
 
@@ -260,6 +340,51 @@ impl<'a> Case<'a> {
     fn fits(&self) -> bool {
         let baseline = self.baseline.as_ref();
         baseline.is_some_and(|baseline| baseline.ending == Ending::Exact)
+    }
+
+    fn search(&self, budget: &mut Budget) -> SearchResult {
+        match self.expected.zip(self.baseline.as_ref()) {
+            Some((interpretation, baseline)) => {
+                search(interpretation, self.bytes, baseline, budget)
+            }
+            None => SearchResult::default(),
+        }
+    }
+
+    /// Reads a size prefix that is far from the length as the correlation id of a response without
+    /// one. A body with four extra bytes at its start is indistinguishable from a wrong size.
+    fn without_size_prefix(&self, budget: &mut Budget) -> Vec<Repair> {
+        let (Subject::Message(decode_as @ DecodeAs::Responses { .. }, Framing::Sized), Some(size)) =
+            (self.subject, self.size())
+        else {
+            return Vec::new();
+        };
+        let actual = self.bytes.len() as i64 - 4;
+        if size.abs_diff(actual) <= 4 || i64::from((size as i32).swap_bytes()) == actual {
+            return Vec::new();
+        }
+        let subject = Subject::Message(decode_as, Framing::Bare);
+        let bare = Case::new(self.catalogue, subject, self.bytes);
+        if bare.fits() {
+            return Vec::new();
+        }
+        let mut exact = bare.search(budget).exact;
+        exact.retain(|attempt| {
+            let insertion = attempt.insertion();
+            insertion.is_some_and(|(field, _)| field.node.section != Section::Header)
+        });
+        let mistakes = explanations(&bare, &exact);
+        let repairs = bare.other_versions().into_iter();
+        repairs
+            .chain(mistakes.into_iter().take(1))
+            .map(|repair| Repair {
+                message: format!(
+                    "no size prefix and correlation id {size}, in which case: {}",
+                    repair.message
+                ),
+                ..repair
+            })
+            .collect()
     }
 
     /// Diagnoses a wrong size prefix on an otherwise valid message.

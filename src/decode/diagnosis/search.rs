@@ -16,7 +16,7 @@ use crate::{
         },
     },
     event::Section,
-    schema::TypePlan,
+    schema::{FieldPlan, TypePlan},
     wire::{BufferId, Span},
 };
 
@@ -106,6 +106,13 @@ pub(super) fn search(
         let (exact, partial) = split(next);
         found.exact = exact;
         kept = furthest(partial.into_iter());
+    }
+    let best = found.exact.iter().map(Attempt::cost).min();
+    let can_improve = best.is_none_or(|best| best > Mistake::Extra(1).cost());
+    // Bytes after a complete message are diagnosed separately.
+    let is_complete = baseline.ending == Ending::Trailing && baseline.implausibility == 0;
+    if can_improve && !is_complete {
+        found.exact.extend(trials.insertions(budget));
     }
     found
 }
@@ -244,6 +251,30 @@ impl Trials<'_> {
         })
     }
 
+    /// Finds a run of unexpected bytes of any length before one of the last fields reached. Skipping
+    /// bytes fits easily by chance, so more valid bytes must follow than were skipped.
+    fn insertions(&self, budget: &mut Budget) -> Vec<Attempt> {
+        let mut decisions = self.baseline.decisions.clone();
+        decisions.retain(|decision| Mistake::Extra(1).can_occur_at(decision.site));
+        decisions.sort_by_key(|decision| Reverse(decision.step));
+        decisions.truncate(limits::MAX_FOLLOW_UP_STEPS);
+        let tolerances = decisions.iter().flat_map(|decision| {
+            (1..=limits::MAX_EXTRA_BYTES).map(|len| Tolerance {
+                mistake: Mistake::Extra(len),
+                scope: Scope::Step(decision.step),
+            })
+        });
+        tolerances
+            .map_while(|tolerance| self.attempt(vec![tolerance], None, tolerance.cost(), budget))
+            .filter(|attempt| {
+                let skipped = attempt.span();
+                attempt.outcome.explains()
+                    && attempt.outcome.penalty() == 0
+                    && self.bytes.len() - skipped.end() >= skipped.len.max(limits::MIN_PROGRESS)
+            })
+            .collect()
+    }
+
     /// Extends `parent` with each possible further mistake.
     fn children(&self, parent: &Attempt, budget: &mut Budget) -> Vec<Attempt> {
         let mut traced = self.interpretation.trace(self.bytes, &parent.tolerances);
@@ -325,6 +356,14 @@ impl Attempt {
     /// Whether the only mistake is two swapped fields.
     pub(super) fn is_swap(&self) -> bool {
         matches!(&*self.tolerances, [only] if only.mistake == Mistake::Swapped)
+    }
+
+    /// The field that unexpected bytes precede and their number, if they are the only mistake.
+    pub(super) fn insertion(&self) -> Option<(&'static FieldPlan, usize)> {
+        match self.kind().as_slice() {
+            &[(Mistake::Extra(len), Some(Site::Field(field)))] => Some((field, len)),
+            _ => None,
+        }
     }
 
     /// The span of the first mistake.

@@ -197,16 +197,40 @@ impl PasteCorrelator {
     /// The response expected for the latest request with this correlation id in the opposite
     /// direction.
     fn expected_response(&self, correlation_id: i32) -> Option<DecodeAs> {
-        let is_match = |seen: &&SeenRequest| {
-            let both = seen.endpoints.zip(self.endpoints);
-            seen.correlation_id == correlation_id
-                && both.is_none_or(|(seen, reply)| seen.reversed() == reply)
-        };
+        let is_match =
+            |seen: &&SeenRequest| seen.correlation_id == correlation_id && self.is_reply_to(seen);
         let mut seen = self.requests.iter().rev();
         seen.find(is_match).map(|seen| DecodeAs::Responses {
             api: seen.api,
             version: seen.version,
         })
+    }
+
+    /// The responses that `content` probably is, given that its correlation id matches no request.
+    /// The response that a recent request expects needs no further evidence than valid values.
+    fn likely_responses(&self, content: &[u8]) -> Vec<Candidate> {
+        let mut found = response_candidates(self.catalogue, Framing::Bare, content);
+        let recent = self.requests.iter().rev();
+        let expected = recent
+            .filter(|seen| self.is_reply_to(seen))
+            .take(limits::MAX_MISMATCHED_REQUESTS)
+            .find_map(|seen| {
+                found.iter().position(|candidate| {
+                    (candidate.api, candidate.version) == (seen.api, seen.version)
+                        && candidate.has_valid_values()
+                })
+            });
+        if let Some(idx) = expected {
+            return vec![found.swap_remove(idx)];
+        }
+        found.retain(|candidate| candidate.is_likely());
+        found
+    }
+
+    /// Whether the current input may flow in the opposite direction to `seen`.
+    fn is_reply_to(&self, seen: &SeenRequest) -> bool {
+        let both = seen.endpoints.zip(self.endpoints);
+        both.is_none_or(|(seen, reply)| seen.reversed() == reply)
     }
 
     /// Whether SASL tokens are sent without a Kafka header, as after SaslHandshake version 0.
@@ -288,8 +312,7 @@ impl PasteCorrelator {
             for &framing in framings {
                 // Ignore the size prefix, which may be wrong.
                 let content = strip_size_prefix(framing, frame).unwrap_or_default();
-                let mut found = response_candidates(self.catalogue, Framing::Bare, content);
-                found.retain(|candidate| candidate.is_likely());
+                let found = self.likely_responses(content);
                 if let Some(&Candidate { api, version, .. }) = found.first() {
                     let decode_as = DecodeAs::Responses { api, version };
                     return message(framing, decode_as, Identification::Guessed(found));

@@ -1,13 +1,13 @@
 //! Splits pasted bytes into messages, which may be truncated or have a missing or wrong size
 //! prefix.
 
-use std::ops::Range;
+use std::{collections::BTreeSet, ops::Range};
 
 use crate::{
     decode::{
         DecodeAs, Framing,
         framing::{fits_exactly, request_body, size, strip_size_prefix},
-        request, response,
+        limits, request, response,
     },
     event::{Descend, Node, Problem, Role, Sink, Value},
     schema::Catalogue,
@@ -22,12 +22,22 @@ pub struct FrameRange {
 }
 
 /// Splits `bytes` into messages. Size prefixes are trusted if they chain exactly to the end of the
-/// input; otherwise the input is one message, and its content decides whether it has a size prefix.
-/// The result is empty only if `bytes` is.
+/// input; valid messages after malformed bytes are split off. Otherwise the input is one message,
+/// and its content decides whether it has a size prefix. The result is empty only if `bytes` is.
 pub fn split_messages(
     catalogue: &'static Catalogue,
     decode_as: DecodeAs,
     bytes: &[u8],
+) -> Vec<FrameRange> {
+    split(catalogue, decode_as, bytes, limits::MAX_RESYNC_ATTEMPTS)
+}
+
+/// Like [`split_messages`], resynchronising at most `n_resyncs` times.
+fn split(
+    catalogue: &'static Catalogue,
+    decode_as: DecodeAs,
+    bytes: &[u8],
+    n_resyncs: usize,
 ) -> Vec<FrameRange> {
     if bytes.is_empty() {
         return Vec::new();
@@ -48,8 +58,9 @@ pub fn split_messages(
     if fits(Framing::Bare) {
         return vec![single_frame(bytes, Framing::Bare)];
     }
-    if let Some(frames) =
-        split_by_size(bytes).or_else(|| split_by_content(catalogue, decode_as, bytes))
+    if let Some(frames) = split_by_size(bytes)
+        .or_else(|| resynchronise(catalogue, decode_as, bytes, n_resyncs.checked_sub(1)?))
+        .or_else(|| split_by_content(catalogue, decode_as, bytes))
     {
         return frames;
     }
@@ -152,6 +163,46 @@ fn split_by_size(bytes: &[u8]) -> Option<Vec<FrameRange>> {
         });
     }
     (found.len() > 1).then_some(found)
+}
+
+/// Splits at the first valid message from which size prefixes chain exactly to the end of the
+/// input. The bytes before it are split separately.
+fn resynchronise(
+    catalogue: &'static Catalogue,
+    decode_as: DecodeAs,
+    bytes: &[u8],
+    n_resyncs: usize,
+) -> Option<Vec<FrameRange>> {
+    /// Four bytes before a frame are a second size prefix, which the diagnosis reports.
+    const FRAMED_TWICE_AT: usize = 4;
+    let frame_end = |at: usize| {
+        let size = size(bytes.get(at..)?).filter(|&size| size >= decode_as.min_header_len())?;
+        at.checked_add(4 + size).filter(|&end| end <= bytes.len())
+    };
+    // The offsets from which the sizes chain to the end, found backwards in one pass.
+    let mut starts = BTreeSet::from([bytes.len()]);
+    for at in (1..bytes.len()).rev() {
+        if frame_end(at).is_some_and(|end| starts.contains(&end)) {
+            starts.insert(at);
+        }
+    }
+    let is_valid = |at: usize| {
+        let content = frame_end(at).and_then(|end| bytes.get(at + 4..end));
+        content.is_some_and(|content| fits_exactly(catalogue, decode_as, content))
+    };
+    let mut at = starts
+        .into_iter()
+        .take(limits::MAX_RESYNC_ATTEMPTS)
+        .find(|&at| at != FRAMED_TWICE_AT && is_valid(at))?;
+    let mut frames = split(catalogue, decode_as, bytes.get(..at)?, n_resyncs);
+    while let Some(end) = frame_end(at) {
+        frames.push(FrameRange {
+            range: at..end,
+            framing: Framing::Sized,
+        });
+        at = end;
+    }
+    Some(frames)
 }
 
 /// Splits consecutive plausible messages, the last of which may be truncated. Unrecognised bytes

@@ -284,7 +284,12 @@ impl<S: Sink> Walker<'_, S> {
                 n_bytes(cursor.left() as u64)
             );
             let length = cursor.since(from);
-            return Err(self.error(Code::ImpossibleCount, FieldRef::Here, length, message));
+            let stop = self.error(Code::ImpossibleCount, FieldRef::Here, length, message);
+            // The data may be truncated inside the array: show the elements that are present.
+            if count <= limits::MAX_PARTIAL_ARRAY_COUNT && self.wants_content() {
+                self.after_truncation(|walker| walker.elements(element, from, count, cursor))?;
+            }
+            return Err(stop);
         }
         let mut node = element.node;
         for index in 0..last {

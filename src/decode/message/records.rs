@@ -14,7 +14,7 @@ use crate::{
     records::{
         ControlType, Interpreter, LOG_OVERHEAD, MAGIC_AT, Part, Payload, PayloadKind,
         RecordSetReader, Source, count_valid_batches, count_valid_batches_in_pieces,
-        looks_like_records,
+        looks_like_records, why_not_records,
     },
     schema::{Catalogue, Direction, FieldContent, FieldPlan, Kind, Plan, record_format},
     wire::{BufferId, Cursor, Pieces, Span},
@@ -107,7 +107,19 @@ impl<S: Sink> Walker<'_, S> {
             return Ok(());
         };
         let length_span = cursor.since(from);
-        let mut content = self.content(node, from, length, cursor)?;
+        let available = *cursor;
+        let mut content = match self.content(node, from, length, cursor) {
+            Ok(content) => content,
+            Err(stop) => {
+                // The data ends inside the field: show the batches that are present.
+                let is_shown = self.wants_content() && !self.is_truncated();
+                if is_shown && looks_like_records(available.rest()) {
+                    *cursor = available;
+                    self.record_set(plan, node, Source::Log, (length, length_span), cursor)?;
+                }
+                return Err(stop);
+            }
+        };
         let bytes = content.rest();
         if self.is_skipping() {
             return Ok(());
@@ -122,6 +134,10 @@ impl<S: Sink> Walker<'_, S> {
                     n_bytes(bytes.len() as u64)
                 );
                 self.problem(Severity::Note, Code::PartialBatch, node, span, message);
+            } else if self.context().records_format.is_some() {
+                // Only where brokers validate the format: elsewhere the field is opaque to them.
+                let message = format!("not decoded: {}", why_not_records(bytes));
+                self.problem(Severity::Note, Code::Embedded, node, span, message);
             }
             return Ok(());
         }
@@ -129,6 +145,19 @@ impl<S: Sink> Walker<'_, S> {
             Section::Request => Source::Produce,
             _ => Source::Fetch,
         };
+        self.record_set(plan, node, source, (length, length_span), &mut content)
+    }
+
+    /// Emits a `records` field with the given declared length, and the entries in `content`.
+    fn record_set(
+        &mut self,
+        plan: &FieldPlan,
+        node: &Node,
+        source: Source,
+        (length, length_span): (usize, Span),
+        content: &mut Cursor<'_>,
+    ) -> Result<(), Stop> {
+        let prefix = int32_or_compact(plan);
         let topic = match plan.inside {
             Some(FieldContent::MetadataLog) => Topic::ClusterMetadata,
             _ => self.context().topic,
@@ -141,13 +170,14 @@ impl<S: Sink> Walker<'_, S> {
             role: Role::Records,
             ..*node
         };
-        self.compound_from(&compound, from, &mut content, |walker, content| {
+        self.compound_from(&compound, length_span.at, content, |walker, content| {
             walker.content_length(node.section, prefix, length, length_span);
             walker.check_format(&walker.captured(content));
             RecordSetReader::new(source, &InternalRecords { topic }).read(walker, content);
             Ok(())
         })
     }
+
     /// Reports records that a broker would reject: an older format, or more than one batch.
     fn check_format(&mut self, content: &Cursor<'_>) {
         let Some(required) = self.context().records_format else {

@@ -14,6 +14,8 @@ pub(in crate::decode) enum Mistake {
     /// A struct ends with a zero byte although it has no tagged fields, or has already written
     /// them.
     TagsExtra,
+    /// A struct has a non-zero tagged-field count, but no tagged fields.
+    TagCount,
     /// A tagged field's content does not match its declared size.
     TagSize,
     /// A compact length omits the +1, or a fixed-width length includes it.
@@ -189,9 +191,10 @@ pub(in crate::decode) const PATTERNS: [Pattern; 20] = [
 impl Mistake {
     /// The mistakes worth trying at `site`.
     pub(in crate::decode) fn at(site: Site) -> impl Iterator<Item = Mistake> {
-        const ALL: [Mistake; 34] = [
+        const ALL: [Mistake; 35] = [
             Mistake::TagsMissing,
             Mistake::TagsExtra,
+            Mistake::TagCount,
             Mistake::TagSize,
             Mistake::PlusOne,
             Mistake::Fixed(1),
@@ -239,7 +242,7 @@ impl Mistake {
         let field = match site {
             Site::End(plan) => {
                 return match self {
-                    Mistake::TagsMissing => plan.flexible,
+                    Mistake::TagsMissing | Mistake::TagCount => plan.flexible,
                     Mistake::TagsExtra => true,
                     _ => false,
                 };
@@ -249,7 +252,7 @@ impl Mistake {
         let fixed_width = field.fixed_length();
         let is_client_id = field.node.section == Section::Header;
         match self {
-            Mistake::TagsMissing | Mistake::TagsExtra => false,
+            Mistake::TagsMissing | Mistake::TagsExtra | Mistake::TagCount => false,
             Mistake::TagSize => field.node.section == Section::TaggedFields,
             Mistake::PlusOne | Mistake::Off(_) => fixed_width.is_some(),
             Mistake::Null => fixed_width.is_some() && !field.nullable,
@@ -301,7 +304,7 @@ impl Mistake {
             Mistake::Off(_) | Mistake::Byte(_) => 20,
             Mistake::Swapped => 22,
             Mistake::FieldMissing => 24,
-            Mistake::Narrow => 26,
+            Mistake::Narrow | Mistake::TagCount => 26,
             Mistake::Width(_) => 27,
             Mistake::Extra(_) => 30,
         }

@@ -107,7 +107,7 @@ impl Trace {
         self.checkpoints.push(checkpoint);
     }
 
-    /// Records embedded content, to be diagnosed if the enclosing message is valid.
+    /// Records embedded content, to be diagnosed separately.
     pub(in crate::decode) fn note_content(&mut self, content: EmbeddedContent) {
         let is_known =
             content.plan.inside.is_some() || matches!(content.plan.ty, TypePlan::Records);

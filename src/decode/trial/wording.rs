@@ -41,6 +41,14 @@ pub(super) fn tags_extra(plan: &StructPlan) -> String {
     }
 }
 
+pub(super) fn tag_count(plan: &StructPlan, count: u8) -> String {
+    format!(
+        "the tagged-fields byte at the end of {} is {count:02x}, but the message is valid with 00 \
+         (no tagged fields)",
+        plan.name
+    )
+}
+
 pub(super) fn tag_size(field: &FieldPlan, size: usize, taken: usize) -> String {
     format!(
         "tagged field {} has size {size}, but its content is {}",
@@ -59,11 +67,8 @@ pub(super) fn presence_missing(plan: &FieldPlan) -> String {
 
 pub(super) fn extra(plan: &FieldPlan, len: usize) -> String {
     format!(
-        "{} before {}",
-        match len {
-            1 => "1 unexpected byte".to_owned(),
-            _ => format!("{len} unexpected bytes"),
-        },
+        "{} of unexpected data before {}",
+        n_bytes(len as u64),
         name(plan)
     )
 }

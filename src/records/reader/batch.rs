@@ -3,7 +3,7 @@
 
 use super::{
     EntryReader, Source, compressed::CompressedField, field::FieldSpec,
-    gaps::skip_incomplete_record, record::Record,
+    gaps::skip_incomplete_record, record::Record, timestamp::check_timestamp,
 };
 use crate::{
     event::{
@@ -226,10 +226,21 @@ impl<S: Sink> EntryReader<'_, S> {
             true => DELETE_HORIZON,
             false => BASE_TIMESTAMP,
         };
+        let at = window.at();
         let base_timestamp = base.read(walker, window, Cursor::i64, millis)?;
+        let is_base_possible = check_timestamp(walker, base.name, base_timestamp, window.since(at));
         let at = window.at();
         let max_timestamp = MAX_TIMESTAMP.read(walker, window, Cursor::i64, millis)?;
         let max_timestamp_span = window.since(at);
+        // Both timestamps are usually wrong for the same reason, so one warning is enough.
+        if is_base_possible {
+            check_timestamp(
+                walker,
+                MAX_TIMESTAMP.name,
+                max_timestamp,
+                max_timestamp_span,
+            );
+        }
         PRODUCER_ID.read(walker, window, Cursor::i64, |id| {
             (Role::Plain, Value::Int64(id))
         })?;

@@ -10,6 +10,7 @@ use super::{
     compressed::CompressedField,
     field::FieldSpec,
     record::{Prefixed, prefixed},
+    timestamp::check_timestamp,
 };
 use crate::{
     event::{
@@ -119,10 +120,12 @@ impl<S: Sink> EntryReader<'_, S> {
         let mut timestamp = -1;
         if magic == 1 {
             let append_time = wrapper.and_then(|wrapper| wrapper.append_time);
+            let at = window.at();
             timestamp = TIMESTAMP.read(walker, window, Cursor::i64, |stored| {
                 let millis = append_time.unwrap_or(stored);
                 (Role::Timestamp { millis }, Value::Int64(stored))
             })?;
+            check_timestamp(walker, TIMESTAMP.name, timestamp, window.since(at));
         }
         if !is_complete {
             return Ok(());

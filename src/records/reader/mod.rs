@@ -10,6 +10,7 @@ mod gaps;
 mod headers;
 mod message;
 mod record;
+mod timestamp;
 
 pub use compressed::{compressed, decompressed};
 pub use control::ControlType;
@@ -301,9 +302,10 @@ impl<S: Sink> EntryReader<'_, S> {
     }
 }
 
-/// Whether `bytes` are all zeros, as in the preallocated tail of a segment. No batch has size 0.
+/// Whether `bytes` are the zero-filled, preallocated tail of a segment. They must include a size
+/// field, which is never 0 in an entry; fewer zeros are how a truncated entry starts.
 pub fn is_preallocated(bytes: &[u8]) -> bool {
-    !bytes.is_empty() && bytes.iter().all(|&byte| byte == 0)
+    bytes.len() >= LOG_OVERHEAD && bytes.iter().all(|&byte| byte == 0)
 }
 
 fn size_field(bytes: &[u8]) -> Option<i32> {

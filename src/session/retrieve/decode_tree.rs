@@ -4,9 +4,9 @@ use std::ops::Range;
 
 use super::reassembly::ReassembledMessage;
 use crate::{
-    annotate::diagnose_if_suspect,
+    annotate::{add_diagnosis_given, is_suspect},
     decode::{
-        DecodeAs, Decoded, Framing, Subject, envelope_response, request, response,
+        DecodeAs, Decoded, Framing, Premises, Subject, envelope_response, request, response,
         response_candidates, sasl_token, wrapped_request,
     },
     event::{Code, FieldRef, Problem, Severity},
@@ -44,11 +44,23 @@ impl Session {
         if !self.is_redacting
             && exchange.api.is_some()
             && let Some(subject) = diagnosis_subject(exchange, direction)
+            && is_suspect(message.gathered.framing(), &message.tree)
         {
-            let (framing, bytes) = (message.gathered.framing(), &message.gathered.bytes);
-            diagnose_if_suspect(catalogue, subject, framing, bytes, &mut message.tree);
+            let premises = Premises {
+                is_api_confirmed: direction == Direction::Request
+                    && self.has_valid_response(catalogue, exchange),
+                ..Premises::default()
+            };
+            let bytes = &message.gathered.bytes;
+            add_diagnosis_given(catalogue, subject, premises, bytes, &mut message.tree);
         }
         Some(message)
+    }
+
+    /// Whether the broker responded in the API that the request's header names.
+    fn has_valid_response(&self, catalogue: &'static Catalogue, exchange: &Exchange) -> bool {
+        self.decode_original(catalogue, exchange, Direction::Response)
+            .is_some_and(|response| !response.tree.has_errors())
     }
 
     /// Like [`Session::open_message`], without the diagnosis.

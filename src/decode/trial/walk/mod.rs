@@ -2,10 +2,11 @@
 //! exactly.
 
 mod length;
+mod tagged;
 mod value;
 
 use super::{
-    Interpretation, implausibility,
+    Interpretation,
     mistake::{Mistake, Scope, Site, Tolerance},
     trace::{Checkpoint, Decision, EmbeddedContent, SuspectLength, Trace, TraceSummary},
     wording,
@@ -52,6 +53,8 @@ pub(in crate::decode) struct Outcome {
     pub unusual: u32,
     /// Bytes of readable text, which is evidence for the interpretation.
     pub text: usize,
+    /// The part of `text` that is in the header.
+    pub header_text: usize,
     /// For each tolerance, where it applied, if at all.
     pub applied: Vec<Option<AppliedMistake>>,
     /// The first decision at each site and the last ones before the end. Empty unless traced.
@@ -178,6 +181,7 @@ impl Interpretation {
             Some(header) => walk.structure(&header.body),
             None => Ok(()),
         };
+        let header_text = walk.text;
         let read = header.and_then(|()| {
             body = Some(walk.cursor.at());
             walk.in_body = true;
@@ -201,6 +205,7 @@ impl Interpretation {
             implausibility: walk.implausibility,
             unusual: walk.unusual,
             text: walk.text,
+            header_text,
             applied: walk.applied,
             decisions,
             checkpoints,
@@ -317,64 +322,7 @@ impl TrialWalker<'_> {
                 wrong => self.content(field, plan.name, wrong)?,
             }
         }
-        match self.decide(Site::End(plan)) {
-            Some((idx, Mistake::TagsMissing)) => {
-                let span = self.here(0);
-                self.record_use(idx, span, || wording::tags_missing(plan));
-                return Ok(());
-            }
-            Some((idx, _)) if self.cursor.rest().first() == Some(&0) => {
-                let span = self.here(1);
-                self.record_use(idx, span, || wording::tags_extra(plan));
-                self.take(1)?;
-            }
-            Some(_) => return Err(Stop::Invalid),
-            None => {}
-        }
-        if !plan.flexible {
-            return Ok(());
-        }
-        let mut lowest = 0;
-        for _ in 0..self.uvarint()? {
-            let tag = self.uvarint()?;
-            if tag < lowest {
-                return Err(Stop::Invalid);
-            }
-            lowest = tag.saturating_add(1);
-            let from = self.cursor.at();
-            let size = self.uvarint()? as usize;
-            let span = self.cursor.since(from);
-            match plan.tagged.iter().find(|&&(known, _)| known == tag) {
-                Some((_, field)) => self.tagged_field(field, plan.name, size, span)?,
-                None => {
-                    self.take(size)?;
-                    // Unknown tags come from future releases and are rare in malformed messages.
-                    self.unusual += implausibility::IMPLAUSIBLE;
-                }
-            }
-        }
-        Ok(())
-    }
-
-    fn tagged_field(
-        &mut self,
-        field: &'static FieldPlan,
-        owner: &str,
-        size: usize,
-        span: Span,
-    ) -> Result<(), Stop> {
-        let wrong = self.decide(Site::Field(field));
-        let from = self.cursor.at();
-        self.content(field, owner, None)?;
-        let taken = self.cursor.at() - from;
-        match wrong {
-            Some((idx, Mistake::TagSize)) if taken != size => {
-                self.record_use(idx, span, || wording::tag_size(field, size, taken));
-                Ok(())
-            }
-            None if taken == size => Ok(()),
-            _ => Err(Stop::Invalid),
-        }
+        self.tagged_fields(plan)
     }
 
     fn field(&mut self, plan: &'static FieldPlan, owner: &str) -> Result<(), Stop> {
