@@ -7,10 +7,11 @@ use super::{
     Framing,
     framing::{size, strip_size_prefix},
     limits,
-    trial::{Fitness, IMPLAUSIBLE, Interpretation},
+    trial::{Ending, Fitness, IMPLAUSIBLE, Interpretation},
 };
 use crate::{
     payload::StructurePrefix,
+    records::looks_like_records,
     schema::{ApiKey, Catalogue, Definition, Direction, Kind, Plan, fallback_version},
 };
 
@@ -111,7 +112,7 @@ fn fitting(catalogue: &'static Catalogue, content: &[u8]) -> impl Iterator<Item 
 
 /// The APIs most common on client connections, used to break ties. Small responses come first: six
 /// zero bytes are more likely a Heartbeat than an empty Fetch or an inter-broker response.
-const COMMON_APIS: [i16; 12] = [12, 14, 13, 8, 9, 11, 10, 2, 22, 3, 0, 1];
+pub(crate) const COMMON_APIS: [i16; 12] = [12, 14, 13, 8, 9, 11, 10, 2, 22, 3, 0, 1];
 
 /// The bonus, in bytes of text, for error 35 (UNSUPPORTED_VERSION) in ApiVersions version 0, which
 /// is how a broker always rejects an unknown version (KIP-511).
@@ -164,24 +165,7 @@ pub fn structure_candidates(
     bytes: &[u8],
 ) -> Vec<StructureCandidate> {
     let mut found: Vec<StructureCandidate> = Vec::new();
-    for name in catalogue.names() {
-        let Some(Ok(definition)) = catalogue.definition(name) else {
-            continue;
-        };
-        let lead = lead(definition);
-        let plans: Vec<&'static Plan> = match (lead, bytes.first_chunk()) {
-            (StructurePrefix::None, _) => definition
-                .ever
-                .iter()
-                .filter_map(|version| catalogue.plan(name, version))
-                .collect(),
-            (_, Some(number)) => {
-                plan_for_prefix(catalogue, definition, i16::from_be_bytes(*number))
-                    .into_iter()
-                    .collect()
-            }
-            (_, None) => continue,
-        };
+    for (name, lead, plans) in structure_plans(catalogue, bytes) {
         let fitting: Vec<(&'static Plan, usize)> = plans
             .into_iter()
             .filter_map(|body| {
@@ -224,6 +208,96 @@ pub fn structure_candidates(
     found
 }
 
+/// Every definition with its prefix and the plans that `bytes` could follow, oldest version first.
+pub(crate) fn structure_plans(
+    catalogue: &'static Catalogue,
+    bytes: &[u8],
+) -> impl Iterator<Item = (&'static str, StructurePrefix, Vec<&'static Plan>)> {
+    let prefix = bytes.first_chunk().copied().map(i16::from_be_bytes);
+    catalogue.names().filter_map(move |name| {
+        let definition = catalogue.definition(name)?.ok()?;
+        let lead = lead(definition);
+        let plans = match lead {
+            StructurePrefix::None => {
+                let versions = definition.ever.iter();
+                let plans = versions.filter_map(|version| catalogue.plan(name, version));
+                plans.collect()
+            }
+            _ => vec![plan_for_prefix(catalogue, definition, prefix?)?],
+        };
+        Some((name, lead, plans))
+    })
+}
+
+/// How bytes end relative to a layout.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Coverage {
+    /// The last field ends at the last byte.
+    Exact,
+    /// The bytes are valid, but end early.
+    Truncated,
+    /// A value is impossible, or bytes remain after the last field.
+    Malformed,
+}
+
+/// How well bytes match one layout in a trial decode.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct LayoutMatch {
+    pub coverage: Coverage,
+    /// Offset at which decoding ended.
+    pub end: usize,
+    /// Total score of implausible and unusual values.
+    pub penalty: u32,
+    /// Whether there is enough text to tell layouts apart.
+    pub has_text: bool,
+    /// Whether the bytes end inside a field of record batches.
+    pub ends_in_records: bool,
+}
+
+impl LayoutMatch {
+    /// Tries `content` as a header and a body, without a size prefix.
+    pub(crate) fn message(
+        catalogue: &'static Catalogue,
+        (direction, api, version): (Direction, ApiKey, i16),
+        content: &[u8],
+    ) -> Option<LayoutMatch> {
+        let interpretation = Interpretation::for_api(catalogue, direction, api, version, 0)?;
+        Some(LayoutMatch::of(interpretation, content))
+    }
+
+    /// Tries `bytes` as a structure after its prefix, which is absent or an int16.
+    pub(crate) fn structure(body: &'static Plan, lead: StructurePrefix, bytes: &[u8]) -> Self {
+        let interpretation = Interpretation {
+            start: if lead == StructurePrefix::None { 0 } else { 2 },
+            header: None,
+            body,
+        };
+        LayoutMatch::of(interpretation, bytes)
+    }
+
+    fn of(interpretation: Interpretation, bytes: &[u8]) -> LayoutMatch {
+        /// A longer field that the bytes do not complete is more likely a misread length.
+        const MAX_TRUNCATED_FIELD: i64 = 300;
+        let outcome = interpretation.walk(bytes, &[]);
+        let ends_in_records = outcome.ending == Ending::Truncated
+            && outcome.declared.is_some()
+            && bytes.get(outcome.at..).is_some_and(looks_like_records);
+        let is_short = outcome.declared.unwrap_or(0) <= MAX_TRUNCATED_FIELD;
+        LayoutMatch {
+            coverage: match outcome.ending {
+                Ending::Exact => Coverage::Exact,
+                Ending::Truncated if is_short || ends_in_records => Coverage::Truncated,
+                _ => Coverage::Malformed,
+            },
+            end: outcome.at,
+            penalty: outcome.penalty(),
+            has_text: outcome.text >= limits::MIN_TEXT_EVIDENCE
+                && outcome.implausibility as usize <= outcome.text,
+            ends_in_records,
+        }
+    }
+}
+
 /// The prefix with which structures of this definition are stored.
 fn lead(definition: &Definition) -> StructurePrefix {
     match definition.kind {
@@ -250,7 +324,7 @@ fn plan_for_prefix(
 }
 
 /// Formats sorted versions as ranges and alternatives, such as "0 or 3 to 5".
-pub(super) fn version_list(versions: &[i16]) -> String {
+pub(crate) fn version_list(versions: &[i16]) -> String {
     let mut runs: Vec<(i16, i16)> = Vec::new();
     for &version in versions {
         match runs.last_mut() {

@@ -14,6 +14,7 @@ mod message;
 mod trial;
 
 pub use crate::payload::StructurePrefix;
+pub(crate) use candidates::{COMMON_APIS, Coverage, LayoutMatch, structure_plans, version_list};
 pub use candidates::{
     CONTROL_KEY, Candidate, StructureCandidate, VERSIONED, only_response, response_candidates,
     structure_candidates,

@@ -3,6 +3,7 @@
 
 use super::{
     options::DecodeMode,
+    standalone::{COMPRESSED_BLOCK, REGISTRY_VALUE},
     structure_spec::{self, FlagError},
 };
 use crate::{
@@ -12,7 +13,9 @@ use crate::{
 };
 
 /// `--as` names for the contents of bytes fields and records, which have no definition.
-const CONTENT_NAMES: [&str; 4] = [
+const CONTENT_NAMES: [&str; 6] = [
+    COMPRESSED_BLOCK,
+    REGISTRY_VALUE,
     "SaslToken",
     "MetadataRecord",
     "RemoteLogMetadataRecord",

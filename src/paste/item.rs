@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::error::PasteError;
+use super::{error::PasteError, verdict::Verdict};
 use crate::{
     decode::{Decoded, undecoded},
     hextext::LineColumn,
@@ -35,6 +35,9 @@ pub(crate) struct PasteItem {
     pub is_decoded: bool,
     /// Whether the type was inferred solely from the fact that the bytes fit it.
     pub is_guess: bool,
+    /// How the type was chosen; `None` if the caller named it or the bytes are a valid request or
+    /// the valid response to one.
+    pub verdict: Option<Verdict>,
     pub(super) source: SourceMap,
 }
 
@@ -60,6 +63,7 @@ impl PasteItem {
             kind,
             is_decoded: true,
             is_guess: false,
+            verdict: None,
             source,
         }
     }

@@ -1,34 +1,38 @@
-//! Decodes requests and responses, diagnoses malformed ones, and falls back to SASL tokens, other
-//! protocols and standalone structures.
+//! Splits contiguous bytes into frames and decodes each as the type that the caller named, or else
+//! as its best reading.
 
 use super::{
-    hints,
+    evidence::POSSIBLE,
+    identify::{Scored, Surroundings, rank_readings},
     item::{ItemKind, PasteItem, PasteNote, PasteVisitor, SourceMap},
-    recognise::{is_likely_structure, is_sasl_token, is_size_prefixed},
+    reading::Reading,
+    standalone::{COMPRESSED_BLOCK, REGISTRY_VALUE, opaque},
+    structure::{decode_content, decode_records},
+    verdict::{Verdict, paired_response, winner},
 };
 use crate::{
     annotate::{add_diagnosis, decode_message, decode_plan},
     decode::{
-        DecodeAs, Decoded, Framing, Identification, IdentifiedMessage, PasteCorrelator, Subject,
-        sasl_token, split_messages, structure_candidates,
+        DecodeAs, Framing, Identification, IdentifiedMessage, PasteCorrelator, Subject, sasl_token,
+        split_messages,
     },
-    event::{self, Code, Problem, Severity},
+    event::{self, Code, Problem, Role, Severity},
     hextext::Part,
-    kafka::Protocol,
-    schema::{Catalogue, Definition, Direction},
+    schema::{ApiKey, Catalogue, Direction},
     tree::{Builder, Tree},
-    wire::Span,
+    wire::{BufferId, Span},
 };
 
-/// Maximum number of malformed messages diagnosed per input. An input with more either repeats one
-/// mistake or is not Kafka traffic.
+/// Maximum number of items per input that are diagnosed, and that are tried against every layout.
+/// An input with more either repeats one mistake or is not Kafka traffic.
 const MAX_DIAGNOSED: usize = 1000;
 
-/// How far past the newest known version a request may be and still count as from a newer release.
-const MAX_VERSIONS_AHEAD: i16 = 3;
+/// The closest readings of unrecognised bytes that are searched for secrets.
+const MAX_SEARCHED_FOR_SECRETS: usize = 8;
 
-/// Label of a zero size prefix. It appears as `name` in the JSON output.
+/// Labels of undecoded items. They appear as `name` in the JSON output.
 const EMPTY_FRAME: &str = "empty frame";
+const UNRECOGNISED: &str = "not recognised as Kafka";
 
 /// Decodes the messages of a paste in order, matching responses to earlier requests.
 pub(super) struct MessageDecoder {
@@ -36,7 +40,10 @@ pub(super) struct MessageDecoder {
     /// The message type given by the caller; `None` to detect it.
     claim: Option<DecodeAs>,
     correlator: PasteCorrelator,
+    /// The API and version of the preceding item, if it is a request.
+    previous_request: Option<(ApiKey, i16)>,
     n_malformed: usize,
+    n_ranked: usize,
 }
 
 impl MessageDecoder {
@@ -45,7 +52,9 @@ impl MessageDecoder {
             catalogue,
             claim,
             correlator: PasteCorrelator::new(catalogue),
+            previous_request: None,
             n_malformed: 0,
+            n_ranked: 0,
         }
     }
 
@@ -72,13 +81,6 @@ impl MessageDecoder {
         self.correlator.find_resume_offset(bytes)
     }
 
-    /// Whether `bytes` are a frame, a recognisable response or a likely structure.
-    pub(super) fn recognises(&mut self, bytes: &[u8]) -> bool {
-        is_size_prefixed(bytes)
-            || self.correlator.recognises(bytes)
-            || is_likely_structure(self.catalogue, bytes)
-    }
-
     fn decode_frame<V: PasteVisitor>(
         &mut self,
         chunk: &Part,
@@ -86,105 +88,222 @@ impl MessageDecoder {
         source: &SourceMap,
         visitor: &mut V,
     ) -> Result<(), V::Error> {
-        let catalogue = self.catalogue;
         let bytes = chunk.bytes.get(frame.range.clone()).unwrap_or_default();
-        let (mut tree, header) = decode_message(catalogue, frame.claim, frame.framing, bytes);
-        // Only the frame's own header suggests that it is a request.
-        let is_assumed_request = self.claim.is_none() && frame.known == Identification::Header;
-
-        // After SaslHandshake v0, tokens are sent without a request header.
-        let is_token = frame.known == Identification::EmptyToken
-            || header.plan.is_none() && self.correlator.has_raw_tokens()
-            || tree.has_errors() && is_sasl_token(bytes);
-        if !is_token
-            && is_assumed_request
-            && let Some((label, hint)) = identify_non_kafka(catalogue, bytes, &header)
-        {
-            visitor.note(PasteNote::hint(source, hint));
-            return visitor.item(PasteItem::undecoded(label, bytes.to_vec(), source.clone()));
+        let ends_at_gap = chunk.holes.iter().any(|gap| gap.at == frame.range.end);
+        let mut message = (frame.claim, frame.framing);
+        let mut item = self.message(message, bytes, source);
+        let mut hints = Vec::new();
+        if frame.known == Identification::EmptyToken {
+            item = self.item(Reading::SaslToken(Framing::Sized), bytes, source);
+        } else if self.claim.is_some() {
+            // SASL tokens are sent where a request is expected, and must be masked.
+            let ranking = item.tree.has_errors().then(|| {
+                let surroundings = self.surroundings(chunk, frame, ends_at_gap, false);
+                rank_readings(self.catalogue, bytes, surroundings)
+            });
+            if let Some(best) = ranking.as_deref().and_then(winner)
+                && matches!(best.reading, Reading::SaslToken(_))
+            {
+                item = self.item(best.reading, bytes, source);
+            }
+        } else if !is_certain(frame, &item) {
+            self.n_ranked += 1;
+            let may_search = self.n_ranked <= MAX_DIAGNOSED;
+            let surroundings = self.surroundings(chunk, frame, ends_at_gap, may_search);
+            let ranking = rank_readings(self.catalogue, bytes, surroundings);
+            let reading = winner(&ranking).map(|best| best.reading);
+            let mut verdict = Verdict::new(&ranking);
+            item = match reading {
+                Some(Reading::Foreign(name)) => self.unrecognised(name, &ranking, bytes, source),
+                Some(reading) => self.item(reading, bytes, source),
+                None => self.unrecognised(UNRECOGNISED, &ranking, bytes, source),
+            };
+            message = reading.and_then(as_message).unwrap_or(message);
+            if matches!(reading, Some(Reading::Compressed(_))) {
+                verdict.recognised = item.is_decoded;
+            } else if !verdict.recognised {
+                verdict.add_strings(&item.tree);
+            }
+            hints = verdict.hints(reading, &item.tree);
+            item.verdict = Some(verdict);
+        } else if let DecodeAs::Responses { api, .. } = frame.claim {
+            hints.push(paired_response(api));
         }
 
         // A gap at the end of the frame already explains its errors.
-        let is_truncated = chunk.holes.iter().any(|gap| gap.at == frame.range.end);
-        let mut has_unexplained_errors = false;
-        if is_token {
-            (tree, ()) = Builder::build(bytes.to_vec(), |bytes, sink| {
-                sasl_token(Framing::Sized, bytes, sink);
-            });
-        } else if tree.needs_diagnosis() && !is_truncated {
-            let is_settled = self.diagnose(frame, bytes, &mut tree);
-            // A warning about embedded content does not call the message type into question.
-            has_unexplained_errors = !is_settled && tree.has_errors();
+        if item.header().is_some() && item.tree.needs_diagnosis() && !ends_at_gap {
+            self.diagnose(message, bytes, &mut item.tree);
         }
-
-        let is_unidentified = is_assumed_request && has_unexplained_errors;
-        let structures = match is_unidentified {
-            true => structure_candidates(catalogue, bytes),
-            false => Vec::new(),
-        };
-        if let [best, others @ ..] = structures.as_slice()
-            && best.is_likely()
-        {
-            let tree = decode_plan(best.plan, best.lead, bytes);
-            visitor.item(PasteItem {
-                is_guess: true,
-                ..PasteItem::new(tree, ItemKind::Structure(best.plan), source.clone())
-            })?;
-            let hint = hints::guessed_structure(best, others);
-            visitor.note(PasteNote::hint(source, hint));
-            return Ok(());
-        }
-
-        let hint = match &frame.known {
-            _ if !visitor.wants_notes() => None,
-            Identification::Paired => Some(hints::matched_response(header.api)),
-            Identification::Guessed(candidates) => hints::guessed_response(candidates),
-            Identification::Header
-                if is_unidentified
-                    && !has_diagnosis(&tree)
-                    && !self.is_from_newer_release(&header, &tree) =>
-            {
-                hints::other_types(catalogue, frame.framing, bytes, &header, &structures)
+        let request = item.header();
+        let request = request.filter(|header| header.direction == Direction::Request);
+        self.previous_request = request.map(|header| (header.api, header.version));
+        visitor.item(item)?;
+        for hint in hints {
+            if visitor.wants_notes() {
+                visitor.note(PasteNote::hint(source, hint));
             }
-            Identification::Header | Identification::EmptyToken => None,
-        };
-        let kind = match is_token {
-            true => ItemKind::SaslToken,
-            false => ItemKind::Message(header),
-        };
-        visitor.item(PasteItem {
-            is_guess: matches!(frame.known, Identification::Guessed(_)),
-            ..PasteItem::new(tree, kind, source.clone())
-        })?;
-        if let Some(hint) = hint {
-            visitor.note(PasteNote::hint(source, hint));
         }
         Ok(())
     }
 
-    /// Adds a diagnosis to `tree`. Returns true if no other type need be tried, because the
-    /// diagnosis is certain or [`MAX_DIAGNOSED`] has been reached.
-    fn diagnose(&mut self, frame: &IdentifiedMessage, bytes: &[u8], tree: &mut Tree) -> bool {
+    fn surroundings<'a>(
+        &self,
+        chunk: &'a Part,
+        frame: &IdentifiedMessage,
+        ends_at_gap: bool,
+        may_search: bool,
+    ) -> Surroundings<'a> {
+        let bytes = chunk.bytes.get(frame.range.clone()).unwrap_or_default();
+        let (request_framing, paired) = match frame.claim {
+            DecodeAs::Requests => (frame.framing, None),
+            DecodeAs::Responses { api, version } => {
+                let requests = split_messages(self.catalogue, DecodeAs::Requests, bytes);
+                let is_paired = self.claim.is_some() || frame.known == Identification::Paired;
+                (
+                    requests.first().map_or(frame.framing, |one| one.framing),
+                    is_paired.then_some((api, version, frame.framing)),
+                )
+            }
+        };
+        Surroundings {
+            request_framing,
+            paired,
+            previous_request: self.previous_request,
+            label: chunk.label.as_deref(),
+            ends_at_gap,
+            is_in_stream: bytes.len() < chunk.bytes.len(),
+            has_raw_tokens: self.correlator.has_raw_tokens(),
+            may_search,
+        }
+    }
+
+    /// Decodes `bytes` as `reading`, without diagnosing them.
+    fn item(&self, reading: Reading, bytes: &[u8], source: &SourceMap) -> PasteItem {
+        let content = |name| decode_content(name, bytes.to_vec(), source.clone());
+        let mut item = match reading {
+            Reading::Request(framing) => self.message((DecodeAs::Requests, framing), bytes, source),
+            Reading::Response {
+                api,
+                version,
+                framing,
+                ..
+            } => self.message(
+                (DecodeAs::Responses { api, version }, framing),
+                bytes,
+                source,
+            ),
+            Reading::Structure(plan, lead) => {
+                let tree = decode_plan(plan, lead, bytes);
+                PasteItem::new(tree, ItemKind::Structure(plan), source.clone())
+            }
+            Reading::Content(name) => content(name),
+            Reading::Records => decode_records(bytes.to_vec(), source.clone()),
+            Reading::SaslToken(Framing::Bare) => content("SaslToken"),
+            Reading::SaslToken(framing) => {
+                let (tree, ()) = Builder::build(bytes.to_vec(), |bytes, sink| {
+                    sasl_token(framing, bytes, sink);
+                });
+                PasteItem::new(tree, ItemKind::SaslToken, source.clone())
+            }
+            Reading::Compressed(_) => {
+                // Any file can be compressed; only records make the block Kafka's.
+                let mut item = content(COMPRESSED_BLOCK);
+                let tree = &item.tree;
+                let is_records = |id| tree.node(id).is_some_and(|node| node.role == Role::Records);
+                item.is_decoded = tree.nodes().any(is_records);
+                item
+            }
+            Reading::RegistryValue { .. } => content(REGISTRY_VALUE),
+            Reading::EmptyFrame => undecoded(EMPTY_FRAME, bytes, None, source),
+            Reading::Foreign(name) => undecoded(name, bytes, None, source),
+        };
+        item.is_guess = match reading {
+            Reading::Response { is_paired, .. } => !is_paired,
+            Reading::Structure(..) | Reading::Content(_) | Reading::RegistryValue { .. } => true,
+            _ => false,
+        };
+        item
+    }
+
+    fn message(&self, (claim, framing): Message, bytes: &[u8], source: &SourceMap) -> PasteItem {
+        let (tree, header) = decode_message(self.catalogue, claim, framing, bytes);
+        PasteItem::new(tree, ItemKind::Message(header), source.clone())
+    }
+
+    /// Displays `bytes`, masked from the first that the request or a close reading would mask.
+    fn unrecognised(
+        &self,
+        label: &'static str,
+        ranking: &[Scored],
+        bytes: &[u8],
+        source: &SourceMap,
+    ) -> PasteItem {
+        let closest = ranking.iter().enumerate().filter(|(rank, scored)| {
+            matches!(scored.reading, Reading::Request(_))
+                || *rank < MAX_SEARCHED_FOR_SECRETS && scored.score.bits >= POSSIBLE
+        });
+        let offsets = closest.filter_map(|(_, scored)| {
+            let item = self.item(scored.reading, bytes, source);
+            let first = item.tree.hidden().first().copied();
+            first.filter(|span| span.buffer == BufferId::FRAME)
+        });
+        undecoded(label, bytes, offsets.map(|span| span.at).min(), source)
+    }
+
+    fn diagnose(&mut self, (claim, framing): Message, bytes: &[u8], tree: &mut Tree) {
         self.n_malformed += 1;
         if self.n_malformed > MAX_DIAGNOSED {
             tree.add_problem(diagnosis_limit_problem());
-            return true;
+        } else {
+            add_diagnosis(
+                self.catalogue,
+                Subject::Message(claim, framing),
+                bytes,
+                tree,
+            );
         }
-        let subject = Subject::Message(frame.claim, frame.framing);
-        add_diagnosis(self.catalogue, subject, bytes, tree)
     }
+}
 
-    /// Whether the request's only error is a version slightly above the newest known one.
-    fn is_from_newer_release(&self, header: &Decoded, tree: &Tree) -> bool {
-        let newest = self
-            .catalogue
-            .api(header.api, Direction::Request)
-            .map_or(i16::MAX, Definition::newest);
-        let mut problems = tree.problems().iter().map(|found| &found.problem);
-        (1..=MAX_VERSIONS_AHEAD).contains(&header.version.saturating_sub(newest))
-            && problems.all(|problem| {
-                problem.severity < Severity::Error || problem.code == Code::UnknownVersion
-            })
+/// The type and framing of a request or response.
+type Message = (DecodeAs, Framing<'static>);
+
+fn as_message(reading: Reading) -> Option<Message> {
+    match reading {
+        Reading::Request(framing) => Some((DecodeAs::Requests, framing)),
+        Reading::Response {
+            api,
+            version,
+            framing,
+            ..
+        } => Some((DecodeAs::Responses { api, version }, framing)),
+        _ => None,
+    }
+}
+
+/// Whether `item` is valid in a layout that its header or its request names, so that no other
+/// reading could outscore it. The zeros that name Produce are not enough without a size prefix.
+fn is_certain(frame: &IdentifiedMessage, item: &PasteItem) -> bool {
+    let is_named = match frame.known {
+        Identification::Paired => true,
+        Identification::Header => {
+            frame.framing != Framing::Bare || item.header().is_some_and(|found| found.api.0 != 0)
+        }
+        _ => false,
+    };
+    is_named && !item.tree.has_errors()
+}
+
+fn undecoded(
+    label: &'static str,
+    bytes: &[u8],
+    secret_at: Option<usize>,
+    source: &SourceMap,
+) -> PasteItem {
+    let tree = opaque(label, bytes, secret_at);
+    PasteItem {
+        is_decoded: false,
+        ..PasteItem::new(tree, ItemKind::Content(label), source.clone())
     }
 }
 
@@ -203,25 +322,6 @@ fn frames_of_type(
             known: Identification::Header,
         })
         .collect()
-}
-
-/// Returns a label and a hint if `bytes` are an empty frame or belong to another protocol.
-fn identify_non_kafka(
-    catalogue: &'static Catalogue,
-    bytes: &[u8],
-    header: &Decoded,
-) -> Option<(&'static str, String)> {
-    if bytes == [0; 4] {
-        let hint = hints::empty_frame(&structure_candidates(catalogue, bytes));
-        return Some((EMPTY_FRAME, hint));
-    }
-    let protocol = Protocol::detect(bytes).filter(|_| header.plan.is_none())?;
-    Some((protocol.name(), hints::other_protocol(protocol.name())))
-}
-
-fn has_diagnosis(tree: &Tree) -> bool {
-    let mut problems = tree.problems().iter();
-    problems.any(|found| found.problem.code == Code::Diagnosis)
 }
 
 fn diagnosis_limit_problem() -> Problem {

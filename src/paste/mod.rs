@@ -10,9 +10,10 @@
 mod compat;
 mod dump_capture;
 mod error;
+mod evidence;
 pub(crate) mod flags;
 mod gaps;
-mod hints;
+mod identify;
 mod item;
 mod log_numbers;
 mod messages;
@@ -22,12 +23,16 @@ mod parse;
 mod parts;
 mod prepare;
 mod rank;
-mod recognise;
+mod raw_evidence;
+mod reading;
+mod signatures;
+mod standalone;
 mod stated_request;
 mod structure;
 pub(crate) mod structure_spec;
 #[cfg(test)]
 mod tests;
+mod verdict;
 
 pub use compat::*;
 pub(crate) use dump_capture::DumpCapture;
@@ -39,7 +44,7 @@ pub use packets::{PacketPayloads, extract_payloads};
 pub(crate) use parse::Paste;
 pub use rank::Fit;
 pub(crate) use rank::RankedInterpretation;
-pub use recognise::is_request;
+pub(crate) use verdict::Verdict;
 
 /// Maximum number of notes that [`DecodedPaste`] collects. A 1 MB paste can produce 100,000.
 const MAX_COLLECTED_NOTES: usize = 1000;

@@ -12,6 +12,7 @@ use super::{
 use crate::{
     capture::Format,
     hextext::{self, Gap, ParseOutcome, Part},
+    payload::Token,
     schema::Catalogue,
 };
 
@@ -101,6 +102,11 @@ fn parse_bytes(
     if input.trim_ascii().is_empty() {
         return Ok(vec![raw_bytes(&[])]);
     }
+    // SCRAM and OAUTHBEARER tokens are text themselves, and parts of them read as Base64.
+    let token = input.trim_ascii_end();
+    if Token::of(token).is_some_and(is_textual) {
+        return Ok(vec![raw_bytes(token)]);
+    }
     match hextext::read(input) {
         ParseOutcome::Binary(_) if Format::detect(input).is_some() => Err(PasteError::Capture),
         ParseOutcome::Binary(_) => Ok(vec![raw_bytes(input)]),
@@ -122,6 +128,17 @@ fn parse_bytes(
         ))),
         ParseOutcome::Refused(error) => Err(PasteError::Syntax(error)),
     }
+}
+
+/// Whether the token is text that no notation produces. `v=…` and `e=…` could be assignments.
+fn is_textual(token: Token) -> bool {
+    matches!(
+        token,
+        Token::ScramClientFirst
+            | Token::ScramServerFirst
+            | Token::ScramClientFinal
+            | Token::Oauthbearer
+    )
 }
 
 fn raw_bytes(bytes: &[u8]) -> ParsedBytes {

@@ -3,20 +3,13 @@
 use super::{
     error::PasteError,
     gaps::{remaining_after_gap, split_at, split_at_gaps},
-    item::{ItemKind, PasteItem, PasteNote, PasteVisitor, SourceMap},
+    item::{PasteItem, PasteNote, PasteVisitor, SourceMap},
     messages::MessageDecoder,
     options::{DecodeMode, PasteOptions},
-    recognise::{is_record_data, is_request, is_sasl_token},
     stated_request::decode_stated_requests,
-    structure::{decode_content, decode_structure},
+    structure::{decode_content, decode_records, decode_structure},
 };
-use crate::{
-    decode::log,
-    hextext::Part,
-    log_segment::Segment,
-    schema::Catalogue,
-    tree::{Builder, Secrecy},
-};
+use crate::{hextext::Part, schema::Catalogue, tree::Secrecy};
 
 /// Label of undecodable bytes after a gap. It appears as `name` in the JSON output.
 const AFTER_GAP: &str = "bytes behind a gap";
@@ -95,7 +88,6 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
         let source = SourceMap::new(std::mem::take(&mut chunk.places));
         let mode = self.mode;
         let item = match mode {
-            DecodeMode::Auto if self.is_log_excerpt(&chunk.bytes) => records(chunk.bytes, source),
             DecodeMode::Auto | DecodeMode::Messages(_) if chunk.bytes.is_empty() => {
                 return Err(PasteError::Empty.into());
             }
@@ -109,7 +101,7 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
                     .into_iter()
                     .try_for_each(|item| self.visitor.item(item));
             }
-            DecodeMode::Records => records(chunk.bytes, source),
+            DecodeMode::Records => decode_records(chunk.bytes, source),
             DecodeMode::Content(name) => decode_content(name, chunk.bytes, source),
             DecodeMode::Structure {
                 plan,
@@ -126,19 +118,6 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
         };
         self.visitor.item(item)
     }
-
-    /// Whether `bytes` are record batches from a log and match nothing more likely.
-    fn is_log_excerpt(&mut self, bytes: &[u8]) -> bool {
-        !is_sasl_token(bytes)
-            && is_record_data(bytes)
-            && !is_request(self.catalogue, bytes)
-            && (Segment::starts_with_valid_batch(bytes) || !self.messages.recognises(bytes))
-    }
-}
-
-fn records(bytes: Vec<u8>, source: SourceMap) -> PasteItem {
-    let (tree, ()) = Builder::build(bytes, log);
-    PasteItem::new(tree, ItemKind::Records, source)
 }
 
 /// Applies the `show_secrets` option to every item on its way to the caller's visitor.

@@ -1,19 +1,19 @@
-//! Ranks the interpretations of an ambiguous paste by how well their bytes decode. Ties keep the
-//! parser's order, which reflects how closely the text resembles each notation.
+//! Ranks the notations of an ambiguous paste by the scores of the items that their bytes yield. Ties
+//! keep the parser's order, which reflects how closely the text resembles each notation.
 
 use std::cmp::Reverse;
 
 use super::{
-    item::{NoteKind, PasteNote, SourceMap},
-    options::DecodeMode,
-    recognise::{
-        is_likely_structure, is_record_data, is_sasl_token, is_size_prefixed, starts_like_request,
-    },
+    error::PasteError,
+    evidence::CONVINCING,
+    item::{NoteKind, PasteItem, PasteNote, PasteVisitor, SourceMap},
+    options::{DecodeMode, PasteOptions},
+    parts::PartDecoder,
     stated_request::decode_stated_requests,
 };
 use crate::{
     annotate::{decode_message, decode_plan},
-    decode::{DecodeAs, Identification, PasteCorrelator, log, split_messages},
+    decode::{DecodeAs, log, split_messages},
     event::Severity,
     hextext::{ParseWarning, Part},
     schema::Catalogue,
@@ -39,6 +39,8 @@ pub(crate) struct RankedInterpretation {
     pub fit: Fit,
     /// The first decoding error; `None` if the fit is exact.
     pub first_error: Option<String>,
+    /// The lowest score of a convincing item that does not decode exactly; otherwise 0.
+    score: i32,
     /// Index in the parser's order.
     parser_rank: usize,
 }
@@ -117,68 +119,120 @@ pub(super) fn rank(
     candidates: Vec<ParsedBytes>,
 ) -> Vec<RankedInterpretation> {
     let is_ambiguous = candidates.len() > 1;
-    let accepts_any_type = matches!(mode, DecodeMode::Auto);
     let mut ranked = Vec::with_capacity(candidates.len());
     for (parser_rank, parsed) in candidates.into_iter().enumerate() {
-        let (fit, first_error) = match is_ambiguous {
-            true => measure_fit(catalogue, &parsed.parts, accepts_any_type, |bytes| {
-                trial_decode(catalogue, mode, bytes)
-            }),
-            false => (Fit::Sound, None),
+        let (fit, first_error, score) = match mode {
+            _ if !is_ambiguous => (Fit::Sound, None, 0),
+            DecodeMode::Auto => {
+                let worst = WorstItem::of(catalogue, &parsed.parts);
+                (worst.fit, worst.first_error, worst.score.unwrap_or(0))
+            }
+            _ => {
+                let find_error = |bytes: &[u8]| trial_decode(catalogue, mode, bytes);
+                let (fit, first_error) = measure_fit(catalogue, &parsed.parts, false, find_error);
+                (fit, first_error, 0)
+            }
         };
         ranked.push(RankedInterpretation {
             parsed,
             fit,
             first_error,
+            score,
             parser_rank,
         });
     }
-    ranked.sort_by_key(|interpretation| Reverse(interpretation.fit));
+    ranked.sort_by_key(|interpretation| Reverse((interpretation.fit, interpretation.score)));
     ranked
+}
+
+/// The worst result among the items of one notation.
+struct WorstItem {
+    fit: Fit,
+    score: Option<i32>,
+    first_error: Option<String>,
+}
+
+impl WorstItem {
+    fn of(catalogue: &'static Catalogue, parts: &[Part]) -> WorstItem {
+        let mut worst = WorstItem {
+            fit: Fit::Sound,
+            score: None,
+            first_error: None,
+        };
+        let mut decoder = PartDecoder::new(catalogue, PasteOptions::default(), &mut worst);
+        if let Err(error) = parts.iter().try_for_each(|part| decoder.decode(part)) {
+            worst.fit = Fit::Nothing;
+            worst.first_error = Some(format!("at byte 0: {error}"));
+        }
+        worst
+    }
+}
+
+impl PasteVisitor for WorstItem {
+    type Error = PasteError;
+
+    fn item(&mut self, item: PasteItem) -> Result<(), PasteError> {
+        // An item without a verdict needed no ranking, or follows a gap.
+        let Some(verdict) = &item.verdict else {
+            return Ok(());
+        };
+        let score = verdict.chosen.as_ref().map_or(0, |chosen| chosen.score);
+        // A few bytes can match a layout by chance, so that is only a partial fit.
+        let is_weak = item.is_guess && (score as f32) < 1.5 * CONVINCING;
+        let (fit, error) = match first_error(&item.tree) {
+            _ if !item.is_decoded => (
+                Fit::Nothing,
+                "at byte 0: not recognised as Kafka".to_owned(),
+            ),
+            Some(error) if item.tree.has_errors() => (Fit::Partly, error),
+            _ if is_weak => (Fit::Partly, "at byte 0: the type is uncertain".to_owned()),
+            _ => return Ok(()),
+        };
+        self.fit = self.fit.min(fit);
+        self.score = Some(self.score.map_or(score, |worst| worst.min(score)));
+        self.first_error.get_or_insert(error);
+        Ok(())
+    }
+
+    fn note(&mut self, _: PasteNote) {}
+
+    fn wants_notes(&self) -> bool {
+        false
+    }
 }
 
 /// Returns the worst fit among `parts` and the first error.
 ///
-/// `find_error` decodes one part as the expected type. With `accepts_any_type`, a part that fails
-/// still fits if it is a response, a SASL token or record data.
+/// `find_error` decodes one part as the expected type. With `accepts_any_type`, parts that fail
+/// still fit if they are identified as something else.
 pub fn measure_fit(
     catalogue: &'static Catalogue,
     parts: &[Part],
     accepts_any_type: bool,
     find_error: impl Fn(&[u8]) -> Option<String>,
 ) -> (Fit, Option<String>) {
-    let mut correlator = PasteCorrelator::new(catalogue);
     let mut worst = Fit::Sound;
     let mut first_error = None;
     for part in parts {
-        let bytes = part.bytes.as_slice();
-        correlator.set_endpoints(part.way);
-        let error = find_error(bytes);
-        if error.is_none() || accepts_any_type && is_other_known_type(&mut correlator, bytes) {
-            continue;
+        if let Some(error) = find_error(&part.bytes) {
+            worst = worst.min(match is_size_prefixed(&part.bytes) {
+                true => Fit::Partly,
+                false => Fit::Nothing,
+            });
+            first_error.get_or_insert(error);
         }
-        // A few bytes can match a structure by chance, so that is only a partial fit.
-        let is_similar = is_size_prefixed(bytes)
-            || accepts_any_type
-                && (starts_like_request(catalogue, bytes) || is_likely_structure(catalogue, bytes));
-        worst = worst.min(if is_similar {
-            Fit::Partly
-        } else {
-            Fit::Nothing
-        });
-        first_error = first_error.or(error);
     }
-    (worst, first_error)
+    if accepts_any_type && worst != Fit::Sound {
+        worst = worst.max(WorstItem::of(catalogue, parts).fit);
+    }
+    (worst, first_error.filter(|_| worst != Fit::Sound))
 }
 
-/// Whether `bytes` contain a response, or are a SASL token or record data.
-fn is_other_known_type(correlator: &mut PasteCorrelator, bytes: &[u8]) -> bool {
-    let frames = correlator.identify(bytes);
-    frames
-        .iter()
-        .any(|frame| frame.known != Identification::Header)
-        || is_sasl_token(bytes)
-        || is_record_data(bytes)
+/// Whether the first four bytes hold the length of the rest.
+pub(super) fn is_size_prefixed(bytes: &[u8]) -> bool {
+    bytes
+        .split_first_chunk()
+        .is_some_and(|(size, rest)| usize::try_from(i32::from_be_bytes(*size)) == Ok(rest.len()))
 }
 
 /// Decodes `bytes` in `mode` and returns the first error.

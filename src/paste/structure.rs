@@ -3,11 +3,14 @@
 use super::{
     error::PasteError,
     item::{ItemKind, PasteItem, SourceMap},
+    signatures,
+    standalone::{COMPRESSED_BLOCK, REGISTRY_VALUE, compressed_block, registry_value},
 };
 use crate::{
     annotate::{add_diagnosis, decode_plan},
-    decode::{StructurePrefix, Subject, content},
+    decode::{StructurePrefix, Subject, content, log},
     payload::{ContentFormat, named_content},
+    records::Codec,
     schema::{Catalogue, Kind, Plan},
     tree::Builder,
 };
@@ -53,8 +56,26 @@ pub(super) fn decode_structure(
     Ok(PasteItem::new(tree, ItemKind::Structure(plan), source))
 }
 
+/// Decodes `bytes` as record batches or message set entries.
+pub(super) fn decode_records(bytes: Vec<u8>, source: SourceMap) -> PasteItem {
+    let (tree, ()) = Builder::build(bytes, log);
+    PasteItem::new(tree, ItemKind::Records, source)
+}
+
 /// Decodes `bytes` as the named content of a bytes field.
 pub(super) fn decode_content(name: &'static str, bytes: Vec<u8>, source: SourceMap) -> PasteItem {
+    let tree = match name {
+        COMPRESSED_BLOCK => {
+            // Only raw Snappy has no signature.
+            let codec = signatures::codec(&bytes).unwrap_or(Codec::Snappy);
+            Some(compressed_block(codec, &bytes))
+        }
+        REGISTRY_VALUE => registry_value(&bytes),
+        _ => None,
+    };
+    if let Some(tree) = tree {
+        return PasteItem::new(tree, ItemKind::Content(name), source);
+    }
     let format = named_content(name, &bytes).unwrap_or(ContentFormat::Opaque);
     content_item(name, format, bytes, source)
 }

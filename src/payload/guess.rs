@@ -66,23 +66,41 @@ fn describe_text(text: &str) -> String {
 /// Maximum number of characters to quote.
 const MAX_QUOTED_CHARS: usize = 40;
 
-/// Recognises the schema registry prefix: a zero byte followed by the schema id.
-fn schema(bytes: &[u8]) -> Option<String> {
-    /// Ids are assigned sequentially from 1, so larger values are implausible.
-    const MAX_SCHEMA_ID: u32 = 10_000_000;
-    let mut cursor = Cursor::new(bytes, BufferId::FRAME);
-    if cursor.u8() != Ok(0) {
-        return None;
+/// A key or value in Schema Registry framing: a zero byte, the schema id and the serialised data.
+#[derive(Clone, Debug)]
+pub(crate) struct RegistryValue<'a> {
+    pub schema_id: u32,
+    /// The path of the message within its schema, if the data is valid protobuf.
+    pub protobuf_path: Option<String>,
+    /// The bytes after the id and any protobuf message indexes.
+    pub data: &'a [u8],
+}
+
+impl RegistryValue<'_> {
+    /// Splits `bytes` if they start with the magic byte and a plausible schema id.
+    pub(crate) fn parse(bytes: &[u8]) -> Option<RegistryValue<'_>> {
+        /// Ids are assigned sequentially from 1, so larger values are implausible.
+        const MAX_SCHEMA_ID: u32 = 10_000_000;
+        let mut cursor = Cursor::new(bytes, BufferId::FRAME);
+        if cursor.u8() != Ok(0) {
+            return None;
+        }
+        let schema_id = cursor.u32().ok();
+        Some(RegistryValue {
+            schema_id: schema_id.filter(|id| (1..MAX_SCHEMA_ID).contains(id))?,
+            protobuf_path: protobuf_message(&mut cursor),
+            data: cursor.rest(),
+        })
     }
-    let id = cursor
-        .u32()
-        .ok()
-        .filter(|id| (1..MAX_SCHEMA_ID).contains(id))?;
-    let mut text = format!("schema {id}, ");
-    if let Some(path) = protobuf_message(&mut cursor) {
+}
+
+fn schema(bytes: &[u8]) -> Option<String> {
+    let value = RegistryValue::parse(bytes)?;
+    let mut text = format!("schema {}, ", value.schema_id);
+    if let Some(path) = &value.protobuf_path {
         let _ = write!(text, "message {path} if protobuf, ");
     }
-    let _ = match cursor.left() {
+    let _ = match value.data.len() {
         1 => write!(text, "1 byte"),
         left => write!(text, "{left} bytes"),
     };

@@ -484,15 +484,15 @@ fn fail_on_fails_for_undecoded_input() {
     let run = kafscope(&["decode", "--fail-on", "error"], &both);
     assert_eq!(run.status, 1, "{}", run.stdout);
     assert!(run.stderr.contains("1 of 2 items"), "{}", run.stderr);
-    // Metadata v0; interpreted as a hex dump, it is a malformed response.
+    // Metadata v0; interpreted as a hex dump, it is malformed.
     let twice = "0000 0012 0003 0000 0000 0001 0004 7465 7374 0000 0000";
     let run = kafscope(&["decode", "--json", "--fail-on", "error"], twice);
     let mut lines = run.stdout.lines();
     assert!(lines.next().unwrap().contains("\"problems\":[]"));
+    let alternative = lines.next().unwrap();
     assert!(
-        run.stdout.contains("\"severity\":\"error\""),
-        "{}",
-        run.stdout
+        alternative.contains("\"problem\":\"at byte"),
+        "{alternative}"
     );
     assert_eq!(run.status, 0);
 }
@@ -601,7 +601,7 @@ fn a_request_of_a_newer_version_stays_a_request() {
     assert_eq!(decode("0005"), (true, String::new()));
     let (is_unknown, stderr) = decode("0029");
     assert!(
-        is_unknown && stderr.contains("not a valid Heartbeat request"),
+        is_unknown && stderr.contains("also possible: a response to InitProducerId"),
         "{stderr}"
     );
 }

@@ -36,6 +36,7 @@ mod groups;
 mod html_checker;
 mod html_chromium;
 mod id_resolution;
+mod identification;
 mod imperfect_captures;
 mod index_files;
 mod inputs;

@@ -16,7 +16,7 @@ use crate::{
         },
     },
     event::Severity,
-    model::{JsonLine, hex, problem_position},
+    model::{ItemLine, hex, problem_position},
     paste::{PasteItem, RankedInterpretation},
     render::message,
 };
@@ -95,10 +95,9 @@ fn print_item(
 ) -> anyhow::Result<()> {
     let (tree, positions) = (&item.tree, item.positions());
     if args.json {
-        output.json(&JsonLine {
-            places: positions,
+        output.json(&ItemLine {
+            item,
             shows_tree: args.tree,
-            ..JsonLine::new(tree, &(&item.kind).into())
         })?;
         return Ok(());
     }

@@ -15,7 +15,7 @@ use crate::{
             paste_input::{self, ItemHandler, PasteInput},
         },
     },
-    model::{JsonLine, Truncation, Wording},
+    model::{ItemLine, Truncation, Wording},
     paste::{ItemKind, PasteItem},
     redact::{Identification, RedactionReport, redact, redact_header},
     render::{Fact, MessageSection, write_json},
@@ -89,6 +89,8 @@ fn redact_item(item: &mut PasteItem, report: &mut RedactionReport, output: &mut 
         Identification::Certain
     };
     item.tree = redact(&item.tree, identification, report);
+    // It quotes the readable strings of unrecognised bytes.
+    item.verdict = None;
     if let Some(header) = item.header() {
         item.kind = redact_header(header, &item.tree)
             .map_or(ItemKind::Content("redacted bytes"), ItemKind::Message);
@@ -100,10 +102,9 @@ fn json(args: &ExportArgs, decode: &DecodeArgs, output: &mut Output) -> anyhow::
     let outcome = each_item(args, decode, output, &mut |item, _| {
         write_json(
             &mut lines,
-            &JsonLine {
-                places: item.positions(),
+            &ItemLine {
+                item: &item,
                 shows_tree: args.tree,
-                ..JsonLine::new(&item.tree, &(&item.kind).into())
             },
         )?;
         lines.push(b'\n');
