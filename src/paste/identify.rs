@@ -234,7 +234,8 @@ impl Ranking<'_> {
             score.bits -= 8.0 + self.guess_cost(matched, Some(api));
             let is_expected = self.surroundings.previous_request == Some((api, version));
             if is_expected {
-                score.add(16.0, "the preceding request");
+                let is_exact = matched.coverage == Coverage::Exact;
+                score.add(if is_exact { 32.0 } else { 16.0 }, "the preceding request");
             }
             // A broker rejects an unknown ApiVersions version in the layout of version 0 (KIP-511).
             if (api, version, content.get(4..6)) == (ApiKey::API_VERSIONS, 0, Some(&[0, 35])) {
