@@ -139,16 +139,13 @@ fn truncation_is_reported_and_earlier_exchanges_are_kept() {
         (cut("topics.pcap.lz4", 300), "the lz4 stream is truncated"),
         // Only the end mark and checksum are missing.
         (cut("topics.pcap.lz4", 8), "the lz4 stream is truncated"),
-        (cut("parts.tar.gz", 400), "the gzip stream is truncated in "),
+        (cut("parts.tar.gz", 400), "the gzip stream is truncated; "),
         (cut("parts.zip", 700), "input:b.pcap"),
         (
             cut("parts-streamed.zip", 700),
             "the zip archive is truncated",
         ),
-        (
-            list(&plain_tar()[..9000]),
-            "the tar archive is truncated in ",
-        ),
+        (list(&plain_tar()[..9000]), "the tar archive is truncated; "),
     ] {
         assert_reports(&run, 0, cause);
         assert!(run.stdout.lines().count() > 5, "{cause}: {}", run.stdout);
@@ -169,6 +166,12 @@ fn corruption_is_reported() {
     let mut tar = plain_tar();
     tar[1024] ^= 1;
     assert_reports(&list(&tar), 2, "input at offset 1024: invalid tar header");
+    for name in COMPRESSED {
+        let mut bytes = fixture(name);
+        let at = bytes.len() - 300;
+        bytes[at] ^= 0x55;
+        assert_reports(&list(&bytes), 0, "stream is corrupt");
+    }
 }
 
 #[test]

@@ -107,19 +107,31 @@ impl Read for Decoder {
             return Ok(0);
         };
         let name = self.codec.name();
-        self.inner.read(buffer).map_err(|error| match error.kind() {
-            io::ErrorKind::UnexpectedEof => truncated(name),
-            io::ErrorKind::InvalidData | io::ErrorKind::InvalidInput => {
-                io::Error::other(format!("the {name} stream is corrupt ({error})"))
+        self.inner.read(buffer).map_err(|error| {
+            let is_corrupt = match error.kind() {
+                io::ErrorKind::UnexpectedEof => return truncated(name),
+                io::ErrorKind::InvalidData | io::ErrorKind::InvalidInput => true,
+                // zstd uses this kind for its window limit too, and has clear messages.
+                io::ErrorKind::Other if self.codec != Codec::Zstd => {
+                    !error.get_ref().is_some_and(|cause| cause.is::<Truncated>())
+                }
+                _ => false,
+            };
+            match is_corrupt {
+                true => io::Error::other(format!("the {name} stream is corrupt ({error})")),
+                false => error,
             }
-            _ => error,
         })
     }
 }
 
+#[derive(Debug, thiserror::Error)]
+#[error("the {0} stream is truncated")]
+struct Truncated(&'static str);
+
 /// The error for a compressed stream that ends early.
-pub(crate) fn truncated(codec: &str) -> io::Error {
-    io::Error::other(format!("the {codec} stream is truncated"))
+pub(crate) fn truncated(codec: &'static str) -> io::Error {
+    io::Error::other(Truncated(codec))
 }
 
 /// Reads concatenated LZ4 frames. `FrameDecoder` signals the end of input after each one.

@@ -100,7 +100,7 @@ impl Opened {
         };
         let n_members = members.len();
         let truncated = members.last().filter(|member| member.is_truncated);
-        let truncated = truncated.map(|member| format!(" in {}", member.name));
+        let truncated = truncated.map(|member| format!("; {} is incomplete", member.name));
         let mut candidates = members;
         candidates.retain(member::Member::may_be_capture);
         candidates.sort_by(|a, b| a.name.cmp(&b.name));
