@@ -37,6 +37,7 @@ mod log_segment;
 mod model;
 mod paste;
 mod redact;
+mod value_format;
 
 #[doc(hidden)]
 pub mod capture;

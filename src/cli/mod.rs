@@ -18,7 +18,7 @@ use crate::{
     schema::{Catalogue, load_release},
 };
 use args::Args;
-use support::{input, output::Output, sigbus};
+use support::{input, output::Output, sigbus, value_schemas};
 
 /// The result of a command that ran without an error. It determines the exit status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -46,6 +46,7 @@ pub fn run(args: impl IntoIterator<Item = OsString>) -> ExitCode {
             input::ensure_complete()?;
             Ok(outcome)
         });
+    value_schemas::report_deferred_warnings(&mut output);
     match result {
         Ok(Outcome::Success) => ExitCode::SUCCESS,
         Ok(Outcome::Failure) => ExitCode::from(1),
@@ -76,7 +77,7 @@ fn report_clap_error(error: &clap::Error) -> ExitCode {
     ExitCode::from(2)
 }
 
-/// Rejects misplaced arguments and installs the definitions from `--schemas`.
+/// Rejects misplaced arguments and installs message definitions and the schemas of keys and values.
 fn apply_global_args(args: &Args) -> anyhow::Result<()> {
     if let Some(argument) = args.misplaced_argument() {
         return Err(anyhow!("{argument} must come after the command"));
@@ -84,7 +85,7 @@ fn apply_global_args(args: &Args) -> anyhow::Result<()> {
     if let Some(path) = &args.schemas {
         Catalogue::with(load_release(path)?).install();
     }
-    Ok(())
+    value_schemas::install(args)
 }
 
 fn is_closed_pipe(error: &anyhow::Error) -> bool {

@@ -13,6 +13,7 @@ mod fail_on;
 mod filter;
 pub(super) mod hex_argument;
 mod reference;
+mod value_schemas;
 
 use std::path::PathBuf;
 
@@ -63,6 +64,9 @@ pub(super) struct Args {
     /// remain available
     #[arg(long, global = true, value_name = "DIR-or-JAR")]
     pub schemas: Option<PathBuf>,
+
+    #[command(flatten)]
+    pub value_schemas: value_schemas::ValueSchemaArgs,
 }
 
 impl Args {

@@ -14,3 +14,4 @@ mod progress;
 pub(super) mod screen;
 pub(super) mod segment_input;
 pub(super) mod sigbus;
+pub(super) mod value_schemas;

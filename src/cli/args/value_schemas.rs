@@ -1,0 +1,20 @@
+//! The global flags that supply schemas for record keys and values.
+
+use clap::Args;
+
+#[derive(Debug, Args)]
+pub(in crate::cli) struct ValueSchemaArgs {
+    /// Decode record values with an .avsc or .proto file, or as json, protobuf (without a schema)
+    /// or bytes; may be given several times
+    #[arg(long, global = true, value_name = "[TOPIC=]FILE[:MESSAGE]")]
+    pub value_schema: Vec<String>,
+
+    /// Like --value-schema, for record keys
+    #[arg(long, global = true, value_name = "[TOPIC=]FILE[:MESSAGE]")]
+    pub key_schema: Vec<String>,
+
+    /// Fetch the schemas of keys and values from this Schema Registry. Credentials go in the URL or
+    /// in KAFSCOPE_SCHEMA_REGISTRY_AUTH, as USER:PASSWORD
+    #[arg(long, global = true, value_name = "URL")]
+    pub schema_registry: Option<String>,
+}

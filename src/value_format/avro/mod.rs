@@ -1,0 +1,8 @@
+//! Avro's binary encoding.
+
+mod decimal;
+mod plan;
+mod walker;
+
+pub(super) use plan::AvroSchema;
+pub(super) use walker::walk;

@@ -1,0 +1,58 @@
+//! Decodes the keys and values that applications write: Avro, Protobuf and JSON.
+//!
+//! `select` chooses a format from the configured [`Sources`] and the Schema Registry framing. That
+//! format's walker returns [`Field`]s with byte ranges, from which both the object tree and the JSON
+//! value are derived. Schemas are compiled once and live as long as the process.
+
+mod avro;
+mod error;
+mod field;
+mod framing;
+mod json;
+mod limits;
+mod protobuf;
+mod registry;
+mod schema;
+mod schema_file;
+mod select;
+
+pub(crate) use field::{Content, Field, Slot};
+pub(crate) use framing::{Framing, SchemaId};
+pub(crate) use limits::MAX_FIELDS_PER_MESSAGE;
+pub(crate) use protobuf::is_plausible as is_plausible_protobuf;
+pub(crate) use registry::{Registry, RegistryOptions};
+pub(crate) use schema::Format;
+pub(crate) use select::{Decoded, Sources};
+
+use crate::records::Payload;
+
+/// The key and value of a record header.
+pub(crate) type Header<'a> = (&'a [u8], Option<&'a [u8]>);
+
+/// Decodes a key or value with the installed [`Sources`]. Returns `None` if it has no known format.
+pub(crate) fn decode<'h>(
+    topic: Option<&str>,
+    payload: Payload,
+    bytes: &[u8],
+    headers: impl IntoIterator<Item = Header<'h>>,
+) -> Option<Decoded> {
+    let name: &[u8] = match payload {
+        Payload::Key => b"__key_schema_id",
+        Payload::Value => b"__value_schema_id",
+    };
+    // Deserialisers use the last header of a name.
+    let header = headers.into_iter().filter(|(key, _)| *key == name).last();
+    let header = header.and_then(|(_, value)| value);
+    Sources::current().decode(topic, payload, bytes, header)
+}
+
+/// Like [`decode`], for callers that need only the value or the reason why there is none.
+pub(crate) fn decode_to_json<'h>(
+    topic: Option<&str>,
+    payload: Payload,
+    bytes: &[u8],
+    headers: impl IntoIterator<Item = Header<'h>>,
+) -> Option<Result<serde_json::Value, String>> {
+    let decoded = decode(topic, payload, bytes, headers)?;
+    Some(decoded.data.map(Field::into_json))
+}

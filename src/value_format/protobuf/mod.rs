@@ -1,0 +1,10 @@
+//! The Protobuf wire format, with or without a schema.
+
+mod imports;
+mod plan;
+mod walker;
+
+pub(super) use imports::Imports;
+pub(super) use plan::{Message, ProtoSchema};
+pub(crate) use walker::is_plausible;
+pub(super) use walker::walk;

@@ -1,0 +1,89 @@
+//! A compiled schema of any format, and the dispatch to that format's walker.
+
+use serde_json::Value as Json;
+
+use super::{
+    avro::{self, AvroSchema},
+    field::Field,
+    json,
+    protobuf::{self, Message, ProtoSchema},
+};
+use crate::wire::Cursor;
+
+/// A serialisation format.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Format {
+    Avro,
+    Protobuf,
+    Json,
+}
+
+impl Format {
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Format::Avro => "Avro",
+            Format::Protobuf => "Protobuf",
+            Format::Json => "JSON",
+        }
+    }
+
+    /// The format that a schema describes, judging by its text.
+    pub(super) fn of_schema(text: &str) -> Format {
+        if !text.trim_start().starts_with(['{', '[', '"']) {
+            return Format::Protobuf;
+        }
+        let json: Json = serde_json::from_str(text).unwrap_or_default();
+        let keywords = ["$schema", "$ref", "properties", "oneOf", "anyOf", "allOf"];
+        let is_json_schema = match json.get("type").and_then(Json::as_str) {
+            Some("object") => true,
+            Some("record" | "enum" | "fixed") => false,
+            _ => keywords.iter().any(|name| json.get(name).is_some()),
+        };
+        match is_json_schema {
+            true => Format::Json,
+            false => Format::Avro,
+        }
+    }
+}
+
+/// What is known about the layout of some data.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Schema {
+    Avro(&'static AvroSchema),
+    /// With the message type, if the user named one.
+    Protobuf(&'static ProtoSchema, Option<&'static Message>),
+    /// Protobuf without a definition.
+    ProtobufWire,
+    Json,
+}
+
+impl Schema {
+    pub(super) fn format(self) -> Format {
+        match self {
+            Schema::Avro(_) => Format::Avro,
+            Schema::Protobuf(..) | Schema::ProtobufWire => Format::Protobuf,
+            Schema::Json => Format::Json,
+        }
+    }
+
+    /// Walks the entire window. `indexes` select the type of a Protobuf message.
+    pub(super) fn walk(self, indexes: &[usize], data: Cursor<'_>) -> Result<Field, String> {
+        let walked = match self {
+            Schema::Avro(schema) => avro::walk(schema, data),
+            Schema::Protobuf(schema, message) => {
+                let message = message.or_else(|| schema.by_indexes(indexes));
+                let message = message
+                    .ok_or_else(|| format!("the schema has no message at indexes {indexes:?}"))?;
+                protobuf::walk(Some((schema, message)), data)
+            }
+            Schema::ProtobufWire => protobuf::walk(None, data),
+            Schema::Json => json::walk(data),
+        };
+        walked.map_err(|error| error.to_string())
+    }
+}
+
+/// Keeps a schema for the rest of the process, because tree nodes borrow its names.
+pub(super) fn retain<T>(schema: T) -> &'static T {
+    Box::leak(Box::new(schema))
+}
