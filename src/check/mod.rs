@@ -25,6 +25,7 @@ pub use client::{Client, ClientUsage, RemovedVersions};
 pub use compat::*;
 pub use findings::{Extent, Finding, Kind, Occurrence};
 pub(crate) use index_file::check_index_file;
+pub(crate) use segment::check_logs;
 pub use segment::check_segment;
 
 pub use crate::event::Severity;

@@ -1,5 +1,7 @@
 //! Checks a log segment: its batches, their records, and the order of their offsets.
 
+use std::{mem, ptr};
+
 use super::{
     Extent, Severity,
     findings::{Finding, Findings, Kind, Occurrence},
@@ -7,7 +9,7 @@ use super::{
 };
 use crate::{
     event::n_bytes,
-    log_segment::{Batch, Ending, Segment},
+    log_segment::{Batch, Ending, Logs, Segment, StoredBatch},
     session::MappedFile,
 };
 
@@ -17,14 +19,65 @@ pub fn check_segment(file: &MappedFile, extent: Extent) -> (Vec<Finding>, u64) {
     let mut segment = Segment::new(file);
     let mut order = OffsetOrder::default();
     while let Some(batch) = segment.next_unvalidated() {
-        match Offsets::of(&batch).filter(|_| batch.is_batch()) {
-            Some(offsets) => order.add(offsets, &mut findings),
-            None => order.skip(),
-        }
-        check_batch(&batch, file, &mut findings);
+        order.add_batch(&batch, &mut findings);
+        check_batch(&batch, |sink| batch.decode_into(file, sink), &mut findings);
     }
     order.finish(&mut findings);
     (findings.finish(), segment.n())
+}
+
+/// Like [`check_segment`], for all segments of each partition. `proceed` receives the number of
+/// each batch and ends the check by returning false.
+pub(crate) fn check_logs(
+    logs: &Logs,
+    extent: Extent,
+    proceed: &mut dyn FnMut(u64) -> bool,
+) -> (Vec<Finding>, u64) {
+    let mut findings = Findings::new(extent);
+    let mut order = OffsetOrder::default();
+    // The first batch of each file.
+    let mut starts: Vec<StoredBatch<'_>> = Vec::new();
+    let mut n_batches = 0;
+    for stored in logs.batches().take_while(|stored| proceed(stored.batch.n)) {
+        if stored.batch.at == 0 {
+            if starts
+                .last()
+                .is_some_and(|last| !ptr::eq(last.partition, stored.partition))
+            {
+                mem::take(&mut order).finish(&mut findings);
+            }
+            starts.push(stored);
+        }
+        order.add_batch(&stored.batch, &mut findings);
+        check_batch(
+            &stored.batch,
+            |sink| stored.decode_into(sink),
+            &mut findings,
+        );
+        n_batches = stored.batch.n;
+    }
+    order.finish(&mut findings);
+    let mut findings = findings.finish();
+    if logs.has_several_files() {
+        findings
+            .iter_mut()
+            .for_each(|finding| name_files(finding, &starts));
+    }
+    (findings, n_batches)
+}
+
+/// Adds the file to the detail of each occurrence. `starts` has the first batch of each file.
+fn name_files(finding: &mut Finding, starts: &[StoredBatch<'_>]) {
+    for occurrence in &mut finding.occurrences {
+        let n_started = starts.partition_point(|start| Some(start.batch.n) <= occurrence.batch);
+        if let Some(start) = n_started.checked_sub(1).and_then(|idx| starts.get(idx)) {
+            let suffix = format!(" (in {})", start.file.path.display());
+            if finding.count == 1 && finding.detail == occurrence.detail {
+                finding.detail += &suffix;
+            }
+            occurrence.detail += &suffix;
+        }
+    }
 }
 
 /// The offset range of a batch. The CRC does not cover the base offset.
@@ -62,6 +115,13 @@ struct OffsetOrder {
 }
 
 impl OffsetOrder {
+    fn add_batch(&mut self, batch: &Batch, findings: &mut Findings) {
+        match Offsets::of(batch).filter(|_| batch.is_batch()) {
+            Some(offsets) => self.add(offsets, findings),
+            None => self.skip(),
+        }
+    }
+
     fn add(&mut self, next: Offsets, findings: &mut Findings) {
         if let Some(jump) = self.jump.take() {
             let is_between = self.trusted.is_some_and(|trusted| next.first > trusted);
@@ -142,13 +202,13 @@ fn report_out_of_order(batch: &Batch, detail: String, findings: &mut Findings) {
 }
 
 /// Reports the problems in a batch and its records.
-fn check_batch(batch: &Batch, file: &MappedFile, findings: &mut Findings) {
+fn check_batch(batch: &Batch, decode: impl FnOnce(&mut ProblemCollector), findings: &mut Findings) {
     if let Some(ending) = batch.ending {
         report_bad_ending(batch, ending, findings);
         return;
     }
     let mut problems = ProblemCollector::default();
-    batch.decode_into(file, &mut problems);
+    decode(&mut problems);
     for problem in problems.list {
         let subject = match problem.path.is_empty() {
             true => "batch".to_owned(),

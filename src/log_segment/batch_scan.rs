@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::n_problems;
+use super::validate::n_problems;
 use crate::records::{
     Extent, Overview, batch_crc_matches, is_plausible_offset, is_preallocated, looks_like_records,
 };

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::{error::PasteError, verdict::Verdict};
 use crate::{
-    decode::{Decoded, undecoded},
+    decode::{Decoded, topic_log, undecoded},
     hextext::LineColumn,
     schema::Plan,
     tree::{Builder, Tree},
@@ -80,6 +80,23 @@ impl PasteItem {
     /// An item for a file that was identified by its name rather than by its content.
     pub(crate) fn from_file(name: &'static str, tree: Tree) -> PasteItem {
         PasteItem::new(tree, ItemKind::Content(name), SourceMap::new(Vec::new()))
+    }
+
+    /// Decodes record batches again with the key and value formats of `topic`. Other items are
+    /// unchanged.
+    pub(crate) fn apply_topic(&mut self, topic: &str) {
+        if matches!(self.kind, ItemKind::Records) {
+            let bytes = self
+                .tree
+                .buffers()
+                .first()
+                .map(|frame| frame.bytes.to_vec());
+            let secrecy = self.tree.secrecy();
+            (self.tree, ()) = Builder::build(bytes.unwrap_or_default(), |bytes, sink| {
+                topic_log(Some(topic), bytes, sink);
+            });
+            self.tree.set_secrecy(secrecy);
+        }
     }
 
     /// The header fields, if the item is a request or response.

@@ -31,6 +31,7 @@ pub use reference::{
     schema_notation, schema_text, smallest_frame, smallest_tree, value_notation, version_fact,
     version_history, wire,
 };
+pub(crate) use report::partitions_text;
 pub use report::{
     Glyphs, LineWidth, RowLimit, StatsLine, changes_text, differences_text, encoding_changes,
     encoding_text, encrypted_json, encrypted_text, facts_text, finding_json, findings_summary,

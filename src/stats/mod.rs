@@ -30,6 +30,7 @@ pub use groups::{
     Member, Task, groups,
 };
 pub use latency::{Latencies, MAX_EXACT_LATENCIES, Quantiles};
+pub(crate) use segment::partition_stats;
 pub use segment::{CodecShare, SegmentStats, segment_stats};
 pub use software::{Software, software};
 pub use table::{By, Key, Row, Sort, Stats, Table, stats};

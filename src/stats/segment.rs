@@ -2,7 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::{log_segment::Segment, records::Overview, session::MappedFile};
+use crate::{
+    log_segment::{Partition, Segment},
+    records::Overview,
+    session::MappedFile,
+};
 
 /// Statistics of a log segment, taken from its batch headers.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -44,24 +48,37 @@ pub struct CodecShare {
 /// Computes the statistics of a log segment.
 pub fn segment_stats(file: &MappedFile) -> SegmentStats {
     let mut stats = SegmentStats::default();
-    let mut segment = Segment::new(file);
-    for batch in segment.by_ref() {
-        if !batch.is_batch() {
-            stats.malformed += 1;
-            continue;
-        }
-        stats.batches += 1;
-        stats.bytes += batch.len as u64;
-        stats.malformed += u64::from(batch.problems > 0);
-        if let Some(overview) = &batch.overview {
-            stats.add(overview, batch.len as u64);
-        }
+    stats.add_file(file);
+    stats
+}
+
+/// Computes the statistics of all segments of a partition.
+pub(crate) fn partition_stats(partition: &Partition) -> SegmentStats {
+    let mut stats = SegmentStats::default();
+    for file in &partition.files {
+        stats.add_file(&file.content);
     }
-    stats.preallocated = segment.preallocated() as u64;
     stats
 }
 
 impl SegmentStats {
+    fn add_file(&mut self, file: &MappedFile) {
+        let mut segment = Segment::new(file);
+        for batch in segment.by_ref() {
+            if !batch.is_batch() {
+                self.malformed += 1;
+                continue;
+            }
+            self.batches += 1;
+            self.bytes += batch.len as u64;
+            self.malformed += u64::from(batch.problems > 0);
+            if let Some(overview) = &batch.overview {
+                self.add(overview, batch.len as u64);
+            }
+        }
+        self.preallocated += segment.preallocated() as u64;
+    }
+
     fn add(&mut self, overview: &Overview, bytes: u64) {
         self.magics.insert(overview.magic);
         self.uncounted += u64::from(overview.count().is_none());

@@ -271,6 +271,11 @@ impl Tree {
         self.secrecy = secrecy;
     }
 
+    /// Whether outputs mask secrets.
+    pub(crate) fn secrecy(&self) -> Secrecy {
+        self.secrecy
+    }
+
     /// The byte ranges that outputs must mask.
     pub fn hidden(&self) -> &[Span] {
         match self.secrecy {

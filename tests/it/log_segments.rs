@@ -197,12 +197,11 @@ fn a_compressed_segment_is_read_like_any_other() {
 }
 
 #[test]
-fn a_segment_cannot_be_combined_with_other_inputs() {
+fn a_segment_cannot_be_combined_with_a_capture() {
     let (_dir, path) = file("0.log", &segment());
     for args in [
         ["list", &path, "samples/topics.pcap"].as_slice(),
-        &["list", &path, &path],
-        &["show", &path, &path, "1"],
+        &["show", &path, "samples/topics.pcap", "1"],
         &["samples/topics.pcap", &path],
     ] {
         let run = kafscope(args, "");

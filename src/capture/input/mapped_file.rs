@@ -125,7 +125,8 @@ impl MappedFile {
         spool.set_len(len).map_err(spooling)?;
         Ok(MappedFile {
             len: usize::try_from(len).unwrap_or(usize::MAX),
-            map,
+            // The address space has room for only a few maps of the spool's maximum size.
+            map: Map::new(&spool, len).map_err(spooling)?,
         })
     }
 
@@ -133,6 +134,11 @@ impl MappedFile {
     pub fn bytes(&self) -> &[u8] {
         let bytes = self.map.bytes();
         bytes.get(..self.len).unwrap_or(bytes)
+    }
+
+    /// Releases all pages, once a reader has reached the end.
+    pub(crate) fn release_all_pages(&self) {
+        self.map.release(0, self.bytes().len());
     }
 
     /// Releases the pages that a sequential reader has passed in moving from `before` to `at`.

@@ -6,7 +6,7 @@ use clap::{ValueEnum, builder::RangedU64ValueParser};
 
 use super::{
     auxiliary::AuxiliaryArgs, codec::DecodePart, exchange_options::ExchangeOptions,
-    fail_on::FailOn, filter::FilterArg,
+    fail_on::FailOn, filter::FilterArg, topic::TopicArg,
 };
 
 #[derive(Debug, Default, clap::Args)]
@@ -14,9 +14,9 @@ pub(in crate::cli) struct ListArgs {
     #[command(flatten)]
     pub exchange_options: ExchangeOptions,
 
-    /// Captures (files, directories or patterns), merged by time, or one log segment or index
-    /// file; - for standard input. For a pipe, rows are printed as responses arrive. Compressed, piped and
-    /// followed input is spooled to an unnamed file in TMPDIR
+    /// Captures (files, directories or patterns), merged by time; log segments or their directories;
+    /// one index file; or - for standard input. For a pipe, rows are printed as responses arrive.
+    /// Compressed, piped and followed input is spooled to an unnamed file in TMPDIR
     #[arg(value_name = "INPUT", required = true)]
     pub inputs: Vec<PathBuf>,
 
@@ -26,6 +26,9 @@ pub(in crate::cli) struct ListArgs {
 
     #[command(flatten)]
     pub auxiliary: AuxiliaryArgs,
+
+    #[command(flatten)]
+    pub topic: TopicArg,
 
     /// Keep reading files as they grow, and pick up new files in a directory or pattern, until
     /// interrupted
@@ -78,7 +81,7 @@ pub(in crate::cli) struct StatsArgs {
     #[command(flatten)]
     pub exchange_options: ExchangeOptions,
 
-    /// Captures in chronological order, or a log segment; - for standard input
+    /// Captures in chronological order, or log segments or their directories; - for standard input
     #[arg(value_name = "INPUT", required = true)]
     pub inputs: Vec<PathBuf>,
 
@@ -88,6 +91,9 @@ pub(in crate::cli) struct StatsArgs {
 
     #[command(flatten)]
     pub auxiliary: AuxiliaryArgs,
+
+    #[command(flatten)]
+    pub topic: TopicArg,
 
     #[command(flatten)]
     pub filter: FilterArg,
@@ -165,7 +171,7 @@ pub(in crate::cli) struct CheckArgs {
     #[command(flatten)]
     pub exchange_options: ExchangeOptions,
 
-    /// Captures in chronological order, or a log segment; - for standard input
+    /// Captures in chronological order, or log segments or their directories; - for standard input
     #[arg(value_name = "INPUT", required = true)]
     pub inputs: Vec<PathBuf>,
 
@@ -175,6 +181,9 @@ pub(in crate::cli) struct CheckArgs {
 
     #[command(flatten)]
     pub auxiliary: AuxiliaryArgs,
+
+    #[command(flatten)]
+    pub topic: TopicArg,
 
     #[command(flatten)]
     pub filter: FilterArg,
@@ -227,6 +236,9 @@ pub(in crate::cli) struct ShowArgs {
 
     #[command(flatten)]
     pub auxiliary: AuxiliaryArgs,
+
+    #[command(flatten)]
+    pub topic: TopicArg,
 
     /// Only the request
     #[arg(long, conflicts_with = "response")]

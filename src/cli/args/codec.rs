@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use clap::ValueEnum;
 
-use super::{fail_on::FailOn, hex_argument};
+use super::{fail_on::FailOn, hex_argument, topic::TopicArg};
 use crate::render::Parts;
 
 #[derive(Debug, Default, clap::Args)]
@@ -45,6 +45,9 @@ pub(in crate::cli) struct DecodeArgs {
     /// MetricsData
     #[arg(long = "as", value_name = "NAME[:VERSION]")]
     pub structure: Option<String>,
+
+    #[command(flatten)]
+    pub topic: TopicArg,
 
     /// Print one JSON object per message
     #[arg(long)]

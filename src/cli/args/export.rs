@@ -4,7 +4,9 @@ use std::{ffi::OsString, path::PathBuf, str::FromStr};
 
 use clap::ValueEnum;
 
-use super::{auxiliary::AuxiliaryArgs, exchange_options::ExchangeOptions, filter::FilterArg};
+use super::{
+    auxiliary::AuxiliaryArgs, exchange_options::ExchangeOptions, filter::FilterArg, topic::TopicArg,
+};
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct ExportArgs {
@@ -50,6 +52,9 @@ pub(in crate::cli) struct ExportArgs {
 
     #[command(flatten)]
     pub auxiliary: AuxiliaryArgs,
+
+    #[command(flatten)]
+    pub topic: TopicArg,
 
     /// Only requests; decodes hex text and raw bytes as requests
     #[arg(long, conflicts_with_all = ["response", "structure"])]

@@ -13,6 +13,7 @@ mod fail_on;
 mod filter;
 pub(super) mod hex_argument;
 mod reference;
+mod topic;
 mod value_schemas;
 
 use std::path::PathBuf;
@@ -31,6 +32,7 @@ pub(super) use reference::{
     ApisArgs, DiffArgs, DiffPart, ErrorArgs, ExampleArgs, ExamplePart, LayoutArgs, LayoutPart,
     SchemaArgs, SiteArgs,
 };
+pub(super) use topic::TopicArg;
 
 /// Dissects and annotates Kafka protocol traffic, byte by byte.
 #[derive(Debug, Parser)]
@@ -39,8 +41,8 @@ pub(super) struct Args {
     #[command(subcommand)]
     pub command: Option<Command>,
 
-    /// Captures to open in the TUI, or to list if standard output is not a terminal; - for standard
-    /// input. May also be hex digits, or a file of hex text or raw bytes, read as by decode
+    /// Captures or log segments to open in the TUI, or to list if standard output is not a
+    /// terminal; - for standard input. May also be hex digits, or a file of hex text or raw bytes, read as by decode
     #[arg(value_name = "INPUT")]
     pub inputs: Vec<PathBuf>,
 
@@ -50,6 +52,9 @@ pub(super) struct Args {
 
     #[command(flatten)]
     pub auxiliary: AuxiliaryArgs,
+
+    #[command(flatten)]
+    pub topic: TopicArg,
 
     /// Keep reading files as they grow, and pick up new files in a directory or pattern
     #[arg(long)]
@@ -91,6 +96,8 @@ impl Args {
             Some("--keylog")
         } else if !self.auxiliary.topic_ids.is_empty() {
             Some("--topic-ids")
+        } else if self.topic.name.is_some() {
+            Some("--topic")
         } else {
             self.follow.then_some("--follow")
         }

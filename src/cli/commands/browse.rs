@@ -50,6 +50,7 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
         port: args.port.clone(),
         follow: args.follow,
         auxiliary: args.auxiliary.clone(),
+        topic: args.topic.clone(),
         ..ListArgs::default()
     };
     if let Some((input, file)) = index_input::detect(&args.inputs, &list.exchange_options)? {
@@ -67,19 +68,25 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
         };
         return Ok(outcome(browse(args, &EmptySource, &setup)?));
     }
-    if let Some((input, file)) = segment_input::detect(&args.inputs)? {
-        return segment::list(&list, input, &file, output);
+    if let Some(logs) = segment_input::open_logs(&args.inputs, &args.topic)? {
+        logs.notes.iter().for_each(|note| output.note(note));
+        return segment::list(&list, &logs, output);
     }
     if let [input] = args.inputs.as_slice()
         && paste_input::is_paste(input)
     {
         // Standard input cannot be read again if `decode` has to take over.
-        let messages = match output.is_terminal() && input.as_os_str() != "-" {
+        let can_browse = input.as_os_str() != "-" && args.topic.name.is_none();
+        let messages = match output.is_terminal() && can_browse {
             true => messages_in(Catalogue::current(), &paste_input::content(input)?),
             false => None,
         };
         let Some(pasted) = messages else {
-            return decode::run(&DecodeArgs::for_input(input), output);
+            let decode = DecodeArgs {
+                topic: args.topic.clone(),
+                ..DecodeArgs::for_input(input)
+            };
+            return decode::run(&decode, output);
         };
         let setup = Setup {
             pasted,
@@ -88,6 +95,7 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
         };
         return Ok(outcome(browse(args, &EmptySource, &setup)?));
     }
+    segment_input::reject_topic(&args.topic)?;
     if !output.is_terminal() {
         return list::run(&list, output);
     }

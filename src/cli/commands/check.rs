@@ -1,9 +1,7 @@
 //! `check`: reports problems in a capture, log segment or index file.
 
-use std::path::Path;
-
 use crate::{
-    check::{Extent, Finding, Options, check, check_index_file, check_segment},
+    check::{Extent, Finding, Options, check, check_index_file, check_logs},
     cli::{
         Outcome,
         args::CheckArgs,
@@ -15,9 +13,10 @@ use crate::{
             segment_input,
         },
     },
+    log_segment::Logs,
     query::Filter,
     render::{finding_json, findings_summary, findings_text},
-    session::{Exchange, MappedFile},
+    session::Exchange,
 };
 
 /// Maximum number of exchanges listed per finding, without `--all`.
@@ -32,8 +31,9 @@ pub(super) fn run(args: &CheckArgs, output: &mut Output) -> anyhow::Result<Outco
         };
         return print_file_findings(args, &findings, &entries, output);
     }
-    if let Some((path, file)) = segment_input::detect(&args.inputs)? {
-        return run_on_segment(args, path, &file, output);
+    let options = &args.exchange_options;
+    if let Some(logs) = segment_input::detect(&args.inputs, &args.topic, options, &[], output)? {
+        return run_on_logs(args, &logs, output);
     }
     let filter = parse_filter(&args.filter, output)?;
     let session = indexing::index_quietly(&args.inputs, &args.port, &args.auxiliary, output)?;
@@ -82,18 +82,15 @@ pub(super) fn run(args: &CheckArgs, output: &mut Output) -> anyhow::Result<Outco
     Ok(args.fail_on.outcome(worst))
 }
 
-fn run_on_segment(
-    args: &CheckArgs,
-    path: &Path,
-    file: &MappedFile,
-    output: &mut Output,
-) -> anyhow::Result<Outcome> {
-    segment_input::reject_exchange_options(path, &args.exchange_options, &[])?;
-    let (findings, n_batches) = check_segment(file, extent(args));
-    let batches = match n_batches {
+fn run_on_logs(args: &CheckArgs, logs: &Logs, output: &mut Output) -> anyhow::Result<Outcome> {
+    let (findings, n_batches) = check_logs(logs, extent(args), &mut |_| true);
+    let mut batches = match n_batches {
         1 => "1 batch".to_owned(),
         n => format!("{n} batches"),
     };
+    if logs.has_several_files() {
+        batches += &format!(" of {} files", logs.files().count());
+    }
     print_file_findings(args, &findings, &batches, output)
 }
 

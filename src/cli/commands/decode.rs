@@ -12,7 +12,7 @@ use crate::{
             index_input,
             output::Output,
             paste_input::{self, PasteInput},
-            screen,
+            screen, segment_input,
         },
     },
     event::Severity,
@@ -27,7 +27,8 @@ pub(super) fn run(args: &DecodeArgs, output: &mut Output) -> anyhow::Result<Outc
     if let Some(item) = index_input::item(args)? {
         print_item(args, &item, true, output)?;
         totals.add(&item);
-    } else if let Some(input) = PasteInput::read(&args.input, options, args.json, output)? {
+    } else if let Some(mut input) = PasteInput::read(&args.input, options, args.json, output)? {
+        input.topic = segment_input::paste_topic(args);
         input.visit(&input.paste.best, output, &mut |item, output| {
             print_item(args, &item, totals.n_items == 0, output)?;
             totals.add(&item);

@@ -2,76 +2,85 @@
 
 use std::{fmt::Write, ops::RangeInclusive, path::Path};
 
+use serde_json::{Map, Value as Json};
+
 use crate::{
     cli::{
         Outcome,
         args::{ListArgs, ShowArgs, StatsArgs},
-        support::{output::Output, screen},
+        support::{output::Output, screen, segment_input},
     },
-    log_segment::{Batch, Segment},
+    log_segment::{Logs, Partition, Segment, StoredBatch},
     model::{DecodedAs, JsonLine, escape_str, json_problems},
-    render::{batch_head, batch_json, batch_row, message, segment_json, segment_text},
-    session::MappedFile,
-    stats::segment_stats,
+    render::{batch_head, batch_json, batch_row, message, partitions_text, segment_json},
+    stats::partition_stats,
     tree::Secrecy,
 };
 
-/// Prints one line per batch.
-pub(super) fn list(
-    args: &ListArgs,
-    path: &Path,
-    file: &MappedFile,
-    output: &mut Output,
-) -> anyhow::Result<Outcome> {
-    let name = escape_str(&path.display().to_string());
+/// Prints one line per batch and, if there are several files, the name of each before its batches.
+pub(super) fn list(args: &ListArgs, logs: &Logs, output: &mut Output) -> anyhow::Result<Outcome> {
     if !args.json {
         output.line(batch_head())?;
     }
-    let mut segment = Segment::new(file);
-    for batch in segment.by_ref() {
-        if !args.json {
-            output.line(batch_row(&batch))?;
-            continue;
+    let title = output.palette().title();
+    let mut n = 0;
+    for partition in &logs.partitions {
+        for file in &partition.files {
+            let name = name_of(&file.path);
+            if !args.json && logs.has_several_files() {
+                output.line(format_args!("{title}{name}:{title:#}"))?;
+            }
+            let mut segment = Segment::new(&file.content);
+            for mut batch in segment.by_ref() {
+                n += 1;
+                batch.n = n;
+                if !args.json {
+                    output.line(batch_row(&batch))?;
+                    continue;
+                }
+                let mut line = batch_json(&name, &batch);
+                if batch.problems > 0 {
+                    let stored = StoredBatch {
+                        partition,
+                        file,
+                        batch,
+                    };
+                    line.insert("problems".into(), json_problems(&stored.open()));
+                }
+                add_partition(&mut line, partition);
+                output.json(&line)?;
+            }
+            note_preallocated(&name, &segment, output);
         }
-        let mut line = batch_json(&name, &batch);
-        if batch.problems > 0 {
-            line.insert("problems".into(), json_problems(&batch.open(file)));
-        }
-        output.json(&line)?;
     }
-    note_preallocated(&name, &segment, output);
     Ok(Outcome::Success)
 }
 
 /// Prints the batches with the given numbers.
 pub(super) fn show(
     args: &ShowArgs,
-    path: &Path,
-    file: &MappedFile,
+    logs: &Logs,
     numbers: &[RangeInclusive<usize>],
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
-    let name = escape_str(&path.display().to_string());
     let mut outcome = Outcome::Success;
-    let mut segment = Segment::new(file);
+    let (mut batches, mut n_read) = (logs.batches(), 0);
     for range in numbers {
         for number in range.clone() {
-            if number as u64 <= segment.n() {
-                segment = Segment::new(file);
+            if number <= n_read {
+                (batches, n_read) = (logs.batches(), 0);
             }
-            let is_wanted = |batch: &Batch| batch.n == number as u64;
-            match std::iter::from_fn(|| segment.next_unvalidated()).find(is_wanted) {
-                Some(batch) => print_batch(args, &name, file, &batch, output)?,
-                None => {
-                    let len = segment.n();
-                    output.note(&format!(
-                        "{name}: batch {number} not found (valid range: 1 to {len})"
-                    ));
-                    outcome = Outcome::Failure;
-                    // The rest of the range is out of bounds too.
-                    break;
-                }
-            }
+            let found = batches.find(|_| {
+                n_read += 1;
+                n_read == number
+            });
+            let Some(stored) = found else {
+                output.note(&segment_input::batch_not_found(logs, number, n_read));
+                outcome = Outcome::Failure;
+                // The rest of the range is out of bounds too.
+                break;
+            };
+            print_batch(args, &stored, output)?;
         }
     }
     Ok(outcome)
@@ -79,12 +88,11 @@ pub(super) fn show(
 
 fn print_batch(
     args: &ShowArgs,
-    name: &str,
-    file: &MappedFile,
-    batch: &Batch,
+    stored: &StoredBatch<'_>,
     output: &mut Output,
 ) -> anyhow::Result<()> {
-    let mut tree = batch.open(file);
+    let (batch, name) = (&stored.batch, name_of(&stored.file.path));
+    let mut tree = stored.open();
     if args.show_secrets {
         tree.set_secrecy(Secrecy::Show);
     }
@@ -110,22 +118,37 @@ fn print_batch(
     Ok(())
 }
 
-/// Prints totals for the segment.
-pub(super) fn stats(
-    args: &StatsArgs,
-    path: &Path,
-    file: &MappedFile,
-    output: &mut Output,
-) -> anyhow::Result<Outcome> {
-    let name = escape_str(&path.display().to_string());
-    let stats = segment_stats(file);
-    if args.json {
-        output.json(&segment_json(&name, &stats))?;
+/// Prints totals for each partition.
+pub(super) fn stats(args: &StatsArgs, logs: &Logs, output: &mut Output) -> anyhow::Result<Outcome> {
+    let partitions = logs.partitions.iter();
+    let partitions = partitions.map(|partition| (partition, partition_stats(partition)));
+    if !args.json {
+        let (partitions, palette) = (partitions.collect::<Vec<_>>(), output.palette());
+        output.stream(|out| partitions_text(out, &partitions, palette))?;
         return Ok(Outcome::Success);
     }
-    let palette = output.palette();
-    output.stream(|out| segment_text(out, &stats, palette))?;
+    for (partition, stats) in partitions {
+        let mut line = segment_json(&name_of(partition.path()), &stats);
+        if let Json::Object(line) = &mut line {
+            add_partition(line, partition);
+        }
+        output.json(&line)?;
+    }
     Ok(Outcome::Success)
+}
+
+/// Adds the topic and the partition number, if they are known.
+fn add_partition(line: &mut Map<String, Json>, partition: &Partition) {
+    if let Some(topic) = &partition.topic {
+        line.insert("topic".into(), topic.as_str().into());
+    }
+    if let Some(number) = partition.number {
+        line.insert("partition".into(), number.into());
+    }
+}
+
+fn name_of(path: &Path) -> String {
+    escape_str(&path.display().to_string())
 }
 
 /// Reports preallocated space after the last batch.

@@ -34,9 +34,9 @@ pub(super) fn run(args: &ShowArgs, output: &mut Output) -> anyhow::Result<Outcom
         return index_file::show(args, path, &file, &numbers, output);
     }
     let (inputs, numbers) = args.split()?;
-    if let Some((path, file)) = segment_input::detect(&inputs)? {
-        segment_input::reject_exchange_options(path, &args.exchange_options, &[])?;
-        return segment::show(args, path, &file, &numbers, output);
+    let options = &args.exchange_options;
+    if let Some(logs) = segment_input::detect(&inputs, &args.topic, options, &[], output)? {
+        return segment::show(args, &logs, &numbers, output);
     }
     let session = indexing::index_up_to(&inputs, &args.port, &args.auxiliary, &numbers, output)?;
     let len = session.index().len();

@@ -47,16 +47,17 @@ pub(super) fn run(args: &StatsArgs, output: &mut Output) -> anyhow::Result<Outco
             file.layout().description
         ));
     }
-    if let Some((path, file)) = segment_input::detect(&args.inputs)? {
+    let options = &args.exchange_options;
+    if let Some(logs) = segment_input::detect(&args.inputs, &args.topic, options, &["by"], output)?
+    {
         let mut by = args.by.iter().flatten();
         if by.any(|by| *by != StatsBy::Codec) {
             return Err(anyhow!(
                 "{}: a log segment only supports --by codec",
-                path.display()
+                logs.name
             ));
         }
-        segment_input::reject_exchange_options(path, &args.exchange_options, &["by"])?;
-        return segment::stats(args, path, &file, output);
+        return segment::stats(args, &logs, output);
     }
     let by = sections(args.by.as_deref().unwrap_or(&DEFAULT_TABLES))?;
     let filter = parse_filter(&args.filter, output)?;

@@ -47,6 +47,8 @@ pub(in crate::cli) fn name(path: &Path) -> String {
 pub(in crate::cli) struct PasteInput {
     pub name: String,
     pub paste: Paste,
+    /// The topic of any record batches.
+    pub topic: Option<String>,
 }
 
 impl PasteInput {
@@ -60,7 +62,11 @@ impl PasteInput {
     ) -> anyhow::Result<Option<PasteInput>> {
         let name = name(path);
         match Paste::parse(Catalogue::current(), &content(path)?, options) {
-            Ok(paste) => Ok(Some(PasteInput { name, paste })),
+            Ok(paste) => Ok(Some(PasteInput {
+                name,
+                paste,
+                topic: None,
+            })),
             Err(PasteError::LogNumbers(numbers)) => {
                 for number in &numbers {
                     match json {
@@ -134,7 +140,10 @@ struct NotePrinter<'a, 'h> {
 impl PasteVisitor for NotePrinter<'_, '_> {
     type Error = anyhow::Error;
 
-    fn item(&mut self, item: PasteItem) -> anyhow::Result<()> {
+    fn item(&mut self, mut item: PasteItem) -> anyhow::Result<()> {
+        if let Some(topic) = &self.input.topic {
+            item.apply_topic(topic);
+        }
         (self.handle)(item, self.output)
     }
 

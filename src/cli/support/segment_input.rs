@@ -1,49 +1,237 @@
-//! Detects whether the input is a Kafka log segment rather than a capture.
+//! Detects whether the inputs are log segments, partition directories or a broker's log directory
+//! rather than captures.
 
-use std::path::{Path, PathBuf};
+use std::{
+    fs,
+    io::ErrorKind,
+    path::{Path, PathBuf},
+};
 
-use anyhow::anyhow;
+use anyhow::{Context, anyhow};
 
-use super::input;
+use super::{input, output::Output};
 use crate::{
-    capture::{Codec, SNIFF_LEN, may_be_capture},
-    cli::args::{ExchangeOptions, applies_phrase},
-    log_segment::Segment,
-    session::MappedFile,
+    capture::{self, MappedFile, SNIFF_LEN, may_be_capture},
+    cli::args::{DecodeArgs, ExchangeOptions, TopicArg, applies_phrase},
+    log_segment::{
+        DirName, Logs, Segment, SegmentFile, is_snapshot_name, segment_base_offset,
+        topic_partition_of,
+    },
+    model::escape_str,
 };
 
 /// Offset of the magic byte, which is the same in every batch format.
 const MAGIC_OFFSET: usize = 16;
 
-/// Opens the input if it is a single log segment. Fails if a segment is one of several inputs.
-pub(in crate::cli) fn detect(paths: &[PathBuf]) -> anyhow::Result<Option<(&Path, MappedFile)>> {
-    if let [path] = paths {
-        return Ok(open(path)?.map(|file| (path.as_path(), file)));
-    }
-    for path in paths {
-        // The offsets of different segments are unrelated.
-        if open(path)?.is_some() {
-            return Err(anyhow!(
-                "{} is a log segment and cannot be combined with other inputs",
-                path.display()
-            ));
-        }
-    }
-    Ok(None)
-}
-
-/// Fails if any option other than those in `allowed` applies only to exchanges.
-pub(in crate::cli) fn reject_exchange_options(
-    path: &Path,
+/// Like [`open_logs`], and prints their notes. Fails if `topic` is given for captures, or if one of
+/// `options` that is not in `allowed` is given for logs.
+pub(in crate::cli) fn detect(
+    paths: &[PathBuf],
+    topic: &TopicArg,
     options: &ExchangeOptions,
     allowed: &[&str],
-) -> anyhow::Result<()> {
-    match applies_phrase(&options.given(allowed)) {
+    output: &mut Output,
+) -> anyhow::Result<Option<Logs>> {
+    let Some(logs) = open_logs(paths, topic)? else {
+        return reject_topic(topic).map(|()| None);
+    };
+    reject_options(&logs, &options.given(allowed))?;
+    logs.notes.iter().for_each(|note| output.note(note));
+    Ok(Some(logs))
+}
+
+/// Fails if any of the `given` flags, which apply only to captures, is present.
+pub(in crate::cli) fn reject_options(logs: &Logs, given: &[String]) -> anyhow::Result<()> {
+    let Some(phrase) = applies_phrase(given) else {
+        return Ok(());
+    };
+    let what = match Path::new(&logs.name).is_file() {
+        true => " is a log segment",
+        false => ": the input is log segments",
+    };
+    Err(anyhow!("{}{what}; {phrase} only to captures", logs.name))
+}
+
+/// Opens the inputs if they are logs. Fails if only some of them are.
+pub(in crate::cli) fn open_logs(
+    paths: &[PathBuf],
+    topic: &TopicArg,
+) -> anyhow::Result<Option<Logs>> {
+    let topic = topic.name.as_deref();
+    let mut found = Found::default();
+    let (mut first_log, mut first_other) = (None, None);
+    for path in paths {
+        match found.add(path, topic)? {
+            true => first_log = first_log.or(Some(path)),
+            false => first_other = first_other.or(Some(path)),
+        }
+    }
+    let Some(first) = first_log else {
+        return Ok(None);
+    };
+    if let Some(other) = first_other {
+        if other.as_os_str() != "-" {
+            fs::metadata(other).with_context(|| format!("cannot open {}", other.display()))?;
+        }
+        return Err(anyhow!(
+            "{} is a log segment or directory and cannot be combined with {}, which is not",
+            first.display(),
+            other.display()
+        ));
+    }
+    let name = match paths.len() {
+        1 => first.display().to_string(),
+        n => format!("{} and {} more", first.display(), n - 1),
+    };
+    Ok(Some(Logs {
+        notes: found.notes,
+        ..Logs::new(name, found.files, topic)
+    }))
+}
+
+/// Fails if `--topic` is given for inputs that are captures.
+pub(in crate::cli) fn reject_topic(topic: &TopicArg) -> anyhow::Result<()> {
+    match &topic.name {
         None => Ok(()),
-        Some(phrase) => Err(anyhow!(
-            "{} is a log segment; {phrase} only to captures",
-            path.display()
+        Some(name) => Err(anyhow!(
+            "--topic applies only to log segments and pasted batches; for a capture, use --filter \
+             '\"{name}\" in topics'"
         )),
+    }
+}
+
+/// The topic of the batches in a paste: from `--topic`, or else from the path of a segment.
+pub(in crate::cli) fn paste_topic(args: &DecodeArgs) -> Option<String> {
+    let path = &args.input;
+    let is_named = has_segment_name(path) || is_snapshot_name(path);
+    let is_segment = || is_named || open(path).is_ok_and(|file| file.is_some());
+    let named = || topic_partition_of(path).filter(|_| is_segment());
+    args.topic.name.clone().or_else(|| Some(named()?.topic))
+}
+
+/// The message for a batch number beyond the last of `len` batches.
+pub(in crate::cli) fn batch_not_found(logs: &Logs, number: usize, len: usize) -> String {
+    let name = escape_str(&logs.name);
+    match len {
+        0 => format!("{name}: batch {number} not found (there are no batches)"),
+        _ => format!("{name}: batch {number} not found (valid range: 1 to {len})"),
+    }
+}
+
+/// The files opened so far.
+#[derive(Default)]
+struct Found {
+    files: Vec<SegmentFile>,
+    notes: Vec<String>,
+}
+
+impl Found {
+    /// Adds a file, directory or pattern. Returns whether it is a log.
+    fn add(&mut self, path: &Path, topic: Option<&str>) -> anyhow::Result<bool> {
+        if path.is_dir() {
+            let entries = entries(path);
+            let is_log = self.add_segments(path, &entries)?;
+            return Ok(is_log || self.add_log_dir(path, &entries, topic)?);
+        }
+        if !path.exists() {
+            let matches = path.to_str().and_then(|text| glob::glob(text).ok());
+            let matches: Vec<PathBuf> = matches.into_iter().flatten().flatten().collect();
+            let is_log = self.add_segments(path, &matches)?;
+            return Ok(is_log || self.add_log_dir(path, &matches, topic)?);
+        }
+        let Some(content) = open(path)? else {
+            return Ok(false);
+        };
+        let path = path.to_owned();
+        self.files.push(SegmentFile { path, content });
+        Ok(true)
+    }
+
+    /// Adds the entries of `dir` that are named like segments, unless there is also a capture.
+    fn add_segments(&mut self, dir: &Path, entries: &[PathBuf]) -> anyhow::Result<bool> {
+        let files = entries.iter().filter(|path| path.is_file());
+        let segments: Vec<&PathBuf> = files.filter(|path| has_segment_name(path)).collect();
+        if segments.is_empty() || entries.iter().any(|path| is_capture(path)) {
+            return Ok(false);
+        }
+        for path in segments {
+            match MappedFile::open(path) {
+                Ok(content) => self.files.push(SegmentFile {
+                    path: path.clone(),
+                    content,
+                }),
+                // A running broker has deleted it since the directory was listed.
+                Err(capture::Error::Open { source, .. })
+                    if source.kind() == ErrorKind::NotFound => {}
+                Err(error) => return Err(error.into()),
+            }
+        }
+        let n_skipped = entries
+            .iter()
+            .filter(|path| has_other_records(path))
+            .count();
+        if n_skipped > 0 {
+            self.notes.push(format!(
+                "{}: skipped KRaft snapshots and segments being replaced or deleted ({n_skipped} in \
+                 all); name such a file to read it",
+                dir.display()
+            ));
+        }
+        Ok(true)
+    }
+
+    /// Adds the partition directories among the entries of `dir`, or only those of `topic`.
+    fn add_log_dir(
+        &mut self,
+        dir: &Path,
+        children: &[PathBuf],
+        topic: Option<&str>,
+    ) -> anyhow::Result<bool> {
+        let named = children.iter().filter_map(|path| {
+            let name = DirName::parse(path.file_name()?.to_str()?)?;
+            let entries = entries(path);
+            let has_segments = entries.iter().any(|path| has_segment_name(path));
+            has_segments.then_some((name, path, entries))
+        });
+        let mut partitions: Vec<_> = named.collect();
+        if partitions.is_empty() || children.iter().any(|path| is_capture(path)) {
+            return Ok(false);
+        }
+        if let Some(topic) = topic {
+            partitions.retain(|(name, ..)| name.topic == topic);
+            if partitions.is_empty() {
+                return Err(anyhow!("{} has no partition of {topic}", dir.display()));
+            }
+        }
+        partitions.sort();
+        for (_, path, entries) in partitions {
+            if !self.add_segments(path, &entries)? {
+                let name = path.display();
+                let note = format!("skipped {name}: it contains a capture; name its segments");
+                self.notes.push(note);
+            }
+        }
+        Ok(true)
+    }
+}
+
+/// The entries of a directory. An unreadable one is reported when it is searched for captures.
+fn entries(dir: &Path) -> Vec<PathBuf> {
+    let entries = fs::read_dir(dir).into_iter().flatten().flatten();
+    entries.map(|entry| entry.path()).collect()
+}
+
+fn is_capture(path: &Path) -> bool {
+    path.is_file()
+        && MappedFile::read_prefix(path, SNIFF_LEN).is_ok_and(|start| may_be_capture(&start))
+}
+
+/// Whether a file is named as holding batches that are not part of the partition's log.
+fn has_other_records(path: &Path) -> bool {
+    match path.extension().and_then(|extension| extension.to_str()) {
+        Some("checkpoint") => true,
+        Some("deleted" | "swap" | "cleaned") => has_segment_name(&path.with_extension("")),
+        _ => false,
     }
 }
 
@@ -58,7 +246,8 @@ fn open(path: &Path) -> anyhow::Result<Option<MappedFile>> {
     let Ok(start) = MappedFile::read_prefix(path, SNIFF_LEN) else {
         return Ok(None);
     };
-    if start.is_empty() || may_be_capture(&start) {
+    // The active segment is empty until the first batch is appended.
+    if (start.is_empty() && !has_segment_name(path)) || may_be_capture(&start) {
         return Ok(None);
     }
     let is_compressed = input::is_compressed(path);
@@ -72,17 +261,10 @@ fn open(path: &Path) -> anyhow::Result<Option<MappedFile>> {
         Err(error) if is_compressed => return Err(error.into()),
         Err(_) => return Ok(None),
     };
-    Ok(Segment::is_segment(file.bytes(), has_segment_name(path)).then_some(file))
+    let is_named = has_segment_name(path) || (is_snapshot_name(path) && may_be_batch);
+    Ok((start.is_empty() || Segment::is_segment(file.bytes(), is_named)).then_some(file))
 }
 
-/// Whether the file name is a 20-digit base offset plus `.log`, and optionally a codec's extension.
 fn has_segment_name(path: &Path) -> bool {
-    let is_offset = |stem: &str| stem.len() == 20 && stem.bytes().all(|byte| byte.is_ascii_digit());
-    let name = path.file_name().and_then(|name| name.to_str());
-    let name = name.unwrap_or_default();
-    let name = Codec::EXTENSIONS
-        .iter()
-        .find_map(|extension| name.strip_suffix(extension)?.strip_suffix('.'))
-        .unwrap_or(name);
-    name.strip_suffix(".log").is_some_and(is_offset)
+    segment_base_offset(path).is_some()
 }

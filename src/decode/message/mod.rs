@@ -15,6 +15,7 @@ mod tagged;
 
 pub use embedded::{content, undecoded};
 use records::required_format;
+pub(crate) use records::topic_log;
 pub use records::{
     broker_rejects_records, count_records, count_records_in_pieces, log, metadata_log, record_set,
 };

@@ -23,7 +23,13 @@ use crate::{
 /// Decodes `bytes` as the record batches and message set entries of a log segment, without first
 /// checking that they look like records.
 pub fn log<S: Sink>(bytes: &[u8], sink: &mut S) {
-    read(Source::Log, Topic::Ordinary, bytes, sink);
+    topic_log(None, bytes, sink);
+}
+
+/// Like [`log`], with the key and value formats of the named topic.
+pub(crate) fn topic_log<S: Sink>(name: Option<&str>, bytes: &[u8], sink: &mut S) {
+    let topic = name.map_or(Topic::Ordinary, |name| payload::topic(name.as_bytes()));
+    read(Source::Log, topic, bytes, sink);
 }
 
 /// Decodes `bytes` as part of the `__cluster_metadata` log. Emits nothing unless they look like

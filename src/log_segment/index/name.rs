@@ -3,13 +3,10 @@
 use std::path::Path;
 
 use super::layout::IndexKind;
-use crate::capture::Codec;
+use crate::{capture::Codec, log_segment::name::OFFSET_DIGITS};
 
 /// Suffixes that a broker adds during compaction and deletion, and those of manual copies.
 const SUFFIXES: [&str; 7] = ["deleted", "swap", "cleaned", "tmp", "bak", "old", "orig"];
-
-/// Number of digits to which a broker pads a base offset.
-const OFFSET_DIGITS: usize = 20;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct IndexName {

@@ -1,6 +1,7 @@
 //! `export`: writes the selected exchanges of a capture, or the messages of a paste, to a file or
 //! to standard output.
 
+mod batches;
 mod char_count;
 mod document;
 mod exchanges;
@@ -20,8 +21,9 @@ use crate::{
             ExportArgs, ExportFormat, applies_phrase,
             exchange_numbers::{self, NumberPolicy},
         },
-        support::{dump_input, index_input, output::Output, paste_input},
+        support::{dump_input, index_input, input, output::Output, paste_input, segment_input},
     },
+    log_segment::Logs,
     model::Truncation,
     redact::RedactionReport,
 };
@@ -34,7 +36,11 @@ pub(super) fn run(
 ) -> anyhow::Result<Outcome> {
     let (inputs, ranges) =
         exchange_numbers::split(&args.inputs_and_numbers, NumberPolicy::Optional)?;
-    let input_files = args.auxiliary.input_files(&inputs, schemas);
+    let logs = segment_input::open_logs(&inputs, &args.topic)?;
+    let mut input_files = args.auxiliary.input_files(&inputs, schemas);
+    input_files
+        .auxiliary
+        .extend(logs.iter().flat_map(Logs::paths));
     match &args.output {
         Some(path) => input_files.check_output(path)?,
         None => input_files.check_stdout()?,
@@ -49,6 +55,24 @@ pub(super) fn run(
         return Err(anyhow!(
             "refusing to write {name} output to a terminal; use --output FILE"
         ));
+    }
+    // An entire uncompressed file is exported like any paste, as one tree.
+    let is_one_file = matches!(inputs.as_slice(), [path] if input::is_not_capture(path));
+    if let Some(logs) = logs.filter(|_| !is_one_file || !ranges.is_empty()) {
+        let given = args.exchange_options.given(&[]);
+        let flags = [
+            ("--as", args.structure.is_some()),
+            ("--api", args.api.is_some()),
+            ("--version", args.version.is_some()),
+        ];
+        if let Some((flag, _)) = flags.iter().find(|(_, is_given)| *is_given) {
+            return Err(anyhow!(
+                "{flag} applies only to one file of hex text or raw bytes"
+            ));
+        }
+        segment_input::reject_options(&logs, &given)?;
+        logs.notes.iter().for_each(|note| output.note(note));
+        return batches::run(args, &logs, &ranges, format, output);
     }
     let mut given = args.exchange_options.given(&["request", "response"]);
     if !ranges.is_empty() {
@@ -76,6 +100,7 @@ pub(super) fn run(
                      captures"
                 ));
             }
+            segment_input::reject_topic(&args.topic)?;
             exchanges::run(args, &inputs, &ranges, format, output)
         }
     }

@@ -13,6 +13,7 @@ use crate::{
             index_input,
             output::{self, Output},
             paste_input::{self, ItemHandler, PasteInput},
+            segment_input,
         },
     },
     model::{ItemLine, Truncation, Wording},
@@ -34,6 +35,7 @@ pub(super) fn run(
         api: args.api.clone(),
         version: args.version,
         structure: args.structure.clone(),
+        topic: args.topic.clone(),
         show_secrets: args.show_secrets,
         json: format == ExportFormat::Json,
         ..DecodeArgs::default()
@@ -63,7 +65,8 @@ fn each_item(
         // These files contain no record data or secrets to redact.
         outcome = Outcome::Success;
         handle(item, output)?;
-    } else if let Some(input) = PasteInput::read(&decode.input, options, decode.json, output)? {
+    } else if let Some(mut input) = PasteInput::read(&decode.input, options, decode.json, output)? {
+        input.topic = segment_input::paste_topic(decode);
         input.visit_best(output, &mut |mut item, output| {
             outcome = Outcome::Success;
             if args.redact {

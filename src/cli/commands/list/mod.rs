@@ -29,9 +29,9 @@ pub(super) fn run(args: &ListArgs, output: &mut Output) -> anyhow::Result<Outcom
     if let Some((path, file)) = index_input::detect(&args.inputs, &args.exchange_options)? {
         return index_file::list(args, path, &file, output);
     }
-    if let Some((path, file)) = segment_input::detect(&args.inputs)? {
-        segment_input::reject_exchange_options(path, &args.exchange_options, &[])?;
-        return segment::list(args, path, &file, output);
+    let options = &args.exchange_options;
+    if let Some(logs) = segment_input::detect(&args.inputs, &args.topic, options, &[], output)? {
+        return segment::list(args, &logs, output);
     }
     let session = indexing::open_capture_or_dump(
         &args.inputs,

@@ -17,6 +17,7 @@ pub use encrypted::{encrypted_json, encrypted_text};
 pub use groups::group_text;
 pub use groups_json::group_json;
 pub use json::{row_json, total_json};
+pub(crate) use segment::partitions_text;
 pub use segment::{segment_json, segment_text};
 pub use tables::{RowLimit, StatsLine, stats_lines, stats_text};
 pub use text_table::LineWidth;

@@ -9,10 +9,51 @@ use super::{
     text_table::{Align, TextTable},
 };
 use crate::{
+    log_segment::Partition,
+    model::escape_str,
     records::Attributes,
     render::{list::codec_name, text::Palette},
     stats::SegmentStats,
 };
+
+/// Writes the statistics of one partition in full, or a row for each of several.
+pub(crate) fn partitions_text(
+    out: &mut impl Write,
+    partitions: &[(&Partition, SegmentStats)],
+    palette: Palette,
+) -> fmt::Result {
+    if let [(partition, stats)] = partitions {
+        if let n @ 2.. = partition.files.len() {
+            write!(out, "{n} segments, ")?;
+        }
+        return segment_text(out, stats, palette);
+    }
+    let mut rows = TextTable::new(vec![
+        ("partition", Align::Left),
+        ("files", Align::Right),
+        ("batches", Align::Right),
+        ("records", Align::Right),
+        ("bytes", Align::Right),
+        ("offsets", Align::Left),
+        ("malformed", Align::Right),
+        ("latest", Align::Left),
+    ]);
+    for (partition, stats) in partitions {
+        let offsets = stats.offsets.map(|(first, last)| format!("{first}-{last}"));
+        let latest = stats.times.map(|(_, last)| date_time(nanos(last)));
+        rows.push(vec![
+            escape_str(&partition.label()),
+            partition.files.len().to_string(),
+            count(stats.batches),
+            count(stats.records),
+            bytes(stats.bytes),
+            offsets.unwrap_or_default(),
+            count(stats.malformed),
+            latest.unwrap_or_default(),
+        ]);
+    }
+    rows.write(out, palette)
+}
 
 /// Writes the statistics of a segment.
 pub fn segment_text(out: &mut impl Write, stats: &SegmentStats, palette: Palette) -> fmt::Result {

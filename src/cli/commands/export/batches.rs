@@ -1,0 +1,129 @@
+//! Exports batches of log segments, one at a time.
+
+use std::{io::Write, ops::RangeInclusive};
+
+use anyhow::anyhow;
+
+use super::{char_count::CharCount, document::Document, print_redaction, source_name};
+use crate::{
+    cli::{
+        Outcome,
+        args::{ExportArgs, ExportFormat},
+        support::{
+            output::{self, Output},
+            segment_input,
+        },
+    },
+    log_segment::{Logs, StoredBatch},
+    model::{DecodedAs, JsonLine},
+    redact::{Identification, RedactionReport, redact},
+    render::{Fact, MessageSection, write_json},
+    tree::{Secrecy, Tree},
+};
+
+/// Exports the batches with numbers in `ranges`, or all of them.
+pub(super) fn run(
+    args: &ExportArgs,
+    logs: &Logs,
+    ranges: &[RangeInclusive<usize>],
+    format: ExportFormat,
+    output: &mut Output,
+) -> anyhow::Result<Outcome> {
+    let document = Document::for_format(format);
+    if document.is_none() && format != ExportFormat::Json {
+        return Err(anyhow!(
+            "{} is not a packet capture; only captures can be exported as CSV, Parquet or \
+             packets. For a table of stored records, use the records command",
+            logs.name
+        ));
+    }
+    if let Some(last) = ranges.iter().map(|range| *range.end()).max() {
+        let len = logs.batches().take(last).count();
+        if len < last {
+            return Err(anyhow!(segment_input::batch_not_found(logs, last, len)));
+        }
+    }
+    let selected = || {
+        let end = ranges.iter().map(|range| *range.end()).max();
+        let batches = logs.batches().take(end.unwrap_or(usize::MAX));
+        batches.filter(|stored| {
+            let n = stored.batch.n as usize;
+            ranges.is_empty() || ranges.iter().any(|range| range.contains(&n))
+        })
+    };
+    let limit = args.message_limit(format);
+    let n_selected = selected().count();
+    let omitted = (n_selected > limit).then(|| {
+        let n = n_selected - limit;
+        format!("{n} more batches omitted; use --messages all to export all of them")
+    });
+    let source = source_name(&logs.paths().collect::<Vec<_>>());
+    let mut report = RedactionReport::default();
+    let mut written = CharCount::default();
+    let mut target = args.target(output)?;
+    let trees = selected().take(limit);
+    let trees = trees.map(|stored| (stored, open(args, &stored, &mut report)));
+    if let Some(mut document) = document {
+        output::stream(&mut target, |out| {
+            let out = &mut written.wrap(out);
+            let title = match n_selected {
+                1 => "1 batch".to_owned(),
+                n => format!("{n} batches"),
+            };
+            document.open(out, &title, &[Fact::new("From", &source)])?;
+            for (stored, tree) in trees {
+                document.message(out, &section(args, &stored, &tree), 2)?;
+            }
+            if let Some(note) = &omitted {
+                document.paragraph(out, note)?;
+            }
+            document.close(out)
+        })?;
+    } else {
+        for (_, tree) in trees {
+            let line = JsonLine {
+                shows_tree: args.tree,
+                ..JsonLine::new(&tree, &DecodedAs::Records)
+            };
+            write_json(&mut target, &line)?;
+            target.write_all(b"\n")?;
+        }
+    }
+    target.finish()?;
+    if let Some(note) = &omitted {
+        output.note(note);
+    }
+    if format == ExportFormat::Markdown {
+        written.warn_if_too_long(output);
+    }
+    if args.redact {
+        print_redaction(&report, output);
+    }
+    Ok(Outcome::Success)
+}
+
+fn open(args: &ExportArgs, stored: &StoredBatch<'_>, report: &mut RedactionReport) -> Tree {
+    let mut tree = stored.open();
+    if args.show_secrets {
+        tree.set_secrecy(Secrecy::Show);
+    }
+    match args.redact {
+        true => redact(&tree, Identification::Certain, report),
+        false => tree,
+    }
+}
+
+fn section<'t>(args: &ExportArgs, stored: &StoredBatch<'_>, tree: &'t Tree) -> MessageSection<'t> {
+    let mut section = MessageSection::new(tree, &DecodedAs::Records, args.truncation());
+    let batch = &stored.batch;
+    section.title = format!("batch {}", batch.n);
+    section.anchor = format!("m{}", batch.n);
+    if let Some(partition) = stored.partition.topic_partition() {
+        section.facts.push(Fact::new("Partition", &partition));
+    }
+    // Directories are omitted because they may be private.
+    let file = stored.file.path.file_name().unwrap_or_default();
+    let place = format!("byte {} of {}", batch.at, file.display());
+    section.facts.push(Fact::new("Position", &place));
+    section
+}
