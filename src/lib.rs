@@ -36,6 +36,7 @@ mod api;
 mod log_segment;
 mod model;
 mod paste;
+mod record_scan;
 mod redact;
 mod value_format;
 

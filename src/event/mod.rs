@@ -59,6 +59,11 @@ pub trait Sink {
     fn wants_content(&self) -> bool {
         true
     }
+    /// Whether the sink's memory grows with each node. If not, the number of nodes in decompressed
+    /// data is not limited.
+    fn keeps_nodes(&self) -> bool {
+        true
+    }
     /// Resolves a topic id to its name, if the sink knows it. The name determines whether records
     /// have an internal format.
     fn topic_name(&self, id: Uuid) -> Option<&str> {

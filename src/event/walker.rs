@@ -210,7 +210,8 @@ impl<'s, S: Sink> Walker<'s, S> {
 
     #[inline]
     fn count_node(&mut self, buffer: BufferId) {
-        self.decompression_usage.nodes += usize::from(buffer != BufferId::FRAME);
+        let is_counted = buffer != BufferId::FRAME && self.sink.keeps_nodes();
+        self.decompression_usage.nodes += usize::from(is_counted);
     }
 
     /// Emits a leaf that describes the encoding of the next one, such as a length or tag.

@@ -1,0 +1,83 @@
+//! Visits the records of Produce requests, of Fetch and ShareFetch responses and of log segments,
+//! each with what its exchange says about it.
+//!
+//! No tree is built, and keys and values borrow from the message. What depends on other exchanges
+//! (retries and aborted transactions) is collected first in a [`History`], so that exchanges can
+//! then be visited in any order and on any thread.
+//!
+//! Invariant: a record that cannot be read is reported as a [`Loss`]. The only exception is the
+//! partial batch that may end a Fetch response, which the client discards and fetches again.
+
+mod context;
+mod history;
+mod outline;
+mod record;
+mod scan;
+mod secrets;
+mod sink;
+mod visitor;
+
+pub(crate) use history::History;
+pub(crate) use record::{
+    Flow, Headers, Mark, Marks, Outcome, OwnedRecord, Producer, Provenance, Record, is_same_record,
+    record_node,
+};
+pub(crate) use visitor::{Loss, Visitor};
+
+use std::{ops::ControlFlow, sync::Arc};
+
+use crate::{
+    log_segment::Batch,
+    session::{Exchange, Index, Session},
+    tree::Secrecy,
+};
+use scan::Scan;
+
+/// Visits records, and marks those that `history` knows to be retried or aborted.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Scanner<'h> {
+    pub(crate) history: &'h History,
+    pub(crate) secrecy: Secrecy,
+}
+
+impl Scanner<'_> {
+    /// Visits the records of all exchanges in order.
+    pub(crate) fn session(
+        self,
+        session: &Session,
+        index: &Index,
+        visitor: &mut dyn Visitor,
+    ) -> ControlFlow<()> {
+        let mut exchanges = index.exchanges();
+        exchanges.try_for_each(|exchange| self.exchange(session, index, &exchange, visitor))
+    }
+
+    /// Visits the records of one exchange in wire order.
+    pub(crate) fn exchange(
+        self,
+        session: &Session,
+        index: &Index,
+        exchange: &Exchange,
+        visitor: &mut dyn Visitor,
+    ) -> ControlFlow<()> {
+        self.scan().exchange(session, index, exchange, visitor)
+    }
+
+    /// Visits the records of a segment's `batch`, which consists of `bytes`.
+    pub(crate) fn batch(
+        self,
+        provenance: &Arc<Provenance>,
+        batch: &Batch,
+        bytes: &[u8],
+        visitor: &mut dyn Visitor,
+    ) -> ControlFlow<()> {
+        self.scan().batch(provenance, batch, bytes, visitor)
+    }
+
+    fn scan(&self) -> Scan<'_> {
+        Scan {
+            marks: Some(self.history),
+            secrecy: self.secrecy,
+        }
+    }
+}
