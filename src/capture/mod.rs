@@ -25,7 +25,7 @@ pub use annotation::Annotation;
 pub use compat::*;
 pub use error::Error;
 pub use file_offset::{FileOffset, Piece};
-pub(crate) use format::{Codec, SNIFF_LEN};
+pub(crate) use format::{Codec, SNIFF_LEN, file_type, with_article};
 pub use format::{Compression, Format, may_be_capture};
 pub use input::{BOOKMARKS_EXTENSION, Finder, FoundInputs, Input, MappedFile, Secret};
 pub(crate) use input::{InputFiles, limits::take_limit_error};

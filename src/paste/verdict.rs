@@ -9,6 +9,7 @@ use super::{
     reading::Reading,
 };
 use crate::{
+    capture::with_article,
     decode::Coverage,
     tree::{NodeId, Tree},
     wire::{BufferId, Cursor},
@@ -228,22 +229,6 @@ fn describe(scored: &Scored, ranking: &[Scored]) -> Alternative {
 fn flags(alternative: &Alternative) -> String {
     let flags = alternative.flags.as_ref();
     flags.map(|flags| format!(" ({flags})")).unwrap_or_default()
-}
-
-/// Prefixes a file type, whose name ends in a common noun, with its article. Protocols need none.
-fn with_article(name: &str) -> String {
-    let noun = name.rsplit_once(' ').map(|(_, noun)| noun);
-    let starts_with_vowel = ["A", "E", "ar ", "xz", "MP", "SQ"];
-    match noun {
-        None => name.to_owned(),
-        _ if starts_with_vowel
-            .iter()
-            .any(|start| name.starts_with(start)) =>
-        {
-            format!("an {name}")
-        }
-        _ => format!("a {name}"),
-    }
 }
 
 /// The bytes of `tree` before the first that is masked.

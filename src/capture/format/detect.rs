@@ -127,7 +127,7 @@ pub fn may_be_capture(prefix: &[u8]) -> bool {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LeadingBytes {
     bytes: Vec<u8>,
-    file_type: Option<&'static str>,
+    file_type: Option<String>,
 }
 
 impl LeadingBytes {
@@ -137,13 +137,15 @@ impl LeadingBytes {
         let nested = is_compressed.then_some("data compressed twice; decompress it once first");
         LeadingBytes {
             bytes: bytes.iter().take(4).copied().collect(),
-            file_type: file_type::describe(bytes).or(nested),
+            file_type: nested
+                .map(str::to_owned)
+                .or_else(|| file_type::describe(bytes)),
         }
     }
 
     /// The text that follows "is not a packet capture".
     pub(crate) fn explanation(&self) -> String {
-        match self.file_type {
+        match &self.file_type {
             Some(file_type) => format!(" (it looks like {file_type})"),
             None => format!(
                 ": it starts with {self}, expected pcap or pcapng, plain, compressed or in an \

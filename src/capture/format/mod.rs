@@ -17,3 +17,4 @@ pub(super) use codec::truncated;
 pub(crate) use detect::SNIFF_LEN;
 pub(super) use detect::{ArchiveFormat, LeadingBytes};
 pub use detect::{Compression, Format, may_be_capture};
+pub(crate) use file_type::{file_type, with_article};
