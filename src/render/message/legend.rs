@@ -3,7 +3,7 @@
 use std::fmt::Write;
 
 use crate::{
-    event::Section,
+    event::{Role, Section, Shape},
     render::text::Palette,
     tree::Tree,
     wire::{BufferId, Span},
@@ -59,6 +59,9 @@ pub fn legend(tree: &Tree, buffer: BufferId, palette: Palette) -> String {
 /// The maximal runs of bytes that belong to one section.
 fn section_runs(tree: &Tree, buffer: BufferId) -> Vec<(Section, Span)> {
     let mut runs: Vec<(Section, Span)> = Vec::new();
+    if is_unidentified(tree, buffer) {
+        return runs;
+    }
     for id in tree.nodes_in(buffer) {
         let span = tree.span(id);
         let (Some(node), Some(_)) = (tree.node(id), tree.value(id)) else {
@@ -77,14 +80,15 @@ fn section_runs(tree: &Tree, buffer: BufferId) -> Vec<(Section, Span)> {
     runs
 }
 
+/// Whether the buffer holds only undecoded bytes outside any message, which have no section.
+fn is_unidentified(tree: &Tree, buffer: BufferId) -> bool {
+    let mut nodes = tree.nodes_in(buffer).filter_map(|id| tree.node(id));
+    nodes.all(|node| node.role == Role::Undecoded || matches!(node.shape, Shape::Content { .. }))
+}
+
 /// The sections present in a buffer, in legend order.
 pub(in crate::render) fn legend_sections(tree: &Tree, buffer: BufferId) -> Vec<Section> {
-    let present = |section: &Section| {
-        tree.nodes_in(buffer).any(|id| {
-            tree.value(id).is_some()
-                && tree.span(id).len > 0
-                && tree.node(id).is_some_and(|node| node.section == *section)
-        })
-    };
+    let runs = section_runs(tree, buffer);
+    let present = |section: &Section| runs.iter().any(|run| run.0 == *section);
     LEGEND.into_iter().filter(present).collect()
 }
