@@ -168,6 +168,9 @@ fn truncated_strings_are_gaps() {
     let (rows, notes) = list(&text, "api");
     assert_eq!(rows, ["FindCoordinator", "Heartbeat"].repeat(2));
     assert!(notes.contains("-s 1000000"), "{notes}");
+    let decoded = kafscope(&["decode", "-"], text).stdout;
+    assert!(decoded.contains("FindCoordinatorResponse"), "{decoded}");
+    assert!(!decoded.contains("Produce"), "{decoded}");
 }
 
 #[test]

@@ -126,7 +126,7 @@ impl PasteCorrelator {
     fn conversation(&mut self, bytes: &[u8]) -> Option<Vec<IdentifiedMessage>> {
         let n_requests = self.requests.len();
         let messages = self.frames(bytes).filter(|messages| {
-            messages.len() > 1
+            (messages.len() > 1 || self.endpoints.is_some())
                 && messages
                     .iter()
                     .any(|message| message.known == Identification::Paired)
