@@ -37,6 +37,8 @@ pub(super) fn add_request_header(catalogue: &Catalogue, content: &[u8], score: &
         // This is also how a response with a small correlation id starts.
         (true, 0, _) => 2.0,
         (true, ..) => 8.0,
+        // A new or vendor-specific API has only its first few versions.
+        (false, 1.., 0..=MAX_VERSIONS_AHEAD) if definition.is_none() => 0.0,
         (false, ..) => -4.0,
     };
     score.add(version_bits, KNOWN_VERSION);
