@@ -1,6 +1,7 @@
 //! Reads the files in a broker's log directory: segments and KRaft snapshots, alone or grouped into
 //! partitions, and the indexes beside them.
 
+mod batch_index;
 mod batch_scan;
 mod compat;
 pub(crate) mod index;
@@ -9,6 +10,7 @@ mod partition;
 mod segment;
 mod validate;
 
+pub(crate) use batch_index::BatchIndex;
 pub(crate) use name::{
     DirName, is_snapshot_name, is_topic_name, segment_base_offset, topic_partition_of,
 };

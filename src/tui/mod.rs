@@ -46,6 +46,7 @@ pub use list::Bookmarks;
 pub use pastes::{PastedHit, PastedSearch};
 pub(crate) use runtime::run_protecting;
 pub use runtime::{Colours, Ended, Setup, perform, run};
+pub(crate) use source::SegmentSource;
 pub use source::{
     DecodedMessage, EmptySource, Exchanges, Hit, Link, MatchCount, Pattern, Query, QueryResult,
     Row, SeekOrigin, SessionSource, Side, Status, Step, Target, TextLine, View, ViewText,

@@ -2,7 +2,7 @@
 
 use super::{
     Effect, Hit, MatchCount, Pattern, SeekOrigin, Step, Work,
-    list::ExchangeList,
+    list::{ExchangeList, Unit},
     message::{MessageId, MessagePanes},
     source::MAX_MATCHES,
 };
@@ -14,6 +14,7 @@ const MAX_LIST_MARKS: usize = 4096;
 /// The current search.
 #[derive(Debug, Default)]
 pub(super) struct Search {
+    pub unit: Unit,
     pattern: Option<Pattern>,
     /// The most recent match in the capture.
     hit: Option<Hit>,
@@ -91,7 +92,7 @@ impl Search {
                 (tally.state, tally.count.examined) = (TallyState::Done, total);
             }
             return Some(match n_searched {
-                Some(n) if n > 1 => format!("not found in {n} exchanges"),
+                Some(n) if n > 1 => format!("not found in {n} {}", self.unit.plural()),
                 _ => "no more matches".to_owned(),
             });
         };
@@ -216,7 +217,7 @@ impl Search {
             (nth, all) => format!("{nth} of {all} here"),
         };
         Some(match &self.tally {
-            Some(tally) => format!("{here}, {}", tally.summary(total)),
+            Some(tally) => format!("{here}, {}", tally.summary(total, self.unit)),
             None => here,
         })
     }
@@ -233,15 +234,16 @@ impl Tally {
     }
 
     /// Describes the count so far, such as `214 in the capture`.
-    fn summary(&self, total: usize) -> String {
+    fn summary(&self, total: usize, unit: Unit) -> String {
+        let (units, all) = (unit.plural(), unit.container());
         let bound = if self.count.is_cut { "at least " } else { "" };
         let (n, examined) = (self.count.n_places, self.count.examined);
         match self.state {
-            TallyState::Done => format!("{bound}{n} in the capture"),
+            TallyState::Done => format!("{bound}{n} in the {all}"),
             TallyState::Counting => format!(
-                "{bound}{n} in the first {examined} of {total} exchanges, counting; Esc cancels"
+                "{bound}{n} in the first {examined} of {total} {units}, counting; Esc cancels"
             ),
-            TallyState::Cancelled => format!("{bound}{n} in the first {examined} exchanges"),
+            TallyState::Cancelled => format!("{bound}{n} in the first {examined} {units}"),
         }
     }
 
@@ -282,13 +284,23 @@ mod tests {
     fn summary_states_how_much_was_counted() {
         let mut tally = Tally::new(Pattern::Text("a".to_owned()));
         (tally.count.n_places, tally.count.examined) = (17, 120);
-        assert!(tally.summary(500).starts_with("17 in the first 120 of 500"));
+        assert!(
+            tally
+                .summary(500, Unit::Exchange)
+                .starts_with("17 in the first 120 of 500")
+        );
         tally.state = TallyState::Done;
-        assert_eq!(tally.summary(500), "17 in the capture");
+        assert_eq!(tally.summary(500, Unit::Exchange), "17 in the capture");
         tally.count.is_cut = true;
-        assert_eq!(tally.summary(500), "at least 17 in the capture");
+        assert_eq!(
+            tally.summary(500, Unit::Exchange),
+            "at least 17 in the capture"
+        );
         tally.count.is_cut = false;
         tally.state = TallyState::Cancelled;
-        assert_eq!(tally.summary(500), "17 in the first 120 exchanges");
+        assert_eq!(
+            tally.summary(500, Unit::Exchange),
+            "17 in the first 120 exchanges"
+        );
     }
 }

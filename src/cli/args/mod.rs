@@ -42,7 +42,8 @@ pub(super) struct Args {
     pub command: Option<Command>,
 
     /// Captures or log segments to open in the TUI, or to list if standard output is not a
-    /// terminal; - for standard input. May also be hex digits, or a file of hex text or raw bytes, read as by decode
+    /// terminal; - for standard input. May also be hex digits, or a file of hex text or raw bytes,
+    /// read as by decode
     #[arg(value_name = "INPUT")]
     pub inputs: Vec<PathBuf>,
 

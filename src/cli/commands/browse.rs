@@ -22,13 +22,13 @@ use crate::{
             paste_input, segment_input, sigbus,
         },
     },
-    log_segment::index::to_tree,
+    log_segment::{Logs, index::to_tree},
     model::escape_str,
     render::Palette,
     schema::Catalogue,
     tui::{
         self, Bookmarks, Colours, Config, DecodedMessage, EmptySource, Ended, Exchanges, History,
-        SessionSource, Setup, View, messages_in,
+        SegmentSource, SessionSource, Setup, View, messages_in,
     },
 };
 
@@ -69,6 +69,13 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
         return Ok(outcome(browse(args, &EmptySource, &setup)?));
     }
     if let Some(logs) = segment_input::open_logs(&args.inputs, &args.topic)? {
+        if args.follow {
+            output
+                .note("--follow applies only to captures; segments are read to their current end");
+        }
+        if output.is_terminal() {
+            return browse_logs(args, &logs, output);
+        }
         logs.notes.iter().for_each(|note| output.note(note));
         return segment::list(&list, &logs, output);
     }
@@ -130,10 +137,35 @@ fn browse_captures(args: &Args, output: &Output) -> anyhow::Result<Outcome> {
     Ok(outcome(ended))
 }
 
+/// Runs the TUI while the batches are indexed in the background.
+fn browse_logs(args: &Args, logs: &Logs, output: &Output) -> anyhow::Result<Outcome> {
+    let source = SegmentSource::new(logs);
+    let files: Vec<PathBuf> = logs.paths().collect();
+    let ended = thread::scope(|scope| {
+        scope.spawn(|| {
+            if panic::catch_unwind(panic::AssertUnwindSafe(|| source.run())).is_err() {
+                source.fail();
+            }
+        });
+        let ended = browse_files(args, &files, &source, &setup(output));
+        source.stop();
+        ended
+    })?;
+    Ok(outcome(ended))
+}
+
 fn browse(args: &Args, exchanges: &dyn Exchanges, setup: &Setup) -> anyhow::Result<Ended> {
-    let input_files = args
-        .auxiliary
-        .input_files(&args.inputs, args.schemas.as_deref());
+    browse_files(args, &args.inputs, exchanges, setup)
+}
+
+/// Runs the TUI, which refuses to save over `inputs`.
+fn browse_files(
+    args: &Args,
+    inputs: &[PathBuf],
+    exchanges: &dyn Exchanges,
+    setup: &Setup,
+) -> anyhow::Result<Ended> {
+    let input_files = args.auxiliary.input_files(inputs, args.schemas.as_deref());
     sigbus::with_terminal_restore(|| tui::run_protecting(exchanges, setup, input_files))
         .context(NEEDS_TERMINAL)
 }

@@ -172,9 +172,10 @@ impl Found {
             .count();
         if n_skipped > 0 {
             self.notes.push(format!(
-                "{}: skipped KRaft snapshots and segments being replaced or deleted ({n_skipped} in \
-                 all); name such a file to read it",
-                dir.display()
+                "{}: skipped {n_skipped} .checkpoint, .deleted, .swap or .cleaned {}; give the path \
+                 of one to read it",
+                dir.display(),
+                if n_skipped == 1 { "file" } else { "files" }
             ));
         }
         Ok(true)

@@ -28,6 +28,11 @@ pub fn batch_head() -> String {
 
 /// The table row of a batch.
 pub fn batch_row(batch: &Batch) -> String {
+    format_row(batch_cells(batch).each_ref().map(String::as_str))
+}
+
+/// The cells of a batch, in the order of [`batch_head`].
+pub(crate) fn batch_cells(batch: &Batch) -> [String; 9] {
     let (n, at, len) = (
         batch.n.to_string(),
         batch.at.to_string(),
@@ -41,7 +46,7 @@ pub fn batch_row(batch: &Batch) -> String {
             // The size is valid, so the header is present but its format is unknown.
             (None, Extent::Whole(_)) => "unknown magic",
         };
-        return format_row([&n, &at, &len, "", "", "", "", "", note]);
+        return [n.as_str(), &at, &len, "", "", "", "", "", note].map(str::to_owned);
     };
     let offsets = match overview.base_offset {
         Some(base) if base == overview.last_offset => base.to_string(),
@@ -60,17 +65,17 @@ pub fn batch_row(batch: &Batch) -> String {
         ),
         None => String::new(),
     };
-    format_row([
-        &n,
-        &at,
-        &len,
-        &offsets,
-        &time.unwrap_or_default(),
-        &records,
-        &codec_name(overview.attributes).unwrap_or_default(),
-        &producer,
-        &notes(batch, overview),
-    ])
+    [
+        n,
+        at,
+        len,
+        offsets,
+        time.unwrap_or_default(),
+        records,
+        codec_name(overview.attributes).unwrap_or_default(),
+        producer,
+        notes(batch, overview),
+    ]
 }
 
 /// The `list --json` object of a batch (see docs/JSON.md). The caller fills in `problems`.

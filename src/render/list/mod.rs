@@ -13,6 +13,7 @@ mod parquet;
 mod row;
 mod table;
 
+pub(crate) use batches::batch_cells;
 pub(super) use batches::codec_name;
 pub use batches::{batch_head, batch_json, batch_row};
 pub use cache::{CellCache, cell_cache_key};

@@ -13,6 +13,8 @@ use ExchangeField as F;
 pub struct ExchangeRow {
     /// One cell for each default column.
     cells: [String; DEFAULT_COLUMNS.len()],
+    /// The cells of a row that stands for a stored batch instead.
+    batch_cells: Vec<String>,
     /// The TLS version and cipher suite in parentheses, or empty for a plaintext connection.
     pub tls: String,
     /// Whether the request was captured.
@@ -27,6 +29,20 @@ impl ExchangeRow {
         let mut row = ExchangeRow::default();
         row.fill(index, exchange);
         row
+    }
+
+    /// The row of a batch of a log segment.
+    pub(crate) fn of_batch(batch_cells: Vec<String>) -> ExchangeRow {
+        ExchangeRow {
+            batch_cells,
+            has_request: true,
+            ..ExchangeRow::default()
+        }
+    }
+
+    /// A cell passed to [`Self::of_batch`].
+    pub(crate) fn batch_cell(&self, idx: usize) -> &str {
+        self.batch_cells.get(idx).map_or("", String::as_str)
     }
 
     /// Replaces the cells with those of `exchange`, reusing their allocations.

@@ -69,8 +69,24 @@ fn current_hints(app: &App) -> Vec<Hint> {
         (None, None) if app.panes.is_editing() => EDIT_MODE.to_vec(),
         (None, None) if app.pastes.is_shown() => in_pasted(app),
         (None, None) if !app.has_capture() => when_empty(app),
+        (None, None) if app.list.has_batches() => in_batches(app),
         (None, None) => in_panes(app),
     }
+}
+
+fn in_batches(app: &App) -> Vec<Hint> {
+    let mut hints = vec![
+        HELP,
+        (&[Action::NextPane], "pane"),
+        (NEXT_PREVIOUS, "batch"),
+        SEARCH,
+    ];
+    hints.push((&[Action::NextProblem], "problem"));
+    if app.layout.focus != Pane::Exchanges {
+        hints.push((&[Action::Whole], "full value"));
+    }
+    hints.extend([COMMAND, QUIT]);
+    hints
 }
 
 /// Hints when there is neither a capture nor a message.

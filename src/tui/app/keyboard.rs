@@ -172,6 +172,9 @@ impl App {
 
     /// Handles actions that move the selection or leave the panes; returns `None` for others.
     fn perform_navigation(&mut self, action: Action) -> Option<Effect> {
+        if let Some(effect) = self.perform_on_batches(action) {
+            return Some(effect);
+        }
         let focus = self.layout.focus;
         Some(match action {
             Action::Quit | Action::Exit => self.quit(),

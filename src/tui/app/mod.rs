@@ -4,6 +4,7 @@
 //! has the operations they share. State and logic that concern one component belong in it, not
 //! here.
 
+mod batches;
 mod hints;
 mod keyboard;
 mod mouse;

@@ -35,7 +35,7 @@ pub fn draw(app: &App, buffer: &mut Buffer) {
     app.panes.draw(
         ui,
         app.wanted_side(),
-        is_pasted,
+        (is_pasted.then_some("pasted")).or(app.list.has_batches().then_some("batch")),
         has_selection,
         &areas,
         buffer,
@@ -67,11 +67,18 @@ fn empty_list_text(app: &App) -> Cow<'_, str> {
     if let Some(text) = app.status.failure.as_ref().or(app.status.absence.as_ref()) {
         text.into()
     } else if let Some(n) = app.list.query_progress() {
-        format!("scanning exchanges, {n} of {total} so far; F shows all").into()
+        format!(
+            "scanning {}, {n} of {total} so far; F shows all",
+            app.list.unit.plural()
+        )
+        .into()
     } else if total > 0 {
         "no exchanges match the filter: f edits it, F shows all".into()
     } else if app.is_indexing() {
-        "looking for Kafka messages ...".into()
+        match app.list.has_batches() {
+            true => "reading batches ...".into(),
+            false => "looking for Kafka messages ...".into(),
+        }
     } else if app.pastes.has_messages() {
         "no capture: V returns to the pasted messages; A opens the API reference".into()
     } else {

@@ -25,7 +25,7 @@ pub(super) fn draw(app: &App, area: Rect, buffer: &mut Buffer) {
     if let Some(n_searched) = app.search.progress() {
         let unit = match app.pastes.is_shown() {
             true => "messages",
-            false => "exchanges",
+            false => app.list.unit.plural(),
         };
         let text = format!("searching, {n_searched} {unit} so far; Esc cancels");
         parts.push((text, app.theme.error()));
@@ -170,9 +170,9 @@ pub(super) fn draw_hints(app: &App, area: Rect, buffer: &mut Buffer) {
     let count = match (app.pastes.shown(), status.len) {
         (Some((_, 1)), _) => "1 message".to_owned(),
         (Some((_, n)), _) => format!("{n} messages"),
-        (None, 1) => "1 exchange".to_owned(),
+        (None, 1) => format!("1 {}", app.list.unit.singular()),
         (None, 0) if !app.has_capture() => "no capture".to_owned(),
-        (None, n) => format!("{n} exchanges"),
+        (None, n) => format!("{n} {}", app.list.unit.plural()),
     };
     let mut state = match &status.failure {
         Some(failure) => escape_str(failure),

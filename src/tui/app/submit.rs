@@ -100,6 +100,9 @@ impl App {
     }
 
     fn submit(&mut self, kind: PromptKind, line: &str) -> Result<Effect, InputError> {
+        if let Some(effect) = self.submit_for_batches(kind, line)? {
+            return Ok(effect);
+        }
         let text = line.trim().to_owned();
         let is_yes = text.eq_ignore_ascii_case("y");
         let command = match kind {
@@ -206,14 +209,15 @@ impl App {
 
     /// Selects an exchange, or a pasted message while those are listed.
     fn go_to_number(&mut self, idx: usize) -> Result<Effect, String> {
-        let (noun, len) = match self.pastes.is_shown() {
-            true => ("message", self.pastes.len()),
-            false => ("exchange", self.status.len),
+        let unit = self.list.unit;
+        let (noun, nouns, len) = match self.pastes.is_shown() {
+            true => ("message", "messages", self.pastes.len()),
+            false => (unit.singular(), unit.plural(), self.status.len),
         };
         if idx >= len {
             let n = idx + 1;
             return Err(format!(
-                "there is no {noun} {n}; {noun}s are numbered 1 to {len}"
+                "there is no {noun} {n}; {nouns} are numbered 1 to {len}"
             ));
         }
         if self.pastes.is_shown() {

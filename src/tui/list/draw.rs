@@ -138,21 +138,21 @@ impl ListWidget<'_> {
 /// The title text after the capture name: the selection, filter and sort order.
 fn heading(list: &ExchangeList) -> String {
     let query = list.query();
-    let mut text = ": ".to_owned();
+    let (unit, mut text) = (list.unit.singular(), ": ".to_owned());
     match list.selected_exchange() {
-        None if query.is_all() => text.push_str("exchanges"),
-        None => text.push_str("no exchange"),
+        None if query.is_all() => text.push_str(list.unit.plural()),
+        None => text.push_str(&format!("no {unit}")),
         Some(idx) if query.is_all() => {
-            text.push_str(&format!("exchange {} of {}", idx + 1, list.len()));
+            text.push_str(&format!("{unit} {} of {}", idx + 1, list.len()));
         }
         Some(idx) if query.filter.is_empty() => text.push_str(&format!(
-            "exchange {}, {} of {}",
+            "{unit} {}, {} of {}",
             idx + 1,
             list.selected + 1,
             list.len()
         )),
         Some(idx) => text.push_str(&format!(
-            "exchange {}, {} of {} of {}",
+            "{unit} {}, {} of {} of {}",
             idx + 1,
             list.selected + 1,
             list.len(),

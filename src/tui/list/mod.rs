@@ -9,6 +9,7 @@ mod bookmarks;
 mod columns;
 mod draw;
 mod jump_list;
+mod unit;
 
 use std::sync::Arc;
 
@@ -27,6 +28,7 @@ pub use bookmarks::Bookmarks;
 pub(super) use columns::Columns;
 pub(super) use draw::ListWidget;
 pub(super) use jump_list::{JumpList, JumpLocation};
+pub(super) use unit::Unit;
 
 /// The sort orders that the `sort` action cycles through. The `:sort` command accepts any column.
 const SORT_PRESETS: [&str; 8] = [
@@ -58,10 +60,21 @@ pub(super) struct ExchangeList {
     /// Whether the selection moves to each newly indexed exchange.
     pub follows: bool,
     pub columns: Columns,
+    pub unit: Unit,
 }
 
 // Selection and scrolling.
 impl ExchangeList {
+    /// Lists the batches of `n_partitions` partitions instead of exchanges.
+    pub(super) fn list_batches(&mut self, n_partitions: usize) {
+        self.unit = Unit::Batch;
+        self.columns = Columns::for_batches(n_partitions);
+    }
+
+    pub(super) fn has_batches(&self) -> bool {
+        self.unit == Unit::Batch
+    }
+
     /// Number of listed exchanges.
     pub(super) fn len(&self) -> usize {
         self.query.len(self.total)
@@ -295,7 +308,8 @@ impl ExchangeList {
 
     /// Records the fixed column widths for the next run.
     pub(super) fn save_widths(&self, history: &mut History) {
-        for column in self.columns.all() {
+        // Batch columns share names with exchange columns, but not their widths.
+        for column in self.columns.all().iter().filter(|_| !self.has_batches()) {
             if let Some(width) = column.width {
                 history.set_width(&column.name, width);
             }

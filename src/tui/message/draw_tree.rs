@@ -91,7 +91,8 @@ pub(super) struct TreePane<'a> {
     pub side: Side,
     /// False for the second tree of a side-by-side pair.
     pub is_active: bool,
-    pub is_pasted: bool,
+    /// Replaces the side in the title.
+    pub label: Option<&'static str>,
     /// Whether the message is still being decoded.
     pub is_loading: bool,
     /// Whether loading has finished, so that no message means that it was not captured.
@@ -104,7 +105,7 @@ pub(super) fn draw(ui: DrawContext<'_>, pane: &TreePane<'_>, area: Rect, buffer:
     }
     let focused = pane.is_active && ui.focus == Pane::Tree;
     let Some(message) = pane.message else {
-        let side = pane.side.name();
+        let side = pane.label.unwrap_or(pane.side.name());
         let area = draw_title(ui.theme, focused, side, area, buffer);
         let text = match (pane.is_loaded, pane.is_active) {
             (true, true) => format!("the {side} was not captured; r shows the other side"),
@@ -121,11 +122,7 @@ pub(super) fn draw(ui: DrawContext<'_>, pane: &TreePane<'_>, area: Rect, buffer:
         .iter()
         .filter(|found| found.problem.severity == Severity::Error)
         .count();
-    let mut text = match pane.is_pasted {
-        true => "pasted",
-        false => pane.side.name(),
-    }
-    .to_owned();
+    let mut text = pane.label.unwrap_or(pane.side.name()).to_owned();
     if let Some(columns) = node_text(
         &message.tree,
         NodeId::ROOT,

@@ -460,7 +460,7 @@ impl MessagePanes {
         &self,
         ui: DrawContext<'_>,
         side: Side,
-        is_pasted: bool,
+        label: Option<&'static str>,
         has_selection: bool,
         areas: &Areas,
         buffer: &mut Buffer,
@@ -470,7 +470,7 @@ impl MessagePanes {
             options: &self.tree_options,
             side,
             is_active: true,
-            is_pasted,
+            label,
             is_loading: has_selection,
             is_loaded: self.loaded.is_some(),
         };

@@ -277,6 +277,9 @@ fn initial_app(exchanges: &dyn Exchanges, worker: &Worker, setup: &Setup, size: 
     if let Some(file) = &setup.memory {
         app.set_history(History::read(file));
     }
+    if let n_partitions @ 1.. = exchanges.n_log_partitions() {
+        app.list_batches(n_partitions);
+    }
     if let Some(view) = &setup.view {
         let effect = app.open_view(view.clone());
         worker.submit(effect);

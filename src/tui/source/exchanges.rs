@@ -155,7 +155,7 @@ pub enum Target {
     CorrelationId,
     /// Is at or after this time of day, in nanoseconds since midnight UTC.
     TimeOfDay(i64),
-    /// Has a message in the packet with this number.
+    /// Has a message in the packet with this number or, in a log, a record at or after this offset.
     Packet(u64),
 }
 
@@ -193,6 +193,12 @@ pub trait Exchanges: Sync {
     /// The capture that the exchanges come from, if there is one.
     fn session(&self) -> Option<&Session> {
         None
+    }
+
+    /// Number of partitions, if the list shows the batches of log segments; otherwise 0.
+    #[doc(hidden)]
+    fn n_log_partitions(&self) -> usize {
+        0
     }
 
     /// Number of topic ids that could not be resolved to a name.

@@ -1,17 +1,21 @@
-//! The data that the TUI shows: the [`Exchanges`] trait and its implementations for a capture session
-//! and for no capture. Nothing here knows about the screen.
+//! The data that the TUI shows: the [`Exchanges`] trait and its implementations for a capture session,
+//! log segments and no capture. Nothing here knows about the screen.
 
+mod batch_columns;
 mod capture_views;
 mod empty;
 mod exchanges;
+mod message_search;
 mod paste;
 mod pattern;
 mod query;
 mod reference_views;
+mod segments;
 mod session;
 mod stats_filter;
 mod view;
 
+pub(super) use batch_columns::{BATCH_COLUMNS, BatchColumn};
 pub use empty::EmptySource;
 pub use exchanges::{DecodedMessage, Exchanges, Row, SeekOrigin, Side, Status, Step, Target};
 pub use paste::messages_in;
@@ -19,5 +23,6 @@ pub(super) use paste::{SIZED_TOKEN_FLAGS, flags_of, with_flags};
 pub(super) use pattern::MAX_MATCHES;
 pub use pattern::{Hit, MatchCount, Pattern};
 pub use query::{Query, QueryResult};
+pub(crate) use segments::SegmentSource;
 pub use session::SessionSource;
 pub use view::{Link, TextLine, View, ViewText};

@@ -68,6 +68,31 @@ impl Pattern {
         }
     }
 
+    /// Whether the text or byte sequence occurs in `bytes`.
+    pub(crate) fn is_in(&self, bytes: &[u8]) -> bool {
+        let (len, is_match) = self.window_test();
+        bytes.windows(len.max(1)).any(is_match)
+    }
+
+    /// The length of a match, and a test of that many bytes.
+    fn window_test(&self) -> (usize, impl Fn(&[u8]) -> bool) {
+        let (len, ignore_case) = match self {
+            Pattern::Text(text) => (text.len(), !text.chars().any(char::is_uppercase)),
+            Pattern::Bytes(wanted) => (wanted.len(), false),
+            Pattern::Path(_) => (0, false),
+        };
+        let is_match = move |bytes: &[u8]| match self {
+            Pattern::Text(text) if ignore_case => bytes.eq_ignore_ascii_case(text.as_bytes()),
+            Pattern::Text(text) => bytes == text.as_bytes(),
+            Pattern::Bytes(wanted) => {
+                let mut pairs = bytes.iter().zip(wanted);
+                pairs.all(|(byte, wanted)| wanted.is_none_or(|wanted| wanted == *byte))
+            }
+            Pattern::Path(_) => false,
+        };
+        (len, is_match)
+    }
+
     /// All matches in a message, in document order.
     pub fn find_all(&self, tree: &Tree) -> Vec<Span> {
         let mut matches = Vec::new();
@@ -78,26 +103,9 @@ impl Pattern {
                 });
                 matches.extend(nodes.map(|id| tree.span(id)).take(MAX_MATCHES));
             }
-            Pattern::Text(text) => {
-                let ignore_case = !text.chars().any(char::is_uppercase);
-                let wanted: Vec<u8> = text.bytes().collect();
-                scan_buffers(
-                    tree,
-                    wanted.len(),
-                    &mut matches,
-                    |bytes| match ignore_case {
-                        true => bytes.eq_ignore_ascii_case(&wanted),
-                        false => bytes == wanted,
-                    },
-                );
-            }
-            Pattern::Bytes(wanted) => {
-                scan_buffers(tree, wanted.len(), &mut matches, |bytes| {
-                    bytes
-                        .iter()
-                        .zip(wanted)
-                        .all(|(byte, wanted)| wanted.is_none_or(|wanted| wanted == *byte))
-                });
+            Pattern::Text(_) | Pattern::Bytes(_) => {
+                let (len, is_match) = self.window_test();
+                scan_buffers(tree, len, &mut matches, is_match);
             }
         }
         matches

@@ -8,6 +8,7 @@ use std::sync::{
 use super::{
     capture_views::{FindingsCache, capture_view},
     exchanges::{DecodedMessage, Exchanges, Row, SeekOrigin, Side, Status, Step, Target},
+    message_search,
     paste::{decode_paste, flags_of, redecode_paste},
     pattern::{Hit, Pattern},
     query::{Query, QueryResult},
@@ -37,9 +38,6 @@ const QUERY_BATCH: usize = 1 << 14;
 
 /// Batch size when sorting requires decoding, which is about a hundred times slower.
 const DECODING_QUERY_BATCH: usize = 256;
-
-/// Exchanges that a search examines between two progress reports.
-const SEARCH_PROGRESS_INTERVAL: usize = 64;
 
 /// Maximum cell width. No column is wider, and a list of records can reach a megabyte.
 const MAX_CELL_WIDTH: usize = 500;
@@ -123,32 +121,6 @@ impl<'s> SessionSource<'s> {
             });
         }
         (!index.errors(exchange).is_empty()).then_some(Side::Response)
-    }
-
-    /// The first match in a message that lies after (or before) `bound`, a buffer and offset.
-    fn find_in_message(
-        &self,
-        idx: usize,
-        side: Side,
-        pattern: &Pattern,
-        step: Step,
-        bound: Option<(u16, usize)>,
-    ) -> Option<Hit> {
-        let spans = self.places(idx, side, pattern);
-        let position = |span: &Span| (span.buffer.0, span.at);
-        let nth = match (step, bound) {
-            // A new search covers the entire message.
-            (Step::Forward, Some((0, usize::MAX)) | None) => Some(0),
-            (Step::Forward, Some(bound)) => spans.iter().position(|span| position(span) > bound),
-            (Step::Back, None) => spans.len().checked_sub(1),
-            (Step::Back, Some(bound)) => spans.iter().rposition(|span| position(span) < bound),
-        }?;
-        Some(Hit {
-            idx,
-            side,
-            span: *spans.get(nth)?,
-            nth: (nth + 1, spans.len()),
-        })
     }
 }
 
@@ -298,35 +270,7 @@ impl Exchanges for SessionSource<'_> {
         stop: &dyn Fn() -> bool,
         progress: &mut dyn FnMut(usize),
     ) -> Option<Hit> {
-        let len = self.session.index().len();
-        let mut exchanges = vec![from.idx];
-        exchanges.extend(from.around(len, step));
-        let n_exchanges = exchanges.len().saturating_sub(1);
-        for (n, idx) in exchanges.into_iter().enumerate() {
-            if stop() {
-                return None;
-            }
-            if n % SEARCH_PROGRESS_INTERVAL == 0 {
-                progress(n);
-            }
-            let sides = match step {
-                Step::Forward => [Side::Request, Side::Response],
-                Step::Back => [Side::Response, Side::Request],
-            };
-            for side in sides {
-                // In the starting exchange, skip everything up to the cursor.
-                let bound = match (n, side == from.side) {
-                    (0, true) => Some((from.buffer, from.byte)),
-                    (0, false) if side != sides[1] => continue,
-                    _ => None,
-                };
-                if let Some(hit) = self.find_in_message(idx, side, pattern, step, bound) {
-                    return Some(hit);
-                }
-            }
-        }
-        progress(n_exchanges);
-        None
+        message_search::search(self, from, pattern, step, stop, progress)
     }
 
     fn places(&self, idx: usize, side: Side, pattern: &Pattern) -> Vec<Span> {

@@ -5,7 +5,7 @@ use unicode_width::UnicodeWidthStr;
 use crate::{
     model::ExchangeField,
     query::{Column, column_names},
-    tui::suggest::unknown_name,
+    tui::{Row, source::BatchColumn, suggest::unknown_name},
 };
 
 /// Sizing rules for a default column, whose cells are available in every row without decoding.
@@ -62,6 +62,8 @@ pub(crate) const MAX_WIDTH: usize = 500;
 pub(crate) enum CellSource {
     /// Taken from the row. Holds an index into `DEFAULT_COLUMNS`.
     DefaultColumn(usize),
+    /// Taken from the row of a batch. Holds the index of the cell.
+    Batch(usize, &'static BatchColumn),
     /// Computed by a worker thread, which may have to decode the messages.
     Computed { is_number: bool },
 }
@@ -85,6 +87,16 @@ impl ListColumn {
         ListColumn {
             name: default.field.short().to_owned(),
             source: CellSource::DefaultColumn(idx),
+            width: None,
+            widest_cell: 0,
+            width_floor: 0,
+        }
+    }
+
+    pub(crate) fn of_batches(idx: usize, column: &'static BatchColumn) -> ListColumn {
+        ListColumn {
+            name: column.name.to_owned(),
+            source: CellSource::Batch(idx, column),
             width: None,
             widest_cell: 0,
             width_floor: 0,
@@ -135,7 +147,19 @@ impl ListColumn {
     pub(crate) fn as_default(&self) -> Option<&'static DefaultColumn> {
         match self.source {
             CellSource::DefaultColumn(idx) => DEFAULT_COLUMNS.get(idx),
-            CellSource::Computed { .. } => None,
+            CellSource::Batch(..) | CellSource::Computed { .. } => None,
+        }
+    }
+
+    pub(crate) fn is_computed(&self) -> bool {
+        matches!(self.source, CellSource::Computed { .. })
+    }
+
+    /// The cell in `row`, unless the column is computed.
+    pub(crate) fn text<'r>(&self, row: &'r Row) -> Option<&'r str> {
+        match self.source {
+            CellSource::Batch(idx, _) => Some(row.batch_cell(idx)),
+            _ => Some(row.text(self.as_default()?.field)),
         }
     }
 
@@ -155,6 +179,7 @@ impl ListColumn {
             CellSource::DefaultColumn(_) => self
                 .as_default()
                 .is_some_and(|default| default.field.is_number()),
+            CellSource::Batch(_, column) => column.is_number,
             CellSource::Computed { is_number } => is_number,
         }
     }
@@ -182,16 +207,22 @@ impl ListColumn {
 
     /// The minimum width, unless the user has set one.
     pub(crate) fn min_width(&self) -> usize {
-        let min_width = self
-            .as_default()
-            .map_or(COMPUTED_MIN_WIDTH, |default| default.min_width);
+        let min_width = match (self.source, self.as_default()) {
+            // Most cells of a batch are numbers, which mislead if they are truncated.
+            (CellSource::Batch(..), _) => COMPUTED_MAX_AUTO_WIDTH,
+            (_, Some(default)) => default.min_width,
+            (_, None) => COMPUTED_MIN_WIDTH,
+        };
         let min_width = min_width.min(self.natural_width());
         self.width
             .map_or(min_width, |width| width.max(self.width_floor))
     }
 
     pub(crate) fn hide_priority(&self) -> u8 {
-        self.as_default().map_or(0, |default| default.hide_priority)
+        match self.source {
+            CellSource::Batch(_, column) => column.hide_priority,
+            _ => self.as_default().map_or(0, |default| default.hide_priority),
+        }
     }
 
     /// Makes the number column wide enough for exchange numbers up to `max`.

@@ -8,7 +8,10 @@ use std::collections::HashMap;
 
 use unicode_width::UnicodeWidthStr;
 
-use crate::{model::ExchangeField as F, tui::Row};
+use crate::{
+    model::ExchangeField as F,
+    tui::{Row, source::BATCH_COLUMNS},
+};
 
 use column::{DEFAULT_COLUMNS, ListColumn, MAX_WIDTH, MIN_WIDTH};
 pub(crate) use layout::ColumnLayout;
@@ -58,6 +61,17 @@ impl Columns {
             computed: HashMap::new(),
             requested: Vec::new(),
         }
+    }
+
+    /// The columns for the batches of `n_partitions` partitions.
+    pub(crate) fn for_batches(n_partitions: usize) -> Columns {
+        let all = BATCH_COLUMNS.iter().enumerate();
+        let shown = all.filter(|(_, column)| column.name != "partition" || n_partitions > 1);
+        Columns::new(
+            shown
+                .map(|(idx, column)| ListColumn::of_batches(idx, column))
+                .collect(),
+        )
     }
 
     /// Parses a column list. If every name starts with `+` or `-`, the names are added to or
@@ -176,10 +190,10 @@ impl Columns {
     /// The cell of an exchange in column `idx`; `None` while it is being computed.
     pub(crate) fn text<'a>(&'a self, idx: usize, exchange: usize, row: &'a Row) -> Option<&'a str> {
         let column = self.all.get(idx)?;
-        if let Some(default) = column.as_default() {
-            return Some(row.text(default.field));
+        if let Some(text) = column.text(row) {
+            return Some(text);
         }
-        let is_computed = |column: &&ListColumn| column.as_default().is_none();
+        let is_computed = |column: &&ListColumn| column.is_computed();
         let nth = self.all.iter().take(idx).filter(is_computed).count();
         let computed = self.computed.get(&exchange)?;
         computed.texts.get(nth).map(String::as_str)
@@ -188,19 +202,15 @@ impl Columns {
     /// Updates the automatic widths from the visible rows.
     pub(crate) fn observe_rows(&mut self, rows: &[Row]) {
         for column in &mut self.all {
-            if let Some(default) = column.as_default() {
-                rows.iter()
-                    .for_each(|row| column.observe_cell(row.text(default.field)));
+            for row in rows {
+                column.observe_cell(column.text(row).unwrap_or_default());
             }
         }
     }
 
     /// The names of the columns that a worker thread computes.
     pub(crate) fn computed_names(&self) -> Vec<String> {
-        let computed = self
-            .all
-            .iter()
-            .filter(|column| column.as_default().is_none());
+        let computed = self.all.iter().filter(|column| column.is_computed());
         computed.map(|column| column.name.clone()).collect()
     }
 
@@ -238,10 +248,7 @@ impl Columns {
             self.computed.clear();
         }
         for (exchange, texts) in cells {
-            let computed = self
-                .all
-                .iter_mut()
-                .filter(|column| column.as_default().is_none());
+            let computed = self.all.iter_mut().filter(|column| column.is_computed());
             computed
                 .zip(&texts)
                 .for_each(|(column, text)| column.observe_cell(text));

@@ -1,0 +1,318 @@
+//! [`Exchanges`] implemented on log segments. Each batch is listed as an exchange that has only a
+//! request, and its tree is built when it is opened.
+
+use std::{
+    cmp::Reverse,
+    ptr,
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
+};
+
+use super::{
+    batch_columns,
+    exchanges::{DecodedMessage, Exchanges, Row, SeekOrigin, Side, Status, Step, Target},
+    message_search,
+    paste::{decode_paste, redecode_paste},
+    pattern::{Hit, Pattern},
+    query::{Query, QueryResult},
+    reference_views::reference_view,
+    view::{Link, TextLine, View, ViewText},
+};
+use crate::{
+    annotate::{Annotated, Interpretation},
+    check::{Extent, Finding, check_logs},
+    decode::topic_log,
+    log_segment::{BatchIndex, Logs, StoredBatch},
+    model::escape_str,
+    query::QueryError,
+    records::Overview,
+    render::{Palette, findings_summary, findings_text, partitions_text},
+    schema::Catalogue,
+    stats::partition_stats,
+    tree::{Builder, Tree},
+    wire::Span,
+};
+
+/// Maximum number of batches listed per finding.
+const MAX_LISTED_BATCHES: usize = 100;
+
+const MILLIS_PER_DAY: i64 = 86_400_000;
+
+/// The batches of logs, which one thread indexes while others read them.
+#[derive(Debug)]
+pub(crate) struct SegmentSource<'l> {
+    index: BatchIndex<'l>,
+    is_stopped: AtomicBool,
+    has_failed: AtomicBool,
+}
+
+impl<'l> SegmentSource<'l> {
+    pub(crate) fn new(logs: &'l Logs) -> SegmentSource<'l> {
+        SegmentSource {
+            index: BatchIndex::new(logs),
+            is_stopped: AtomicBool::new(false),
+            has_failed: AtomicBool::new(false),
+        }
+    }
+
+    /// Indexes the batches, until the end or [`Self::stop`].
+    pub(crate) fn run(&self) {
+        self.index.run(&|| self.is_stopped.load(Ordering::Relaxed));
+    }
+
+    pub(crate) fn stop(&self) {
+        self.is_stopped.store(true, Ordering::Relaxed);
+    }
+
+    /// Records that the indexing thread panicked.
+    pub(crate) fn fail(&self) {
+        self.has_failed.store(true, Ordering::Relaxed);
+    }
+
+    /// A batch that is read as one of many, which must not all stay resident.
+    fn pass(&self, idx: usize) -> Option<StoredBatch<'l>> {
+        let stored = self.index.get(idx)?;
+        let (at, len) = (stored.batch.at, stored.batch.len);
+        stored.file.content.release_pages(at, at + len);
+        Some(stored)
+    }
+
+    /// The first batch in the partition of `origin` whose header satisfies `is_wanted`.
+    fn first_in_partition(
+        &self,
+        origin: &StoredBatch<'_>,
+        stop: &dyn Fn() -> bool,
+        is_wanted: impl Fn(Overview) -> bool,
+    ) -> Option<usize> {
+        (0..self.index.len()).take_while(|_| !stop()).find(|&idx| {
+            self.pass(idx).is_some_and(|stored| {
+                ptr::eq(stored.partition, origin.partition)
+                    && header(&stored).is_some_and(&is_wanted)
+            })
+        })
+    }
+
+    fn statistics(&self, stop: &dyn Fn() -> bool) -> ViewText {
+        let partitions = self.index.logs().partitions.iter().take_while(|_| !stop());
+        let partitions = partitions.map(|partition| (partition, partition_stats(partition)));
+        let mut text = String::new();
+        // Writing to a `String` cannot fail.
+        let _ = partitions_text(&mut text, &partitions.collect::<Vec<_>>(), Palette::Ansi);
+        ViewText::new("statistics", &text)
+    }
+
+    fn problems(&self, stop: &dyn Fn() -> bool, progress: &mut dyn FnMut(usize)) -> ViewText {
+        let extent = Extent::First(MAX_LISTED_BATCHES);
+        let (findings, _) = check_logs(self.index.logs(), extent, &mut |n| {
+            progress(n as usize);
+            !stop()
+        });
+        match findings.is_empty() {
+            true => ViewText::new("problems", "nothing found"),
+            false => ViewText {
+                title: format!("problems: {}", findings_summary(&findings)),
+                lines: findings.iter().flat_map(finding_lines).collect(),
+            },
+        }
+    }
+}
+
+/// The header of a batch, unless the bytes are not one.
+fn header(stored: &StoredBatch<'_>) -> Option<Overview> {
+    stored.batch.overview.filter(|_| stored.batch.is_batch())
+}
+
+fn message(tree: Tree) -> DecodedMessage {
+    DecodedMessage::from_annotated(Annotated {
+        tree,
+        decoded: None,
+    })
+}
+
+/// One line per occurrence, linked to its batch.
+fn finding_lines(finding: &Finding) -> Vec<TextLine> {
+    let mut text = String::new();
+    let one = std::slice::from_ref(finding);
+    let _ = findings_text(&mut text, one, Palette::Ansi, Extent::All);
+    let lines = text.lines().zip(&finding.occurrences);
+    let lines = lines.map(|(text, found)| TextLine {
+        text: text.to_owned(),
+        link: (found.batch).map(|n| Link::Trouble(n as usize - 1, Side::Request)),
+    });
+    let n_more = finding.count - finding.occurrences.len() as u64;
+    let more = format!("    and {n_more} more; check --all lists them");
+    lines
+        .chain((n_more > 0).then(|| TextLine::of(&more)))
+        .collect()
+}
+
+impl Exchanges for SegmentSource<'_> {
+    fn status(&self) -> Status {
+        let (progress, len) = (self.index.progress(), self.index.len());
+        let has_failed = self.has_failed.load(Ordering::Relaxed);
+        Status {
+            len,
+            // Values just below 1 mean that a live input is waiting for more data.
+            progress: progress.map_or(1.0, |fraction| fraction.min(0.99)),
+            is_sized: true,
+            revision: len as u64,
+            n_notes: self.index.logs().notes.len(),
+            absence: (progress.is_none() && len == 0).then(|| "there are no batches".to_owned()),
+            failure: has_failed.then(|| "indexing stopped because of an internal error".to_owned()),
+        }
+    }
+
+    fn n_log_partitions(&self) -> usize {
+        self.index.logs().partitions.len()
+    }
+
+    fn row(&self, idx: usize) -> Option<Row> {
+        let cells = batch_columns::cells(&self.index.get(idx)?);
+        Some(Row::of_batch(cells.into()))
+    }
+
+    fn message(&self, idx: usize, side: Side) -> Option<DecodedMessage> {
+        let stored = self.index.get(idx).filter(|_| side == Side::Request)?;
+        Some(message(stored.open()))
+    }
+
+    fn reread(
+        &self,
+        idx: Option<usize>,
+        _: Side,
+        bytes: &[u8],
+        interpretation: &Interpretation,
+    ) -> Option<DecodedMessage> {
+        let Some(idx) = idx.filter(|_| *interpretation == Interpretation::Captured) else {
+            return redecode_paste(Catalogue::current(), bytes, interpretation);
+        };
+        let topic = self.index.get(idx)?.partition.topic.as_deref();
+        let (tree, ()) = Builder::build(bytes.to_vec(), |bytes, sink| {
+            topic_log(topic, bytes, sink);
+        });
+        Some(message(tree))
+    }
+
+    fn title(&self) -> String {
+        escape_str(&self.index.logs().name)
+    }
+
+    fn seek(
+        &self,
+        from: &SeekOrigin,
+        target: Target,
+        step: Step,
+        stop: &dyn Fn() -> bool,
+    ) -> Option<(usize, Side)> {
+        let origin = self.index.get(from.idx)?;
+        let others = || {
+            let others = from.others(self.index.len(), step);
+            others.into_iter().take_while(|_| !stop())
+        };
+        let producer = |stored: StoredBatch<'_>| Some(header(&stored)?.batch?.producer_id);
+        let idx = match target {
+            _ if target.is_problem() => others().find(|&idx| self.index.has_problems(idx)),
+            Target::Client => {
+                others().find(|&idx| self.pass(idx).and_then(producer) == producer(origin))
+            }
+            Target::Packet(offset) => self.first_in_partition(&origin, stop, |header| {
+                u64::try_from(header.last_offset).is_ok_and(|last| last >= offset)
+            }),
+            Target::TimeOfDay(nanos) => self.first_in_partition(&origin, stop, |header| {
+                let latest = header.max_timestamp.filter(|&ms| ms >= 0);
+                latest.is_some_and(|ms| ms % MILLIS_PER_DAY >= nanos / 1_000_000)
+            }),
+            _ => None,
+        };
+        Some((idx?, Side::Request))
+    }
+
+    fn absence(&self, target: Target, _: &dyn Fn() -> bool) -> String {
+        let so_far = self.index.progress().map_or("", |_| " so far");
+        match target {
+            _ if target.is_problem() => format!("no further batch with a problem{so_far}"),
+            Target::Client => format!("no further batch from this producer{so_far}"),
+            Target::Packet(offset) => format!("no batch at or after offset {offset}{so_far}"),
+            Target::TimeOfDay(_) => format!("no batch at or after that time{so_far}"),
+            _ => "this key applies only to captures".to_owned(),
+        }
+    }
+
+    fn search(
+        &self,
+        from: &SeekOrigin,
+        pattern: &Pattern,
+        step: Step,
+        stop: &dyn Fn() -> bool,
+        progress: &mut dyn FnMut(usize),
+    ) -> Option<Hit> {
+        message_search::search(self, from, pattern, step, stop, progress)
+    }
+
+    fn places(&self, idx: usize, side: Side, pattern: &Pattern) -> Vec<Span> {
+        if side == Side::Response {
+            return Vec::new();
+        }
+        // Most batches do not match, which an uncompressed one shows without being decoded.
+        let stored = self.pass(idx).filter(|stored| {
+            let is_plain = header(stored).is_some_and(|it| it.attributes.codec_number() == 0);
+            !is_plain || matches!(pattern, Pattern::Path(_)) || pattern.is_in(stored.bytes())
+        });
+        stored.map_or_else(Vec::new, |stored| pattern.find_all(&stored.open()))
+    }
+
+    /// Sorts the batches; they have no filters.
+    fn choose(
+        &self,
+        query: &Query,
+        _: QueryResult,
+        stop: &dyn Fn() -> bool,
+        found: &mut dyn FnMut(QueryResult),
+    ) -> Result<(), QueryError> {
+        let (name, examined) = (query.sort.trim_start_matches('-'), self.index.len());
+        let keyed = (0..examined).take_while(|_| !stop()).filter_map(|idx| {
+            let key = batch_columns::sort_key(name, &self.pass(idx)?);
+            Some((key, u32::try_from(idx).ok()?))
+        });
+        let mut keyed: Vec<_> = keyed.collect();
+        match query.sort.starts_with('-') {
+            true => keyed.sort_unstable_by_key(|&(key, idx)| (Reverse(key), idx)),
+            false => keyed.sort_unstable(),
+        }
+        if !stop() {
+            found(QueryResult {
+                members: Arc::new(keyed.into_iter().map(|(_, idx)| idx).collect()),
+                examined,
+                done: true,
+            });
+        }
+        Ok(())
+    }
+
+    fn view(
+        &self,
+        view: &View,
+        _: Option<&Vec<u32>>,
+        width: usize,
+        stop: &dyn Fn() -> bool,
+        progress: &mut dyn FnMut(usize),
+    ) -> ViewText {
+        let notes = &self.index.logs().notes;
+        reference_view(view, width).unwrap_or_else(|| match view {
+            View::Stats => self.statistics(stop),
+            View::Problems => self.problems(stop, progress),
+            View::Notes if notes.is_empty() => ViewText::new("notes", "no notes"),
+            View::Notes => {
+                let notes: Vec<String> = notes.iter().map(|note| escape_str(note)).collect();
+                ViewText::new("notes", &notes.join("\n"))
+            }
+            _ => ViewText::new("no capture", "this view applies only to captures"),
+        })
+    }
+
+    fn pasted(&self, text: &str) -> Result<Vec<DecodedMessage>, String> {
+        decode_paste(Catalogue::current(), text)
+    }
+}
