@@ -42,7 +42,7 @@ use std::thread;
 use std::time::Duration;
 
 use follow::Follower;
-use input::{Content, DerivedStore, Opened, Source, SpoolScheduler, limits};
+use input::{Content, DerivedStore, Opened, Rereads, Source, SpoolScheduler, limits};
 use reader::{Checkpoints, first_packet_time};
 
 /// A link-layer header type, by its registered number (<https://www.tcpdump.org/linktypes.html>).
@@ -114,6 +114,7 @@ pub struct Capture {
     scheduler: Arc<SpoolScheduler>,
     follower: Option<Follower>,
     derived: DerivedStore,
+    rereads: Rereads,
 }
 
 impl Capture {
@@ -220,6 +221,7 @@ impl Capture {
             scheduler,
             follower: None,
             derived: DerivedStore::default(),
+            rereads: Rereads::default(),
         })
     }
 
@@ -285,6 +287,22 @@ impl Capture {
     /// Detects files that another process has truncated. Call it before accessing their bytes.
     pub fn check_lengths(&self) {
         self.sources().for_each(Source::check_length);
+    }
+
+    /// Like [`Capture::check_lengths`], but cheap enough to call before every message.
+    pub(crate) fn before_reread(&self) {
+        if self.rereads.is_length_check_due() {
+            self.check_lengths();
+        }
+    }
+
+    /// Records reads, each as an input and an offset in it, and releases all mapped pages once
+    /// several megabytes are resident. This bounds memory for any order of access.
+    pub(crate) fn after_reread(&self, reads: impl Iterator<Item = (usize, u64)>) {
+        if self.rereads.record(reads) {
+            self.sources().for_each(Source::release_pages);
+            self.derived.release_pages();
+        }
     }
 
     /// Total size of the inputs so far, and whether it is final.

@@ -37,6 +37,7 @@ pub use index::{
 };
 pub(crate) use position::Position;
 pub(crate) use redaction::write_redacted_capture;
+pub(crate) use retrieve::Projection;
 pub use retrieve::{DecodedMessage, Origin, ReassembledMessage};
 pub use summary::{Facts, NoSummary, SchemaSummariser, Summariser};
 pub use tls::{KeyLogError, KeyLogFile};
@@ -316,8 +317,13 @@ impl Session {
 
     /// The bytes of a message, including its size prefix, with the packets that they came from.
     pub fn bytes(&self, message: &Message) -> ReassembledMessage {
-        self.capture.check_lengths();
-        retrieve::reassemble(&self.capture, &self.decrypted, &self.nat_aliases, message)
+        self.capture.before_reread();
+        let reassembled =
+            retrieve::reassemble(&self.capture, &self.decrypted, &self.nat_aliases, message);
+        let origins = reassembled.origins.iter();
+        self.capture
+            .after_reread(origins.map(|origin| (origin.file, origin.offset)));
+        reassembled
     }
 
     /// The inputs.

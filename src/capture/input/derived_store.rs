@@ -53,6 +53,13 @@ impl DerivedStore {
         Ok(FileOffset::derived(at))
     }
 
+    /// Removes the store from the resident set. It stays readable.
+    pub(crate) fn release_pages(&self) {
+        if let Some(map) = self.map.get() {
+            map.release(0, self.bytes_from(0).len());
+        }
+    }
+
     /// The bytes from `offset` on.
     pub(crate) fn bytes_from(&self, offset: u64) -> &[u8] {
         let filled = self.filled.load(Ordering::Acquire) as usize;

@@ -26,7 +26,7 @@ impl Map {
         // SAFETY: the mapped bytes change if another process rewrites the file, and accessing them
         // faults if it truncates the file. tcpdump and editors do neither (they append or replace),
         // but rotation by truncation does. `Source::check_length` therefore runs every few MiB and
-        // before each message. A truncation between the check and the access raises SIGBUS, which
+        // before a reread. A truncation between the check and the access raises SIGBUS, which
         // the CLI reports before exiting. Only bytes that have already been written are ever read.
         #[allow(unsafe_code)]
         let map = unsafe { MmapOptions::new().len(len).map(file) }?;

@@ -229,6 +229,11 @@ impl Source {
         }
     }
 
+    /// Removes the input from the resident set. It stays readable.
+    pub(crate) fn release_pages(&self) {
+        self.map.release(0, self.bytes_from(0).len());
+    }
+
     pub(crate) fn map(&self) -> &Map {
         &self.map
     }

@@ -4,11 +4,13 @@ mod decode_sink;
 mod decode_tree;
 mod nat_aliases;
 mod packet_lookup;
+mod projection;
 mod reassembly;
 mod redacted;
 mod redecode;
 
 pub use decode_tree::DecodedMessage;
 pub(super) use nat_aliases::NatAliases;
+pub(crate) use projection::Projection;
 pub(super) use reassembly::reassemble;
 pub use reassembly::{Origin, ReassembledMessage};
