@@ -2,6 +2,9 @@
 
 use std::fmt;
 
+/// Bytes formatted at a time, in a buffer on the stack.
+const CHUNK_LEN: usize = 256;
+
 /// Displays bytes as lowercase hex digits.
 pub fn hex(bytes: &[u8]) -> impl fmt::Display {
     Hex(move || std::iter::once(bytes))
@@ -12,12 +15,14 @@ pub(super) struct Hex<F>(pub(super) F);
 
 impl<F: Fn() -> I, I: Iterator<Item: AsRef<[u8]>>> fmt::Display for Hex<F> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut text = String::new();
+        let mut pairs = [[0; 2]; CHUNK_LEN];
         for bytes in self.0() {
-            for chunk in bytes.as_ref().chunks(4096) {
-                text.clear();
-                push_hex(&mut text, chunk);
-                f.write_str(&text)?;
+            for chunk in bytes.as_ref().chunks(CHUNK_LEN) {
+                for (pair, &byte) in pairs.iter_mut().zip(chunk) {
+                    *pair = digits(byte);
+                }
+                let text = pairs.get(..chunk.len()).unwrap_or_default().as_flattened();
+                f.write_str(str::from_utf8(text).map_err(|_| fmt::Error)?)?;
             }
         }
         Ok(())
@@ -26,12 +31,13 @@ impl<F: Fn() -> I, I: Iterator<Item: AsRef<[u8]>>> fmt::Display for Hex<F> {
 
 /// Appends `bytes` as hex digits; much faster than `write!` per byte.
 pub(super) fn push_hex(text: &mut String, bytes: &[u8]) {
+    text.extend(bytes.iter().flat_map(|&byte| digits(byte)).map(char::from));
+}
+
+fn digits(byte: u8) -> [u8; 2] {
     let digit = |nibble: u8| match nibble {
-        ..10 => char::from(b'0' + nibble),
-        _ => char::from(b'a' - 10 + nibble),
+        ..10 => b'0' + nibble,
+        _ => b'a' - 10 + nibble,
     };
-    for byte in bytes {
-        text.push(digit(byte >> 4));
-        text.push(digit(byte & 0xf));
-    }
+    [digit(byte >> 4), digit(byte & 0xf)]
 }

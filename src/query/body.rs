@@ -1,31 +1,25 @@
 //! Decodes message bodies on demand, for filters and body paths.
 
-use serde_json::{Map, Value as Json};
-
 use crate::{
-    model::{DecodedAs, ExchangeFields, json_message},
+    model::ExchangeFields,
     schema::{ApiKey, Catalogue, Direction, Plan},
-    session::Kind,
+    session::{Kind, Projection},
+    tree::Tree,
 };
 
-/// Decodes a message into its `show --json` line, without diagnosis. Returns `None` if the message
-/// was not captured, or is a response to an unknown API and so could only be guessed at.
-pub(super) fn decode_to_json(
+/// Decodes the projected fields of a message, without diagnosis. Returns `None` if the message was
+/// not captured, or is a response to an unknown API and so could only be guessed at.
+pub(super) fn decode(
     row: ExchangeFields<'_>,
     direction: Direction,
-) -> Option<Map<String, Json>> {
+    projection: &Projection,
+) -> Option<Tree> {
     let exchange = row.exchange;
     if exchange.kind == Kind::Api && exchange.api.is_none() {
         return None;
     }
-    let opened = row
-        .session
-        .decode_message(Catalogue::current(), exchange, direction)?;
-    let head = match &opened.decoded {
-        Some(decoded) => DecodedAs::Message(decoded),
-        None => DecodedAs::SaslToken,
-    };
-    Some(json_message(&opened.tree, &head))
+    row.session
+        .decode_projected(Catalogue::current(), exchange, direction, projection)
 }
 
 /// The plan of a message body, if the index knows its API and version.

@@ -24,6 +24,7 @@ pub use filter::{Filter, conjunction, text_literal, time_literal};
 pub use observed::{ObservedValues, ValueCounter};
 pub use path::complete_path;
 pub(crate) use path::{Bodies, BodyPath};
+pub(crate) use selection::Matches;
 pub use selection::Selection;
 pub use sort::{Sort, SortKeys};
 pub(crate) use types::Ty;

@@ -7,11 +7,15 @@
 use serde_json::Value as Json;
 
 use super::{
-    body::{body_plan, decode_to_json, may_have},
+    body::{body_plan, decode, may_have},
     error::{QueryError, suggestion},
     types::Ty,
 };
-use crate::{model::ExchangeFields, schema::Direction};
+use crate::{
+    model::{ExchangeFields, body_value},
+    schema::Direction,
+    session::Projection,
+};
 
 /// A path that exists in at least one message definition.
 #[derive(Clone, Debug)]
@@ -220,8 +224,11 @@ impl<'s> Bodies<'s> {
             Direction::Response => &mut self.response,
         };
         let fields = self.fields;
-        slot.get_or_insert_with(|| decode_to_json(fields, direction)?.remove("value"))
-            .as_ref()
+        slot.get_or_insert_with(|| {
+            let tree = decode(fields, direction, Projection::whole())?;
+            serde_json::to_value(body_value(&tree)).ok()
+        })
+        .as_ref()
     }
 }
 

@@ -1,12 +1,19 @@
 //! Applies a filter, sort order and limit to the exchanges of a session.
 
-use std::{collections::HashSet, ops::RangeInclusive, thread};
+use std::{
+    collections::HashSet,
+    num::NonZero,
+    ops::{Range, RangeInclusive},
+    panic,
+    sync::atomic::{AtomicUsize, Ordering},
+    thread,
+};
 
 use super::{
     filter::Filter,
     sort::{Sort, SortKeys},
 };
-use crate::session::{Index, Session};
+use crate::session::{Exchange, Index, Session};
 
 /// A filter, sort order and limit. The default selects all exchanges in numerical order.
 #[derive(Default)]
@@ -19,6 +26,9 @@ pub struct Selection {
 
 /// Exchanges filtered between checks of the limit.
 const FILTER_BLOCK_LEN: usize = 1 << 16;
+
+/// Exchanges that a thread claims at a time. Threads then read neighbouring parts of the capture.
+const CHUNK_LEN: usize = 256;
 
 impl Selection {
     /// Whether it selects all exchanges in their original order.
@@ -49,7 +59,11 @@ impl Selection {
             let range_end = index.len().min(*range.end()) + 1;
             while next < range_end && (self.sort.is_some() || numbers.len() < limit) {
                 let end = (next + FILTER_BLOCK_LEN).min(range_end);
-                let found = self.filtered(session, index, next, end).into_iter();
+                let found = match &self.filter {
+                    Some(filter) => matching(filter, session, index, next..end),
+                    None => (next..end).collect(),
+                };
+                let found = found.into_iter();
                 numbers.extend(found.filter(|&n| ranges.len() == 1 || seen.insert(n)));
                 next = end;
             }
@@ -62,34 +76,61 @@ impl Selection {
         numbers.truncate(limit);
         numbers
     }
+}
 
-    /// The matching exchanges in `start..end`, filtered in parallel.
-    fn filtered(&self, session: &Session, index: &Index, start: usize, end: usize) -> Vec<usize> {
-        let Some(filter) = &self.filter else {
-            return (start..end).collect();
-        };
-        let n_threads = thread::available_parallelism().map_or(1, usize::from);
-        let step = (end - start).div_ceil(n_threads).max(1024);
-        let filter_part = |from: usize| {
-            let is_match = |n: &usize| {
-                let exchange = index.exchange(*n);
-                exchange.is_some_and(|exchange| filter.matches(session, index, &exchange))
-            };
-            (from..end.min(from + step))
-                .filter(is_match)
-                .collect::<Vec<_>>()
-        };
-        let mut all = Vec::new();
-        thread::scope(|scope| {
-            let parts: Vec<_> = (start..end)
-                .step_by(step)
-                .map(|from| (from, scope.spawn(move || filter_part(from))))
-                .collect();
-            for (from, part) in parts {
-                // If a worker panicked, redo its part here so that the panic surfaces.
-                all.extend(part.join().unwrap_or_else(|_| filter_part(from)));
+/// The result of a filter for every exchange, for callers that make several passes.
+pub(crate) struct Matches(Option<Vec<bool>>);
+
+impl Matches {
+    /// Evaluates `filter` on all cores. Without a filter, every exchange matches.
+    pub(crate) fn new(filter: Option<&Filter>, session: &Session, index: &Index) -> Matches {
+        Matches(filter.map(|filter| {
+            let mut by_number = vec![false; index.len() + 1];
+            for n in matching(filter, session, index, 1..index.len() + 1) {
+                if let Some(is_match) = by_number.get_mut(n) {
+                    *is_match = true;
+                }
             }
-        });
-        all
+            by_number
+        }))
     }
+
+    pub(crate) fn contains(&self, exchange: &Exchange) -> bool {
+        let by_number = self.0.as_ref();
+        by_number.is_none_or(|by_number| by_number.get(exchange.n as usize) == Some(&true))
+    }
+}
+
+/// The matching exchanges among `numbers` in ascending order, filtered in parallel.
+fn matching(
+    filter: &Filter,
+    session: &Session,
+    index: &Index,
+    numbers: Range<usize>,
+) -> Vec<usize> {
+    let next = AtomicUsize::new(numbers.start);
+    let is_match = |n: &usize| {
+        let exchange = index.exchange(*n);
+        exchange.is_some_and(|exchange| filter.matches(session, index, &exchange))
+    };
+    let work = || -> Vec<usize> {
+        std::iter::repeat_with(|| next.fetch_add(CHUNK_LEN, Ordering::Relaxed))
+            .take_while(|&from| from < numbers.end)
+            .flat_map(|from| from..numbers.end.min(from + CHUNK_LEN))
+            .filter(is_match)
+            .collect()
+    };
+    let n_threads = thread::available_parallelism().map_or(1, NonZero::get);
+    let n_threads = n_threads.min(numbers.len().div_ceil(CHUNK_LEN));
+    thread::scope(|scope| {
+        let workers: Vec<_> = (1..n_threads).map(|_| scope.spawn(work)).collect();
+        let mut found = work();
+        for worker in workers {
+            let part = worker.join();
+            found.extend(part.unwrap_or_else(|payload| panic::resume_unwind(payload)));
+        }
+        // The stable sort merges the sorted runs.
+        found.sort();
+        found
+    })
 }

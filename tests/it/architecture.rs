@@ -37,7 +37,7 @@ const LAYERS: &[(&str, &str)] = &[
     ("stats", "wire event schema records decode explain log_segment session"),
     ("check", "wire event schema explain tree log_segment session stats"),
     ("model", "*"),
-    ("query", "event schema explain session record_scan model"),
+    ("query", "event schema explain tree session record_scan model"),
     ("render", "*"),
     ("site", "wire event schema decode explain encode tree compare model render"),
     ("api", "*"),

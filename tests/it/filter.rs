@@ -1,6 +1,8 @@
 //! Filters, checked against the JSON output of the same exchanges.
 
+mod bytes_fields;
 mod limits;
+mod projection;
 mod standard;
 
 use std::path::PathBuf;

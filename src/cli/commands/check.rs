@@ -14,7 +14,7 @@ use crate::{
         },
     },
     log_segment::Logs,
-    query::Filter,
+    query::{Filter, Matches},
     render::{finding_json, findings_summary, findings_text},
     session::Exchange,
 };
@@ -48,10 +48,8 @@ pub(super) fn run(args: &CheckArgs, output: &mut Output) -> anyhow::Result<Outco
         extent,
         slow: args.slow.map(|ms| (ms * 1e6).min(i64::MAX as f64) as i64),
     };
-    let keep = |exchange: &Exchange| {
-        let filter = filter.as_ref();
-        filter.is_none_or(|filter| filter.matches(&session, &index, exchange))
-    };
+    let matches = Matches::new(filter.as_ref(), &session, &index);
+    let keep = |exchange: &Exchange| matches.contains(exchange);
     let findings = check(&session, &index, &keep, options);
     if args.json {
         print_json(&findings, extent, output)?;

@@ -7,6 +7,7 @@ mod value;
 use serde::ser::{Serialize, SerializeMap, Serializer};
 use serde_json::{Map, Value as Json, json};
 
+pub(crate) use self::value::HIDDEN;
 use self::{
     records::Batches,
     value::{JsonObject, Member, UNDECODED},
@@ -95,13 +96,21 @@ pub fn json_message(tree: &Tree, head: &DecodedAs<'_>) -> Map<String, Json> {
     }
 }
 
+/// The `value` member of a request, response or SASL token.
+pub(crate) fn body_value(tree: &Tree) -> impl Serialize {
+    body_or_batches(tree)
+}
+
+/// The `embedded` member of a message.
+pub(crate) fn embedded_values(tree: &Tree) -> impl Serialize {
+    EmbeddedList(tree)
+}
+
 impl Serialize for JsonLine<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let tree = self.tree;
         let mut line = serializer.serialize_map(None)?;
-        for (name, value) in identity(tree, self.head) {
-            line.serialize_entry(&name, &value)?;
-        }
+        identity(&mut line, tree, self.head)?;
         line.serialize_entry("value", &value(tree, self.head))?;
         if embedded(tree).next().is_some() {
             line.serialize_entry("embedded", &EmbeddedList(tree))?;
@@ -127,56 +136,51 @@ impl Serialize for JsonLine<'_> {
     }
 }
 
-/// The leading members, which identify the message.
-fn identity(tree: &Tree, head: &DecodedAs<'_>) -> Map<String, Json> {
-    let mut line = Map::new();
-    line.insert("type".into(), "message".into());
+/// Writes the leading members, which identify the message.
+fn identity<M: SerializeMap>(
+    line: &mut M,
+    tree: &Tree,
+    head: &DecodedAs<'_>,
+) -> Result<(), M::Error> {
+    line.serialize_entry("type", "message")?;
     match head {
         DecodedAs::Message(decoded) => {
-            line.insert("kind".into(), decoded.direction.name().into());
+            line.serialize_entry("kind", decoded.direction.name())?;
             // The API of a response without a matching request is unknown.
             let is_known =
                 decoded.direction == Direction::Request || decoded.api != ApiKey::UNKNOWN;
-            line.insert("api_key".into(), is_known.then_some(decoded.api.0).into());
-            line.insert("api".into(), decoded.api.name().into());
-            line.insert("version".into(), is_known.then_some(decoded.version).into());
-            line.insert("header_version".into(), decoded.header_version.into());
-            line.insert("correlation_id".into(), decoded.correlation_id.into());
-            line.insert("client_id".into(), decoded.client_id.clone().into());
+            line.serialize_entry("api_key", &is_known.then_some(decoded.api.0))?;
+            line.serialize_entry("api", &decoded.api.name())?;
+            line.serialize_entry("version", &is_known.then_some(decoded.version))?;
+            line.serialize_entry("header_version", &decoded.header_version)?;
+            line.serialize_entry("correlation_id", &decoded.correlation_id)?;
+            line.serialize_entry("client_id", &decoded.client_id)?;
         }
-        DecodedAs::SaslToken => {
-            line.insert("kind".into(), "sasl-token".into());
-        }
+        DecodedAs::SaslToken => line.serialize_entry("kind", "sasl-token")?,
         DecodedAs::Structure(plan) => {
-            line.insert("kind".into(), plan.kind.name().into());
-            line.insert("name".into(), plan.name.into());
+            line.serialize_entry("kind", plan.kind.name())?;
+            line.serialize_entry("name", plan.name)?;
             if matches!(plan.kind, Kind::Request | Kind::Response) {
-                line.insert("api_key".into(), plan.api_key.into());
-                line.insert("api".into(), plan.api().and_then(ApiKey::name).into());
+                line.serialize_entry("api_key", &plan.api_key)?;
+                line.serialize_entry("api", &plan.api().and_then(ApiKey::name))?;
             }
-            line.insert("version".into(), plan.version.into());
+            line.serialize_entry("version", &plan.version)?;
             if let Some(lead) = lead(tree) {
-                line.insert("lead".into(), lead.into());
+                line.serialize_entry("lead", &lead)?;
             }
         }
-        DecodedAs::Records => {
-            line.insert("kind".into(), "records".into());
-        }
+        DecodedAs::Records => line.serialize_entry("kind", "records")?,
         DecodedAs::Content(name) => {
-            line.insert("kind".into(), "data".into());
+            line.serialize_entry("kind", "data")?;
             let (found, version) = structure(tree, NodeId::ROOT);
-            line.insert("name".into(), found.map_or(*name, |node| node.name).into());
+            line.serialize_entry("name", found.map_or(*name, |node| node.name))?;
             if let Some(version) = version {
-                line.insert("version".into(), version.into());
+                line.serialize_entry("version", &version)?;
             }
         }
     }
-    let size = tree
-        .buffers()
-        .first()
-        .map_or(0, |buffer| buffer.bytes.len());
-    line.insert("size".into(), size.into());
-    line
+    let frame = tree.buffers().first();
+    line.serialize_entry("size", &frame.map_or(0, |buffer| buffer.bytes.len()))
 }
 
 /// The `value` member of a message.
@@ -198,9 +202,13 @@ impl Serialize for MessageValue<'_> {
 
 /// The body, keyed by field name. Undecoded bytes appear in hex under `_undecoded`.
 fn value<'t>(tree: &'t Tree, head: &DecodedAs<'_>) -> MessageValue<'t> {
-    if matches!(head, DecodedAs::Content(_)) {
-        return MessageValue::Object(content(tree, NodeId::ROOT));
+    match head {
+        DecodedAs::Content(_) => MessageValue::Object(content(tree, NodeId::ROOT)),
+        _ => body_or_batches(tree),
     }
+}
+
+fn body_or_batches(tree: &Tree) -> MessageValue<'_> {
     let root = tree.node(NodeId::ROOT);
     if root.is_some_and(|root| root.role == Role::Records) {
         return MessageValue::Batches(Batches(tree, NodeId::ROOT));

@@ -17,13 +17,16 @@ use crate::{
 };
 
 /// The placeholder for a secret.
-pub(super) const HIDDEN: &str = "***";
+pub(crate) const HIDDEN: &str = "***";
 
 /// The member that holds undecoded bytes.
 pub(super) const UNDECODED: &str = "_undecoded";
 
 /// The member that counts uncaptured bytes.
 const NOT_CAPTURED: &str = "_not_captured";
+
+/// Enough for a record batch and most structs, so that the list of members is allocated once.
+const TYPICAL_MEMBERS: usize = 14;
 
 /// An ordered JSON object whose members are serialised lazily.
 pub(super) struct JsonObject<'t> {
@@ -61,7 +64,7 @@ impl<'t> JsonObject<'t> {
     pub(super) fn new(tree: &'t Tree) -> JsonObject<'t> {
         JsonObject {
             tree,
-            list: Vec::new(),
+            list: Vec::with_capacity(TYPICAL_MEMBERS),
         }
     }
 
@@ -292,7 +295,7 @@ impl Serialize for Scalar<'_> {
             Value::Float64(value) if value.is_finite() => serializer.serialize_f64(value),
             // JSON cannot represent infinities or NaN.
             Value::Float64(value) => serializer.collect_str(&value),
-            Value::Uuid(value) => serializer.collect_str(&value),
+            Value::Uuid(value) => serializer.collect_str(value.as_hyphenated()),
             Value::String(text, _) => serializer.serialize_str(&String::from_utf8_lossy(text)),
             Value::Bytes(bytes, _) => serializer.collect_str(&hex(bytes)),
             Value::Null(_) => serializer.serialize_unit(),

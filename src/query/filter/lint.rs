@@ -50,6 +50,19 @@ fn hint_if_unknown(text: &str, names: &[&str]) -> Option<String> {
     Some(suggestion(text, names.iter().copied()))
 }
 
+/// Points to the `records` command if `name`, which no exchange has, is a field of a record.
+pub(super) fn record_field(name: &str) -> Option<String> {
+    let alternative = match name {
+        "key" => "; for the API key, use api_key",
+        "value" | "headers" | "offset" | "partition" => "",
+        _ => return None,
+    };
+    Some(format!(
+        "{name} is a field of a record, not of an exchange; use `kafscope records --filter`\
+         {alternative}"
+    ))
+}
+
 /// The API to which the conjunction of `parts` restricts exchanges, if any.
 pub(super) fn restricted_api(parts: &[IdedExpr]) -> Option<ApiKey> {
     parts.iter().find_map(|part| {

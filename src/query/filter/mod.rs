@@ -4,6 +4,7 @@
 //! unknown` is false and `true || unknown` is true, so this often decides the result. Only
 //! otherwise are the messages decoded and the filter evaluated again.
 
+mod bytes_operands;
 mod constants;
 mod convert;
 mod functions;
@@ -12,6 +13,7 @@ mod lint;
 mod literal;
 mod objects;
 mod re2;
+mod references;
 mod source_map;
 mod syntax;
 mod typecheck;
@@ -26,6 +28,7 @@ use cel::{Context, Env, IdedExpr, Value, common::types::CelBool, context::Variab
 use self::{
     constants::fold,
     limits::{check_depth, with_evaluator_stack, with_parser_stack},
+    references::Reads,
     source_map::SourceMap,
     syntax::syntax_error,
     typecheck::{Dependencies, check},
@@ -45,6 +48,7 @@ pub struct Filter {
     /// The functions and constants of the expression.
     context: Context<'static, 'static>,
     dependencies: Dependencies,
+    reads: Reads,
     warnings: Vec<QueryError>,
 }
 
@@ -63,19 +67,23 @@ impl Filter {
             .compile(text)
             .map_err(|errors| syntax_error(text, &errors))?;
         let depth = check_depth(text, program.expression())?;
-        let (dependencies, warnings) = check(text, program.expression(), program.source_info())?;
         let source_map = SourceMap {
             text,
             info: program.source_info(),
         };
-        let mut context = Context::with_env(Arc::new(env));
         let mut expr = program.expression().clone();
+        let hex_warnings = bytes_operands::rewrite(&mut expr, &source_map);
+        let (dependencies, mut warnings) = check(text, &expr, program.source_info())?;
+        warnings.extend(hex_warnings);
+        let reads = Reads::of(&mut expr);
+        let mut context = Context::with_env(Arc::new(env));
         fold(&mut expr, &source_map, &mut context)?;
         Ok(Filter {
             expr,
             depth,
             context,
             dependencies,
+            reads,
             warnings,
         })
     }
@@ -102,12 +110,14 @@ impl Filter {
     }
 
     fn decide(&self, session: &Session, index: &Index, exchange: &Exchange) -> bool {
-        let mut state = EvalState::new(ExchangeFields {
+        let fields = ExchangeFields {
             session,
             index,
             exchange,
-        });
-        if let Some(is_match) = self.evaluate(&state, None) {
+        };
+        let mut state = EvalState::new(fields, &self.reads.body);
+        let may_decide = self.reads.has_index_values || !self.dependencies.decoded;
+        if may_decide && let Some(is_match) = self.evaluate(&state, None) {
             return is_match;
         }
         if !self.dependencies.decoded {

@@ -10,35 +10,53 @@ use cel::{
         value::{CowVal, Val},
     },
 };
-use serde_json::Value as Json;
 
-use super::{convert::to_cel, variables::EvalState};
+use super::{
+    convert::{project_to_cel, to_cel},
+    variables::EvalState,
+};
 use crate::{
-    model::ExchangeField,
-    query::body::{body_plan, decode_to_json, may_have},
+    model::{ExchangeField, body_value, embedded_values},
+    query::body::{body_plan, decode, may_have},
     schema::Direction,
+    tree::Tree,
 };
 
-/// The content of a message, decoded at most once.
-#[derive(Debug, Default)]
-pub(super) struct LazyContent(OnceLock<DecodedContent>);
-
+/// The content of a message. It is decoded, and each part converted, at most once.
 #[derive(Debug)]
-pub(super) struct DecodedContent {
-    pub(super) body: Box<dyn Val>,
-    pub(super) embedded: Box<dyn Val>,
+pub(super) struct LazyContent {
+    direction: Direction,
+    tree: OnceLock<Option<Tree>>,
+    body: OnceLock<Box<dyn Val>>,
+    embedded: OnceLock<Box<dyn Val>>,
 }
 
 impl LazyContent {
-    pub(super) fn decoded(&self, state: &EvalState<'_>, direction: Direction) -> &DecodedContent {
-        self.0.get_or_init(|| {
-            let mut line = decode_to_json(state.fields, direction).unwrap_or_default();
-            let mut take = |name, default| to_cel(line.remove(name).unwrap_or(default));
-            DecodedContent {
-                body: take("value", Json::Null),
-                embedded: take("embedded", Json::Array(Vec::new())),
-            }
+    pub(super) fn new(direction: Direction) -> LazyContent {
+        LazyContent {
+            direction,
+            tree: OnceLock::new(),
+            body: OnceLock::new(),
+            embedded: OnceLock::new(),
+        }
+    }
+
+    /// The fields of the body that the filter reads.
+    fn body(&self, state: &EvalState<'_>) -> &(dyn Val + 'static) {
+        let convert = || project_to_cel(self.tree(state).map(body_value), state.projection);
+        &**self.body.get_or_init(convert)
+    }
+
+    pub(super) fn embedded(&self, state: &EvalState<'_>) -> &(dyn Val + 'static) {
+        &**self.embedded.get_or_init(|| match self.tree(state) {
+            Some(tree) => to_cel(embedded_values(tree)),
+            None => to_cel(Vec::<()>::new()),
         })
+    }
+
+    fn tree(&self, state: &EvalState<'_>) -> Option<&Tree> {
+        let decode = || decode(state.fields, self.direction, state.projection);
+        self.tree.get_or_init(decode).as_ref()
     }
 }
 
@@ -80,7 +98,9 @@ impl Indexer for GroupVal<'_> {
                 return Err(ExecutionError::undeclared_reference("body"));
             }
             ("body", Some(direction)) => CowVal::owned(BodyVal { state, direction }),
-            ("embedded", Some(direction)) => CowVal::Borrowed(&*state.content(direction).embedded),
+            ("embedded", Some(direction)) => {
+                CowVal::Borrowed(state.content(direction).embedded(state))
+            }
             _ => return Err(ExecutionError::no_such_key(wanted)),
         })
     }
@@ -104,7 +124,7 @@ impl Indexer for BodyVal<'_> {
         if !may_have(body_plan(state.fields, direction), wanted) {
             return Err(missing());
         }
-        let body = &state.content(direction).body;
+        let body = state.content(direction).body(state);
         body.as_indexer().ok_or_else(missing)?.get(idx)
     }
 

@@ -14,7 +14,9 @@ use cel::{
 use super::{
     functions::{FUNCTIONS, Function, arithmetic_type, is_type_call, is_type_name},
     limits::MAX_WARNINGS,
-    lint::{field_missing_from_api, restricted_api, unknown_error, unknown_error_term},
+    lint::{
+        field_missing_from_api, record_field, restricted_api, unknown_error, unknown_error_term,
+    },
     source_map::SourceMap,
 };
 use crate::{
@@ -146,6 +148,9 @@ impl Checker<'_> {
             return Ok(Ty::Any);
         }
         let names = || self.variables.iter().map(|&(known, _)| known);
+        if let Some(message) = record_field(name) {
+            return self.fail(expr, message);
+        }
         if let Some(member) = member_of_column(name) {
             return self.fail(
                 expr,

@@ -10,11 +10,12 @@ use cel::{
 
 use super::{
     convert::to_cel,
-    objects::{BodyVal, DecodedContent, GroupVal, LazyContent},
+    objects::{BodyVal, GroupVal, LazyContent},
 };
 use crate::{
     model::{ExchangeField, ExchangeFields, FieldType, FieldValue, error_text, exchange_problems},
     schema::Direction,
+    session::Projection,
 };
 
 /// The evaluation state of one exchange.
@@ -23,27 +24,29 @@ pub(super) struct EvalState<'s> {
     pub(super) fields: ExchangeFields<'s>,
     /// Whether messages may be decoded. While false, values that need decoding are unknown.
     pub(super) decodes: bool,
+    /// The body fields that the filter reads.
+    pub(super) projection: &'s Projection,
     request: LazyContent,
     response: LazyContent,
 }
 
 impl<'s> EvalState<'s> {
-    pub(super) fn new(fields: ExchangeFields<'s>) -> EvalState<'s> {
+    pub(super) fn new(fields: ExchangeFields<'s>, projection: &'s Projection) -> EvalState<'s> {
         EvalState {
             fields,
             decodes: false,
-            request: LazyContent::default(),
-            response: LazyContent::default(),
+            projection,
+            request: LazyContent::new(Direction::Request),
+            response: LazyContent::new(Direction::Response),
         }
     }
 
-    /// The decoded content of the request or response.
-    pub(super) fn content(&self, direction: Direction) -> &DecodedContent {
-        let content = match direction {
+    /// The content of the request or response.
+    pub(super) fn content(&self, direction: Direction) -> &LazyContent {
+        match direction {
             Direction::Request => &self.request,
             Direction::Response => &self.response,
-        };
-        content.decoded(self, direction)
+        }
     }
 }
 
@@ -56,6 +59,10 @@ pub(super) struct Variables<'r> {
 
 impl VariableResolver for Variables<'_> {
     fn resolve<'b>(&'b self, name: &str) -> Option<CowVal<'b, 'b>> {
+        // The evaluator tries `a.b` as a variable before it selects `b` from `a`.
+        if name.starts_with("body.") || name.contains(".body") {
+            return None;
+        }
         let state = self.state;
         Some(match name {
             "error" => {
@@ -73,7 +80,7 @@ impl VariableResolver for Variables<'_> {
             }
             "embedded" if state.decodes => {
                 let direction = self.body?;
-                CowVal::Borrowed(&*state.content(direction).embedded)
+                CowVal::Borrowed(state.content(direction).embedded(state))
             }
             name => state.field(ExchangeField::named(name)?)?,
         })
