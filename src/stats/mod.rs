@@ -7,6 +7,7 @@
 //! Invariant: every exchange that the filter selects is in the total and counts at most once per
 //! row.
 
+mod attribution;
 mod compat;
 mod encrypted;
 mod failure;
@@ -22,6 +23,7 @@ mod time_buckets;
 mod transactions;
 mod usable;
 
+pub(crate) use attribution::Attribution;
 pub use compat::*;
 pub use encrypted::{Encrypted, encrypted};
 pub use failure::Failure;
@@ -33,6 +35,7 @@ pub use latency::{Latencies, MAX_EXACT_LATENCIES, Quantiles};
 pub(crate) use segment::partition_stats;
 pub use segment::{CodecShare, SegmentStats, segment_stats};
 pub use software::{Software, software};
+pub(crate) use table::{Attributions, Report, report};
 pub use table::{By, Key, Row, Sort, Stats, Table, stats};
 pub use tally::{Tally, is_unanswered};
 pub use transactions::{

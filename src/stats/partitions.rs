@@ -4,6 +4,7 @@ use std::collections::HashMap;
 
 use uuid::Uuid;
 
+use super::attribution::Part;
 use crate::{
     event::{Descend, Node, Problem, Role, Shape, Sink, Value},
     explain::{self, Cluster},
@@ -48,6 +49,17 @@ pub(super) struct PartitionCounts {
     /// Size of its batches on the wire, without decompression.
     pub(super) record_bytes: u64,
     pub(super) has_error: bool,
+}
+
+impl PartitionCounts {
+    /// Adds these counts to a row's part of the exchange.
+    pub(super) fn add_to(self, part: &mut Part) {
+        part.n_records += self.records;
+        if self.has_error {
+            part.n_failed += self.records;
+            part.has_error = true;
+        }
+    }
 }
 
 /// Collects the counts for each partition in the request and the response.

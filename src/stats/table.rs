@@ -7,7 +7,8 @@ use std::{
 
 use super::{
     ExchangeFilter, Software, Tally,
-    partitions::{count_by_partition, names_partitions},
+    attribution::{Attribution, Part},
+    partitions::{Partition, count_by_partition, names_partitions},
     software,
     tally::{Records, has_error},
     time_buckets::Buckets,
@@ -138,6 +139,15 @@ pub struct Stats {
     pub tables: Vec<Table>,
 }
 
+/// Statistics with the attribution of each topic and partition row.
+#[derive(Clone, Debug)]
+pub(crate) struct Report {
+    pub(crate) stats: Stats,
+    pub(crate) attributions: Attributions,
+}
+
+pub(crate) type Attributions = HashMap<Key, Attribution>;
+
 /// Aggregates the exchanges that `keep` selects into one table for each dimension in `by`. The time
 /// table has at most `max_buckets` rows.
 pub fn stats(
@@ -148,6 +158,18 @@ pub fn stats(
     sort: Sort,
     max_buckets: usize,
 ) -> Stats {
+    report(session, index, keep, by, sort, max_buckets).stats
+}
+
+/// Like [`stats`], with the attribution of topic and partition rows.
+pub(crate) fn report(
+    session: &Session,
+    index: &Index,
+    keep: ExchangeFilter<'_>,
+    by: &[By],
+    sort: Sort,
+    max_buckets: usize,
+) -> Report {
     let mut total = Tally::default();
     let mut span: Option<(i64, i64)> = None;
     let mut connections = vec![false; index.connections().len()];
@@ -166,19 +188,24 @@ pub fn stats(
         index,
         keep,
     };
+    let mut attributions = Attributions::new();
     let tables = by.iter().map(|&by| {
         let buckets = span.map(|(first, last)| Buckets::covering(first, last, max_buckets));
-        let mut table = builder.table(by, buckets);
+        let mut table = builder.table(by, buckets, &mut attributions);
         if by != By::Time {
             sort_rows(&mut table.rows, sort);
         }
         table
     });
-    Stats {
+    let stats = Stats {
         tables: tables.collect(),
         total,
         span,
         n_connections: connections.into_iter().filter(|seen| *seen).count(),
+    };
+    Report {
+        stats,
+        attributions,
     }
 }
 
@@ -208,12 +235,12 @@ struct TableBuilder<'s> {
 }
 
 impl TableBuilder<'_> {
-    fn table(&self, by: By, buckets: Option<Buckets>) -> Table {
+    fn table(&self, by: By, buckets: Option<Buckets>, attributions: &mut Attributions) -> Table {
         let rows = match by {
             By::Api => self.api(),
             By::Client => self.client(),
-            By::Topic => self.topic(),
-            By::Partition => self.partition(),
+            By::Topic => self.topic(attributions),
+            By::Partition => self.partition(attributions),
             By::Connection => self.connection(),
             By::Server => self.server(),
             By::Error => self.error(),
@@ -280,46 +307,52 @@ impl TableBuilder<'_> {
         rows.collect()
     }
 
-    /// An exchange counts towards each of its topics. With several topics, the messages are decoded
-    /// to attribute records and errors.
-    fn topic(&self) -> Vec<Row> {
+    /// An exchange counts towards each of its topics. The messages are decoded only if the index
+    /// cannot tell which topic has the records and errors, or which records failed.
+    fn topic(&self, attributions: &mut Attributions) -> Vec<Row> {
         let cluster = self.session.cluster();
-        let mut by_key: HashMap<&str, Tally> = HashMap::new();
+        let mut by_key: HashMap<&str, AttributedRow> = HashMap::new();
         for exchange in self.exchanges() {
             let topics: Vec<&str> = self.index.topics(&exchange).collect();
-            let has_error = has_error(self.index, &exchange);
+            let whole = Part {
+                n_records: exchange.records.into(),
+                n_failed: 0,
+                has_error: has_error(self.index, &exchange),
+            };
             let is_split = exchange
                 .api
                 .is_some_and(|(key, _)| names_partitions(ApiKey(key)));
-            if topics.len() < 2 || !is_split || (exchange.records == 0 && !has_error) {
-                for topic in topics {
-                    let tally = by_key.entry(topic).or_default();
-                    tally.add_part(&exchange, Records::of(&exchange), has_error);
-                }
-                continue;
-            }
-            let mut parts: HashMap<&str, (u64, bool)> =
-                topics.iter().map(|&topic| (topic, (0, false))).collect();
-            for ((topic, _), counts) in count_by_partition(self.session, &cluster, &exchange) {
-                if let Some((records, has_error)) = parts.get_mut(topic.as_ref()) {
-                    *records += counts.records;
-                    *has_error |= counts.has_error;
+            let needs_decoding = match topics.len() {
+                ..2 => whole.has_error && Records::of(&exchange).produced > 0,
+                _ => is_split && (whole.has_error || whole.n_records > 0),
+            };
+            let mut parts: HashMap<Box<str>, Part> = HashMap::new();
+            if needs_decoding {
+                for ((topic, _), counts) in count_by_partition(self.session, &cluster, &exchange) {
+                    counts.add_to(parts.entry(topic).or_default());
                 }
             }
-            for (topic, (records, has_error)) in parts {
-                let records = Records::counted(&exchange, records);
-                let tally = by_key.entry(topic).or_default();
-                tally.add_part(&exchange, records, has_error);
+            for &topic in &topics {
+                let decoded = parts.get(topic).copied().unwrap_or_default();
+                let part = match needs_decoding && topics.len() > 1 {
+                    true => decoded,
+                    false => Part {
+                        n_failed: decoded.n_failed,
+                        ..whole
+                    },
+                };
+                let row = by_key.entry(topic).or_default();
+                row.add(&exchange, part, topics.len());
             }
         }
         let rows = by_key.into_iter();
-        rows.map(|(topic, tally)| row(Key::Topic(topic.into()), tally))
+        rows.map(|(topic, row)| row.finish(Key::Topic(topic.into()), attributions))
             .collect()
     }
 
-    fn partition(&self) -> Vec<Row> {
+    fn partition(&self, attributions: &mut Attributions) -> Vec<Row> {
         let cluster = self.session.cluster();
-        let mut by_key: HashMap<(Box<str>, i32), (Tally, u64)> = HashMap::new();
+        let mut by_key: HashMap<Partition, AttributedRow> = HashMap::new();
         for exchange in self.exchanges() {
             let Some((key, _)) = exchange.api else {
                 continue;
@@ -327,19 +360,19 @@ impl TableBuilder<'_> {
             if !names_partitions(ApiKey(key)) {
                 continue;
             }
-            for (partition, counts) in count_by_partition(self.session, &cluster, &exchange) {
-                let (tally, bytes) = by_key.entry(partition).or_default();
-                let records = Records::counted(&exchange, counts.records);
-                tally.add_part(&exchange, records, counts.has_error);
-                *bytes += counts.record_bytes;
+            let partitions = count_by_partition(self.session, &cluster, &exchange);
+            let n_rows = partitions.len();
+            for (partition, counts) in partitions {
+                let mut part = Part::default();
+                counts.add_to(&mut part);
+                let row = by_key.entry(partition).or_default();
+                row.add(&exchange, part, n_rows);
+                row.record_bytes += counts.record_bytes;
             }
         }
         let rows = by_key.into_iter();
-        rows.map(|((topic, partition), (tally, record_bytes))| Row {
-            record_bytes,
-            ..row(Key::Partition(topic, partition), tally)
-        })
-        .collect()
+        rows.map(|((topic, idx), row)| row.finish(Key::Partition(topic, idx), attributions))
+            .collect()
     }
 
     fn connection(&self) -> Vec<Row> {
@@ -405,6 +438,31 @@ impl TableBuilder<'_> {
             .zip(tallies)
             .map(|(start, tally)| row(Key::Time(start), tally))
             .collect()
+    }
+}
+
+/// A topic or partition row under construction.
+#[derive(Default)]
+struct AttributedRow {
+    tally: Tally,
+    attribution: Attribution,
+    record_bytes: u64,
+}
+
+impl AttributedRow {
+    /// Adds this row's part of an exchange that counts towards `n_rows` rows.
+    fn add(&mut self, exchange: &Exchange, part: Part, n_rows: usize) {
+        let records = Records::counted(exchange, part.n_records);
+        self.tally.add_part(exchange, records, part.has_error);
+        self.attribution.add(exchange, part, n_rows);
+    }
+
+    fn finish(self, key: Key, attributions: &mut Attributions) -> Row {
+        attributions.insert(key.clone(), self.attribution);
+        Row {
+            record_bytes: self.record_bytes,
+            ..row(key, self.tally)
+        }
     }
 }
 

@@ -277,3 +277,55 @@ fn text_output_honours_top_and_escapes_control_characters() {
     let none = kafscope(&["stats", "-"], Traffic::new().file());
     assert_eq!((none.status, none.stdout.as_str()), (1, ""));
 }
+
+#[test]
+fn topic_rows_mark_shared_exchanges_and_accepted_records() {
+    let partition = |index: i32, n_records: usize| {
+        let records = vec![json!({"value": "76"}); n_records];
+        json!({"Index": index, "Records": [{"records": records}]})
+    };
+    let request = json!({"Acks": -1, "TopicData": [
+        {"Name": "busy", "PartitionData": [partition(0, 2), partition(1, 3)]}]});
+    let response = json!({"Responses": [{"Name": "busy", "PartitionResponses": [
+        {"Index": 0, "ErrorCode": 0}, {"Index": 1, "ErrorCode": 6}]}]});
+    let topics = json!({"Topics": [{"Name": "busy"}, {"Name": "idle"}]});
+    let mut traffic = Traffic::new();
+    for (api, request, response) in [
+        ("Produce", &request, &response),
+        ("Metadata", &topics, &topics),
+    ] {
+        let pending = traffic.ask(1, "c", (api, 9), request);
+        traffic.answer(&pending, response);
+    }
+    traffic.ask(1, "c", ("Produce", 9), &request);
+
+    let rows = traffic.json(&["stats", "--by", "topic,partition"]);
+    let counts = |row: &Json| {
+        [
+            "exchanges",
+            "shared_exchanges",
+            "records_produced",
+            "records_accepted",
+            "records_failed",
+        ]
+        .map(|name| row[name].as_u64().unwrap())
+    };
+    let found: Vec<_> = rows[1..].iter().map(counts).collect();
+    let (busy, idle) = ([3, 1, 10, 2, 3], [1, 1, 0, 0, 0]);
+    assert_eq!(found, [busy, idle, [2, 2, 4, 2, 0], [2, 2, 6, 0, 3]]);
+    let size = |name: &str| rows[2][name].as_u64().unwrap();
+    assert_eq!(
+        size("shared_bytes"),
+        size("request_bytes") + size("response_bytes")
+    );
+
+    let text = traffic.run(&["stats", "--by", "topic"]).stdout;
+    assert!(
+        text.contains("exchanges  shared") && text.contains("produced  accepted"),
+        "{text}"
+    );
+    assert!(
+        text.contains("shared: exchanges with several topics"),
+        "{text}"
+    );
+}

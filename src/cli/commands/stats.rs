@@ -15,13 +15,14 @@ use crate::{
             screen, segment_input,
         },
     },
+    query::Matches,
     render::{
-        LineWidth, RowLimit, encrypted_json, encrypted_text, group_json, group_text, row_json,
-        stats_text, total_json, transactions_json, transactions_text,
+        LineWidth, RowLimit, attributed_text, encrypted_json, encrypted_text, group_json,
+        group_text, report_json, transactions_json, transactions_text,
     },
     session::{Exchange, Index, Session},
     stats::{
-        By, Encrypted, ExchangeFilter, Group, Sort, Transactions, encrypted, groups, stats,
+        By, Encrypted, ExchangeFilter, Group, Sort, Transactions, encrypted, groups, report,
         timeline_caveat, transactions,
     },
 };
@@ -71,10 +72,8 @@ pub(super) fn run(args: &StatsArgs, output: &mut Output) -> anyhow::Result<Outco
         }
         return Ok(Outcome::Failure);
     }
-    let keep = |exchange: &Exchange| {
-        let filter = filter.as_ref();
-        filter.is_none_or(|filter| filter.matches(&session, &index, exchange))
-    };
+    let matches = Matches::new(filter.as_ref(), &session, &index);
+    let keep = |exchange: &Exchange| matches.contains(exchange);
     if filter.is_some() && !index.exchanges().any(|exchange| keep(&exchange)) {
         note_no_match(index.len(), output);
         return Ok(Outcome::Failure);
@@ -152,13 +151,10 @@ fn print_tables(
 ) -> anyhow::Result<()> {
     let sort = sort(args.sort.unwrap_or(StatsSort::Exchanges));
     let buckets = args.buckets.unwrap_or(DEFAULT_BUCKETS);
-    let stats = stats(session, index, keep, by, sort, buckets);
+    let report = report(session, index, keep, by, sort, buckets);
     if args.json {
-        output.json(&total_json(&stats))?;
-        for table in &stats.tables {
-            for row in &table.rows {
-                output.json(&row_json(table, row))?;
-            }
+        for line in report_json(&report) {
+            output.json(&line)?;
         }
         return print_encrypted(args, &encrypted(index), output);
     }
@@ -167,7 +163,18 @@ fn print_tables(
         (LineWidth::Bound(columns), true) => LineWidth::Free(columns),
         (width, _) => width,
     };
-    output.stream(|out| stats_text(out, &stats, palette, marks, extent(args), width))?;
+    let (stats, attributions) = (&report.stats, &report.attributions);
+    output.stream(|out| {
+        attributed_text(
+            out,
+            stats,
+            attributions,
+            palette,
+            marks,
+            extent(args),
+            width,
+        )
+    })?;
     let encrypted = encrypted(index);
     if !encrypted.is_empty() {
         output.line("")?;

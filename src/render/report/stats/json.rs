@@ -6,8 +6,28 @@ use super::{ms, rfc3339};
 use crate::{
     explain::ErrorCode,
     schema::ApiKey,
-    stats::{Key, Latencies, Row, Software, Stats, Table, Tally},
+    stats::{Key, Latencies, Report, Row, Software, Stats, Table, Tally},
 };
+
+/// The JSON lines of a report: the totals, then the rows of each table.
+pub(crate) fn report_json(report: &Report) -> impl Iterator<Item = Json> {
+    let tables = report.stats.tables.iter();
+    let rows = tables.flat_map(|table| table.rows.iter().map(move |row| (table, row)));
+    let rows = rows.map(|(table, row)| {
+        let mut line = row_json(table, row);
+        if let (Json::Object(line), Some(of)) = (&mut line, report.attributions.get(&row.key)) {
+            let members = [
+                ("shared_exchanges", of.shared_exchanges),
+                ("shared_bytes", of.shared_bytes),
+                ("records_accepted", of.accepted),
+                ("records_failed", of.failed),
+            ];
+            line.extend(members.map(|(name, n)| (name.to_owned(), n.into())));
+        }
+        line
+    });
+    std::iter::once(total_json(&report.stats)).chain(rows)
+}
 
 /// The JSON line with the totals over all exchanges.
 pub fn total_json(stats: &Stats) -> Json {

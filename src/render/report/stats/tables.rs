@@ -13,7 +13,9 @@ use crate::{
     model::escape_str,
     render::text::{Palette, latency_text, wrap},
     schema::ApiKey,
-    stats::{By, Key, MAX_EXACT_LATENCIES, Row, Software, Stats, Table, Tally},
+    stats::{
+        Attribution, Attributions, By, Key, MAX_EXACT_LATENCIES, Row, Software, Stats, Table, Tally,
+    },
 };
 
 /// How many rows of a table are shown.
@@ -50,10 +52,40 @@ pub fn stats_text(
     row_limit: RowLimit,
     line_width: LineWidth,
 ) -> fmt::Result {
+    let attributions = &Attributions::new();
+    attributed_text(
+        out,
+        stats,
+        attributions,
+        palette,
+        glyphs,
+        row_limit,
+        line_width,
+    )
+}
+
+/// Like [`stats_text`], with columns for shared exchanges and accepted records.
+pub(crate) fn attributed_text(
+    out: &mut impl Write,
+    stats: &Stats,
+    attributions: &Attributions,
+    palette: Palette,
+    glyphs: Glyphs,
+    row_limit: RowLimit,
+    line_width: LineWidth,
+) -> fmt::Result {
     total_text(out, stats, line_width)?;
     for table in stats.tables.iter().filter(|table| !table.rows.is_empty()) {
         writeln!(out)?;
-        table_text(out, table, palette, glyphs, row_limit, line_width)?;
+        table_text(
+            out,
+            table,
+            attributions,
+            palette,
+            glyphs,
+            row_limit,
+            line_width,
+        )?;
     }
     Ok(())
 }
@@ -66,13 +98,34 @@ pub fn stats_lines(
     row_limit: RowLimit,
     line_width: LineWidth,
 ) -> Vec<StatsLine<'_>> {
+    let attributions = &Attributions::new();
+    attributed_lines(stats, attributions, palette, glyphs, row_limit, line_width)
+}
+
+/// The lines of [`attributed_text`], each linked to its table row.
+pub(crate) fn attributed_lines<'s>(
+    stats: &'s Stats,
+    attributions: &Attributions,
+    palette: Palette,
+    glyphs: Glyphs,
+    row_limit: RowLimit,
+    line_width: LineWidth,
+) -> Vec<StatsLine<'s>> {
     let mut text = String::new();
     // Writing to memory cannot fail.
     let _ = total_text(&mut text, stats, line_width);
     let mut lines: Vec<StatsLine<'_>> = plain_lines(&text).collect();
     for table in stats.tables.iter().filter(|table| !table.rows.is_empty()) {
         let mut text = String::from("\n");
-        let _ = table_text(&mut text, table, palette, glyphs, row_limit, line_width);
+        let _ = table_text(
+            &mut text,
+            table,
+            attributions,
+            palette,
+            glyphs,
+            row_limit,
+            line_width,
+        );
         let rows = table.rows.iter().take(shown(table, row_limit));
         let subjects = std::iter::repeat_n(None, 1 + header_lines(table.by))
             .chain(rows.map(|row| Some((table, row))))
@@ -148,6 +201,7 @@ fn total_text(out: &mut impl Write, stats: &Stats, line_width: LineWidth) -> fmt
 fn table_text(
     out: &mut impl Write,
     table: &Table,
+    attributions: &Attributions,
     palette: Palette,
     glyphs: Glyphs,
     row_limit: RowLimit,
@@ -160,13 +214,29 @@ fn table_text(
     }
     writeln!(out, "{bold}{}{bold:#}", title(table.by))?;
     let shown = shown(table, row_limit);
-    rows(table.by, table.rows.iter().take(shown))
+    let visible = table.rows.iter().take(shown);
+    let visible = visible.map(|row| (row, attributions.get(&row.key)));
+    rows(table.by, visible.clone())
         .within(line_width, DROPPABLE_COLUMNS)
         .write(out, palette)?;
-    match table.rows.len() - shown {
-        0 => Ok(()),
-        more => writeln!(out, "  {}", glyphs.and_more(more)),
+    if shown < table.rows.len() {
+        writeln!(out, "  {}", glyphs.and_more(table.rows.len() - shown))?;
     }
+    if visible
+        .filter_map(|(_, of)| of)
+        .any(|of| of.shared_exchanges > 0)
+    {
+        let (dim, subject) = (palette.dim(), title(table.by));
+        let note = format!("shared: exchanges with several {subject}, counted in full for each");
+        let lines = match line_width {
+            LineWidth::Bound(columns) => wrap(&note, columns.saturating_sub(2)),
+            LineWidth::Free(_) => vec![note],
+        };
+        for line in lines {
+            writeln!(out, "  {dim}{line}{dim:#}")?;
+        }
+    }
+    Ok(())
 }
 
 fn summary(stats: &Stats) -> String {
@@ -240,6 +310,7 @@ fn subject(by: By) -> Vec<(&'static str, Align)> {
 /// Columns to drop, in this order, when a table does not fit.
 const DROPPABLE_COLUMNS: &[&str] = &[
     "record B",
+    "accepted",
     "produced",
     "fetched",
     "p90",
@@ -251,11 +322,13 @@ const DROPPABLE_COLUMNS: &[&str] = &[
 ];
 
 /// The numeric columns. Those that do not apply to a table are empty and so omitted.
-const METRIC_COLUMNS: [&str; 13] = [
+const METRIC_COLUMNS: [&str; 15] = [
     "exchanges",
+    "shared",
     "request B",
     "response B",
     "produced",
+    "accepted",
     "fetched",
     "record B",
     "p50",
@@ -267,16 +340,16 @@ const METRIC_COLUMNS: [&str; 13] = [
     "malformed",
 ];
 
-fn rows<'r>(by: By, table: impl Iterator<Item = &'r Row>) -> TextTable {
+fn rows<'r>(by: By, table: impl Iterator<Item = (&'r Row, Option<&'r Attribution>)>) -> TextTable {
     let mut head = subject(by);
     head.extend(METRIC_COLUMNS.map(|name| (name, Align::Right)));
     if by == By::Error {
         head.push(("first", Align::Right));
     }
     let mut rows = TextTable::new(head);
-    for row in table {
+    for (row, attribution) in table {
         let mut cells = key_cells(row);
-        cells.extend(metric_cells(by, row));
+        cells.extend(metric_cells(by, row, attribution));
         if by == By::Error {
             cells.push(row.tally.first.to_string());
         }
@@ -338,7 +411,11 @@ fn software_text(software: Option<&Software>) -> String {
     })
 }
 
-fn metric_cells(by: By, row: &Row) -> [String; METRIC_COLUMNS.len()] {
+fn metric_cells(
+    by: By,
+    row: &Row,
+    attribution: Option<&Attribution>,
+) -> [String; METRIC_COLUMNS.len()] {
     let tally = &row.tally;
     // In the table of errors this would only repeat the exchange count.
     let errors = match by {
@@ -348,9 +425,13 @@ fn metric_cells(by: By, row: &Row) -> [String; METRIC_COLUMNS.len()] {
     let [p50, p90, p99, max] = quantiles(tally);
     [
         tally.exchanges.to_string(),
+        count(attribution.map_or(0, |of| of.shared_exchanges)),
         bytes(tally.request_bytes),
         bytes(tally.response_bytes),
         count(tally.produced),
+        attribution
+            .filter(|_| tally.produced > 0)
+            .map_or(String::new(), |of| of.accepted.to_string()),
         count(tally.fetched),
         match row.record_bytes {
             0 => String::new(),
