@@ -27,10 +27,23 @@ pub(in crate::cli) fn write_in_order<S, B: Send>(
     new_state: impl Fn() -> S + Sync,
     new_buffer: impl Fn() -> B,
     fill: impl Fn(&mut S, usize, &mut B) + Sync,
+    write: impl FnMut(&mut B) -> io::Result<()>,
+) -> io::Result<()> {
+    write_in_order_on(MAX_THREADS, n_chunks, new_state, new_buffer, fill, write)
+}
+
+/// Like [`write_in_order`] with up to `max_threads` threads, for chunks that take much longer to
+/// fill than to write.
+pub(in crate::cli) fn write_in_order_on<S, B: Send>(
+    max_threads: usize,
+    n_chunks: usize,
+    new_state: impl Fn() -> S + Sync,
+    new_buffer: impl Fn() -> B,
+    fill: impl Fn(&mut S, usize, &mut B) + Sync,
     mut write: impl FnMut(&mut B) -> io::Result<()>,
 ) -> io::Result<()> {
     let n_threads = thread::available_parallelism().map_or(1, NonZero::get);
-    let n_threads = n_threads.min(MAX_THREADS).min(n_chunks);
+    let n_threads = n_threads.min(max_threads).min(n_chunks);
     let (sender, queue) = mpsc::channel::<Job<B>>();
     let queue = Mutex::new(queue);
     let run = |state: &mut S, mut job: Job<B>| {

@@ -1,0 +1,87 @@
+//! `show`: prints exchanges as annotated trees and hex grids.
+
+mod printer;
+
+use std::{ops::RangeInclusive, path::PathBuf};
+
+use anyhow::anyhow;
+
+use self::printer::Printer;
+use super::{index_file, segment};
+use crate::cli::{
+    Outcome,
+    args::{
+        ShowArgs,
+        exchange_numbers::{self, ALL, NumberPolicy},
+    },
+    support::{
+        filter::{note_no_match, parse_filter, warn_unresolved},
+        index_input, indexing,
+        output::Output,
+        screen, segment_input,
+    },
+};
+
+pub(super) fn run(args: &ShowArgs, output: &mut Output) -> anyhow::Result<Outcome> {
+    let filter = parse_filter(&args.filter, output)?;
+    let (inputs, numbers) =
+        exchange_numbers::split(&args.inputs_and_numbers, NumberPolicy::Optional)?;
+    if let Some((path, file)) = index_input::detect(&inputs, &args.exchange_options)? {
+        return index_file::show(args, path, &file, &numbers, output);
+    }
+    let (inputs, numbers) = args.split()?;
+    let options = &args.exchange_options;
+    if let Some(logs) = segment_input::detect(&inputs, &args.topic, options, &[], output)? {
+        return segment::show(args, &logs, &numbers, output);
+    }
+    let session = indexing::index_up_to(&inputs, &args.port, &args.auxiliary, &numbers, output)?;
+    let len = session.index().len();
+    if len == 0 {
+        output.note(&session.explain_no_exchanges());
+        return Ok(Outcome::Failure);
+    }
+    let mut outcome = Outcome::Success;
+    let mut n_shown = 0;
+    let printer = Printer {
+        args,
+        session: &session,
+        filter: filter.as_ref(),
+        palette: output.palette(),
+        truncation: screen::truncation(args.wide),
+    };
+    for range in numbers {
+        if let Some(missing) = exchange_numbers::out_of_range(&range, len) {
+            output.note(&missing);
+            outcome = Outcome::Failure;
+        }
+        n_shown += printer.print_range(*range.start()..len.min(*range.end()) + 1, output)?;
+    }
+    warn_unresolved(filter.as_ref(), &session, output);
+    if n_shown == 0 && filter.is_some() && outcome == Outcome::Success {
+        note_no_match(len, output);
+        outcome = Outcome::Failure;
+    }
+    Ok(outcome)
+}
+
+impl ShowArgs {
+    /// Splits the arguments into inputs and exchange numbers. With a filter and no numbers, all
+    /// exchanges are selected.
+    fn split(&self) -> anyhow::Result<(Vec<PathBuf>, Vec<RangeInclusive<usize>>)> {
+        let has_filter = self.filter.filter.is_some();
+        let needed = match has_filter {
+            true => NumberPolicy::Optional,
+            false => NumberPolicy::Required,
+        };
+        let (inputs, mut ranges) = exchange_numbers::split(&self.inputs_and_numbers, needed)?;
+        if inputs.is_empty() || (ranges.is_empty() && !has_filter) {
+            return Err(anyhow!(
+                "show requires a capture and exchange numbers, e.g. `show capture.pcap 3 7`"
+            ));
+        }
+        if ranges.is_empty() {
+            ranges.push(ALL);
+        }
+        Ok((inputs, ranges))
+    }
+}

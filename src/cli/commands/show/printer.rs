@@ -1,0 +1,232 @@
+//! Filters, decodes and formats exchanges on all cores, and prints them in order.
+
+use std::{
+    fmt::Write as _,
+    io::{self, Write},
+    ops::Range,
+};
+
+use crate::{
+    cli::{
+        args::ShowArgs,
+        support::{
+            output::{Output, stream},
+            parallel::write_in_order_on,
+        },
+    },
+    model::{DecodedAs, JsonLine, Truncation, escape_str},
+    query::Filter,
+    render::{ExchangeRow, Palette, message, provenance, write_json},
+    schema::{Catalogue, Direction},
+    session::{DecodedMessage, Exchange, Index, Session},
+    tree::Secrecy,
+};
+
+/// Message bytes per parallel job, about a millisecond of work.
+const CHUNK_MESSAGE_BYTES: u64 = 32 << 10;
+
+/// The most text that a job buffers. A small compressed message can expand without bound.
+const MAX_CHUNK_TEXT_LEN: usize = 4 << 20;
+
+/// Decoding takes about this many times as long as writing the result.
+const MAX_THREADS: usize = 16;
+
+/// Prints the exchanges that match the filter, in the format that the arguments select.
+pub(super) struct Printer<'a> {
+    pub(super) args: &'a ShowArgs,
+    pub(super) session: &'a Session,
+    pub(super) filter: Option<&'a Filter>,
+    pub(super) palette: Palette,
+    pub(super) truncation: Truncation,
+}
+
+/// The result of a job.
+#[derive(Default)]
+struct Chunk {
+    text: BoundedText,
+    n_shown: usize,
+    /// The exchanges that did not fit in `text`. The writing thread streams them.
+    rest: Range<usize>,
+}
+
+impl Printer<'_> {
+    /// Prints the matching exchanges among `numbers`, and returns how many there were.
+    pub(super) fn print_range(
+        &self,
+        numbers: Range<usize>,
+        output: &mut Output,
+    ) -> io::Result<usize> {
+        let index = self.session.index();
+        let index = &*index;
+        let jobs = split(index, numbers);
+        let mut n_shown = 0;
+        let fill = |(): &mut (), idx: usize, chunk: &mut Chunk| {
+            self.fill(index, jobs.get(idx).cloned().unwrap_or_default(), chunk);
+        };
+        let write = |chunk: &mut Chunk| {
+            output.raw().write_all(&chunk.text.0)?;
+            n_shown += chunk.n_shown;
+            for exchange in self.matching(index, chunk.rest.clone()) {
+                self.exchange(output.raw(), index, &exchange)?;
+                n_shown += 1;
+            }
+            Ok(())
+        };
+        write_in_order_on(MAX_THREADS, jobs.len(), || (), Chunk::default, fill, write)?;
+        Ok(n_shown)
+    }
+
+    fn fill(&self, index: &Index, numbers: Range<usize>, chunk: &mut Chunk) {
+        chunk.text.0.clear();
+        (chunk.n_shown, chunk.rest) = (0, 0..0);
+        for exchange in self.matching(index, numbers.clone()) {
+            let len = chunk.text.0.len();
+            let may_fit = n_bytes(&exchange) < MAX_CHUNK_TEXT_LEN as u64 / 2;
+            if !may_fit || self.exchange(&mut chunk.text, index, &exchange).is_err() {
+                chunk.text.0.truncate(len);
+                chunk.rest = exchange.n as usize..numbers.end;
+                return;
+            }
+            chunk.n_shown += 1;
+        }
+    }
+
+    fn matching(&self, index: &Index, numbers: Range<usize>) -> impl Iterator<Item = Exchange> {
+        let exchanges = numbers.filter_map(move |n| index.exchange(n));
+        exchanges.filter(move |exchange| {
+            self.filter
+                .is_none_or(|filter| filter.matches(self.session, index, exchange))
+        })
+    }
+
+    fn exchange(&self, out: &mut impl Write, index: &Index, exchange: &Exchange) -> io::Result<()> {
+        let args = self.args;
+        if !args.json {
+            let row = ExchangeRow::new(index, exchange);
+            let title = self.palette.title();
+            writeln!(out, "{title}{}{title:#}", row.title())?;
+            self.hosts(out, index, exchange)?;
+        }
+        for direction in [Direction::Request, Direction::Response] {
+            let is_wanted = match direction {
+                Direction::Request => !args.response,
+                Direction::Response => !args.request,
+            };
+            if !is_wanted {
+                continue;
+            }
+            let catalogue = Catalogue::current();
+            match self.session.open_message(catalogue, exchange, direction) {
+                Some(mut opened) => {
+                    if args.show_secrets {
+                        opened.tree.set_secrecy(Secrecy::Show);
+                    }
+                    match args.json {
+                        true => self.message_json(out, &opened)?,
+                        false => self.message_text(out, &opened)?,
+                    }
+                }
+                None if args.json => {}
+                None => writeln!(
+                    out,
+                    "\nthe capture contains no {}{}",
+                    direction.name(),
+                    match (direction, exchange.answered) {
+                        (Direction::Response, false) => " (none is expected)",
+                        _ => "",
+                    }
+                )?,
+            }
+        }
+        if !args.json {
+            writeln!(out)?;
+        }
+        Ok(())
+    }
+
+    /// Writes the host names that the capture records for the two endpoints.
+    fn hosts(&self, out: &mut impl Write, index: &Index, exchange: &Exchange) -> io::Result<()> {
+        let Some(connection) = index.connection(exchange.connection) else {
+            return Ok(());
+        };
+        let mut addresses = vec![connection.client.addr, connection.server.addr];
+        addresses.dedup();
+        for address in addresses {
+            if let Some(name) = self.session.capture().host(address) {
+                writeln!(out, "{address} is {}", escape_str(&name))?;
+            }
+        }
+        Ok(())
+    }
+
+    fn message_json(&self, out: &mut impl Write, opened: &DecodedMessage) -> io::Result<()> {
+        let head = match &opened.decoded {
+            Some(decoded) => DecodedAs::Message(decoded),
+            None => DecodedAs::SaslToken,
+        };
+        let provenance = || provenance::json(self.session, &opened.gathered);
+        let line = JsonLine {
+            provenance: self.args.provenance.then(provenance),
+            comments: provenance::comments_json(self.session, &opened.gathered),
+            shows_tree: self.args.tree,
+            ..JsonLine::new(&opened.tree, &head)
+        };
+        write_json(&mut *out, &line)?;
+        out.write_all(b"\n")
+    }
+
+    fn message_text(&self, out: &mut impl Write, opened: &DecodedMessage) -> io::Result<()> {
+        let (tree, parts) = (&opened.tree, self.args.only.into());
+        let written = stream(out, |out| {
+            out.write_char('\n')?;
+            message(out, tree, parts, self.truncation, self.palette, |_| None)?;
+            if self.args.provenance {
+                provenance::text(out, self.session, &opened.gathered)?;
+            }
+            Ok(())
+        });
+        written.map_err(|error| error.downcast().unwrap_or_else(io::Error::other))
+    }
+}
+
+/// Splits `numbers` into jobs with about the same number of message bytes.
+fn split(index: &Index, numbers: Range<usize>) -> Vec<Range<usize>> {
+    let mut jobs = Vec::new();
+    let (mut start, mut total) = (numbers.start, 0);
+    for n in numbers.clone() {
+        total += index.exchange(n).as_ref().map_or(0, n_bytes);
+        if total >= CHUNK_MESSAGE_BYTES || n + 1 == numbers.end {
+            jobs.push(start..n + 1);
+            (start, total) = (n + 1, 0);
+        }
+    }
+    jobs
+}
+
+fn n_bytes(exchange: &Exchange) -> u64 {
+    let messages = exchange.request.iter().chain(&exchange.response);
+    messages.map(|message| u64::from(message.size)).sum()
+}
+
+/// A buffer that fails instead of growing beyond [`MAX_CHUNK_TEXT_LEN`].
+#[derive(Default)]
+struct BoundedText(Vec<u8>);
+
+impl Write for BoundedText {
+    #[inline]
+    fn write_all(&mut self, bytes: &[u8]) -> io::Result<()> {
+        if self.0.len() + bytes.len() > MAX_CHUNK_TEXT_LEN {
+            return Err(io::ErrorKind::StorageFull.into());
+        }
+        self.0.extend_from_slice(bytes);
+        Ok(())
+    }
+
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        self.write_all(bytes).map(|()| bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}
