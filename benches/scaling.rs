@@ -13,6 +13,7 @@
     unreachable_pub
 )]
 
+#[allow(dead_code, reason = "shared with other benchmarks")]
 #[path = "traffic/command.rs"]
 mod command;
 mod traffic;
@@ -26,7 +27,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use command::{least_and_median, measure, time};
+use command::{kafscope, least_and_median, measure, time};
 use traffic::Workload;
 
 /// Sizes in megabytes.
@@ -45,8 +46,6 @@ fn n_runs(megabytes: u64) -> u32 {
         10
     }
 }
-
-const KAFSCOPE: &str = env!("CARGO_BIN_EXE_kafscope");
 
 /// Captures up to this size are kept for the next run.
 const MAX_CACHED_MEGABYTES: u64 = 1_000;
@@ -80,7 +79,7 @@ fn main() {
             let median =
                 |idx: usize| least_and_median(rounds.iter().map(|round| round[nth][idx]))[1];
             let [list, show, walk] = [0, 1, 2].map(median);
-            let memory = measure(1, KAFSCOPE, &["list", file]).memory;
+            let memory = measure(1, &kafscope(), &["list", file]).memory;
             let each = list / *megabytes as f64;
             println!(
                 "{megabytes:>9} {list:>12.0} {each:>9.2} {memory:>12} {show:>12.1} {walk:>12.0}"
@@ -94,7 +93,7 @@ fn main() {
 
 /// Times `list`, `show` up to its first byte of output, and the packet walk.
 fn time_commands(megabytes: u64, file: &str) -> [Duration; 3] {
-    let list = || time(KAFSCOPE, &["list", file]);
+    let list = || time(&kafscope(), &["list", file]);
     let n_runs = n_runs(megabytes);
     let mean = |run: &dyn Fn() -> Duration| (0..n_runs).map(|_| run()).sum::<Duration>() / n_runs;
     list();
@@ -107,7 +106,7 @@ fn time_commands(megabytes: u64, file: &str) -> [Duration; 3] {
 
 fn first_output(file: &str) -> Duration {
     let start = Instant::now();
-    let mut command = Command::new(KAFSCOPE);
+    let mut command = Command::new(kafscope());
     let mut child = command
         .args(["show", file, "1"])
         .stdout(Stdio::piped())

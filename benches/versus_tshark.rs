@@ -25,6 +25,9 @@ use traffic::Workload;
 /// Runs per kafscope command. The fastest, which had the least interference, is reported.
 const RUNS: usize = 25;
 
+/// Runs of the full decode, which takes longer.
+const SHOW_RUNS: usize = 5;
+
 /// Runs per tshark command; each can take minutes.
 const TSHARK_RUNS: usize = 1;
 
@@ -32,8 +35,8 @@ fn main() {
     let megabytes = std::env::args()
         .skip(1)
         .find_map(|argument| argument.parse().ok())
-        .unwrap_or(250);
-    let kafscope = env!("CARGO_BIN_EXE_kafscope");
+        .unwrap_or(20);
+    let kafscope = &command::kafscope();
     let start = measure(RUNS, kafscope, &["apis"]);
     println!("start-up: kafscope apis {:.1} ms", start.ms());
     for workload in Workload::ALL {
@@ -55,6 +58,9 @@ fn main() {
         let list = measure(RUNS, kafscope, &["list", "--json", &file]);
         let json = tshark(&["-T", "json"], TSHARK_RUNS);
         report("list --json", "tshark -T json", &list, &json);
+        let full = ["show", "--filter", "true", "--json", &file];
+        let full = measure(SHOW_RUNS, kafscope, &full);
+        report("show --filter true --json", "the same", &full, &json);
     }
 }
 

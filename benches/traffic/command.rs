@@ -1,8 +1,8 @@
 //! Measures the run time and peak memory of a command.
 
 use std::{
-    fs,
-    process::{Child, Command, Stdio},
+    env, fs,
+    process::{Child, Command, ExitStatus, Stdio},
     thread,
     time::{Duration, Instant},
 };
@@ -12,6 +12,19 @@ pub struct Measurement {
     pub time: Duration,
     /// Peak resident memory in KiB.
     pub memory: u64,
+    /// Whether the exit status was 0.
+    pub is_success: bool,
+}
+
+/// The binary to measure: `$KAFSCOPE`, or else the one that Cargo built.
+pub fn kafscope() -> String {
+    env::var("KAFSCOPE").unwrap_or_else(|_| env!("CARGO_BIN_EXE_kafscope").to_owned())
+}
+
+/// Whether a program is installed and exits with status 0.
+pub fn succeeds(program: &str, args: &[&str]) -> bool {
+    let output = Command::new(program).args(args).output();
+    output.is_ok_and(|output| output.status.success())
 }
 
 /// The fastest time of `runs` runs, and the peak memory of the first. Only the first run is polled,
@@ -28,8 +41,16 @@ pub fn measure(runs: usize, program: &str, args: &[&str]) -> Measurement {
 pub fn time(program: &str, args: &[&str]) -> Duration {
     let start = Instant::now();
     let status = spawn(program, args).wait().unwrap();
-    assert!(status.success(), "{program} {args:?}: {status}");
+    ensure_ran(program, args, status);
     start.elapsed()
+}
+
+/// Status 1 is a result: no matches, or findings.
+fn ensure_ran(program: &str, args: &[&str], status: ExitStatus) {
+    assert!(
+        matches!(status.code(), Some(0 | 1)),
+        "{program} {args:?}: {status}"
+    );
 }
 
 /// The minimum and median of `times`, in milliseconds.
@@ -55,21 +76,23 @@ fn run_polling_memory(program: &str, args: &[&str]) -> Measurement {
     let status = format!("/proc/{}/status", child.id());
     let mut memory = 0;
     // The kernel keeps the peak for as long as the process lives.
-    loop {
+    let exit = loop {
         if let Some(peak) = fs::read_to_string(&status)
             .ok()
             .and_then(|text| peak(&text))
         {
             memory = peak;
         }
-        if child.try_wait().unwrap().is_some() {
-            break;
+        if let Some(exit) = child.try_wait().unwrap() {
+            break exit;
         }
         thread::sleep(Duration::from_micros(500));
-    }
+    };
+    ensure_ran(program, args, exit);
     Measurement {
         time: start.elapsed(),
         memory,
+        is_success: exit.success(),
     }
 }
 

@@ -1,0 +1,129 @@
+//! Compares the commands that decode messages with `list` on real cluster traffic, and `records`
+//! with Kafka's DumpLogSegments on a log segment.
+//!
+//! Run `cargo bench --bench commands [-- MEGABYTES]`. `KAFKA_CLASSPATH` names Kafka's jars if
+//! `tests/interop` has not downloaded them. The inputs are cached in `target/bench`.
+
+#![allow(
+    clippy::expect_used,
+    clippy::indexing_slicing,
+    clippy::panic,
+    clippy::print_stdout,
+    clippy::unwrap_used,
+    unreachable_pub
+)]
+
+#[allow(dead_code, reason = "shared with other benchmarks")]
+#[path = "traffic/command.rs"]
+mod command;
+#[path = "traffic/recording.rs"]
+mod recording;
+
+use std::{env, fs};
+
+use command::{Measurement, kafscope, measure, succeeds};
+
+/// Runs per kafscope command. The fastest, which had the least interference, is reported.
+const RUNS: usize = 5;
+
+const FILTERS: [(&str, &str); 4] = [
+    ("a field of Fetch requests", "body.MaxWaitMs > 1000"),
+    ("a field of most responses", "body.ThrottleTimeMs > 0"),
+    (
+        "a field of each partition",
+        "response.body.Responses.exists(t, t.Partitions.exists(p, p.HighWatermark > 1000))",
+    ),
+    (
+        "a key of fetched records",
+        "response.body.Responses.exists(t, t.Partitions.exists(p, \
+         p.Records.exists(b, b.records.exists(r, r.key == 'key-1'))))",
+    ),
+];
+
+/// The main class in current and in older releases.
+const DUMP_CLASSES: [&str; 2] = [
+    "org.apache.kafka.tools.DumpLogSegments",
+    "kafka.tools.DumpLogSegments",
+];
+
+fn main() {
+    let megabytes = env::args()
+        .skip(1)
+        .find_map(|argument| argument.parse().ok())
+        .unwrap_or(100);
+    versus_list(megabytes);
+    versus_dump_log_segments(megabytes);
+}
+
+fn versus_list(megabytes: u64) {
+    let file = recording::cluster_capture(megabytes);
+    let run = |args: &[&str]| measure(RUNS, &kafscope(), &[args, &[file.as_str()]].concat());
+    println!("cluster traffic, {megabytes} MB: time and peak memory, and their ratios to list");
+    let list = run(&["list"]);
+    let report = |name: &str, usage: &Measurement| {
+        let time = usage.time.div_duration_f64(list.time);
+        let memory = usage.memory as f64 / list.memory as f64;
+        println!("{} {time:>6.1}x {memory:>5.1}x", row(name, usage));
+    };
+    report("list", &list);
+    for (name, filter) in FILTERS {
+        let usage = run(&["list", "--filter", filter]);
+        report(&format!("list --filter: {name}"), &usage);
+    }
+    for command in ["show --filter true --json", "stats", "check", "records"] {
+        report(command, &run(&Vec::from_iter(command.split(' '))));
+    }
+}
+
+fn versus_dump_log_segments(megabytes: u64) {
+    let file = recording::log_segment(megabytes);
+    println!("\nlog segment of small records, {megabytes} MB");
+    let dump = dump_log_segments(&file);
+    match &dump {
+        Some(dump) => println!("{}", row("DumpLogSegments --print-data-log", dump)),
+        None => println!(
+            "  DumpLogSegments NOT MEASURED: it needs java, and KAFKA_CLASSPATH with the \
+             kafka-tools jar and its dependencies"
+        ),
+    }
+    for command in ["records", "records --json"] {
+        let args = Vec::from_iter(command.split(' ').chain([file.as_str()]));
+        let usage = measure(RUNS, &kafscope(), &args);
+        let ratio = dump.as_ref().map_or(String::new(), |dump| {
+            format!(" {:>6.1}x faster", dump.time.div_duration_f64(usage.time))
+        });
+        println!("{}{ratio}", row(command, &usage));
+    }
+}
+
+/// Runs DumpLogSegments once; `None` if it is not installed.
+fn dump_log_segments(file: &str) -> Option<Measurement> {
+    let class_paths = match env::var("KAFKA_CLASSPATH") {
+        Ok(class_path) => vec![class_path],
+        Err(_) => downloaded_class_paths(),
+    };
+    let mut candidates = class_paths
+        .iter()
+        .flat_map(|class_path| DUMP_CLASSES.map(|class| ["-cp", class_path.as_str(), class]));
+    let tool = candidates.find(|tool| succeeds("java", &[&tool[..], &["--version"]].concat()))?;
+    let args = [&tool[..], &["--print-data-log", "--files", file]].concat();
+    let usage = measure(1, "java", &args);
+    assert!(usage.is_success, "java {args:?} failed");
+    Some(usage)
+}
+
+/// The jars of each release that the interoperability test has downloaded.
+fn downloaded_class_paths() -> Vec<String> {
+    let releases = fs::read_dir("target/interop")
+        .into_iter()
+        .flatten()
+        .flatten();
+    releases
+        .map(|release| format!("{}/libs/*", release.path().display()))
+        .collect()
+}
+
+fn row(name: &str, usage: &Measurement) -> String {
+    let (ms, mib) = (usage.time.as_millis(), usage.memory >> 10);
+    format!("  {name:<42} {ms:>7} ms {mib:>5} MiB")
+}
