@@ -253,7 +253,7 @@ impl Batch {
     pub(super) fn open_as(&self, topic: Option<&str>, file: &MappedFile) -> Tree {
         let bytes = self.bytes(file);
         let shown = self.shown(file);
-        let (tree, ()) = Builder::build(shown.to_vec(), |shown, sink| {
+        let (mut tree, ()) = Builder::build(shown.to_vec(), |shown, sink| {
             topic_log(topic, shown, sink);
             if shown.len() < bytes.len() {
                 let message = format!(
@@ -271,6 +271,7 @@ impl Batch {
                 );
             }
         });
+        tree.set_topic(topic);
         tree
     }
 }

@@ -69,7 +69,7 @@ pub fn node_text(
 ) -> Option<NodeText> {
     let node = tree.node(id)?;
     let span = tree.span(id);
-    let mut name = node.name.to_owned();
+    let mut name = tree.name(id).to_owned();
     if let Some(index) = node.index {
         let _ = write!(name, "[{index}]");
     }
@@ -84,6 +84,10 @@ pub fn node_text(
         },
         range: range(span),
         meaning: match truncation {
+            // The reason why a key or value was not decoded ends with the place.
+            Truncation::Short if tree.remark(id).is_some() => {
+                ellipsize(meaning, MAX_FITTED_MEANING_CHARS)
+            }
             Truncation::Short => ellipsize(meaning, MAX_MEANING_CHARS),
             Truncation::Fit(_) => ellipsize(meaning, MAX_FITTED_MEANING_CHARS),
             Truncation::Wide => meaning,
@@ -104,7 +108,7 @@ pub(crate) fn full_meaning(tree: &Tree, id: NodeId, wording: Wording) -> Option<
         _ if tree.is_hidden(id) => node.about.to_owned(),
         _ if wording == Wording::Sample => meaning(node, tree.value(id), wording),
         // A note specific to this message precedes the generic description.
-        _ => match context_note(tree, id) {
+        _ => match tree.remark(id).or_else(|| context_note(tree, id)) {
             Some(context) => note(context, &meaning(node, tree.value(id), wording)),
             None => meaning(node, tree.value(id), wording),
         },

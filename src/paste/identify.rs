@@ -16,9 +16,10 @@ use crate::{
         VERSIONED, content, diagnose, log, request, response, structure, structure_plans,
     },
     log_segment::Segment,
-    payload::{ContentFormat, RegistryValue, named_content},
+    payload::{ContentFormat, named_content},
     records::{Codec, MAGIC_AT, decompressed, looks_like_records},
     schema::{ApiKey, Catalogue, Direction, Kind},
+    value_format::{self, SchemaId},
 };
 
 /// Zeros appended to truncated bytes, so that the decoder accepts their array counts.
@@ -181,22 +182,28 @@ impl Ranking<'_> {
     }
 
     fn registry_value(&mut self) {
-        let Some(value) = RegistryValue::parse(self.bytes).filter(|value| !value.data.is_empty())
+        let Some(framing) = value_format::Framing::parse(self.bytes) else {
+            return;
+        };
+        // Any bytes can be a GUID, so that framing needs `--as`.
+        let (SchemaId::Number(schema_id), data @ [_, ..]) = (framing.id, framing.rest.rest())
         else {
             return;
         };
-        let schema_id = value.schema_id;
+        if !framing.id.is_plausible() {
+            return;
+        }
         // A small int32 followed by a zero, as at the start of most frames, reads as a multiple of 256.
         let is_usual = schema_id < 1 << 18 && schema_id % 256 != 0;
         let bits = if is_usual { 12.0 } else { 2.0 };
         let mut score = Score::of(bits, "a plausible schema id");
-        let is_container = matches!(value.data, [b'{' | b'[', ..]);
-        if is_container && serde_json::from_slice::<serde::de::IgnoredAny>(value.data).is_ok() {
+        let is_container = matches!(data, [b'{' | b'[', ..]);
+        if is_container && serde_json::from_slice::<serde::de::IgnoredAny>(data).is_ok() {
             score.add(48.0, "valid JSON");
-        } else if value.protobuf_path.is_some() {
-            score.add(2.0 * value.data.len().min(12) as f32, "valid protobuf");
+        } else if let Some((_, data)) = framing.as_protobuf() {
+            score.add(2.0 * data.len().min(12) as f32, "valid protobuf");
         } else {
-            score.add(avro_string_bits(value.data), "Avro strings");
+            score.add(avro_string_bits(data), "Avro strings");
         }
         self.push(Reading::RegistryValue { schema_id }, score);
     }

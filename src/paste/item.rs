@@ -96,6 +96,7 @@ impl PasteItem {
                 topic_log(Some(topic), bytes, sink);
             });
             self.tree.set_secrecy(secrecy);
+            self.tree.set_topic(Some(topic));
         }
     }
 

@@ -3,9 +3,10 @@
 
 use crate::{
     event::{Meaning, Node, Prefix, Role, Section, Shape, Stop, Value, Walker},
-    payload::{RegistryValue, Token},
+    payload::Token,
     records::{Codec, Opaque, RecordSetReader, Source, compressed, looks_like_records},
     tree::{Builder, Tree},
+    value_format::decode_framed,
     wire::{BufferId, Cursor},
 };
 
@@ -51,26 +52,12 @@ pub(super) fn compressed_block(codec: Codec, bytes: &[u8]) -> Tree {
 
 /// A key or value in Schema Registry framing; `None` if `bytes` do not have it.
 pub(super) fn registry_value(bytes: &[u8]) -> Option<Tree> {
-    let value = RegistryValue::parse(bytes)?;
-    let magic = leaf("magic", "int8", Role::Plain, "0 in Schema Registry framing");
-    let about = "look it up with GET /schemas/ids/ID on the registry";
-    let id = leaf("schema_id", "uint32", Role::Plain, about);
-    let about = "path of the message type within a protobuf schema";
-    let indexes = leaf("message_indexes", "bytes", Role::Plain, about);
-    let about = "serialised with the schema: Avro, protobuf or JSON";
-    let data = leaf("data", "bytes", Role::Payload, about);
-    let tree = build(REGISTRY_VALUE, Section::Record, bytes, |walker, cursor| {
-        for (node, value, len) in [
-            (magic, Value::Int8(0), 1),
-            (id, Value::Uint32(value.schema_id), 4),
-        ] {
-            let from = cursor.at();
-            cursor.take(len).map_err(|_| Stop)?;
-            walker.value(&node, value, cursor.since(from));
-        }
-        take_bytes(walker, &indexes, cursor.left() - value.data.len(), cursor)?;
+    let decoded = decode_framed(bytes)?;
+    let data = leaf("data", "bytes", Role::Payload, "");
+    let mut tree = build(REGISTRY_VALUE, Section::Record, bytes, |walker, cursor| {
         take_bytes(walker, &data, cursor.left(), cursor)
     });
+    tree.decode_framed_leaf(decoded);
     Some(tree)
 }
 

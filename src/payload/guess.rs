@@ -5,8 +5,11 @@ use std::fmt::Write;
 use serde_json::Value as Json;
 use uuid::Uuid;
 
-use super::{limits, protobuf};
-use crate::wire::{BufferId, Cursor};
+use super::limits;
+use crate::{
+    event::n_bytes,
+    value_format::{Framing, SchemaId, is_plausible_protobuf},
+};
 
 /// Describes `bytes` to complete the phrase "looks like"; `None` if no format is recognised. Quoted
 /// text is not escaped, so the caller must escape it.
@@ -17,10 +20,14 @@ pub fn guess(bytes: &[u8]) -> Option<String> {
     if let Some(text) = text(bytes) {
         return Some(describe_text(text));
     }
-    // A small integer also has the form of a schema id prefix, and is more likely.
-    integer(bytes)
-        .or_else(|| schema(bytes))
-        .or_else(|| uuid(bytes))
+    match (integer(bytes), schema(bytes)) {
+        // Many 64-bit integers also have the form of a schema id prefix.
+        (Some(integer), Some(schema)) => Some(format!("{integer} or {schema}")),
+        (integer, schema) => integer
+            .or(schema)
+            .or_else(|| uuid(bytes))
+            .or_else(|| protobuf(bytes)),
+    }
 }
 
 /// The start of `bytes`, if it is printable text.
@@ -66,75 +73,29 @@ fn describe_text(text: &str) -> String {
 /// Maximum number of characters to quote.
 const MAX_QUOTED_CHARS: usize = 40;
 
-/// A key or value in Schema Registry framing: a zero byte, the schema id and the serialised data.
-#[derive(Clone, Debug)]
-pub(crate) struct RegistryValue<'a> {
-    pub schema_id: u32,
-    /// The path of the message within its schema, if the data is valid protobuf.
-    pub protobuf_path: Option<String>,
-    /// The bytes after the id and any protobuf message indexes.
-    pub data: &'a [u8],
-}
-
-impl RegistryValue<'_> {
-    /// Splits `bytes` if they start with the magic byte and a plausible schema id.
-    pub(crate) fn parse(bytes: &[u8]) -> Option<RegistryValue<'_>> {
-        /// Ids are assigned sequentially from 1, so larger values are implausible.
-        const MAX_SCHEMA_ID: u32 = 10_000_000;
-        let mut cursor = Cursor::new(bytes, BufferId::FRAME);
-        if cursor.u8() != Ok(0) {
-            return None;
-        }
-        let schema_id = cursor.u32().ok();
-        Some(RegistryValue {
-            schema_id: schema_id.filter(|id| (1..MAX_SCHEMA_ID).contains(id))?,
-            protobuf_path: protobuf_message(&mut cursor),
-            data: cursor.rest(),
-        })
-    }
-}
-
 fn schema(bytes: &[u8]) -> Option<String> {
-    let value = RegistryValue::parse(bytes)?;
-    let mut text = format!("schema {}, ", value.schema_id);
-    if let Some(path) = &value.protobuf_path {
-        let _ = write!(text, "message {path} if protobuf, ");
+    let framing = Framing::parse(bytes)?;
+    if matches!(framing.id, SchemaId::Number(_)) && !framing.id.is_plausible() {
+        return None;
     }
-    let _ = match value.data.len() {
-        1 => write!(text, "1 byte"),
-        left => write!(text, "{left} bytes"),
-    };
+    let mut text = format!("schema {}", framing.id);
+    let mut data = framing.rest.rest();
+    if let Some((indexes, rest)) = framing.as_protobuf() {
+        let path: Vec<String> = indexes.iter().map(usize::to_string).collect();
+        let _ = write!(text, ", message {} if protobuf", path.join("."));
+        data = rest;
+    }
+    if !data.is_empty() {
+        let _ = write!(text, ", {}", n_bytes(data.len() as u64));
+    }
     Some(text)
 }
 
-/// Reads the indexes that select a message within a protobuf schema. A single 0 means the first.
-fn protobuf_message(cursor: &mut Cursor<'_>) -> Option<String> {
-    /// Maximum message nesting; few schemas exceed three levels.
-    const MAX_NESTING: i32 = 8;
-    let mut ahead = *cursor;
-    let count = ahead
-        .varint()
-        .ok()
-        .filter(|n| (0..=MAX_NESTING).contains(n))?;
-    let mut path = String::new();
-    for _ in 0..count {
-        let index = ahead
-            .varint()
-            .ok()
-            .filter(|index| (0..1000).contains(index))?;
-        if !path.is_empty() {
-            path.push('.');
-        }
-        let _ = write!(path, "{index}");
-    }
-    if count == 0 {
-        path.push('0');
-    }
-    if ahead.left() == 0 || !protobuf::is_message(ahead) {
-        return None;
-    }
-    *cursor = ahead;
-    Some(path)
+fn protobuf(bytes: &[u8]) -> Option<String> {
+    /// Shorter data too often parses by chance.
+    const MIN_LEN: usize = 5;
+    let is_likely = bytes.len() >= MIN_LEN && is_plausible_protobuf(bytes);
+    is_likely.then(|| "Protobuf (try --value-schema protobuf)".to_owned())
 }
 
 fn integer(bytes: &[u8]) -> Option<String> {

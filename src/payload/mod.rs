@@ -22,7 +22,6 @@ pub use compat::*;
 pub use context::{
     topic, update_context_from_int8, update_context_from_string, update_context_from_uuid,
 };
-pub(crate) use guess::RegistryValue;
 pub use guess::guess;
 pub use internal::{key, value};
 pub use limits::{MAX_DEPTH, MAX_METRICS_BYTES, MAX_SEARCH_BYTES};

@@ -42,13 +42,3 @@ pub(super) fn field<'a>(cursor: &mut Cursor<'a>) -> Option<Field<'a>> {
     };
     Some(Field { number, value })
 }
-
-/// Whether the entire window parses as a message.
-pub(super) fn is_message(mut cursor: Cursor<'_>) -> bool {
-    while cursor.left() > 0 {
-        if field(&mut cursor).is_none() {
-            return false;
-        }
-    }
-    true
-}

@@ -133,6 +133,10 @@ impl Object {
                 ("path", Ty::Text),
                 ("as", Ty::Text),
                 ("version", Ty::Int),
+                ("schema_id", Ty::Int),
+                ("schema_guid", Ty::Text),
+                ("guess", Ty::Bool),
+                ("error", Ty::Text),
                 ("value", Ty::Any),
             ],
             Object::Batch => {

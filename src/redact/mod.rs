@@ -38,7 +38,10 @@ pub(crate) fn redact(
     let untrusted = malformed::untrusted_nodes(tree, identification);
     let actions = policy::actions(tree, &untrusted);
     report.add(tree, &actions);
-    rebuild::rebuild(tree, &actions)
+    let mut redacted = rebuild::rebuild(tree, &actions);
+    // Filler can match a schema, and would show as made-up fields.
+    redacted.keep_payloads_opaque();
+    redacted
 }
 
 /// The header values of `decoded` that remain in the `redacted` tree; `None` if it has no header.

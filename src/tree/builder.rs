@@ -39,6 +39,7 @@ impl Builder {
                 notes: Vec::new(),
                 own_cluster: Cluster::default(),
                 capture_cluster: None,
+                payloads: Default::default(),
             },
             open: Vec::new(),
             body: ("", 0),

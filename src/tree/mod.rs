@@ -6,6 +6,7 @@
 mod builder;
 mod compat;
 mod path;
+mod payloads;
 mod secrets;
 
 pub use builder::Builder;
@@ -78,6 +79,7 @@ pub struct Tree {
     own_cluster: Cluster,
     /// Cluster metadata learned from the whole capture.
     capture_cluster: Option<Arc<Cluster>>,
+    payloads: payloads::Payloads,
 }
 
 /// Whether outputs show or mask credentials.
@@ -108,6 +110,8 @@ enum Stored {
     String(Prefix, u32),
     /// The last `len` bytes of the span are the content.
     Bytes(Prefix, u32),
+    /// Text that the bytes do not end with, such as an enum symbol. It is in the node's detail.
+    Text,
 }
 
 impl Tree {
@@ -162,6 +166,10 @@ impl Tree {
             Stored::Inline(value) => Some(value),
             Stored::String(prefix, len) => Some(Value::String(content(len), prefix)),
             Stored::Bytes(prefix, len) => Some(Value::Bytes(content(len), prefix)),
+            Stored::Text => {
+                let text = self.detail(id)?.text.as_deref()?;
+                Some(Value::String(text.as_bytes(), Prefix::None))
+            }
         }
     }
 
@@ -211,7 +219,7 @@ impl Tree {
             .text_or_bytes(id)
             .unwrap_or_else(|| self.content(id))
             .len();
-        Span::new(span.buffer, span.end() - len, span.end())
+        Span::new(span.buffer, span.end() - len.min(span.len), span.end())
     }
 
     /// The node that follows the subtree of `id` in wire order.

@@ -20,7 +20,7 @@ impl Tree {
             if let Some(index) = node.index {
                 // An array element is named by its array.
                 if !self.is_list(self.parent(step)) {
-                    join(&mut path, node.name);
+                    join(&mut path, self.name(step));
                 }
                 let _ = write!(path, "[{index}]");
                 continue;
@@ -34,7 +34,7 @@ impl Tree {
                 // The wrappers around a known tagged field do not appear in its path.
                 Shape::Message { .. } | Shape::Body { .. } => continue,
                 Shape::TaggedFields { .. } | Shape::TaggedField { .. } if step != id => continue,
-                _ => join(&mut path, node.name),
+                _ => join(&mut path, self.name(step)),
             }
         }
         path

@@ -139,6 +139,16 @@ impl Field {
         Field { slot, ..self }
     }
 
+    /// The number of fields in this subtree.
+    pub(crate) fn n_fields(&self) -> usize {
+        match &self.content {
+            Content::Array(fields) | Content::Object(fields) | Content::Message(_, fields) => {
+                1 + fields.iter().map(Field::n_fields).sum::<usize>()
+            }
+            _ => 1,
+        }
+    }
+
     pub(crate) fn into_json(self) -> Json {
         self.content.into_json()
     }

@@ -22,7 +22,7 @@ pub(crate) use limits::MAX_FIELDS_PER_MESSAGE;
 pub(crate) use protobuf::is_plausible as is_plausible_protobuf;
 pub(crate) use registry::{Registry, RegistryOptions};
 pub(crate) use schema::Format;
-pub(crate) use select::{Decoded, Sources};
+pub(crate) use select::{Decoded, Sources, decode_framed};
 
 use crate::records::Payload;
 
@@ -44,15 +44,4 @@ pub(crate) fn decode<'h>(
     let header = headers.into_iter().filter(|(key, _)| *key == name).last();
     let header = header.and_then(|(_, value)| value);
     Sources::current().decode(topic, payload, bytes, header)
-}
-
-/// Like [`decode`], for callers that need only the value or the reason why there is none.
-pub(crate) fn decode_to_json<'h>(
-    topic: Option<&str>,
-    payload: Payload,
-    bytes: &[u8],
-    headers: impl IntoIterator<Item = Header<'h>>,
-) -> Option<Result<serde_json::Value, String>> {
-    let decoded = decode(topic, payload, bytes, headers)?;
-    Some(decoded.data.map(Field::into_json))
 }

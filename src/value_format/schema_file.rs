@@ -1,6 +1,9 @@
 //! Loads the schemas that `--key-schema` and `--value-schema` name.
 
-use std::{fs, path::Path};
+use std::{
+    fs,
+    path::{Path, PathBuf},
+};
 
 use super::{
     avro::AvroSchema,
@@ -13,6 +16,7 @@ use super::{
 pub(super) struct SchemaFile {
     /// `None` for every topic without a schema of its own.
     pub topic: Option<String>,
+    pub path: PathBuf,
     /// The file name, for messages.
     pub name: String,
     /// `None` to leave the data as bytes.
@@ -35,6 +39,7 @@ impl SchemaFile {
         let name = Path::new(file).file_name().unwrap_or_default();
         Ok(SchemaFile {
             topic: topic.map(str::to_owned),
+            path: file.into(),
             name: name.to_string_lossy().into_owned(),
             schema,
         })

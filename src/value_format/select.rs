@@ -1,9 +1,9 @@
 //! Chooses the schema of a key or value: from the registry, from a file, or by the look of the data.
 
-use std::sync::OnceLock;
+use std::{path::PathBuf, sync::OnceLock};
 
 use super::{
-    field::Field,
+    field::{Content, Field},
     framing::{Framing, SchemaId, message_indexes},
     json,
     registry::Registry,
@@ -41,6 +41,30 @@ pub(crate) struct Decoded {
     pub data: Result<Field, String>,
 }
 
+impl Decoded {
+    /// Says where the format and schema came from, as in `Order, schema 17 from the header`.
+    pub(crate) fn describe(&self) -> String {
+        let ty = self
+            .data
+            .as_ref()
+            .ok()
+            .and_then(|field| match field.content {
+                Content::Message(..) => Some(field.ty),
+                _ if self.format == Some(Format::Avro) => Some(field.ty),
+                _ => None,
+            });
+        let mut parts = Vec::new();
+        parts.extend(self.is_guess.then(|| "the format is a guess".to_owned()));
+        parts.extend(ty.map(str::to_owned));
+        parts.extend(self.file.map(str::to_owned));
+        parts.extend(self.schema_id.map(|id| match self.id_len {
+            0 => format!("schema {id} from the header"),
+            _ => format!("schema {id}"),
+        }));
+        parts.join(", ")
+    }
+}
+
 static INSTALLED: OnceLock<Sources> = OnceLock::new();
 
 impl Sources {
@@ -69,7 +93,15 @@ impl Sources {
         let _ = INSTALLED.set(self);
     }
 
-    pub(super) fn current() -> &'static Sources {
+    /// The schema files, which are inputs that no output may overwrite.
+    pub(crate) fn paths(&self) -> impl Iterator<Item = PathBuf> {
+        let files = self.keys.iter().chain(&self.values);
+        files
+            .map(|file| file.path.clone())
+            .filter(|path| path.is_file())
+    }
+
+    pub(crate) fn current() -> &'static Sources {
         INSTALLED.get_or_init(Sources::default)
     }
 
@@ -147,7 +179,7 @@ impl Sources {
         if has_writer_schema || scope.is_some() {
             return failure;
         }
-        match (input.guess(), failure) {
+        match (input.guess(payload), failure) {
             (Some(guess), None) => Some(guess),
             (Some(guess), Some(_)) if guess.data.is_ok() && guess.format == Some(Format::Json) => {
                 Some(guess)
@@ -223,7 +255,7 @@ impl<'a> Input<'a> {
     }
 
     /// Decodes what needs no schema: JSON objects and arrays, and framed Protobuf.
-    fn guess(&self) -> Option<Decoded> {
+    fn guess(&self, payload: Payload) -> Option<Decoded> {
         let data = self.after_id().rest();
         if json::starts_container(data) {
             let decoded = self.decode(Schema::Json, None);
@@ -252,13 +284,36 @@ impl<'a> Input<'a> {
                 ..self.decode(Schema::ProtobufWire, None)
             });
         }
-        let why = format!(
-            "schema {} is needed: use --schema-registry, --value-schema or --key-schema",
-            framing.id
-        );
+        let why = missing_schema(framing.id, payload);
         (!self.may_be_unframed()).then(|| Decoded {
             is_guess,
             ..self.failure(why)
         })
     }
+}
+
+/// The outcome for `bytes` that are declared to be framed; `None` if they are not.
+pub(crate) fn decode_framed(bytes: &[u8]) -> Option<Decoded> {
+    let framing = Framing::parse(bytes)?;
+    let sources = Sources::current();
+    let payload = match sources.values.is_empty() && !sources.keys.is_empty() {
+        true => Payload::Key,
+        false => Payload::Value,
+    };
+    let decoded = sources.decode(None, payload, bytes, None);
+    let input = Input {
+        bytes: Cursor::new(bytes, BufferId::FRAME),
+        framing: Some(framing),
+        is_in_header: false,
+    };
+    let framed = decoded.filter(|decoded| decoded.id_len > 0);
+    Some(framed.unwrap_or_else(|| input.failure(missing_schema(framing.id, payload))))
+}
+
+fn missing_schema(id: SchemaId, payload: Payload) -> String {
+    let flag = match payload {
+        Payload::Key => "--key-schema",
+        Payload::Value => "--value-schema",
+    };
+    format!("schema {id} needs --schema-registry or {flag}")
 }

@@ -77,4 +77,5 @@ mod tui_paste;
 mod tui_pty;
 mod tui_screens;
 mod tui_sizes;
+mod value_formats;
 mod vectors;

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use crate::capture::InputFiles;
+use crate::value_format::Sources;
 
 /// Auxiliary files for a capture: TLS secrets and topic names.
 #[derive(Clone, Debug, Default, clap::Args)]
@@ -26,6 +27,7 @@ impl AuxiliaryArgs {
         schemas: Option<&Path>,
     ) -> InputFiles {
         let auxiliary = self.keylog.iter().chain(&self.topic_ids).cloned();
+        let auxiliary = auxiliary.chain(Sources::current().paths());
         InputFiles {
             captures: captures.to_vec(),
             auxiliary: auxiliary.chain(schemas.map(Path::to_owned)).collect(),

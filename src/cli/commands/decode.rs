@@ -29,7 +29,8 @@ pub(super) fn run(args: &DecodeArgs, output: &mut Output) -> anyhow::Result<Outc
         totals.add(&item);
     } else if let Some(mut input) = PasteInput::read(&args.input, options, args.json, output)? {
         input.topic = segment_input::paste_topic(args);
-        input.visit(&input.paste.best, output, &mut |item, output| {
+        input.visit(&input.paste.best, output, &mut |mut item, output| {
+            item.tree.decode_payloads();
             print_item(args, &item, totals.n_items == 0, output)?;
             totals.add(&item);
             Ok(())
@@ -57,7 +58,8 @@ fn print_alternatives(
             input.print_note(&note, output);
         }
         if alternative.is_exact() {
-            input.visit(alternative, output, &mut |item, output| {
+            input.visit(alternative, output, &mut |mut item, output| {
+                item.tree.decode_payloads();
                 print_item(args, &item, false, output)
             })?;
         }

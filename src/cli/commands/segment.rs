@@ -92,7 +92,7 @@ fn print_batch(
     output: &mut Output,
 ) -> anyhow::Result<()> {
     let (batch, name) = (&stored.batch, name_of(&stored.file.path));
-    let mut tree = stored.open();
+    let mut tree = stored.open().with_payloads();
     if args.show_secrets {
         tree.set_secrecy(Secrecy::Show);
     }

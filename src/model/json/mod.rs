@@ -20,6 +20,7 @@ use crate::{
     paste::ItemKind,
     schema::{ApiKey, Direction, Kind, Plan},
     tree::{NodeId, NodeProblem, Tree},
+    value_format::SchemaId,
     wire::BufferId,
 };
 
@@ -272,7 +273,31 @@ impl Serialize for Embedded<'_> {
         if let Some(version) = version {
             entry.serialize_entry("version", &version)?;
         }
-        entry.serialize_entry("value", &content(tree, id))?;
+        match tree.payload_value(id) {
+            Some(payload) => {
+                match payload.schema_id {
+                    Some(SchemaId::Number(id)) => entry.serialize_entry("schema_id", &id)?,
+                    Some(guid) => entry.serialize_entry("schema_guid", &guid.to_string())?,
+                    None => {}
+                }
+                if payload.is_guess {
+                    entry.serialize_entry("guess", &true)?;
+                }
+                match &payload.json {
+                    Ok(json) => entry.serialize_entry("value", json)?,
+                    Err(why) => {
+                        entry.serialize_entry("error", why)?;
+                        let mut value = JsonObject::new(tree);
+                        value.set(
+                            UNDECODED,
+                            Member::Bytes(Vec::from_iter(undecoded(tree, id))),
+                        );
+                        entry.serialize_entry("value", &value)?;
+                    }
+                }
+            }
+            None => entry.serialize_entry("value", &content(tree, id))?,
+        }
         entry.end()
     }
 }

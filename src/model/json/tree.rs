@@ -5,7 +5,7 @@
 
 use serde::ser::{Serialize, SerializeMap, Serializer};
 
-use super::value::{HIDDEN, Scalar};
+use super::value::{HIDDEN, NodeValue, Scalar};
 use crate::{
     model::node_text::{Truncation, Wording, node_text},
     tree::{NodeId, Tree},
@@ -26,6 +26,9 @@ impl Serialize for Subtree<'_> {
         node.serialize_entry("type", &columns.ty)?;
         match tree.value(id) {
             _ if tree.is_hidden(id) => node.serialize_entry("value", HIDDEN)?,
+            None if tree.payload_value(id).is_some() => {
+                node.serialize_entry("value", &NodeValue(tree, id))?;
+            }
             value => node.serialize_entry(
                 "value",
                 &value.filter(|_| !tree.overlaps_gap(span)).map(Scalar),

@@ -49,7 +49,8 @@ impl LazyContent {
 
     pub(super) fn embedded(&self, state: &EvalState<'_>) -> &(dyn Val + 'static) {
         &**self.embedded.get_or_init(|| match self.tree(state) {
-            Some(tree) => to_cel(embedded_values(tree)),
+            // A copy, so that a filter that reads only the body decodes no keys or values.
+            Some(tree) => to_cel(embedded_values(&tree.clone().with_payloads())),
             None => to_cel(Vec::<()>::new()),
         })
     }

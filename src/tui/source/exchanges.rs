@@ -79,7 +79,8 @@ pub struct DecodedMessage {
 
 impl DecodedMessage {
     /// Wraps pasted or edited bytes, which belong to no packet.
-    pub(crate) fn from_annotated(annotated: Annotated) -> DecodedMessage {
+    pub(crate) fn from_annotated(mut annotated: Annotated) -> DecodedMessage {
+        annotated.tree.decode_payloads();
         DecodedMessage {
             tree: annotated.tree,
             decoded: annotated.decoded,

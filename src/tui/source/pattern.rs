@@ -110,6 +110,14 @@ impl Pattern {
         }
         matches
     }
+
+    /// Like [`Pattern::find_all`], in a tree whose keys and values have not been decoded.
+    pub(crate) fn find_in(&self, tree: Tree) -> Vec<Span> {
+        match self {
+            Pattern::Path(_) => self.find_all(&tree.with_payloads()),
+            Pattern::Text(_) | Pattern::Bytes(_) => self.find_all(&tree),
+        }
+    }
 }
 
 /// Tests every window of `len` bytes in every buffer, skipping hidden secrets.

@@ -175,7 +175,7 @@ impl Exchanges for SegmentSource<'_> {
 
     fn message(&self, idx: usize, side: Side) -> Option<DecodedMessage> {
         let stored = self.index.get(idx).filter(|_| side == Side::Request)?;
-        Some(message(stored.open()))
+        Some(message(stored.open().with_payloads()))
     }
 
     fn reread(
@@ -260,7 +260,7 @@ impl Exchanges for SegmentSource<'_> {
             let is_plain = header(stored).is_some_and(|it| it.attributes.codec_number() == 0);
             !is_plain || matches!(pattern, Pattern::Path(_)) || pattern.is_in(stored.bytes())
         });
-        stored.map_or_else(Vec::new, |stored| pattern.find_all(&stored.open()))
+        stored.map_or_else(Vec::new, |stored| pattern.find_in(stored.open()))
     }
 
     /// Sorts the batches; they have no filters.

@@ -179,7 +179,7 @@ impl Exchanges for SessionSource<'_> {
         self.session
             .open_message(self.catalogue, &exchange, direction(side))
             .map(|opened| DecodedMessage {
-                tree: opened.tree,
+                tree: opened.tree.with_payloads(),
                 decoded: opened.decoded,
                 origins: opened.gathered.origins,
                 files: self.session.capture().names().map(str::to_owned).collect(),
@@ -279,7 +279,7 @@ impl Exchanges for SessionSource<'_> {
             self.session
                 .decode_message(self.catalogue, &exchange, direction(side))
         });
-        opened.map_or_else(Vec::new, |opened| pattern.find_all(&opened.tree))
+        opened.map_or_else(Vec::new, |opened| pattern.find_in(opened.tree))
     }
 
     fn choose(

@@ -56,9 +56,11 @@ impl Client {
         {
             return Err(invalid());
         }
+        #[allow(deprecated, reason = "ring lacks only post-quantum key exchange")]
+        let provider = Arc::new(rustls::crypto::ring::default_provider());
         let tls = TlsConfig::builder()
             .root_certs(RootCerts::PlatformVerifier)
-            .unversioned_rustls_crypto_provider(Arc::new(rustls::crypto::ring::default_provider()))
+            .unversioned_rustls_crypto_provider(provider)
             .build();
         let mut config = Agent::config_builder()
             .tls_config(tls)
@@ -96,7 +98,7 @@ impl Client {
             200 => serde_json::from_slice(&body.map_err(|error| self.failure(error))?)
                 .map_err(|_| Failure::Request("the response is not a schema".to_owned())),
             404 => Err(Failure::NotFound),
-            300..400 | 401 | 407 | 502..=504 => Err(Failure::Registry(format!("HTTP {status}"))),
+            300..=399 | 401 | 407 | 502..=504 => Err(Failure::Registry(format!("HTTP {status}"))),
             _ => Err(Failure::Request(format!("HTTP {status}"))),
         }
     }

@@ -109,7 +109,7 @@ fn open(args: &ExportArgs, stored: &StoredBatch<'_>, report: &mut RedactionRepor
     }
     match args.redact {
         true => redact(&tree, Identification::Certain, report),
-        false => tree,
+        false => tree.with_payloads(),
     }
 }
 

@@ -352,6 +352,7 @@ impl SelectedExchanges<'_> {
     fn open(&self, exchange: &Exchange, direction: Direction) -> Option<DecodedMessage> {
         let catalogue = Catalogue::current();
         let mut opened = self.session.open_message(catalogue, exchange, direction)?;
+        opened.tree.decode_payloads();
         if self.args.show_secrets {
             opened.tree.set_secrecy(Secrecy::Show);
         }

@@ -72,6 +72,7 @@ fn each_item(
             if args.redact {
                 redact_item(&mut item, &mut report, output);
             }
+            item.tree.decode_payloads();
             handle(item, output)
         })?;
     }

@@ -118,6 +118,7 @@ impl Printer<'_> {
             let catalogue = Catalogue::current();
             match self.session.open_message(catalogue, exchange, direction) {
                 Some(mut opened) => {
+                    opened.tree.decode_payloads();
                     if args.show_secrets {
                         opened.tree.set_secrecy(Secrecy::Show);
                     }
