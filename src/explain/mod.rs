@@ -26,6 +26,7 @@ pub use cluster::{Address, Cluster, ClusterFact, ClusterLookup, FactCollector};
 pub use compat::*;
 pub use errors::{ErrorCode, UNKNOWN_ERROR, errors_of};
 pub use meaning::{meaning, null_meaning};
+pub(crate) use names::control_type_name;
 pub use state_notes::{FieldContext, FieldValue, state_note};
 pub use throttle::may_delay_response;
 pub use time::time;

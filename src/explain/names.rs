@@ -272,6 +272,13 @@ pub(super) fn names(names: Names) -> &'static [(i64, &'static str)] {
     }
 }
 
+/// The name of a control record type.
+pub(crate) fn control_type_name(ty: i16) -> Option<&'static str> {
+    let mut types = names(Names::ControlRecord).iter();
+    let found = types.find(|(known, _)| *known == i64::from(ty));
+    found.map(|(_, name)| *name)
+}
+
 /// Named values of fields that have no list in [`Names`], a public enum that cannot grow.
 pub(super) fn by_field(field: &str) -> &'static [(i64, &'static str)] {
     match field {

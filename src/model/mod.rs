@@ -11,6 +11,7 @@ mod hex;
 mod json;
 mod json_item;
 mod node_text;
+mod record;
 mod time;
 
 pub use error_notes::{ErrorNote, error_notes};
@@ -27,5 +28,6 @@ pub(crate) use json::{HIDDEN, body_value, embedded_values};
 pub(crate) use json_item::ItemLine;
 pub use node_text::{NodeText, Truncation, Wording, node_text, range};
 pub(crate) use node_text::{fit_meaning, full_meaning};
+pub(crate) use record::{RecordField, RecordRow, RecordType, RecordValue};
 pub use time::date;
 pub(crate) use time::{NANOS_PER_DAY, timestamp};

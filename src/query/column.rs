@@ -18,6 +18,46 @@ pub struct Column {
     pub(crate) source: ColumnSource,
 }
 
+/// What column lists and tables need to know about a column of exchanges or of records.
+pub(crate) trait ListColumn: Sized {
+    /// Parses the column `name`, which starts at character `at` of `text`.
+    fn parse(text: &str, at: usize, name: &str) -> Result<Self, QueryError>;
+
+    /// The member name in JSON, CSV and Parquet, which identifies the column.
+    fn member(&self) -> &str;
+
+    /// The heading in a table.
+    fn heading(&self) -> &str;
+
+    /// Whether its values are numbers.
+    fn is_number(&self) -> bool;
+
+    /// Whether it shows times, which are useless when truncated.
+    fn is_time(&self) -> bool;
+}
+
+impl ListColumn for Column {
+    fn parse(text: &str, at: usize, name: &str) -> Result<Column, QueryError> {
+        Column::parse(text, at, name)
+    }
+
+    fn member(&self) -> &str {
+        &self.member
+    }
+
+    fn heading(&self) -> &str {
+        &self.heading
+    }
+
+    fn is_number(&self) -> bool {
+        self.is_number
+    }
+
+    fn is_time(&self) -> bool {
+        Column::is_time(self)
+    }
+}
+
 /// Where the values of a column come from.
 #[derive(Clone, Debug)]
 pub(crate) enum ColumnSource {
@@ -64,10 +104,10 @@ pub fn columns(list: &str) -> Result<Vec<Column>, QueryError> {
 }
 
 /// Like [`columns`], but with different default columns.
-pub(crate) fn columns_from(
+pub(crate) fn columns_from<C: ListColumn>(
     list: &str,
-    defaults: impl Fn() -> Vec<Column>,
-) -> Result<Vec<Column>, QueryError> {
+    defaults: impl Fn() -> Vec<C>,
+) -> Result<Vec<C>, QueryError> {
     let is_signed = |name: &str| name.trim_start().starts_with(['+', '-']);
     let mut columns = match list.split(',').all(is_signed) {
         true => defaults(),
@@ -79,10 +119,10 @@ pub(crate) fn columns_from(
         let name = bare.trim_start_matches(['+', '-']);
         let skipped = part.chars().count() - part.trim_start().chars().count();
         let from = at + skipped + bare.chars().count() - name.chars().count();
-        let column = Column::parse(list, from, name)?;
+        let column = C::parse(list, from, name)?;
         if bare.starts_with('-') {
             let before = columns.len();
-            columns.retain(|other| !other.is_same(&column));
+            columns.retain(|other| other.member() != column.member());
             if columns.len() == before {
                 let message = format!("cannot remove {name}: it is not a selected column");
                 return Err(QueryError::new(
@@ -91,7 +131,10 @@ pub(crate) fn columns_from(
                     message,
                 ));
             }
-        } else if !columns.iter().any(|other| other.is_same(&column)) {
+        } else if !columns
+            .iter()
+            .any(|other| other.member() == column.member())
+        {
             columns.push(column);
         }
         at += part.chars().count() + 1;
@@ -123,11 +166,6 @@ impl Column {
     /// The name is unknown.
     pub fn named(name: &str) -> Result<Column, QueryError> {
         Column::parse(name, 0, name)
-    }
-
-    /// Whether both columns are the same, even if they were given by different names.
-    fn is_same(&self, other: &Column) -> bool {
-        self.member == other.member
     }
 
     /// Whether its values are numbers.

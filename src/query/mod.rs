@@ -1,4 +1,4 @@
-//! Selects exchanges and the values to show for them: CEL filters, column lists and sort orders.
+//! Selects exchanges or records and the values to show for them: CEL filters, column lists and sort orders.
 //! Names are those of the JSON output, with message fields under `body`; see docs/FILTER.md.
 //!
 //! Invariant: input that can never work is a [`QueryError`] before any capture is read. Evaluation
@@ -12,20 +12,24 @@ mod error;
 mod filter;
 mod observed;
 mod path;
+mod record_column;
 mod selection;
 mod sort;
 mod types;
 
 pub use column::{Column, column_names, columns};
-pub(crate) use column::{ColumnSource, columns_from, dated_columns, default_columns};
+pub(crate) use column::{ColumnSource, ListColumn, columns_from, dated_columns, default_columns};
 pub use compat::*;
 pub use error::QueryError;
+pub(crate) use filter::RecordFilter;
 pub use filter::{Filter, conjunction, text_literal, time_literal};
 pub use observed::{ObservedValues, ValueCounter};
 pub use path::complete_path;
 pub(crate) use path::{Bodies, BodyPath};
+pub(crate) use record_column::{RecordColumn, RecordDefaults};
 pub(crate) use selection::Matches;
 pub use selection::Selection;
+pub(crate) use sort::{Key as SortKey, RecordSort};
 pub use sort::{Sort, SortKeys};
 pub(crate) use types::Ty;
 pub use types::filter_names;

@@ -1,16 +1,17 @@
-//! Sorts exchanges by a column.
+//! Sorts exchanges or records by a column.
 
 use std::cmp::Ordering;
 
 use serde_json::Value as Json;
 
 use super::{
-    column::{Column, ColumnSource},
+    column::{Column, ColumnSource, ListColumn},
     error::QueryError,
     path::Bodies,
+    record_column::RecordColumn,
 };
 use crate::{
-    model::{ExchangeField as F, ExchangeFields, FieldValue},
+    model::{ExchangeField as F, ExchangeFields, FieldValue, RecordRow, RecordValue},
     schema::ApiKey,
     session::{Exchange, Index, Session},
 };
@@ -28,10 +29,11 @@ pub struct SortKeys(Vec<(Key, usize)>);
 
 /// A sort key.
 #[derive(Clone, Debug, PartialEq)]
-enum Key {
+pub(crate) enum Key {
     Number(i64),
     Real(f64),
     Text(String),
+    Bytes(Vec<u8>),
     /// Compared lexicographically.
     Group(Vec<Key>),
     Missing,
@@ -43,28 +45,8 @@ impl Sort {
     /// # Errors
     /// An unknown column or direction.
     pub fn parse(text: &str) -> Result<Sort, QueryError> {
-        let (bare, at, minus) = match text.strip_prefix('-') {
-            Some(bare) => (bare, 1, true),
-            None => (text, 0, false),
-        };
-        let (name, direction) = bare.rsplit_once(':').unwrap_or((bare, "asc"));
-        let is_descending = match direction {
-            "asc" => false,
-            "desc" => true,
-            other => {
-                let from = at + name.chars().count() + 1;
-                let span = from..from + other.chars().count();
-                return Err(QueryError::new(
-                    text,
-                    span,
-                    format!("found {other}, expected asc or desc"),
-                ));
-            }
-        };
-        Ok(Sort {
-            column: Column::parse(text, at, name)?,
-            descends: is_descending != minus,
-        })
+        let (column, descends) = parse_order(text)?;
+        Ok(Sort { column, descends })
     }
 
     /// Computes the keys of these exchanges and adds them to `keys`.
@@ -123,13 +105,84 @@ impl Sort {
 
     /// Compares two keys in this order's direction.
     fn compare(&self, a: &Key, b: &Key) -> Ordering {
-        match (a, b) {
-            (Key::Missing, Key::Missing) => Ordering::Equal,
-            (Key::Missing, _) => Ordering::Greater,
-            (_, Key::Missing) => Ordering::Less,
-            (a, b) if self.descends => b.compare(a),
-            (a, b) => a.compare(b),
+        compare(a, b, self.descends)
+    }
+}
+
+/// A sort order of records, with the same rules as [`Sort`].
+#[derive(Clone, Debug)]
+pub(crate) struct RecordSort {
+    column: RecordColumn,
+    descends: bool,
+}
+
+impl RecordSort {
+    /// Parses a column and direction.
+    ///
+    /// # Errors
+    /// An unknown column or direction.
+    pub(crate) fn parse(text: &str) -> Result<RecordSort, QueryError> {
+        let (column, descends) = parse_order(text)?;
+        Ok(RecordSort { column, descends })
+    }
+
+    /// The sort key of a record. Lists sort by their first element.
+    pub(crate) fn key(&self, row: &RecordRow<'_>) -> Key {
+        let bytes = |bytes: &[u8]| Key::Bytes(bytes.to_vec());
+        match self.column.value(row) {
+            RecordValue::Null => Key::Missing,
+            RecordValue::Bool(value) => Key::Number(value.into()),
+            RecordValue::Int(number) | RecordValue::Time(number) => Key::Number(number),
+            RecordValue::Text(text) => Key::Text(text.into_owned()),
+            RecordValue::Bytes(value) => bytes(value),
+            RecordValue::Marks(marks) => {
+                let first = marks.names().next();
+                first.map_or(Key::Missing, |name| bytes(name.as_bytes()))
+            }
+            RecordValue::Headers(headers) => {
+                let first = headers.iter().next();
+                first.map_or(Key::Missing, |(key, _)| bytes(key))
+            }
+            RecordValue::Json(json) => Key::from_json(json),
         }
+    }
+
+    /// Compares two keys in this order's direction.
+    pub(crate) fn compare(&self, a: &Key, b: &Key) -> Ordering {
+        compare(a, b, self.descends)
+    }
+}
+
+/// Parses a column, and whether the order is descending.
+fn parse_order<C: ListColumn>(text: &str) -> Result<(C, bool), QueryError> {
+    let (bare, at, minus) = match text.strip_prefix('-') {
+        Some(bare) => (bare, 1, true),
+        None => (text, 0, false),
+    };
+    let (name, direction) = bare.rsplit_once(':').unwrap_or((bare, "asc"));
+    let is_descending = match direction {
+        "asc" => false,
+        "desc" => true,
+        other => {
+            let from = at + name.chars().count() + 1;
+            let span = from..from + other.chars().count();
+            return Err(QueryError::new(
+                text,
+                span,
+                format!("found {other}, expected asc or desc"),
+            ));
+        }
+    };
+    Ok((C::parse(text, at, name)?, is_descending != minus))
+}
+
+fn compare(a: &Key, b: &Key, descends: bool) -> Ordering {
+    match (a, b) {
+        (Key::Missing, Key::Missing) => Ordering::Equal,
+        (Key::Missing, _) => Ordering::Greater,
+        (_, Key::Missing) => Ordering::Less,
+        (a, b) if descends => b.compare(a),
+        (a, b) => a.compare(b),
     }
 }
 
@@ -176,6 +229,7 @@ impl Key {
         match (self, other) {
             (Key::Number(a), Key::Number(b)) => a.cmp(b),
             (Key::Text(a), Key::Text(b)) => a.cmp(b),
+            (Key::Bytes(a), Key::Bytes(b)) => a.cmp(b),
             (Key::Real(a), Key::Real(b)) => a.total_cmp(b),
             (Key::Number(a), Key::Real(b)) => (*a as f64).total_cmp(b),
             (Key::Real(a), Key::Number(b)) => a.total_cmp(&(*b as f64)),

@@ -4,7 +4,7 @@
 //! message has a field of that name at that position.
 
 use crate::{
-    model::{ExchangeField as F, FieldType, PROBLEM_MEMBERS, Presence},
+    model::{ExchangeField as F, FieldType, PROBLEM_MEMBERS, Presence, RecordField, RecordType},
     schema::{ApiKey, Catalogue, Definition, Direction, Field, Rename, Type},
 };
 
@@ -85,6 +85,26 @@ pub(super) fn variables() -> Vec<(&'static str, Ty)> {
             ("embedded", list(Ty::Object(Object::Embedded))),
         ])
         .collect()
+}
+
+/// The variable that maps a record's header keys to their values.
+pub(super) const HEADER_MAP: &str = "header";
+
+/// All variables of record filters with their types.
+pub(super) fn record_variables() -> Vec<(&'static str, Ty)> {
+    let ty = |field: RecordField| match field.ty() {
+        RecordType::Bool => Ty::Bool,
+        RecordType::Int => Ty::Int,
+        RecordType::Time => Ty::Time,
+        RecordType::Text | RecordType::Bytes => Ty::Text,
+        RecordType::Marks => list(Ty::Text),
+        RecordType::Headers => list(Ty::Object(Object::Header)),
+        RecordType::Json => Ty::Any,
+    };
+    let fields = RecordField::ALL.iter().copied();
+    let fields = fields.filter(|&field| field != RecordField::Type);
+    let fields = fields.map(|field| (field.name(), ty(field)));
+    fields.chain([(HEADER_MAP, Ty::Any)]).collect()
 }
 
 fn list(element: Ty) -> Ty {

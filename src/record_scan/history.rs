@@ -22,8 +22,6 @@ use crate::{
     tree::Secrecy,
 };
 
-const END_TXN: ApiKey = ApiKey(26);
-
 /// The batches remembered for each producer and partition. An idempotent producer has at most five
 /// in flight.
 const MAX_RECENT_BATCHES: usize = 16;
@@ -89,7 +87,9 @@ impl History {
     /// Adds the next exchange.
     pub(crate) fn add_exchange(&mut self, session: &Session, index: &Index, exchange: &Exchange) {
         match exchange.api {
-            Some((key, _)) if ApiKey(key) == END_TXN => self.end_txn(session, index, exchange),
+            Some((key, _)) if ApiKey(key) == ApiKey::END_TXN => {
+                self.end_txn(session, index, exchange)
+            }
             Some(_) if exchange.is_complete() && exchange.records == 0 => {}
             _ => {
                 self.response_time = exchange.response.map(|response| response.time);
@@ -133,7 +133,10 @@ impl History {
         };
         let recent = self.recent.entry((partition(provenance), sender));
         let recent = recent.or_default();
-        if recent.iter().any(|attempt| attempt.is_repeated_by(start)) {
+        let verdict = recent
+            .iter()
+            .find_map(|attempt| attempt.is_repeated_by(start));
+        if verdict == Some(true) {
             let n = provenance.exchange.unwrap_or_default();
             self.retries.insert((n, start.at));
         }
@@ -187,8 +190,9 @@ impl History {
 }
 
 impl Attempt {
-    /// Whether `later`, from the same sender to the same partition, sends these records again.
-    fn is_repeated_by(&self, later: &BatchStart<'_>) -> bool {
+    /// Whether `later`, from the same sender to the same partition, sends these records again;
+    /// `None` if it has other records.
+    fn is_repeated_by(&self, later: &BatchStart<'_>) -> Option<bool> {
         let (old, new) = (self.overview, later.overview);
         let has_failed = matches!(self.outcome, Some(Outcome::Failed(_)));
         let has_same_times =
@@ -197,26 +201,26 @@ impl Attempt {
             Some((old_batch, new_batch)) if new_batch.producer_id >= 0 => {
                 if old_batch.producer_epoch != new_batch.producer_epoch {
                     // A new epoch renumbers the batches that are in flight.
-                    return self.outcome != Some(Outcome::Acknowledged)
-                        && has_same_times
-                        && old_batch.records_count == new_batch.records_count;
+                    let is_same =
+                        has_same_times && old_batch.records_count == new_batch.records_count;
+                    return is_same.then_some(self.outcome != Some(Outcome::Acknowledged));
                 }
                 // A batch that was too large is split. After other failures, newer records may
                 // reuse its sequence numbers.
                 let distance = new_batch
                     .base_sequence
                     .wrapping_sub(old_batch.base_sequence);
-                new_batch.base_sequence >= 0
-                    && distance & i32::MAX < old_batch.records_count
-                    && (!has_failed || new.max_timestamp <= old.max_timestamp)
+                let overlaps =
+                    new_batch.base_sequence >= 0 && distance & i32::MAX < old_batch.records_count;
+                overlaps.then_some(!has_failed || new.max_timestamp <= old.max_timestamp)
             }
             // Without sequence numbers, equal batches are distinct unless the first one failed.
-            _ if self.crc != later.crc || !has_same_times => false,
-            _ if has_failed => self.response_time <= later.provenance.time,
-            _ => {
+            _ if self.crc != later.crc || !has_same_times => None,
+            _ if has_failed => Some(self.response_time <= later.provenance.time),
+            _ => Some(
                 self.outcome == Some(Outcome::Unknown)
-                    && self.connection != later.provenance.connection
-            }
+                    && self.connection != later.provenance.connection,
+            ),
         }
     }
 }

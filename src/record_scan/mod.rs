@@ -19,7 +19,7 @@ mod visitor;
 
 pub(crate) use history::History;
 pub(crate) use record::{
-    Flow, Headers, Mark, Marks, Outcome, OwnedRecord, Producer, Provenance, Record, is_same_record,
+    Flow, Headers, Mark, Marks, Outcome, OwnedRecord, Provenance, Record, is_same_record,
     record_node,
 };
 pub(crate) use visitor::{Loss, Visitor};

@@ -19,8 +19,6 @@ use crate::{
     tree::Secrecy,
 };
 
-pub(super) const SHARE_FETCH: ApiKey = ApiKey(78);
-
 /// The size of a version 0 Fetch response with one empty message. Anything smaller has no records.
 const MIN_FETCH_RESPONSE_BYTES: u32 = 58;
 
@@ -64,7 +62,7 @@ impl Scan<'_> {
         };
         let read_peer = || {
             let mut outline = Outline::new(Some(&cluster));
-            if api == SHARE_FETCH {
+            if api == ApiKey::SHARE_FETCH {
                 // The acquired ranges follow the records.
                 decode::response(catalogue, framing, bytes, api, version, &mut outline);
             } else {
@@ -98,7 +96,7 @@ impl Scan<'_> {
                 true => Outcome::Unknown,
                 false => Outcome::Unacknowledged,
             }),
-            is_shared: api == SHARE_FETCH,
+            is_shared: api == ApiKey::SHARE_FETCH,
         });
         let mut sink = RecordSink::new(input, (bytes, gaps), self.marks, self.secrecy, visitor);
         match direction {
@@ -134,7 +132,7 @@ impl Scan<'_> {
 /// The API and version of an exchange that can hold records. A response without its request counts
 /// if it is exactly a Fetch or ShareFetch response, as `show` decodes it.
 fn api_with_records(session: &Session, exchange: &Exchange) -> Option<(ApiKey, i16)> {
-    let is_fetch = |api| api == ApiKey::FETCH || api == SHARE_FETCH;
+    let is_fetch = |api| api == ApiKey::FETCH || api == ApiKey::SHARE_FETCH;
     if exchange.kind != Kind::Api {
         return None;
     }

@@ -20,6 +20,7 @@ pub use list::{
     ExchangeTable, ParquetColumns, ParquetFile, ParquetRows, batch_head, batch_json, batch_row,
     cell_cache_key, push_cell,
 };
+pub(crate) use list::{RecordParquet, RecordTable, RecordText};
 pub(crate) use list::{batch_cells, index_json, index_table};
 pub use message::{
     BYTES_PER_ROW, LEGEND, Parts, UNCAPTURED_BYTE, ascii, grid, label_width, legend, message,

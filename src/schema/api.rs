@@ -15,6 +15,8 @@ impl ApiKey {
     pub const HEARTBEAT: ApiKey = ApiKey(12);
     pub const SYNC_GROUP: ApiKey = ApiKey(14);
     pub const SASL_HANDSHAKE: ApiKey = ApiKey(17);
+    pub(crate) const END_TXN: ApiKey = ApiKey(26);
+    pub(crate) const SHARE_FETCH: ApiKey = ApiKey(78);
     pub const API_VERSIONS: ApiKey = ApiKey(18);
     pub const SASL_AUTHENTICATE: ApiKey = ApiKey(36);
     pub const ENVELOPE: ApiKey = ApiKey(58);

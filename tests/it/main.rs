@@ -58,6 +58,7 @@ mod payload;
 mod program;
 mod pty;
 mod records;
+mod records_command;
 mod records_corrupt;
 mod recovery;
 mod redaction;

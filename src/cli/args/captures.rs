@@ -205,7 +205,7 @@ pub(in crate::cli) struct CheckArgs {
     pub json: bool,
 }
 
-fn parse_limit(text: &str) -> Result<usize, String> {
+pub(super) fn parse_limit(text: &str) -> Result<usize, String> {
     let expected = || "expected a maximum number of rows, 0 or more".to_owned();
     text.parse().map_err(|_| expected())
 }

@@ -12,6 +12,7 @@ mod export;
 mod fail_on;
 mod filter;
 pub(super) mod hex_argument;
+mod records;
 mod reference;
 mod topic;
 mod value_schemas;
@@ -28,6 +29,7 @@ pub(super) use exchange_options::{ExchangeOptions, applies_phrase};
 pub(super) use export::{ExportArgs, ExportFormat};
 pub(super) use fail_on::FailOn;
 pub(super) use filter::FilterArg;
+pub(super) use records::RecordsArgs;
 pub(super) use reference::{
     ApisArgs, DiffArgs, DiffPart, ErrorArgs, ExampleArgs, ExamplePart, LayoutArgs, LayoutPart,
     SchemaArgs, SiteArgs,
@@ -119,6 +121,8 @@ pub(super) enum Command {
     List(ListArgs),
     /// Print the annotated tree and the hex grid of exchanges
     Show(ShowArgs),
+    /// Print one line per record of a capture or log segment
+    Records(RecordsArgs),
     /// Count exchanges by API, client, topic and more, or trace groups and transactions
     Stats(StatsArgs),
     /// Report problems in a capture; exits with status 1 if any are found

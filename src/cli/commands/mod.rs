@@ -13,6 +13,7 @@ mod export;
 mod index_file;
 mod layout;
 mod list;
+mod records;
 mod schema;
 mod segment;
 mod shell;
@@ -31,6 +32,12 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
     match &args.command {
         Some(Command::List(list)) => list::run(list, output),
         Some(Command::Show(show)) => show::run(show, output),
+        Some(Command::Records(records)) => {
+            let schemas = &args.value_schemas;
+            let has_schemas = schemas.schema_registry.is_some()
+                || !(schemas.key_schema.is_empty() && schemas.value_schema.is_empty());
+            records::run(records, has_schemas, args.schemas.as_deref(), output)
+        }
         Some(Command::Stats(stats)) => stats::run(stats, output),
         Some(Command::Check(check)) => check::run(check, output),
         Some(Command::Decode(decode)) => decode::run(decode, output),

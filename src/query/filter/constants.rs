@@ -33,6 +33,35 @@ pub(super) fn fold(
     .fold(expr)
 }
 
+/// The direct subexpressions of `expr`. Those of a macro start with its list.
+pub(super) fn operands(expr: &mut IdedExpr) -> Vec<&mut IdedExpr> {
+    match &mut expr.expr {
+        Expr::Call(call) => {
+            let target = call.target.as_deref_mut();
+            target.into_iter().chain(&mut call.args).collect()
+        }
+        Expr::Comprehension(parts) => vec![
+            &mut parts.iter_range,
+            &mut parts.accu_init,
+            &mut parts.loop_cond,
+            &mut parts.loop_step,
+            &mut parts.result,
+        ],
+        Expr::List(list) => list.elements.iter_mut().collect(),
+        Expr::Map(map) => {
+            let mut operands = Vec::new();
+            for entry in &mut map.entries {
+                if let EntryExpr::MapEntry(entry) = &mut entry.expr {
+                    operands.extend([&mut entry.key, &mut entry.value]);
+                }
+            }
+            operands
+        }
+        Expr::Select(select) => vec![&mut *select.operand],
+        Expr::Ident(_) | Expr::Literal(_) | Expr::Struct(_) | Expr::Unspecified => Vec::new(),
+    }
+}
+
 struct ConstantFolder<'f> {
     source_map: &'f SourceMap<'f>,
     context: &'f mut Context<'static, 'static>,
@@ -49,38 +78,8 @@ impl ConstantFolder<'_> {
         if let Some(list) = self.literal_list(expr) {
             expr.expr = self.constant(list);
         }
-        match &mut expr.expr {
-            Expr::Call(call) => {
-                for part in call.target.as_deref_mut().into_iter().chain(&mut call.args) {
-                    self.fold(part)?;
-                }
-            }
-            Expr::Comprehension(parts) => {
-                for part in [
-                    &mut parts.iter_range,
-                    &mut parts.accu_init,
-                    &mut parts.loop_cond,
-                    &mut parts.loop_step,
-                    &mut parts.result,
-                ] {
-                    self.fold(part)?;
-                }
-            }
-            Expr::List(list) => {
-                for part in &mut list.elements {
-                    self.fold(part)?;
-                }
-            }
-            Expr::Map(map) => {
-                for entry in &mut map.entries {
-                    if let EntryExpr::MapEntry(entry) = &mut entry.expr {
-                        self.fold(&mut entry.key)?;
-                        self.fold(&mut entry.value)?;
-                    }
-                }
-            }
-            Expr::Select(select) => self.fold(&mut select.operand)?,
-            Expr::Ident(_) | Expr::Literal(_) | Expr::Struct(_) | Expr::Unspecified => {}
+        for operand in operands(expr) {
+            self.fold(operand)?;
         }
         if let Some(call) = self.conforming_call(expr) {
             expr.expr = Expr::Call(call);

@@ -1,6 +1,6 @@
-//! Warnings about valid filters that test for something no exchange can have.
+//! Finds conditions that no exchange or record can meet.
 //!
-//! These are not errors: new Kafka releases add error codes, the `error` column is composed of
+//! Most are only warnings: new Kafka releases add error codes, the `error` column is composed of
 //! several terms, and a field missing from one API may exist in another.
 
 use std::collections::HashSet;
@@ -14,17 +14,51 @@ use crate::{
     explain::{ErrorCode, UNKNOWN_ERROR},
     model::ERROR_WORDS,
     query::{error::suggestion, types::Ty},
+    record_scan::{Flow, Mark, Outcome},
     schema::ApiKey,
+    session::{Kind, Status},
 };
 
+/// The error for comparing `variable`, which has a closed set of values, with any other `text`.
+pub(super) fn impossible_value(variable: &str, text: &str) -> Option<String> {
+    let (noun, names): (_, Vec<&str>) = match variable {
+        "api" => ("API", ApiKey::all().filter_map(ApiKey::name).collect()),
+        "kind" => ("exchange kind", Kind::ALL.map(Kind::name).to_vec()),
+        "status" => ("status", Status::ALL.map(Status::name).to_vec()),
+        "direction" => ("direction", Flow::ALL.map(Flow::name).to_vec()),
+        "outcome" => ("outcome", Outcome::ALL.map(Outcome::name).to_vec()),
+        "marks" => ("mark", Mark::ALL.map(Mark::name).to_vec()),
+        _ => return None,
+    };
+    if names.contains(&text) {
+        return None;
+    }
+    let known = match suggestion(text, names.iter().copied()) {
+        hint if hint.is_empty() && names.len() < 10 => {
+            format!("; available: {}", names.join(", "))
+        }
+        hint => hint,
+    };
+    Some(format!("unknown {noun} {text}{known}"))
+}
+
+/// Warns if `variable` holds error names and `text` is not one.
+pub(super) fn unknown_error_in(variable: &str, text: &str) -> Option<String> {
+    match variable {
+        "error" => unknown_error_term(text),
+        "errors" => unknown_error(text),
+        _ => None,
+    }
+}
+
 /// Warns if `text`, compared with an element of `errors`, is not an error name.
-pub(super) fn unknown_error(text: &str) -> Option<String> {
+fn unknown_error(text: &str) -> Option<String> {
     let hint = hint_if_unknown(text, &error_names())?;
     Some(format!("unknown error name {text}{hint}"))
 }
 
 /// Warns if `text`, compared with `error`, has a term that the column never contains.
-pub(super) fn unknown_error_term(text: &str) -> Option<String> {
+fn unknown_error_term(text: &str) -> Option<String> {
     let mut names = error_names();
     names.extend(ERROR_WORDS);
     let mut parts = text.split(", ").filter(|part| !part.is_empty());

@@ -13,6 +13,7 @@ mod lint;
 mod literal;
 mod objects;
 mod re2;
+mod record;
 mod references;
 mod source_map;
 mod syntax;
@@ -20,6 +21,7 @@ mod typecheck;
 mod variables;
 
 pub use literal::{conjunction, text_literal, time_literal};
+pub(crate) use record::RecordFilter;
 
 use std::sync::Arc;
 

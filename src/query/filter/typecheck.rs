@@ -15,7 +15,7 @@ use super::{
     functions::{FUNCTIONS, Function, arithmetic_type, is_type_call, is_type_name},
     limits::MAX_WARNINGS,
     lint::{
-        field_missing_from_api, record_field, restricted_api, unknown_error, unknown_error_term,
+        field_missing_from_api, impossible_value, record_field, restricted_api, unknown_error_in,
     },
     source_map::SourceMap,
 };
@@ -26,7 +26,6 @@ use crate::{
         types::{Ty, variables},
     },
     schema::ApiKey,
-    session::{Kind, Status},
 };
 
 /// The data that a filter depends on, beyond plain index fields.
@@ -50,10 +49,20 @@ pub(super) fn check(
     expr: &IdedExpr,
     info: &SourceInfo,
 ) -> Result<(Dependencies, Vec<QueryError>), QueryError> {
+    check_with(variables(), text, expr, info)
+}
+
+/// Like [`check`], with other variables than those of an exchange.
+pub(super) fn check_with(
+    variables: Vec<(&'static str, Ty)>,
+    text: &str,
+    expr: &IdedExpr,
+    info: &SourceInfo,
+) -> Result<(Dependencies, Vec<QueryError>), QueryError> {
     let mut checker = Checker {
         source_map: SourceMap { text, info },
         scopes: Vec::new(),
-        variables: variables(),
+        variables,
         dependencies: Dependencies::default(),
         api: None,
         warnings: Vec::new(),
@@ -151,7 +160,9 @@ impl Checker<'_> {
         if let Some(message) = record_field(name) {
             return self.fail(expr, message);
         }
-        if let Some(member) = member_of_column(name) {
+        if let Some(member) = member_of_column(name)
+            && names().any(|known| member.split('.').next() == Some(known))
+        {
             return self.fail(
                 expr,
                 format!("{name} is a column name; in a filter, use {member}"),
@@ -330,30 +341,12 @@ impl Checker<'_> {
             return Ok(());
         };
         let text = text.inner();
-        let (noun, names): (_, Vec<&str>) = match self.source(variable) {
-            Some("api") => ("API", ApiKey::all().filter_map(ApiKey::name).collect()),
-            Some("kind") => ("exchange kind", Kind::ALL.map(Kind::name).to_vec()),
-            Some("status") => ("status", Status::ALL.map(Status::name).to_vec()),
-            Some("error") => {
-                self.warn(literal, unknown_error_term(text));
-                return Ok(());
-            }
-            Some("errors") => {
-                self.warn(literal, unknown_error(text));
-                return Ok(());
-            }
-            _ => return Ok(()),
-        };
-        if names.contains(&text) {
-            return Ok(());
+        let variable = self.source(variable).unwrap_or_default();
+        if let Some(message) = impossible_value(variable, text) {
+            return self.fail(literal, message);
         }
-        let known = match suggestion(text, names.iter().copied()) {
-            hint if hint.is_empty() && names.len() < 10 => {
-                format!("; available: {}", names.join(", "))
-            }
-            hint => hint,
-        };
-        self.fail(literal, format!("unknown {noun} {text}{known}"))
+        self.warn(literal, unknown_error_in(variable, text));
+        Ok(())
     }
 
     fn warn(&mut self, expr: &IdedExpr, message: Option<String>) {

@@ -82,7 +82,7 @@ impl ColumnCsv {
 }
 
 /// Converts a value to a CSV field. Numbers bypass formula escaping, so negative ones stay numeric.
-fn cell(json: &Json) -> String {
+pub(super) fn cell(json: &Json) -> String {
     match json {
         Json::Null => String::new(),
         Json::Bool(_) | Json::Number(_) => json.to_string(),

@@ -227,7 +227,7 @@ impl ValueWriter {
     }
 
     /// Appends a time such as `"2026-11-01T10:00:00.000250Z"`, truncated to microseconds.
-    fn push_time(&mut self, out: &mut Vec<u8>, nanos: i64) {
+    pub(super) fn push_time(&mut self, out: &mut Vec<u8>, nanos: i64) {
         let day = nanos.div_euclid(NANOS_PER_DAY);
         self.day.take_if(|(cached, _)| *cached != day);
         let (_, text) = self.day.get_or_insert_with(|| (day, date(nanos)));

@@ -1,4 +1,4 @@
-//! Lists of exchanges in every format (table, JSON lines, CSV, Parquet), and of record batches.
+//! Lists of exchanges and records in every format (table, JSON lines, CSV, Parquet), and of record batches.
 //!
 //! Lists can have millions of rows, so the writers resolve their columns once, append to a buffer
 //! that the caller reuses, and cache cells that repeat. Each thread uses its own writer.
@@ -10,6 +10,7 @@ mod csv;
 mod index_entries;
 mod json;
 mod parquet;
+mod records;
 mod row;
 mod table;
 
@@ -21,6 +22,8 @@ pub use cells::{ColumnCells, push_cell};
 pub use csv::ColumnCsv;
 pub(crate) use index_entries::{index_json, index_table};
 pub use json::{ColumnLine, ExchangeJson};
+pub(crate) use parquet::RecordParquet;
 pub use parquet::{ParquetColumns, ParquetFile, ParquetRows};
+pub(crate) use records::{RecordTable, RecordText};
 pub use row::ExchangeRow;
 pub use table::{ColumnTable, ExchangeTable};

@@ -13,7 +13,7 @@ use super::{
 };
 use crate::{
     model::ExchangeField as F,
-    query::{Column, dated_columns, default_columns},
+    query::{Column, ListColumn, dated_columns, default_columns},
     render::text::{cut_to_width, indent, push_spaces, push_time_of_day, width_of},
     session::{Exchange, Index, Session},
 };
@@ -25,7 +25,7 @@ const MAX_SAMPLED_ROWS: usize = 4_000;
 const MAX_DECODED_ROWS: usize = 200;
 
 /// The widest column when nothing is truncated. A longer cell shifts the rest of its own row only.
-const MAX_COLUMN_WIDTH: usize = 60;
+pub(super) const MAX_COLUMN_WIDTH: usize = 60;
 
 /// Text columns are never shrunk below this.
 const MIN_TEXT_WIDTH: usize = 6;
@@ -46,7 +46,7 @@ const DROPPABLE_COLUMNS: [F; 7] = [
 ];
 
 /// Spaces between columns, normally and when the table does not fit otherwise.
-const GAP: usize = 2;
+pub(super) const GAP: usize = 2;
 const NARROW_GAP: usize = 1;
 
 const TIME_WIDTH: usize = "00:00:00.000000".len();
@@ -162,32 +162,10 @@ impl ColumnTable {
 
     /// Drops default columns until the remaining ones can be legible in `max_width`.
     fn drop_columns(&mut self, max_width: usize) {
-        if self.is_chosen {
-            return;
+        if !self.is_chosen {
+            let droppable = DROPPABLE_COLUMNS.map(F::name);
+            self.omitted = drop_columns(&mut self.columns, &mut self.widths, &droppable, max_width);
         }
-        let before = self.columns.clone();
-        let min_width =
-            |(column, &width): (&Column, &usize)| match column.is_number || column.is_time() {
-                true => width,
-                false => width.min(LEGIBLE_WIDTH),
-            };
-        for field in DROPPABLE_COLUMNS {
-            let columns = self.columns.iter().zip(&self.widths);
-            let gaps = self.widths.len().saturating_sub(1) * GAP;
-            if columns.map(min_width).sum::<usize>() + gaps <= max_width {
-                break;
-            }
-            if let Some(idx) = self.columns.iter().position(|c| c.field() == Some(field)) {
-                self.columns.remove(idx);
-                self.widths.remove(idx);
-            }
-        }
-        let is_dropped = |old: &Column| self.columns.iter().all(|c| c.member != old.member);
-        self.omitted = before
-            .into_iter()
-            .filter(is_dropped)
-            .map(|c| c.heading)
-            .collect();
     }
 
     fn header(&self) -> Vec<u8> {
@@ -287,9 +265,9 @@ impl ExchangeTable {
 
 /// Pads, separates and truncates cells.
 #[derive(Clone, Copy, Debug)]
-struct Spacing {
-    max_width: Option<usize>,
-    gap: usize,
+pub(super) struct Spacing {
+    pub(super) max_width: Option<usize>,
+    pub(super) gap: usize,
 }
 
 impl Spacing {
@@ -315,12 +293,19 @@ impl Spacing {
     }
 
     /// Pads or truncates `out[from..]` to `width`. Text in the last column needs no padding.
-    fn align(self, out: &mut Vec<u8>, from: usize, column: &Column, width: usize, is_last: bool) {
-        if self.max_width.is_some() && !column.is_number {
+    pub(super) fn align(
+        self,
+        out: &mut Vec<u8>,
+        from: usize,
+        column: &impl ListColumn,
+        width: usize,
+        is_last: bool,
+    ) {
+        if self.max_width.is_some() && !column.is_number() {
             truncate(out, from, width);
         }
         let n_spaces = width.saturating_sub(width_of(out.get(from..).unwrap_or_default()));
-        if column.is_number {
+        if column.is_number() {
             indent(out, from, n_spaces);
         } else if !is_last {
             push_spaces(out, n_spaces);
@@ -329,7 +314,7 @@ impl Spacing {
 
     /// Ends the line that began at `start`.
     #[inline(always)]
-    fn end_line(self, out: &mut Vec<u8>, start: usize) {
+    pub(super) fn end_line(self, out: &mut Vec<u8>, start: usize) {
         out.truncate(start + out.get(start..).unwrap_or_default().trim_ascii_end().len());
         // Numeric columns never shrink, so the line can still be too long.
         if let Some(max_width) = self.max_width {
@@ -349,10 +334,38 @@ fn truncate(out: &mut Vec<u8>, from: usize, width: usize) {
     }
 }
 
+/// Removes the `droppable` members, in that order, until the remaining columns can be legible in
+/// `max_width`. Returns the headings of those removed, in table order.
+pub(super) fn drop_columns<C: ListColumn + Clone>(
+    columns: &mut Vec<C>,
+    widths: &mut Vec<usize>,
+    droppable: &[&str],
+    max_width: usize,
+) -> Vec<String> {
+    let before = columns.clone();
+    let min_width = |(column, &width): (&C, &usize)| match column.is_number() || column.is_time() {
+        true => width,
+        false => width.min(LEGIBLE_WIDTH),
+    };
+    for member in droppable {
+        let cells = columns.iter().zip(widths.iter()).map(min_width);
+        if cells.sum::<usize>() + widths.len().saturating_sub(1) * GAP <= max_width {
+            break;
+        }
+        if let Some(idx) = columns.iter().position(|c| c.member() == *member) {
+            columns.remove(idx);
+            widths.remove(idx);
+        }
+    }
+    let is_dropped = |old: &&C| columns.iter().all(|c| c.member() != old.member());
+    let dropped = before.iter().filter(is_dropped);
+    dropped.map(|c| c.heading().to_owned()).collect()
+}
+
 /// Shrinks the table to `max_width` and returns the gap to use. Text columns shrink first, then the
 /// gaps, then times.
-fn fit(widths: &mut [usize], columns: &[Column], max_width: usize) -> usize {
-    let is_text = |column: &Column| !column.is_time();
+pub(super) fn fit<C: ListColumn>(widths: &mut [usize], columns: &[C], max_width: usize) -> usize {
+    let is_text = |column: &C| !column.is_time();
     if shrink(widths, columns, max_width, GAP, is_text) {
         return GAP;
     }
@@ -363,19 +376,19 @@ fn fit(widths: &mut [usize], columns: &[Column], max_width: usize) -> usize {
 }
 
 /// Repeatedly narrows the widest non-numeric column that `may_shrink`. Returns whether the table fits.
-fn shrink(
+fn shrink<C: ListColumn>(
     widths: &mut [usize],
-    columns: &[Column],
+    columns: &[C],
     max_width: usize,
     gap: usize,
-    may_shrink: impl Fn(&Column) -> bool,
+    may_shrink: impl Fn(&C) -> bool,
 ) -> bool {
     let gaps = widths.len().saturating_sub(1) * gap;
     while widths.iter().sum::<usize>() + gaps > max_width {
         let candidates = widths
             .iter_mut()
             .zip(columns)
-            .filter(|(_, column)| !column.is_number && may_shrink(column))
+            .filter(|(_, column)| !column.is_number() && may_shrink(column))
             .map(|(width, _)| width);
         match candidates.max_by_key(|width| **width) {
             Some(width) if *width > MIN_TEXT_WIDTH => *width -= 1,

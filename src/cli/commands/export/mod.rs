@@ -8,7 +8,7 @@ mod exchanges;
 mod parquet;
 mod paste;
 mod pcap;
-mod target;
+pub(super) mod target;
 
 use std::path::{Path, PathBuf};
 

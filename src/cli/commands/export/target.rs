@@ -13,7 +13,7 @@ use tempfile::NamedTempFile;
 
 use crate::cli::support::output::Output;
 
-pub(super) enum Target<'o> {
+pub(in crate::cli::commands) enum Target<'o> {
     Stdout(&'o mut Output),
     File {
         out: BufWriter<NamedTempFile>,
@@ -28,7 +28,7 @@ impl Target<'_> {
     ///
     /// # Errors
     /// Fails if the directory does not exist or is not writable.
-    pub(super) fn file(path: &Path) -> anyhow::Result<Target<'static>> {
+    pub(in crate::cli::commands) fn file(path: &Path) -> anyhow::Result<Target<'static>> {
         let context = || format!("cannot write {}", path.display());
         // Resolve symbolic links, so that the rename replaces the target and not the link.
         let path = &path.canonicalize().unwrap_or_else(|_| path.to_owned());
@@ -58,7 +58,7 @@ impl Target<'_> {
     }
 
     /// Flushes the output and renames a temporary file into place.
-    pub(super) fn finish(self) -> anyhow::Result<()> {
+    pub(in crate::cli::commands) fn finish(self) -> anyhow::Result<()> {
         match self {
             Target::Stdout(output) => Ok(output.flush()?),
             Target::Device(mut out) => Ok(out.flush()?),

@@ -2,15 +2,11 @@
 
 use std::sync::Arc;
 
-use parquet::{
-    errors::Result,
-    schema::types::{Type, TypePtr},
-};
+use parquet::{errors::Result, schema::types::TypePtr};
 
 use super::{
-    leaf::LeafColumn,
-    rows::ParquetRows,
-    shape::{InList, Shape},
+    rows::{Leaves, ParquetRows},
+    shape::{Shape, message_schema},
 };
 use crate::{
     model::{ExchangeField as F, FieldType, Presence},
@@ -72,13 +68,11 @@ impl ParquetColumns {
 
     /// Creates an empty row buffer for these columns.
     pub fn rows(&self) -> ParquetRows {
-        let mut leaves = Vec::new();
-        for column in self.columns.iter() {
-            column.shape.leaves(InList::No, &mut |shape, in_list| {
-                leaves.push(LeafColumn::new(shape, in_list));
-            });
-        }
-        ParquetRows::new(self.clone(), leaves)
+        ParquetRows::new(self.clone(), self.leaves())
+    }
+
+    pub(super) fn leaves(&self) -> Leaves {
+        Leaves::new(self.columns.iter().map(|column| &column.shape))
     }
 
     /// The paths of columns whose values increase in small steps. Delta encoding shrinks these,
@@ -102,11 +96,8 @@ impl ParquetColumns {
 
     pub(super) fn schema(&self) -> Result<TypePtr> {
         let columns = self.columns.iter();
-        let fields = columns.map(|column| column.shape.schema(&column.name));
-        let schema = Type::group_type_builder("exchanges")
-            .with_fields(fields.collect::<Result<_>>()?)
-            .build()?;
-        Ok(schema.into())
+        let columns = columns.map(|column| (column.name.as_str(), &column.shape));
+        message_schema("exchanges", columns)
     }
 }
 

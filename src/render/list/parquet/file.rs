@@ -6,10 +6,13 @@ use parquet::{
     basic::{Compression, Encoding},
     errors::ParquetError,
     file::{properties::WriterProperties, writer::SerializedFileWriter},
-    schema::types::ColumnPath,
+    schema::types::{ColumnPath, TypePtr},
 };
 
-use super::{columns::ParquetColumns, rows::ParquetRows};
+use super::{
+    columns::ParquetColumns,
+    rows::{Leaves, ParquetRows},
+};
 
 /// Large enough to amortise a reader's per-group overhead, small enough to hold in memory.
 const MAX_ROW_GROUP_ROWS: usize = 65_536;
@@ -21,7 +24,7 @@ const MAX_ROW_GROUP_BYTES: usize = 32 << 20;
 pub struct ParquetFile<W: Write + Send> {
     writer: SerializedFileWriter<W>,
     /// The rows of the next row group.
-    rows: ParquetRows,
+    rows: Leaves,
 }
 
 impl<W: Write + Send> ParquetFile<W> {
@@ -30,20 +33,31 @@ impl<W: Write + Send> ParquetFile<W> {
     /// # Errors
     /// Any I/O error from `out`.
     pub fn new(out: W, columns: &ParquetColumns) -> io::Result<ParquetFile<W>> {
+        let (schema, delta_encoded) = (columns.schema(), columns.delta_encoded());
+        ParquetFile::with_schema(out, schema, delta_encoded, columns.leaves())
+    }
+
+    /// Starts a file whose rows have the leaf columns of the empty buffer `rows`.
+    pub(super) fn with_schema(
+        out: W,
+        schema: parquet::errors::Result<TypePtr>,
+        delta_encoded: Vec<Vec<String>>,
+        rows: Leaves,
+    ) -> io::Result<ParquetFile<W>> {
         let mut properties = WriterProperties::builder()
             .set_compression(Compression::SNAPPY)
             .set_created_by(concat!("kafscope version ", env!("CARGO_PKG_VERSION")).to_owned());
-        for path in columns.delta_encoded() {
+        for path in delta_encoded {
             let path = ColumnPath::new(path);
             properties = properties
                 .set_column_dictionary_enabled(path.clone(), false)
                 .set_column_encoding(path, Encoding::DELTA_BINARY_PACKED);
         }
-        let schema = columns.schema().map_err(to_io_error)?;
+        let schema = schema.map_err(to_io_error)?;
         let writer = SerializedFileWriter::new(out, schema, properties.build().into());
         Ok(ParquetFile {
             writer: writer.map_err(to_io_error)?,
-            rows: columns.rows(),
+            rows,
         })
     }
 
@@ -52,8 +66,12 @@ impl<W: Write + Send> ParquetFile<W> {
     /// # Errors
     /// Any I/O error from the output.
     pub fn append(&mut self, rows: &mut ParquetRows) -> io::Result<()> {
+        self.append_leaves(&mut rows.leaves)
+    }
+
+    pub(super) fn append_leaves(&mut self, rows: &mut Leaves) -> io::Result<()> {
         self.rows.append(rows);
-        match self.rows.len >= MAX_ROW_GROUP_ROWS || self.rows.size() >= MAX_ROW_GROUP_BYTES {
+        match self.rows.n_rows >= MAX_ROW_GROUP_ROWS || self.rows.size() >= MAX_ROW_GROUP_BYTES {
             true => self.flush_row_group().map_err(to_io_error),
             false => Ok(()),
         }
@@ -64,7 +82,7 @@ impl<W: Write + Send> ParquetFile<W> {
     /// # Errors
     /// Any I/O error from the output.
     pub fn finish(mut self) -> io::Result<()> {
-        if self.rows.len > 0 {
+        if self.rows.n_rows > 0 {
             self.flush_row_group().map_err(to_io_error)?;
         }
         self.writer.close().map_err(to_io_error)?;
@@ -73,7 +91,7 @@ impl<W: Write + Send> ParquetFile<W> {
 
     fn flush_row_group(&mut self) -> parquet::errors::Result<()> {
         let mut group = self.writer.next_row_group()?;
-        for leaf in &mut self.rows.leaves {
+        for leaf in &mut self.rows.columns {
             let Some(mut column) = group.next_column()? else {
                 break;
             };
@@ -81,7 +99,7 @@ impl<W: Write + Send> ParquetFile<W> {
             column.close()?;
         }
         group.close()?;
-        self.rows.len = 0;
+        self.rows.n_rows = 0;
         Ok(())
     }
 }

@@ -75,7 +75,7 @@ impl LeafColumn {
                 Shape::Bool => Values::Bool(Vec::new()),
                 Shape::Int | Shape::Time => Values::Int(Vec::new()),
                 Shape::Double => Values::Double(Vec::new()),
-                Shape::Text | Shape::Json | Shape::List(_) | Shape::Struct(_) => {
+                Shape::Text | Shape::Bytes | Shape::Json | Shape::List(_) | Shape::Struct(_) => {
                     Values::Text(Vec::new(), Vec::new())
                 }
             },
@@ -128,9 +128,13 @@ impl LeafColumn {
     }
 
     pub(super) fn text(&mut self, levels: Levels, value: Option<&str>) {
+        self.bytes(levels, value.map(str::as_bytes));
+    }
+
+    pub(super) fn bytes(&mut self, levels: Levels, value: Option<&[u8]>) {
         match (&mut self.values, value) {
             (Values::Text(text, ends), Some(value)) => {
-                text.extend_from_slice(value.as_bytes());
+                text.extend_from_slice(value);
                 ends.push(text.len());
                 self.push_levels(levels, levels.definition + 1);
             }

@@ -1,4 +1,4 @@
-//! Writes exchanges as a Parquet file, with one row per exchange.
+//! Writes exchanges or records as a Parquet file, with one row for each.
 //!
 //! Worker threads fill [`ParquetRows`] for the same [`ParquetColumns`]. One [`ParquetFile`]
 //! collects them and flushes a row group at a time, so memory use is bounded.
@@ -9,9 +9,11 @@
 mod columns;
 mod file;
 mod leaf;
+mod records;
 mod rows;
 mod shape;
 
 pub use columns::ParquetColumns;
 pub use file::ParquetFile;
+pub(crate) use records::RecordParquet;
 pub use rows::ParquetRows;

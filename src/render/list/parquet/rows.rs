@@ -5,7 +5,7 @@ use serde_json::Value as Json;
 use super::{
     columns::ParquetColumns,
     leaf::{LeafColumn, Levels},
-    shape::Shape,
+    shape::{InList, Shape},
 };
 use crate::{
     model::{ExchangeFields, FieldValue, exchange_problems},
@@ -17,19 +17,21 @@ use crate::{
 #[derive(Clone, Debug)]
 pub struct ParquetRows {
     columns: ParquetColumns,
-    pub(super) leaves: Vec<LeafColumn>,
-    pub(super) len: usize,
+    pub(super) leaves: Leaves,
+}
+
+/// The buffered leaf columns of some rows.
+#[derive(Clone, Debug)]
+pub(super) struct Leaves {
+    pub(super) columns: Vec<LeafColumn>,
+    pub(super) n_rows: usize,
 }
 
 const CELL: Levels = Levels::CELL;
 
 impl ParquetRows {
-    pub(super) fn new(columns: ParquetColumns, leaves: Vec<LeafColumn>) -> ParquetRows {
-        ParquetRows {
-            columns,
-            leaves,
-            len: 0,
-        }
+    pub(super) fn new(columns: ParquetColumns, leaves: Leaves) -> ParquetRows {
+        ParquetRows { columns, leaves }
     }
 
     /// Appends the row of `exchange`.
@@ -40,7 +42,7 @@ impl ParquetRows {
             exchange,
         };
         let mut bodies = Bodies::new(fields);
-        let mut rest = self.leaves.as_mut_slice();
+        let mut rest = self.leaves.columns.as_mut_slice();
         for column in self.columns.columns.iter() {
             // The leaves were created from the same shapes, so this cannot fail.
             let split = rest.split_at_mut_checked(column.shape.n_leaves());
@@ -61,20 +63,33 @@ impl ParquetRows {
             }
             rest = others;
         }
-        self.len += 1;
+        self.leaves.n_rows += 1;
+    }
+}
+
+impl Leaves {
+    /// An empty buffer for columns of these shapes.
+    pub(super) fn new<'s>(shapes: impl Iterator<Item = &'s Shape>) -> Leaves {
+        let mut columns = Vec::new();
+        for shape in shapes {
+            shape.leaves(InList::No, &mut |shape, in_list| {
+                columns.push(LeafColumn::new(shape, in_list));
+            });
+        }
+        Leaves { columns, n_rows: 0 }
     }
 
     /// Moves the rows of `other` to this buffer. `other` keeps its capacity.
-    pub(super) fn append(&mut self, other: &mut ParquetRows) {
-        for (leaf, more) in self.leaves.iter_mut().zip(&mut other.leaves) {
+    pub(super) fn append(&mut self, other: &mut Leaves) {
+        for (leaf, more) in self.columns.iter_mut().zip(&mut other.columns) {
             leaf.append(more);
         }
-        self.len += std::mem::take(&mut other.len);
+        self.n_rows += std::mem::take(&mut other.n_rows);
     }
 
     /// The buffered size in bytes.
     pub(super) fn size(&self) -> usize {
-        self.leaves.iter().map(LeafColumn::size).sum()
+        self.columns.iter().map(LeafColumn::size).sum()
     }
 }
 

@@ -23,6 +23,7 @@ pub(super) enum Shape {
     /// Microseconds since the Unix epoch.
     Time,
     Text,
+    Bytes,
     /// Any value, as JSON text.
     Json,
     List(Box<Shape>),
@@ -117,6 +118,7 @@ impl Shape {
             ),
             // Support for the JSON logical type varies between readers, so use plain strings.
             Shape::Text | Shape::Json => leaf(Physical::BYTE_ARRAY, Some(LogicalType::String)),
+            Shape::Bytes => leaf(Physical::BYTE_ARRAY, None),
             Shape::List(element) => {
                 let repeated = Type::group_type_builder("list")
                     .with_repetition(Repetition::REPEATED)
@@ -144,6 +146,16 @@ pub(super) enum InList {
     Yes,
 }
 
-fn list(element: Shape) -> Shape {
+/// The schema of a file with these column names and shapes.
+pub(super) fn message_schema<'c>(
+    name: &str,
+    columns: impl Iterator<Item = (&'c str, &'c Shape)>,
+) -> Result<TypePtr> {
+    let fields = columns.map(|(name, shape)| shape.schema(name));
+    let schema = Type::group_type_builder(name).with_fields(fields.collect::<Result<_>>()?);
+    Ok(schema.build()?.into())
+}
+
+pub(super) fn list(element: Shape) -> Shape {
     Shape::List(Box::new(element))
 }

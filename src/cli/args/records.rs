@@ -1,0 +1,124 @@
+//! Arguments of `records`.
+
+use std::path::PathBuf;
+
+use super::{
+    auxiliary::AuxiliaryArgs, captures::parse_limit, exchange_options::ExchangeOptions,
+    topic::TopicArg,
+};
+
+#[derive(Debug, clap::Args)]
+#[command(group = clap::ArgGroup::new("format").args(["json", "csv", "raw", "parquet"]))]
+pub(in crate::cli) struct RecordsArgs {
+    #[command(flatten)]
+    pub exchange_options: ExchangeOptions,
+
+    /// Captures (files, directories or patterns), merged by time; log segments or their
+    /// directories; or - for standard input
+    #[arg(value_name = "INPUT", required = true)]
+    pub inputs: Vec<PathBuf>,
+
+    /// Only consider servers on this port; may be given several times
+    #[arg(long, value_name = "PORT")]
+    pub port: Vec<u16>,
+
+    #[command(flatten)]
+    pub auxiliary: AuxiliaryArgs,
+
+    #[command(flatten)]
+    pub topic: TopicArg,
+
+    /// Keep reading captures as they grow, and pick up new files in a directory or pattern, until
+    /// interrupted
+    #[arg(long)]
+    pub follow: bool,
+
+    /// Only records that match an expression, e.g. key == "order-17"
+    ///
+    /// The language is CEL, and the names are those of --columns: value.contains("error"),
+    /// direction == "fetched" && !replica, outcome == "failed", header["trace-id"] == "a1",
+    /// value.amount > 100, timestamp > timestamp("2026-11-01T10:00:00Z").
+    #[arg(long, value_name = "EXPR")]
+    pub filter: Option<String>,
+
+    /// Columns to show, e.g. offset,key,value; +NAME adds to the default columns, -NAME removes one
+    ///
+    /// Origin: type, direction, exchange, time, api, connection, client, server, client_id,
+    /// replica_id, file, batch, topic, partition.
+    ///
+    /// Record: offset, timestamp, record_time, log_append_time, key, value, headers, key_size,
+    /// value_size, key_hex, value_hex, producer_id, producer_epoch, sequence, transactional,
+    /// control_type.
+    ///
+    /// Result: outcome, error, delivery_count, marks, and each mark: retry, replica, aborted,
+    /// control, skipped, corrupt, masked.
+    ///
+    /// Decoded: key_type, key_fields, key_error, value_type, value_fields, value_error, and paths
+    /// such as value.customer.name, value.items[0] or header.trace-id.
+    #[arg(long, value_name = "LIST", allow_hyphen_values = true)]
+    pub columns: Option<String>,
+
+    /// Sort the rows by a column; use -COLUMN or COLUMN:desc for descending order. For a pipe,
+    /// nothing is printed until it ends
+    #[arg(long, value_name = "COLUMN", allow_hyphen_values = true)]
+    pub sort: Option<String>,
+
+    /// Print at most N rows, after filtering and sorting
+    #[arg(long, value_name = "N", value_parser = parse_limit, allow_negative_numbers = true)]
+    pub limit: Option<usize>,
+
+    /// Print one JSON object per record
+    #[arg(long)]
+    pub json: bool,
+
+    /// Print CSV
+    #[arg(long)]
+    pub csv: bool,
+
+    /// Print the bytes of each value, or the --columns separated by tabs; omits control records
+    #[arg(long)]
+    pub raw: bool,
+
+    /// What follows each raw value; may contain \n, \r, \t, \0, \\ and \xNN [default: \n]
+    #[arg(long, value_name = "TEXT", value_parser = parse_delimiter, allow_hyphen_values = true)]
+    pub delimiter: Option<Delimiter>,
+
+    /// Write a Parquet file
+    #[arg(long, value_name = "FILE")]
+    pub parquet: Option<PathBuf>,
+
+    /// Do not truncate text to the terminal width
+    #[arg(long)]
+    pub wide: bool,
+
+    /// Show the credentials in records of the metadata log instead of masking them
+    #[arg(long)]
+    pub show_secrets: bool,
+}
+
+/// The bytes that follow each raw value.
+#[derive(Clone, Debug)]
+pub(in crate::cli) struct Delimiter(pub Vec<u8>);
+
+fn parse_delimiter(text: &str) -> Result<Delimiter, String> {
+    let invalid = || r"expected \n, \r, \t, \0, \\ or \xNN after a backslash".to_owned();
+    let digit = |byte: Option<u8>| char::from(byte?).to_digit(16);
+    let (mut bytes, mut rest) = (Vec::new(), text.bytes());
+    while let Some(byte) = rest.next() {
+        bytes.push(match (byte == b'\\').then(|| rest.next()) {
+            None => byte,
+            Some(Some(b'n')) => b'\n',
+            Some(Some(b'r')) => b'\r',
+            Some(Some(b't')) => b'\t',
+            Some(Some(b'0')) => 0,
+            Some(Some(b'\\')) => b'\\',
+            Some(Some(b'x')) => {
+                let digits = digit(rest.next()).zip(digit(rest.next()));
+                let (high, low) = digits.ok_or_else(invalid)?;
+                (high * 16 + low) as u8
+            }
+            Some(_) => return Err(invalid()),
+        });
+    }
+    Ok(Delimiter(bytes))
+}

@@ -1,0 +1,150 @@
+//! Prints the records of a growing capture as their exchanges complete.
+//!
+//! A fetched record is printed when its response arrives. Produced records wait a bounded time for
+//! their outcome, and stay in order so that a retry follows the first attempt.
+
+use std::{
+    collections::VecDeque,
+    ops::ControlFlow,
+    time::{Duration, Instant},
+};
+
+use super::{
+    select::{Selection, Totals},
+    source::{Source, Window},
+    writer::Writer,
+};
+use crate::{
+    cli::support::{indexing::IndexingDone, interrupt::Interrupt, output::Output},
+    record_scan::{History, Scanner, Visitor},
+    schema::ApiKey,
+    session::{Exchange, Index, Session, unresolved_note},
+    tree::Secrecy,
+};
+
+/// How long produced records wait for their response.
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// How often the index is checked for new exchanges.
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
+
+/// Maximum number of fetches that await a response. The oldest are given up first.
+const MAX_PENDING_FETCHES: usize = 10_000;
+
+/// Prints rows until the input ends or the limit is reached. Losses are reported as they occur.
+pub(super) fn print_rows(
+    session: &Session,
+    done: &IndexingDone,
+    selection: Selection<'_>,
+    secrecy: Secrecy,
+    writer: &mut Writer,
+    output: &mut Output,
+) -> anyhow::Result<Totals> {
+    let mut interrupt = Interrupt::register()?;
+    let (mut pending, mut history) = (Pending::default(), History::default());
+    let mut totals = Totals::default();
+    let mut has_warned = false;
+    loop {
+        let has_ended = done.wait(POLL_INTERVAL);
+        let exchanges = pending.take_ready(&session.index(), has_ended);
+        for exchange in &exchanges {
+            history.add_exchange(session, &session.index(), exchange);
+        }
+        let ready = Ready {
+            session,
+            scanner: Scanner {
+                history: &history,
+                secrecy,
+            },
+            exchanges: &exchanges,
+        };
+        let limit = selection.limit - totals.n_rows;
+        let written = writer.write_all(&ready, Selection { limit, ..selection }, output)?;
+        output.flush()?;
+        written.report_losses(output);
+        totals.n_seen += written.n_seen;
+        totals.n_rows += written.n_rows;
+        if has_ended || totals.n_rows >= selection.limit {
+            return Ok(totals);
+        }
+        // A topic filter may print nothing for hours, so warn as soon as an id is unresolved.
+        let warning = (!has_warned).then(|| unresolved_note(&session.index()));
+        if let Some(warning) = warning.flatten() {
+            output.note(&warning);
+            has_warned = true;
+        }
+        if interrupt.should_stop() {
+            session.stop();
+        }
+    }
+}
+
+/// The exchanges that have been indexed but not printed.
+#[derive(Default)]
+struct Pending {
+    n_seen: usize,
+    /// Produce requests and the ends of transactions, with the time when each was first seen.
+    writes: VecDeque<(usize, Instant)>,
+    /// Fetches, and responses that may belong to one.
+    reads: VecDeque<usize>,
+}
+
+impl Pending {
+    /// Removes the exchanges that are ready to print, in order.
+    fn take_ready(&mut self, index: &Index, has_ended: bool) -> Vec<Exchange> {
+        let now = Instant::now();
+        for n in self.n_seen + 1..=index.len() {
+            let api = index.exchange(n).and_then(|exchange| exchange.api);
+            match api.map(|(key, _)| ApiKey(key)) {
+                Some(ApiKey::PRODUCE | ApiKey::END_TXN) => self.writes.push_back((n, now)),
+                None | Some(ApiKey::FETCH | ApiKey::SHARE_FETCH) => self.reads.push_back(n),
+                Some(_) => {}
+            }
+        }
+        self.n_seen = index.len();
+        let is_final = |exchange: &Exchange| has_ended || exchange.is_complete();
+        let mut ready = Vec::new();
+        while let Some(&(n, since)) = self.writes.front()
+            && let Some(exchange) = index.exchange(n)
+            && (is_final(&exchange) || now - since >= RESPONSE_TIMEOUT)
+        {
+            ready.push(exchange);
+            self.writes.pop_front();
+        }
+        self.reads.retain(|&n| {
+            let exchange = index.exchange(n).filter(is_final);
+            ready.extend(exchange);
+            exchange.is_none()
+        });
+        let n_excess = self.reads.len().saturating_sub(MAX_PENDING_FETCHES);
+        let given_up = self.reads.drain(..n_excess);
+        ready.extend(given_up.filter_map(|n| index.exchange(n)));
+        ready.sort_unstable_by_key(|exchange| exchange.n);
+        ready
+    }
+}
+
+/// Exchanges to print, each as a chunk. Indexing continues between them.
+struct Ready<'r> {
+    session: &'r Session,
+    scanner: Scanner<'r>,
+    exchanges: &'r [Exchange],
+}
+
+impl Source for Ready<'_> {
+    fn windows(&self, process: &mut dyn FnMut(Window<'_>) -> ControlFlow<()>) {
+        let _ = process(Window {
+            n_chunks: self.exchanges.len(),
+            visit: &|chunk, visitor| match self.exchanges.get(chunk) {
+                Some(exchange) => {
+                    let index = self.session.index();
+                    let scanner = self.scanner;
+                    scanner.exchange(self.session, &index, exchange, visitor)
+                }
+                None => ControlFlow::Continue(()),
+            },
+        });
+    }
+
+    fn visit_last(&self, _: &mut dyn Visitor) {}
+}

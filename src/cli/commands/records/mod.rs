@@ -1,0 +1,150 @@
+//! `records`: prints one row per record of a capture or of log segments.
+
+mod live;
+mod select;
+mod source;
+mod writer;
+
+use std::{path::Path, time::Duration};
+
+use anyhow::{Context, anyhow};
+
+use crate::{
+    cli::{
+        Outcome,
+        args::RecordsArgs,
+        support::{
+            capture_notes,
+            indexing::{self, ReadUntil},
+            output::Output,
+            segment_input,
+        },
+    },
+    log_segment::Logs,
+    query::{RecordDefaults, RecordFilter, RecordSort},
+    tree::Secrecy,
+};
+use select::{Selection, Totals};
+use source::{CaptureSource, LogSource};
+use writer::Writer;
+
+/// A pipe that ends within this time is treated like a file.
+const LIVE_THRESHOLD: Duration = Duration::from_millis(300);
+
+/// `has_schemas` is whether the user supplied schemas for keys or values, and `definitions` is the
+/// path given to `--schemas`.
+pub(super) fn run(
+    args: &RecordsArgs,
+    has_schemas: bool,
+    definitions: Option<&Path>,
+    output: &mut Output,
+) -> anyhow::Result<Outcome> {
+    if args.delimiter.is_some() && !args.raw {
+        return Err(anyhow!("--delimiter applies only to --raw"));
+    }
+    let filter = args.filter.as_deref().map(RecordFilter::parse).transpose();
+    let filter = filter.context("--filter")?;
+    for warning in filter.iter().flat_map(RecordFilter::warnings) {
+        output.note(&format!("--filter: {warning}"));
+        output.underline(warning);
+    }
+    let sort = args.sort.as_deref().map(RecordSort::parse).transpose();
+    let sort = sort.context("--sort")?;
+    let selection = Selection {
+        filter: filter.as_ref(),
+        omits_control: args.raw,
+        sort: sort.as_ref(),
+        limit: args.limit.unwrap_or(usize::MAX),
+    };
+    let logs = segment_input::open_logs(&args.inputs, &args.topic)?;
+    let mut inputs = args.auxiliary.input_files(&args.inputs, definitions);
+    let segments = logs.iter().flat_map(Logs::files);
+    inputs
+        .auxiliary
+        .extend(segments.map(|file| file.path.clone()));
+    match &args.parquet {
+        Some(path) => inputs.check_output(path)?,
+        None => inputs.check_stdout()?,
+    }
+    let secrecy = match args.show_secrets {
+        true => Secrecy::Show,
+        false => Secrecy::Hide,
+    };
+    let defaults = RecordDefaults {
+        is_table: !(args.json || args.csv || args.raw || args.parquet.is_some()),
+        is_stored: logs.is_some(),
+        has_schemas,
+    };
+    let mut writer = Writer::new(args, defaults, output)?;
+    let (totals, why_empty) = match &logs {
+        Some(logs) => {
+            let allowed = ["filter", "columns", "sort", "limit"];
+            segment_input::reject_options(logs, &args.exchange_options.given(&allowed))?;
+            logs.notes.iter().for_each(|note| output.note(note));
+            let totals = writer.write_all(&LogSource::new(logs, secrecy), selection, output)?;
+            (totals, format!("no records in {}", logs.name))
+        }
+        None => write_capture(args, selection, secrecy, &mut writer, output)?,
+    };
+    writer.finish(output)?;
+    totals.report_losses(output);
+    if totals.n_rows > 0 || args.limit == Some(0) {
+        return Ok(Outcome::Success);
+    }
+    output.report(&match totals.n_seen {
+        0 => why_empty,
+        _ if filter.is_none() => "there are only control records, which --raw omits".to_owned(),
+        total => format!("no records match the filter ({total} total)"),
+    });
+    Ok(Outcome::Failure)
+}
+
+/// Writes the records of a capture. Also returns what to say if there are none.
+fn write_capture(
+    args: &RecordsArgs,
+    selection: Selection<'_>,
+    secrecy: Secrecy,
+    writer: &mut Writer,
+    output: &mut Output,
+) -> anyhow::Result<(Totals, String)> {
+    if let Some(topic) = &args.topic.name {
+        return Err(anyhow!(
+            "--topic applies only to log segments; for a capture, use --filter 'topic == \"{topic}\"'"
+        ));
+    }
+    let until = ReadUntil::from_follow_flag(args.follow);
+    let session =
+        indexing::open_capture_or_dump(&args.inputs, &args.port, &args.auxiliary, until, output)?;
+    let mut printed = None;
+    if session.capture().is_live() {
+        printed = indexing::run_in_background(&session, |done| match done.wait(LIVE_THRESHOLD) {
+            true => Ok(None),
+            // The last row to arrive may sort first, and a Parquet file is unreadable until it ends.
+            false if args.sort.is_some() || args.parquet.is_some() => {
+                indexing::wait_for_end(&session, done).map(|()| None)
+            }
+            false => {
+                let printed = live::print_rows(&session, done, selection, secrecy, writer, output);
+                session.stop();
+                printed.map(Some)
+            }
+        })?;
+    } else {
+        indexing::run_to_end(&session);
+    }
+    capture_notes::print(&session, output);
+    let totals = match printed {
+        Some(totals) => totals,
+        None => {
+            let index = session.index();
+            let source = CaptureSource::new(&session, &index, secrecy);
+            writer.write_all(&source, selection, output)?
+        }
+    };
+    let n_exchanges = session.index().len();
+    let why_empty = match n_exchanges {
+        0 => session.explain_no_exchanges(),
+        n => format!("no Produce, Fetch or ShareFetch exchange has records ({n} exchanges in all)"),
+    };
+    Ok((totals, why_empty))
+}

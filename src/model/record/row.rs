@@ -1,0 +1,100 @@
+//! A record whose key and value are decoded into fields on first use.
+
+use std::sync::OnceLock;
+
+use serde_json::Value as Json;
+
+use crate::{
+    decode::structure,
+    event::Topic,
+    model::json::{DecodedAs, json_message},
+    payload::{self, ContentFormat},
+    record_scan::{Mark, Record},
+    records::Payload,
+    tree::{Builder, Secrecy},
+    value_format,
+};
+
+/// A record and its decoded key and value.
+#[derive(Debug)]
+pub(crate) struct RecordRow<'a> {
+    pub(crate) record: &'a Record<'a>,
+    key: OnceLock<Option<Box<Decoded>>>,
+    value: OnceLock<Option<Box<Decoded>>>,
+}
+
+/// The type name and fields of a key or value, or why it does not match its format.
+pub(super) type Decoded = Result<(&'static str, Json), String>;
+
+impl<'a> RecordRow<'a> {
+    pub(crate) fn new(record: &'a Record<'a>) -> RecordRow<'a> {
+        RecordRow {
+            record,
+            key: OnceLock::new(),
+            value: OnceLock::new(),
+        }
+    }
+
+    /// Whether the record belongs to one of Kafka's internal topics, whose formats are built in.
+    pub(crate) fn is_internal(&self) -> bool {
+        self.topic() != Topic::Ordinary
+    }
+
+    /// The key or value; `None` if it is null.
+    pub(crate) fn bytes(&self, payload: Payload) -> Option<&'a [u8]> {
+        match payload {
+            Payload::Key => self.record.key,
+            Payload::Value => self.record.value,
+        }
+    }
+
+    /// The fields of the key or value, if it has a known format and matches it.
+    pub(crate) fn fields(&self, payload: Payload) -> Option<&Json> {
+        let (_, fields) = self.decoded(payload)?.as_ref().ok()?;
+        Some(fields)
+    }
+
+    /// `None` if the key or value is null or has no known format.
+    pub(super) fn decoded(&self, payload: Payload) -> Option<&Decoded> {
+        let decoded = match payload {
+            Payload::Key => &self.key,
+            Payload::Value => &self.value,
+        };
+        let decode = || self.decode(payload).map(Box::new);
+        decoded.get_or_init(decode).as_deref()
+    }
+
+    fn topic(&self) -> Topic {
+        let name = self.record.provenance.topic.as_deref();
+        payload::topic(name.unwrap_or_default().as_bytes())
+    }
+
+    fn decode(&self, payload: Payload) -> Option<Decoded> {
+        let record = self.record;
+        let bytes = self.bytes(payload)?;
+        let format = match (self.topic(), payload) {
+            _ if record.marks.has(Mark::Control) => return None,
+            (Topic::Ordinary, _) => {
+                let topic = record.provenance.topic.as_deref();
+                let decoded = value_format::decode(topic, payload, bytes, record.headers.iter())?;
+                return Some(decoded.data.map(|field| (field.ty, field.into_json())));
+            }
+            (topic, Payload::Key) => payload::key(topic, bytes),
+            (topic, Payload::Value) => payload::value(topic, record.key, bytes),
+        };
+        let found = match format {
+            ContentFormat::Structure(found) => found,
+            ContentFormat::Doubtful(why) => return Some(Err(why)),
+            _ => return None,
+        };
+        let (mut tree, ()) = Builder::build(bytes.to_vec(), |bytes, sink| {
+            structure(found.plan, found.lead, bytes, sink);
+        });
+        // The scan has already applied the user's choice to the bytes.
+        if !record.marks.has(Mark::Masked) {
+            tree.set_secrecy(Secrecy::Show);
+        }
+        let fields = json_message(&tree, &DecodedAs::Structure(found.plan)).remove("value")?;
+        Some(Ok((found.plan.name, fields)))
+    }
+}
