@@ -6,7 +6,6 @@ Exits with 0 if kafscope agrees with Kafka, 1 if it differs, and 2 if the test c
 import argparse
 import logging
 import re
-import signal
 import subprocess
 import sys
 from itertools import chain
@@ -18,7 +17,7 @@ import reference
 import scenarios
 import traffic
 from kafscope import Kafscope
-from process import SetupError
+from process import SetupError, exit_on_signals
 from release import Release
 from report import report
 
@@ -29,9 +28,7 @@ def main() -> int:
     """Records unless told to replay, compares, and returns the exit status."""
     arguments = _parse_arguments()
     logging.basicConfig(level=logging.INFO, format="%(message)s")
-    # Exiting by exception unwinds the blocks that stop the brokers and tcpdump.
-    for stop in (signal.SIGHUP, signal.SIGINT, signal.SIGTERM):
-        signal.signal(stop, lambda number, _frame: sys.exit(128 + number))
+    exit_on_signals()
     release = Release(arguments.version)
     directory = arguments.replay or release.directory / "recordings"
     try:

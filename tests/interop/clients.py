@@ -1,6 +1,7 @@
-"""Builds the Go and librdkafka workloads."""
+"""Builds the Go and librdkafka workloads, and installs Python packages."""
 
 import sys
+from pathlib import Path
 
 from paths import SOURCES, WORK
 from process import Command, run
@@ -15,9 +16,14 @@ def franz_go() -> Command:
 
 def librdkafka() -> Command:
     """Installs confluent-kafka in a virtual environment and returns the workload's command."""
-    environment = WORK / "venv"
-    pip = environment / "bin" / "pip"
-    if not pip.exists():
-        run([sys.executable, "-m", "venv", environment])
-    run([pip, "install", "-r", SOURCES / "python" / "requirements.txt"])
-    return [environment / "bin" / "python", SOURCES / "python" / "workload.py"]
+    python = virtual_environment("venv", SOURCES / "python" / "requirements.txt") / "python"
+    return [python, SOURCES / "python" / "workload.py"]
+
+
+def virtual_environment(name: str, requirements: Path) -> Path:
+    """Installs packages in a virtual environment and returns its directory of programs."""
+    programs = WORK / name / "bin"
+    if not (programs / "pip").exists():
+        run([sys.executable, "-m", "venv", WORK / name])
+    run([programs / "pip", "install", "--no-compile", "-r", requirements])
+    return programs

@@ -1,11 +1,13 @@
 """Child processes that have a time limit and do not outlive the driver."""
 
+import os
 import shlex
 import signal
 import subprocess
+import sys
 import time
-from collections.abc import Container, Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import Container, Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -61,16 +63,34 @@ class Service:
 
 
 @contextmanager
-def service(command: Command, log: Path, stop: signal.Signals) -> Iterator[Service]:
-    """Runs a command in the background and sends it `stop` when the block ends."""
+def service(
+    command: Command, log: Path, stop: signal.Signals, env: Mapping[str, str] | None = None
+) -> Iterator[Service]:
+    """Runs a command in the background. Sends it `stop` when the block ends, then kills its group.
+
+    `env` is added to the environment.
+    """
     with log.open("wb") as output:
-        process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
+        process = subprocess.Popen(
+            command,
+            stdin=subprocess.DEVNULL,
+            stdout=output,
+            stderr=output,
+            env={**os.environ, **(env or {})},
+            process_group=0,
+        )
     try:
         yield Service(process, log)
     finally:
         process.send_signal(stop)
-        try:
+        with suppress(subprocess.TimeoutExpired):
             process.wait(STOP_TIMEOUT_S)
-        except subprocess.TimeoutExpired:
-            process.kill()
-            process.wait()
+        with suppress(ProcessLookupError):
+            os.killpg(process.pid, signal.SIGKILL)
+        process.wait()
+
+
+def exit_on_signals() -> None:
+    """Turns termination signals into an exception, which unwinds the blocks that stop services."""
+    for stop in (signal.SIGHUP, signal.SIGINT, signal.SIGTERM):
+        signal.signal(stop, lambda number, _frame: sys.exit(128 + number))
