@@ -64,6 +64,8 @@ def test(kafscope: Kafscope) -> bool:
         passed &= fleet.check("rerun", "exchanges", hosts, rows["exchanges"])
 
         failed = {name: replace(host, status="failed") for name, host in hosts.items()}
+        # Only an export rejects the text dump, and this one stops at its filter.
+        failed["mixed"] = replace(failed["mixed"], unreadable=("kafka.pcap2", "kafka.pcap3"))
         passed &= fleet.check("failed-rerun", "exchanges", failed, rows["exchanges"], "--filter=(")
 
         copies = DIRECTORY / "copies"
