@@ -107,6 +107,7 @@ impl Config {
                 }
             }
         }
+        settings.keymap.release_taken_defaults();
         if let Some(conflict) = settings.keymap.find_conflict() {
             report(None, conflict);
             settings.keymap = Keymap::default();

@@ -18,6 +18,8 @@ use super::prompt::PromptKind;
 #[serde(default)]
 pub struct History {
     filters: Vec<String>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    record_filters: Vec<String>,
     searches: Vec<String>,
     commands: Vec<String>,
     /// Widths set by the user, by column name.
@@ -105,7 +107,8 @@ impl History {
     pub(super) fn lines(&self, kind: PromptKind) -> Vec<String> {
         match kind {
             PromptKind::Filter => self.filters.clone(),
-            PromptKind::Search => self.searches.clone(),
+            PromptKind::RecordFilter => self.record_filters.clone(),
+            PromptKind::Search | PromptKind::RecordSearch => self.searches.clone(),
             PromptKind::Command => self.commands.clone(),
             _ => Vec::new(),
         }
@@ -115,7 +118,8 @@ impl History {
     pub(super) fn push(&mut self, kind: PromptKind, line: &str) {
         let lines = match kind {
             PromptKind::Filter => &mut self.filters,
-            PromptKind::Search => &mut self.searches,
+            PromptKind::RecordFilter => &mut self.record_filters,
+            PromptKind::Search | PromptKind::RecordSearch => &mut self.searches,
             PromptKind::Command => &mut self.commands,
             _ => return,
         };

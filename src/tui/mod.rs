@@ -9,9 +9,9 @@
 //! |---|---|
 //! | `runtime` | The event loop and worker threads; the only code that touches the terminal |
 //! | `app` | Composes the components, dispatches input and coordinates between them |
-//! | `list`, `message`, `pastes`, `pager`, `overlay`, `prompt`, `search`, `export`, `layout` | Components, each with its own state |
+//! | `list`, `message`, `pastes`, `records`, `pager`, `overlay`, `prompt`, `search`, `export`, `layout` | Components, each with its own state |
 //! | `source` | The capture or reference data that the components show |
-//! | `effect` | The messages and effects exchanged with the runtime |
+//! | `effect`, `task` | The messages, effects and tasks exchanged with the runtime |
 //! | `keys`, `theme`, `config`, `history`, `widgets` | Settings and drawing primitives |
 
 mod app;
@@ -28,10 +28,12 @@ mod overlay;
 mod pager;
 mod pastes;
 mod prompt;
+mod records;
 mod runtime;
 mod search;
 mod source;
 mod suggest;
+mod task;
 mod theme;
 mod widgets;
 
@@ -52,4 +54,5 @@ pub use source::{
     Row, SeekOrigin, SessionSource, Side, Status, Step, Target, TextLine, View, ViewText,
     messages_in,
 };
+pub use task::{Task, TaskOutput};
 pub use theme::Theme;

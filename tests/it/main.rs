@@ -76,6 +76,7 @@ mod tui_editing;
 mod tui_navigation;
 mod tui_paste;
 mod tui_pty;
+mod tui_records;
 mod tui_screens;
 mod tui_sizes;
 mod value_formats;

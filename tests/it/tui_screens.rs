@@ -287,6 +287,14 @@ impl<E: Exchanges> Session<E> {
                 effect = self.app.update(reply);
             }
         }
+        if let Some(task) = self.app.next_task() {
+            let mut outputs = Vec::new();
+            task.perform(&self.sample, &|| false, &mut |output| outputs.push(output));
+            for output in outputs {
+                let effect = self.app.apply_output(output);
+                self.carry(effect);
+            }
+        }
         first
     }
 

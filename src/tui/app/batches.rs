@@ -19,6 +19,7 @@ impl App {
     pub(in crate::tui) fn list_batches(&mut self, n_partitions: usize) {
         self.list.list_batches(n_partitions);
         self.search.unit = self.list.unit;
+        self.records.unit = self.list.unit;
     }
 
     /// Handles the actions that differ for batches; returns `None` for others.
@@ -67,6 +68,7 @@ impl App {
                 }
                 self.set_query(self.list.with_sort(sort))
             }
+            Command::Filter(_) if self.shows_records() => return Ok(None),
             Command::Filter(_) | Command::Bookmarks => return Err(NO_FILTER.to_owned()),
             Command::Packet(_) | Command::Columns(_) | Command::Field(_) => {
                 return Err("this command applies only to captures".to_owned());
@@ -74,6 +76,7 @@ impl App {
             _ => return Ok(None),
         };
         self.pagers.close_all();
+        self.records.close();
         Ok(Some(effect))
     }
 }

@@ -66,6 +66,7 @@ fn current_hints(app: &App) -> Vec<Hint> {
     match (&app.overlay, app.pagers.top()) {
         (Some(_), _) => OVERLAY.to_vec(),
         (None, Some(_)) => in_pager(app),
+        (None, None) if app.records.is_shown() => in_records(app),
         (None, None) if app.panes.is_editing() => EDIT_MODE.to_vec(),
         (None, None) if app.pastes.is_shown() => in_pasted(app),
         (None, None) if !app.has_capture() => when_empty(app),
@@ -79,6 +80,7 @@ fn in_batches(app: &App) -> Vec<Hint> {
         HELP,
         (&[Action::NextPane], "pane"),
         (NEXT_PREVIOUS, "batch"),
+        records_hint(app),
         SEARCH,
     ];
     hints.push((&[Action::NextProblem], "problem"));
@@ -130,15 +132,49 @@ fn link_hint(link: &Link) -> Hint {
     (&[Action::Open], label)
 }
 
-fn in_panes(app: &App) -> Vec<Hint> {
-    let other = app.wanted_side().other().name();
+fn records_hint(app: &App) -> Hint {
+    match app.can_resume_records() {
+        true => (&[Action::Back], "records"),
+        false => (&[Action::Records], "records"),
+    }
+}
+
+fn in_records(app: &App) -> Vec<Hint> {
+    let trace = match app.records.is_tracing() {
+        true => "next",
+        false => "trace",
+    };
     let mut hints = vec![
         HELP,
-        (&[Action::NextPane], "pane"),
-        (NEXT_PREVIOUS, "exchange"),
+        (&[Action::Open], "open"),
+        (&[Action::TraceRecord], trace),
+        (&[Action::Filter], "filter"),
+        SEARCH,
+        (&[Action::FilterLikeThis], "same key"),
+    ];
+    if app.is_indexing() {
+        hints.push((&[Action::Follow], "follow"));
+    }
+    hints.extend([COMMAND, (&[Action::Quit], "back")]);
+    hints
+}
+
+fn in_panes(app: &App) -> Vec<Hint> {
+    let other = app.wanted_side().other().name();
+    let mut hints = vec![HELP, (&[Action::NextPane], "pane")];
+    let message = app.panes.message();
+    if message.is_some_and(|it| it.record_around(it.selected()).is_some()) {
+        hints.push((&[Action::TraceRecord], "trace record"));
+    }
+    let at = hints.len();
+    hints.extend::<[Hint; 3]>([
         (&[Action::OtherSide], other),
         (&[Action::Filter], "filter"),
-    ];
+        (NEXT_PREVIOUS, "exchange"),
+    ]);
+    // The way back to the records view must fit a narrow screen.
+    let at = if app.can_resume_records() { at } else { at + 2 };
+    hints.insert(at, records_hint(app));
     if app.layout.focus != Pane::Exchanges {
         hints.push((&[Action::Whole], "full value"));
     }

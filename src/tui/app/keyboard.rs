@@ -24,6 +24,7 @@ const COLUMN_STEP: isize = 2;
 impl App {
     pub(super) fn on_key(&mut self, event: KeyEvent) -> Effect {
         self.notice = None;
+        self.records.cancel_deferred();
         if self.prompt.is_some() {
             return self.on_prompt_key(event);
         }
@@ -42,7 +43,7 @@ impl App {
             // A mouse click has moved the focus.
             self.panes.stop_editing();
         }
-        if self.panes.is_editing() && self.overlay.is_none() && !self.pagers.is_open() {
+        if self.panes.is_editing() && self.overlay.is_none() && !self.are_panes_covered() {
             return self.on_edit_key(event);
         }
         self.on_bound_key(event)
@@ -99,8 +100,8 @@ impl App {
             self.pending_key = Some(first);
             return Effect::None;
         }
-        // The pager uses the tree's bindings.
-        let pane = if self.pagers.is_open() {
+        // Views use the tree's bindings.
+        let pane = if self.are_panes_covered() {
             Pane::Tree
         } else {
             self.layout.focus
@@ -112,7 +113,7 @@ impl App {
         if let Some(row) = self
             .keymap
             .in_any_scope(first, event)
-            .filter(|_| !self.pagers.is_open())
+            .filter(|_| !self.are_panes_covered())
         {
             let (help, scope) = (row.binding.help, row.binding.scope.description());
             self.notify(format!("{}: {help} (only {scope})", row.name()));
@@ -128,17 +129,23 @@ impl App {
         }
         match action {
             Action::Help => self.overlay = Some(Overlay::help()),
+            Action::Search if self.shows_records() => {
+                self.open_prompt(PromptKind::RecordSearch, "")
+            }
             Action::Search => self.open_prompt(PromptKind::Search, ""),
             Action::Command => self.open_prompt(PromptKind::Command, ""),
             _ if self.pagers.is_open() => return self.perform_in_pager(action),
-            _ => {
-                return (self.perform_navigation(action))
-                    .or_else(|| self.perform_on_list(action))
-                    .or_else(|| self.perform_on_screen(action))
-                    .unwrap_or_else(|| self.perform_on_message(action));
-            }
+            _ if self.records.is_shown() => return self.perform_in_records(action),
+            _ => return self.perform_in_panes(action),
         }
         Effect::None
+    }
+
+    pub(super) fn perform_in_panes(&mut self, action: Action) -> Effect {
+        (self.perform_navigation(action))
+            .or_else(|| self.perform_on_list(action))
+            .or_else(|| self.perform_on_screen(action))
+            .unwrap_or_else(|| self.perform_on_message(action))
     }
 
     fn perform_in_pager(&mut self, action: Action) -> Effect {
@@ -156,6 +163,7 @@ impl App {
                     return self.toggle_view(view);
                 }
             }
+            Action::Records => self.show_records(None),
             Action::NextHit => self.find_in_pager(1),
             Action::PreviousHit => self.find_in_pager(-1),
             Action::Notes => return self.toggle_view(View::Notes),
@@ -217,6 +225,9 @@ impl App {
             Action::ClearFilter => return Some(self.set_query(self.list.cleared())),
             Action::Sort => return Some(self.next_sort_preset()),
             Action::OrderByColumn => return Some(self.sort_by_cursor_column()),
+            Action::Records => self.show_records(None),
+            Action::TraceRecord => self.trace_record_in_message(),
+            Action::Earlier if self.resume_records() => {}
             Action::Earlier => self.retrace_jump(Step::Back),
             Action::Later => self.retrace_jump(Step::Forward),
             Action::Bookmark => return Some(self.toggle_bookmark()),
@@ -283,7 +294,10 @@ impl App {
             (Action::Undo, _) => return self.step_edits(OpenMessage::undo, "nothing to undo"),
             (Action::Redo, _) => return self.step_edits(OpenMessage::redo, "nothing to redo"),
             (Action::Meanings, _) => self.panes.tree_options.show_descriptions ^= true,
-            (Action::Secrets, _) => self.notice = Some(self.panes.toggle_secrets().to_owned()),
+            (Action::Secrets, _) => {
+                self.notice = Some(self.panes.toggle_secrets().to_owned());
+                self.records.invalidate();
+            }
             (Action::ScrollLeft, _) => self.scroll_horizontally(self.layout.focus, -1),
             (Action::ScrollRight, _) => self.scroll_horizontally(self.layout.focus, 1),
             (Action::Edit, _) => {

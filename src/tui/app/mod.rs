@@ -9,6 +9,7 @@ mod hints;
 mod keyboard;
 mod mouse;
 mod navigation;
+mod records;
 mod screen;
 mod status_bar;
 mod submit;
@@ -28,6 +29,7 @@ use super::{
     pager::PagerStack,
     pastes::Pastes,
     prompt::{Completer, Prompt},
+    records::RecordsView,
     search::Search,
     widgets::DrawContext,
 };
@@ -56,6 +58,7 @@ pub struct App {
     list: ExchangeList,
     panes: MessagePanes,
     pastes: Pastes,
+    records: RecordsView,
     pagers: PagerStack,
     overlay: Option<Overlay>,
     prompt: Option<Prompt>,
@@ -87,6 +90,7 @@ impl App {
             list: ExchangeList::default(),
             panes: MessagePanes::default(),
             pastes: Pastes::default(),
+            records: RecordsView::default(),
             pagers: PagerStack::default(),
             overlay: None,
             prompt: None,
@@ -200,7 +204,15 @@ impl App {
 
     /// Whether closing the top view would leave something on the screen.
     fn has_content_under_pager(&self) -> bool {
-        self.status.len > 0 || self.pastes.is_shown() || self.pagers.depth() > 1
+        self.status.len > 0
+            || self.records.is_shown()
+            || self.pastes.is_shown()
+            || self.pagers.depth() > 1
+    }
+
+    /// Whether a view covers the panes.
+    fn are_panes_covered(&self) -> bool {
+        self.pagers.is_open() || self.records.is_shown()
     }
 
     /// Whether request and response are both on the screen.

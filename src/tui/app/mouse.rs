@@ -8,6 +8,7 @@ use ratatui::{
 use super::App;
 use crate::tui::{
     Effect, Pane,
+    keys::Action,
     layout::{Divider, LIST_HEADER_ROWS},
     widgets::DrawContext,
 };
@@ -48,6 +49,7 @@ impl App {
             }
             Some(_) => return Effect::None,
             None if self.pagers.is_open() => return self.on_pager_mouse(event),
+            None if self.records.is_shown() => return self.on_records_mouse(event),
             None => {}
         }
         if self.track_drag(event.kind, at) {
@@ -123,6 +125,18 @@ impl App {
             pager.move_cursor(rows);
         } else if event.kind == MouseEventKind::Down(MouseButton::Left) && pager.click(event.row) {
             return self.follow_link();
+        }
+        Effect::None
+    }
+
+    /// A click selects a record, and another opens it.
+    fn on_records_mouse(&mut self, event: MouseEvent) -> Effect {
+        if let Some(rows) = vertical_scroll(event) {
+            self.records.move_cursor(rows);
+        } else if event.kind == MouseEventKind::Down(MouseButton::Left)
+            && self.records.click(event.row, self.pager_area())
+        {
+            return self.perform_in_records(Action::Open);
         }
         Effect::None
     }

@@ -221,6 +221,8 @@ impl App {
             self.layout.zoomed = false;
         } else if self.layout.focus == Pane::Grid {
             self.layout.focus = Pane::Tree;
+        } else if self.resume_records() {
+            self.layout.focus = Pane::Exchanges;
         } else {
             if !self.pastes.is_shown() {
                 self.pagers.resume(self.list.selected_exchange());
@@ -248,6 +250,7 @@ impl App {
 impl App {
     pub(super) fn open_pasted(&mut self, nth: usize) -> Effect {
         self.pagers.close_all();
+        self.records.close();
         match self.pastes.open(nth, &mut self.panes) {
             true => self.redecode(),
             false => Effect::None,
@@ -289,7 +292,11 @@ impl App {
     /// Follows the link on the selected line of the pager.
     pub(super) fn follow_link(&mut self) -> Effect {
         let pager = self.pagers.top();
-        let query = match pager.and_then(Pager::link).cloned() {
+        let link = pager.and_then(Pager::link).cloned();
+        if !matches!(link, None | Some(Link::View(_))) {
+            self.records.close();
+        }
+        let query = match link {
             None => return Effect::None,
             Some(Link::View(view)) => return self.open_view(view),
             Some(Link::Exchange(idx)) => {

@@ -50,6 +50,10 @@ pub fn draw(app: &App, buffer: &mut Buffer) {
         status_bar::draw_hints(app, areas.hints, buffer);
     }
     app.panes.draw_inspector(ui, areas.inspector, buffer);
+    if app.shows_records() {
+        app.records
+            .draw(ui, app.status.len, areas.pager(ui.screen), buffer);
+    }
     if let Some(pager) = app.pagers.top() {
         draw_pager(ui, pager, app.status.len, areas.pager(ui.screen), buffer);
     }

@@ -12,6 +12,7 @@ use crate::{
     tree::{NodeId, NodeProblem},
     tui::{
         message::OpenMessage,
+        source::records::RecordRow,
         widgets::{draw_wrapped, text_at},
     },
 };
@@ -30,6 +31,10 @@ pub(super) fn draw(app: &App, area: Rect, buffer: &mut Buffer) {
         let text = format!("searching, {n_searched} {unit} so far; Esc cancels");
         parts.push((text, app.theme.error()));
     }
+    if let Some(n_searched) = app.records.search_progress() {
+        let text = format!("searching, {n_searched} records so far; Esc cancels");
+        parts.push((text, app.theme.error()));
+    }
     if let Some(notice) = &app.notice {
         let text = escape_unquoted(notice);
         parts.push((text, app.theme.error()));
@@ -41,7 +46,8 @@ pub(super) fn draw(app: &App, area: Rect, buffer: &mut Buffer) {
         );
         parts.push((text, app.theme.error()));
     }
-    if let Some(summary) = app.search.summary(&app.panes, app.status.len) {
+    let summary = app.search.summary(&app.panes, app.status.len);
+    if let Some(summary) = summary.filter(|_| !app.shows_records()) {
         parts.push((summary, app.theme.mark()));
     }
     if let Some(first) = app.pending_key {
@@ -54,7 +60,7 @@ pub(super) fn draw(app: &App, area: Rect, buffer: &mut Buffer) {
         .list
         .selected_exchange()
         .and_then(|idx| app.bookmarks.note(idx));
-    if let Some(note) = note.filter(|note| !note.is_empty()) {
+    if let Some(note) = note.filter(|note| !note.is_empty() && !app.shows_records()) {
         parts.push((format!("note: {}", escape_str(note)), app.theme.mark()));
     }
     match (app.pagers.top(), app.panes.message()) {
@@ -62,6 +68,15 @@ pub(super) fn draw(app: &App, area: Rect, buffer: &mut Buffer) {
         (Some(pager), _) => {
             let line = pager.truncated_line(app.pager_area());
             parts.extend(line.map(|text| (text, Style::new())));
+        }
+        (None, _) if app.records.is_shown() => {
+            let details = app.records.selected().map(RecordRow::details);
+            parts.extend(
+                details
+                    .into_iter()
+                    .flatten()
+                    .map(|text| (text, Style::new())),
+            );
         }
         (None, Some(message)) => field(app, message, &mut parts),
         (None, None) => {}

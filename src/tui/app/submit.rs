@@ -4,9 +4,10 @@ use ratatui::crossterm::event::KeyEvent;
 
 use super::App;
 use crate::{
-    query::{Column, Filter, QueryError, Sort},
+    query::{Column, Filter, QueryError, RecordFilter, Sort},
     tui::{
         Effect, Pane, Pattern, Query, Step, Target,
+        keys::Action,
         message::field_column,
         overlay::Overlay,
         prompt::{Command, Prompt, PromptEvent, PromptKind, parse_command},
@@ -107,7 +108,8 @@ impl App {
         let is_yes = text.eq_ignore_ascii_case("y");
         let command = match kind {
             PromptKind::Filter => Command::Filter(text),
-            PromptKind::Search => Command::Search(line.to_owned()),
+            PromptKind::RecordFilter => Command::Records(Some(text)),
+            PromptKind::Search | PromptKind::RecordSearch => Command::Search(line.to_owned()),
             PromptKind::Note => Command::Bookmark(line.to_owned()),
             PromptKind::SaveAs => Command::Save(text),
             PromptKind::DecodeAs => Command::As(text),
@@ -120,19 +122,40 @@ impl App {
                 }
                 return Ok(request.map_or(Effect::None, Effect::Save));
             }
-            PromptKind::Command => {
-                let command = parse_command(line)?;
-                if command.acts_on_panes() {
-                    self.pagers.close_all();
+            PromptKind::Command => match parse_command(line)? {
+                Command::Filter(filter) if self.shows_records() => Command::Records(Some(filter)),
+                command @ Command::Search(_) if self.shows_records() => command,
+                Command::Follow if self.shows_records() => {
+                    return Ok(self.perform_in_records(Action::Follow));
                 }
-                command
-            }
+                command => {
+                    if command.acts_on_panes() {
+                        self.pagers.close_all();
+                        if self.records.is_shown() && !matches!(command, Command::Theme(_)) {
+                            self.records.close();
+                        }
+                    }
+                    command
+                }
+            },
         };
         self.execute(command)
     }
 
     fn execute(&mut self, command: Command) -> Result<Effect, InputError> {
         Ok(match command {
+            Command::Filter(filter) if is_about_records(&filter) => {
+                self.show_records(Some(filter));
+                Effect::None
+            }
+            Command::Records(filter) => {
+                if let Some(filter) = filter.as_deref().filter(|filter| !filter.is_empty()) {
+                    let filter = RecordFilter::parse(filter)?;
+                    self.notice = filter.warnings().first().map(ToString::to_string);
+                }
+                self.show_records(filter);
+                Effect::None
+            }
             Command::Filter(filter) => self.apply_query(self.list.with_filter(filter))?,
             Command::Sort(sort) => self.apply_query(self.list.with_sort(sort))?,
             Command::Search(text) => self.start_search(&text)?,
@@ -203,6 +226,14 @@ impl App {
             self.find_in_pager(1);
             return Ok(Effect::None);
         }
+        if self.records.is_shown() {
+            // Records have no field paths, so a leading dot is text.
+            self.records.search(match text.starts_with('.') {
+                true => Pattern::Text(text.to_owned()),
+                false => Pattern::parse(text)?,
+            });
+            return Ok(Effect::None);
+        }
         self.search.set_pattern(Pattern::parse(text)?);
         Ok(self.search_next(Step::Forward))
     }
@@ -247,4 +278,12 @@ impl App {
         self.layout.leave_list_for(Pane::Tree);
         Ok(Effect::None)
     }
+}
+
+/// Whether a filter tests the content of records, and so is valid only for the records view.
+fn is_about_records(filter: &str) -> bool {
+    let mut words = filter.split(|c: char| !c.is_alphanumeric() && c != '_');
+    words.any(|word| matches!(word, "key" | "value" | "header" | "headers"))
+        && Filter::parse(filter).is_err()
+        && RecordFilter::parse(filter).is_ok()
 }

@@ -17,6 +17,11 @@ impl App {
     /// Applies `msg` to the state and returns the next work for the runtime.
     pub fn update(&mut self, msg: Msg) -> Effect {
         let effect = self.handle(msg);
+        self.finish_update(effect)
+    }
+
+    /// Scrolls to the selection and, if there is no `effect`, requests missing data.
+    pub(super) fn finish_update(&mut self, effect: Effect) -> Effect {
         self.scroll_to_selection();
         match effect {
             Effect::None => self.next_request().unwrap_or(Effect::None),
@@ -50,6 +55,7 @@ impl App {
             Msg::Resize(width, height) => self.layout.size = (width, height),
             Msg::Status(status) => {
                 self.status = status;
+                self.records.invalidate();
                 return self.list.set_total(self.status.len).unwrap_or(Effect::None);
             }
             Msg::Rows { first, rows } => self.on_rows(first, rows),
@@ -112,6 +118,8 @@ impl App {
         self.list.scroll_to_selection(list_height);
         self.pastes.scroll_to_selection(list_height);
         self.panes.scroll_to_cursor(&areas);
+        self.records
+            .scroll_to_cursor(areas.pager(self.layout.screen()));
         if let Some(pager) = self.pagers.top_mut() {
             pager.scroll_to_cursor(areas.pager(self.layout.screen()));
         }

@@ -254,6 +254,18 @@ pub(super) const GLOBAL: &[Section] = &[
         "views",
         &[
             bind(
+                &[Char('R')],
+                Everywhere,
+                Records,
+                "records: Enter opens one in its message",
+            ),
+            bind(
+                &[Char('J')],
+                Everywhere,
+                TraceRecord,
+                "trace the record from its Produce to each Fetch",
+            ),
+            bind(
                 &[Char('S')],
                 Everywhere,
                 Show(ViewShortcut::Stats),

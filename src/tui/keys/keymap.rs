@@ -78,6 +78,26 @@ impl Keymap {
         }
     }
 
+    /// Unbinds the default keys of recent actions where the user has given them another meaning.
+    pub(crate) fn release_taken_defaults(&mut self) {
+        let is_default =
+            |row: &ActiveBinding| row.binding.action.is_recent() && row.keys == row.binding.keys;
+        let others = self
+            .rows
+            .iter()
+            .filter(|row| !is_default(row) && row.binding.scope != Scope::Editing);
+        let taken: Vec<Key> = others
+            .flat_map(|row| &row.keys)
+            .map(|&key| match key {
+                Key::Pair(first, _) => Key::Char(first),
+                key => key,
+            })
+            .collect();
+        for row in self.rows.iter_mut().filter(|row| is_default(row)) {
+            row.keys.retain(|key| !taken.contains(key));
+        }
+    }
+
     /// The action for `event` in `pane`. `first` is the pending key of a two-key sequence.
     pub(crate) fn action(
         &self,

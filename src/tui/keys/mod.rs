@@ -103,6 +103,10 @@ pub(crate) enum Action {
     OrderByColumn,
     FieldAsColumn,
     Pasted,
+    /// Opens or closes the records view.
+    Records,
+    /// Goes to the next Produce or Fetch that carries the selected record.
+    TraceRecord,
 }
 
 impl Action {
@@ -119,6 +123,12 @@ impl Action {
             }
         }
         name
+    }
+
+    /// Whether the action is newer than release 0.1.0, so that a valid `config.toml` may already
+    /// use its default key for something else.
+    pub(crate) fn is_recent(self) -> bool {
+        matches!(self, Action::Records | Action::TraceRecord)
     }
 
     /// Whether the action moves a cursor.

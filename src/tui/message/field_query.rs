@@ -2,10 +2,12 @@
 
 use super::open_message::OpenMessage;
 use crate::{
-    model::{Truncation, Wording, node_text},
-    query::Column,
+    event::{Role, Shape, Value},
+    model::{Truncation, Wording, is_hidden, node_text},
+    query::{Column, text_literal},
     schema::Direction,
-    tree::NodeId,
+    tree::{NodeId, Tree},
+    tui::source::records::MAX_COMPARED_BYTES,
     wire::BufferId,
 };
 
@@ -40,7 +42,10 @@ pub(crate) fn field_column(message: &OpenMessage, id: NodeId) -> Result<String, 
 /// A filter that matches messages in which the selected field has the same value.
 pub(crate) fn field_filter(message: &OpenMessage) -> Option<String> {
     let (tree, id) = (&message.tree, message.selected());
-    if message.buffer() != BufferId::FRAME || tree.is_hidden(id) || tree.value(id).is_none() {
+    if let Some(record) = message.record_around(id) {
+        return record_filter(tree, record, id);
+    }
+    if message.buffer() != BufferId::FRAME {
         return None;
     }
     let variable = match tree.path(id).as_str() {
@@ -54,6 +59,73 @@ pub(crate) fn field_filter(message: &OpenMessage) -> Option<String> {
         path if path.starts_with("Frame") || path.contains("Header.") => return None,
         path => format!("body.{path}"),
     };
+    equality(tree, id, &variable)
+}
+
+/// A filter that matches messages in which any record has the same value in field `id`. Within a
+/// decoded key or value it compares all of that, and on the record itself, the key.
+fn record_filter(tree: &Tree, record: NodeId, id: NodeId) -> Option<String> {
+    let mut enclosing = std::iter::once(id).chain(tree.ancestors(id));
+    let field = match enclosing.find(|&id| tree.parent(id) == Some(record)) {
+        Some(field) => field,
+        None => tree.field(record, "key")?,
+    };
+    let node = tree.node(field)?;
+    let condition = match (node.role, node.name) {
+        (Role::Offset { absolute }, _) => format!("r.offset == {absolute}"),
+        (Role::Timestamp { millis }, _) => format!("r.timestamp == {millis}"),
+        (_, name @ ("key" | "value")) => equality(tree, field, &format!("r.{name}"))?,
+        (_, "headers") => {
+            let name @ ("key" | "value") = tree.node(id)?.name else {
+                return None;
+            };
+            let condition = equality(tree, id, &format!("h.{name}"))?;
+            format!("r.headers.exists(h, {condition})")
+        }
+        _ => return None,
+    };
+    // Filters see a list of batches, each with a list of records, whatever the format.
+    let is_batches = |&id: &NodeId| tree.node(id).is_some_and(|node| node.role == Role::Records);
+    let path = tree.path(tree.ancestors(record).filter(is_batches).last()?);
+    let mut filter = "body".to_owned();
+    let mut depth = 2;
+    for step in path.split('.') {
+        match step.split_once('[') {
+            Some((array, _)) => {
+                let element = if depth == 2 { 't' } else { 'p' };
+                filter.push_str(&format!(".{array}.exists({element}, {element}"));
+                depth += 1;
+            }
+            None => filter.push_str(&format!(".{step}")),
+        }
+    }
+    let close = ")".repeat(depth);
+    Some(format!(
+        "{filter}.exists(b, b.records.exists(r, {condition}{close}"
+    ))
+}
+
+/// A condition that `variable` has the value of field `id`; `None` for a secret or a compound.
+fn equality(tree: &Tree, id: NodeId, variable: &str) -> Option<String> {
+    if std::iter::once(id)
+        .chain(tree.descendants(id))
+        .any(|id| tree.is_hidden(id))
+    {
+        return None;
+    }
+    let bytes = match (tree.value(id), tree.node(id)?) {
+        (Some(Value::Bytes(bytes, _)), _) => Some(bytes),
+        (None, node)
+            if node.role == Role::Payload && matches!(node.shape, Shape::Content { .. }) =>
+        {
+            Some(tree.content(id))
+        }
+        (None, _) => return None,
+        (Some(_), _) => None,
+    };
+    if let Some(bytes) = bytes {
+        return Some(bytes_condition(variable, bytes));
+    }
     // Strip the annotation that the tree shows after a value, such as a string's length.
     let value = node_text(tree, id, Wording::Counted, Truncation::Wide)?.value?;
     let literal = match value.starts_with('"') {
@@ -61,4 +133,21 @@ pub(crate) fn field_filter(message: &OpenMessage) -> Option<String> {
         false => value.split(' ').next()?,
     };
     Some(format!("{variable} == {literal}"))
+}
+
+/// A filter condition that `variable` holds `bytes` or, if they are long, starts like them.
+fn bytes_condition(variable: &str, bytes: &[u8]) -> String {
+    let start = bytes.get(..MAX_COMPARED_BYTES).unwrap_or(bytes);
+    // A string of hex digits could be read as the encoded bytes.
+    let is_plain = |text: &&str| {
+        !text.chars().any(is_hidden) && !text.bytes().all(|byte| byte.is_ascii_hexdigit())
+    };
+    let literal = match std::str::from_utf8(start).ok().filter(is_plain) {
+        Some(text) => text_literal(text),
+        None => format!("b\"{}\"", start.escape_ascii()),
+    };
+    match start.len() < bytes.len() {
+        true => format!("{variable}.startsWith({literal})"),
+        false => format!("{variable} == {literal}"),
+    }
 }

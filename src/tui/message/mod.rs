@@ -15,6 +15,7 @@ mod leaf_index;
 mod notes;
 mod open_message;
 mod panes;
+mod pending_jump;
 mod scroll_marks;
 #[cfg(test)]
 pub(super) mod tests;

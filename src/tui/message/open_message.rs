@@ -12,6 +12,7 @@ use crate::{
     annotate::Interpretation,
     decode::Decoded,
     event::{Role, Section, Severity, Shape, Value},
+    record_scan::record_node,
     session::Origin,
     tree::{NodeId, NodeProblem, Secrecy, Tree},
     tui::{DecodedMessage, Pattern, Step, widgets::scroll_to_show},
@@ -226,6 +227,41 @@ impl OpenMessage {
             self.select(id);
             self.byte = at;
         }
+    }
+
+    /// The record or legacy message that is, or contains, node `id`.
+    pub(crate) fn record_around(&self, id: NodeId) -> Option<NodeId> {
+        let role = |id| self.tree.node(id).map(|node| node.role);
+        let mut enclosing = std::iter::once(id).chain(self.tree.ancestors(id));
+        let record =
+            enclosing.find(|&id| matches!(role(id), Some(Role::Record | Role::Message)))?;
+        // A compressed message only wraps records.
+        let mut fields = self.tree.children(record);
+        (!fields.any(|id| role(id) == Some(Role::Compressed))).then_some(record)
+    }
+
+    /// The ordinal of the record at the cursor, as [`record_node`] counts.
+    pub(crate) fn selected_record(&self) -> Option<u32> {
+        let record = self.record_around(self.selected())?;
+        let earlier = self.tree.nodes().take_while(|&id| id < record);
+        let roles = earlier.filter_map(|id| Some(self.tree.node(id)?.role));
+        u32::try_from(
+            roles
+                .filter(|role| matches!(role, Role::Record | Role::Message))
+                .count(),
+        )
+        .ok()
+    }
+
+    /// Selects and unfolds a record, and scrolls it to the top of the tree and grid.
+    pub(super) fn select_record(&mut self, ordinal: u32) {
+        let Some(record) = record_node(&self.tree, ordinal) else {
+            return;
+        };
+        self.select(record);
+        self.folding.unfold(&self.tree, record);
+        // Scrolling back to the cursor from the end leaves it in the first row.
+        (self.scroll, self.grid_scroll) = (usize::MAX, usize::MAX);
     }
 
     /// Selects a node, unfolding its ancestors.

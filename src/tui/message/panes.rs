@@ -16,6 +16,7 @@ use super::{
     draw_tree::{self, TreeOptions, TreePane},
     hex_editor::EditCursor,
     open_message::OpenMessage,
+    pending_jump::PendingJump,
 };
 use crate::{
     tree::Secrecy,
@@ -49,10 +50,7 @@ pub(crate) struct MessagePanes {
     /// The second message of a side-by-side pair; the inner `None` means it was not captured.
     other: Option<(MessageId, Option<OpenMessage>)>,
     requested_other: Option<MessageId>,
-    /// Where to put the cursor once the next message has loaded.
-    pending_span: Option<Span>,
-    /// Whether to select the worst problem once the next message has loaded.
-    pending_problem: bool,
+    pending: PendingJump,
     cache: MessageCache,
     /// Set in edit mode.
     edit_cursor: Option<EditCursor>,
@@ -233,26 +231,25 @@ impl MessagePanes {
 impl MessagePanes {
     /// Sets where the cursor goes in the next message that is opened.
     pub(crate) fn jump_on_open(&mut self, span: Option<Span>) {
-        self.pending_span = span;
+        self.pending.span = span;
     }
 
     /// Makes the cursor go to the worst problem in the next message that is opened.
     pub(crate) fn jump_to_problem_on_open(&mut self) {
-        self.pending_problem = true;
+        self.pending.to_problem = true;
+    }
+
+    /// Selects the record with this ordinal in message `id`, now or once that has loaded.
+    pub(crate) fn jump_to_record(&mut self, id: MessageId, ordinal: u32) {
+        self.pending.record = Some((id, ordinal));
+        if self.loaded == Some(id) {
+            self.apply_pending_jump();
+        }
     }
 
     /// Performs the pending jump in the active message.
     pub(crate) fn apply_pending_jump(&mut self) {
-        let span = self.pending_span.take();
-        let Some(message) = &mut self.active else {
-            return;
-        };
-        if let Some(span) = span {
-            message.select_in(span.buffer, span.at);
-        }
-        if std::mem::take(&mut self.pending_problem) {
-            message.select_worst();
-        }
+        self.pending.apply(self.loaded, self.active.as_mut());
     }
 
     /// Performs a folding, cursor or buffer action in `pane`.

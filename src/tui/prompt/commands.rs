@@ -23,6 +23,8 @@ pub(crate) enum Command {
     Sort(String),
     Search(String),
     Show(View),
+    /// Opens the records view, with a new filter if one is given.
+    Records(Option<String>),
     /// Bookmarks the exchange with a note.
     Bookmark(String),
     Bookmarks,
@@ -51,7 +53,11 @@ impl Command {
     pub(crate) fn acts_on_panes(&self) -> bool {
         !matches!(
             self,
-            Command::Show(_) | Command::Help | Command::Quit | Command::ForceQuit
+            Command::Show(_)
+                | Command::Records(_)
+                | Command::Help
+                | Command::Quit
+                | Command::ForceQuit
         )
     }
 }
@@ -194,6 +200,16 @@ pub(crate) const COMMANDS: &[CommandSpec] = &[
     entry("quit!", "", "quit and discard edits", |_| {
         Ok(Command::ForceQuit)
     }),
+    entry(
+        "records",
+        "[EXPR]",
+        "list all records, or those that match a filter",
+        |text| {
+            Ok(Command::Records(
+                (!text.is_empty()).then(|| text.to_owned()),
+            ))
+        },
+    ),
     entry(
         "save",
         "FILE",

@@ -9,6 +9,7 @@ use super::{
 use crate::{
     event::Shape,
     explain::ErrorCode,
+    model::RecordField,
     paste::flags::DecodeFlags,
     query::{ObservedValues, column_names, complete_path, filter_names},
     schema::{ApiKey, Catalogue, Definition, Direction},
@@ -37,7 +38,10 @@ const MAX_PATHS: usize = 10_000;
 impl Completer {
     /// Prepares for a newly opened prompt.
     pub(crate) fn start(&mut self, kind: PromptKind) {
-        self.needs_values = matches!(kind, PromptKind::Filter | PromptKind::Command);
+        self.needs_values = matches!(
+            kind,
+            PromptKind::Filter | PromptKind::RecordFilter | PromptKind::Command
+        );
         // The directory may have changed since it was listed.
         self.requested_directory = None;
     }
@@ -79,6 +83,7 @@ impl Completer {
     ) -> (usize, Vec<String>) {
         match kind {
             PromptKind::Filter => filter(before, &self.occurring),
+            PromptKind::RecordFilter => record_filter(before, &self.occurring),
             PromptKind::Command => command(before, self, tree),
             PromptKind::SaveAs => file(before, self),
             PromptKind::DecodeAs => decode_as(before),
@@ -133,6 +138,19 @@ fn filter(before: &str, occurring: &ObservedValues) -> (usize, Vec<String>) {
         let names = names.into_iter().chain(paths.map(String::as_str));
         found.extend(with_prefix(word, names, "").1);
     }
+    (word.chars().count(), found)
+}
+
+/// Completes a topic or client id after a comparison, and otherwise a field of a record.
+fn record_filter(before: &str, occurring: &ObservedValues) -> (usize, Vec<String>) {
+    let is_part = |c: char| c.is_ascii_alphanumeric() || c == '_';
+    let start = open_quote(before).unwrap_or_else(|| start_of(before, is_part));
+    let (context, word) = before.split_at_checked(start).unwrap_or_default();
+    let found = match compared_variable(context) {
+        Some("topic") => values("topics", word, occurring),
+        Some(name @ ("client_id" | "client" | "server")) => values(name, word, occurring),
+        _ => with_prefix(word, RecordField::ALL.iter().map(|field| field.name()), "").1,
+    };
     (word.chars().count(), found)
 }
 
@@ -271,6 +289,7 @@ fn command(before: &str, completer: &Completer, tree: Option<&Tree>) -> (usize, 
     };
     match find_command(name).map_or("", |entry| entry.name) {
         "filter" => filter(rest, &completer.occurring),
+        "records" => record_filter(rest, &completer.occurring),
         "path" => tree.map_or((0, Vec::new()), |tree| path(rest, tree)),
         "save" => file(rest, completer),
         "columns" => {

@@ -7,6 +7,8 @@ use ratatui::crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 pub(crate) enum PromptKind {
     Filter,
     Search,
+    RecordFilter,
+    RecordSearch,
     Command,
     /// The note for a bookmark.
     Note,
@@ -25,7 +27,8 @@ impl PromptKind {
     pub(crate) fn label(self) -> &'static str {
         match self {
             PromptKind::Filter => "filter: ",
-            PromptKind::Search => "/",
+            PromptKind::RecordFilter => "record filter: ",
+            PromptKind::Search | PromptKind::RecordSearch => "/",
             PromptKind::Command => ":",
             PromptKind::Note => "note: ",
             PromptKind::SaveAs => "save as: ",
@@ -42,6 +45,10 @@ impl PromptKind {
                 "api == \"Produce\" && latency_ms > 100   Tab completes, ↑ history, empty shows all"
             }
             PromptKind::Search => "text, 0x00 14 ?? for bytes, or .ErrorCode for a field",
+            PromptKind::RecordFilter => {
+                "key == \"order-17\"   Tab completes, ↑ history, empty shows all"
+            }
+            PromptKind::RecordSearch => "text in a key or value, or 0x00 14 ?? for bytes",
             PromptKind::Command => "a command or an exchange number; Tab completes, help lists all",
             PromptKind::Note => "optional note for this bookmark",
             PromptKind::SaveAs => {

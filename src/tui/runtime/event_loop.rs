@@ -30,7 +30,11 @@ use ratatui::{
 
 use signal_hook::consts::{SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGTSTP};
 
-use super::{background::detect_theme, bookmark_store::BookmarkStore, worker::Worker};
+use super::{
+    background::detect_theme,
+    bookmark_store::BookmarkStore,
+    worker::{Reply, Worker},
+};
 use crate::{
     capture::InputFiles,
     tui::{
@@ -195,7 +199,11 @@ fn event_loop(
         changed |= bookmarks.advance(&mut app);
         let was_idle = !worker.is_busy();
         for result in worker.results() {
-            update(&mut app, result);
+            let effect = match result {
+                Reply::Msg(msg) => app.update(msg),
+                Reply::Task(output) => app.apply_output(output),
+            };
+            submit(worker, &effect);
             changed = true;
         }
         // New names invalidate a query's result. Once the worker is idle, no stale one can follow.
@@ -211,6 +219,9 @@ fn event_loop(
             let rows = wanted.into_iter().filter_map(|idx| exchanges.row(idx));
             let rows = rows.collect();
             update(&mut app, Msg::Rows { first, rows });
+            while let Some(task) = app.next_task() {
+                worker.submit_task(task);
+            }
             screen
                 .terminal
                 .draw(|frame| draw(&app, frame.buffer_mut()))?;
@@ -302,11 +313,7 @@ fn initial_app(exchanges: &dyn Exchanges, worker: &Worker, setup: &Setup, size: 
 /// for those that need the terminal or the bookmark file.
 fn dispatch(app: &mut App, worker: &Worker, setup: &Setup, msg: Msg) -> Effect {
     let effect = app.update(msg);
-    match &effect {
-        Effect::None | Effect::Quit | Effect::Copy(_) | Effect::Suspend | Effect::Keep => {}
-        Effect::Stop(work) => worker.stop(*work),
-        _ => worker.submit(effect.clone()),
-    }
+    submit(worker, &effect);
     // Save the history after every change.
     if let Some(file) = &setup.memory
         && app.take_history_changed()
@@ -315,6 +322,15 @@ fn dispatch(app: &mut App, worker: &Worker, setup: &Setup, msg: Msg) -> Effect {
         drop(app.history().write(file));
     }
     effect
+}
+
+/// Passes `effect` to the worker, unless it is one for the event loop.
+fn submit(worker: &Worker, effect: &Effect) {
+    match effect {
+        Effect::None | Effect::Quit | Effect::Copy(_) | Effect::Suspend | Effect::Keep => {}
+        Effect::Stop(work) => worker.stop(*work),
+        _ => worker.submit(effect.clone()),
+    }
 }
 
 /// Holds the terminal in raw mode on the alternate screen, and restores it when dropped.

@@ -1,7 +1,7 @@
 //! Performs effects on background threads so that input stays responsive.
 //!
-//! Each kind of [`Work`] has its own thread, called a lane, so that none blocks another. Within a
-//! lane, a new effect cancels the running one and any that are still queued.
+//! Each kind of [`Work`] or [`Task`] has its own thread, called a lane, so that none blocks another.
+//! Within a lane, a new request cancels the running one and any that are still queued.
 
 use std::{
     panic::{self, AssertUnwindSafe},
@@ -15,8 +15,8 @@ use std::{
 };
 
 use crate::tui::{
-    Effect, Exchanges, MatchCount, Msg, Pattern, Query, QueryResult, SaveRequest, Side, View, Work,
-    export::list_directory, source::MAX_MATCHES,
+    Effect, Exchanges, MatchCount, Msg, Pattern, Query, QueryResult, SaveRequest, Side, Task,
+    TaskOutput, View, Work, export::list_directory, source::MAX_MATCHES, task::TaskLane,
 };
 
 /// Time between two progress reports.
@@ -42,16 +42,33 @@ fn lane_of(effect: &Effect) -> Work {
     }
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum LaneId {
+    Effect(Work),
+    Task(TaskLane),
+}
+
+enum Request {
+    Effect(Effect),
+    Task(Task),
+}
+
+/// A result from a background thread.
+pub(super) enum Reply {
+    Msg(Msg),
+    Task(TaskOutput),
+}
+
 /// The background threads and the channel that carries their results.
 pub(super) struct Worker {
-    lanes: Vec<(Work, Lane)>,
-    results: Receiver<Msg>,
+    lanes: Vec<(LaneId, Lane)>,
+    results: Receiver<Reply>,
     /// Number of effects that are queued or running.
     n_pending: Arc<AtomicU64>,
 }
 
 struct Lane {
-    queue: Sender<(u64, Effect)>,
+    queue: Sender<(u64, Request)>,
     /// Generation number of the latest effect. An effect with another number is cancelled.
     generation: Arc<AtomicU64>,
 }
@@ -65,8 +82,10 @@ impl Worker {
         let (sender, results) = mpsc::channel();
         let n_pending = Arc::new(AtomicU64::new(0));
         let lane = || Lane::start(scope, exchanges, sender.clone(), Arc::clone(&n_pending));
+        let ids = Work::ALL.map(LaneId::Effect).into_iter();
+        let ids = ids.chain(TaskLane::ALL.map(LaneId::Task));
         Worker {
-            lanes: Work::ALL.map(|work| (work, lane())).into(),
+            lanes: ids.map(|id| (id, lane())).collect(),
             results,
             n_pending: Arc::clone(&n_pending),
         }
@@ -74,26 +93,35 @@ impl Worker {
 
     /// Queues an effect.
     pub(super) fn submit(&self, effect: Effect) {
-        if let Some(lane) = self.lane(lane_of(&effect)) {
+        self.queue(LaneId::Effect(lane_of(&effect)), Request::Effect(effect));
+    }
+
+    /// Queues a task.
+    pub(super) fn submit_task(&self, task: Task) {
+        self.queue(LaneId::Task(task.lane), Request::Task(task));
+    }
+
+    fn queue(&self, id: LaneId, request: Request) {
+        if let Some(lane) = self.lane(id) {
             self.n_pending.fetch_add(1, Ordering::SeqCst);
-            lane.submit(effect);
+            lane.submit(request);
         }
     }
 
     /// Cancels the work in one lane.
     pub(super) fn stop(&self, work: Work) {
-        if let Some(lane) = self.lane(work) {
+        if let Some(lane) = self.lane(LaneId::Effect(work)) {
             lane.stop();
         }
     }
 
-    fn lane(&self, work: Work) -> Option<&Lane> {
+    fn lane(&self, id: LaneId) -> Option<&Lane> {
         let mut lanes = self.lanes.iter();
-        lanes.find(|(of, _)| *of == work).map(|(_, lane)| lane)
+        lanes.find(|(of, _)| *of == id).map(|(_, lane)| lane)
     }
 
     /// The results that have arrived since the last call.
-    pub(super) fn results(&self) -> impl Iterator<Item = Msg> + '_ {
+    pub(super) fn results(&self) -> impl Iterator<Item = Reply> + '_ {
         self.results.try_iter()
     }
 
@@ -129,23 +157,28 @@ impl Lane {
     fn start<'scope>(
         scope: &'scope Scope<'scope, '_>,
         exchanges: &'scope dyn Exchanges,
-        results: Sender<Msg>,
+        results: Sender<Reply>,
         n_pending: Arc<AtomicU64>,
     ) -> Lane {
-        let (queue, received) = mpsc::channel::<(u64, Effect)>();
+        let (queue, received) = mpsc::channel::<(u64, Request)>();
         let generation = Arc::new(AtomicU64::new(0));
         let current = Arc::clone(&generation);
         scope.spawn(move || {
-            for (number, effect) in received {
+            for (number, request) in received {
                 let is_stale = || current.load(Ordering::SeqCst) != number;
                 if !is_stale() {
                     // Sending fails only if the TUI has already exited.
-                    let mut send = |msg| drop(results.send(msg));
-                    let work = AssertUnwindSafe(|| {
-                        perform(exchanges, effect, &is_stale, &mut send);
+                    let send = |reply| drop(results.send(reply));
+                    let work = AssertUnwindSafe(|| match request {
+                        Request::Effect(effect) => {
+                            perform(exchanges, effect, &is_stale, &mut |it| send(Reply::Msg(it)));
+                        }
+                        Request::Task(task) => {
+                            task.perform(exchanges, &is_stale, &mut |it| send(Reply::Task(it)));
+                        }
                     });
                     if panic::catch_unwind(work).is_err() {
-                        send(Msg::Failed);
+                        send(Reply::Msg(Msg::Failed));
                     }
                 }
                 n_pending.fetch_sub(1, Ordering::SeqCst);
@@ -159,10 +192,10 @@ impl Lane {
         self.generation.fetch_add(1, Ordering::SeqCst);
     }
 
-    fn submit(&self, effect: Effect) {
+    fn submit(&self, request: Request) {
         let number = self.generation.fetch_add(1, Ordering::SeqCst) + 1;
         // Sending cannot fail: the thread lives as long as the worker.
-        drop(self.queue.send((number, effect)));
+        drop(self.queue.send((number, request)));
     }
 }
 

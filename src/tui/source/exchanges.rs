@@ -5,6 +5,7 @@ use std::sync::Arc;
 use super::{
     pattern::{Hit, Pattern},
     query::{Query, QueryResult},
+    record_input::RecordInput,
     view::{View, ViewText},
 };
 use crate::{
@@ -200,6 +201,13 @@ pub trait Exchanges: Sync {
     #[doc(hidden)]
     fn n_log_partitions(&self) -> usize {
         0
+    }
+
+    /// The records for the records view.
+    #[doc(hidden)]
+    #[allow(private_interfaces, reason = "only sources in this crate override it")]
+    fn record_input(&self) -> Option<&dyn RecordInput> {
+        Some(self.session()?)
     }
 
     /// Number of topic ids that could not be resolved to a name.

@@ -9,6 +9,8 @@ mod message_search;
 mod paste;
 mod pattern;
 mod query;
+mod record_input;
+pub(super) mod records;
 mod reference_views;
 mod segments;
 mod session;

@@ -17,6 +17,7 @@ use super::{
     paste::{decode_paste, redecode_paste},
     pattern::{Hit, Pattern},
     query::{Query, QueryResult},
+    record_input::RecordInput,
     reference_views::reference_view,
     view::{Link, TextLine, View, ViewText},
 };
@@ -27,6 +28,7 @@ use crate::{
     log_segment::{BatchIndex, Logs, StoredBatch},
     model::escape_str,
     query::QueryError,
+    record_scan::{History, Provenance, Scanner, Visitor},
     records::Overview,
     render::{Palette, findings_summary, findings_text, partitions_text},
     schema::Catalogue,
@@ -148,6 +150,31 @@ fn finding_lines(finding: &Finding) -> Vec<TextLine> {
         .collect()
 }
 
+impl RecordInput for SegmentSource<'_> {
+    fn visit(&self, idx: usize, scanner: Scanner<'_>, visitor: &mut dyn Visitor) {
+        if let Some(stored) = self.pass(idx) {
+            let _ = scanner.batch(&provenance(&stored), &stored.batch, stored.bytes(), visitor);
+        }
+    }
+
+    fn add_to(&self, history: &mut History, idx: usize) -> bool {
+        let Some(stored) = self.index.get(idx) else {
+            return false;
+        };
+        history.add_batch(&provenance(&stored), &stored.batch, stored.bytes());
+        true
+    }
+}
+
+fn provenance(stored: &StoredBatch<'_>) -> Arc<Provenance> {
+    let (path, partition) = (stored.file.path.to_string_lossy(), stored.partition);
+    Arc::new(Provenance::stored(
+        &path,
+        partition.topic.as_deref(),
+        partition.number,
+    ))
+}
+
 impl Exchanges for SegmentSource<'_> {
     fn status(&self) -> Status {
         let (progress, len) = (self.index.progress(), self.index.len());
@@ -166,6 +193,10 @@ impl Exchanges for SegmentSource<'_> {
 
     fn n_log_partitions(&self) -> usize {
         self.index.logs().partitions.len()
+    }
+
+    fn record_input(&self) -> Option<&dyn RecordInput> {
+        Some(self)
     }
 
     fn row(&self, idx: usize) -> Option<Row> {

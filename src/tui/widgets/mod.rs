@@ -1,8 +1,10 @@
-//! Drawing primitives shared by all components: titles, clipped and wrapped text, and scrollbars.
+//! Drawing primitives shared by all components: titles, clipped and wrapped text, scrollbars and
+//! tables.
 
 pub(crate) mod ansi;
 pub(crate) mod scrollbar;
 pub(crate) mod scrolled_line;
+pub(crate) mod table;
 
 use std::borrow::Cow;
 

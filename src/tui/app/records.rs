@@ -1,0 +1,142 @@
+//! Connects the records view to the other components: its tasks, prompts, and jumps to and from the
+//! message panes.
+
+use super::App;
+use crate::{
+    query::conjunction,
+    tui::{
+        Effect, Pane, Task, TaskOutput, View,
+        keys::Action,
+        prompt::PromptKind,
+        source::records::{RecordId, RecordLocation},
+    },
+};
+
+impl App {
+    /// The next background task that the screen needs. After every update, call this until it
+    /// returns `None`, and pass the output of each task to [`Self::apply_output`].
+    pub fn next_task(&mut self) -> Option<Task> {
+        self.records
+            .next_task(self.pager_area(), self.panes.secrecy())
+    }
+
+    /// Applies the output of a task to the state, like [`Self::update`].
+    pub fn apply_output(&mut self, output: TaskOutput) -> Effect {
+        if let Some(notice) = self.records.apply(output) {
+            self.notify(notice);
+        }
+        let effect = match self.records.take_deferred() {
+            Some(action) => self.perform_in_records(action),
+            None => Effect::None,
+        };
+        self.finish_update(effect)
+    }
+
+    /// Whether the records view is on the screen, not covered by the pager.
+    pub(super) fn shows_records(&self) -> bool {
+        self.records.is_shown() && !self.pagers.is_open()
+    }
+
+    /// Opens the records view, with a new filter if one is given.
+    pub(super) fn show_records(&mut self, filter: Option<String>) {
+        if !self.has_capture() {
+            return self.notify("there is no capture to list records from");
+        }
+        self.pagers.close_all();
+        match filter {
+            Some(filter) => self.records.set_filter(filter),
+            None => self
+                .records
+                .show(self.list.selected_exchange().unwrap_or(0)),
+        }
+    }
+
+    /// Returns to the records view if it was left for the selected exchange.
+    pub(super) fn resume_records(&mut self) -> bool {
+        let can_resume = self.can_resume_records();
+        if can_resume {
+            self.records.resume();
+        }
+        can_resume
+    }
+
+    pub(super) fn can_resume_records(&self) -> bool {
+        !self.pastes.is_shown() && self.records.can_resume(self.list.selected_exchange())
+    }
+
+    pub(super) fn perform_in_records(&mut self, action: Action) -> Effect {
+        match action {
+            Action::Back | Action::Quit | Action::Earlier => self.records.back(),
+            Action::Records => self.records.close(),
+            Action::Open | Action::Toggle => {
+                if let Some(location) = self.selected_record(action) {
+                    self.open_record(location);
+                }
+            }
+            Action::TraceRecord if !self.records.is_tracing() => {
+                if let Some(location) = self.selected_record(action) {
+                    self.records.trace(location.id);
+                }
+            }
+            Action::Filter => {
+                let filter = self.records.filter().to_owned();
+                self.open_prompt(PromptKind::RecordFilter, &filter);
+            }
+            Action::ClearFilter => self.records.set_filter(String::new()),
+            Action::FilterLikeThis => {
+                if let Some(row) = self.records.selected_for(action) {
+                    let condition = row.key_condition.clone();
+                    let filter = conjunction(self.records.filter(), &condition);
+                    self.open_prompt(PromptKind::RecordFilter, &filter);
+                }
+            }
+            Action::Notes => return self.open_view(View::Notes),
+            Action::Show(shortcut) => return self.open_view(shortcut.into()),
+            Action::Pasted => return self.show_pasted(),
+            Action::Suspend | Action::NextTheme | Action::Secrets => {
+                return self.perform_in_panes(action);
+            }
+            _ => {
+                if let Err(notice) = self.records.perform(action, self.pager_area()) {
+                    self.notify(notice);
+                }
+            }
+        }
+        Effect::None
+    }
+
+    /// Traces the record at the cursor of the object tree.
+    pub(super) fn trace_record_in_message(&mut self) {
+        let message = self.panes.message();
+        match (
+            self.panes.loaded(),
+            message.and_then(|it| it.selected_record()),
+        ) {
+            (_, None) => self.notify("select a record, or one of its fields, to trace it"),
+            (Some((idx, _)), Some(nth)) if message.is_some_and(|it| it.is_unmodified()) => {
+                if !self.can_resume_records() {
+                    // Leaving the trace must return to this message.
+                    self.records.close();
+                }
+                self.records.trace(RecordId { idx, nth });
+            }
+            _ => self.notify("records of pasted or edited messages cannot be traced"),
+        }
+    }
+
+    fn selected_record(&mut self, action: Action) -> Option<RecordLocation> {
+        self.records.selected_for(action)?.location
+    }
+
+    /// Shows a record in its message.
+    fn open_record(&mut self, RecordLocation { id, side }: RecordLocation) {
+        let RecordId { idx, nth } = id;
+        self.jump_to((idx, side));
+        self.records.suspend(idx);
+        if self.is_paired() {
+            self.panes.activate_other((idx, side));
+        }
+        self.panes.jump_to_record((idx, side), nth);
+        self.layout.focus = Pane::Tree;
+    }
+}

@@ -1,0 +1,193 @@
+//! One list of records: the scan that fills it, its table, and the formatted rows on the screen.
+
+use std::{collections::HashMap, sync::Arc};
+
+use ratatui::{buffer::Buffer, layout::Rect};
+
+use super::columns::{cells, columns};
+use crate::tui::{
+    list::Unit,
+    source::records::{RecordId, RecordIndex, RecordRow, RecordSelection, ScanPart, ScanState},
+    task::TaskRequest,
+    widgets::{
+        DrawContext,
+        table::{Cell, Table},
+    },
+};
+
+/// The records of one selection.
+#[derive(Debug)]
+pub(super) struct RecordList {
+    pub selection: RecordSelection,
+    pub index: Arc<RecordIndex>,
+    pub table: Table,
+    /// Where the cursor goes as the scan delivers rows, until the user moves it.
+    pub anchor: Anchor,
+    /// Number of exchanges with records that cannot be read.
+    pub n_damaged: usize,
+    scan: Scan,
+    /// Number of exchanges scanned.
+    examined: usize,
+    /// Whether a scan has reached the last exchange; later ones only add live input.
+    has_caught_up: bool,
+    /// Whether the input has changed since the last scan started.
+    is_outdated: bool,
+    rows: HashMap<RecordId, (RecordRow, Vec<Cell>)>,
+    /// Whether a scan has finished since `rows` were requested, which may have changed them.
+    are_rows_outdated: bool,
+    /// The ticket and records of the running request for rows.
+    loading: Option<(u64, Vec<RecordId>)>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Anchor {
+    /// The record that is selected.
+    Cursor,
+    /// This record, or the next one that is listed.
+    Record(RecordId),
+    /// The record after the one being traced, wrapping around.
+    AfterOrigin,
+    /// The last record.
+    Newest,
+}
+
+#[derive(Debug)]
+enum Scan {
+    Idle(Box<ScanState>),
+    /// The task with this ticket holds the state.
+    Running(u64),
+}
+
+impl RecordList {
+    pub(super) fn new(selection: RecordSelection, anchor: Anchor, unit: Unit) -> RecordList {
+        RecordList {
+            selection,
+            index: Arc::default(),
+            table: Table::new(&columns(unit)),
+            anchor,
+            scan: Scan::Idle(Box::default()),
+            n_damaged: 0,
+            examined: 0,
+            has_caught_up: false,
+            is_outdated: true,
+            rows: HashMap::new(),
+            are_rows_outdated: false,
+            loading: None,
+        }
+    }
+
+    pub(super) fn selected_id(&self) -> Option<RecordId> {
+        self.index.get(self.table.selected()?)
+    }
+
+    /// The selected record, once it has been loaded.
+    pub(super) fn selected_row(&self) -> Option<&RecordRow> {
+        Some(&self.rows.get(&self.selected_id()?)?.0)
+    }
+
+    /// Number of exchanges scanned, until the scan has reached the last one.
+    pub(super) fn progress(&self) -> Option<usize> {
+        (!self.has_caught_up).then_some(self.examined)
+    }
+
+    /// Notes that exchanges have been added or completed.
+    pub(super) fn invalidate(&mut self) {
+        self.is_outdated = true;
+    }
+
+    /// Starts a scan if the input has changed and none is running.
+    pub(super) fn request_scan(&mut self, ticket: u64) -> Option<TaskRequest> {
+        let Scan::Idle(state) = &mut self.scan else {
+            return None;
+        };
+        if !std::mem::take(&mut self.is_outdated) {
+            return None;
+        }
+        let state = std::mem::take(state);
+        self.scan = Scan::Running(ticket);
+        Some(TaskRequest::Scan(self.selection.clone(), state))
+    }
+
+    pub(super) fn is_scanned_by(&self, ticket: u64) -> bool {
+        matches!(self.scan, Scan::Running(running) if running == ticket)
+    }
+
+    /// Adds the records that the scan has found, keeping the cursor on its anchor.
+    pub(super) fn add(&mut self, part: ScanPart) {
+        let selected = self.selected_id();
+        Arc::make_mut(&mut self.index).merge(&part.replaced, part.runs);
+        (self.examined, self.n_damaged) = (part.examined, part.n_damaged);
+        let len = self.index.len();
+        self.table.set_len(len);
+        let row = match self.anchor {
+            Anchor::Cursor => selected.map(|id| self.index.row_of(id)),
+            Anchor::Record(id) => Some(self.index.row_of(id)),
+            Anchor::AfterOrigin => {
+                let next = match self.selection {
+                    RecordSelection::SameAs(id) => self.index.row_of(id) + 1,
+                    _ => 0,
+                };
+                Some(if next < len { next } else { 0 })
+            }
+            Anchor::Newest => Some(usize::MAX),
+        };
+        if let Some(row) = row {
+            self.table.select(row);
+        }
+        if let Some(state) = part.state {
+            self.scan = Scan::Idle(state);
+            (self.has_caught_up, self.are_rows_outdated) = (true, true);
+            if self.anchor != Anchor::Newest {
+                self.anchor = Anchor::Cursor;
+            }
+        }
+    }
+
+    /// Requests the rows around the visible ones, if any of those is missing or outdated.
+    pub(super) fn request_rows(&mut self, ticket: u64, area: Rect) -> Option<TaskRequest> {
+        let visible = self.table.visible(area);
+        let mut ids = visible.clone().filter_map(|row| self.index.get(row));
+        let is_needed = match &self.loading {
+            Some((_, loading)) => ids.any(|id| loading.binary_search(&id).is_err()),
+            None => self.are_rows_outdated || ids.any(|id| !self.rows.contains_key(&id)),
+        };
+        if !is_needed {
+            return None;
+        }
+        // A page on either side keeps scrolling from showing rows that are still loading.
+        let page = usize::from(area.height);
+        let around = visible.start.saturating_sub(page)..visible.end + page;
+        let ids: Vec<RecordId> = around.filter_map(|row| self.index.get(row)).collect();
+        (self.loading, self.are_rows_outdated) = (Some((ticket, ids.clone())), false);
+        Some(TaskRequest::Rows(ids))
+    }
+
+    /// Forgets the running request for rows, because one for another list may cancel it.
+    pub(super) fn cancel_rows(&mut self) {
+        self.are_rows_outdated |= self.loading.take().is_some();
+    }
+
+    /// Replaces the loaded rows, unless the request has been superseded.
+    pub(super) fn set_rows(&mut self, ticket: u64, rows: Vec<(RecordId, RecordRow)>) {
+        if self.loading.take_if(|(it, _)| *it == ticket).is_none() {
+            return;
+        }
+        self.rows.clear();
+        for (id, row) in rows {
+            let cells = cells(id, &row);
+            self.table.measure(&cells);
+            self.rows.insert(id, (row, cells));
+        }
+    }
+
+    pub(super) fn draw(
+        &self,
+        ui: DrawContext<'_>,
+        texts: (&str, &str),
+        area: Rect,
+        buffer: &mut Buffer,
+    ) {
+        let cells = |row| Some(self.rows.get(&self.index.get(row)?)?.1.as_slice());
+        self.table.draw(ui, texts, cells, area, buffer);
+    }
+}

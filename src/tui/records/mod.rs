@@ -1,0 +1,356 @@
+//! The records view: a table of all records, or of those that match a filter. Tracing a record
+//! covers that table with another, of every Produce and Fetch that carries the record.
+
+mod columns;
+mod list;
+mod search;
+
+use ratatui::{buffer::Buffer, layout::Rect};
+
+use super::{
+    Pattern, Step, Task, TaskOutput,
+    keys::Action,
+    list::Unit,
+    source::records::{RecordId, RecordRow, RecordSelection, SharedHistory},
+    task::{TaskLane, TaskReply},
+    widgets::DrawContext,
+};
+use crate::{model::escape_user_input, tree::Secrecy};
+use list::{Anchor, RecordList};
+use search::RecordSearch;
+
+/// The state of the records view, which is kept while it is closed.
+#[derive(Debug, Default)]
+pub(super) struct RecordsView {
+    /// What holds the records.
+    pub unit: Unit,
+    visibility: Visibility,
+    /// `None` until the list is first shown.
+    list: Option<RecordList>,
+    trace: Option<RecordList>,
+    /// Whether leaving the trace shows `list` rather than the panes.
+    is_trace_over_list: bool,
+    search: RecordSearch,
+    /// An action on the selected record that is waiting for its row to load.
+    deferred: Option<Action>,
+    history: SharedHistory,
+    last_ticket: u64,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+enum Visibility {
+    #[default]
+    Closed,
+    Shown,
+    /// Left to show a record of this exchange in its message.
+    Suspended(usize),
+}
+
+// Opening and closing.
+impl RecordsView {
+    pub(super) fn is_shown(&self) -> bool {
+        self.visibility == Visibility::Shown
+    }
+
+    /// Shows the list as it was left or, the first time, at the records of exchange `idx`.
+    pub(super) fn show(&mut self, idx: usize) {
+        self.end_trace();
+        self.visibility = Visibility::Shown;
+        if self.list.is_none() {
+            let anchor = Anchor::Record(RecordId { idx, nth: 0 });
+            self.list = Some(RecordList::new(RecordSelection::All, anchor, self.unit));
+        }
+    }
+
+    pub(super) fn close(&mut self) {
+        self.end_trace();
+        self.visibility = Visibility::Closed;
+    }
+
+    /// Hides the view in order to show a record of exchange `idx`.
+    pub(super) fn suspend(&mut self, idx: usize) {
+        self.search.cancel();
+        self.visibility = Visibility::Suspended(idx);
+    }
+
+    /// Whether the view was left for the exchange that is still `selected`.
+    pub(super) fn can_resume(&self, selected: Option<usize>) -> bool {
+        selected.map(Visibility::Suspended) == Some(self.visibility)
+    }
+
+    /// Shows the list or trace that was suspended.
+    pub(super) fn resume(&mut self) {
+        self.visibility = Visibility::Shown;
+    }
+
+    /// Cancels the search, or else leaves the trace, or else closes the view.
+    pub(super) fn back(&mut self) {
+        if self.search.cancel() {
+            return;
+        }
+        match self.trace.is_some() && self.is_trace_over_list {
+            true => self.end_trace(),
+            false => self.close(),
+        }
+    }
+
+    /// The filter of the list; empty if there is none.
+    pub(super) fn filter(&self) -> &str {
+        match self.list.as_ref().map(|list| &list.selection) {
+            Some(RecordSelection::Filter(filter)) => filter,
+            _ => "",
+        }
+    }
+
+    /// Shows the records that match a valid filter, or all if it is empty.
+    pub(super) fn set_filter(&mut self, filter: String) {
+        let selected = self.top().and_then(RecordList::selected_id);
+        let selection = match filter.is_empty() {
+            true => RecordSelection::All,
+            false => RecordSelection::Filter(filter),
+        };
+        // A new filter starts at its first match; removing one keeps the selection.
+        let anchor = selected.filter(|_| selection == RecordSelection::All);
+        let anchor = anchor.map_or(Anchor::Cursor, Anchor::Record);
+        self.end_trace();
+        self.list = Some(RecordList::new(selection, anchor, self.unit));
+        self.visibility = Visibility::Shown;
+    }
+
+    /// Lists every occurrence of a record, and selects the one after it.
+    pub(super) fn trace(&mut self, id: RecordId) {
+        if self.trace.is_none() || self.visibility == Visibility::Closed {
+            self.is_trace_over_list = self.visibility != Visibility::Closed;
+        }
+        self.end_trace();
+        let selection = RecordSelection::SameAs(id);
+        self.trace = Some(RecordList::new(selection, Anchor::AfterOrigin, self.unit));
+        self.visibility = Visibility::Shown;
+    }
+
+    pub(super) fn is_tracing(&self) -> bool {
+        self.trace.is_some()
+    }
+
+    fn end_trace(&mut self) {
+        self.trace = None;
+        self.search.cancel();
+        self.list.iter_mut().for_each(RecordList::cancel_rows);
+    }
+
+    /// The list on the screen.
+    fn top(&self) -> Option<&RecordList> {
+        self.trace.as_ref().or(self.list.as_ref())
+    }
+
+    fn top_mut(&mut self) -> Option<&mut RecordList> {
+        self.trace.as_mut().or(self.list.as_mut())
+    }
+}
+
+// Input.
+impl RecordsView {
+    /// Performs an action that concerns only this view, and ignores any other.
+    ///
+    /// # Errors
+    /// A notice that explains why nothing happened.
+    pub(super) fn perform(&mut self, action: Action, area: Rect) -> Result<(), &'static str> {
+        const NO_PATTERN: &str = "no search pattern; / starts a search";
+        let is_tracing = self.is_tracing();
+        let Some(list) = self.top_mut() else {
+            return Ok(());
+        };
+        let (len, row) = (list.index.len(), list.table.selected().unwrap_or(0));
+        match action {
+            Action::NextHit => {
+                return self
+                    .search
+                    .start(Step::Forward)
+                    .then_some(())
+                    .ok_or(NO_PATTERN);
+            }
+            Action::PreviousHit => {
+                return self
+                    .search
+                    .start(Step::Back)
+                    .then_some(())
+                    .ok_or(NO_PATTERN);
+            }
+            Action::Follow if list.anchor != Anchor::Newest => {
+                list.table.select(usize::MAX);
+                list.anchor = Anchor::Newest;
+                return Ok(());
+            }
+            Action::Follow => {}
+            Action::TraceRecord if is_tracing => list.table.select((row + 1) % len.max(1)),
+            _ if list.table.navigate(action, area) => {}
+            _ => return Ok(()),
+        }
+        list.anchor = Anchor::Cursor;
+        Ok(())
+    }
+
+    pub(super) fn move_cursor(&mut self, by: isize) {
+        if let Some(list) = self.top_mut() {
+            list.table.move_cursor(by);
+            list.anchor = Anchor::Cursor;
+        }
+    }
+
+    /// Selects the record in screen row `y`. Returns whether it was already selected.
+    pub(super) fn click(&mut self, y: u16, area: Rect) -> bool {
+        self.top_mut().is_some_and(|list| {
+            list.anchor = Anchor::Cursor;
+            list.table.click(y, area)
+        })
+    }
+
+    /// Looks for the next record whose key or value matches.
+    pub(super) fn search(&mut self, pattern: Pattern) {
+        self.search.pattern = Some(pattern);
+        self.search.start(Step::Forward);
+    }
+
+    /// The selected record, once it has been loaded.
+    pub(super) fn selected(&self) -> Option<&RecordRow> {
+        self.top()?.selected_row()
+    }
+
+    /// The record for `action` to act on. If the selection is about to change or is still loading,
+    /// the action is kept for [`Self::take_deferred`] instead, so that typing ahead works.
+    pub(super) fn selected_for(&mut self, action: Action) -> Option<&RecordRow> {
+        if !self.is_settled() {
+            self.deferred = Some(action);
+            return None;
+        }
+        self.selected()
+    }
+
+    /// The deferred action, once it can be performed.
+    pub(super) fn take_deferred(&mut self) -> Option<Action> {
+        let is_ready = self.is_shown() && self.is_settled();
+        self.deferred.take_if(|_| is_ready)
+    }
+
+    pub(super) fn cancel_deferred(&mut self) {
+        self.deferred = None;
+    }
+
+    fn is_settled(&self) -> bool {
+        self.top().is_none_or(|list| {
+            let is_empty = list.progress().is_none() && list.selected_id().is_none();
+            self.search.progress(list).is_none() && (is_empty || list.selected_row().is_some())
+        })
+    }
+}
+
+// Background work.
+impl RecordsView {
+    /// Notes that exchanges have been added or completed, or secrets shown or hidden.
+    pub(super) fn invalidate(&mut self) {
+        let lists = self.list.iter_mut().chain(&mut self.trace);
+        lists.for_each(RecordList::invalidate);
+    }
+
+    /// The next task that the list on the screen needs.
+    pub(super) fn next_task(&mut self, area: Rect, secrecy: Secrecy) -> Option<Task> {
+        let ticket = self.last_ticket + 1;
+        let (list, scan_lane) = match (&mut self.trace, &mut self.list) {
+            _ if self.visibility != Visibility::Shown => return None,
+            (Some(trace), _) => (trace, TaskLane::RecordTrace),
+            (None, list) => (list.as_mut()?, TaskLane::RecordScan),
+        };
+        let (lane, request) = if let Some(request) = list.request_rows(ticket, area) {
+            (TaskLane::RecordRows, request)
+        } else if let Some(request) = list.request_scan(ticket) {
+            (scan_lane, request)
+        } else {
+            (TaskLane::RecordSearch, self.search.request(ticket, list)?)
+        };
+        self.last_ticket = ticket;
+        Some(Task {
+            lane,
+            ticket,
+            request,
+            history: self.history.clone(),
+            secrecy,
+        })
+    }
+
+    /// Applies the output of a task, and returns any notice.
+    pub(super) fn apply(&mut self, TaskOutput { ticket, reply }: TaskOutput) -> Option<String> {
+        let mut lists = self.trace.iter_mut().chain(&mut self.list);
+        match reply {
+            TaskReply::Scanned(part) => lists.find(|list| list.is_scanned_by(ticket))?.add(part),
+            TaskReply::Rows(rows) => lists.next()?.set_rows(ticket, rows),
+            TaskReply::Searching(n_searched) => self.search.set_progress(ticket, n_searched),
+            TaskReply::Searched(found) => return self.search.finish(ticket, found, lists.next()?),
+        }
+        None
+    }
+
+    /// Number of records searched, while a search is running.
+    pub(super) fn search_progress(&self) -> Option<usize> {
+        self.search.progress(self.top()?)
+    }
+}
+
+// Display.
+impl RecordsView {
+    pub(super) fn scroll_to_cursor(&mut self, area: Rect) {
+        if let Some(list) = self.top_mut() {
+            list.table.scroll_to_cursor(area);
+        }
+    }
+
+    /// Draws the view. `n_exchanges` is the total for the progress display.
+    pub(super) fn draw(
+        &self,
+        ui: DrawContext<'_>,
+        n_exchanges: usize,
+        area: Rect,
+        buffer: &mut Buffer,
+    ) {
+        let Some(list) = self.top() else {
+            return;
+        };
+        let placeholder = match (&list.selection, list.progress()) {
+            (_, Some(_)) => String::new(),
+            (RecordSelection::All, None) => "no records found".to_owned(),
+            (RecordSelection::SameAs(_), None) => "this record cannot be traced".to_owned(),
+            (RecordSelection::Filter(_), None) => format!(
+                "no records match the filter: {} edits it, {} shows all",
+                ui.keymap.name_of(Action::Filter),
+                ui.keymap.name_of(Action::ClearFilter)
+            ),
+        };
+        list.draw(ui, (&title(list, n_exchanges), &placeholder), area, buffer);
+    }
+}
+
+fn title(list: &RecordList, n_exchanges: usize) -> String {
+    let (name, noun) = match list.selection {
+        RecordSelection::SameAs(_) => ("record trace", "occurrence"),
+        _ => ("records", "record"),
+    };
+    let mut title = name.to_owned();
+    if let Some(row) = list.table.selected() {
+        title.push_str(&format!(": {noun} {} of {}", row + 1, list.index.len()));
+    }
+    if let Some(examined) = list.progress() {
+        let percent = 100 * examined / n_exchanges.max(examined).max(1);
+        title.push_str(&format!(", scanning {percent}%"));
+    }
+    match list.n_damaged {
+        0 => {}
+        1 => title.push_str(", 1 message with unreadable records"),
+        n => title.push_str(&format!(", {n} messages with unreadable records")),
+    }
+    if list.anchor == Anchor::Newest {
+        title.push_str(", following");
+    }
+    if let RecordSelection::Filter(filter) = &list.selection {
+        title.push_str(&format!(", filter {}", escape_user_input(filter)));
+    }
+    title
+}

@@ -1,0 +1,132 @@
+//! A record as escaped text, short enough to keep for every row around the screen.
+
+use super::index::RecordId;
+use crate::{
+    explain::ErrorCode,
+    model::{escape, escape_unquoted, hex, is_hidden, timestamp},
+    query::text_literal,
+    record_scan::{Flow, Mark, Outcome, Record},
+    tui::source::Side,
+};
+
+/// Bytes of a key, value or header that are formatted. No screen shows more.
+const MAX_SHOWN_BYTES: usize = 512;
+
+/// Headers that are formatted.
+const MAX_SHOWN_HEADERS: usize = 16;
+
+/// Bytes that a generated filter compares, so that it stays short enough to edit.
+pub(crate) const MAX_COMPARED_BYTES: usize = 256;
+
+/// The message that holds a record.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct RecordLocation {
+    pub id: RecordId,
+    pub side: Side,
+}
+
+/// A formatted record.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct RecordRow {
+    /// `None` if the record no longer exists.
+    pub location: Option<RecordLocation>,
+    /// The time of day at which it was captured or, for a stored record, its timestamp.
+    pub time: String,
+    pub direction: &'static str,
+    pub client_id: Option<String>,
+    pub topic: Option<String>,
+    pub partition: Option<i32>,
+    pub offset: Option<i64>,
+    pub key: Option<String>,
+    pub value: Option<String>,
+    pub headers: String,
+    /// The marks, then the broker's answer.
+    pub outcome: String,
+    /// Whether it was rejected, aborted or corrupt.
+    pub is_failed: bool,
+    /// A record filter for its key.
+    pub key_condition: String,
+}
+
+impl RecordRow {
+    pub(super) fn new(id: RecordId, record: &Record<'_>) -> RecordRow {
+        let provenance = record.provenance;
+        let side = match provenance.direction {
+            Flow::Fetched => Side::Response,
+            Flow::Produced | Flow::Stored => Side::Request,
+        };
+        let stored_time = || record.timestamp?.checked_mul(1_000_000);
+        let time = provenance.time.or_else(stored_time).map(timestamp);
+        let headers = record.headers.iter().take(MAX_SHOWN_HEADERS);
+        let headers = headers.map(|(key, value)| {
+            let value = value.map_or_else(|| "null".to_owned(), shown);
+            format!("{}={value}", shown(key))
+        });
+        let answer = record.outcome.map(|outcome| match outcome {
+            Outcome::Acknowledged => "ok".to_owned(),
+            Outcome::Failed(code) => ErrorCode(code).to_string(),
+            Outcome::Unacknowledged => "acks=0".to_owned(),
+            Outcome::Unknown => "no response".to_owned(),
+        });
+        let outcome = record.marks.names().map(str::to_owned).chain(answer);
+        RecordRow {
+            location: Some(RecordLocation { id, side }),
+            time: time.map_or_else(String::new, |time| time.strftime("%T%.6f").to_string()),
+            direction: provenance.direction.name(),
+            client_id: provenance.client_id.as_deref().map(escape_unquoted),
+            topic: provenance.topic.as_deref().map(escape_unquoted),
+            partition: provenance.partition,
+            offset: record.offset,
+            key: record.key.map(shown),
+            value: record.value.map(shown),
+            headers: headers.collect::<Vec<_>>().join(", "),
+            outcome: outcome.collect::<Vec<_>>().join(", "),
+            is_failed: matches!(record.outcome, Some(Outcome::Failed(_)))
+                || record.marks.has(Mark::Aborted)
+                || record.marks.has(Mark::Corrupt),
+            key_condition: key_condition(record.key),
+        }
+    }
+
+    /// The parts of the status line: what a narrow table truncates, with the longest last.
+    pub(crate) fn details(&self) -> Vec<String> {
+        let labelled =
+            |label: &str, text: Option<&str>| text.map(|text| format!("{label}: {text}"));
+        let parts = [
+            Some(self.outcome.clone()),
+            labelled("client", self.client_id.as_deref()),
+            labelled("topic", self.topic.as_deref()),
+            labelled("key", self.key.as_deref()),
+            labelled("value", self.value.as_deref()),
+            labelled(
+                "headers",
+                Some(self.headers.as_str()).filter(|it| !it.is_empty()),
+            ),
+        ];
+        parts.into_iter().flatten().collect()
+    }
+}
+
+/// The start of `bytes` as text that is safe to display. Empty bytes differ visibly from null.
+fn shown(bytes: &[u8]) -> String {
+    let start = bytes.get(..MAX_SHOWN_BYTES).unwrap_or(bytes);
+    let text = escape(start).replace("\\\"", "\"");
+    match bytes {
+        [] | b"null" => format!("\"{text}\""),
+        _ if start.len() < bytes.len() => format!("{text}…"),
+        _ => text,
+    }
+}
+
+fn key_condition(key: Option<&[u8]>) -> String {
+    let Some(key) = key else {
+        return "key == null".to_owned();
+    };
+    match (key.get(..MAX_COMPARED_BYTES), std::str::from_utf8(key)) {
+        (Some(start), _) => format!("key_hex.startsWith(\"{}\")", hex(start)),
+        (None, Ok(text)) if !text.chars().any(is_hidden) => {
+            format!("key == {}", text_literal(text))
+        }
+        (None, _) => format!("key_hex == \"{}\"", hex(key)),
+    }
+}

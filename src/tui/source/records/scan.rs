@@ -1,0 +1,161 @@
+//! Finds the records of a selection. A scan resumes where the previous one ended, and goes back only
+//! to exchanges that may have changed since.
+
+use std::{collections::BTreeSet, mem, time::Instant};
+
+use super::{
+    index::{RecordId, Run},
+    reader::{PROGRESS_INTERVAL, RecordReader},
+};
+use crate::{
+    query::RecordFilter,
+    record_scan::{OwnedRecord, Record, is_same_record},
+    tree::Secrecy,
+};
+
+/// The records that a list shows.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum RecordSelection {
+    All,
+    /// Those that match a valid record filter.
+    Filter(String),
+    /// Every occurrence of this record.
+    SameAs(RecordId),
+}
+
+/// What a scan leaves for the next.
+#[derive(Debug, Default)]
+pub(crate) struct ScanState {
+    /// Number of exchanges scanned.
+    examined: usize,
+    /// The exchanges among those that had no response yet.
+    pending: Vec<usize>,
+    /// The exchanges with records that cannot be read.
+    damaged: BTreeSet<usize>,
+    basis: Basis,
+}
+
+/// What decides, besides an exchange itself, which of its records are selected. If it changes, all
+/// exchanges are scanned again.
+#[derive(Debug, Default, PartialEq)]
+struct Basis {
+    is_numbering_final: bool,
+    topics_revision: usize,
+    shows_secrets: bool,
+    /// Number of exchanges in the history, since a later one can abort a transaction.
+    history_len: usize,
+    /// The offset of the traced record, which its response supplies.
+    origin_offset: Option<i64>,
+}
+
+/// The records found since the previous part.
+#[derive(Debug, Default)]
+pub(crate) struct ScanPart {
+    /// The exchanges, in order, whose records from earlier scans are superseded.
+    pub replaced: Vec<usize>,
+    pub runs: Vec<Run>,
+    /// Number of exchanges scanned.
+    pub examined: usize,
+    /// Number of exchanges with records that cannot be read.
+    pub n_damaged: usize,
+    /// Present in the last part.
+    pub state: Option<Box<ScanState>>,
+}
+
+/// Scans the exchanges that `state` does not cover, and passes the result to `send` in parts.
+pub(crate) fn scan(
+    reader: &RecordReader<'_>,
+    selection: &RecordSelection,
+    mut state: Box<ScanState>,
+    send: &mut dyn FnMut(ScanPart),
+) {
+    let is_numbering_final = reader.input().is_none_or(|it| it.is_numbering_final());
+    let mut basis = Basis {
+        is_numbering_final,
+        ..Basis::default()
+    };
+    let len = reader.exchanges.status().len;
+    let is_selected = predicate(reader, selection, len, &mut basis);
+    let n_seen = state.examined;
+    if state.basis != basis {
+        (state.pending, state.examined, state.basis) = (Vec::new(), 0, basis);
+    }
+    let is_pending = |idx| reader.input().is_some_and(|input| input.is_pending(idx));
+    let again: Vec<usize>;
+    (state.pending, again) = state.pending.iter().partition(|&&idx| is_pending(idx));
+    let mut part = ScanPart::default();
+    let mut last_report = Instant::now();
+    // Renumbering can leave fewer exchanges than were seen.
+    for idx in again.into_iter().chain(state.examined..len.max(n_seen)) {
+        if (reader.stop)() {
+            return;
+        }
+        // Ask before reading, so that a response that arrives in between is not missed.
+        if is_pending(idx) {
+            state.pending.push(idx);
+        }
+        reader.extend_history(idx + 1);
+        let has_loss = reader.visit(idx, &mut |id, record| {
+            if is_selected(record) {
+                Run::push(&mut part.runs, id);
+            }
+            true
+        });
+        match has_loss {
+            true => state.damaged.insert(idx),
+            false => state.damaged.remove(&idx),
+        };
+        part.replaced.extend((idx < n_seen).then_some(idx));
+        if last_report.elapsed() > PROGRESS_INTERVAL {
+            (part.examined, part.n_damaged) = (idx + 1, state.damaged.len());
+            send(mem::take(&mut part));
+            last_report = Instant::now();
+        }
+    }
+    reader.extend_history(len);
+    state.examined = len;
+    (part.examined, part.n_damaged) = (len, state.damaged.len());
+    part.state = Some(state);
+    send(part);
+}
+
+/// The test for the records of `selection`. Adds what it depends on to `basis`.
+fn predicate(
+    reader: &RecordReader<'_>,
+    selection: &RecordSelection,
+    len: usize,
+    basis: &mut Basis,
+) -> Box<dyn Fn(&Record<'_>) -> bool> {
+    if *selection != RecordSelection::All {
+        basis.topics_revision = reader.exchanges.topics_revision();
+        basis.shows_secrets = reader.secrecy == Secrecy::Show;
+    }
+    match selection {
+        RecordSelection::All => Box::new(|_| true),
+        RecordSelection::Filter(text) => {
+            if ["marks", "aborted", "retry"]
+                .iter()
+                .any(|name| text.contains(name))
+            {
+                basis.history_len = reader.extend_history(len);
+            }
+            let filter = RecordFilter::parse(text).ok();
+            Box::new(move |record| filter.as_ref().is_some_and(|filter| filter.matches(record)))
+        }
+        &RecordSelection::SameAs(wanted) => {
+            reader.extend_history(wanted.idx + 1);
+            let mut origin = None;
+            reader.visit(wanted.idx, &mut |id, record| {
+                if id == wanted {
+                    origin = Some(OwnedRecord::new(record));
+                }
+                id < wanted
+            });
+            basis.origin_offset = origin.as_ref().and_then(|it| it.as_record().offset);
+            Box::new(move |record| {
+                let origin = origin.as_ref();
+                origin.is_some_and(|origin| is_same_record(&origin.as_record(), record))
+            })
+        }
+    }
+}

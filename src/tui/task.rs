@@ -1,0 +1,117 @@
+//! Background work that [`Effect`](super::Effect) cannot express, because its variants are fixed by
+//! the released API. [`Task`] and [`TaskOutput`] are opaque, so new kinds of work belong here.
+
+use std::sync::Arc;
+
+use crate::tree::Secrecy;
+
+use super::{
+    Exchanges, Pattern, Step,
+    source::records::{
+        RecordId, RecordIndex, RecordReader, RecordRow, RecordSelection, ScanPart, ScanState,
+        SharedHistory, scan,
+    },
+};
+
+/// Background work that [`App::next_task`](super::App::next_task) asks the runtime to do.
+#[derive(Debug)]
+pub struct Task {
+    pub(super) lane: TaskLane,
+    /// Identifies the request, so that the output of a superseded one can be ignored.
+    pub(super) ticket: u64,
+    pub(super) request: TaskRequest,
+    pub(super) history: SharedHistory,
+    pub(super) secrecy: Secrecy,
+}
+
+/// A partial or final result of a [`Task`], for
+/// [`App::apply_output`](super::App::apply_output).
+#[derive(Debug)]
+pub struct TaskOutput {
+    pub(super) ticket: u64,
+    pub(super) reply: TaskReply,
+}
+
+/// A worker thread for tasks. A new task cancels the previous one in its lane.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum TaskLane {
+    RecordScan,
+    RecordTrace,
+    RecordRows,
+    RecordSearch,
+}
+
+impl TaskLane {
+    pub(super) const ALL: [TaskLane; 4] = [
+        TaskLane::RecordScan,
+        TaskLane::RecordTrace,
+        TaskLane::RecordRows,
+        TaskLane::RecordSearch,
+    ];
+}
+
+#[derive(Debug)]
+pub(super) enum TaskRequest {
+    /// Find the selected records in the exchanges that the earlier scans have not seen.
+    Scan(RecordSelection, Box<ScanState>),
+    /// Format these records.
+    Rows(Vec<RecordId>),
+    /// Find the nearest listed record after or before row `from` whose key or value matches.
+    Search {
+        index: Arc<RecordIndex>,
+        from: usize,
+        pattern: Pattern,
+        step: Step,
+    },
+}
+
+#[derive(Debug)]
+pub(super) enum TaskReply {
+    Scanned(ScanPart),
+    Rows(Vec<(RecordId, RecordRow)>),
+    /// The number of records searched so far.
+    Searching(usize),
+    Searched(Option<RecordId>),
+}
+
+impl Task {
+    /// Performs the task and passes its output to `send`. It ends early once `stop` returns true.
+    pub fn perform(
+        self,
+        exchanges: &dyn Exchanges,
+        stop: &dyn Fn() -> bool,
+        send: &mut dyn FnMut(TaskOutput),
+    ) {
+        let ticket = self.ticket;
+        let mut send = |reply| {
+            // The result of a cancelled task may be incomplete.
+            if !stop() {
+                send(TaskOutput { ticket, reply });
+            }
+        };
+        let reader = RecordReader {
+            exchanges,
+            history: &self.history,
+            secrecy: self.secrecy,
+            stop,
+        };
+        match self.request {
+            TaskRequest::Scan(selection, state) => {
+                scan(&reader, &selection, state, &mut |part| {
+                    send(TaskReply::Scanned(part));
+                });
+            }
+            TaskRequest::Rows(ids) => send(TaskReply::Rows(reader.rows(&ids))),
+            TaskRequest::Search {
+                index,
+                from,
+                pattern,
+                step,
+            } => {
+                let mut progress = |n_searched| send(TaskReply::Searching(n_searched));
+                let found = reader.search(&index, from, &pattern, step, &mut progress);
+                send(TaskReply::Searched(found));
+            }
+        }
+    }
+}

@@ -1,0 +1,304 @@
+//! A table of selectable rows under a title bar and column headers.
+//!
+//! The table owns its cursor, scroll position and column widths, but no rows: it asks its owner for
+//! the visible ones when it draws, so there can be any number of them.
+
+use std::ops::Range;
+
+use ratatui::{
+    buffer::Buffer,
+    layout::Rect,
+    style::Style,
+    widgets::{Clear, Widget},
+};
+use unicode_width::UnicodeWidthStr;
+
+use super::{DrawContext, draw_title, draw_wrapped, scroll_to_show, scrollbar, text_at, truncate};
+use crate::tui::keys::Action;
+
+/// Rows above the first data row: the title bar and the column headers.
+const HEADER_ROWS: u16 = 2;
+
+/// From this width, columns are two cells apart instead of one.
+const WIDE_GAP_FROM: usize = 120;
+
+/// The definition of a column.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct TableColumn {
+    pub title: &'static str,
+    /// Replaces the title when space is short.
+    pub short_title: &'static str,
+    pub sizing: Sizing,
+    /// Columns that do not fit are hidden, highest rank first.
+    pub hide_rank: u8,
+}
+
+/// How a column is aligned and how far it can shrink.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Sizing {
+    /// Right-aligned and never truncated.
+    Number,
+    /// Left-aligned, and truncated to no fewer than `min` cells.
+    Text { min: usize },
+}
+
+/// The content of a cell. The text must already be escaped.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Cell {
+    pub text: String,
+    pub tone: Tone,
+}
+
+/// The emphasis of a cell, which the theme maps to a style.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Tone {
+    #[default]
+    Normal,
+    Dim,
+    Error,
+}
+
+impl Cell {
+    pub(crate) fn new(text: impl Into<String>, tone: Tone) -> Cell {
+        Cell {
+            text: text.into(),
+            tone,
+        }
+    }
+}
+
+/// The state of a table. Every `area` is that of the entire table, including its title bar.
+#[derive(Clone, Debug)]
+pub(crate) struct Table {
+    /// Each column and the width of its widest cell so far, so that scrolling never narrows it.
+    columns: Vec<(TableColumn, usize)>,
+    len: usize,
+    cursor: usize,
+    /// The first visible row.
+    scroll: usize,
+    /// Number of columns scrolled out on the left.
+    n_skipped: usize,
+}
+
+/// A visible column.
+#[derive(Clone, Copy, Debug)]
+struct Slot {
+    idx: usize,
+    column: TableColumn,
+    width: usize,
+    /// The width that shows the title and every cell in full.
+    full_width: usize,
+}
+
+impl Table {
+    pub(crate) fn new(columns: &[TableColumn]) -> Table {
+        Table {
+            columns: columns.iter().map(|&column| (column, 0)).collect(),
+            len: 0,
+            cursor: 0,
+            scroll: 0,
+            n_skipped: 0,
+        }
+    }
+
+    /// Sets the number of rows.
+    pub(crate) fn set_len(&mut self, len: usize) {
+        self.len = len;
+        self.select(self.cursor);
+    }
+
+    /// The selected row; `None` if there are no rows.
+    pub(crate) fn selected(&self) -> Option<usize> {
+        (self.cursor < self.len).then_some(self.cursor)
+    }
+
+    /// Selects `row`, or the last row.
+    pub(crate) fn select(&mut self, row: usize) {
+        self.cursor = row.min(self.len.saturating_sub(1));
+    }
+
+    pub(crate) fn move_cursor(&mut self, by: isize) {
+        self.select(self.cursor.saturating_add_signed(by));
+    }
+
+    /// Widens the columns for a row that is about to be shown.
+    pub(crate) fn measure(&mut self, cells: &[Cell]) {
+        for ((_, width), cell) in self.columns.iter_mut().zip(cells) {
+            *width = cell.text.width().max(*width);
+        }
+    }
+
+    /// Performs a movement action. Returns false for any other.
+    pub(crate) fn navigate(&mut self, action: Action, area: Rect) -> bool {
+        let page = (height(area).cast_signed() - 1).max(1);
+        match action {
+            Action::Up => self.move_cursor(-1),
+            Action::Down => self.move_cursor(1),
+            Action::PageUp => self.move_cursor(-page),
+            Action::PageDown => self.move_cursor(page),
+            Action::Top => self.select(0),
+            Action::Bottom => self.select(usize::MAX),
+            Action::Left | Action::ScrollLeft => self.n_skipped = self.n_skipped.saturating_sub(1),
+            Action::Right | Action::ScrollRight => {
+                self.n_skipped = (self.n_skipped + 1).min(self.columns.len().saturating_sub(1));
+            }
+            _ => return false,
+        }
+        true
+    }
+
+    /// Selects the row at screen row `y`. Returns whether it was already selected.
+    pub(crate) fn click(&mut self, y: u16, area: Rect) -> bool {
+        let row = y.checked_sub(area.y + HEADER_ROWS);
+        let Some(row) = row.and_then(|row| self.visible(area).nth(usize::from(row))) else {
+            return false;
+        };
+        std::mem::replace(&mut self.cursor, row) == row
+    }
+
+    pub(crate) fn scroll_to_cursor(&mut self, area: Rect) {
+        self.scroll = scroll_to_show(self.scroll, self.cursor, height(area), self.len);
+    }
+
+    /// The rows on the screen, or the selected one if there is no space for any.
+    pub(crate) fn visible(&self, area: Rect) -> Range<usize> {
+        self.scroll..self.len.min(self.scroll + height(area).max(1))
+    }
+
+    /// Draws the table, or `placeholder` if it has no rows. `cells` returns `None` for a row that
+    /// is still loading.
+    pub(crate) fn draw<'a>(
+        &self,
+        ui: DrawContext<'_>,
+        (title, placeholder): (&str, &str),
+        cells: impl Fn(usize) -> Option<&'a [Cell]>,
+        area: Rect,
+        buffer: &mut Buffer,
+    ) {
+        let visible = self.visible(area);
+        let area = area.intersection(buffer.area);
+        Clear.render(area, buffer);
+        let mut body = draw_title(ui.theme, true, title, area, buffer);
+        if self.len == 0 {
+            draw_wrapped(buffer, body, &[(placeholder, Style::new())]);
+            return;
+        }
+        if self.len > height(area) {
+            let scrolled = scrollbar::Scrolled {
+                len: self.len,
+                first: self.scroll,
+                marks: &[],
+            };
+            let rows = Rect {
+                y: body.y.saturating_add(1),
+                height: body.height.saturating_sub(1),
+                ..body
+            };
+            scrollbar::draw(ui.theme, &scrolled, rows, buffer);
+            body.width = body.width.saturating_sub(scrollbar::WIDTH);
+        }
+        let slots = self.layout(usize::from(body.width));
+        draw_line(&slots, body, 0, buffer, |slot| {
+            let title = match slot.column.title.width() <= slot.width {
+                true => slot.column.title,
+                false => slot.column.short_title,
+            };
+            (title, ui.theme.dim())
+        });
+        for (y, row) in (1..body.height).zip(visible) {
+            let (cells, is_selected) = (cells(row), row == self.cursor);
+            draw_line(&slots, body, y, buffer, |slot| {
+                let Some(cell) = cells.and_then(|cells| cells.get(slot.idx)) else {
+                    return ("…", Style::new());
+                };
+                let style = match cell.tone {
+                    // Reverse video would turn the colour into a background.
+                    _ if is_selected => Style::new(),
+                    Tone::Normal => Style::new(),
+                    Tone::Dim => ui.theme.dim(),
+                    Tone::Error => ui.theme.error(),
+                };
+                (cell.text.as_str(), style)
+            });
+            if is_selected {
+                let line = Rect::new(body.x, body.y + y, body.width, 1);
+                buffer.set_style(line, ui.theme.selection(true));
+            }
+        }
+    }
+
+    /// Fits the columns into `available` cells: hides the empty ones, and others until the minimum widths
+    /// fit, then widens the narrowest truncated one until no space is left.
+    fn layout(&self, available: usize) -> Vec<Slot> {
+        let columns = self.columns.iter().enumerate().skip(self.n_skipped);
+        let mut slots: Vec<Slot> = columns
+            .filter(|(_, (_, content))| *content > 0)
+            .map(|(idx, &(column, content))| {
+                let min = match column.sizing {
+                    Sizing::Number => content,
+                    Sizing::Text { min } => content.min(min),
+                };
+                Slot {
+                    idx,
+                    column,
+                    width: min.max(column.short_title.width()),
+                    full_width: content.max(column.title.width()),
+                }
+            })
+            .collect();
+        let gap = gap(available);
+        let used = |slots: &[Slot]| {
+            let widths = slots.iter().map(|slot| slot.width + gap);
+            widths.sum::<usize>().saturating_sub(gap)
+        };
+        while used(&slots) > available && slots.len() > 1 {
+            let hidden = slots.iter().max_by_key(|slot| slot.column.hide_rank);
+            let hidden = hidden.map(|slot| slot.idx);
+            slots.retain(|slot| Some(slot.idx) != hidden);
+        }
+        for _ in used(&slots)..available {
+            // On a narrow screen, content needs the space more than the titles of numbers do.
+            let truncated = slots.iter_mut().filter(|slot| slot.width < slot.full_width);
+            let neediest = truncated.min_by_key(|slot| {
+                let is_deferred = slot.column.sizing == Sizing::Number && available < WIDE_GAP_FROM;
+                (is_deferred, slot.width)
+            });
+            match neediest {
+                Some(slot) => slot.width += 1,
+                None => break,
+            }
+        }
+        slots
+    }
+}
+
+/// The number of data rows that fit in `area`.
+fn height(area: Rect) -> usize {
+    usize::from(area.height.saturating_sub(HEADER_ROWS))
+}
+
+fn gap(available: usize) -> usize {
+    if available < WIDE_GAP_FROM { 1 } else { 2 }
+}
+
+/// Draws row `y` of `area` with the text and style that `content` returns for each column.
+fn draw_line<'a>(
+    slots: &[Slot],
+    area: Rect,
+    y: u16,
+    buffer: &mut Buffer,
+    content: impl Fn(&Slot) -> (&'a str, Style),
+) {
+    let mut x = 0;
+    for slot in slots {
+        let (text, style) = content(slot);
+        let text = truncate(text, slot.width);
+        let indent = match slot.column.sizing {
+            Sizing::Number => slot.width.saturating_sub(text.width()),
+            Sizing::Text { .. } => 0,
+        };
+        let start = u16::try_from(x + indent).unwrap_or(u16::MAX);
+        text_at(buffer, area, start, y, &text, style);
+        x += slot.width + gap(usize::from(area.width));
+    }
+}

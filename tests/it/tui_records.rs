@@ -1,0 +1,449 @@
+//! The records view of the TUI, and filters derived from a record.
+
+use std::io::Write;
+
+use kafscope::{
+    records::Codec,
+    schema::Catalogue,
+    tui::{App, Config, Effect, Exchanges, Msg, SessionSource, Theme},
+};
+use ratatui::crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
+use serde_json::{Value as Json, json};
+
+use crate::{
+    batch_builder::{Batch, compress, message},
+    capture_builder::Traffic,
+    pty::Terminal,
+    timed_capture,
+    tui_screens::Session,
+};
+
+type Tui = Session<SessionSource<'static>>;
+
+const TIMESTAMP: i64 = 1_793_016_000_000;
+
+/// A batch of records `order-N` for each `N` in `numbers`.
+fn orders(base_offset: i64, numbers: std::ops::Range<u32>) -> Batch {
+    numbers.fold(Batch::new(base_offset, TIMESTAMP), |batch, n| {
+        let (key, value) = (format!("order-{n}"), format!(r#"{{"item":"widget {n}"}}"#));
+        let headers = [("trace", Some(&key.as_bytes()[6..]))];
+        batch.record(0, Some(key.as_bytes()), Some(value.as_bytes()), &headers)
+    })
+}
+
+fn hex(bytes: &[u8]) -> String {
+    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
+}
+
+fn produce(traffic: &mut Traffic, version: i16, records: &[u8], base_offset: i64, error: i16) {
+    let partition = json!({"Index": 2, "Records": hex(records)});
+    let request =
+        json!({"Acks": -1, "TopicData": [{"Name": "orders", "PartitionData": [partition]}]});
+    let partition = json!({"Index": 2, "BaseOffset": base_offset, "ErrorCode": error});
+    let response = json!({"Responses": [{"Name": "orders", "PartitionResponses": [partition]}]});
+    traffic.exchange(1, "shop", ("Produce", version), &request, &response);
+}
+
+fn fetch_request() -> Json {
+    json!({"Topics": [{"Topic": "orders", "Partitions": [{"Partition": 2}]}]})
+}
+
+fn fetch_response(records: &[u8]) -> Json {
+    let partition = json!({"PartitionIndex": 2, "Records": hex(records)});
+    json!({"Responses": [{"Topic": "orders", "Partitions": [partition]}]})
+}
+
+fn fetch(traffic: &mut Traffic, connection: u8, client: &str, records: &[u8]) {
+    let response = fetch_response(records);
+    traffic.exchange(
+        connection,
+        client,
+        ("Fetch", 12),
+        &fetch_request(),
+        &response,
+    );
+}
+
+/// Two Produce requests, the second compressed; two consumers; and a rejected Produce request.
+fn shop() -> Traffic {
+    let mut traffic = Traffic::new();
+    let first = |base_offset| orders(base_offset, 15..17).bytes();
+    let second = |base_offset| orders(base_offset, 17..20).compressed(Codec::Gzip).bytes();
+    produce(&mut traffic, 9, &first(0), 100, 0);
+    produce(&mut traffic, 9, &second(0), 102, 0);
+    fetch(
+        &mut traffic,
+        2,
+        "billing",
+        &[first(100), second(102)].concat(),
+    );
+    fetch(&mut traffic, 3, "audit", &second(102));
+    let hostile = Batch::new(0, TIMESTAMP)
+        .record(
+            0,
+            Some(b"\xff\x00"),
+            Some("\x1b[2J\u{202e}\n".as_bytes()),
+            &[],
+        )
+        .record(0, None, None, &[]);
+    produce(&mut traffic, 9, &hostile.bytes(), -1, 6);
+    traffic
+}
+
+fn source(traffic: &Traffic) -> SessionSource<'static> {
+    let mut file = tempfile::NamedTempFile::new().unwrap();
+    file.write_all(&traffic.file()).unwrap();
+    let session = Box::leak(Box::new(timed_capture::session(file.path())));
+    SessionSource::new(session, Catalogue::current())
+}
+
+fn open(traffic: &Traffic) -> Tui {
+    Session::on(source(traffic), 140, 40)
+}
+
+/// The first selected row below the title bars, with single spaces between its cells.
+#[track_caller]
+fn selected(tui: &Tui) -> String {
+    let screen = tui.screen(140, 40);
+    let mut rows = screen
+        .lines()
+        .filter(|line| line.contains('⟦') && !line.contains('▌'));
+    let row = rows.next().unwrap_or_else(|| panic!("{screen}"));
+    let row = row.replace(['⟦', '⟧'], "");
+    row.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+#[track_caller]
+fn assert_shows(tui: &Tui, text: &str) {
+    assert!(tui.shows(text), "{text}\n{}", tui.screen(140, 40));
+}
+
+#[track_caller]
+fn assert_selected(tui: &Tui, text: &str) {
+    assert!(
+        selected(tui).contains(text),
+        "{text}\n{}",
+        tui.screen(140, 40)
+    );
+}
+
+#[test]
+fn fits_small_and_large_screens() {
+    for (width, height) in [(80, 24), (200, 50), (40, 12)] {
+        let mut tui = Session::on(source(&shop()), width, height);
+        tui.press("R j j");
+        let screen = tui.screen(width, height);
+        assert!(!screen.contains(['\x1b', '\u{202e}']), "{screen}");
+        insta::assert_snapshot!(format!("records_{width}x{height}"), screen);
+    }
+    for (width, height) in [(0, 0), (1, 1), (3, 60), (20, 2), (20, 5)] {
+        let mut tui = Session::on(source(&shop()), width, height);
+        tui.press("R G l J <enter> <esc>");
+        tui.screen(width, height);
+        tui.send(Msg::Resize(140, 40));
+        assert!(tui.heading().contains("record"), "{width}x{height}");
+    }
+}
+
+#[test]
+fn key_and_command_open_the_view_at_the_selected_exchange() {
+    let mut tui = open(&shop());
+    assert!(tui.screen(140, 40).contains("R records"));
+    tui.press("j j");
+    tui.enter(":", "records");
+    assert_eq!(tui.heading(), "▌records: record 6 of 15");
+    assert_selected(&tui, "fetched billing orders 2 100 order-15");
+    tui.press("j q");
+    assert!(tui.heading().ends_with("exchange 3 of 5"));
+    tui.press("R");
+    assert_selected(&tui, "101 order-16");
+    // Another view opens over it.
+    tui.press("S q");
+    assert_selected(&tui, "101 order-16");
+    tui.enter(":", "1");
+    assert!(tui.heading().ends_with("exchange 1 of 5"));
+}
+
+#[test]
+fn enter_opens_the_record_in_its_message_and_escape_returns() {
+    let mut tui = open(&shop());
+    tui.press("R");
+    for (moves, path, key) in [
+        (
+            "j",
+            "TopicData[0].PartitionData[0].Records[0].records[1]  [0x",
+            "order-16",
+        ),
+        (
+            "j j",
+            "TopicData[0].PartitionData[0].Records[0].records[1]  [1:0x",
+            "order-18",
+        ),
+        (
+            "j j j j j j",
+            "Responses[0].Partitions[0].Records[1].records[2]  [1:0x",
+            "order-19",
+        ),
+    ] {
+        tui.press(moves);
+        let row = selected(&tui);
+        tui.press("<enter>");
+        assert_shows(&tui, path);
+        assert_shows(&tui, &format!("\"{key}\""));
+        assert_shows(&tui, "Esc records");
+        tui.press("<esc>");
+        assert_eq!(selected(&tui), row);
+    }
+    tui.click(5, 2);
+    assert_selected(&tui, "100 order-15");
+    tui.click(5, 2);
+    assert_shows(&tui, "Records[0].records[0]  [0x");
+}
+
+#[test]
+fn enter_opens_the_other_side_of_a_pair() {
+    let mut tui = Session::on(source(&shop()), 200, 50);
+    tui.press("| j j R j <enter>");
+    let screen = tui.screen(200, 50);
+    let path = "Responses[0].Partitions[0].Records[0].records[1]  [0x";
+    assert!(screen.contains(path), "{screen}");
+}
+
+#[test]
+fn trace_visits_the_produce_and_each_fetch() {
+    let mut tui = open(&shop());
+    tui.press("R j j j J");
+    assert_eq!(tui.heading(), "▌record trace: occurrence 2 of 3");
+    for client in ["fetched billing", "fetched audit", "produced shop"] {
+        assert_selected(&tui, &format!("{client} orders 2 103 order-18"));
+        tui.press("J");
+    }
+    // From the record in the tree, the trace continues with the next occurrence.
+    tui.press("<enter> j j J");
+    assert_selected(&tui, "fetched audit orders 2 103 order-18");
+    tui.press("<esc>");
+    assert_eq!(tui.heading(), "▌records: record 4 of 15");
+}
+
+#[test]
+fn trace_starts_from_a_record_in_the_tree() {
+    let mut tui = open(&shop());
+    tui.press("J");
+    assert_shows(&tui, "select a record");
+    tui.press("G k r");
+    tui.enter(":", "path records[2].value");
+    tui.press("J");
+    assert_eq!(tui.heading(), "▌record trace: occurrence 1 of 3");
+    assert_selected(&tui, "produced shop orders 2 104 order-19");
+    tui.press("<esc>");
+    assert_shows(&tui, "records[2].value  [1:0x");
+}
+
+#[test]
+fn rejected_record_is_traced_only_to_itself() {
+    let mut tui = open(&shop());
+    tui.press("R G J");
+    assert_eq!(tui.heading(), "▌record trace: occurrence 1 of 1");
+    assert_selected(&tui, "NOT_LEADER");
+}
+
+#[test]
+fn search_finds_keys_and_values_and_wraps() {
+    let mut tui = open(&shop());
+    tui.press("R");
+    tui.enter("/", "WIDGET");
+    assert_shows(&tui, "no key or value matches");
+    tui.enter("/", "widget 16");
+    assert_selected(&tui, "produced shop orders 2 101");
+    tui.press(".");
+    assert_selected(&tui, "fetched billing orders 2 101");
+    tui.press(".");
+    assert_shows(&tui, "search wrapped to the start");
+    tui.enter("/", "order-19");
+    tui.press(",");
+    assert_selected(&tui, "fetched audit orders 2 104");
+    tui.enter("/", "0xff00");
+    assert_eq!(tui.heading(), "▌records: record 14 of 15");
+}
+
+#[test]
+fn filter_selects_records() {
+    let mut tui = open(&shop());
+    let heading = r#"▌records: record 1 of 3, filter key == "order-17""#;
+    // The prompt of the exchange list passes a record filter on.
+    tui.enter("f", r#"key == "order-17""#);
+    assert_eq!(tui.heading(), heading);
+    tui.press("j F");
+    assert_eq!(tui.heading(), "▌records: record 8 of 15");
+    tui.press("= <enter>");
+    assert_eq!(tui.heading(), heading);
+    tui.press("f <ctrl-u> t o p <tab> = = <tab>");
+    assert_shows(&tui, r#"record filter: topic=="orders""#);
+    tui.press("<esc>");
+    tui.enter("f", "kye == 1");
+    assert_shows(&tui, "record filter: kye == 1");
+    tui.press("<esc>");
+    tui.enter(":", "filter offset > 1000");
+    assert_shows(&tui, "no records match the filter");
+    tui.press("<enter> J = q");
+    tui.enter(":", r#"records client_id == "audit""#);
+    assert!(tui.heading().contains("record 1 of 3"));
+    // Binary and null keys.
+    for moves in ["F G", "F G k"] {
+        tui.press(moves);
+        tui.press("= <enter>");
+        assert!(
+            tui.heading().contains("record 1 of 1"),
+            "{}",
+            tui.screen(140, 40)
+        );
+    }
+}
+
+#[test]
+fn filter_from_a_field_matches_any_record() {
+    let mut traffic = shop();
+    let inner =
+        [(0, b"old-a"), (1, b"old-b")].map(|(n, key)| message(n, 0, Some(1), Some(key), None));
+    let wrapper = message(
+        1,
+        1,
+        Some(1),
+        None,
+        Some(&compress(Codec::Gzip, &inner.concat())),
+    );
+    produce(&mut traffic, 2, &inner.concat(), 200, 0);
+    produce(&mut traffic, 2, &wrapper, 202, 0);
+    let long = Batch::new(0, TIMESTAMP).record(0, Some(b"cafe"), Some(&[b'x'; 1000]), &[]);
+    produce(&mut traffic, 9, &long.bytes(), 204, 0);
+    let mut tui = open(&traffic);
+    for (exchange, path, expected) in [
+        ("1", "records[1].key", "exchange 1, 1 of 1 of 8"),
+        ("2", "records[2].value", "exchange 2, 1 of 1 of 8"),
+        ("2", "records[1]", "exchange 2, 1 of 1 of 8"),
+        (
+            "2",
+            "records[1].headers[0].value",
+            "exchange 2, 1 of 1 of 8",
+        ),
+        ("5", "records[0].key", "exchange 5, 1 of 1 of 8"),
+        ("5", "records[0].value", "exchange 5, 1 of 1 of 8"),
+        ("5", "records[1].key", "exchange 5, 1 of 1 of 8"),
+        ("6", "Records[1].key", "exchange 6, 1 of 2 of 8"),
+        ("7", "value[1].key", "exchange 7, 2 of 2 of 8"),
+        ("8", "records[0].key", "exchange 8, 1 of 1 of 8"),
+        ("8", "records[0].value", "exchange 8, 1 of 1 of 8"),
+    ] {
+        tui.press("F");
+        tui.enter(":", exchange);
+        tui.enter(":", &format!("path {path}"));
+        tui.press("= <enter>");
+        assert_shows(&tui, expected);
+    }
+    // The record is in the second batch of one response, and in the first of another.
+    tui.press("F");
+    tui.enter(":", "4");
+    tui.press("r");
+    tui.enter(":", "path records[0].key");
+    tui.press("=");
+    assert_shows(&tui, r#"b.records.exists(r, r.key == "order-17")"#);
+    tui.press("<enter>");
+    assert_shows(&tui, "exchange 4, 2 of 2 of 8");
+}
+
+#[test]
+fn keys_do_not_wait_for_the_scan() {
+    let source = source(&shop());
+    let mut tui = open(&shop());
+    let key = |code| Msg::Key(KeyEvent::new(code, KeyModifiers::NONE));
+    assert_eq!(tui.app.update(key(KeyCode::Char('R'))), Effect::None);
+    assert_eq!(tui.heading(), "▌records, scanning 0%");
+    let scan = tui.app.next_task().unwrap();
+    assert!(tui.app.next_task().is_none());
+    // The output of a superseded scan is ignored.
+    tui.enter("f", "offset == 100");
+    scan.perform(&source, &|| false, &mut |output| {
+        drop(tui.app.apply_output(output))
+    });
+    assert!(tui.heading().contains("record 1 of 2"));
+    // Enter takes effect once its row has loaded.
+    tui.app.update(key(KeyCode::Char('F')));
+    tui.app.update(key(KeyCode::Enter));
+    tui.carry(Effect::None);
+    assert_shows(&tui, "Records[0].records[0]  [0x");
+}
+
+#[test]
+fn rows_far_apart_load_on_demand() {
+    let mut traffic = Traffic::new();
+    for n in 0..20 {
+        let batch = orders(0, n * 250..(n + 1) * 250);
+        produce(&mut traffic, 9, &batch.bytes(), i64::from(n) * 250, 0);
+    }
+    let mut tui = open(&traffic);
+    tui.press("R G");
+    assert_selected(&tui, "4999 order-4999");
+    tui.enter("/", "order-2750");
+    assert_eq!(tui.heading(), "▌records: record 2751 of 5000");
+    tui.press("k");
+    assert_selected(&tui, "2749 order-2749");
+}
+
+#[test]
+fn configured_keys_take_precedence() {
+    let source = source(&shop());
+    let config = Config::read("config.toml", "[keys]\nshow-stats = \"R\"\ndown = \"J\"\n");
+    let mut tui = open(&shop());
+    tui.app = App::new(source.title(), 140, 40, true).configured(config, Theme::Plain);
+    tui.send(Msg::Status(source.status()));
+    assert!(!tui.shows("is bound to both") && !tui.shows("R records"));
+    tui.press("J");
+    assert!(tui.heading().ends_with("exchange 2 of 5"));
+    tui.enter(":", "records");
+    assert!(tui.heading().contains("record 3 of 15"));
+}
+
+#[test]
+fn records_of_a_log_segment() {
+    let dir = tempfile::tempdir().unwrap();
+    let partition = dir.path().join("orders-2");
+    std::fs::create_dir(&partition).unwrap();
+    let batches = [orders(0, 0..2), orders(2, 2..5).compressed(Codec::Zstd)];
+    let log = batches.map(|batch| batch.bytes()).concat();
+    std::fs::write(partition.join("00000000000000000000.log"), log).unwrap();
+    let mut terminal = Terminal::start(&[partition.to_str().unwrap()], 120, 40);
+    terminal.wait_for("2 batches");
+    terminal.send("R");
+    terminal.wait_for("record 1 of 5");
+    terminal.wait_for("stored");
+    terminal.send(":filter key == \"order-3\"\r");
+    terminal.wait_for("record 1 of 1");
+    terminal.send("\r");
+    terminal.wait_for("records[1]  [1:0x");
+    terminal.send("q");
+    assert!(terminal.end().success());
+}
+
+/// A late response adds rows above the selected one, which stays selected.
+#[test]
+fn live_input_adds_records() {
+    let mut traffic = Traffic::new();
+    let pending = traffic.ask(2, "billing", ("Fetch", 12), &fetch_request());
+    produce(&mut traffic, 9, &orders(0, 0..2).bytes(), 100, 0);
+    let mut file = tempfile::NamedTempFile::new().unwrap();
+    let start = traffic.file();
+    file.write_all(&start).unwrap();
+    let mut terminal = Terminal::start(&["--follow", file.path().to_str().unwrap()], 80, 24);
+    terminal.wait_for("2 exchanges");
+    terminal.send("R");
+    terminal.wait_for("record 1 of 2");
+    terminal.wait_for("101 order-1");
+    traffic.answer(&pending, &fetch_response(&orders(100, 0..2).bytes()));
+    produce(&mut traffic, 9, &orders(0, 2..3).bytes(), 102, 0);
+    file.write_all(&traffic.file()[start.len()..]).unwrap();
+    terminal.wait_for("record 3 of 5");
+    terminal.wait_for("102 order-2");
+    terminal.wait_for("billing");
+    terminal.send("qq");
+    assert!(terminal.end().success());
+}
