@@ -78,3 +78,26 @@ fn uncompressed_name(path: &Path) -> Option<&str> {
     let stem = |extension: &&str| name.strip_suffix(*extension)?.strip_suffix('.');
     Some(Codec::EXTENSIONS.iter().find_map(stem).unwrap_or(name))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn directory_names_give_the_topic() {
+        for (dir, topic) in [
+            ("orders-0", Some("orders")),
+            ("eu.orders-2-17", Some("eu.orders-2")),
+            ("to-delete-3", Some("to-delete")),
+            ("a.b-1.0f3c-delete", Some("a.b")),
+            ("a-1.0f3c-future", Some("a")),
+            ("a-1.0f3c-stray", Some("a")),
+            (&format!("{:a>255}", "-1.0f3c-delete"), None),
+            ("lost+found", None),
+            ("remote-log-index-cache", None),
+        ] {
+            let parsed = DirName::parse(dir).map(|name| name.topic);
+            assert_eq!(parsed.as_deref(), topic, "{dir}");
+        }
+    }
+}

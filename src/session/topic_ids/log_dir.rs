@@ -13,6 +13,7 @@ use std::{
 use super::{TopicIdsError, add, read_text};
 use crate::{
     explain::{Cluster, ClusterFact},
+    log_segment::DirName,
     session::summary::metadata_log_facts,
 };
 
@@ -20,9 +21,6 @@ pub(super) const PARTITION_METADATA: &str = "partition.metadata";
 
 /// Kafka writes two short lines.
 const MAX_BYTES: u64 = 1 << 20;
-
-/// Kafka truncates the topic to fit a renamed directory into this length.
-const MAX_DIR_NAME: usize = 255;
 
 /// Reads a log directory, or one partition directory.
 pub(super) fn read(dir: &Path, cluster: &mut Cluster) -> Result<(), TopicIdsError> {
@@ -32,10 +30,10 @@ pub(super) fn read(dir: &Path, cluster: &mut Cluster) -> Result<(), TopicIdsErro
     };
     let mut has_ids = false;
     for partition in partitions.map_err(|error| TopicIdsError::new(dir, error))? {
-        let topic = partition
+        let name = partition
             .file_name()
-            .and_then(|name| topic_of(name.to_str()?));
-        let Some(topic) = topic.filter(|_| partition.is_dir()) else {
+            .and_then(|name| DirName::parse(name.to_str()?));
+        let Some(DirName { topic, .. }) = name.filter(|_| partition.is_dir()) else {
             continue;
         };
         let file = partition.join(PARTITION_METADATA);
@@ -43,7 +41,7 @@ pub(super) fn read(dir: &Path, cluster: &mut Cluster) -> Result<(), TopicIdsErro
         if !text.trim().is_empty() {
             let id = text.lines().find_map(|line| line.strip_prefix("topic_id:"));
             let id = id.ok_or_else(|| TopicIdsError::new(&file, "no \"topic_id: ID\" line"))?;
-            add(cluster, topic, id.trim()).map_err(|cause| TopicIdsError::new(&file, cause))?;
+            add(cluster, &topic, id.trim()).map_err(|cause| TopicIdsError::new(&file, cause))?;
             has_ids = true;
         }
         if topic == Cluster::METADATA_LOG {
@@ -92,38 +90,5 @@ fn or_empty<T: Default>(read: io::Result<T>, path: &Path) -> Result<T, TopicIdsE
     match read {
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(T::default()),
         read => read.map_err(|error| TopicIdsError::new(path, error)),
-    }
-}
-
-/// The topic of `TOPIC-N` or `TOPIC-N.UNIQUE-{delete,future,stray}`.
-fn topic_of(dir: &str) -> Option<&str> {
-    let plain = match dir.rsplit_once('-')? {
-        (_, "delete" | "stray") if dir.len() >= MAX_DIR_NAME => return None,
-        (renamed, "delete" | "future" | "stray") => renamed.rsplit_once('.')?.0,
-        _ => dir,
-    };
-    let (topic, partition) = plain.rsplit_once('-')?;
-    partition.parse::<u32>().ok().map(|_| topic)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn directory_names_give_the_topic() {
-        for (dir, topic) in [
-            ("orders-0", Some("orders")),
-            ("eu.orders-2-17", Some("eu.orders-2")),
-            ("to-delete-3", Some("to-delete")),
-            ("a.b-1.0f3c-delete", Some("a.b")),
-            ("a-1.0f3c-future", Some("a")),
-            ("a-1.0f3c-stray", Some("a")),
-            (&format!("{:a>255}", "-1.0f3c-delete"), None),
-            ("lost+found", None),
-            ("remote-log-index-cache", None),
-        ] {
-            assert_eq!(topic_of(dir), topic, "{dir}");
-        }
     }
 }
