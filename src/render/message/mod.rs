@@ -64,7 +64,10 @@ pub fn message(
     }
     if parts != Parts::Tree {
         grid(out, tree, BufferId::FRAME, palette)?;
-        writeln!(out, "{}", legend(tree, BufferId::FRAME, palette))?;
+        let legend = legend(tree, BufferId::FRAME, palette);
+        if !legend.is_empty() {
+            writeln!(out, "{legend}")?;
+        }
         decompressed(out, tree, truncation, palette)?;
     }
     Ok(())
