@@ -9,7 +9,7 @@ use super::{
 };
 use crate::{
     model::{Presence, RecordField as F, RecordRow, RecordType, RecordValue},
-    record_scan::Outcome,
+    record_scan::{Mark, Outcome},
 };
 
 /// A column of a list of records.
@@ -30,7 +30,8 @@ enum Source {
     Path(F, Vec<String>),
     /// The last header with this key.
     Header(String),
-    /// A key or value as its decoded fields (the second field), or else as bytes.
+    /// A key or value as its decoded fields (the second field), or else as bytes. A control record
+    /// shows only its type.
     Readable(F, F),
     /// The outcome, with the error name in place of `failed`.
     OutcomeOrError,
@@ -170,9 +171,12 @@ impl RecordColumn {
     #[inline]
     pub(crate) fn value<'a>(&self, row: &'a RecordRow<'a>) -> RecordValue<'a> {
         let is_opaque = self.decodes_only_internal && !row.is_internal();
+        let is_control = || row.record.marks.has(Mark::Control);
         match &self.source {
             Source::Field(_) if is_opaque => RecordValue::Null,
             Source::Field(field) => field.value(row),
+            Source::Readable(F::Key, _) if is_control() => RecordValue::Null,
+            Source::Readable(..) if is_control() => F::ControlType.value(row),
             Source::Readable(bytes, _) if is_opaque => bytes.value(row),
             Source::Readable(bytes, fields) => match fields.value(row) {
                 RecordValue::Null => bytes.value(row),
@@ -234,6 +238,7 @@ impl ListColumn for RecordColumn {
     fn heading(&self) -> &str {
         match self.field() {
             Some(F::ClientId) => "client id",
+            Some(F::Partition) => "part",
             _ => &self.name,
         }
     }

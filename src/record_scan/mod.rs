@@ -41,17 +41,6 @@ pub(crate) struct Scanner<'h> {
 }
 
 impl Scanner<'_> {
-    /// Visits the records of all exchanges in order.
-    pub(crate) fn session(
-        self,
-        session: &Session,
-        index: &Index,
-        visitor: &mut dyn Visitor,
-    ) -> ControlFlow<()> {
-        let mut exchanges = index.exchanges();
-        exchanges.try_for_each(|exchange| self.exchange(session, index, &exchange, visitor))
-    }
-
     /// Visits the records of one exchange in wire order.
     pub(crate) fn exchange(
         self,

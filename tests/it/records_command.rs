@@ -160,6 +160,16 @@ fn filters_select_records() {
 }
 
 #[test]
+fn schemas_add_the_fields_or_the_reason() {
+    let (_root, dir) = partition("orders-0", &mixed());
+    let rows = lines(&run(&dir, &["--json", "--value-schema=json"]));
+    assert_eq!(rows[0]["value_fields"]["customer"]["name"], "Ada");
+    assert!(rows[1]["value_error"].is_string(), "{}", rows[1]);
+    assert_eq!(rows[1]["value"], json!({"hex": "fe6e6565646c65"}));
+    assert_eq!(lines(&run(&dir, &["--json"]))[0].get("value_fields"), None);
+}
+
+#[test]
 fn invalid_arguments_are_explained() {
     for (args, expected) in [
         (["--filter", "ofset > 1"], "did you mean offset?"),

@@ -12,9 +12,9 @@ use super::{CLUSTER, mixed, partition, run};
 #[test]
 fn the_table_and_csv_escape_binary_data() {
     let (_root, dir) = partition("orders-0", &mixed());
-    let expected = r"batch  topic   partition  offset  record_time               marks  key       value
-    1  orders          0       1  2026-09-21T14:13:20.005Z         \xff\x00  \xfeneedle
-    1  orders          0       2  2026-09-21T14:13:20.009Z
+    let expected = r"batch  topic   part  offset  record_time               marks  key       value
+    1  orders     0       1  2026-09-21T14:13:20.005Z         \xff\x00  \xfeneedle
+    1  orders     0       2  2026-09-21T14:13:20.009Z
 ";
     assert_eq!(run(&dir, &["--filter=offset > 0"]).stdout, expected);
     let csv = run(&dir, &["--csv", "--columns=offset,key,value.amount"]).stdout;

@@ -133,6 +133,8 @@ fn markers_decide_which_stored_records_are_aborted() {
         [["control"], "abort"],
     ]);
     assert_eq!(cells(&dir, "marks,control_type", &[]), expected);
+    let table = super::run(&dir, &["--filter=offset == 3"]).stdout;
+    assert!(table.ends_with("control       commit\n"), "{table}");
 }
 
 #[test]

@@ -7,7 +7,7 @@ use std::{io, ops::ControlFlow};
 
 use super::source::{Source, Window};
 use crate::{
-    cli::support::{output::Output, parallel::write_in_order},
+    cli::support::{output::Output, parallel::write_in_order_on},
     model::RecordRow,
     query::{RecordFilter, RecordSort, SortKey},
     record_scan::{Loss, Mark, OwnedRecord, Record, Visitor},
@@ -15,6 +15,9 @@ use crate::{
 
 /// The size at which a buffer of rows is full.
 const MAX_BUFFER_BYTES: usize = 4 << 20;
+
+/// More threads would wait for the writer, and each holds several buffers.
+const MAX_THREADS: usize = 8;
 
 /// The losses that are described; the rest are counted.
 const MAX_LOSSES: usize = 20;
@@ -134,7 +137,7 @@ impl Selection<'_> {
                 false => Ok(()),
             }
         };
-        let result = write_in_order(window.n_chunks, || (), new_part, fill, write);
+        let result = write_in_order_on(MAX_THREADS, window.n_chunks, || (), new_part, fill, write);
         if is_limit_reached { Ok(()) } else { result }
     }
 

@@ -16,7 +16,7 @@ use crate::{
 };
 
 /// Default columns to drop, in this order, when the table does not fit.
-const DROPPABLE_COLUMNS: [F; 5] = [F::Time, F::Batch, F::RecordTime, F::ClientId, F::Exchange];
+const DROPPABLE_COLUMNS: [F; 4] = [F::Time, F::Batch, F::RecordTime, F::Exchange];
 
 /// A table of records.
 #[derive(Clone, Debug)]
