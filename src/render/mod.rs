@@ -39,7 +39,7 @@ pub use report::{
     findings_text, group_json, group_text, row_json, segment_json, segment_text, side_by_side_text,
     stats_lines, stats_text, total_json, transactions_json, transactions_text,
 };
-pub(crate) use report::{attributed_text, report_json};
+pub(crate) use report::{attributed_lines, attributed_text, report_json};
 pub use text::{
     Markup, Palette, csv_text, cut_to_width, indent, latency_text, push_json, push_name,
     push_spaces, time_of_day, width_of, wrap, write_json,

@@ -14,4 +14,4 @@ pub use stats::{
     row_json, segment_json, segment_text, stats_lines, stats_text, total_json, transactions_json,
     transactions_text,
 };
-pub(crate) use stats::{attributed_text, report_json};
+pub(crate) use stats::{attributed_lines, attributed_text, report_json};

@@ -17,11 +17,11 @@ use crate::{
     check::{Extent as FindingExtent, Finding, Occurrence, Options, check},
     model::{Truncation, escape_str},
     render::{
-        Glyphs, LineWidth, Palette, RowLimit, StatsLine, encrypted_text, findings_summary,
-        findings_text, group_text, stats_lines, transactions_text,
+        Glyphs, LineWidth, Palette, RowLimit, StatsLine, attributed_lines, encrypted_text,
+        findings_summary, findings_text, group_text, transactions_text,
     },
     session::{Error, Exchange, Index, Session, unresolved_note},
-    stats::{By, ExchangeFilter, Sort, encrypted, groups, stats, timeline_caveat, transactions},
+    stats::{By, ExchangeFilter, Sort, encrypted, groups, report, timeline_caveat, transactions},
 };
 
 /// Maximum number of capture notes shown.
@@ -198,7 +198,7 @@ fn statistics(
         By::Server,
         By::Error,
     ];
-    let tables = stats(
+    let report = report(
         session,
         index,
         keep,
@@ -209,7 +209,14 @@ fn statistics(
     // No truncation: the pager scrolls horizontally.
     let room = LineWidth::Free(width.saturating_sub(3));
     let (palette, marks) = (Palette::Ansi, Glyphs::Unicode);
-    let lines = stats_lines(&tables, palette, marks, RowLimit::All, room);
+    let lines = attributed_lines(
+        &report.stats,
+        &report.attributions,
+        palette,
+        marks,
+        RowLimit::All,
+        room,
+    );
     let mut lines: Vec<TextLine> = lines.into_iter().map(stats_line).collect();
     let undecrypted = encrypted(index);
     let text = render_to_string(|out| {
