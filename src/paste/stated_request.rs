@@ -86,7 +86,8 @@ impl StatedRequest {
         let fits_after_size = bytes
             .get(4..)
             .is_some_and(|rest| !self.message(Framing::Bare, rest, source).tree.has_errors());
-        if !bare.tree.has_errors() && !(fits_after_size && names_api(Framing::Sized)) {
+        let has_wrong_size = fits_after_size && names_api(Framing::Sized);
+        if !bare.tree.has_errors() && !has_wrong_size {
             return bare;
         }
         // A size prefix starts like the key of Produce, so a header after it is the better sign.

@@ -35,18 +35,18 @@ pub struct TaskOutput {
 /// A worker thread for tasks. A new task cancels the previous one in its lane.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum TaskLane {
-    RecordScan,
-    RecordTrace,
-    RecordRows,
-    RecordSearch,
+    Scan,
+    Trace,
+    Rows,
+    Search,
 }
 
 impl TaskLane {
     pub(super) const ALL: [TaskLane; 4] = [
-        TaskLane::RecordScan,
-        TaskLane::RecordTrace,
-        TaskLane::RecordRows,
-        TaskLane::RecordSearch,
+        TaskLane::Scan,
+        TaskLane::Trace,
+        TaskLane::Rows,
+        TaskLane::Search,
     ];
 }
 

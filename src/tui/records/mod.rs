@@ -257,15 +257,15 @@ impl RecordsView {
         let ticket = self.last_ticket + 1;
         let (list, scan_lane) = match (&mut self.trace, &mut self.list) {
             _ if self.visibility != Visibility::Shown => return None,
-            (Some(trace), _) => (trace, TaskLane::RecordTrace),
-            (None, list) => (list.as_mut()?, TaskLane::RecordScan),
+            (Some(trace), _) => (trace, TaskLane::Trace),
+            (None, list) => (list.as_mut()?, TaskLane::Scan),
         };
         let (lane, request) = if let Some(request) = list.request_rows(ticket, area) {
-            (TaskLane::RecordRows, request)
+            (TaskLane::Rows, request)
         } else if let Some(request) = list.request_scan(ticket) {
             (scan_lane, request)
         } else {
-            (TaskLane::RecordSearch, self.search.request(ticket, list)?)
+            (TaskLane::Search, self.search.request(ticket, list)?)
         };
         self.last_ticket = ticket;
         Some(Task {
