@@ -325,3 +325,11 @@ fn the_prefix_of_a_librdkafka_log_is_not_data() {
         assert_eq!(Vec::from_iter(on_wire.map(|it| &it.bytes)), [b"glaz"]);
     }
 }
+
+#[test]
+fn a_dump_among_other_inputs_is_named_as_one() {
+    let run = kafscope(&["list", "samples/topics.pcap", &path("strace")], "");
+    assert_eq!(run.status, 2);
+    let expected = "strace.txt is not a packet capture but a text dump";
+    assert!(run.stderr.contains(expected), "{}", run.stderr);
+}

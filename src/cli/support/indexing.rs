@@ -83,6 +83,14 @@ pub(in crate::cli) fn open_capture_or_dump(
     {
         return new_session(ports, auxiliary, || Ok(capture));
     }
+    let is_dump = |path: &&PathBuf| path.is_file() && dump_input::may_be_dump(path);
+    if let Some(path) = paths.iter().find(is_dump) {
+        return Err(anyhow!(
+            "{} is not a packet capture but a text dump, which must be the only input and cannot \
+             be followed",
+            path.display()
+        ));
+    }
     open(paths, ports, auxiliary, until)
 }
 
