@@ -26,9 +26,9 @@ pub use framing::{DecodeAs, Framing};
 pub use identify::{
     FrameRange, Identification, IdentifiedMessage, PasteCorrelator, split_messages,
 };
-pub(crate) use message::topic_log;
 pub use message::{
     Decoded, broker_rejects_records, content, count_records, count_records_in_pieces,
     envelope_response, log, metadata_log, record_set, request, request_as, response, sasl_token,
     structure, structure_from, undecoded, wrapped_request,
 };
+pub(crate) use message::{control_value_format, topic_log};

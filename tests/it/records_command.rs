@@ -398,3 +398,13 @@ fn every_column_is_documented() {
         assert!(help.contains(name), "{name}");
     }
 }
+
+#[test]
+fn control_records_have_decoded_values() {
+    let snapshot =
+        "tests/data/topic-ids/logs/__cluster_metadata-0/00000000000000000271-0000000001.checkpoint";
+    let types = cells(snapshot, "value_type", &["--filter", "control"]);
+    let types = types.as_array().unwrap();
+    assert_eq!(types.first().unwrap()[0], "SnapshotHeaderRecord");
+    assert_eq!(types.last().unwrap()[0], "SnapshotFooterRecord");
+}

@@ -273,7 +273,7 @@ impl InternalRecords {
 
 /// The format of a control record's value. The key gives the type and the first two bytes the
 /// version, so the value is decoded even if it does not fit.
-fn control_value_format(part: &Part<'_>) -> ContentFormat {
+pub(crate) fn control_value_format(part: &Part<'_>) -> ContentFormat {
     let undecodable = |why: String| ContentFormat::Doubtful(format!("not decoded: {why}"));
     let Some(ty) = part.control_type() else {
         return undecodable("a control record needs a 4-byte key that gives its type".to_owned());

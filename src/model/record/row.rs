@@ -5,12 +5,12 @@ use std::sync::OnceLock;
 use serde_json::Value as Json;
 
 use crate::{
-    decode::structure,
+    decode::{control_value_format, structure},
     event::Topic,
     model::json::{DecodedAs, json_message},
     payload::{self, ContentFormat},
     record_scan::{Mark, Record},
-    records::Payload,
+    records::{Part, Payload},
     tree::{Builder, Secrecy},
     value_format,
 };
@@ -72,8 +72,16 @@ impl<'a> RecordRow<'a> {
     fn decode(&self, payload: Payload) -> Option<Decoded> {
         let record = self.record;
         let bytes = self.bytes(payload)?;
+        let is_control = record.marks.has(Mark::Control);
         let format = match (self.topic(), payload) {
-            _ if record.marks.has(Mark::Control) => return None,
+            // The key is only the control type, which is a member of its own.
+            (_, Payload::Key) if is_control => return None,
+            _ if is_control => control_value_format(&Part {
+                payload,
+                is_control,
+                key: record.key,
+                bytes,
+            }),
             (Topic::Ordinary, _) => {
                 let topic = record.provenance.topic.as_deref();
                 let decoded = value_format::decode(topic, payload, bytes, record.headers.iter())?;

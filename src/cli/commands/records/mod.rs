@@ -144,7 +144,7 @@ fn write_capture(
     let n_exchanges = session.index().len();
     let why_empty = match n_exchanges {
         0 => session.explain_no_exchanges(),
-        n => format!("no Produce, Fetch or ShareFetch exchange has records ({n} exchanges in all)"),
+        n => format!("no exchange has records ({n} total)"),
     };
     Ok((totals, why_empty))
 }
