@@ -41,8 +41,8 @@ pub(in crate::cli) struct DecodeArgs {
 
     /// Decode a body or data structure without a header, e.g. DeleteTopicsRequest:6. If the version
     /// is omitted, it is read from the prefix of stored structures. Also accepts RecordBatch,
-    /// MessageSet, SaslToken, MetadataRecord, RemoteLogMetadataRecord, ControlRecordKey and
-    /// MetricsData
+    /// MessageSet, SaslToken, MetadataRecord, RemoteLogMetadataRecord, ControlRecordKey,
+    /// MetricsData, CompressedBlock and SchemaRegistryValue
     #[arg(long = "as", value_name = "NAME[:VERSION]")]
     pub structure: Option<String>,
 
