@@ -248,7 +248,7 @@ pub(crate) struct LayoutMatch {
     pub end: usize,
     /// Total score of implausible and unusual values.
     pub penalty: u32,
-    /// Whether there is enough text to tell layouts apart.
+    /// Whether there is enough text to distinguish layouts.
     pub has_text: bool,
     /// Whether the bytes end inside a field of record batches.
     pub ends_in_records: bool,

@@ -53,8 +53,8 @@ pub(super) const MAX_LENGTHS_TRIED: usize = 128;
 /// The longest run of unexpected bytes that is tried before a field.
 pub(super) const MAX_EXTRA_BYTES: usize = 32;
 
-/// Offsets at which valid messages are sought after malformed bytes, and the number of such
-/// interruptions in one input.
+/// Maximum number of offsets tried when resynchronising after malformed bytes, and of
+/// resynchronisations in one input.
 pub(super) const MAX_RESYNC_ATTEMPTS: usize = 16;
 
 /// Recent requests tried for a response whose correlation id matches none.

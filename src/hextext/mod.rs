@@ -10,7 +10,7 @@
 //! The only protocol knowledge used is the 4-byte size prefix. It decides whether blank lines
 //! separate messages, whether `cat -v` lines or named fields form one message, where the messages
 //! of a stream end, and whether dots at the end of a string are data. `conversation` also looks at
-//! request headers, to tell clients from brokers and Kafka from other data.
+//! request headers, to distinguish clients from brokers and Kafka from other data.
 
 mod compat;
 mod conversation;

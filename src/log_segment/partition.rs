@@ -117,7 +117,7 @@ impl Partition {
         }
     }
 
-    /// Tells the partition from the others: the name of its directory, or the path of a file that
+    /// Identifies the partition: the name of its directory, or the path of a file that
     /// is not a segment in a partition directory.
     pub(crate) fn label(&self) -> String {
         let segment = self.files.first().filter(|file| file.is_named());

@@ -73,7 +73,7 @@ impl Verdict {
         let mut types: Vec<&Scored> = Vec::new();
         for scored in close {
             let mut seen = types.iter();
-            // A type that does not fit is no alternative to one that does.
+            // A type that does not fit is not an alternative to one that does.
             let is_outclassed = winner.is_some_and(|winner| {
                 winner.score.coverage == Coverage::Exact
                     && scored.score.coverage != Coverage::Exact

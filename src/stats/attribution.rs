@@ -1,5 +1,5 @@
-//! The counters of topic and partition rows that tell a row's own traffic from shared traffic, and
-//! sent records from accepted ones.
+//! Counters that separate a topic or partition row's own traffic from shared traffic, and sent
+//! records from accepted ones.
 
 use super::tally::Records;
 use crate::session::Exchange;

@@ -308,7 +308,7 @@ impl TableBuilder<'_> {
     }
 
     /// An exchange counts towards each of its topics. The messages are decoded only if the index
-    /// cannot tell which topic has the records and errors, or which records failed.
+    /// cannot determine which topic has the records and errors, or which records failed.
     fn topic(&self, attributions: &mut Attributions) -> Vec<Row> {
         let cluster = self.session.cluster();
         let mut by_key: HashMap<&str, AttributedRow> = HashMap::new();

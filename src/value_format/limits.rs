@@ -26,6 +26,6 @@ pub(super) const MAX_RESPONSE_BYTES: u64 = 16 << 20;
 /// Maximum number of schemas that one schema refers to, directly or indirectly.
 pub(super) const MAX_REFERENCES: usize = 500;
 
-/// Failed lookups after which the registry is no longer asked. Binary data that only resembles the
+/// Failed lookups after which the registry is no longer queried. Binary data that only resembles the
 /// framing can have a different id in every record.
 pub(super) const MAX_FAILED_LOOKUPS: usize = 1000;

@@ -19,7 +19,7 @@ static TIMESTAMP: Pattern = Pattern::new(
       | (\d{10})\.(\d{1,9}) )",
 );
 
-/// How much the timestamps of a dump tell, from least to most.
+/// How complete the timestamps of a dump are, from least to most.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Clock {
     Absent,

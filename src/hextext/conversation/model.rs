@@ -24,7 +24,7 @@ pub(crate) struct Conversation {
     pub(crate) chunks: Vec<Chunk>,
     /// Whether the user chose these connections, so that they are shown whatever they carry.
     pub(super) is_selected: bool,
-    /// What the notation cannot tell.
+    /// Caveats about information that the notation does not record.
     pub(super) caveat: Option<&'static str>,
     /// How to make the tool print all bytes.
     pub(super) truncation_advice: Option<&'static str>,

@@ -1,7 +1,7 @@
 //! The transfer log of `socat -x`, with or without `-v`.
 //!
-//! With `fork`, all connections share the log. Only the stream offsets in the headings tell them
-//! apart.
+//! With `fork`, all connections share the log. Only the stream offsets in the headings distinguish
+//! them.
 
 use std::collections::HashMap;
 use std::ops::Range;

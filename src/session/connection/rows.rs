@@ -270,7 +270,7 @@ impl<'w, 's, 'a> RowWriter<'w, 's, 'a> {
     }
 
     /// Counts a problem if a complete frame is shorter than its size prefix states. The summariser
-    /// cannot tell that from a truncated capture.
+    /// cannot distinguish that from a truncated capture.
     fn count_oversized_prefix(&mut self, streams: &KafkaStreams, frame: &Frame, row: u32) {
         let backlog = streams.backlog(frame.side);
         let prefix = backlog

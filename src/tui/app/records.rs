@@ -40,7 +40,7 @@ impl App {
     /// Opens the records view, with a new filter if one is given.
     pub(super) fn show_records(&mut self, filter: Option<String>) {
         if !self.has_capture() {
-            return self.notify("there is no capture to list records from");
+            return self.notify("cannot list records: no capture or log segment is open");
         }
         self.pagers.close_all();
         match filter {

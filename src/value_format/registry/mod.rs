@@ -28,7 +28,7 @@ pub(crate) struct Registry {
     cache: RwLock<HashMap<SchemaId, Result<Schema, String>>>,
     /// Locked during a lookup, so that other threads wait for its result.
     fetcher: Mutex<Fetcher>,
-    /// Why the registry is no longer asked.
+    /// Why the registry is no longer queried.
     outage: OnceLock<String>,
     warn: fn(String),
 }
