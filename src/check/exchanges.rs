@@ -6,8 +6,7 @@ use std::collections::HashMap;
 use super::{
     Severity,
     deadlines::Deadlines,
-    findings::{Findings, Kind, Occurrence},
-    messages::occurrence_at,
+    findings::{Findings, Kind, Occurrence, occurrence_at},
 };
 use crate::{
     explain::ErrorCode,

@@ -3,6 +3,7 @@
 use std::collections::HashMap;
 
 use super::{Severity, client::RemovedVersions};
+use crate::session::Exchange;
 
 /// The kinds of findings. Their names are part of the JSON contract.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -84,6 +85,22 @@ impl Kind {
             Kind::OffsetGap => "offset-gap",
         }
     }
+
+    /// Whether an incident can account for it. Defects of messages and captures stand alone.
+    fn can_be_symptom(self) -> bool {
+        use Kind::*;
+        matches!(
+            self,
+            LostFraming
+                | GivenUp
+                | NotKafka
+                | Tls
+                | Incomplete
+                | Unanswered
+                | UnexpectedResponse
+                | ErrorResponse
+        )
+    }
 }
 
 /// How many occurrences of a finding are kept.
@@ -124,23 +141,44 @@ pub struct Occurrence {
     pub detail: String,
 }
 
+/// An occurrence located at the exchange, with no detail.
+pub(super) fn occurrence_at(exchange: &Exchange) -> Occurrence {
+    Occurrence {
+        n: Some(exchange.n),
+        connection: Some(exchange.connection),
+        batch: None,
+        time: Some(exchange.time()),
+        detail: String::new(),
+    }
+}
+
 /// Collects occurrences and merges those with the same key.
-#[derive(Debug)]
 pub(super) struct Findings {
     extent: Extent,
-    findings: Vec<Finding>,
-    by_key: HashMap<FindingKey, usize>,
+    /// Each finding with the incident that caused it.
+    findings: Vec<(Finding, Option<usize>)>,
+    by_key: HashMap<(FindingKey, Option<usize>), usize>,
+    incident_of: Box<IncidentOf>,
 }
+
+/// Returns the index of the incident that caused an occurrence of this severity.
+type IncidentOf = dyn Fn(&Occurrence, Severity) -> Option<usize>;
 
 /// Identifies a finding: severity, kind, subject, and the detail if one subject can have several.
 pub(super) type FindingKey = (Severity, Kind, String, &'static str);
 
 impl Findings {
     pub(super) fn new(extent: Extent) -> Findings {
+        Findings::with_incidents(extent, Box::new(|_, _| None))
+    }
+
+    /// A collector that keeps the symptoms of each incident apart from other occurrences.
+    pub(super) fn with_incidents(extent: Extent, incident_of: Box<IncidentOf>) -> Findings {
         Findings {
             extent,
             findings: Vec::new(),
             by_key: HashMap::new(),
+            incident_of,
         }
     }
 
@@ -171,23 +209,29 @@ impl Findings {
 
     fn add_as(&mut self, key: FindingKey, occurrence: Occurrence, detail: impl FnOnce() -> String) {
         let (severity, kind, ..) = key;
+        let incident = match kind.can_be_symptom() {
+            true => (self.incident_of)(&occurrence, severity),
+            false => None,
+        };
+        let key = (key, incident);
         let at = match self.by_key.get(&key) {
             Some(&at) => at,
             None => {
-                self.findings.push(Finding {
+                let finding = Finding {
                     severity,
                     kind,
-                    subject: key.2.clone(),
+                    subject: key.0.2.clone(),
                     detail: detail(),
                     count: 0,
                     occurrences: Vec::new(),
                     removed: None,
-                });
+                };
+                self.findings.push((finding, incident));
                 self.by_key.insert(key, self.findings.len() - 1);
                 self.findings.len() - 1
             }
         };
-        let Some(finding) = self.findings.get_mut(at) else {
+        let Some((finding, _)) = self.findings.get_mut(at) else {
             return;
         };
         finding.count += 1;
@@ -202,8 +246,8 @@ impl Findings {
 
     /// Attaches the versions and clients to a removed-version finding.
     pub(super) fn set_removed(&mut self, key: FindingKey, removed: RemovedVersions) {
-        let at = self.by_key.get(&key);
-        if let Some(finding) = at.and_then(|&at| self.findings.get_mut(at)) {
+        let at = self.by_key.get(&(key, None));
+        if let Some((finding, _)) = at.and_then(|&at| self.findings.get_mut(at)) {
             finding.removed = Some(removed);
         }
     }
@@ -211,12 +255,18 @@ impl Findings {
     /// Whether a finding with this severity, kind and subject exists.
     pub(super) fn has(&self, severity: Severity, kind: Kind, subject: &str) -> bool {
         self.by_key
-            .contains_key(&(severity, kind, subject.into(), ""))
+            .contains_key(&((severity, kind, subject.into(), ""), None))
     }
 
     /// Returns the findings sorted by descending severity, then kind, then descending count.
-    pub(super) fn finish(mut self) -> Vec<Finding> {
-        self.findings.sort_by(|a, b| {
+    pub(super) fn finish(self) -> Vec<Finding> {
+        let findings = self.finish_with_incidents().into_iter();
+        findings.map(|(finding, _)| finding).collect()
+    }
+
+    /// Like [`Self::finish`], with the index of the incident that caused each finding.
+    pub(super) fn finish_with_incidents(mut self) -> Vec<(Finding, Option<usize>)> {
+        self.findings.sort_by(|(a, _), (b, _)| {
             let order = |finding: &Finding| (std::cmp::Reverse(finding.severity), finding.kind);
             order(a)
                 .cmp(&order(b))

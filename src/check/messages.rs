@@ -5,7 +5,7 @@
 
 use super::{
     Severity,
-    findings::{Findings, Kind, Occurrence},
+    findings::{Findings, Kind, Occurrence, occurrence_at},
     problems::ProblemCollector,
     tolerated::{self, Tolerated},
 };
@@ -83,17 +83,6 @@ pub(super) fn check(
                 findings.add(severity, kind, subject, occurrence, || detail);
             }
         }
-    }
-}
-
-/// An occurrence located at the exchange, with no detail.
-pub(super) fn occurrence_at(exchange: &Exchange) -> Occurrence {
-    Occurrence {
-        n: Some(exchange.n),
-        connection: Some(exchange.connection),
-        batch: None,
-        time: Some(exchange.time()),
-        detail: String::new(),
     }
 }
 

@@ -1,5 +1,5 @@
-//! Finds problems in a capture or log segment: malformed messages, unmatched requests and
-//! responses, and capture defects.
+//! Finds problems in a capture or log segment: operational incidents, malformed messages, unmatched
+//! requests and responses, and capture defects.
 //!
 //! Every [`Finding`] refers to an exchange, connection, batch or input, and one that may be an
 //! artefact of uncaptured data says so. Strings from the wire are not escaped. The caller prints
@@ -11,6 +11,7 @@ mod connections;
 mod deadlines;
 mod exchanges;
 mod findings;
+mod incidents;
 mod index_file;
 mod messages;
 mod notes;
@@ -18,13 +19,16 @@ mod outline;
 mod problems;
 mod proxied;
 mod removed_versions;
+mod report;
 mod segment;
 mod tolerated;
 
 pub use client::{Client, ClientUsage, RemovedVersions};
 pub use compat::*;
 pub use findings::{Extent, Finding, Kind, Occurrence};
+pub(crate) use incidents::{Incident, Scope};
 pub(crate) use index_file::check_index_file;
+pub(crate) use report::Entry;
 pub(crate) use segment::check_logs;
 pub use segment::check_segment;
 
@@ -45,7 +49,7 @@ pub struct Options {
 }
 
 /// Checks the exchanges that `keep` selects, their connections and the capture itself. Returns the
-/// findings, most severe first.
+/// findings, most severe first. Incidents have no [`Kind`], so only the `check` command reports them.
 pub fn check(
     session: &Session,
     index: &Index,
@@ -53,11 +57,38 @@ pub fn check(
     options: Options,
 ) -> Vec<Finding> {
     let mut findings = findings::Findings::new(options.extent);
-    notes::check(index, keep, &mut findings);
-    connections::check(index, &mut findings);
-    proxied::check(index, &mut findings);
-    messages::check(session, index, keep, &mut findings);
-    exchanges::check(session, index, keep, options.slow, &mut findings);
-    removed_versions::check(session, index, keep, &mut findings);
+    collect(session, index, keep, options.slow, &mut findings);
     findings.finish()
+}
+
+/// Like [`check`], but also detects incidents and lists the findings they caused under them.
+pub(crate) fn check_with_incidents(
+    session: &Session,
+    index: &Index,
+    keep: ExchangeFilter<'_>,
+    options: Options,
+) -> Vec<Entry> {
+    let incidents = incidents::detect(session, index, keep);
+    let causes = incidents::Causes::of(&incidents);
+    let mut findings = findings::Findings::with_incidents(
+        options.extent,
+        Box::new(move |occurrence, severity| causes.cause(occurrence, severity)),
+    );
+    collect(session, index, keep, options.slow, &mut findings);
+    report::merge(incidents, findings.finish_with_incidents())
+}
+
+fn collect(
+    session: &Session,
+    index: &Index,
+    keep: ExchangeFilter<'_>,
+    slow: Option<i64>,
+    findings: &mut findings::Findings,
+) {
+    notes::check(index, keep, findings);
+    connections::check(index, findings);
+    proxied::check(index, findings);
+    messages::check(session, index, keep, findings);
+    exchanges::check(session, index, keep, slow, findings);
+    removed_versions::check(session, index, keep, findings);
 }

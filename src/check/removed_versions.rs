@@ -8,8 +8,7 @@ use std::collections::{BTreeMap, HashMap};
 use super::{
     Severity,
     client::{Client, ClientUsage, RemovedVersions},
-    findings::{Findings, Kind, Occurrence},
-    messages::occurrence_at,
+    findings::{Findings, Kind, Occurrence, occurrence_at},
 };
 use crate::{
     schema::{ApiKey, Catalogue, Direction},

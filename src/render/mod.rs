@@ -32,7 +32,6 @@ pub use reference::{
     schema_notation, schema_text, smallest_frame, smallest_tree, value_notation, version_fact,
     version_history, wire,
 };
-pub(crate) use report::partitions_text;
 pub use report::{
     Glyphs, LineWidth, RowLimit, StatsLine, changes_text, differences_text, encoding_changes,
     encoding_text, encrypted_json, encrypted_text, facts_text, finding_json, findings_summary,
@@ -40,6 +39,7 @@ pub use report::{
     stats_lines, stats_text, total_json, transactions_json, transactions_text,
 };
 pub(crate) use report::{attributed_lines, attributed_text, report_json};
+pub(crate) use report::{entries_summary, entries_text, entry_json, partitions_text};
 pub use text::{
     Markup, Palette, csv_text, cut_to_width, indent, latency_text, push_json, push_name,
     push_spaces, time_of_day, width_of, wrap, write_json,

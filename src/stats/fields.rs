@@ -13,7 +13,7 @@ use crate::{
 };
 
 /// Decodes one message of an exchange; `None` if it was not captured or its API is unknown.
-pub(super) fn fields(
+pub(crate) fn fields(
     session: &Session,
     exchange: &Exchange,
     direction: Direction,
@@ -25,11 +25,11 @@ pub(super) fn fields(
 
 /// The fields of a struct, in wire order.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(super) struct Fields(Vec<(&'static str, Field)>);
+pub(crate) struct Fields(Vec<(&'static str, Field)>);
 
 /// The value of a field.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) enum Field {
+pub(crate) enum Field {
     Null,
     Flag(bool),
     Int(i64),
@@ -48,19 +48,19 @@ impl Fields {
     }
 
     /// Whether decoding reached the field.
-    pub(super) fn has(&self, name: &str) -> bool {
+    pub(crate) fn has(&self, name: &str) -> bool {
         self.get(name).is_some()
     }
 
     /// An integer of any width.
-    pub(super) fn int(&self, name: &str) -> Option<i64> {
+    pub(crate) fn int(&self, name: &str) -> Option<i64> {
         match self.get(name)? {
             Field::Int(int) => Some(*int),
             _ => None,
         }
     }
 
-    pub(super) fn flag(&self, name: &str) -> Option<bool> {
+    pub(crate) fn flag(&self, name: &str) -> Option<bool> {
         match self.get(name)? {
             Field::Flag(flag) => Some(*flag),
             _ => None,
@@ -68,14 +68,14 @@ impl Fields {
     }
 
     /// A non-null string.
-    pub(super) fn text(&self, name: &str) -> Option<&str> {
+    pub(crate) fn text(&self, name: &str) -> Option<&str> {
         match self.get(name)? {
             Field::Text(text) => Some(text),
             _ => None,
         }
     }
 
-    pub(super) fn id(&self, name: &str) -> Option<Uuid> {
+    pub(crate) fn id(&self, name: &str) -> Option<Uuid> {
         match self.get(name)? {
             Field::Id(id) => Some(*id),
             _ => None,
@@ -83,7 +83,7 @@ impl Fields {
     }
 
     /// A nested struct, or the structure embedded in a bytes field.
-    pub(super) fn inner(&self, name: &str) -> Option<&Fields> {
+    pub(crate) fn inner(&self, name: &str) -> Option<&Fields> {
         match self.get(name)? {
             Field::Struct(fields) => Some(fields),
             _ => None,
@@ -91,12 +91,12 @@ impl Fields {
     }
 
     /// Whether the field is an empty bytes field.
-    pub(super) fn is_empty(&self, name: &str) -> bool {
+    pub(crate) fn is_empty(&self, name: &str) -> bool {
         self.get(name) == Some(&Field::EmptyBytes)
     }
 
     /// The elements of an array; `None` if it is null or absent.
-    pub(super) fn array(&self, name: &str) -> Option<&[Field]> {
+    pub(crate) fn array(&self, name: &str) -> Option<&[Field]> {
         match self.get(name)? {
             Field::Array(elements) => Some(elements),
             _ => None,
@@ -104,7 +104,7 @@ impl Fields {
     }
 
     /// The structs in an array; empty if it is null or absent.
-    pub(super) fn rows(&self, name: &str) -> impl Iterator<Item = &Fields> {
+    pub(crate) fn rows(&self, name: &str) -> impl Iterator<Item = &Fields> {
         let elements = self.array(name).unwrap_or_default();
         elements.iter().filter_map(|element| match element {
             Field::Struct(fields) => Some(fields),
@@ -113,7 +113,7 @@ impl Fields {
     }
 
     /// The strings in an array.
-    pub(super) fn texts(&self, name: &str) -> impl Iterator<Item = &str> {
+    pub(crate) fn texts(&self, name: &str) -> impl Iterator<Item = &str> {
         let elements = self.array(name).unwrap_or_default();
         elements.iter().filter_map(|element| match element {
             Field::Text(text) => Some(text.as_ref()),
@@ -122,7 +122,7 @@ impl Fields {
     }
 
     /// The integers in an array.
-    pub(super) fn ints(&self, name: &str) -> impl Iterator<Item = i64> {
+    pub(crate) fn ints(&self, name: &str) -> impl Iterator<Item = i64> {
         let elements = self.array(name).unwrap_or_default();
         elements.iter().filter_map(|element| match element {
             Field::Int(int) => Some(*int),
@@ -131,7 +131,7 @@ impl Fields {
     }
 
     /// All struct fields with this name; record batches repeat this way.
-    pub(super) fn siblings(&self, name: &str) -> impl Iterator<Item = &Fields> {
+    pub(crate) fn siblings(&self, name: &str) -> impl Iterator<Item = &Fields> {
         self.0.iter().filter_map(move |(field, value)| match value {
             Field::Struct(fields) if *field == name => Some(fields),
             _ => None,
@@ -139,7 +139,7 @@ impl Fields {
     }
 
     /// The distinct non-zero error codes at any depth.
-    pub(super) fn errors(&self) -> Vec<i16> {
+    pub(crate) fn errors(&self) -> Vec<i16> {
         let mut matched = Vec::new();
         self.collect_errors(&mut matched);
         matched

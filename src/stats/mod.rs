@@ -27,6 +27,7 @@ pub(crate) use attribution::Attribution;
 pub use compat::*;
 pub use encrypted::{Encrypted, encrypted};
 pub use failure::Failure;
+pub(crate) use fields::{Fields, fields};
 pub use groups::{
     Assigned, AssignmentTarget, Coordinator, Epoch, Event, Group, GroupEventKind, GroupKind,
     Member, Task, groups,
@@ -43,6 +44,7 @@ pub use transactions::{
     TransactionEventKind, Transactional, Transactions, transactions,
 };
 pub use usable::timeline_caveat;
+pub(crate) use usable::usable_exchange;
 
 use crate::session::Exchange;
 

@@ -12,7 +12,7 @@ use crate::{
 };
 
 /// Returns the exchange with any unusable response removed; `None` if the request is unusable.
-pub(super) fn usable_exchange(session: &Session, exchange: &Exchange) -> Option<Exchange> {
+pub(crate) fn usable_exchange(session: &Session, exchange: &Exchange) -> Option<Exchange> {
     let is_usable = |direction| is_usable(session, exchange, direction);
     (!is_unknown_version(exchange) && is_usable(Direction::Request)).then(|| Exchange {
         response: exchange.response.filter(|_| is_usable(Direction::Response)),

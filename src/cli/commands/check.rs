@@ -1,7 +1,7 @@
 //! `check`: reports problems in a capture, log segment or index file.
 
 use crate::{
-    check::{Extent, Finding, Options, check, check_index_file, check_logs},
+    check::{Entry, Extent, Finding, Options, check_index_file, check_logs, check_with_incidents},
     cli::{
         Outcome,
         args::CheckArgs,
@@ -10,12 +10,12 @@ use crate::{
             filter::{parse_filter, warn_unresolved},
             index_input, indexing,
             output::Output,
-            segment_input,
+            screen, segment_input,
         },
     },
     log_segment::Logs,
     query::{Filter, Matches},
-    render::{finding_json, findings_summary, findings_text},
+    render::{LineWidth, entries_summary, entries_text, entry_json},
     session::Exchange,
 };
 
@@ -29,7 +29,7 @@ pub(super) fn run(args: &CheckArgs, output: &mut Output) -> anyhow::Result<Outco
             1 => "1 entry".to_owned(),
             n => format!("{n} entries"),
         };
-        return print_file_findings(args, &findings, &entries, output);
+        return print_file_findings(args, findings, &entries, output);
     }
     let options = &args.exchange_options;
     if let Some(logs) = segment_input::detect(&args.inputs, &args.topic, options, &[], output)? {
@@ -50,12 +50,9 @@ pub(super) fn run(args: &CheckArgs, output: &mut Output) -> anyhow::Result<Outco
     };
     let matches = Matches::new(filter.as_ref(), &session, &index);
     let keep = |exchange: &Exchange| matches.contains(exchange);
-    let findings = check(&session, &index, &keep, options);
-    if args.json {
-        print_json(&findings, extent, output)?;
-    } else if !findings.is_empty() || !index.is_empty() {
-        let palette = output.palette();
-        output.stream(|out| findings_text(out, &findings, palette, extent))?;
+    let entries = check_with_incidents(&session, &index, &keep, options);
+    print_entries(args, &entries, output)?;
+    if !args.json && (!entries.is_empty() || !index.is_empty()) {
         let connections = index.connections();
         let n_silent = connections
             .iter()
@@ -67,7 +64,7 @@ pub(super) fn run(args: &CheckArgs, output: &mut Output) -> anyhow::Result<Outco
         };
         output.line(format_args!(
             "{} in {} on {}{others}",
-            summary(&findings),
+            summary(&entries),
             pluralise(index.len(), "exchange"),
             pluralise(connections.len() - n_silent, "connection")
         ))?;
@@ -76,7 +73,7 @@ pub(super) fn run(args: &CheckArgs, output: &mut Output) -> anyhow::Result<Outco
         output.note(&session.explain_no_exchanges());
         return Ok(Outcome::Failure);
     }
-    let worst = findings.iter().map(|finding| finding.severity).max();
+    let worst = entries.iter().map(Entry::severity).max();
     Ok(args.fail_on.outcome(worst))
 }
 
@@ -89,25 +86,22 @@ fn run_on_logs(args: &CheckArgs, logs: &Logs, output: &mut Output) -> anyhow::Re
     if logs.has_several_files() {
         batches += &format!(" of {} files", logs.files().count());
     }
-    print_file_findings(args, &findings, &batches, output)
+    print_file_findings(args, findings, &batches, output)
 }
 
 /// Prints the findings about a broker's file. `checked` counts its batches or entries.
 fn print_file_findings(
     args: &CheckArgs,
-    findings: &[Finding],
+    findings: Vec<Finding>,
     checked: &str,
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
-    let extent = extent(args);
-    if args.json {
-        print_json(findings, extent, output)?;
-    } else {
-        let palette = output.palette();
-        output.stream(|out| findings_text(out, findings, palette, extent))?;
-        output.line(format_args!("{} in {checked}", summary(findings)))?;
+    let entries: Vec<Entry> = findings.into_iter().map(Entry::Finding).collect();
+    print_entries(args, &entries, output)?;
+    if !args.json {
+        output.line(format_args!("{} in {checked}", summary(&entries)))?;
     }
-    let worst = findings.iter().map(|finding| finding.severity).max();
+    let worst = entries.iter().map(Entry::severity).max();
     Ok(args.fail_on.outcome(worst))
 }
 
@@ -118,18 +112,24 @@ fn extent(args: &CheckArgs) -> Extent {
     }
 }
 
-fn print_json(findings: &[Finding], extent: Extent, output: &mut Output) -> anyhow::Result<()> {
-    for line in findings
-        .iter()
-        .flat_map(|finding| finding_json(finding, extent))
-    {
-        output.json(&line)?;
+fn print_entries(args: &CheckArgs, entries: &[Entry], output: &mut Output) -> anyhow::Result<()> {
+    let extent = extent(args);
+    if args.json {
+        for line in entries.iter().flat_map(|entry| entry_json(entry, extent)) {
+            output.json(&line)?;
+        }
+        return Ok(());
     }
-    Ok(())
+    let palette = output.palette();
+    let width = match screen::line_width() {
+        LineWidth::Bound(columns) => Some(columns),
+        LineWidth::Free(_) => None,
+    };
+    Ok(output.stream(|out| entries_text(out, entries, palette, extent, width))?)
 }
 
-fn summary(findings: &[Finding]) -> String {
-    match findings_summary(findings) {
+fn summary(entries: &[Entry]) -> String {
+    match entries_summary(entries) {
         text if text.is_empty() => "nothing found".to_owned(),
         text => text,
     }

@@ -24,13 +24,14 @@ pub fn findings_text(
                     "{}: {}{}",
                     escape_str(&finding.subject),
                     escape_unquoted(&finding.detail),
-                    locations(finding)
+                    locations(&finding.occurrences, finding.count)
                 );
                 line(out, finding, palette, &text)?;
             }
             Extent::All => {
                 for occurrence in &finding.occurrences {
-                    line(out, finding, palette, &occurrence_text(finding, occurrence))?;
+                    let text = occurrence_text(&finding.subject, &finding.detail, occurrence);
+                    line(out, finding, palette, &text)?;
                 }
             }
         }
@@ -48,7 +49,8 @@ fn line(out: &mut impl Write, finding: &Finding, palette: Palette, text: &str) -
     )
 }
 
-fn occurrence_text(finding: &Finding, occurrence: &Occurrence) -> String {
+/// Describes one occurrence, with `detail` if it has none of its own.
+pub(super) fn occurrence_text(subject: &str, detail: &str, occurrence: &Occurrence) -> String {
     let mut text = String::new();
     if let Some(time) = occurrence.time {
         text.push_str(&time_of_day(time));
@@ -66,20 +68,22 @@ fn occurrence_text(finding: &Finding, occurrence: &Occurrence) -> String {
         }
         (None, None) => {}
     }
-    text.push_str(&escape_str(&finding.subject));
+    text.push_str(&escape_str(subject));
     let detail = match occurrence.detail.as_str() {
-        "" => &finding.detail,
-        detail => detail,
+        "" => detail,
+        own => own,
     };
-    text.push_str(": ");
-    text.push_str(&escape_unquoted(detail));
+    if !detail.is_empty() {
+        text.push_str(": ");
+        text.push_str(&escape_unquoted(detail));
+    }
     text
 }
 
 /// Summarises where a finding occurred, e.g. ` (3 times: exchanges 7, 9, 12)`.
-fn locations(finding: &Finding) -> String {
+pub(super) fn locations(occurrences: &[Occurrence], count: u64) -> String {
     let numbers = |number: fn(&Occurrence) -> Option<u64>| {
-        let mut numbers: Vec<u64> = finding.occurrences.iter().filter_map(number).collect();
+        let mut numbers: Vec<u64> = occurrences.iter().filter_map(number).collect();
         numbers.dedup();
         numbers
     };
@@ -101,14 +105,14 @@ fn locations(finding: &Finding) -> String {
         .find(|(.., numbers)| !numbers.is_empty());
     let (singular, plural, numbers) = first_nonempty.unwrap_or_default();
     let texts: Vec<String> = numbers.iter().map(u64::to_string).collect();
-    let is_truncated = finding.count > finding.occurrences.len() as u64;
+    let is_truncated = count > occurrences.len() as u64;
     let location = match texts.as_slice() {
         [] => String::new(),
         [only] if !is_truncated => format!("{singular} {only}"),
         texts if is_truncated => format!("first in {plural} {}", texts.join(", ")),
         texts => format!("{plural} {}", texts.join(", ")),
     };
-    match (finding.count, location.is_empty()) {
+    match (count, location.is_empty()) {
         (1, true) => String::new(),
         (1, false) => format!(" ({location})"),
         (n, true) => format!(" ({n} times)"),
@@ -118,10 +122,12 @@ fn locations(finding: &Finding) -> String {
 
 /// Counts findings by severity, e.g. `1 error, 2 warnings`.
 pub fn findings_summary(findings: &[Finding]) -> String {
+    severity_counts(findings.iter().map(|finding| finding.severity))
+}
+
+pub(super) fn severity_counts(severities: impl Iterator<Item = Severity> + Clone) -> String {
     let counts = [Severity::Error, Severity::Warning, Severity::Note].map(|severity| {
-        let of = findings
-            .iter()
-            .filter(|finding| finding.severity == severity);
+        let of = severities.clone().filter(|&other| other == severity);
         (of.count(), severity.name())
     });
     let texts: Vec<String> = counts
@@ -138,32 +144,8 @@ pub fn findings_summary(findings: &[Finding]) -> String {
 /// The JSON lines of a finding (see docs/JSON.md): one, or one per occurrence.
 pub fn finding_json(finding: &Finding, extent: Extent) -> Vec<Json> {
     let base = |occurrences: &[Occurrence], count: u64, message: &str| {
-        let of = |number: fn(&Occurrence) -> Option<u32>| {
-            let mut numbers: Vec<u32> = occurrences.iter().filter_map(number).collect();
-            numbers.dedup();
-            numbers
-        };
-        let time = occurrences.first().and_then(|first| first.time);
-        let mut batches: Vec<u64> = occurrences.iter().filter_map(|seen| seen.batch).collect();
-        batches.dedup();
-        let mut line = json!({
-            "type": "finding",
-            "severity": finding.severity.name(),
-            "kind": finding.kind.name(),
-            "subject": finding.subject,
-            "message": message,
-            "count": count,
-            "exchanges": of(|seen| seen.n),
-            "connections": of(|seen| seen.connection),
-            "time": time.map(|time| format!("{:.6}", timestamp(time))),
-        });
-        // Findings in a log segment refer to batches instead of exchanges.
-        if let (false, Some(line)) = (batches.is_empty(), line.as_object_mut()) {
-            line.shift_remove("exchanges");
-            line.shift_remove("connections");
-            line.insert("batches".to_owned(), batches.into());
-        }
-        line
+        let class = (finding.severity, finding.kind.name());
+        occurrences_json(class, &finding.subject, message, count, occurrences)
     };
     match extent {
         Extent::First(_) => {
@@ -185,6 +167,42 @@ pub fn finding_json(finding: &Finding, extent: Extent) -> Vec<Json> {
             each.collect()
         }
     }
+}
+
+/// The members that every finding has.
+pub(super) fn occurrences_json(
+    (severity, kind): (Severity, &str),
+    subject: &str,
+    message: &str,
+    count: u64,
+    occurrences: &[Occurrence],
+) -> Json {
+    let of = |number: fn(&Occurrence) -> Option<u32>| {
+        let mut numbers: Vec<u32> = occurrences.iter().filter_map(number).collect();
+        numbers.dedup();
+        numbers
+    };
+    let time = occurrences.first().and_then(|first| first.time);
+    let mut batches: Vec<u64> = occurrences.iter().filter_map(|seen| seen.batch).collect();
+    batches.dedup();
+    let mut line = json!({
+        "type": "finding",
+        "severity": severity.name(),
+        "kind": kind,
+        "subject": subject,
+        "message": message,
+        "count": count,
+        "exchanges": of(|seen| seen.n),
+        "connections": of(|seen| seen.connection),
+        "time": time.map(|time| format!("{:.6}", timestamp(time))),
+    });
+    // Findings in a log segment refer to batches instead of exchanges.
+    if let (false, Some(line)) = (batches.is_empty(), line.as_object_mut()) {
+        line.shift_remove("exchanges");
+        line.shift_remove("connections");
+        line.insert("batches".to_owned(), batches.into());
+    }
+    line
 }
 
 fn versions_json(removed: &RemovedVersions) -> Json {

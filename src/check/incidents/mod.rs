@@ -1,0 +1,50 @@
+//! Detects operational incidents: failures and wasteful patterns in well-formed traffic.
+//!
+//! Each detector is a function from [`Traffic`] to incidents and knows nothing of the others;
+//! `causes` then folds symptoms under their cause. The thresholds are listed in docs/FINDINGS.md.
+//!
+//! Invariant: a packet or message that is absent from the capture is never evidence.
+
+mod causes;
+mod groups;
+mod incident;
+mod kind;
+mod network;
+mod partitions;
+mod phrases;
+mod requests;
+mod traffic;
+
+pub(super) use causes::Causes;
+pub(crate) use incident::{Incident, Scope};
+
+use crate::{
+    session::{Index, Session},
+    stats::ExchangeFilter,
+};
+use traffic::Traffic;
+
+/// Returns the incidents with evidence that `keep` selects, by descending impact.
+///
+/// Detectors see the whole capture, because a filter could hide the retry that succeeded.
+pub(super) fn detect(session: &Session, index: &Index, keep: ExchangeFilter<'_>) -> Vec<Incident> {
+    let traffic = Traffic::new(session, index);
+    let families = [
+        network::DETECTORS,
+        requests::DETECTORS,
+        groups::DETECTORS,
+        partitions::DETECTORS,
+    ];
+    let detectors = families.into_iter().flatten();
+    let mut incidents: Vec<Incident> = detectors.flat_map(|detect| detect(&traffic)).collect();
+    incidents.retain(|incident| {
+        incident.evidence.iter().any(|evidence| match evidence.n {
+            Some(n) => index.exchange(n as usize).is_some_and(|seen| keep(&seen)),
+            None => true,
+        })
+    });
+    for incident in &mut incidents {
+        incident.evidence.sort_by_key(|seen| (seen.time, seen.n));
+    }
+    causes::fold(incidents)
+}

@@ -1,0 +1,114 @@
+//! The capture as detectors see it. What several of them need is computed once, on first use.
+
+use std::{cell::OnceCell, collections::HashMap, net::IpAddr};
+
+use super::incident::Scope;
+use crate::{
+    schema::{ApiKey, Direction},
+    session::{Exchange, Index, Session},
+    stats::{self, Fields, Group, usable_exchange},
+};
+
+/// An indexed capture.
+pub(super) struct Traffic<'a> {
+    pub(super) session: &'a Session,
+    pub(super) index: &'a Index,
+    /// Exchange numbers in time order, by API key.
+    by_api: HashMap<i16, Vec<u32>>,
+    groups: OnceCell<Vec<Group>>,
+}
+
+/// A client application, as far as a capture can tell them apart.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct ClientKey<'a> {
+    /// Empty if it is null or unknown.
+    pub(super) id: &'a str,
+    pub(super) address: Option<IpAddr>,
+}
+
+impl std::fmt::Display for ClientKey<'_> {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match (self.id, self.address) {
+            ("", None) => f.write_str("an unnamed client"),
+            ("", Some(address)) => write!(f, "the client at {address}"),
+            (id, _) => write!(f, "client {id}"),
+        }
+    }
+}
+
+impl<'a> Traffic<'a> {
+    pub(super) fn new(session: &'a Session, index: &'a Index) -> Traffic<'a> {
+        let mut by_api: HashMap<i16, Vec<u32>> = HashMap::new();
+        for exchange in index.exchanges_by_time() {
+            if let Some((key, _)) = exchange.api {
+                by_api.entry(key).or_default().push(exchange.n);
+            }
+        }
+        Traffic {
+            session,
+            index,
+            by_api,
+            groups: OnceCell::new(),
+        }
+    }
+
+    /// The exchanges of the API with this name, in time order. Nothing is decoded.
+    pub(super) fn of_api(&self, name: &str) -> impl Iterator<Item = Exchange> + use<'_, 'a> {
+        let mut apis = self.by_api.iter();
+        let api = apis.find(|(key, _)| ApiKey(**key).name() == Some(name));
+        let numbers = api.into_iter().flat_map(|(_, numbers)| numbers);
+        numbers.filter_map(|&n| self.index.exchange(n as usize))
+    }
+
+    /// Decodes the request; `None` if it is absent, or too incomplete or malformed to rely on.
+    pub(super) fn request(&self, exchange: &Exchange) -> Option<Fields> {
+        let usable = usable_exchange(self.session, exchange)?;
+        stats::fields(self.session, &usable, Direction::Request)
+    }
+
+    /// Decodes the response, like [`Self::request`].
+    pub(super) fn response(&self, exchange: &Exchange) -> Option<Fields> {
+        let usable = usable_exchange(self.session, exchange)?;
+        stats::fields(self.session, &usable, Direction::Response)
+    }
+
+    /// The sender of the request.
+    pub(super) fn client(&self, exchange: &Exchange) -> ClientKey<'a> {
+        let proxied = self.index.proxied_client(exchange.connection);
+        let direct = self.index.connection(exchange.connection);
+        ClientKey {
+            id: exchange.client_id.map_or("", |id| self.index.name(id)),
+            address: (proxied.map(|client| client.ip()))
+                .or(direct.map(|connection| connection.client.addr)),
+        }
+    }
+
+    /// The client ids, topics and brokers of some exchanges.
+    pub(super) fn scope<'e>(&self, exchanges: impl IntoIterator<Item = &'e Exchange>) -> Scope {
+        let mut scope = Scope::default();
+        let mut connections = std::collections::HashSet::new();
+        for exchange in exchanges {
+            let id = self.client(exchange).id;
+            if !id.is_empty() && !scope.client_ids.contains(id) {
+                scope.client_ids.insert(id.to_owned());
+            }
+            for topic in self.index.topics(exchange) {
+                if !scope.topics.contains(topic) {
+                    scope.topics.insert(topic.to_owned());
+                }
+            }
+            if connections.insert(exchange.connection)
+                && let Some(connection) = self.index.connection(exchange.connection)
+            {
+                scope.brokers.insert(connection.server.to_string());
+            }
+        }
+        scope
+    }
+
+    /// The timelines of all groups.
+    pub(super) fn groups(&self) -> &[Group] {
+        self.groups
+            .get_or_init(|| stats::groups(self.session, self.index, &|_| true))
+    }
+}
