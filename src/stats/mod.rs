@@ -13,6 +13,7 @@ mod encrypted;
 mod failure;
 mod fields;
 mod groups;
+mod intended_wait;
 mod latency;
 mod partitions;
 mod segment;
@@ -32,6 +33,7 @@ pub use groups::{
     Assigned, AssignmentTarget, Coordinator, Epoch, Event, Group, GroupEventKind, GroupKind,
     Member, Task, groups,
 };
+pub(crate) use intended_wait::is_intended_wait;
 pub use latency::{Latencies, MAX_EXACT_LATENCIES, Quantiles};
 pub(crate) use segment::partition_stats;
 pub use segment::{CodecShare, SegmentStats, segment_stats};

@@ -1,0 +1,89 @@
+//! Recognises responses that the broker holds back by design, whose latency says nothing about its
+//! health.
+
+use crate::{
+    event::{Descend, Node, Problem, Shape, Sink, Value},
+    schema::{ApiKey, Catalogue, Direction},
+    session::{Exchange, Session},
+    wire::{BufferId, Span},
+};
+
+const JOIN_GROUP: ApiKey = ApiKey(11);
+const SHARE_FETCH: ApiKey = ApiKey(78);
+
+const NANOS_PER_MS: i64 = 1_000_000;
+
+/// A shorter wait cannot be told from the time that it takes to serve a request.
+const MIN_WAIT_NANOS: i64 = 5 * NANOS_PER_MS;
+
+/// Allowance for the round trip and the broker's timer. A fetch that overruns `MaxWaitMs` by more
+/// was slow.
+const MAX_OVERRUN_NANOS: i64 = 250 * NANOS_PER_MS;
+
+/// Half the default `max.partition.fetch.bytes`. A response that exceeds `MinBytes` by this much
+/// comes from a backlog, so the broker had no reason to wait.
+const BACKLOG_BYTES: i64 = 512 * 1024;
+
+/// Whether the latency of an exchange is waiting by design: a JoinGroup or SyncGroup that waited
+/// for other members, or a Fetch or ShareFetch that waited for data.
+///
+/// Only fetches that were not answered at once cost a decode, of the request's top-level fields.
+pub(crate) fn is_intended_wait(session: &Session, exchange: &Exchange) -> bool {
+    let (Some((key, _)), Some(latency)) = (exchange.api, exchange.latency()) else {
+        return false;
+    };
+    latency >= MIN_WAIT_NANOS
+        && match ApiKey(key) {
+            JOIN_GROUP | ApiKey::SYNC_GROUP => true,
+            ApiKey::FETCH | SHARE_FETCH => is_long_poll(session, exchange, latency),
+            _ => false,
+        }
+}
+
+/// `MinBytes` of 0 does not rule out a wait: KRaft replicas send it, and the leader holds their
+/// fetches.
+fn is_long_poll(session: &Session, exchange: &Exchange, latency: i64) -> bool {
+    let mut poll = PollLimits::default();
+    session.decode_into(
+        Catalogue::current(),
+        exchange,
+        Direction::Request,
+        &mut poll,
+    );
+    let size = exchange.response.map_or(0, |message| message.size.into());
+    let is_backlog = exchange.records > 0 && poll.min_bytes + BACKLOG_BYTES <= size;
+    // The capture may have cut the field off.
+    let max_wait_ms = poll.max_wait_ms.unwrap_or(DEFAULT_MAX_WAIT_MS);
+    max_wait_ms > 0 && latency <= max_wait_ms * NANOS_PER_MS + MAX_OVERRUN_NANOS && !is_backlog
+}
+
+/// The default of `fetch.max.wait.ms`.
+const DEFAULT_MAX_WAIT_MS: i64 = 500;
+
+/// The sink that reads how long, and for how much data, a fetch asks to wait.
+#[derive(Default)]
+struct PollLimits {
+    max_wait_ms: Option<i64>,
+    min_bytes: i64,
+}
+
+impl Sink for PollLimits {
+    fn enter(&mut self, node: &Node, _: BufferId, _: usize) -> Descend {
+        match node.shape {
+            Shape::Frame | Shape::Header { .. } | Shape::Array { .. } => Descend::Skip,
+            _ => Descend::Into,
+        }
+    }
+
+    fn value(&mut self, node: &Node, value: Value<'_>, _: Span) {
+        match (value, node.name) {
+            (Value::Int32(ms), "MaxWaitMs") => self.max_wait_ms = Some(ms.into()),
+            (Value::Int32(bytes), "MinBytes") => self.min_bytes = bytes.into(),
+            _ => {}
+        }
+    }
+
+    fn leave(&mut self, _: usize) {}
+
+    fn problem(&mut self, _: Problem) {}
+}
