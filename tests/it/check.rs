@@ -1,6 +1,7 @@
 //! `check`: findings, false positives and exit status.
 
 mod healthy;
+mod incidents_requests;
 
 use kafscope::schema::Direction;
 use serde_json::{Value as Json, json};

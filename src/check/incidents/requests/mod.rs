@@ -1,5 +1,26 @@
 //! Detectors for requests that brokers reject or throttle.
 
+mod authentication;
+mod authorization;
+mod codes;
+mod libraries;
+mod offset_out_of_range;
+mod outcomes;
+mod produce_failures;
+mod producer_fenced;
+mod streaks;
+mod throttled;
+mod unknown_topic;
+mod wording;
+
 use super::{incident::Incident, traffic::Traffic};
 
-pub(super) const DETECTORS: &[fn(&Traffic<'_>) -> Vec<Incident>] = &[];
+pub(super) const DETECTORS: &[fn(&Traffic<'_>) -> Vec<Incident>] = &[
+    authentication::detect,
+    authorization::detect,
+    offset_out_of_range::detect,
+    produce_failures::detect,
+    producer_fenced::detect,
+    throttled::detect,
+    unknown_topic::detect,
+];

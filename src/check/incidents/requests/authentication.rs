@@ -1,0 +1,141 @@
+//! `auth-failures` of SASL: rejected credentials and mechanisms.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+
+use super::{
+    codes::{SASL_AUTHENTICATION_FAILED, UNSUPPORTED_SASL_MECHANISM},
+    libraries::{Libraries, Library},
+    streaks::{Failure, Streak, incident, persist, streaks},
+    wording::{api_name, clients, quoted},
+};
+use crate::{
+    check::incidents::{
+        incident::Incident,
+        kind::IncidentKind,
+        phrases::{count, list},
+        traffic::Traffic,
+    },
+    session::Exchange,
+};
+
+/// Reports one incident per client id and error.
+pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
+    // Only the last step on a connection tells the result: SCRAM accepts the first one from anyone.
+    let mut last_steps: HashMap<u32, Exchange> = HashMap::new();
+    let mut handshakes: HashMap<u32, Exchange> = HashMap::new();
+    for step in traffic
+        .of_api("SaslHandshake")
+        .chain(traffic.of_api("SaslAuthenticate"))
+    {
+        handshakes.entry(step.connection).or_insert(step);
+        let last = last_steps.entry(step.connection).or_insert(step);
+        if step.n > last.n {
+            *last = step;
+        }
+    }
+    let mut last_steps: Vec<Exchange> = last_steps.into_values().collect();
+    // An accepted handshake of version 1 is only the start of a login.
+    let is_start =
+        |step: &Exchange| api_name(step) == "SaslHandshake" && matches!(step.api, Some((_, 1..)));
+    last_steps.retain(|step| !is_start(step) || !traffic.index.errors(step).is_empty());
+    last_steps.sort_by_key(|step| (step.time(), step.n));
+    let is_failure = |code| {
+        matches!(
+            code,
+            SASL_AUTHENTICATION_FAILED | UNSUPPORTED_SASL_MECHANISM
+        )
+    };
+    let mut by_client: BTreeMap<(String, i16), Vec<Streak<'_>>> = BTreeMap::new();
+    for streak in streaks(traffic, last_steps, is_failure) {
+        let code = streak.failures.last().map_or(0, |last| last.code);
+        by_client
+            .entry((clients([streak.client]), code))
+            .or_default()
+            .push(streak);
+    }
+    let libraries = Libraries::default();
+    let failing = by_client
+        .into_iter()
+        .filter(|((_, code), streaks)| is_reported(*code, streaks));
+    failing
+        .map(|((client, code), streaks)| {
+            report(traffic, &libraries, &handshakes, client, code, &streaks)
+        })
+        .collect()
+}
+
+/// Whether the client never logged in afterwards, or its credentials were rejected again and
+/// again: the logins in between may be those of another process with the same client id. Falling
+/// back to another mechanism on every connection is normal.
+fn is_reported(code: i16, streaks: &[Streak<'_>]) -> bool {
+    let failures = streaks.iter().flat_map(|streak| &streak.failures);
+    let mut failures: Vec<Failure> = failures.copied().collect();
+    failures.sort_by_key(|failure| failure.sent);
+    streaks
+        .iter()
+        .any(|streak| streak.recovery.is_none() || streak.persists())
+        || code == SASL_AUTHENTICATION_FAILED && persist(&failures, false)
+}
+
+fn report(
+    traffic: &Traffic<'_>,
+    libraries: &Libraries,
+    handshakes: &HashMap<u32, Exchange>,
+    client: String,
+    code: i16,
+    streaks: &[Streak<'_>],
+) -> Incident {
+    let mut incident = incident(traffic, IncidentKind::AuthFailures, client, streaks);
+    let connections = incident.evidence.iter().filter_map(|seen| seen.connection);
+    incident.explained_connections = connections.collect();
+    let failures = streaks.iter().flat_map(|streak| &streak.failures);
+    let connections: BTreeSet<u32> = (failures.filter(|failure| failure.code == code))
+        .filter_map(|failure| Some(failure.exchange(traffic)?.connection))
+        .collect();
+    let handshake = connections.iter().find_map(|n| handshakes.get(n));
+    let request = handshake.and_then(|handshake| traffic.request(handshake));
+    let mechanism = match request
+        .as_ref()
+        .and_then(|request| request.text("Mechanism"))
+    {
+        Some(mechanism) => format!("SASL {mechanism}"),
+        None => "SASL".to_owned(),
+    };
+    let n_failed = incident.evidence.len();
+    let (attempts, brokers) = (count(n_failed, "time"), list(&incident.scope.brokers));
+    if code == UNSUPPORTED_SASL_MECHANISM {
+        let response = handshake.and_then(|handshake| traffic.response(handshake));
+        let enabled = list(
+            response
+                .iter()
+                .flat_map(|response| response.texts("Mechanisms")),
+        );
+        incident.summary = format!("{brokers} rejected the mechanism {mechanism} {attempts}");
+        if !enabled.is_empty() {
+            incident.summary += &format!("; the listener offers {enabled}");
+        }
+        incident.advice = "set sasl.mechanism to one that the listener offers, or add it to the \
+                           broker's sasl.enabled.mechanisms"
+            .to_owned();
+    } else {
+        let message = quoted(streaks.iter().find_map(|streak| streak.message.as_deref()));
+        incident.summary =
+            format!("{mechanism} authentication failed {attempts} at {brokers}{message}");
+        let is_librdkafka = |&n: &u32| libraries.of(traffic, n) == Some(Library::Librdkafka);
+        let settings = match connections.iter().any(is_librdkafka) {
+            true if mechanism.contains("OAUTHBEARER") => "the sasl.oauthbearer settings",
+            true if mechanism.contains("GSSAPI") => "the sasl.kerberos settings",
+            true => "sasl.username and sasl.password",
+            false => "sasl.jaas.config",
+        };
+        incident.advice = format!(
+            "correct the credentials in {settings}, and check that the broker has them for this \
+             mechanism"
+        );
+    }
+    incident.figures = vec![
+        ("error_code", code.into()),
+        ("failed_requests", n_failed as i64),
+    ];
+    incident
+}

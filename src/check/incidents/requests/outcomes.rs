@@ -1,0 +1,168 @@
+//! Reads the result for each topic, partition or other resource from an exchange.
+
+use super::{codes::NONE, wording::api_name};
+use crate::{
+    check::incidents::traffic::Traffic,
+    explain::{Cluster, base64},
+    session::Exchange,
+    stats::Fields,
+};
+
+/// What a request addresses.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Target {
+    /// The name of a topic, or for other APIs of a group or transactional id; may be empty.
+    pub(super) name: String,
+    pub(super) partition: Option<i64>,
+}
+
+/// The result for one target.
+pub(super) struct Outcome {
+    pub(super) target: Target,
+    pub(super) code: i16,
+    pub(super) message: Option<String>,
+}
+
+/// The names of the fields that list topics and partitions in a message.
+#[derive(Clone, Copy)]
+pub(super) struct Layout {
+    topics: &'static str,
+    name: &'static str,
+    /// The array and its index field; `None` if the result is per topic.
+    partitions: Option<(&'static str, &'static str)>,
+}
+
+impl Layout {
+    pub(super) const PRODUCE_REQUEST: Layout =
+        Layout::new("TopicData", "Name", Some(("PartitionData", "Index")));
+    pub(super) const FETCH_REQUEST: Layout =
+        Layout::new("Topics", "Topic", Some(("Partitions", "Partition")));
+
+    const fn new(
+        topics: &'static str,
+        name: &'static str,
+        partitions: Option<(&'static str, &'static str)>,
+    ) -> Layout {
+        Layout {
+            topics,
+            name,
+            partitions,
+        }
+    }
+
+    /// The layout of a response with a result per topic or partition.
+    pub(super) fn of_response(exchange: &Exchange) -> Option<Layout> {
+        let partitions = Some(("Partitions", "PartitionIndex"));
+        Some(match api_name(exchange) {
+            "Produce" => Layout::new("Responses", "Name", Some(("PartitionResponses", "Index"))),
+            "Fetch" | "ShareFetch" => Layout::new("Responses", "Topic", partitions),
+            "ListOffsets" => Layout::new("Topics", "Name", partitions),
+            "Metadata" | "CreateTopics" | "DescribeTopicPartitions" => {
+                Layout::new("Topics", "Name", None)
+            }
+            "DeleteTopics" => Layout::new("Responses", "Name", None),
+            _ => return None,
+        })
+    }
+
+    /// Each target in a message with its fields.
+    pub(super) fn rows<'f>(
+        self,
+        cluster: &Cluster,
+        message: &'f Fields,
+    ) -> Vec<(Target, &'f Fields)> {
+        let mut rows = Vec::new();
+        for topic in message.rows(self.topics) {
+            let name = topic.text(self.name).filter(|name| !name.is_empty());
+            let name = match (name, topic.id("TopicId")) {
+                (Some(name), _) => name.to_owned(),
+                (None, Some(id)) => cluster.topic(id).map_or_else(|| base64(id), str::to_owned),
+                (None, None) => continue,
+            };
+            let target = |partition| Target {
+                name: name.clone(),
+                partition,
+            };
+            match self.partitions {
+                Some((array, index)) => {
+                    rows.extend(topic.rows(array).map(|row| (target(row.int(index)), row)));
+                }
+                None => rows.push((target(None), topic)),
+            }
+        }
+        rows
+    }
+
+    /// The fields of one target in a message.
+    pub(super) fn row<'f>(
+        self,
+        cluster: &Cluster,
+        message: &'f Fields,
+        target: &Target,
+    ) -> Option<&'f Fields> {
+        let mut rows = self.rows(cluster, message).into_iter();
+        rows.find(|(other, _)| other == target).map(|(_, row)| row)
+    }
+}
+
+/// The results in a response. An API without a [`Layout`] has a single one, with the first error
+/// code that `is_failure` selects.
+pub(super) fn outcomes(
+    traffic: &Traffic<'_>,
+    cluster: &Cluster,
+    exchange: &Exchange,
+    is_failure: fn(i16) -> bool,
+) -> Vec<Outcome> {
+    let Some(response) = traffic.response(exchange) else {
+        return Vec::new();
+    };
+    let message = |fields: &Fields| {
+        let message = fields.text("ErrorMessage");
+        message.filter(|text| !text.is_empty()).map(str::to_owned)
+    };
+    let Some(layout) = Layout::of_response(exchange) else {
+        let mut codes = traffic.index.errors(exchange).iter().copied();
+        let code = codes.find(|&code| is_failure(code)).unwrap_or(NONE);
+        return vec![Outcome {
+            target: Target {
+                name: traffic
+                    .request(exchange)
+                    .and_then(owner)
+                    .unwrap_or_default(),
+                partition: None,
+            },
+            code,
+            message: message(&response),
+        }];
+    };
+    let rows = layout.rows(cluster, &response).into_iter();
+    rows.filter_map(|(target, row)| {
+        Some(Outcome {
+            target,
+            code: row.int("ErrorCode")?.try_into().ok()?,
+            message: message(row),
+        })
+    })
+    .collect()
+}
+
+/// The group or transactional id that a request names.
+fn owner(request: Fields) -> Option<String> {
+    let names = [
+        "GroupId",
+        "TransactionalId",
+        "V3AndBelowTransactionalId",
+        "Key",
+    ];
+    let arrays = ["CoordinatorKeys", "GroupIds", "Groups", "GroupsNames"];
+    let name = (names.iter().find_map(|name| request.text(name)))
+        .or_else(|| arrays.iter().find_map(|name| request.texts(name).next()))
+        .or_else(|| request.rows("Groups").find_map(|row| row.text("GroupId")));
+    name.map(str::to_owned)
+}
+
+/// Whether a Fetch or ListOffsets request comes from a broker, which repairs its own errors.
+pub(super) fn is_from_replica(request: &Fields) -> bool {
+    let state = request.inner("ReplicaState").unwrap_or(request);
+    state.int("ReplicaId").is_some_and(|id| id >= 0)
+}
