@@ -4,7 +4,8 @@ use std::collections::HashSet;
 
 use super::{
     Severity,
-    findings::{Findings, Kind, Occurrence},
+    collector::Findings,
+    findings::{Kind, Occurrence},
 };
 use crate::session::{Endpoint, Index, Protocol};
 

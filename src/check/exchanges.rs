@@ -5,8 +5,9 @@ use std::collections::HashMap;
 
 use super::{
     Severity,
+    collector::Findings,
     deadlines::Deadlines,
-    findings::{Findings, Kind, Occurrence, occurrence_at},
+    findings::{Kind, Occurrence, occurrence_at},
 };
 use crate::{
     explain::ErrorCode,
@@ -80,7 +81,7 @@ pub(super) fn check(
                 },
             );
         }
-        if let (Some(slow), Some(latency)) = (slow, exchange.latency())
+        if let (Some(slow), Some(latency)) = (slow, exchange.latency_to_last())
             && latency >= slow
         {
             let occurrence = Occurrence {

@@ -2,7 +2,8 @@
 
 use super::{
     Extent, Severity,
-    findings::{Finding, Findings, Kind, Occurrence},
+    collector::Findings,
+    findings::{Finding, Kind, Occurrence},
 };
 use crate::{
     event::{Code, FieldRef},

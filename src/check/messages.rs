@@ -5,8 +5,9 @@
 
 use super::{
     Severity,
-    findings::{Findings, Kind, Occurrence, occurrence_at},
-    problems::ProblemCollector,
+    collector::Findings,
+    findings::{Kind, Occurrence, occurrence_at},
+    problems::{PathProblem, ProblemCollector},
     tolerated::{self, Tolerated},
 };
 use crate::{
@@ -53,6 +54,8 @@ pub(super) fn check(
             session.decode_into(catalogue, &exchange, direction, &mut problems);
             let is_accepted = direction == Direction::Request
                 && tolerated.accepts(index, &exchange, &problems.list);
+            let has_defect = !is_accepted && move_cause_to_front(&mut problems.list);
+            let mut described = Vec::with_capacity(problems.list.len());
             for problem in problems.list {
                 let (severity, kind) = match is_accepted {
                     true => (Severity::Note, Kind::Irregular),
@@ -74,16 +77,42 @@ pub(super) fn check(
                 {
                     detail = format!("{detail}; {how}");
                 }
-                if is_new && kind == Kind::Malformed && n_diagnoses < MAX_DIAGNOSES {
+                let is_cause = has_defect && described.is_empty();
+                if is_new && is_cause && kind == Kind::Malformed && n_diagnoses < MAX_DIAGNOSES {
                     n_diagnoses += 1;
                     if let Some(repair) = diagnosis(session, &exchange, direction) {
                         detail = format!("{detail}; {repair}");
                     }
                 }
+                described.push(((severity, kind, subject, ""), occurrence, detail));
+            }
+            let mut described = described.into_iter();
+            if has_defect && let Some(cause) = described.next() {
+                findings.add_defect(direction == Direction::Request, cause, &mut described);
+            }
+            for ((severity, kind, subject, _), occurrence, detail) in described {
                 findings.add(severity, kind, subject, occurrence, || detail);
             }
         }
     }
+}
+
+/// Puts first the error from which the other problems follow; `false` if there is no error.
+///
+/// A wrong size or checksum shows that bytes are missing or changed, which explains the rest.
+/// Otherwise decoding went wrong at the first error.
+fn move_cause_to_front(problems: &mut [PathProblem]) -> bool {
+    let errors = problems.iter().enumerate();
+    let errors = errors.filter(|(_, problem)| problem.severity == Severity::Error);
+    let cause = errors.min_by_key(|(_, problem)| match problem.code {
+        Code::FrameSize => 0,
+        Code::Checksum => 1,
+        _ => 2,
+    });
+    let through_cause = cause.map(|(at, _)| ..=at);
+    (through_cause.and_then(|range| problems.get_mut(range)))
+        .map(|problems| problems.rotate_right(1))
+        .is_some()
 }
 
 /// Names a message, as in `Fetch 12 response`.

@@ -6,6 +6,7 @@
 //! the findings and decides which severity is a failure.
 
 mod client;
+mod collector;
 mod compat;
 mod connections;
 mod deadlines;
@@ -28,7 +29,7 @@ pub use compat::*;
 pub use findings::{Extent, Finding, Kind, Occurrence};
 pub(crate) use incidents::{Incident, Scope};
 pub(crate) use index_file::check_index_file;
-pub(crate) use report::Entry;
+pub(crate) use report::{Entry, Root};
 pub(crate) use segment::check_logs;
 pub use segment::check_segment;
 
@@ -44,7 +45,7 @@ use crate::{
 pub struct Options {
     /// How many occurrences of each finding are kept.
     pub extent: Extent,
-    /// Latency in nanoseconds at which a response is reported as slow; `None` disables the check.
+    /// Nanoseconds until its last byte at which a response is reported as slow; `None` disables the check.
     pub slow: Option<i64>,
 }
 
@@ -56,12 +57,12 @@ pub fn check(
     keep: ExchangeFilter<'_>,
     options: Options,
 ) -> Vec<Finding> {
-    let mut findings = findings::Findings::new(options.extent);
+    let mut findings = collector::Findings::new(options.extent);
     collect(session, index, keep, options.slow, &mut findings);
     findings.finish()
 }
 
-/// Like [`check`], but also detects incidents and lists the findings they caused under them.
+/// Like [`check`], but also detects incidents and lists symptoms under their cause.
 pub(crate) fn check_with_incidents(
     session: &Session,
     index: &Index,
@@ -70,12 +71,9 @@ pub(crate) fn check_with_incidents(
 ) -> Vec<Entry> {
     let incidents = incidents::detect(session, index, keep);
     let causes = incidents::Causes::of(&incidents);
-    let mut findings = findings::Findings::with_incidents(
-        options.extent,
-        Box::new(move |occurrence, severity| causes.cause(occurrence, severity)),
-    );
+    let mut findings = collector::Findings::with_causes(options.extent, causes);
     collect(session, index, keep, options.slow, &mut findings);
-    report::merge(incidents, findings.finish_with_incidents())
+    report::merge(incidents, findings.finish_with_causes())
 }
 
 fn collect(
@@ -83,12 +81,12 @@ fn collect(
     index: &Index,
     keep: ExchangeFilter<'_>,
     slow: Option<i64>,
-    findings: &mut findings::Findings,
+    findings: &mut collector::Findings,
 ) {
+    messages::check(session, index, keep, findings);
     notes::check(index, keep, findings);
     connections::check(index, findings);
     proxied::check(index, findings);
-    messages::check(session, index, keep, findings);
     exchanges::check(session, index, keep, slow, findings);
     removed_versions::check(session, index, keep, findings);
 }

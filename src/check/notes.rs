@@ -5,7 +5,8 @@ use std::{borrow::Cow, collections::HashSet};
 
 use super::{
     Severity,
-    findings::{Findings, Kind, Occurrence},
+    collector::Findings,
+    findings::{Kind, Occurrence},
 };
 use crate::{
     session::{CaptureWarning, GapCause, Index, Note, Subject},

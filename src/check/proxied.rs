@@ -2,7 +2,8 @@
 
 use super::{
     Severity,
-    findings::{Findings, Kind, Occurrence},
+    collector::Findings,
+    findings::{Kind, Occurrence},
 };
 use crate::session::{Index, ProxyHeader};
 

@@ -8,7 +8,8 @@ use std::collections::{BTreeMap, HashMap};
 use super::{
     Severity,
     client::{Client, ClientUsage, RemovedVersions},
-    findings::{Findings, Kind, Occurrence, occurrence_at},
+    collector::Findings,
+    findings::{Kind, Occurrence, occurrence_at},
 };
 use crate::{
     schema::{ApiKey, Catalogue, Direction},

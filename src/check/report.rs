@@ -1,87 +1,116 @@
 //! The outcome of checking a capture: incidents and findings in one list, by descending impact.
 
-use std::cmp::Reverse;
+use std::{cmp::Reverse, collections::BTreeMap};
 
 use super::{
     Severity,
+    collector::{Cause, by_impact},
     findings::{Finding, Occurrence},
     incidents::Incident,
 };
 
-/// An incident, or a finding that no incident accounts for.
+/// A cause with its symptoms.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) enum Entry {
-    Incident {
-        incident: Box<Incident>,
-        /// The error responses, unanswered requests and so on that it caused.
-        findings: Vec<Finding>,
-    },
+pub(crate) struct Entry {
+    pub(crate) root: Root,
+    /// The error responses, unanswered requests and so on that follow from it.
+    pub(crate) findings: Vec<Finding>,
+}
+
+/// An incident, or a finding that nothing else accounts for.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum Root {
+    Incident(Box<Incident>),
     Finding(Finding),
+}
+
+impl From<Finding> for Entry {
+    fn from(finding: Finding) -> Entry {
+        Entry {
+            root: Root::Finding(finding),
+            findings: Vec::new(),
+        }
+    }
 }
 
 impl Entry {
     pub(crate) fn severity(&self) -> Severity {
-        match self {
-            Entry::Incident { incident, .. } => incident.kind.severity(),
-            Entry::Finding(finding) => finding.severity,
+        match &self.root {
+            Root::Incident(incident) => incident.kind.severity(),
+            Root::Finding(finding) => finding.severity,
         }
     }
 
     /// The name of its kind.
     pub(crate) fn kind(&self) -> &'static str {
-        match self {
-            Entry::Incident { incident, .. } => incident.kind.name(),
-            Entry::Finding(finding) => finding.kind.name(),
+        match &self.root {
+            Root::Incident(incident) => incident.kind.name(),
+            Root::Finding(finding) => finding.kind.name(),
         }
     }
 
     pub(crate) fn subject(&self) -> &str {
-        match self {
-            Entry::Incident { incident, .. } => &incident.subject,
-            Entry::Finding(finding) => &finding.subject,
+        match &self.root {
+            Root::Incident(incident) => &incident.subject,
+            Root::Finding(finding) => &finding.subject,
         }
     }
 
     pub(crate) fn summary(&self) -> &str {
-        match self {
-            Entry::Incident { incident, .. } => &incident.summary,
-            Entry::Finding(finding) => &finding.detail,
+        match &self.root {
+            Root::Incident(incident) => &incident.summary,
+            Root::Finding(finding) => &finding.detail,
         }
     }
 
     /// The number of occurrences, which can exceed those that were kept.
     pub(crate) fn count(&self) -> u64 {
-        match self {
-            Entry::Incident { incident, .. } => incident.evidence.len() as u64,
-            Entry::Finding(finding) => finding.count,
+        match &self.root {
+            Root::Incident(incident) => incident.evidence.len() as u64,
+            Root::Finding(finding) => finding.count,
         }
     }
 
     pub(crate) fn occurrences(&self) -> &[Occurrence] {
-        match self {
-            Entry::Incident { incident, .. } => &incident.evidence,
-            Entry::Finding(finding) => &finding.occurrences,
+        match &self.root {
+            Root::Incident(incident) => &incident.evidence,
+            Root::Finding(finding) => &finding.occurrences,
         }
     }
 }
 
-/// Merges two sorted lists. Each finding comes with the index of the incident that caused it.
-/// Within a severity, incidents come first.
+/// Puts each finding under its cause. Within a severity, incidents come first.
 pub(super) fn merge(
     incidents: Vec<Incident>,
-    findings: Vec<(Finding, Option<usize>)>,
+    findings: Vec<(Finding, Option<Cause>)>,
 ) -> Vec<Entry> {
     let mut entries: Vec<Entry> = (incidents.into_iter())
-        .map(|incident| Entry::Incident {
-            incident: Box::new(incident),
+        .map(|incident| Entry {
+            root: Root::Incident(Box::new(incident)),
             findings: Vec::new(),
         })
         .collect();
-    for (finding, cause) in findings {
-        match cause.and_then(|at| entries.get_mut(at)) {
-            Some(Entry::Incident { findings, .. }) => findings.push(finding),
-            _ => entries.push(Entry::Finding(finding)),
+    let mut roots: BTreeMap<usize, (Finding, Vec<Finding>)> = BTreeMap::new();
+    for (at, (finding, cause)) in findings.into_iter().enumerate() {
+        let symptoms = cause.and_then(|cause| match cause {
+            Cause::Incident(at) => entries.get_mut(at).map(|entry| &mut entry.findings),
+            Cause::Finding(at) => roots.get_mut(&at).map(|(_, symptoms)| symptoms),
+        });
+        match symptoms {
+            Some(symptoms) => symptoms.push(finding),
+            None => {
+                roots.insert(at, (finding, Vec::new()));
+            }
         }
+    }
+    let mut roots: Vec<_> = roots.into_values().collect();
+    roots.sort_by(|(a, _), (b, _)| by_impact(a, b));
+    entries.extend(roots.into_iter().map(|(finding, findings)| Entry {
+        root: Root::Finding(finding),
+        findings,
+    }));
+    for entry in &mut entries {
+        entry.findings.sort_by(by_impact);
     }
     entries.sort_by_key(|entry| Reverse(entry.severity()));
     entries

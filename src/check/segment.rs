@@ -4,7 +4,8 @@ use std::{mem, ptr};
 
 use super::{
     Extent, Severity,
-    findings::{Finding, Findings, Kind, Occurrence},
+    collector::Findings,
+    findings::{Finding, Kind, Occurrence},
     problems::ProblemCollector,
 };
 use crate::{

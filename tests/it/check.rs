@@ -2,6 +2,7 @@
 
 mod healthy;
 mod incidents_requests;
+mod symptoms;
 
 use kafscope::schema::Direction;
 use serde_json::{Value as Json, json};

@@ -188,7 +188,7 @@ pub(in crate::cli) struct CheckArgs {
     #[command(flatten)]
     pub filter: FilterArg,
 
-    /// Report responses that took at least this many milliseconds
+    /// Report responses that took at least this many milliseconds to arrive in full
     #[arg(long, value_name = "MS", value_parser = parse_milliseconds)]
     pub slow: Option<f64>,
 

@@ -125,7 +125,7 @@ pub(super) enum Command {
     Records(RecordsArgs),
     /// Count exchanges by API, client, topic and more, or trace groups and transactions
     Stats(StatsArgs),
-    /// Report problems in a capture; exits with status 1 if any are found
+    /// Name the incidents and defects in a capture; exits with status 1 on a warning or error
     Check(CheckArgs),
     /// Decode pasted hex or raw bytes
     Decode(DecodeArgs),

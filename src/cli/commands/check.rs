@@ -96,7 +96,7 @@ fn print_file_findings(
     checked: &str,
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
-    let entries: Vec<Entry> = findings.into_iter().map(Entry::Finding).collect();
+    let entries: Vec<Entry> = findings.into_iter().map(Entry::from).collect();
     print_entries(args, &entries, output)?;
     if !args.json {
         output.line(format_args!("{} in {checked}", summary(&entries)))?;

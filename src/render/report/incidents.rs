@@ -8,12 +8,12 @@ use super::findings::{
     finding_json, findings_text, locations, occurrence_text, occurrences_json, severity_counts,
 };
 use crate::{
-    check::{Entry, Extent, Finding, Incident, Scope, Severity},
+    check::{Entry, Extent, Incident, Kind, Root, Scope, Severity},
     model::{escape_str, escape_unquoted, timestamp},
     render::text::{Palette, time_of_day, wrap},
 };
 
-/// The pieces of evidence listed for an incident when all of them follow on their own lines.
+/// The exchanges or connections that a line of text lists.
 const LISTED_EVIDENCE: usize = 5;
 
 /// Writes the entries. Incidents are wrapped to `width`, if there is one.
@@ -25,30 +25,32 @@ pub(crate) fn entries_text(
     width: Option<usize>,
 ) -> fmt::Result {
     for entry in entries {
-        let (incident, findings) = match entry {
-            Entry::Incident { incident, findings } => (incident, findings),
-            Entry::Finding(finding) => {
-                findings_text(out, std::slice::from_ref(finding), palette, extent)?;
-                continue;
+        let mut incidents = Vec::new();
+        match &entry.root {
+            Root::Incident(incident) => {
+                let (name, style) = (entry.severity().name(), palette.severity(entry.severity()));
+                let headline = format!("[{}] {}", entry.kind(), headline(incident));
+                let label = format!("{style}{name}{style:#} ");
+                paragraph(out, &label, name.len() + 1, &headline, width)?;
+                incidents.extend(std::iter::once(&**incident).chain(&incident.symptoms));
             }
-        };
-        let (severity, style) = (entry.severity().name(), palette.severity(entry.severity()));
-        let headline = format!("[{}] {}", entry.kind(), headline(incident));
-        let label = format!("{style}{severity}{style:#} ");
-        paragraph(out, &label, severity.len() + 1, &headline, width)?;
+            Root::Finding(finding) => {
+                findings_text(out, std::slice::from_ref(finding), palette, extent)?;
+            }
+        }
         let dim = palette.dim();
-        for (name, text) in incident_details(incident, findings, extent) {
+        for (name, text) in entry_details(entry) {
             let label = format!("  {dim}{:<9}{dim:#} ", format!("{name}:"));
             paragraph(out, &label, 12, &text, width)?;
         }
         if extent == Extent::All {
-            for incident in std::iter::once(&**incident).chain(&incident.symptoms) {
+            for incident in incidents {
                 for seen in &incident.evidence {
                     let text = occurrence_text(&incident.subject, "", seen);
                     writeln!(out, "  [{}] {text}", incident.kind.name())?;
                 }
             }
-            for finding in findings {
+            for finding in &entry.findings {
                 for seen in &finding.occurrences {
                     let text = occurrence_text(&finding.subject, &finding.detail, seen);
                     writeln!(out, "  [{}] {text}", finding.kind.name())?;
@@ -80,45 +82,45 @@ fn headline(incident: &Incident) -> String {
     format!("{subject}: {}", escape_unquoted(&incident.summary))
 }
 
-/// The labelled, escaped lines under an incident's headline. `findings` are those it caused.
-pub(crate) fn incident_details(
-    incident: &Incident,
-    findings: &[Finding],
-    extent: Extent,
-) -> Vec<(&'static str, String)> {
+/// The labelled, escaped lines under an entry's headline.
+pub(crate) fn entry_details(entry: &Entry) -> Vec<(&'static str, String)> {
+    let findings = entry.findings.iter().map(|finding| {
+        let (kind, subject) = (finding.kind.name(), escape_str(&finding.subject));
+        let all = finding.occurrences.as_slice();
+        let locations = locations(all.get(..LISTED_EVIDENCE).unwrap_or(all), finding.count);
+        // The description of an error code is long and adds nothing to its cause.
+        let text = match finding.kind {
+            Kind::ErrorResponse => format!("[{kind}] {subject}{locations}"),
+            _ => format!(
+                "[{kind}] {subject}: {}{locations}",
+                escape_unquoted(&finding.detail)
+            ),
+        };
+        ("symptom", text)
+    });
+    let Root::Incident(incident) = &entry.root else {
+        return findings.collect();
+    };
     let mut details = Vec::new();
-    match incident.period() {
-        Some((start, end)) if start == end => details.push(("when", time_of_day(start))),
-        Some((start, end)) => {
-            let period = format!("{} to {}", time_of_day(start), time_of_day(end));
-            details.push(("when", period));
-        }
-        None => {}
-    }
-    details.push(("evidence", evidence_text(incident, extent)));
+    details.extend(incident.period().map(|(start, end)| match start == end {
+        true => ("when", time_of_day(start)),
+        false => (
+            "when",
+            format!("{} to {}", time_of_day(start), time_of_day(end)),
+        ),
+    }));
+    details.push(("evidence", evidence_text(incident)));
     for symptom in &incident.symptoms {
         let text = format!("[{}] {}", symptom.kind.name(), headline(symptom));
         details.push(("symptom", text));
     }
-    for finding in findings {
-        let (kind, subject) = (finding.kind.name(), escape_str(&finding.subject));
-        let listed = finding.occurrences.iter().take(listed(extent));
-        let locations = locations(&listed.cloned().collect::<Vec<_>>(), finding.count);
-        details.push(("symptom", format!("[{kind}] {subject}{locations}")));
-    }
+    details.extend(findings);
     details.push(("fix", escape_unquoted(&incident.advice).to_string()));
     details
 }
 
-fn listed(extent: Extent) -> usize {
-    match extent {
-        Extent::First(limit) => limit,
-        Extent::All => LISTED_EVIDENCE,
-    }
-}
-
 /// Lists the first exchanges or else connections, e.g. `exchanges 7, 9 and 40 more`.
-fn evidence_text(incident: &Incident, extent: Extent) -> String {
+fn evidence_text(incident: &Incident) -> String {
     let evidence = incident.evidence.iter();
     let exchanges: Vec<u32> = evidence.clone().filter_map(|seen| seen.n).collect();
     let connections = evidence.filter(|seen| seen.n.is_none());
@@ -126,7 +128,7 @@ fn evidence_text(incident: &Incident, extent: Extent) -> String {
     let lists = [("exchange", exchanges), ("connection", connections)];
     let texts = lists.into_iter().filter_map(|(noun, mut numbers)| {
         numbers.dedup();
-        let first = numbers.iter().take(listed(extent));
+        let first = numbers.iter().take(LISTED_EVIDENCE);
         let first: Vec<String> = first.map(u32::to_string).collect();
         match (numbers.len(), numbers.len() - first.len()) {
             (0, _) => None,
@@ -143,15 +145,14 @@ pub(crate) fn entries_summary(entries: &[Entry]) -> String {
     severity_counts(entries.iter().map(Entry::severity))
 }
 
-/// The JSON lines of an entry (see docs/JSON.md). The findings that an incident caused follow it
+/// The JSON lines of an entry (see docs/JSON.md). The findings that it caused follow it
 /// as notes, so that a program that looks for their kinds still sees them.
 pub(crate) fn entry_json(entry: &Entry, extent: Extent) -> Vec<Json> {
-    let (incident, findings) = match entry {
-        Entry::Incident { incident, findings } => (incident, findings),
-        Entry::Finding(finding) => return finding_json(finding, extent),
+    let mut lines = match &entry.root {
+        Root::Incident(incident) => vec![incident_json(incident, extent)],
+        Root::Finding(finding) => finding_json(finding, extent),
     };
-    let mut lines = vec![incident_json(incident, extent)];
-    for mut line in findings.iter().flat_map(|seen| finding_json(seen, extent)) {
+    for mut line in (entry.findings.iter()).flat_map(|finding| finding_json(finding, extent)) {
         if let Some(members) = line.as_object_mut() {
             members.insert("severity".to_owned(), Severity::Note.name().into());
             members.insert("cause".to_owned(), entry.kind().into());

@@ -9,7 +9,7 @@ pub use comparison::{
     changes_text, differences_text, encoding_changes, encoding_text, facts_text, side_by_side_text,
 };
 pub use findings::{finding_json, findings_summary, findings_text};
-pub(crate) use incidents::{entries_summary, entries_text, entry_json};
+pub(crate) use incidents::{entries_summary, entries_text, entry_details, entry_json};
 pub(crate) use stats::partitions_text;
 pub use stats::{
     Glyphs, LineWidth, RowLimit, StatsLine, encrypted_json, encrypted_text, group_json, group_text,
