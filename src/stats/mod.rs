@@ -7,6 +7,7 @@
 //! Invariant: every exchange that the filter selects is in the total and counts at most once per
 //! row.
 
+mod activity;
 mod attribution;
 mod compat;
 mod encrypted;
@@ -24,6 +25,7 @@ mod time_buckets;
 mod transactions;
 mod usable;
 
+pub(crate) use activity::{Activity, Interval, Measure, activity};
 pub(crate) use attribution::Attribution;
 pub use compat::*;
 pub use encrypted::{Encrypted, encrypted};

@@ -482,7 +482,7 @@ fn message_limit_is_reported_and_can_be_lifted() {
         "messages of 21 more exchanges omitted; use --messages all to export all of them";
     assert_eq!(run.stderr, format!("kafscope: {expected}\n"));
     assert!(run.stdout.contains(expected));
-    let rows = run.stdout.matches("<tr><td>").count();
+    let rows = run.stdout.matches("<tr id=\"row").count();
     assert_eq!(rows, 24, "the list should include every exchange");
     let (run, n) = page(&["--messages", "all"]);
     assert_eq!((n, run.stderr.as_str()), (24, ""));

@@ -36,6 +36,7 @@ mod fuzz;
 mod groups;
 mod html_checker;
 mod html_chromium;
+mod html_overview;
 mod id_resolution;
 mod identification;
 mod imperfect_captures;

@@ -135,7 +135,7 @@ pub fn exchange_title(index: &Index, exchange: &Exchange) -> String {
     let row = ExchangeRow::new(index, exchange);
     let (api, version) = (row.text(F::Api), row.text(F::Version));
     match exchange.kind {
-        Kind::Api if !version.is_empty() => format!("{api} {version}"),
+        Kind::Api if !version.is_empty() => format!("{api} v{version}"),
         _ => api.to_owned(),
     }
 }

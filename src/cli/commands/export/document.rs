@@ -6,7 +6,7 @@ use crate::{
     cli::args::ExportFormat,
     render::{
         Fact, MessageSection,
-        html::{self, page},
+        html::{self, ListRow, page},
         markdown,
         svg::SvgImage,
     },
@@ -18,14 +18,6 @@ pub(super) enum Document {
     Markdown,
     /// Buffered until the document is closed.
     Svg(SvgImage),
-}
-
-/// A row of the exchange list.
-pub(super) struct ListRow {
-    pub(super) n: usize,
-    /// Whether the document includes the exchange's messages.
-    pub(super) has_messages: bool,
-    pub(super) cells: Vec<String>,
 }
 
 impl Document {
@@ -61,11 +53,7 @@ impl Document {
         rows: &mut dyn Iterator<Item = ListRow>,
     ) -> fmt::Result {
         match self {
-            Document::Html => html::exchange_list(
-                out,
-                heads,
-                &mut rows.map(|row| (row.n, row.has_messages, row.cells)),
-            ),
+            Document::Html => html::exchange_table(out, heads, rows),
             Document::Markdown => {
                 markdown::exchange_list(out, heads, &mut rows.map(|row| row.cells))
             }

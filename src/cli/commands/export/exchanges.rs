@@ -1,12 +1,13 @@
 //! Exports the exchanges of a capture as a document, JSON lines or a table.
 
-use std::{collections::HashSet, io::Write, ops::RangeInclusive, path::PathBuf};
+use std::{io::Write, ops::RangeInclusive, path::PathBuf};
 
 use anyhow::Context;
 
 use super::{
     char_count::CharCount,
-    document::{Document, ListRow},
+    contents::{self, Contents},
+    document::Document,
     omitted_note, parquet, pcap, print_redaction, source_name,
     target::Target,
 };
@@ -26,7 +27,7 @@ use crate::{
     redact::RedactionReport,
     render::{
         ColumnCells, ColumnCsv, ColumnLine, ExchangeJson, Fact, MessageSection, ParquetColumns,
-        exchange_facts, exchange_title, message_facts, provenance, write_json,
+        exchange_facts, exchange_title, html::ListRow, message_facts, provenance, write_json,
     },
     schema::{Catalogue, Direction},
     session::{DecodedMessage, Exchange, Index, Session},
@@ -216,7 +217,6 @@ impl SelectedExchanges<'_> {
     ) -> anyhow::Result<()> {
         let index = self.session.index();
         let n_written = self.args.message_limit(format).min(self.numbers.len());
-        let included = self.numbers.get(..n_written).unwrap_or_default();
         let mut written = CharCount::default();
         let mut target = self.args.target(output)?;
         output::stream(&mut target, |out| {
@@ -240,8 +240,26 @@ impl SelectedExchanges<'_> {
                         len => format!("{len} exchanges"),
                     };
                     document.open(out, &title, &self.facts(name, &index))?;
-                    self.list(&mut document, out, &index, included)?;
-                    for exchange in included.iter().filter_map(|&n| index.exchange(n)) {
+                    let overview = (format == ExportFormat::Html)
+                        .then(|| contents::overview(self.session, &index, numbers));
+                    let max_rows = match self.args.wide {
+                        true => usize::MAX,
+                        false => MAX_LISTED_ROWS,
+                    };
+                    // `--messages N` asks for the first N.
+                    let prefers_evidence = self.args.messages.is_none();
+                    let contents = Contents::new(
+                        numbers,
+                        overview.as_ref(),
+                        max_rows,
+                        n_written,
+                        prefers_evidence,
+                    );
+                    if let Some(overview) = &overview {
+                        overview.write(out, &|n| contents.anchor(n as usize))?;
+                    }
+                    self.list(&mut document, out, &index, &contents)?;
+                    for exchange in contents.included.iter().filter_map(|&n| index.exchange(n)) {
                         let title = exchange_title(&index, &exchange);
                         let facts = exchange_facts(&index, &exchange);
                         document.exchange_start(out, exchange.n as usize, &title, &facts)?;
@@ -275,6 +293,9 @@ impl SelectedExchanges<'_> {
                 format!("{} of {}", self.numbers.len(), index.len()),
             ),
         ];
+        let exchanges = self.numbers.iter().filter_map(|&n| index.exchange(n));
+        let n_failed = exchanges.filter(|it| !index.errors(it).is_empty()).count();
+        facts.extend((n_failed > 0).then(|| Fact::new("With errors", n_failed)));
         // A filter may quote a record key or value.
         let filter = self
             .args
@@ -287,32 +308,27 @@ impl SelectedExchanges<'_> {
         facts
     }
 
-    /// Adds the exchange list. The rows in `included` link to their messages.
+    /// Adds the exchange list.
     fn list(
         &self,
         document: &mut Document,
         out: &mut dyn std::fmt::Write,
         index: &Index,
-        included: &[usize],
+        contents: &Contents,
     ) -> std::fmt::Result {
-        let max_rows = match self.args.wide {
-            true => usize::MAX,
-            false => MAX_LISTED_ROWS,
-        };
-        let has_messages: HashSet<usize> = included.iter().copied().collect();
         let cells = ColumnCells::new(self.columns.clone());
         let heads = cells.headings();
-        let listed = self.numbers.iter().take(max_rows);
-        let mut rows = listed.filter_map(|&n| {
+        let mut rows = contents.listed.iter().filter_map(|&n| {
             let exchange = index.exchange(n)?;
             Some(ListRow {
                 n,
-                has_messages: has_messages.contains(&n),
+                has_messages: contents.includes(n),
+                has_error: !index.errors(&exchange).is_empty(),
                 cells: cells.cells(self.session, index, &exchange),
             })
         });
         document.list(out, &heads, &mut rows)?;
-        match self.numbers.len().saturating_sub(max_rows) {
+        match self.numbers.len() - contents.listed.len() {
             0 => Ok(()),
             more => document.paragraph(
                 out,

@@ -3,6 +3,7 @@
 
 mod batches;
 mod char_count;
+mod contents;
 mod document;
 mod exchanges;
 mod parquet;

@@ -13,6 +13,7 @@ mod exchanges;
 mod facts;
 mod grid;
 mod message;
+mod overview;
 pub mod page;
 mod problems;
 mod tree;
@@ -20,9 +21,11 @@ mod wire;
 
 pub use code::code;
 pub use compat::*;
+pub(crate) use exchanges::{ListRow, exchange_table, row_anchor};
 pub use exchanges::{exchange_list, exchange_open};
 pub use facts::{facts, note};
 pub use message::message;
+pub(crate) use overview::Overview;
 pub use wire::wire;
 
 use std::fmt;
