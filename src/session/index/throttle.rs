@@ -36,6 +36,14 @@ impl Index {
         (is_valid && has_throttle_field(response_plan(exchange)?)).then_some(0)
     }
 
+    /// The exchanges whose response has a non-zero throttle time, in order.
+    pub(crate) fn throttled_exchanges(&self) -> impl Iterator<Item = Exchange> {
+        let mut rows: Vec<u32> = self.throttles.0.keys().copied().collect();
+        rows.sort_unstable();
+        rows.into_iter()
+            .filter_map(|idx| self.exchange(idx as usize + 1))
+    }
+
     /// The latency to the first response byte minus the time for which the broker delayed the
     /// response to enforce a quota, in nanoseconds.
     ///

@@ -256,7 +256,7 @@ fn a_failed_login_is_final_unless_a_later_one_succeeds() {
         }
         traffic
     };
-    let text = "SASL SCRAM-SHA-256 authentication failed 1 time";
+    let text = "SASL SCRAM-SHA-256 authentication failed once";
     only(&logins(&[&[0, 0, 58]]), "auth-failures", text);
     only(
         &logins(&[&[33]]),
@@ -264,6 +264,28 @@ fn a_failed_login_is_final_unless_a_later_one_succeeds() {
         "the listener offers PLAIN",
     );
     assert_none(&logins(&[&[33], &[0, 0]]));
+}
+
+#[test]
+fn a_raw_token_is_rejected_by_closing_the_connection() {
+    let closed_by = |side| {
+        let mut traffic = Traffic::new();
+        let (request, response) = (
+            json!({"Mechanism": "PLAIN"}),
+            json!({"Mechanisms": ["PLAIN"]}),
+        );
+        traffic.exchange(1, "app", ("SaslHandshake", 0), &request, &response);
+        traffic.send(1, Direction::Request, b"\0\0\0\x0b\0user\0wrong");
+        traffic.close(1, side, SegmentKind::Fin);
+        traffic
+    };
+    let incident = only(
+        &closed_by(Direction::Response),
+        "auth-failures",
+        "closed the connection",
+    );
+    assert_eq!(incident["client_ids"], json!(["app"]));
+    assert_none(&closed_by(Direction::Request));
 }
 
 #[test]

@@ -5,17 +5,13 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use super::{
     codes::{SASL_AUTHENTICATION_FAILED, UNSUPPORTED_SASL_MECHANISM},
     libraries::{Libraries, Library},
+    outcomes::Target,
     streaks::{Failure, Streak, incident, persist, streaks},
-    wording::{api_name, clients, quoted},
+    wording::{api_name, clients, quoted, times},
 };
 use crate::{
-    check::incidents::{
-        incident::Incident,
-        kind::IncidentKind,
-        phrases::{count, list},
-        traffic::Traffic,
-    },
-    session::Exchange,
+    check::incidents::{incident::Incident, kind::IncidentKind, phrases::list, traffic::Traffic},
+    session::{Exchange, Kind, Status},
 };
 
 /// Reports one incident per client id and error.
@@ -39,6 +35,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         |step: &Exchange| api_name(step) == "SaslHandshake" && matches!(step.api, Some((_, 1..)));
     last_steps.retain(|step| !is_start(step) || !traffic.index.errors(step).is_empty());
     last_steps.sort_by_key(|step| (step.time(), step.n));
+    let rejected_tokens = take_rejected_tokens(traffic, &mut last_steps);
     let is_failure = |code| {
         matches!(
             code,
@@ -46,7 +43,10 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         )
     };
     let mut by_client: BTreeMap<(String, i16), Vec<Streak<'_>>> = BTreeMap::new();
-    for streak in streaks(traffic, last_steps, is_failure) {
+    for streak in streaks(traffic, last_steps, is_failure)
+        .into_iter()
+        .chain(rejected_tokens)
+    {
         let code = streak.failures.last().map_or(0, |last| last.code);
         by_client
             .entry((clients([streak.client]), code))
@@ -62,6 +62,63 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
             report(traffic, &libraries, &handshakes, client, code, &streaks)
         })
         .collect()
+}
+
+/// Finds the failed logins after SaslHandshake version 0, and removes their handshakes from
+/// `last_steps`. Raw tokens have no error code: the broker closes the connection instead.
+fn take_rejected_tokens<'a>(
+    traffic: &Traffic<'a>,
+    last_steps: &mut Vec<Exchange>,
+) -> Vec<Streak<'a>> {
+    if !last_steps
+        .iter()
+        .any(|step| api_name(step) == "SaslHandshake")
+    {
+        return Vec::new();
+    }
+    let tokens = traffic
+        .index
+        .exchanges()
+        .filter(|exchange| exchange.kind == Kind::SaslToken);
+    let rejected = tokens.filter(|token| {
+        let connection = traffic.index.connection(token.connection);
+        token.status == Status::Unanswered
+            && connection.is_some_and(|seen| seen.is_closed_by_server() && seen.counts.b.lost == 0)
+    });
+    let rejected: HashMap<u32, Exchange> =
+        rejected.map(|token| (token.connection, token)).collect();
+    let handshakes = last_steps.extract_if(.., |step| rejected.contains_key(&step.connection));
+    let handshakes: Vec<Exchange> = handshakes.collect();
+    let logins = last_steps
+        .iter()
+        .filter(|step| step.response.is_some() && traffic.index.errors(step).is_empty());
+    let last_logins: HashMap<_, Exchange> =
+        logins.map(|step| (traffic.client(step), *step)).collect();
+    let streaks = handshakes.iter().filter_map(|handshake| {
+        let (client, token) = (
+            traffic.client(handshake),
+            rejected.get(&handshake.connection)?,
+        );
+        let recovery = last_logins
+            .get(&client)
+            .filter(|login| login.time() > token.time());
+        Some(Streak {
+            client,
+            target: Target {
+                name: String::new(),
+                partition: None,
+            },
+            failures: vec![Failure {
+                n: token.n,
+                code: SASL_AUTHENTICATION_FAILED,
+                sent: token.time(),
+                answered: token.time(),
+            }],
+            message: None,
+            recovery: recovery.copied(),
+        })
+    });
+    streaks.collect()
 }
 
 /// Whether the client never logged in afterwards, or its credentials were rejected again and
@@ -102,7 +159,7 @@ fn report(
         None => "SASL".to_owned(),
     };
     let n_failed = incident.evidence.len();
-    let (attempts, brokers) = (count(n_failed, "time"), list(&incident.scope.brokers));
+    let (attempts, brokers) = (times(n_failed), list(&incident.scope.brokers));
     if code == UNSUPPORTED_SASL_MECHANISM {
         let response = handshake.and_then(|handshake| traffic.response(handshake));
         let enabled = list(
@@ -118,11 +175,15 @@ fn report(
                            broker's sasl.enabled.mechanisms"
             .to_owned();
     } else {
-        let message = quoted(streaks.iter().find_map(|streak| streak.message.as_deref()));
+        let is_raw = handshake.is_some_and(|handshake| matches!(handshake.api, Some((_, 0))));
+        let message = match is_raw {
+            true => "; the broker closed the connection in reply to the token".to_owned(),
+            false => quoted(streaks.iter().find_map(|streak| streak.message.as_deref())),
+        };
         incident.summary =
             format!("{mechanism} authentication failed {attempts} at {brokers}{message}");
-        let is_librdkafka = |&n: &u32| libraries.of(traffic, n) == Some(Library::Librdkafka);
-        let settings = match connections.iter().any(is_librdkafka) {
+        let library = handshake.and_then(|handshake| libraries.of(traffic, handshake));
+        let settings = match library == Some(Library::Librdkafka) {
             true if mechanism.contains("OAUTHBEARER") => "the sasl.oauthbearer settings",
             true if mechanism.contains("GSSAPI") => "the sasl.kerberos settings",
             true => "sasl.username and sasl.password",

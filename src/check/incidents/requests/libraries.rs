@@ -4,6 +4,7 @@ use std::{cell::OnceCell, collections::HashMap};
 
 use crate::{
     check::incidents::traffic::Traffic,
+    session::Exchange,
     stats::{Software, software},
 };
 
@@ -21,10 +22,14 @@ pub(super) enum Library {
 pub(super) struct Libraries(OnceCell<HashMap<u32, Software>>);
 
 impl Libraries {
-    /// `None` unless the connection's ApiVersions request names the software.
-    pub(super) fn of(&self, traffic: &Traffic<'_>, connection: u32) -> Option<Library> {
+    /// `None` unless an ApiVersions request or a default client id tells.
+    pub(super) fn of(&self, traffic: &Traffic<'_>, exchange: &Exchange) -> Option<Library> {
         let read = || software(traffic.session, traffic.index, &|_| true);
-        let name = &*self.0.get_or_init(read).get(&connection)?.name;
+        let name = match self.0.get_or_init(read).get(&exchange.connection) {
+            Some(software) => &*software.name,
+            None => Some(traffic.client(exchange).id)
+                .filter(|id| ["rdkafka", "sarama", "kgo"].contains(id))?,
+        };
         Some(match name {
             "apache-kafka-java" => Library::Java,
             _ if name.contains("rdkafka") || name.starts_with("confluent-kafka") => {

@@ -8,6 +8,7 @@ mod offset_out_of_range;
 mod outcomes;
 mod produce_failures;
 mod producer_fenced;
+mod recent_requests;
 mod streaks;
 mod throttled;
 mod unknown_topic;

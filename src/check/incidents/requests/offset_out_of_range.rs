@@ -7,13 +7,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
     codes::OFFSET_OUT_OF_RANGE,
-    outcomes::{Layout, is_from_replica},
+    recent_requests::{RecentRequests, Request},
     streaks::{Streak, incident, streaks},
-    wording::clients,
+    wording::{clients, times},
 };
-use crate::{
-    check::incidents::{incident::Incident, kind::IncidentKind, phrases::count, traffic::Traffic},
-    stats::Fields,
+use crate::check::incidents::{
+    incident::Incident, kind::IncidentKind, phrases::count, traffic::Traffic,
 };
 
 /// The offset that was rejected and the one that was accepted next, where the capture has them.
@@ -26,10 +25,11 @@ struct Positions {
 /// Reports one incident per topic.
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let mut by_topic: BTreeMap<String, (Vec<Streak<'_>>, Vec<Positions>)> = BTreeMap::new();
+    let mut requests = RecentRequests::default();
     for streak in streaks(traffic, traffic.of_api("Fetch"), |code| {
         code == OFFSET_OUT_OF_RANGE
     }) {
-        if let Some(positions) = judge(traffic, &streak) {
+        if let Some(positions) = judge(traffic, &mut requests, &streak) {
             let topic = by_topic.entry(streak.target.name.clone()).or_default();
             topic.0.push(streak);
             topic.1.push(positions);
@@ -42,20 +42,19 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
 }
 
 /// `None` for a follower, and for a consumer whose retry at the same offset may have succeeded.
-fn judge(traffic: &Traffic<'_>, streak: &Streak<'_>) -> Option<Positions> {
-    let request = traffic.request(&streak.failures.last()?.exchange(traffic)?)?;
-    if is_from_replica(&request) {
+fn judge(
+    traffic: &Traffic<'_>,
+    requests: &mut RecentRequests,
+    streak: &Streak<'_>,
+) -> Option<Positions> {
+    let request = requests.get(traffic, streak.failures.last()?.n)?;
+    if request.is_from_replica() {
         return None;
     }
-    let cluster = traffic.session.cluster();
-    let offset = |request: &Fields| {
-        Layout::FETCH_REQUEST
-            .row(&cluster, request, &streak.target)?
-            .int("FetchOffset")
-    };
+    let offset = |request: &Request| request.partitions.get(&streak.target)?.int("FetchOffset");
     let recovery = streak
         .recovery
-        .and_then(|recovery| traffic.request(&recovery));
+        .and_then(|recovery| requests.get(traffic, recovery.n));
     let rejected = offset(&request);
     // An incremental request omits a partition whose offset has not changed (KIP-227).
     let resumed = recovery
@@ -64,7 +63,7 @@ fn judge(traffic: &Traffic<'_>, streak: &Streak<'_>) -> Option<Positions> {
     let is_final = match streak.recovery {
         Some(_) => resumed.is_some(),
         // A lagging follower sends the consumer to the leader, which may not be captured (KIP-392).
-        None => request.text("RackId").is_none_or(str::is_empty),
+        None => request.fields.text("RackId").is_none_or(str::is_empty),
     };
     (is_final || streak.persists()).then_some(Positions { rejected, resumed })
 }
@@ -120,7 +119,7 @@ fn report(
     incident.summary = format!(
         "{} got OFFSET_OUT_OF_RANGE {} at {place}; {consequence}",
         clients(streaks.iter().map(|streak| streak.client)),
-        count(n_failed, "time"),
+        times(n_failed),
     );
     let advice = match (skipped, rewound) {
         (0, 0) => {

@@ -33,11 +33,6 @@ pub(super) struct Layout {
 }
 
 impl Layout {
-    pub(super) const PRODUCE_REQUEST: Layout =
-        Layout::new("TopicData", "Name", Some(("PartitionData", "Index")));
-    pub(super) const FETCH_REQUEST: Layout =
-        Layout::new("Topics", "Topic", Some(("Partitions", "Partition")));
-
     const fn new(
         topics: &'static str,
         name: &'static str,
@@ -48,6 +43,15 @@ impl Layout {
             name,
             partitions,
         }
+    }
+
+    /// The layout of a Produce or Fetch request.
+    pub(super) fn of_request(exchange: &Exchange) -> Option<Layout> {
+        Some(match api_name(exchange) {
+            "Produce" => Layout::new("TopicData", "Name", Some(("PartitionData", "Index"))),
+            "Fetch" => Layout::new("Topics", "Topic", Some(("Partitions", "Partition"))),
+            _ => return None,
+        })
     }
 
     /// The layout of a response with a result per topic or partition.
@@ -92,17 +96,6 @@ impl Layout {
         }
         rows
     }
-
-    /// The fields of one target in a message.
-    pub(super) fn row<'f>(
-        self,
-        cluster: &Cluster,
-        message: &'f Fields,
-        target: &Target,
-    ) -> Option<&'f Fields> {
-        let mut rows = self.rows(cluster, message).into_iter();
-        rows.find(|(other, _)| other == target).map(|(_, row)| row)
-    }
 }
 
 /// The results in a response. An API without a [`Layout`] has a single one, with the first error
@@ -117,7 +110,11 @@ pub(super) fn outcomes(
         return Vec::new();
     };
     let message = |fields: &Fields| {
-        let message = fields.text("ErrorMessage");
+        // The message of a rejected record is more specific than that of its batch.
+        let of_record = fields
+            .rows("RecordErrors")
+            .find_map(|row| row.text("BatchIndexErrorMessage"));
+        let message = of_record.or(fields.text("ErrorMessage"));
         message.filter(|text| !text.is_empty()).map(str::to_owned)
     };
     let Some(layout) = Layout::of_response(exchange) else {
@@ -159,10 +156,4 @@ fn owner(request: Fields) -> Option<String> {
         .or_else(|| arrays.iter().find_map(|name| request.texts(name).next()))
         .or_else(|| request.rows("Groups").find_map(|row| row.text("GroupId")));
     name.map(str::to_owned)
-}
-
-/// Whether a Fetch or ListOffsets request comes from a broker, which repairs its own errors.
-pub(super) fn is_from_replica(request: &Fields) -> bool {
-    let state = request.inner("ReplicaState").unwrap_or(request);
-    state.int("ReplicaId").is_some_and(|id| id >= 0)
 }

@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use super::{
     codes::*,
     libraries::{Libraries, Library},
-    outcomes::{Layout, Target},
+    outcomes::Target,
+    recent_requests::RecentRequests,
     streaks::{Failure, Streak, incident, longest, streaks},
     wording::{clients, general_advice, named, quoted},
 };
@@ -17,7 +18,6 @@ use crate::{
         traffic::Traffic,
     },
     explain::ErrorCode,
-    session::Exchange,
 };
 
 /// Errors that producers recover from although Kafka does not class them all as retriable.
@@ -38,10 +38,14 @@ enum Verdict {
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     // A duplicate has been written before.
     let is_failure = |code| !matches!(code, NONE | DUPLICATE_SEQUENCE_NUMBER);
-    let libraries = Libraries::default();
+    let mut producers = Producers {
+        traffic,
+        libraries: Libraries::default(),
+        requests: RecentRequests::default(),
+    };
     let mut by_code: BTreeMap<i16, (Verdict, Vec<Streak<'_>>)> = BTreeMap::new();
     for streak in streaks(traffic, traffic.of_api("Produce"), is_failure) {
-        if let Some((code, verdict)) = judge(traffic, &libraries, &streak) {
+        if let Some((code, verdict)) = judge(&mut producers, &streak) {
             let (worst, streaks) = by_code.entry(code).or_insert((verdict, Vec::new()));
             *worst = verdict.min(*worst);
             streaks.push(streak);
@@ -54,19 +58,15 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
 }
 
 /// The error to report a streak under; `None` if the producer got over it.
-fn judge(
-    traffic: &Traffic<'_>,
-    libraries: &Libraries,
-    streak: &Streak<'_>,
-) -> Option<(i16, Verdict)> {
+fn judge(producers: &mut Producers<'_, '_>, streak: &Streak<'_>) -> Option<(i16, Verdict)> {
     let is_final = |failure: &&Failure| match failure.code {
-        MESSAGE_TOO_LARGE => !will_split(traffic, libraries, &streak.target, failure),
+        MESSAGE_TOO_LARGE => !producers.will_split(&streak.target, failure),
         code => ErrorCode(code).is_retriable() == Some(false) && !RECOVERABLE.contains(&code),
     };
     if let Some(failure) = streak.failures.iter().find(is_final) {
         return Some((failure.code, Verdict::Final));
     }
-    if !streak.persists_if(false) || !streak.persists_if(is_retry_accepted(traffic, streak)) {
+    if !streak.persists_if(false) || !streak.persists_if(producers.is_retry_accepted(streak)) {
         return None;
     }
     let mut counts: BTreeMap<i16, usize> = BTreeMap::new();
@@ -79,45 +79,41 @@ fn judge(
     Some((code, Verdict::Persistent))
 }
 
-/// Whether the producer sends the records of an oversized batch again in smaller ones. The Java
-/// producer does; librdkafka and others fail them.
-fn will_split(
-    traffic: &Traffic<'_>,
-    libraries: &Libraries,
-    target: &Target,
-    failure: &Failure,
-) -> bool {
-    failure.exchange(traffic).is_some_and(|exchange| {
-        let library = libraries.of(traffic, exchange.connection);
-        library.is_none_or(|library| library == Library::Java)
-            && batch_field(traffic, &exchange, target, "records_count")
-                .map_or(exchange.records != 1, |n_records| n_records > 1)
-    })
+/// Looks up what producers sent.
+struct Producers<'t, 'a> {
+    traffic: &'t Traffic<'a>,
+    libraries: Libraries,
+    requests: RecentRequests,
 }
 
-/// Whether the streak ended with a batch of the same producer, not one of a successor.
-fn is_retry_accepted(traffic: &Traffic<'_>, streak: &Streak<'_>) -> bool {
-    let producer = |exchange| batch_field(traffic, &exchange, &streak.target, "producer_id");
-    let rejected = streak
-        .failures
-        .last()
-        .and_then(|last| last.exchange(traffic));
-    streak.recovery.is_some_and(|recovery| {
-        let ids = rejected.and_then(producer).zip(producer(recovery));
-        ids.is_none_or(|(rejected, accepted)| rejected == accepted)
-    })
-}
+impl Producers<'_, '_> {
+    /// Whether the producer sends the records of an oversized batch again in smaller ones. The Java
+    /// producer does; librdkafka fails them.
+    fn will_split(&mut self, target: &Target, failure: &Failure) -> bool {
+        failure.exchange(self.traffic).is_some_and(|exchange| {
+            let library = self.libraries.of(self.traffic, &exchange);
+            library.is_none_or(|library| library == Library::Java)
+                && (self.batch_field(exchange.n, target, "records_count"))
+                    .map_or(exchange.records != 1, |n_records| n_records > 1)
+        })
+    }
 
-/// A header field of the batch that a request sends to `target`.
-fn batch_field(
-    traffic: &Traffic<'_>,
-    exchange: &Exchange,
-    target: &Target,
-    name: &str,
-) -> Option<i64> {
-    let request = traffic.request(exchange)?;
-    let row = Layout::PRODUCE_REQUEST.row(&traffic.session.cluster(), &request, target)?;
-    row.inner("Records")?.inner("RecordBatch")?.int(name)
+    /// Whether the streak ended with a batch of the same producer, not one of a successor.
+    fn is_retry_accepted(&mut self, streak: &Streak<'_>) -> bool {
+        let mut producer = |n| self.batch_field(n, &streak.target, "producer_id");
+        let ends = streak.failures.last().zip(streak.recovery);
+        ends.is_some_and(|(last, recovery)| {
+            let ids = producer(last.n).zip(producer(recovery.n));
+            ids.is_none_or(|(rejected, accepted)| rejected == accepted)
+        })
+    }
+
+    /// A header field of the batch that exchange `n` sends to `target`.
+    fn batch_field(&mut self, n: u32, target: &Target, name: &str) -> Option<i64> {
+        let request = self.requests.get(self.traffic, n)?;
+        let records = request.partitions.get(target)?.inner("Records")?;
+        records.inner("RecordBatch")?.int(name)
+    }
 }
 
 fn report(
@@ -141,7 +137,7 @@ fn report(
     incident.explained_exchanges = other_errors;
     let (n_failed, n_requests) = (incident.evidence.len(), traffic.of_api("Produce").count());
     let consequence = match verdict {
-        Verdict::Final => "the error is final, so the records were not written".to_owned(),
+        Verdict::Final => "the error is final".to_owned(),
         Verdict::Persistent => format!("retries failed for {}", duration(lasted)),
     };
     incident.summary = format!(

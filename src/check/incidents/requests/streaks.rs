@@ -220,6 +220,12 @@ pub(super) fn incident(
     }
     let mut scope = traffic.scope(&exchanges);
     scope.topics.clear();
+    // A raw SASL token has no client id.
+    let ids = streaks
+        .iter()
+        .map(|streak| streak.client.id)
+        .filter(|id| !id.is_empty());
+    scope.client_ids.extend(ids.map(str::to_owned));
     Incident {
         scope,
         ..Incident::new(kind, subject, evidence)

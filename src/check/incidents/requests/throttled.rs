@@ -30,7 +30,7 @@ struct Throttle {
 /// Reports one incident per client id, to which quotas apply whatever the host.
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let mut by_client: BTreeMap<ClientKey<'_>, Vec<Throttle>> = BTreeMap::new();
-    for exchange in traffic.index.exchanges() {
+    for exchange in traffic.index.throttled_exchanges() {
         let Some((response, ms @ 1..)) =
             exchange.response.zip(traffic.index.throttle_ms(&exchange))
         else {

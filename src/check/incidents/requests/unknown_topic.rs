@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use super::{
     codes::{INVALID_TOPIC_EXCEPTION, UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION},
-    outcomes::is_from_replica,
+    recent_requests::RecentRequests,
     streaks::{Streak, incident, longest, streaks},
     wording::{clients, general_advice, named},
 };
@@ -31,9 +31,10 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     };
     let of_api = |api| streaks(traffic, traffic.of_api(api), is_unknown);
     let mut candidates: Vec<Streak<'_>> = APIS.into_iter().flat_map(of_api).collect();
+    let mut requests = RecentRequests::default();
     candidates.retain(|streak| {
-        let request = || traffic.request(&streak.failures.first()?.exchange(traffic)?);
-        streak.persists() && !request().is_some_and(|request| is_from_replica(&request))
+        let mut request = || requests.get(traffic, streak.failures.first()?.n);
+        streak.persists() && !request().is_some_and(|request| request.is_from_replica())
     });
     if candidates.is_empty() {
         return Vec::new();

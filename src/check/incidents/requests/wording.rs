@@ -30,6 +30,14 @@ pub(super) fn clients<'a>(clients: impl IntoIterator<Item = ClientKey<'a>>) -> S
     }
 }
 
+/// How often something happened, e.g. `once` or `3 times`.
+pub(super) fn times(n: usize) -> String {
+    match n {
+        1 => "once".to_owned(),
+        _ => format!("{n} times"),
+    }
+}
+
 /// The name of an exchange's API; empty if it is unknown.
 pub(super) fn api_name(exchange: &Exchange) -> &'static str {
     let name = exchange.api.and_then(|(key, _)| ApiKey(key).name());
@@ -46,7 +54,7 @@ pub(super) fn general_advice(code: i16) -> String {
 
 /// Quotes a broker's error message for the end of a summary, shortened if it is long.
 pub(super) fn quoted(message: Option<&str>) -> String {
-    const MAX_CHARS: usize = 100;
+    const MAX_CHARS: usize = 120;
     let Some(message) = message else {
         return String::new();
     };
