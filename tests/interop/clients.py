@@ -15,9 +15,13 @@ def franz_go() -> Command:
 
 
 def librdkafka() -> Command:
-    """Installs confluent-kafka in a virtual environment and returns the workload's command."""
-    python = virtual_environment("venv", SOURCES / "python" / "requirements.txt") / "python"
-    return [python, SOURCES / "python" / "workload.py"]
+    """Returns the command of the librdkafka workload."""
+    return [confluent_kafka_python(), SOURCES / "python" / "workload.py"]
+
+
+def confluent_kafka_python() -> Path:
+    """Installs confluent-kafka in a virtual environment and returns its interpreter."""
+    return virtual_environment("venv", SOURCES / "python" / "requirements.txt") / "python"
 
 
 def virtual_environment(name: str, requirements: Path) -> Path:

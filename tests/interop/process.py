@@ -55,8 +55,12 @@ class Service:
     def wait_for(self, text: str, timeout_s: float = 300) -> None:
         """Blocks until the process has logged `text`."""
         deadline = time.monotonic() + timeout_s
-        while text not in self.log.read_text():
-            if self.process.poll() is not None or time.monotonic() > deadline:
+        while True:
+            # Polled first, because the text may be the last output of the process.
+            has_exited = self.process.poll() is not None
+            if text in self.log.read_text():
+                return
+            if has_exited or time.monotonic() > deadline:
                 tail = self.log.read_text()[-LOG_TAIL_CHARS:]
                 raise SetupError(f"{self.log}: expected {text!r}, but the log ends with:\n{tail}")
             time.sleep(0.1)
@@ -88,6 +92,21 @@ def service(
         with suppress(ProcessLookupError):
             os.killpg(process.pid, signal.SIGKILL)
         process.wait()
+
+
+@contextmanager
+def coprocess(command: Command, log: Path) -> Iterator[subprocess.Popen[bytes]]:
+    """Runs a command with unbuffered pipes for its input and output, and kills it afterwards."""
+    with (
+        log.open("wb") as errors,
+        subprocess.Popen(
+            command, bufsize=0, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=errors
+        ) as process,
+    ):
+        try:
+            yield process
+        finally:
+            process.kill()
 
 
 def exit_on_signals() -> None:

@@ -9,7 +9,7 @@ from process import Command, run
 
 JAVA = SOURCES / "java"
 # Short-lived JVMs start faster without the optimising compiler and parallel collectors.
-JVM_OPTIONS = ("-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
+JVM_OPTIONS = ("-Xmx400m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
 
 
 @dataclass(frozen=True)

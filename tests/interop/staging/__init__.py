@@ -1,0 +1,1 @@
+"""Stages incidents and healthy controls with real clients, and records each one separately."""

@@ -1,0 +1,48 @@
+"""A private network namespace, in which ports are free and packets can be dropped (Linux only)."""
+
+import ctypes
+import os
+import sys
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
+
+from process import SetupError, run
+
+CLONE_NEWNET = 0x40000000
+ETHERNET_MTU = 1500
+# Longer than any IP packet that holds only a TCP header with options.
+BARE_SEGMENT_BYTES = 80
+
+
+class Namespace:
+    """Moves this thread, and the threads and processes that it starts, to a new namespace."""
+
+    def __init__(self) -> None:
+        if sys.platform != "linux":
+            raise SetupError("recording incidents needs Linux network namespaces")
+        if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNET):
+            reason = os.strerror(ctypes.get_errno())
+            raise SetupError(f"cannot create a network namespace: {reason}")
+        run(["ip", "link", "set", "lo", "up", "mtu", str(ETHERNET_MTU)])
+
+    @contextmanager
+    def packet_loss(self, ports: Iterable[int], direction: str, one_in: int) -> Iterator[None]:
+        """Drops every nth data segment to ("dport") or from ("sport") the ports.
+
+        The drop happens after the capture point, so the recording has both transmissions.
+        """
+        numbers = [str(port) for port in ports]
+        table = f"ip loss{numbers[0]}"
+        rules = f"""table {table} {{
+            chain input {{
+                type filter hook input priority 0
+                tcp {direction} {{ {", ".join(numbers)} }} ip length > {BARE_SEGMENT_BYTES} \
+                    numgen inc mod {one_in} == {one_in - 1} drop
+            }}
+        }}
+        """
+        run(["nft", "-f", "-"], stdin=rules)
+        try:
+            yield
+        finally:
+            run(["nft", f"delete table {table}"])
