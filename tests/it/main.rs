@@ -40,6 +40,7 @@ mod html_overview;
 mod id_resolution;
 mod identification;
 mod imperfect_captures;
+mod incident_recordings;
 mod index_files;
 mod inputs;
 mod internal_topics;
