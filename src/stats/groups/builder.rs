@@ -85,6 +85,10 @@ impl<'s> GroupsBuilder<'s> {
         self.groups.get_mut(group)
     }
 
+    pub(super) fn member_mut(&mut self, group: usize, at: Option<usize>) -> Option<&mut Member> {
+        self.groups.get_mut(group)?.members.get_mut(at?)
+    }
+
     pub(super) fn set_kind(&mut self, group: usize, kind: GroupKind) {
         if let Some(group) = self.groups.get_mut(group) {
             group.kind = Some(kind);
@@ -101,6 +105,7 @@ impl<'s> GroupsBuilder<'s> {
             member.client_id = Some(index.name(client_id).into());
         }
         member.host = connection.map(|connection| connection.client.addr);
+        member.last_request = Some((exchange.connection, exchange.n));
         member.has_gaps =
             connection.is_some_and(|ends| ends.counts.a.lost + ends.counts.b.lost > 0);
         let time = exchange

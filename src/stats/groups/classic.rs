@@ -2,7 +2,8 @@
 //! common to all groups (OffsetCommit, OffsetFetch, FindCoordinator).
 
 use super::{
-    Group, GroupEventKind, GroupKind, Member, assignment::consumer_protocol, builder::GroupsBuilder,
+    Group, GroupEventKind, GroupKind, JoinRequest, Member, assignment::consumer_protocol,
+    builder::GroupsBuilder,
 };
 use crate::{
     schema::Direction,
@@ -48,7 +49,7 @@ pub(super) fn join(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
     if let Some(entry) = builder.group_mut(group) {
         entry.protocol_type = protocol_type.or(entry.protocol_type.take());
         if let Some(member) = member.and_then(|member| entry.members.get_mut(member)) {
-            update_member(member, &request);
+            update_member(member, &request, exchange);
         }
     }
     let reason = non_empty(request.text("Reason"));
@@ -102,13 +103,24 @@ pub(super) fn join(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
 }
 
 /// Updates a member from its JoinGroup request.
-fn update_member(member: &mut Member, request: &Fields) {
+fn update_member(member: &mut Member, request: &Fields, exchange: &Exchange) {
+    member.rebalance_timeout_ms = request.int("RebalanceTimeoutMs");
     member.session_timeout_ms = request.int("SessionTimeoutMs");
     member.instance_id = non_empty(request.text("GroupInstanceId"));
     let mut protocols = request.rows("Protocols");
     let subscription = protocols.find_map(|row| row.inner("Metadata"));
     let topics = subscription.map(|entry| entry.texts("Topics").map(Into::into).collect());
     member.topics = topics.unwrap_or_default();
+    let mut sorted = member.topics.clone();
+    sorted.sort_unstable();
+    member.joins.push(JoinRequest {
+        time: exchange.time(),
+        n: exchange.n,
+        connection: exchange.connection,
+        is_new: request.text("MemberId") == Some(""),
+        reason: non_empty(request.text("Reason")),
+        subscription: (!sorted.is_empty()).then_some(sorted),
+    });
     member.left = None;
 }
 
@@ -156,16 +168,36 @@ fn count_request(
     exchange: &Exchange,
     count: impl FnOnce(&mut Group),
 ) -> Option<usize> {
-    let (request, response) = decode_exchange(builder, exchange)?;
+    let request = fields(builder.session, exchange, Direction::Request)?;
     let group = builder.coordinated_group(request.text("GroupId").unwrap_or_default(), exchange);
     let member_id = request.text("MemberId").unwrap_or_default();
     let member = builder.sender(group, member_id, exchange);
     if let Some(group) = builder.group_mut(group) {
         count(group);
     }
-    let errors = response.map(|response| response.errors());
-    builder.errors(group, exchange, member, &errors.unwrap_or_default());
+    if let Some(member) = builder.member_mut(group, member) {
+        record_progress(member, &request, exchange.time());
+    }
+    // These are the most frequent group requests, and the index knows which of them succeeded.
+    if !exchange.is_looked_into || !builder.index.errors(exchange).is_empty() {
+        let response = fields(builder.session, exchange, Direction::Response);
+        let errors = response.map(|response| response.errors());
+        builder.errors(group, exchange, member, &errors.unwrap_or_default());
+    }
     Some(group)
+}
+
+/// Records the time of a request that commits other offsets than the previous one.
+fn record_progress(member: &mut Member, request: &Fields, time: i64) {
+    let partitions = request
+        .rows("Topics")
+        .flat_map(|row| row.rows("Partitions"));
+    let offsets = partitions.filter_map(|row| row.int("CommittedOffset"));
+    let sum = offsets.reduce(i64::wrapping_add);
+    if sum.is_some() && sum != member.committed {
+        member.committed = sum;
+        member.progress.push(time);
+    }
 }
 
 pub(super) fn leave(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {

@@ -7,7 +7,7 @@ use super::{Epoch, Event, Group, GroupEventKind, GroupKind, Member};
 
 /// The broker default for `group.consumer.session.timeout.ms` and its share and streams
 /// equivalents. The configured value does not appear in any message.
-const DEFAULT_SESSION_TIMEOUT_MS: i64 = 45_000;
+pub(super) const DEFAULT_SESSION_TIMEOUT_MS: i64 = 45_000;
 
 /// Adds a `Gone` event for each member that appears to have timed out.
 pub(super) fn add_expired_members(group: &mut Group) {

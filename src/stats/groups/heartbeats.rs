@@ -5,7 +5,7 @@
 //! epoch and, when it changes, a new assignment.
 
 use super::{
-    GroupEventKind, GroupKind, Member,
+    GroupEventKind, GroupKind, JoinRequest, Member,
     assignment::{tasks, topic_partitions},
     builder::GroupsBuilder,
 };
@@ -45,6 +45,9 @@ pub(super) fn heartbeat(builder: &mut GroupsBuilder<'_>, exchange: &Exchange, ki
                 .epoch
                 .or((request_epoch > JOIN_EPOCH).then_some(request_epoch));
             update_member(member, &request);
+            if request_epoch >= JOIN_EPOCH {
+                record_join(member, exchange, request_epoch == JOIN_EPOCH);
+            }
             if leaves {
                 member.left = Some(exchange.time());
                 member.epoch = None;
@@ -152,6 +155,9 @@ fn update_member(member: &mut Member, request: &Fields) {
     if let Some(instance_id) = request.text("InstanceId") {
         member.instance_id = Some(instance_id.into());
     }
+    if let Some(timeout) = request.int("RebalanceTimeoutMs").filter(|&ms| ms >= 0) {
+        member.rebalance_timeout_ms = Some(timeout);
+    }
     if request.array("SubscribedTopicNames").is_some() {
         let topics = request.texts("SubscribedTopicNames");
         member.topics = topics.map(Into::into).collect();
@@ -171,6 +177,29 @@ fn update_member(member: &mut Member, request: &Fields) {
         member.topic_patterns = sources("SourceTopicRegex");
     }
     member.left = None;
+}
+
+/// Records a heartbeat that joins the group or changes the member's subscription.
+fn record_join(member: &mut Member, exchange: &Exchange, is_new: bool) {
+    let names = member.topics.iter().chain(&member.topic_patterns);
+    let mut names: Vec<&str> = names.map(AsRef::as_ref).collect();
+    names.sort_unstable();
+    let known = member
+        .joins
+        .last()
+        .and_then(|join| join.subscription.as_ref());
+    let known = known.into_iter().flatten().map(|name| &**name);
+    if is_new || !known.eq(names.iter().copied()) {
+        let subscription = (!names.is_empty()).then(|| names.into_iter().map(Into::into).collect());
+        member.joins.push(JoinRequest {
+            time: exchange.time(),
+            n: exchange.n,
+            connection: exchange.connection,
+            is_new,
+            reason: None,
+            subscription,
+        });
+    }
 }
 
 /// Records that a member moved to a new epoch.

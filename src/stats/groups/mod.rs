@@ -4,11 +4,17 @@
 //! (KIP-848), share (KIP-932) and streams (KIP-1071) groups. A timeline covers only the connections
 //! that were captured.
 
+mod analysis;
 mod assignment;
 mod builder;
 mod classic;
 mod expiry;
 mod heartbeats;
+mod loops;
+mod ownership;
+mod poll_timeouts;
+mod rebalance;
+mod triggers;
 
 use std::net::IpAddr;
 
@@ -18,7 +24,13 @@ use crate::{
     session::{Endpoint, Index, Session},
 };
 
+pub(crate) use analysis::GroupAnalysis;
 pub use assignment::{Assigned, AssignmentTarget, Task};
+pub(crate) use poll_timeouts::{PollTimeout, PollTimeoutSign};
+pub(crate) use rebalance::{Rebalance, Trigger};
+
+/// Not a failure: the coordinator tells a member of a classic group to rejoin.
+pub(crate) const REBALANCE_IN_PROGRESS: i16 = 27;
 
 /// The group protocol, as determined from the members' requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -99,6 +111,51 @@ pub struct Member {
     pub(super) epoch: Option<i64>,
     /// Index of its last event, into which a repeated error is merged.
     pub(super) last_event: Option<usize>,
+    /// The rebalance timeout that it announced, which is a consumer's `max.poll.interval.ms`.
+    pub(crate) rebalance_timeout_ms: Option<i64>,
+    /// The connection and the exchange of its last request.
+    pub(crate) last_request: Option<(u32, u32)>,
+    /// In time order.
+    joins: Vec<JoinRequest>,
+    /// When it committed offsets that differ from its previous commit.
+    progress: Vec<i64>,
+    /// The wrapping sum of the offsets in its last commit.
+    committed: Option<i64>,
+}
+
+impl Member {
+    /// The client id or, if none of its requests has one, the member id.
+    pub(crate) fn client(&self) -> &str {
+        let client_id = self.client_id.as_deref().filter(|id| !id.is_empty());
+        client_id.unwrap_or(&self.id)
+    }
+
+    /// Its last join request at or before `time`.
+    fn join_at(&self, time: i64) -> Option<&JoinRequest> {
+        let n_earlier = self.joins.partition_point(|join| join.time <= time);
+        self.joins.get(n_earlier.checked_sub(1)?)
+    }
+}
+
+/// A JoinGroup request, or a heartbeat that joins a group or changes a subscription.
+#[derive(Clone, Debug, PartialEq)]
+struct JoinRequest {
+    time: i64,
+    n: u32,
+    connection: u32,
+    /// Whether the sender is not a member yet: it has no member id, or member epoch 0.
+    is_new: bool,
+    reason: Option<Box<str>>,
+    /// The sorted topics and patterns; `None` if the request does not show them.
+    subscription: Option<Vec<Box<str>>>,
+}
+
+impl JoinRequest {
+    /// Whether both requests show a subscription, and they differ.
+    fn changes_subscription(&self, before: &JoinRequest) -> bool {
+        let both = self.subscription.as_ref().zip(before.subscription.as_ref());
+        both.is_some_and(|(now, before)| now != before)
+    }
 }
 
 /// A generation of a classic group, or an epoch of any other group.

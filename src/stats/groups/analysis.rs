@@ -1,0 +1,97 @@
+//! Explains a group's timeline: why it rebalanced, and what went wrong.
+
+use std::{cmp::Reverse, collections::HashMap, ops::Range};
+
+use super::{
+    Group, loops, ownership,
+    poll_timeouts::{PollTimeout, poll_timeouts},
+    rebalance::{Rebalance, Trigger},
+    triggers,
+};
+
+/// The rebalances and faults of a group. Strings from the wire are not escaped.
+#[derive(Clone, Debug)]
+pub(crate) struct GroupAnalysis<'g> {
+    pub(crate) group: &'g Group,
+    /// One for each epoch, in the same order.
+    pub(crate) rebalances: Vec<Rebalance>,
+    /// Ranges of `rebalances`.
+    pub(crate) loops: Vec<Range<usize>>,
+    /// In time order.
+    pub(crate) poll_timeouts: Vec<PollTimeout>,
+    member_names: Vec<String>,
+}
+
+impl<'g> GroupAnalysis<'g> {
+    pub(crate) fn of(group: &'g Group) -> GroupAnalysis<'g> {
+        let poll_timeouts = poll_timeouts(group);
+        let mut rebalances = triggers::rebalances(group, &poll_timeouts);
+        ownership::add_unowned(group, &mut rebalances);
+        triggers::mark_second_rounds(group, &mut rebalances);
+        GroupAnalysis {
+            group,
+            loops: loops::find(group, &rebalances),
+            rebalances,
+            poll_timeouts,
+            member_names: member_names(group),
+        }
+    }
+
+    /// A member's client id, followed by `#1`, `#2` and so on if several members share it.
+    pub(crate) fn member_name(&self, member: usize) -> &str {
+        self.member_names.get(member).map_or("", String::as_str)
+    }
+
+    /// A one-line description of what triggered the rebalance.
+    pub(crate) fn cause(&self, rebalance: &Rebalance) -> String {
+        let member = rebalance.member.map_or("", |at| self.member_name(at));
+        rebalance.trigger.describe(member)
+    }
+
+    /// Counts rebalances by trigger and client id, the most frequent first.
+    pub(crate) fn count_causes(&self, rebalances: &[Rebalance]) -> Vec<(String, usize)> {
+        let mut counts: HashMap<String, usize> = HashMap::new();
+        for rebalance in rebalances {
+            let member = rebalance.member.and_then(|at| self.group.members.get(at));
+            let client = member.map_or("", |member| member.client());
+            *counts
+                .entry(rebalance.trigger.describe(client))
+                .or_default() += 1;
+        }
+        let mut counts = Vec::from_iter(counts);
+        counts.sort_by(|a, b| (Reverse(a.1), &a.0).cmp(&(Reverse(b.1), &b.0)));
+        counts
+    }
+
+    /// The number of rebalances, apart from the one in which the first captured member joined.
+    pub(crate) fn n_rebalances(&self) -> usize {
+        let first = self.rebalances.first();
+        let is_start_up = first.is_some_and(|first| first.trigger == Trigger::Joined);
+        self.rebalances.len() - usize::from(is_start_up)
+    }
+
+    /// The number of partitions without an owner in the last epoch whose assignments are known.
+    pub(crate) fn n_unowned(&self) -> usize {
+        let mut known = self.rebalances.iter().filter_map(|of| of.unowned.as_ref());
+        let topics = known.next_back().into_iter().flatten();
+        topics.map(|topic| topic.partitions.len()).sum()
+    }
+}
+
+fn member_names(group: &Group) -> Vec<String> {
+    // The total and the number already named, by client id.
+    let mut counts: HashMap<&str, (usize, usize)> = HashMap::new();
+    for member in &group.members {
+        counts.entry(member.client()).or_default().0 += 1;
+    }
+    let clients = group.members.iter().map(|member| member.client());
+    clients
+        .map(|client| match counts.get_mut(client) {
+            Some((2.., nth)) => {
+                *nth += 1;
+                format!("{client}#{nth}")
+            }
+            _ => client.to_owned(),
+        })
+        .collect()
+}
