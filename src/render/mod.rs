@@ -38,6 +38,7 @@ pub use report::{
     findings_text, group_json, group_text, row_json, segment_json, segment_text, side_by_side_text,
     stats_lines, stats_text, total_json, transactions_json, transactions_text,
 };
+pub(crate) use report::{TimelineStyle, groups_text};
 pub(crate) use report::{attributed_lines, attributed_text, report_json};
 pub(crate) use report::{entries_summary, entries_text, entry_json, partitions_text};
 pub use text::{

@@ -174,10 +174,11 @@ fn classic_group_timeline_is_complete() {
 
     let text = classic().run(&["stats", "--groups"]).stdout;
     for part in [
-        "member 2 dropped out without leaving: its 2.00 s session probably timed out",
-        "member 1 is assigned orders 0-3,5 in generation 2",
-        "member 1 receives REBALANCE_IN_PROGRESS from Heartbeat, 3 times until",
-        "member 1 leaves, reason: shut\\u{7}down",
+        "cause: the session of app#2 expired",
+        "app#2 dropped out without leaving: its 2.00 s session probably timed out",
+        "app#1 is assigned orders 0-3,5 in generation 2",
+        "app#1 receives REBALANCE_IN_PROGRESS from Heartbeat, 3 times until",
+        "app#1 leaves, reason: shut\\u{7}down",
     ] {
         assert!(text.contains(part), "{part}\n{text}");
     }
@@ -308,11 +309,11 @@ fn heartbeat_groups_advance_through_epochs() {
     assert_eq!(of("s"), ["- began 4", "m joined 4", "m error null"]);
     let text = traffic.run(&["stats", "--groups"]).stdout;
     for part in [
-        "member 1 joins epoch 1 and is assigned orders 0-2",
-        "member 1 moves from epoch 1 to 2 and is assigned orders 0-1",
+        "app#1 joins epoch 1 and is assigned orders 0-2",
+        "app#1 moves from epoch 1 to 2 and is assigned orders 0-1",
         "joins epoch 4 and is assigned subtopology 0 1-2",
         "receives FENCED_MEMBER_EPOCH from StreamsGroupHeartbeat",
-        "member 2 is silent for 45.00 s",
+        "app#2 is silent for 45.00 s",
     ] {
         assert!(text.contains(part), "{part}\n{text}");
     }
@@ -611,7 +612,7 @@ fn timelines_read_the_versions_of_kafka_4_4() {
     );
     for (flag, expected) in [
         ("--transactions", "offsets of group g for orders 2"),
-        ("--groups", "member 1 joins epoch 1"),
+        ("--groups", "p joins epoch 1"),
     ] {
         let text = traffic.run(&["stats", flag]).stdout;
         assert!(text.contains(expected), "{text}");

@@ -102,7 +102,7 @@ pub(in crate::cli) struct StatsArgs {
     #[arg(long, value_name = "TABLES", value_delimiter = ',')]
     pub by: Option<Vec<StatsBy>>,
 
-    /// Print group timelines instead: joins, leaves, assignments and their causes
+    /// Print groups and their timelines instead: rebalances, their causes and assignments
     #[arg(long, conflicts_with_all = ["by", "sort", "buckets"])]
     pub groups: bool,
 
@@ -118,7 +118,7 @@ pub(in crate::cli) struct StatsArgs {
     #[arg(long, value_name = "N", value_parser = RangedU64ValueParser::<usize>::new().range(1..))]
     pub top: Option<usize>,
 
-    /// Print all rows
+    /// Print all rows, and do not fold rebalance loops
     #[arg(long, conflicts_with = "top")]
     pub all: bool,
 

@@ -17,8 +17,8 @@ use crate::{
     },
     query::Matches,
     render::{
-        LineWidth, RowLimit, attributed_text, encrypted_json, encrypted_text, group_json,
-        group_text, report_json, transactions_json, transactions_text,
+        LineWidth, RowLimit, TimelineStyle, attributed_text, encrypted_json, encrypted_text,
+        group_json, groups_text, report_json, transactions_json, transactions_text,
     },
     session::{Exchange, Index, Session},
     stats::{
@@ -123,21 +123,20 @@ fn print_groups(
         output.note("the capture contains no decodable group requests");
         return Ok(Outcome::Failure);
     }
-    let (palette, marks) = (output.palette(), screen::marks());
-    let extent = args.top.map_or(RowLimit::All, RowLimit::Top);
-    let cut = screen::truncation(args.wide);
-    for (nth, group) in groups.iter().enumerate() {
-        if args.json {
-            for line in group_json(group) {
-                output.json(&line)?;
-            }
-            continue;
+    if args.json {
+        for line in groups.iter().flat_map(group_json) {
+            output.json(&line)?;
         }
-        if nth > 0 {
-            output.line("")?;
-        }
-        output.stream(|out| group_text(out, group, palette, marks, extent, cut))?;
+        return Ok(Outcome::Success);
     }
+    let style = TimelineStyle {
+        palette: output.palette(),
+        glyphs: screen::marks(),
+        row_limit: args.top.map_or(RowLimit::All, RowLimit::Top),
+        truncation: screen::truncation(args.wide),
+        folds_loops: !args.all,
+    };
+    output.stream(|out| groups_text(out, groups, style, screen::line_width()))?;
     Ok(Outcome::Success)
 }
 

@@ -10,10 +10,10 @@ pub use comparison::{
 };
 pub use findings::{finding_json, findings_summary, findings_text};
 pub(crate) use incidents::{entries_summary, entries_text, entry_details, entry_json};
-pub(crate) use stats::partitions_text;
 pub use stats::{
     Glyphs, LineWidth, RowLimit, StatsLine, encrypted_json, encrypted_text, group_json, group_text,
     row_json, segment_json, segment_text, stats_lines, stats_text, total_json, transactions_json,
     transactions_text,
 };
+pub(crate) use stats::{TimelineStyle, groups_text, partitions_text};
 pub(crate) use stats::{attributed_lines, attributed_text, report_json};

@@ -2,16 +2,39 @@
 
 use std::fmt::{self, Write};
 
-use super::{Glyphs, counted, duration, failure::failure, tables::RowLimit, time_of_day};
+use super::{
+    Glyphs, counted, duration,
+    failure::failure,
+    group_loops::{folds, write_fold},
+    tables::RowLimit,
+    time_of_day,
+};
 use crate::{
     event::Severity,
     model::{Truncation, escape_str},
     render::text::Palette,
-    stats::{Assigned, AssignmentTarget, Event, Group, GroupEventKind, GroupKind, Member, Task},
+    stats::{
+        Assigned, AssignmentTarget, Event, Group, GroupAnalysis, GroupEventKind, GroupKind, Member,
+        Task,
+    },
 };
 
 /// Characters of a member id shown without `--wide`. Clients append a 36-character UUID to a name.
 const MAX_ID_CHARS: usize = 60;
+
+/// Members listed for a group with a folded loop, in which each restart adds one.
+const MAX_FOLDED_MEMBERS: usize = 5;
+
+/// How timelines are written.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct TimelineStyle {
+    pub(crate) palette: Palette,
+    pub(crate) glyphs: Glyphs,
+    pub(crate) row_limit: RowLimit,
+    pub(crate) truncation: Truncation,
+    /// Whether to replace the middle of each rebalance loop by a count of its causes.
+    pub(crate) folds_loops: bool,
+}
 
 /// Writes a group's summary, its members and up to `row_limit` events.
 pub fn group_text(
@@ -22,47 +45,113 @@ pub fn group_text(
     row_limit: RowLimit,
     truncation: Truncation,
 ) -> fmt::Result {
-    let (bold, dim) = (palette.title(), palette.dim());
-    writeln!(
-        out,
-        "{bold}group {}{bold:#}: {}",
-        escape_str(&group.id),
-        summary(group)
-    )?;
-    for (at, member) in group.members.iter().enumerate() {
+    let style = TimelineStyle {
+        palette,
+        glyphs,
+        row_limit,
+        truncation,
+        folds_loops: false,
+    };
+    timeline_text(out, &GroupAnalysis::of(group), style)
+}
+
+pub(super) fn timeline_text(
+    out: &mut impl Write,
+    analysis: &GroupAnalysis<'_>,
+    style: TimelineStyle,
+) -> fmt::Result {
+    let (group, bold) = (analysis.group, style.palette.title());
+    let id = escape_str(&group.id);
+    writeln!(out, "{bold}group {id}{bold:#}: {}", summary(group))?;
+    let folds = match style.folds_loops {
+        true => folds(analysis),
+        false => Vec::new(),
+    };
+    let n_listed = if folds.is_empty() {
+        usize::MAX
+    } else {
+        MAX_FOLDED_MEMBERS
+    };
+    for (at, member) in group.members.iter().enumerate().take(n_listed) {
+        let text = member_text(member, style.truncation);
+        writeln!(out, "  member {}: {text}", name(analysis, at))?;
+    }
+    if group.members.len() > n_listed {
         writeln!(
             out,
-            "  member {}  {}",
-            at + 1,
-            member_text(member, truncation)
+            "  {}",
+            style.glyphs.and_more(group.members.len() - n_listed)
         )?;
     }
-    let shown = row_limit.of(group.events.len());
     let n_width = group.events.iter().map(|event| event.n).max();
     let n_width = n_width.unwrap_or(0).to_string().len();
-    for event in group.events.iter().take(shown) {
-        let style = match event.what {
-            GroupEventKind::Failed(_) => palette.severity(Severity::Error),
-            GroupEventKind::Gone { .. } => palette.severity(Severity::Warning),
-            GroupEventKind::Began { .. } => bold,
-            _ => Palette::Plain.dim(),
+    let mut folds = folds.iter().peekable();
+    let mut next = 0;
+    for _ in 0..style.row_limit.of(group.events.len()) {
+        if let Some(fold) = folds.next_if(|fold| fold.events.start == next) {
+            write_fold(out, analysis, fold, style.palette)?;
+            next = fold.events.end;
+        }
+        let Some(event) = group.events.get(next) else {
+            break;
         };
-        let member = event
-            .member
-            .map_or(String::new(), |at| format!("member {} ", at + 1));
-        writeln!(
-            out,
-            "  {dim}{}  {:>n_width$}{dim:#}  {style}{member}{}{style:#}",
-            time_of_day(event.time),
-            event.n,
-            event_text(group, event)
-        )?;
+        write_event(out, analysis, event, n_width, style.palette)?;
+        next += 1;
     }
-    let more = group.events.len() - shown;
+    let more = group.events.len() - next;
     if more > 0 {
-        writeln!(out, "  {}", glyphs.and_more(more))?;
+        writeln!(out, "  {}", style.glyphs.and_more(more))?;
     }
     Ok(())
+}
+
+/// Writes an event. The start of an epoch is followed by its cause and its unowned partitions.
+fn write_event(
+    out: &mut impl Write,
+    analysis: &GroupAnalysis<'_>,
+    event: &Event,
+    n_width: usize,
+    palette: Palette,
+) -> fmt::Result {
+    let (dim, warning) = (palette.dim(), palette.severity(Severity::Warning));
+    let style = match event.what {
+        GroupEventKind::Failed(_) => palette.severity(Severity::Error),
+        GroupEventKind::Gone { .. } => warning,
+        GroupEventKind::Began { .. } => palette.title(),
+        _ => Palette::Plain.dim(),
+    };
+    let member = event
+        .member
+        .map_or(String::new(), |at| name(analysis, at) + " ");
+    let place = format!("{}  {:>n_width$}", time_of_day(event.time), event.n);
+    let text = event_text(analysis, event);
+    writeln!(out, "  {dim}{place}{dim:#}  {style}{member}{text}{style:#}")?;
+    if let GroupEventKind::Began { epoch } = event.what
+        && let Some(rebalance) = analysis.rebalances.get(epoch)
+    {
+        let indent = " ".repeat(place.len() + 6);
+        let exchange = rebalance
+            .member
+            .map(|_| format!(" (exchange {})", rebalance.n));
+        let cause = escape_str(&analysis.cause(rebalance));
+        writeln!(
+            out,
+            "{indent}cause: {cause}{}",
+            exchange.unwrap_or_default()
+        )?;
+        if let Some(unowned) = rebalance.unowned.as_ref().filter(|all| !all.is_empty()) {
+            writeln!(
+                out,
+                "{indent}{warning}no member owns {}{warning:#}",
+                assigned(unowned)
+            )?;
+        }
+    }
+    Ok(())
+}
+
+fn name(analysis: &GroupAnalysis<'_>, member: usize) -> String {
+    escape_str(analysis.member_name(member))
 }
 
 fn summary(group: &Group) -> String {
@@ -89,14 +178,8 @@ fn summary(group: &Group) -> String {
     if !group.epochs.is_empty() {
         parts.push(counted(group.epochs.len() as u64, epoch_term(group)));
     }
-    let rebalances = group.epochs.iter().filter(|epoch| epoch.took().is_some());
-    let n_rebalances = rebalances.count() as u64;
-    if n_rebalances > 0 {
-        parts.push(format!(
-            "{} in {}",
-            duration(group.rebalancing()),
-            counted(n_rebalances, "rebalance")
-        ));
+    if group.epochs.iter().any(|epoch| epoch.took().is_some()) {
+        parts.push(format!("{} rebalancing", duration(group.rebalancing())));
     }
     for (n, what) in [
         (group.heartbeats, "heartbeat"),
@@ -121,10 +204,7 @@ fn epoch_term(group: &Group) -> &'static str {
 }
 
 fn member_text(member: &Member, truncation: Truncation) -> String {
-    let mut parts = vec![id(&member.id, truncation)];
-    if let Some(client_id) = &member.client_id {
-        parts.push(format!("client {}", escape_str(client_id)));
-    }
+    let mut parts = vec![format!("id {}", id(&member.id, truncation))];
     if let Some(host) = member.host {
         parts.push(format!("from {host}"));
     }
@@ -175,7 +255,8 @@ fn id(id: &str, truncation: Truncation) -> String {
     }
 }
 
-fn event_text(group: &Group, event: &Event) -> String {
+fn event_text(analysis: &GroupAnalysis<'_>, event: &Event) -> String {
+    let group = analysis.group;
     let epoch = epoch_term(group);
     let reason_suffix = |reason: &Option<Box<str>>| match reason {
         Some(reason) => format!(", reason: {}", escape_str(reason)),
@@ -208,7 +289,7 @@ fn event_text(group: &Group, event: &Event) -> String {
                 reason_suffix(reason)
             )
         }
-        GroupEventKind::Began { epoch: at } => epoch_start_text(group, *at),
+        GroupEventKind::Began { epoch: at } => epoch_start_text(analysis, *at),
         GroupEventKind::Assigned {
             epoch: number,
             assignment,
@@ -248,7 +329,8 @@ fn event_text(group: &Group, event: &Event) -> String {
     }
 }
 
-fn epoch_start_text(group: &Group, at: usize) -> String {
+fn epoch_start_text(analysis: &GroupAnalysis<'_>, at: usize) -> String {
+    let group = analysis.group;
     let Some(epoch) = group.epochs.get(at) else {
         return String::new();
     };
@@ -256,21 +338,16 @@ fn epoch_start_text(group: &Group, at: usize) -> String {
     if group.kind == Some(GroupKind::Classic) && !epoch.members.is_empty() {
         let mut members = epoch.members.clone();
         members.sort_unstable();
-        let texts: Vec<String> = members.iter().map(|at| (at + 1).to_string()).collect();
-        let word = if texts.len() == 1 {
-            "member"
-        } else {
-            "members"
-        };
+        let texts: Vec<String> = members.iter().map(|&at| name(analysis, at)).collect();
         let known = if epoch.is_complete {
             ""
         } else {
             " (possibly more)"
         };
-        let _ = write!(text, " with {word} {}{known}", texts.join(", "));
+        let _ = write!(text, " with {}{known}", texts.join(", "));
     }
     if let Some(leader) = epoch.leader {
-        let _ = write!(text, ", leader {}", leader + 1);
+        let _ = write!(text, ", leader {}", name(analysis, leader));
     }
     if let Some(protocol) = &epoch.protocol {
         let _ = write!(text, ", protocol {}", escape_str(protocol));

@@ -4,7 +4,8 @@ use serde_json::{Value as Json, json};
 
 use super::{failure::failure_json, ms, rfc3339};
 use crate::stats::{
-    Assigned, AssignmentTarget, Epoch, Event, Group, GroupEventKind, GroupKind, Member,
+    Assigned, AssignmentTarget, Epoch, Event, Group, GroupAnalysis, GroupEventKind, GroupKind,
+    Member, Rebalance,
 };
 
 /// The JSON lines of a group: a summary, then one line per event.
@@ -15,9 +16,15 @@ pub fn group_json(group: &Group) -> Vec<Json> {
         .iter()
         .map(|found| json!({"address": found.endpoint.to_string(), "node": found.node}))
         .collect();
-    let members: Vec<Json> = group.members.iter().map(member_json).collect();
-    let epochs = group.epochs.iter();
-    let epochs: Vec<Json> = epochs.map(|epoch| epoch_json(epoch, &member_id)).collect();
+    let analysis = GroupAnalysis::of(group);
+    let members = group.members.iter().enumerate();
+    let members: Vec<Json> = members
+        .map(|(at, member)| member_json(member, analysis.member_name(at)))
+        .collect();
+    let epochs = group.epochs.iter().zip(&analysis.rebalances);
+    let epochs: Vec<Json> = epochs
+        .map(|(epoch, rebalance)| epoch_json(&analysis, epoch, rebalance))
+        .collect();
     let mut lines = vec![json!({
         "type": "group",
         "group": group.id,
@@ -30,6 +37,8 @@ pub fn group_json(group: &Group) -> Vec<Json> {
         "commits": group.commits,
         "offset_fetches": group.offset_fetches,
         "rebalance_ms": ms(group.rebalancing()),
+        "rebalances": analysis.n_rebalances(),
+        "poll_timeouts": analysis.poll_timeouts.len(),
     })];
     for event in &group.events {
         let mut line = json!({
@@ -47,7 +56,7 @@ pub fn group_json(group: &Group) -> Vec<Json> {
     lines
 }
 
-fn member_json(member: &Member) -> Json {
+fn member_json(member: &Member, name: &str) -> Json {
     json!({
         "member_id": member.id,
         "client_id": member.client_id,
@@ -58,11 +67,13 @@ fn member_json(member: &Member) -> Json {
         "topic_patterns": member.topic_patterns,
         "first": rfc3339(member.first),
         "last": rfc3339(member.last),
+        "name": name,
+        "rebalance_timeout_ms": member.rebalance_timeout_ms,
     })
 }
 
-/// One epoch. `member_id` maps a member index to its id.
-fn epoch_json<'a>(epoch: &Epoch, member_id: &impl Fn(usize) -> Option<&'a str>) -> Json {
+fn epoch_json(analysis: &GroupAnalysis<'_>, epoch: &Epoch, rebalance: &Rebalance) -> Json {
+    let member_id = |at: usize| analysis.group.members.get(at).map(|member| &*member.id);
     let members = epoch.members.iter().filter_map(|&at| member_id(at));
     json!({
         "epoch": epoch.number,
@@ -73,6 +84,14 @@ fn epoch_json<'a>(epoch: &Epoch, member_id: &impl Fn(usize) -> Option<&'a str>) 
         "members": members.map(Json::from).collect::<Vec<Json>>(),
         "members_complete": epoch.is_complete,
         "rebalance_ms": epoch.took().map(ms),
+        "cause": {
+            "trigger": rebalance.trigger.name(),
+            "member_id": rebalance.member.and_then(member_id),
+            "n": rebalance.n,
+            "text": analysis.cause(rebalance),
+        },
+        "unowned": rebalance.unowned.as_deref().map(assignment_json),
+        "in_loop": analysis.loops.iter().any(|range| range.contains(&rebalance.epoch)),
     })
 }
 

@@ -3,6 +3,8 @@
 mod chart;
 mod encrypted;
 mod failure;
+mod group_loops;
+mod group_table;
 mod groups;
 mod groups_json;
 mod json;
@@ -14,6 +16,8 @@ mod transactions_json;
 
 pub use chart::Glyphs;
 pub use encrypted::{encrypted_json, encrypted_text};
+pub(crate) use group_table::groups_text;
+pub(crate) use groups::TimelineStyle;
 pub use groups::group_text;
 pub use groups_json::group_json;
 pub(crate) use json::report_json;
