@@ -1,6 +1,7 @@
 //! `check`: findings, false positives and exit status.
 
 mod healthy;
+mod incidents_groups;
 mod incidents_requests;
 mod symptoms;
 

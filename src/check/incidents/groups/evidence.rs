@@ -1,0 +1,74 @@
+//! Turns parts of a group's timeline into the evidence and scope of an incident.
+
+use std::ops::RangeInclusive;
+
+use crate::{
+    check::{
+        findings::{Occurrence, occurrence_at},
+        incidents::{incident::Scope, phrases::SECOND, traffic::Traffic},
+    },
+    stats::{Group, GroupEventKind, Member},
+};
+
+/// Members learn of a rebalance with their next heartbeat, by default within 5 s.
+pub(super) const AFTERMATH: i64 = 5 * SECOND;
+
+/// The errors that rebalances cause: ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID, REBALANCE_IN_PROGRESS,
+/// MEMBER_ID_REQUIRED, FENCED_INSTANCE_ID, FENCED_MEMBER_EPOCH and STALE_MEMBER_EPOCH.
+const MEMBERSHIP_ERRORS: [i16; 7] = [22, 25, 27, 79, 82, 110, 113];
+
+pub(super) fn occurrence(traffic: &Traffic<'_>, n: u32, detail: String) -> Option<Occurrence> {
+    let exchange = traffic.index.exchange(n as usize)?;
+    Some(Occurrence {
+        detail,
+        ..occurrence_at(&exchange)
+    })
+}
+
+/// The group, its coordinators, and the client ids and topics of `members`.
+pub(super) fn scope<'m>(group: &Group, members: impl IntoIterator<Item = &'m Member>) -> Scope {
+    let mut scope = Scope::default();
+    scope.groups.insert(group.id.to_string());
+    let coordinators = group.coordinators.iter();
+    scope
+        .brokers
+        .extend(coordinators.map(|broker| broker.endpoint.to_string()));
+    for member in members {
+        let client_id = member.client_id.as_deref().filter(|id| !id.is_empty());
+        scope.client_ids.extend(client_id.map(str::to_owned));
+        scope
+            .topics
+            .extend(member.topics.iter().map(ToString::to_string));
+    }
+    scope
+}
+
+/// The group's exchanges in `period` that a rebalance made fail or left unanswered.
+pub(super) fn disrupted(
+    traffic: &Traffic<'_>,
+    group: &Group,
+    period: RangeInclusive<i64>,
+) -> Vec<u32> {
+    let start = group
+        .events
+        .partition_point(|event| event.time < *period.start());
+    let events = group.events.iter().skip(start);
+    let mut numbers = Vec::new();
+    for event in events.take_while(|event| event.time <= *period.end()) {
+        match event.what {
+            GroupEventKind::Asked { .. } => numbers.push(event.n),
+            GroupEventKind::Failed(failure) if MEMBERSHIP_ERRORS.contains(&failure.code) => {
+                // An event stands for a run of errors, of which it names the first and the last.
+                let exchange = |n: u32| traffic.index.exchange(n as usize);
+                let connection = exchange(event.n).map(|first| first.connection);
+                let run = (event.n..failure.last).filter_map(exchange).filter(|seen| {
+                    Some(seen.connection) == connection
+                        && traffic.index.errors(seen).contains(&failure.code)
+                });
+                numbers.extend(run.map(|seen| seen.n).chain([failure.last]));
+            }
+            _ => {}
+        }
+    }
+    numbers
+}
