@@ -201,6 +201,11 @@ def _commit_each(stage: Stage) -> None:
     stage.consumer("billing", {"enable.auto.commit": "false"}, seconds=13, commit_each=1)
 
 
+def _flush_each(stage: Stage) -> None:
+    """With acks=all, slow replication on a busy machine would limit the request rate."""
+    _lone_producer(stage, {"acks": 1}, records=1, interval_ms=10, flush=1, size=40)
+
+
 def _list_topics(stage: Stage) -> None:
     stage.actor("list", "dashboard", {}, {"interval_ms": 50})
 
@@ -291,7 +296,7 @@ SCENARIOS = (
     Scenario("healthy-low-rate", partial(_lone_producer, records=1, interval_ms=500, seconds=20)),
     Scenario("connection-churn", partial(_lone_producer, records=1, interval_ms=150, renew=1)),
     Scenario("commit-per-record", _commit_each),
-    Scenario("tiny-batches", partial(_lone_producer, records=1, interval_ms=10, flush=1, size=40)),
+    Scenario("tiny-batches", _flush_each),
     Scenario("metadata-storm", _list_topics),
     Scenario("busy-polling", _no_fetch_wait),
     Scenario("broker-unavailable", partial(_outage, stop=signal.SIGKILL), phase=Phase.OUTAGE),
