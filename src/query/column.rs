@@ -5,7 +5,10 @@ use super::{
     error::{QueryError, suggestion},
     path::BodyPath,
 };
-use crate::model::{DEFAULT_COLUMNS, ExchangeField as F, FieldType};
+use crate::{
+    model::{DEFAULT_COLUMNS, ExchangeField as F, FieldType},
+    session::Entity,
+};
 
 /// A column of a list.
 #[derive(Clone, Debug)]
@@ -224,10 +227,13 @@ impl Column {
 fn alternatives(name: &str) -> String {
     let names = F::ALL
         .iter()
-        .flat_map(|field| [field.name(), field.short()]);
+        .flat_map(|field| [field.name(), field.short()])
+        .chain(Entity::ALL.map(Entity::name));
     match suggestion(name, names) {
         hint if hint.is_empty() => {
-            let names: Vec<&str> = column_names().collect();
+            let names: Vec<&str> = column_names()
+                .chain(Entity::ALL.map(Entity::name))
+                .collect();
             format!(
                 "; available: {}, and paths such as body.Topics[].Name",
                 names.join(", ")

@@ -6,11 +6,16 @@ use std::{cmp::Reverse, collections::HashMap};
 use crate::{
     model::{DecidedBy, ExchangeField as F, ExchangeFields, FieldValue, NANOS_PER_DAY, error_text},
     query::filter::text_literal,
-    session::{Exchange, Index, Session},
+    session::{Entity, Exchange, Index, Session},
 };
 
 /// The limit on distinct values kept per variable.
 const MAX_VALUES: usize = 10_000;
+
+/// Groups and transactional ids must be decoded, so they are read from a sample: this many exchanges
+/// of each API on each connection, and at most [`MAX_SAMPLED`] in all.
+const SAMPLED_PER_API: u32 = 32;
+const MAX_SAMPLED: usize = 100_000;
 
 /// The values of each variable as CEL literals (`"Produce"`, `11`), most frequent first.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -32,6 +37,10 @@ pub struct ValueCounter {
     groups: HashMap<(DecidedBy, i64), (u64, u32)>,
     /// Counts of the `error` column's text.
     errors: HashMap<String, u64>,
+    /// The number of exchanges seen, by connection and API key.
+    n_seen: HashMap<(u32, i16), u32>,
+    /// The exchanges whose groups and transactional ids are read.
+    sampled: Vec<u32>,
 }
 
 impl ValueCounter {
@@ -41,6 +50,17 @@ impl ValueCounter {
             if let Some(number) = group_key(exchange, by) {
                 let groups = self.groups.entry((by, number));
                 groups.or_insert((0, exchange.n)).0 += 1;
+            }
+        }
+        if let Some((key, _)) = exchange.api
+            && self.sampled.len() < MAX_SAMPLED
+        {
+            let n_seen = self.n_seen.entry((exchange.connection, key)).or_default();
+            *n_seen += 1;
+            if *n_seen <= SAMPLED_PER_API
+                && Entity::ALL.iter().any(|entity| entity.may_be_in(exchange))
+            {
+                self.sampled.push(exchange.n);
             }
         }
         let error = error_text(index, exchange);
@@ -73,6 +93,17 @@ impl ValueCounter {
                 (field.name(), sorted(values))
             })
             .collect();
+        for entity in Entity::ALL {
+            let mut values = HashMap::new();
+            let sampled = self
+                .sampled
+                .iter()
+                .filter_map(|&n| index.exchange(n as usize));
+            for id in sampled.flat_map(|exchange| session.entity_ids(&exchange, entity)) {
+                add(&mut values, text_literal(&id), 1);
+            }
+            found.push((entity.name(), sorted(values)));
+        }
         let errors = self.errors.into_iter();
         let errors = errors.map(|(text, n)| (text_literal(&text), n));
         found.push(("error", sorted(errors.collect())));

@@ -2,7 +2,8 @@
 //!
 //! Names are the same as in filters. A list expands to all of its elements, with or without `[]`,
 //! and `[0]` selects one. `body` searches the request and then the response; `request.body` and
-//! `response.body` search only one.
+//! `response.body` search only one. `group` and `transactional_id` are paths to the ids of that kind,
+//! wherever a message has them.
 
 use serde_json::Value as Json;
 
@@ -14,7 +15,7 @@ use super::{
 use crate::{
     model::{ExchangeFields, body_value},
     schema::Direction,
-    session::Projection,
+    session::{Entity, Projection},
 };
 
 /// A path that exists in at least one message definition.
@@ -22,6 +23,8 @@ use crate::{
 pub(crate) struct BodyPath {
     directions: &'static [Direction],
     steps: Vec<Step>,
+    /// Set instead of `directions` and `steps` for the ids of one kind.
+    entity: Option<Entity>,
     /// Whether it can yield more than one value.
     pub(crate) is_list: bool,
     /// Whether it exists in both requests and responses, so that an exchange can have two values.
@@ -55,6 +58,17 @@ impl BodyPath {
     /// # Errors
     /// No message has the named field at that position.
     pub(super) fn parse(text: &str, at: usize, path: &str) -> Option<Result<BodyPath, QueryError>> {
+        if let Some(entity) = Entity::named(path) {
+            return Some(Ok(BodyPath {
+                directions: &[],
+                steps: Vec::new(),
+                entity: Some(entity),
+                is_list: true,
+                is_in_both: false,
+                is_number: false,
+                ty: Ty::Text,
+            }));
+        }
         ROOTS.iter().find_map(|&(root, directions)| {
             let rest = path.strip_prefix(root)?;
             let rest = match rest.chars().next() {
@@ -83,6 +97,7 @@ impl BodyPath {
         let mut path = BodyPath {
             directions,
             steps: Vec::new(),
+            entity: None,
             is_list: false,
             is_in_both: false,
             is_number: false,
@@ -124,6 +139,13 @@ impl BodyPath {
 
     /// The values at this path, in wire order.
     pub(crate) fn values(&self, bodies: &mut Bodies<'_>) -> Vec<Json> {
+        if let Some(entity) = self.entity {
+            let ids = bodies
+                .fields
+                .session
+                .entity_ids(bodies.fields.exchange, entity);
+            return ids.into_iter().map(Json::String).collect();
+        }
         let mut found = Vec::new();
         for &direction in self.directions {
             if let Some(Step::Member(first)) = self.steps.first()
@@ -152,7 +174,9 @@ impl BodyPath {
 /// Completion candidates for a partial path.
 pub fn complete_path(start: &str) -> Vec<String> {
     let Some((parent, _)) = start.rsplit_once('.') else {
-        return ROOTS.map(|(root, _)| format!("{root}.")).to_vec();
+        let entities = Entity::ALL.map(|entity| entity.name().to_owned());
+        let roots = ROOTS.map(|(root, _)| format!("{root}."));
+        return entities.into_iter().chain(roots).collect();
     };
     let Some(Ok(BodyPath { ty, .. })) = BodyPath::parse(parent, 0, parent) else {
         return ROOTS.map(|(root, _)| format!("{root}.")).to_vec();

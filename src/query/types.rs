@@ -6,6 +6,7 @@
 use crate::{
     model::{ExchangeField as F, FieldType, PROBLEM_MEMBERS, Presence, RecordField, RecordType},
     schema::{ApiKey, Catalogue, Definition, Direction, Field, Rename, Type},
+    session::Entity,
 };
 
 /// The type of a value, as far as it is known before reading input. Every value is nullable.
@@ -70,12 +71,13 @@ pub fn filter_names() -> impl Iterator<Item = &'static str> {
 }
 
 /// All filter variables with their types: the top-level exchange fields except the constant `type`,
-/// plus `error`, `body` and `embedded`.
+/// plus `group`, `transactional_id`, `error`, `body` and `embedded`.
 pub(super) fn variables() -> Vec<(&'static str, Ty)> {
     let fields = F::ALL.iter().copied();
     let fields = fields.filter(|&field| field.presence() != Presence::Inside && field != F::Type);
     let fields = fields.map(|field| (field.name(), Ty::of(field.ty())));
     fields
+        .chain(Entity::ALL.map(|entity| (entity.name(), Ty::Text)))
         .chain([
             ("error", Ty::Text),
             (

@@ -53,6 +53,7 @@ impl Message<'_> {
         let peer = outline.find(&own).cloned().unwrap_or_default();
         let provenance = Provenance {
             replica_id: outline.replica_id,
+            transactional_id: self.outline.transactional_id.clone(),
             topic: own.topic,
             partition: Some(own.partition),
             ..(self.provenance)()

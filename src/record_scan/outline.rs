@@ -16,6 +16,7 @@ pub(super) struct Outline<'c> {
     /// In wire order.
     pub(super) partitions: Vec<PartitionOutline>,
     pub(super) replica_id: Option<i32>,
+    pub(super) transactional_id: Option<Arc<str>>,
     pub(super) producer_id: Option<i64>,
     pub(super) producer_epoch: Option<i16>,
     pub(super) is_committed: Option<bool>,
@@ -47,6 +48,7 @@ impl<'c> Outline<'c> {
             topic: None,
             partitions: Vec::new(),
             replica_id: None,
+            transactional_id: None,
             producer_id: None,
             producer_epoch: None,
             is_committed: None,
@@ -123,6 +125,9 @@ impl Sink for Outline<'_> {
         match (node.role, value) {
             (Role::TopicName, Value::String(name, _)) => {
                 self.topic = Some(String::from_utf8_lossy(name).into());
+            }
+            (Role::TransactionalId, Value::String(id, _)) if !id.is_empty() => {
+                self.transactional_id = Some(String::from_utf8_lossy(id).into());
             }
             (Role::TopicId, Value::Uuid(id)) => {
                 let name = self.cluster.and_then(|cluster| cluster.topic(id));

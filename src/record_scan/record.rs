@@ -47,6 +47,10 @@ pub(crate) struct Provenance {
     pub(crate) client: Option<Endpoint>,
     pub(crate) server: Option<Endpoint>,
     pub(crate) client_id: Option<Arc<str>>,
+    /// The share group that fetched the records. A Fetch request names no group.
+    pub(crate) group: Option<Arc<str>>,
+    /// The transactional id of the Produce request.
+    pub(crate) transactional_id: Option<Arc<str>>,
     /// The broker that fetched the records, if it was not a consumer.
     pub(crate) replica_id: Option<i32>,
     /// The path of the segment.

@@ -15,7 +15,7 @@ use crate::{
     event::n_bytes,
     log_segment::Batch,
     schema::{ApiKey, Catalogue, Direction},
-    session::{Exchange, Index, Kind, Session, Status},
+    session::{Entity, Exchange, Index, Kind, Session, Status},
     tree::Secrecy,
 };
 
@@ -75,6 +75,10 @@ impl Scan<'_> {
             outline.sorted()
         };
         let connection = index.connection(exchange.connection);
+        let group = match api {
+            ApiKey::SHARE_FETCH => session.entity_ids(exchange, Entity::Group).pop(),
+            _ => None,
+        };
         let provenance = || Provenance {
             direction: flow,
             exchange: Some(exchange.n),
@@ -84,6 +88,7 @@ impl Scan<'_> {
             client: connection.map(|connection| connection.client),
             server: connection.map(|connection| connection.server),
             client_id: exchange.client_id.map(|id| index.name(id).into()),
+            group: group.as_deref().map(Arc::from),
             ..Provenance::default()
         };
         let input = Input::Message(Message {

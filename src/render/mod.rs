@@ -39,7 +39,10 @@ pub use report::{
     stats_lines, stats_text, total_json, transactions_json, transactions_text,
 };
 pub(crate) use report::{TimelineStyle, groups_text};
-pub(crate) use report::{attributed_lines, attributed_text, report_json};
+pub(crate) use report::{
+    attributed_lines, entity_table_json, entity_table_text, stalls_text, table_json, table_text,
+    total_text,
+};
 pub(crate) use report::{entries_summary, entries_text, entry_json, partitions_text};
 pub use text::{
     Markup, Palette, csv_text, cut_to_width, indent, latency_text, push_json, push_name,

@@ -37,8 +37,8 @@ pub use index::{
 };
 pub(crate) use position::Position;
 pub(crate) use redaction::write_redacted_capture;
-pub(crate) use retrieve::Projection;
 pub use retrieve::{DecodedMessage, Origin, ReassembledMessage};
+pub(crate) use retrieve::{Entity, Projection};
 pub use summary::{Facts, NoSummary, SchemaSummariser, Summariser};
 pub use tls::{KeyLogError, KeyLogFile};
 pub(crate) use topic_ids::{read_topic_ids, unresolved_note};

@@ -24,6 +24,9 @@ const MAX_OVERRUN_NANOS: i64 = 250 * NANOS_PER_MS;
 /// comes from a backlog, so the broker had no reason to wait.
 const BACKLOG_BYTES: i64 = 512 * 1024;
 
+/// The default of `fetch.max.wait.ms`.
+const DEFAULT_MAX_WAIT_MS: i64 = 500;
+
 /// Whether the latency of an exchange is waiting by design: a JoinGroup or SyncGroup that waited
 /// for other members, or a Fetch or ShareFetch that waited for data.
 ///
@@ -56,9 +59,6 @@ fn is_long_poll(session: &Session, exchange: &Exchange, latency: i64) -> bool {
     let max_wait_ms = poll.max_wait_ms.unwrap_or(DEFAULT_MAX_WAIT_MS);
     max_wait_ms > 0 && latency <= max_wait_ms * NANOS_PER_MS + MAX_OVERRUN_NANOS && !is_backlog
 }
-
-/// The default of `fetch.max.wait.ms`.
-const DEFAULT_MAX_WAIT_MS: i64 = 500;
 
 /// The sink that reads how long, and for how much data, a fetch asks to wait.
 #[derive(Default)]

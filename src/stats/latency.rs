@@ -3,7 +3,12 @@
 //! Quantiles are exact for up to [`MAX_EXACT_LATENCIES`] samples. Beyond that, a histogram of the
 //! same memory size gives them to within 0.1%. The maximum is always exact.
 
+use std::collections::BTreeMap;
+
 use hdrhistogram::Histogram;
+
+use super::stalls::Stalls;
+use crate::session::Exchange;
 
 /// Maximum number of latencies stored individually. At 8 bytes each, they use as much memory as the
 /// histogram.
@@ -18,10 +23,26 @@ const MAX_HISTOGRAM_NANOS: u64 = 3_600_000_000_000;
 /// A set of request-to-response latencies, in nanoseconds.
 #[derive(Clone, Debug, Default)]
 pub struct Latencies {
+    all: Distribution,
+    /// `None` until there is an intended wait.
+    split: Option<Box<Split>>,
+    stalls: Stalls,
+    n_backwards: u64,
+}
+
+/// Separates intended waits from the other latencies.
+#[derive(Clone, Debug)]
+struct Split {
+    /// The number of intended waits by API key.
+    waits: BTreeMap<i16, u64>,
+    others: Distribution,
+}
+
+#[derive(Clone, Debug, Default)]
+struct Distribution {
     samples: Vec<u64>,
     histogram: Option<Box<Histogram<u32>>>,
     max: u64,
-    n_backwards: u64,
 }
 
 /// Nearest-rank latency quantiles, in nanoseconds.
@@ -44,6 +65,62 @@ impl Latencies {
             self.n_backwards += 1;
             return;
         };
+        self.all.add(nanos);
+        if let Some(split) = &mut self.split {
+            split.others.add(nanos);
+        }
+    }
+
+    /// Adds the latency of an exchange, if it has one.
+    pub(super) fn add_exchange(&mut self, exchange: &Exchange, is_intended_wait: bool) {
+        let Some(nanos) = exchange.latency() else {
+            return;
+        };
+        self.stalls.add(exchange);
+        let (Some((key, _)), Ok(wait), true) =
+            (exchange.api, u64::try_from(nanos), is_intended_wait)
+        else {
+            return self.add(nanos);
+        };
+        let split = self.split.get_or_insert_with(|| {
+            Box::new(Split {
+                waits: BTreeMap::new(),
+                others: self.all.clone(),
+            })
+        });
+        *split.waits.entry(key).or_default() += 1;
+        self.all.add(wait);
+    }
+
+    /// Number of responses captured before their requests.
+    pub fn n_backwards(&self) -> u64 {
+        self.n_backwards
+    }
+
+    /// Returns the quantiles, or `None` if there are no samples.
+    pub fn quantiles(&self) -> Option<Quantiles> {
+        self.all.quantiles()
+    }
+
+    /// The quantiles of the latencies that are not intended waits.
+    pub(crate) fn without_waits(&self) -> Option<Quantiles> {
+        let split = self.split.as_ref();
+        split.map_or(&self.all, |split| &split.others).quantiles()
+    }
+
+    /// The number of intended waits of each API key that has any.
+    pub(crate) fn waits(&self) -> impl Iterator<Item = (i16, u64)> {
+        let waits = self.split.iter().flat_map(|split| &split.waits);
+        waits.map(|(&key, &n)| (key, n))
+    }
+
+    pub(crate) fn stalls(&self) -> Stalls {
+        self.stalls
+    }
+}
+
+impl Distribution {
+    fn add(&mut self, nanos: u64) {
         self.max = self.max.max(nanos);
         if let Some(histogram) = &mut self.histogram {
             histogram.saturating_record(nanos);
@@ -67,13 +144,7 @@ impl Latencies {
         }
     }
 
-    /// Number of responses captured before their requests.
-    pub fn n_backwards(&self) -> u64 {
-        self.n_backwards
-    }
-
-    /// Returns the quantiles, or `None` if there are no samples.
-    pub fn quantiles(&self) -> Option<Quantiles> {
+    fn quantiles(&self) -> Option<Quantiles> {
         if let Some(histogram) = &self.histogram {
             let at = |quantile| histogram.value_at_quantile(quantile).min(self.max);
             return Some(Quantiles {

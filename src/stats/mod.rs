@@ -10,7 +10,9 @@
 mod activity;
 mod attribution;
 mod compat;
+mod dimension;
 mod encrypted;
+mod entity_table;
 mod failure;
 mod fields;
 mod groups;
@@ -19,6 +21,7 @@ mod latency;
 mod partitions;
 mod segment;
 mod software;
+mod stalls;
 mod table;
 mod tally;
 mod time_buckets;
@@ -28,7 +31,9 @@ mod usable;
 pub(crate) use activity::{Activity, Interval, Measure, activity};
 pub(crate) use attribution::Attribution;
 pub use compat::*;
+pub use dimension::{By, Sort};
 pub use encrypted::{Encrypted, encrypted};
+pub(crate) use entity_table::{EntityTable, entity_table};
 pub use failure::Failure;
 pub(crate) use fields::{Fields, fields};
 pub use groups::{
@@ -43,8 +48,9 @@ pub use latency::{Latencies, MAX_EXACT_LATENCIES, Quantiles};
 pub(crate) use segment::partition_stats;
 pub use segment::{CodecShare, SegmentStats, segment_stats};
 pub use software::{Software, software};
-pub(crate) use table::{Attributions, Report, report};
-pub use table::{By, Key, Row, Sort, Stats, Table, stats};
+pub(crate) use stalls::Stalls;
+pub(crate) use table::{Attributions, report};
+pub use table::{Key, Row, Stats, Table, stats};
 pub use tally::{Tally, is_unanswered};
 pub use transactions::{
     Event as TransactionEvent, Fault, FaultKind, Outcome, Producer, Sequence, Transaction,

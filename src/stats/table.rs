@@ -6,8 +6,9 @@ use std::{
 };
 
 use super::{
-    ExchangeFilter, Software, Tally,
+    By, ExchangeFilter, Software, Sort, Tally,
     attribution::{Attribution, Part},
+    is_intended_wait,
     partitions::{Partition, count_by_partition, names_partitions},
     software,
     tally::{Records, has_error},
@@ -17,61 +18,6 @@ use crate::{
     schema::ApiKey,
     session::{Endpoint, Exchange, Index, Kind, NameId, Session},
 };
-
-/// The dimension by which a table groups exchanges.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum By {
-    Api,
-    Client,
-    Topic,
-    Partition,
-    Connection,
-    Server,
-    Error,
-    Time,
-}
-
-impl By {
-    /// All dimensions, in display order.
-    pub const ALL: [By; 8] = [
-        By::Api,
-        By::Client,
-        By::Topic,
-        By::Partition,
-        By::Connection,
-        By::Server,
-        By::Error,
-        By::Time,
-    ];
-
-    /// The name used in arguments and output.
-    pub fn name(self) -> &'static str {
-        match self {
-            By::Api => "api",
-            By::Client => "client",
-            By::Topic => "topic",
-            By::Partition => "partition",
-            By::Connection => "connection",
-            By::Server => "server",
-            By::Error => "error",
-            By::Time => "time",
-        }
-    }
-}
-
-/// The row order, descending. The time table is always chronological.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Sort {
-    /// Most exchanges.
-    #[default]
-    Exchanges,
-    /// Most bytes.
-    Bytes,
-    /// Highest p99 latency.
-    Latency,
-    /// Most errors, then most unanswered requests.
-    Errors,
-}
 
 /// The value by which a row's exchanges are grouped.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -170,11 +116,20 @@ pub(crate) fn report(
     sort: Sort,
     max_buckets: usize,
 ) -> Report {
+    let mut builder = TableBuilder {
+        session,
+        index,
+        keep,
+        waits: vec![false; index.len() + 1],
+    };
     let mut total = Tally::default();
     let mut span: Option<(i64, i64)> = None;
     let mut connections = vec![false; index.connections().len()];
     for exchange in index.exchanges().filter(|exchange| keep(exchange)) {
-        total.add(index, &exchange);
+        if let Some(is_wait) = builder.waits.get_mut(exchange.n as usize) {
+            *is_wait = is_intended_wait(session, &exchange);
+        }
+        builder.count(&mut total, &exchange);
         let time = exchange.time();
         span = Some(span.map_or((time, time), |(first, last)| {
             (first.min(time), last.max(time))
@@ -183,17 +138,12 @@ pub(crate) fn report(
             *seen = true;
         }
     }
-    let builder = TableBuilder {
-        session,
-        index,
-        keep,
-    };
     let mut attributions = Attributions::new();
     let tables = by.iter().map(|&by| {
         let buckets = span.map(|(first, last)| Buckets::covering(first, last, max_buckets));
         let mut table = builder.table(by, buckets, &mut attributions);
         if by != By::Time {
-            sort_rows(&mut table.rows, sort);
+            sort_rows(&mut table.rows, by, sort);
         }
         table
     });
@@ -210,19 +160,9 @@ pub(crate) fn report(
 }
 
 /// Sorts rows in descending order, breaking ties by key so that the output is deterministic.
-fn sort_rows(rows: &mut [Row], sort: Sort) {
+fn sort_rows(rows: &mut [Row], by: By, sort: Sort) {
     rows.sort_by_cached_key(|row| {
-        let tally = &row.tally;
-        let quantiles = tally.latency.quantiles();
-        let rank = match sort {
-            Sort::Exchanges => (tally.exchanges, tally.bytes()),
-            Sort::Bytes => (tally.bytes(), tally.exchanges),
-            Sort::Latency => (
-                quantiles.map_or(0, |quantiles| quantiles.p99),
-                tally.exchanges,
-            ),
-            Sort::Errors => (tally.errors, tally.unanswered),
-        };
+        let rank = sort.rank(&row.tally, by.latency(&row.tally));
         (std::cmp::Reverse(rank), row.key.clone())
     });
 }
@@ -232,6 +172,8 @@ struct TableBuilder<'s> {
     session: &'s Session,
     index: &'s Index,
     keep: ExchangeFilter<'s>,
+    /// By exchange number, whether the latency is an intended wait.
+    waits: Vec<bool>,
 }
 
 impl TableBuilder<'_> {
@@ -262,6 +204,21 @@ impl TableBuilder<'_> {
             .filter(|exchange| (self.keep)(exchange))
     }
 
+    /// Adds an exchange with all of its records.
+    fn count(&self, tally: &mut Tally, exchange: &Exchange) {
+        let has_error = has_error(self.index, exchange);
+        tally.add_part(
+            exchange,
+            Records::of(exchange),
+            has_error,
+            self.is_wait(exchange),
+        );
+    }
+
+    fn is_wait(&self, exchange: &Exchange) -> bool {
+        self.waits.get(exchange.n as usize) == Some(&true)
+    }
+
     fn api(&self) -> Vec<Row> {
         let mut by_key: HashMap<Key, Tally> = HashMap::new();
         for exchange in self.exchanges() {
@@ -270,7 +227,7 @@ impl TableBuilder<'_> {
                 (_, Some((key, version))) => Key::Api { key, version },
                 (_, None) => Key::Orphan,
             };
-            by_key.entry(key).or_default().add(self.index, &exchange);
+            self.count(by_key.entry(key).or_default(), &exchange);
         }
         rows(by_key)
     }
@@ -287,7 +244,7 @@ impl TableBuilder<'_> {
             }
             let key = (exchange.client_id, software.get(&exchange.connection));
             let (tally, hosts) = by_key.entry(key).or_default();
-            tally.add(self.index, &exchange);
+            self.count(tally, &exchange);
             if let Some(connection) = self.index.connection(exchange.connection) {
                 hosts.insert(connection.client.addr);
             }
@@ -342,7 +299,7 @@ impl TableBuilder<'_> {
                     },
                 };
                 let row = by_key.entry(topic).or_default();
-                row.add(&exchange, part, topics.len());
+                row.add(&exchange, part, topics.len(), self.is_wait(&exchange));
             }
         }
         let rows = by_key.into_iter();
@@ -366,7 +323,7 @@ impl TableBuilder<'_> {
                 let mut part = Part::default();
                 counts.add_to(&mut part);
                 let row = by_key.entry(partition).or_default();
-                row.add(&exchange, part, n_rows);
+                row.add(&exchange, part, n_rows, self.is_wait(&exchange));
                 row.record_bytes += counts.record_bytes;
             }
         }
@@ -379,7 +336,7 @@ impl TableBuilder<'_> {
         let mut by_key: HashMap<u32, Tally> = HashMap::new();
         for exchange in self.exchanges() {
             let tally = by_key.entry(exchange.connection).or_default();
-            tally.add(self.index, &exchange);
+            self.count(tally, &exchange);
         }
         let rows = by_key.into_iter().map(|(n, tally)| Row {
             ends: self
@@ -397,7 +354,7 @@ impl TableBuilder<'_> {
         for exchange in self.exchanges() {
             if let Some(connection) = self.index.connection(exchange.connection) {
                 let tally = by_key.entry(connection.server).or_default();
-                tally.add(self.index, &exchange);
+                self.count(tally, &exchange);
             }
         }
         let rows = by_key.into_iter().map(|(server, tally)| Row {
@@ -413,7 +370,7 @@ impl TableBuilder<'_> {
             for &code in self.index.errors(&exchange) {
                 let api = exchange.api.map(|(key, _)| key);
                 let tally = by_key.entry(Key::Error { code, api }).or_default();
-                tally.add(self.index, &exchange);
+                self.count(tally, &exchange);
             }
         }
         rows(by_key)
@@ -426,7 +383,7 @@ impl TableBuilder<'_> {
         let mut tallies = vec![Tally::default(); buckets.count];
         for exchange in self.exchanges() {
             if let Some(tally) = tallies.get_mut(buckets.of(exchange.time())) {
-                tally.add(self.index, &exchange);
+                self.count(tally, &exchange);
             }
         }
         let starts = (0..).map(|n| {
@@ -451,9 +408,10 @@ struct AttributedRow {
 
 impl AttributedRow {
     /// Adds this row's part of an exchange that counts towards `n_rows` rows.
-    fn add(&mut self, exchange: &Exchange, part: Part, n_rows: usize) {
+    fn add(&mut self, exchange: &Exchange, part: Part, n_rows: usize, is_wait: bool) {
         let records = Records::counted(exchange, part.n_records);
-        self.tally.add_part(exchange, records, part.has_error);
+        self.tally
+            .add_part(exchange, records, part.has_error, is_wait);
         self.attribution.add(exchange, part, n_rows);
     }
 

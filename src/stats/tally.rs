@@ -61,13 +61,14 @@ impl Records {
 }
 
 impl Tally {
-    /// Adds an exchange with all of its records.
-    pub(super) fn add(&mut self, index: &Index, exchange: &Exchange) {
-        self.add_part(exchange, Records::of(exchange), has_error(index, exchange));
-    }
-
     /// Adds an exchange with only the records and error status that apply to this row.
-    pub(super) fn add_part(&mut self, exchange: &Exchange, records: Records, has_error: bool) {
+    pub(super) fn add_part(
+        &mut self,
+        exchange: &Exchange,
+        records: Records,
+        has_error: bool,
+        is_intended_wait: bool,
+    ) {
         if self.exchanges == 0 {
             self.first = exchange.n;
         }
@@ -80,9 +81,7 @@ impl Tally {
         self.unanswered += u64::from(is_unanswered(exchange));
         self.errors += u64::from(has_error);
         self.malformed += u64::from(exchange.problems > 0);
-        if let Some(nanos) = exchange.latency() {
-            self.latency.add(nanos);
-        }
+        self.latency.add_exchange(exchange, is_intended_wait);
     }
 
     /// Total size of requests and responses.

@@ -54,7 +54,7 @@ pub(in crate::cli) struct ListArgs {
     /// request_size (request.size), response_size, packet, request_packet, response_packet,
     /// request_time, response_time, latency_last (to the last byte), throttle, latency_net
     /// (excluding throttle time), client_host, server_host, proxied_client, tls, tls_version
-    /// (tls.version), tls_suite, problems, request, response, type.
+    /// (tls.version), tls_suite, group, transactional_id, problems, request, response, type.
     ///
     /// Any message field can be selected by path: body.Topics[].Name, request.body.TimeoutMs,
     /// response.body.ThrottleTimeMs. An array in the path selects all its elements; [0] selects
@@ -149,6 +149,11 @@ pub(in crate::cli) enum StatsBy {
     Server,
     /// Error code and API
     Error,
+    /// Consumer, share or streams group that a request names
+    Group,
+    /// Transactional id that a request names
+    #[value(name = "transactional_id", alias = "transactional-id")]
+    TransactionalId,
     /// Time buckets, as a bar chart
     Time,
     /// Compression codec of batches; the only table for a log segment
@@ -160,7 +165,7 @@ pub(in crate::cli) enum StatsSort {
     Exchanges,
     /// Combined size of requests and responses
     Bytes,
-    /// 99th percentile latency
+    /// 99th percentile latency, as the table shows it
     Latency,
     /// Errors, then unanswered requests
     Errors,

@@ -9,21 +9,24 @@ use crate::{
         Outcome,
         args::{StatsArgs, StatsBy, StatsSort},
         support::{
+            entity_selection::EntitySelection,
             filter::{note_no_match, parse_filter, warn_unresolved},
             index_input, indexing,
             output::Output,
             screen, segment_input,
         },
     },
-    query::Matches,
+    query::{Filter, Matches},
     render::{
-        LineWidth, RowLimit, TimelineStyle, attributed_text, encrypted_json, encrypted_text,
-        group_json, groups_text, report_json, transactions_json, transactions_text,
+        LineWidth, RowLimit, TimelineStyle, encrypted_json, encrypted_text, entity_table_json,
+        entity_table_text, group_json, groups_text, table_json, table_text, total_json, total_text,
+        transactions_json, transactions_text,
     },
-    session::{Exchange, Index, Session},
+    schema::ApiKey,
+    session::{Entity, Exchange, Index, Session},
     stats::{
-        By, Encrypted, ExchangeFilter, Group, Sort, Transactions, encrypted, groups, report,
-        timeline_caveat, transactions,
+        By, Encrypted, ExchangeFilter, Group, Sort, Transactions, encrypted, entity_table, groups,
+        report, timeline_caveat, transactions,
     },
 };
 
@@ -39,6 +42,30 @@ const DEFAULT_TABLES: [StatsBy; 5] = [
 ];
 
 const DEFAULT_BUCKETS: usize = 20;
+
+const WRITE_TXN_MARKERS: ApiKey = ApiKey(27);
+
+/// A table that `--by` selects.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Section {
+    By(By),
+    Entity(Entity),
+}
+
+/// The exchanges that the statistics cover.
+#[derive(Clone, Copy)]
+struct Scope<'a> {
+    session: &'a Session,
+    index: &'a Index,
+    filter: Option<&'a Filter>,
+    keep: ExchangeFilter<'a>,
+}
+
+impl<'a> Scope<'a> {
+    fn selected(self, entity: Entity) -> EntitySelection<'a> {
+        EntitySelection::new(self.session, self.index, self.filter, self.keep, entity)
+    }
+}
 
 pub(super) fn run(args: &StatsArgs, output: &mut Output) -> anyhow::Result<Outcome> {
     if let Some((path, file)) = index_input::detect(&args.inputs, &args.exchange_options)? {
@@ -83,14 +110,46 @@ pub(super) fn run(args: &StatsArgs, output: &mut Output) -> anyhow::Result<Outco
     {
         output.note(&caveat);
     }
+    let scope = Scope {
+        session: &session,
+        index: &index,
+        filter: filter.as_ref(),
+        keep: &keep,
+    };
     if args.groups {
-        return print_groups(args, &groups(&session, &index, &keep), output);
+        let selected = scope.selected(Entity::Group);
+        let mut groups = groups(&session, &index, &keep);
+        groups.retain(|group| selected.contains(&group.id));
+        return print_groups(args, &groups, output);
     }
     if args.transactions {
-        return print_transactions(args, &transactions(&session, &index, &keep), output);
+        return print_transactions(args, &selected_transactions(scope), output);
     }
-    print_tables(args, &by, &session, &index, &keep, output)?;
+    print_tables(args, &by, scope, output)?;
     Ok(Outcome::Success)
+}
+
+/// The timelines of the transactional ids that the filter selects. Markers name only a producer id,
+/// so a condition on the transactional id does not exclude the exchanges that carry them.
+fn selected_transactions(scope: Scope<'_>) -> Transactions {
+    let selected = scope.selected(Entity::TransactionalId);
+    let may_have_markers = |exchange: &Exchange| match exchange.api.map(|(key, _)| ApiKey(key)) {
+        Some(ApiKey::FETCH) => exchange.records > 0,
+        api => api == Some(WRITE_TXN_MARKERS),
+    };
+    let keep = |exchange: &Exchange| {
+        (scope.keep)(exchange) || may_have_markers(exchange) && selected.would_match(exchange)
+    };
+    let mut timelines = transactions(scope.session, scope.index, &keep);
+    timelines.ids.retain(|entry| selected.contains(&entry.id));
+    timelines
+        .producers
+        .retain(|producer| match &producer.transactional_id {
+            Some(id) => selected.contains(id),
+            // A producer without a client is known only from its markers.
+            None => selected.is_all() || !producer.clients.is_empty(),
+        });
+    timelines
 }
 
 fn print_transactions(
@@ -142,40 +201,77 @@ fn print_groups(
 
 fn print_tables(
     args: &StatsArgs,
-    by: &[By],
-    session: &Session,
-    index: &Index,
-    keep: ExchangeFilter<'_>,
+    sections: &[Section],
+    scope: Scope<'_>,
     output: &mut Output,
 ) -> anyhow::Result<()> {
+    let Scope {
+        session,
+        index,
+        keep,
+        ..
+    } = scope;
     let sort = sort(args.sort.unwrap_or(StatsSort::Exchanges));
     let buckets = args.buckets.unwrap_or(DEFAULT_BUCKETS);
-    let report = report(session, index, keep, by, sort, buckets);
-    if args.json {
-        for line in report_json(&report) {
-            output.json(&line)?;
-        }
-        return print_encrypted(args, &encrypted(index), output);
-    }
-    let (palette, marks) = (output.palette(), screen::marks());
+    let by = sections.iter().filter_map(|section| match section {
+        Section::By(by) => Some(*by),
+        Section::Entity(_) => None,
+    });
+    let report = report(
+        session,
+        index,
+        keep,
+        &by.collect::<Vec<By>>(),
+        sort,
+        buckets,
+    );
+    let (stats, attributions) = (&report.stats, &report.attributions);
+    let (palette, marks, rows) = (output.palette(), screen::marks(), extent(args));
     let width = match (screen::line_width(), args.wide) {
         (LineWidth::Bound(columns), true) => LineWidth::Free(columns),
         (width, _) => width,
     };
-    let (stats, attributions) = (&report.stats, &report.attributions);
-    output.stream(|out| {
-        attributed_text(
-            out,
-            stats,
-            attributions,
-            palette,
-            marks,
-            extent(args),
-            width,
-        )
-    })?;
+    if args.json {
+        output.json(&total_json(stats))?;
+    } else {
+        output.stream(|out| total_text(out, stats, width))?;
+    }
+    for &section in sections {
+        match section {
+            Section::By(by) => {
+                let mut tables = stats.tables.iter();
+                let Some(table) = tables.find(|table| table.by == by && !table.rows.is_empty())
+                else {
+                    continue;
+                };
+                if args.json {
+                    table_json(table, attributions).try_for_each(|line| output.json(&line))?;
+                } else {
+                    output.line("")?;
+                    output.stream(|out| {
+                        table_text(out, table, attributions, palette, marks, rows, width)
+                    })?;
+                }
+            }
+            Section::Entity(entity) => {
+                let selected = scope.selected(entity);
+                let mut table = entity_table(session, index, keep, entity, sort);
+                table.rows.retain(|row| selected.contains(&row.id));
+                if table.rows.is_empty() {
+                    output.note(&format!("no exchanges have a {}", entity.name()));
+                } else if args.json {
+                    entity_table_json(&table).try_for_each(|line| output.json(&line))?;
+                } else {
+                    output.line("")?;
+                    output.stream(|out| {
+                        entity_table_text(out, &table, palette, marks, rows, width)
+                    })?;
+                }
+            }
+        }
+    }
     let encrypted = encrypted(index);
-    if !encrypted.is_empty() {
+    if !args.json && !encrypted.is_empty() {
         output.line("")?;
     }
     print_encrypted(args, &encrypted, output)
@@ -209,18 +305,20 @@ fn extent(args: &StatsArgs) -> RowLimit {
 ///
 /// # Errors
 /// Fails on `codec`, which only log segments have.
-fn sections(by: &[StatsBy]) -> anyhow::Result<Vec<By>> {
+fn sections(by: &[StatsBy]) -> anyhow::Result<Vec<Section>> {
     let mut sections = Vec::new();
     for by in by {
         let by = match by {
-            StatsBy::Api => By::Api,
-            StatsBy::Client => By::Client,
-            StatsBy::Topic => By::Topic,
-            StatsBy::Partition => By::Partition,
-            StatsBy::Connection => By::Connection,
-            StatsBy::Server => By::Server,
-            StatsBy::Error => By::Error,
-            StatsBy::Time => By::Time,
+            StatsBy::Api => Section::By(By::Api),
+            StatsBy::Client => Section::By(By::Client),
+            StatsBy::Topic => Section::By(By::Topic),
+            StatsBy::Partition => Section::By(By::Partition),
+            StatsBy::Connection => Section::By(By::Connection),
+            StatsBy::Server => Section::By(By::Server),
+            StatsBy::Error => Section::By(By::Error),
+            StatsBy::Time => Section::By(By::Time),
+            StatsBy::Group => Section::Entity(Entity::Group),
+            StatsBy::TransactionalId => Section::Entity(Entity::TransactionalId),
             StatsBy::Codec => {
                 let names = StatsBy::value_variants().iter();
                 let names = names.filter(|by| **by != StatsBy::Codec);

@@ -2,6 +2,7 @@
 
 pub(super) mod capture_notes;
 pub(super) mod dump_input;
+pub(super) mod entity_selection;
 pub(super) mod filter;
 pub(super) mod index_input;
 pub(super) mod indexing;

@@ -128,6 +128,8 @@ fields! {
     Client "client" Text, Sometimes, Provenance: text(from.client.map(|end| end.to_string()));
     Server "server" Text, Sometimes, Provenance: text(from.server.map(|end| end.to_string()));
     ClientId "client_id" Text, Line, Provenance: text(from.client_id.as_deref());
+    Group "group" Text, Asked, Provenance: text(from.group.as_deref());
+    TransactionalId "transactional_id" Text, Asked, Provenance: text(from.transactional_id.as_deref());
     ReplicaId "replica_id" Int, Sometimes, Provenance: int(from.replica_id);
     File "file" Text, Sometimes, Provenance: text(from.file.as_deref());
     Topic "topic" Text, Line, Provenance: text(from.topic.as_deref());

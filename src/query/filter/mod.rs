@@ -7,6 +7,7 @@
 mod bytes_operands;
 mod constants;
 mod convert;
+mod entities;
 mod functions;
 mod limits;
 mod lint;
@@ -29,6 +30,7 @@ use cel::{Context, Env, IdedExpr, Value, common::types::CelBool, context::Variab
 
 use self::{
     constants::fold,
+    entities::{ADDED_DEPTH, quantify},
     limits::{check_depth, with_evaluator_stack, with_parser_stack},
     references::Reads,
     source_map::SourceMap,
@@ -40,7 +42,7 @@ use super::error::QueryError;
 use crate::{
     model::ExchangeFields,
     schema::Direction,
-    session::{Exchange, Index, Session},
+    session::{Entity, Exchange, Index, Session},
 };
 
 /// A compiled, type-checked filter.
@@ -51,6 +53,8 @@ pub struct Filter {
     context: Context<'static, 'static>,
     dependencies: Dependencies,
     reads: Reads,
+    /// The kinds of id that it uses.
+    entities: Vec<Entity>,
     warnings: Vec<QueryError>,
 }
 
@@ -68,7 +72,7 @@ impl Filter {
         let program = env
             .compile(text)
             .map_err(|errors| syntax_error(text, &errors))?;
-        let depth = check_depth(text, program.expression())?;
+        let mut depth = check_depth(text, program.expression())?;
         let source_map = SourceMap {
             text,
             info: program.source_info(),
@@ -78,14 +82,23 @@ impl Filter {
         let (dependencies, mut warnings) = check(text, &expr, program.source_info())?;
         warnings.extend(hex_warnings);
         let reads = Reads::of(&mut expr);
-        let mut context = Context::with_env(Arc::new(env));
+        let env = Arc::new(env);
+        let mut context = Context::with_env(Arc::clone(&env));
         fold(&mut expr, &source_map, &mut context)?;
+        let mut entities = Vec::new();
+        for entity in Entity::ALL {
+            if quantify(&mut expr, entity, &env)? {
+                entities.push(entity);
+                depth += ADDED_DEPTH;
+            }
+        }
         Ok(Filter {
             expr,
             depth,
             context,
             dependencies,
             reads,
+            entities,
             warnings,
         })
     }
@@ -108,16 +121,43 @@ impl Filter {
 
     /// Whether `exchange` matches. A missing value makes the expression false.
     pub fn matches(&self, session: &Session, index: &Index, exchange: &Exchange) -> bool {
-        with_evaluator_stack(self.depth, || self.decide(session, index, exchange))
+        with_evaluator_stack(self.depth, || self.decide(session, index, exchange, None))
     }
 
-    fn decide(&self, session: &Session, index: &Index, exchange: &Exchange) -> bool {
+    /// Whether the filter uses `group` or `transactional_id`, respectively.
+    pub(crate) fn uses(&self, entity: Entity) -> bool {
+        self.entities.contains(&entity)
+    }
+
+    /// Whether `exchange` would match if `id` were the only one of its kind that it named.
+    pub(crate) fn matches_as(
+        &self,
+        session: &Session,
+        index: &Index,
+        exchange: &Exchange,
+        id: (Entity, &str),
+    ) -> bool {
+        with_evaluator_stack(self.depth, || {
+            self.decide(session, index, exchange, Some(id))
+        })
+    }
+
+    fn decide(
+        &self,
+        session: &Session,
+        index: &Index,
+        exchange: &Exchange,
+        assumed: Option<(Entity, &str)>,
+    ) -> bool {
         let fields = ExchangeFields {
             session,
             index,
             exchange,
         };
         let mut state = EvalState::new(fields, &self.reads.body);
+        if let Some((entity, id)) = assumed {
+            state.assume_id(entity, id);
+        }
         let may_decide = self.reads.has_index_values || !self.dependencies.decoded;
         if may_decide && let Some(is_match) = self.evaluate(&state, None) {
             return is_match;

@@ -1,5 +1,7 @@
 //! Exposes the fields of an exchange as CEL variables.
 
+use std::sync::OnceLock;
+
 use cel::{
     common::{
         types::{CelBool, CelDouble, CelInt, CelList, CelNull, CelString, CelTimestamp},
@@ -10,12 +12,13 @@ use cel::{
 
 use super::{
     convert::to_cel,
+    entities::LIST_PREFIX,
     objects::{BodyVal, GroupVal, LazyContent},
 };
 use crate::{
     model::{ExchangeField, ExchangeFields, FieldType, FieldValue, error_text, exchange_problems},
     schema::Direction,
-    session::Projection,
+    session::{Entity, Projection},
 };
 
 /// The evaluation state of one exchange.
@@ -28,6 +31,8 @@ pub(super) struct EvalState<'s> {
     pub(super) projection: &'s Projection,
     request: LazyContent,
     response: LazyContent,
+    groups: OnceLock<Vec<String>>,
+    transactional_ids: OnceLock<Vec<String>>,
 }
 
 impl<'s> EvalState<'s> {
@@ -38,6 +43,20 @@ impl<'s> EvalState<'s> {
             projection,
             request: LazyContent::new(Direction::Request),
             response: LazyContent::new(Direction::Response),
+            groups: OnceLock::new(),
+            transactional_ids: OnceLock::new(),
+        }
+    }
+
+    /// Makes `id` the only one of its kind in the exchange. Call this before evaluating.
+    pub(super) fn assume_id(&self, entity: Entity, id: &str) {
+        self.id_cache(entity).get_or_init(|| vec![id.to_owned()]);
+    }
+
+    fn id_cache(&self, entity: Entity) -> &OnceLock<Vec<String>> {
+        match entity {
+            Entity::Group => &self.groups,
+            Entity::TransactionalId => &self.transactional_ids,
         }
     }
 
@@ -82,12 +101,25 @@ impl VariableResolver for Variables<'_> {
                 let direction = self.body?;
                 CowVal::Borrowed(state.content(direction).embedded(state))
             }
-            name => state.field(ExchangeField::named(name)?)?,
+            name => match name.strip_prefix(LIST_PREFIX) {
+                Some(entity) => state.ids(Entity::named(entity)?),
+                None => state.field(ExchangeField::named(name)?)?,
+            },
         })
     }
 }
 
 impl<'r> EvalState<'r> {
+    /// The ids that the exchange names, or a single null. They are cheap to decode, so the first
+    /// pass reads them too.
+    fn ids(&'r self, entity: Entity) -> CowVal<'r, 'r> {
+        let decode = || self.fields.session.entity_ids(self.fields.exchange, entity);
+        match self.id_cache(entity).get_or_init(decode).as_slice() {
+            [] => list(std::iter::once(CelNull)),
+            ids => list(ids.iter().map(|id| CelString::from(id.as_str()))),
+        }
+    }
+
     /// The value of a field, or `None` if it is unknown without decoding.
     pub(super) fn field(&'r self, field: ExchangeField) -> Option<CowVal<'r, 'r>> {
         Some(match self.fields.value(field) {

@@ -97,7 +97,11 @@ impl ColumnTable {
 
     /// Whether the table has a date column.
     pub fn shows_days(&self) -> bool {
-        self.columns.iter().any(|c| c.field() == Some(F::Date))
+        self.shows(F::Date)
+    }
+
+    pub(crate) fn shows(&self, field: F) -> bool {
+        self.columns.iter().any(|c| c.field() == Some(field))
     }
 
     /// Sizes the columns for `len` exchanges, which `nth` returns by position.

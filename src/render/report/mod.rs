@@ -16,4 +16,7 @@ pub use stats::{
     transactions_text,
 };
 pub(crate) use stats::{TimelineStyle, groups_text, partitions_text};
-pub(crate) use stats::{attributed_lines, attributed_text, report_json};
+pub(crate) use stats::{
+    attributed_lines, entity_table_json, entity_table_text, stalls_text, table_json, table_text,
+    total_text,
+};

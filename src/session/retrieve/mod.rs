@@ -2,6 +2,7 @@
 
 mod decode_sink;
 mod decode_tree;
+mod entities;
 mod nat_aliases;
 mod packet_lookup;
 mod projection;
@@ -10,6 +11,7 @@ mod redacted;
 mod redecode;
 
 pub use decode_tree::DecodedMessage;
+pub(crate) use entities::Entity;
 pub(super) use nat_aliases::NatAliases;
 pub(crate) use projection::Projection;
 pub(super) use reassembly::reassemble;

@@ -57,6 +57,7 @@ pub(super) fn run(args: &ListArgs, output: &mut Output) -> anyhow::Result<Outcom
         rows.write_all(&session, output)?;
     }
     rows.note_hidden_columns(output);
+    rows.note_stalls(output);
     warn_unresolved(selection.filter.as_ref(), &session, output);
     let index = session.index();
     if index.is_empty() {

@@ -1,6 +1,9 @@
 //! Formats exchanges as table rows or JSON lines.
 
-use std::io::Write;
+use std::{
+    io::Write,
+    sync::{Mutex, PoisonError},
+};
 
 use anyhow::Context;
 use ratatui::crossterm::terminal;
@@ -10,10 +13,11 @@ use crate::{
         args::ListArgs,
         support::{output::Output, parallel::write_in_order},
     },
-    model::date,
+    model::{ExchangeField, date},
     query::{Filter, Selection, columns},
-    render::{ColumnLine, ColumnTable, ExchangeJson, ExchangeTable},
+    render::{ColumnLine, ColumnTable, ExchangeJson, ExchangeTable, stalls_text},
     session::{Exchange, Index, Session},
+    stats::Stalls,
 };
 
 /// Rows formatted per parallel job; small enough for their text to fit in the CPU cache.
@@ -51,6 +55,17 @@ impl RowFormat {
 
     fn columns(table: ColumnTable) -> RowFormat {
         RowFormat::ColumnTable(Box::new(table))
+    }
+
+    /// Whether the rows show the time to the first byte of a response, but not to its last.
+    fn hides_stalls(&self) -> bool {
+        match self {
+            RowFormat::Table(_) => true,
+            RowFormat::ColumnTable(table) => {
+                table.shows(ExchangeField::LatencyMs) && !table.shows(ExchangeField::LatencyLastMs)
+            }
+            RowFormat::Json(_) | RowFormat::ColumnJson(_) => false,
+        }
     }
 
     /// Appends the row of exchange `n` to `text`.
@@ -130,6 +145,8 @@ pub(super) struct RowWriter<'a> {
     /// Whether live printing has processed any exchange.
     has_started: bool,
     n_written: usize,
+    /// The stalled responses among the written rows.
+    stalls: Stalls,
 }
 
 impl<'a> RowWriter<'a> {
@@ -146,6 +163,7 @@ impl<'a> RowWriter<'a> {
             selection,
             has_started: false,
             n_written: 0,
+            stalls: Stalls::default(),
         })
     }
 
@@ -169,6 +187,15 @@ impl<'a> RowWriter<'a> {
                  to choose them",
                 names.join(", ")
             ));
+        }
+    }
+
+    /// Reports the responses that took much longer than the latency column says.
+    pub(super) fn note_stalls(&self, output: &mut Output) {
+        if self.format.hides_stalls()
+            && let Some(text) = stalls_text(self.stalls)
+        {
+            output.note(&format!("{text}; use --columns +latency_last"));
         }
     }
 
@@ -219,11 +246,21 @@ impl<'a> RowWriter<'a> {
             ));
         }
         let format = &self.format;
+        let stalls = Mutex::new(Stalls::default());
         let fill = |format: &mut RowFormat, chunk: usize, text: &mut Vec<u8>| {
             text.clear();
+            let mut found = Stalls::default();
             for n in numbers.starting_at(chunk * CHUNK_ROWS).take(CHUNK_ROWS) {
                 format.line(session, index, n, text);
+                // Inlined, so that only the timestamps are loaded.
+                if is_table && let Some(exchange) = &index.exchange_inlined(n) {
+                    found.add(exchange);
+                }
             }
+            stalls
+                .lock()
+                .unwrap_or_else(PoisonError::into_inner)
+                .merge(found);
         };
         write_in_order(
             numbers.len().div_ceil(CHUNK_ROWS),
@@ -232,6 +269,7 @@ impl<'a> RowWriter<'a> {
             fill,
             |text| output.raw().write_all(text),
         )?;
+        self.stalls = stalls.into_inner().unwrap_or_else(PoisonError::into_inner);
         Ok(())
     }
 
@@ -259,6 +297,7 @@ impl<'a> RowWriter<'a> {
         self.has_started |= !exchanges.is_empty();
         self.n_written += matching.len();
         for exchange in matching {
+            self.stalls.add(exchange);
             self.format.line(session, index, exchange.n as usize, out);
         }
         Ok(())

@@ -6,16 +6,14 @@ use super::{ms, rfc3339};
 use crate::{
     explain::ErrorCode,
     schema::ApiKey,
-    stats::{Key, Latencies, Report, Row, Software, Stats, Table, Tally},
+    stats::{Attributions, EntityTable, Key, Quantiles, Row, Software, Stats, Table, Tally},
 };
 
-/// The JSON lines of a report: the totals, then the rows of each table.
-pub(crate) fn report_json(report: &Report) -> impl Iterator<Item = Json> {
-    let tables = report.stats.tables.iter();
-    let rows = tables.flat_map(|table| table.rows.iter().map(move |row| (table, row)));
-    let rows = rows.map(|(table, row)| {
+/// The JSON lines of a table's rows.
+pub(crate) fn table_json(table: &Table, attributions: &Attributions) -> impl Iterator<Item = Json> {
+    table.rows.iter().map(move |row| {
         let mut line = row_json(table, row);
-        if let (Json::Object(line), Some(of)) = (&mut line, report.attributions.get(&row.key)) {
+        if let (Json::Object(line), Some(of)) = (&mut line, attributions.get(&row.key)) {
             let members = [
                 ("shared_exchanges", of.shared_exchanges),
                 ("shared_bytes", of.shared_bytes),
@@ -25,8 +23,19 @@ pub(crate) fn report_json(report: &Report) -> impl Iterator<Item = Json> {
             line.extend(members.map(|(name, n)| (name.to_owned(), n.into())));
         }
         line
-    });
-    std::iter::once(total_json(&report.stats)).chain(rows)
+    })
+}
+
+/// The JSON lines of the table of groups or transactional ids.
+pub(crate) fn entity_table_json(table: &EntityTable) -> impl Iterator<Item = Json> {
+    let name = table.entity.name();
+    table.rows.iter().map(move |row| {
+        let mut line = start(name);
+        line.insert(name.into(), row.id.as_str().into());
+        totals(&mut line, &row.tally);
+        line.insert("shared_exchanges".into(), row.shared_exchanges.into());
+        Json::Object(line)
+    })
 }
 
 /// The JSON line with the totals over all exchanges.
@@ -135,7 +144,10 @@ fn totals(line: &mut Map<String, Json>, tally: &Tally) {
         "malformed": tally.malformed,
         "first": (tally.exchanges > 0).then_some(tally.first),
         "last": (tally.exchanges > 0).then_some(tally.last),
-        "latency_ms": latency_json(&tally.latency),
+        "latency_ms": latency_json(tally.latency.quantiles()),
+        "intended_waits": tally.latency.waits().map(|(_, n)| n).sum::<u64>(),
+        "latency_without_waits_ms": latency_json(tally.latency.without_waits()),
+        "stalled_responses": tally.latency.stalls().count,
     });
     if let Json::Object(totals) = totals {
         line.extend(totals);
@@ -143,8 +155,8 @@ fn totals(line: &mut Map<String, Json>, tally: &Tally) {
 }
 
 /// Latency quantiles in milliseconds, or null if no exchange has a latency.
-fn latency_json(latencies: &Latencies) -> Json {
-    let Some(quantiles) = latencies.quantiles() else {
+fn latency_json(quantiles: Option<Quantiles>) -> Json {
+    let Some(quantiles) = quantiles else {
         return Json::Null;
     };
     let ms = |nanos: u64| nanos as f64 / 1e6;

@@ -7,6 +7,7 @@ mod group_loops;
 mod group_table;
 mod groups;
 mod groups_json;
+mod headline;
 mod json;
 mod segment;
 mod tables;
@@ -20,12 +21,13 @@ pub(crate) use group_table::groups_text;
 pub(crate) use groups::TimelineStyle;
 pub use groups::group_text;
 pub use groups_json::group_json;
-pub(crate) use json::report_json;
+pub(crate) use headline::{stalls_text, total_text};
+pub(crate) use json::{entity_table_json, table_json};
 pub use json::{row_json, total_json};
 pub(crate) use segment::partitions_text;
 pub use segment::{segment_json, segment_text};
 pub use tables::{RowLimit, StatsLine, stats_lines, stats_text};
-pub(crate) use tables::{attributed_lines, attributed_text};
+pub(crate) use tables::{attributed_lines, entity_table_text, table_text};
 pub use text_table::LineWidth;
 pub use transactions::transactions_text;
 pub use transactions_json::transactions_json;
@@ -71,6 +73,11 @@ fn counted(n: u64, word: &str) -> String {
         1 => format!("1 {word}"),
         n => format!("{n} {word}s"),
     }
+}
+
+/// Formats a latency given in nanoseconds.
+fn latency(nanos: u64) -> String {
+    latency_text(i64::try_from(nanos).unwrap_or(i64::MAX))
 }
 
 /// Formats a duration given in nanoseconds.

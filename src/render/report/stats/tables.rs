@@ -5,16 +5,20 @@ use std::fmt::{self, Write};
 use super::{
     bytes,
     chart::{self, Glyphs, chart},
-    count, counted, date_time, duration,
+    count, date_time,
+    headline::total_text,
+    latency,
     text_table::{Align, LineWidth, TextTable},
 };
 use crate::{
     explain::ErrorCode,
     model::escape_str,
-    render::text::{Palette, latency_text, wrap},
+    render::text::{Palette, wrap},
     schema::ApiKey,
+    session::Entity,
     stats::{
-        Attribution, Attributions, By, Key, MAX_EXACT_LATENCIES, Row, Software, Stats, Table, Tally,
+        Attribution, Attributions, By, EntityTable, Key, Quantiles, Row, Software, Stats, Table,
+        Tally,
     },
 };
 
@@ -53,27 +57,6 @@ pub fn stats_text(
     line_width: LineWidth,
 ) -> fmt::Result {
     let attributions = &Attributions::new();
-    attributed_text(
-        out,
-        stats,
-        attributions,
-        palette,
-        glyphs,
-        row_limit,
-        line_width,
-    )
-}
-
-/// Like [`stats_text`], with columns for shared exchanges and accepted records.
-pub(crate) fn attributed_text(
-    out: &mut impl Write,
-    stats: &Stats,
-    attributions: &Attributions,
-    palette: Palette,
-    glyphs: Glyphs,
-    row_limit: RowLimit,
-    line_width: LineWidth,
-) -> fmt::Result {
     total_text(out, stats, line_width)?;
     for table in stats.tables.iter().filter(|table| !table.rows.is_empty()) {
         writeln!(out)?;
@@ -102,7 +85,7 @@ pub fn stats_lines(
     attributed_lines(stats, attributions, palette, glyphs, row_limit, line_width)
 }
 
-/// The lines of [`attributed_text`], each linked to its table row.
+/// The lines of [`stats_text`] with the columns of `attributions`, each linked to its table row.
 pub(crate) fn attributed_lines<'s>(
     stats: &'s Stats,
     attributions: &Attributions,
@@ -161,44 +144,8 @@ fn shown(table: &Table, row_limit: RowLimit) -> usize {
     }
 }
 
-/// Writes the totals over all exchanges.
-fn total_text(out: &mut impl Write, stats: &Stats, line_width: LineWidth) -> fmt::Result {
-    let summary = summary(stats);
-    match line_width {
-        LineWidth::Bound(columns) => writeln!(
-            out,
-            "{}",
-            wrap(&summary, columns.saturating_sub(2)).join("\n  ")
-        )?,
-        LineWidth::Free(_) => writeln!(out, "{summary}")?,
-    }
-    if let Some(quantiles) = stats.total.latency.quantiles() {
-        let approx = if quantiles.exact { "" } else { "~" };
-        let [p50, p90, p99] = [quantiles.p50, quantiles.p90, quantiles.p99].map(latency);
-        let max = latency(quantiles.max);
-        writeln!(
-            out,
-            "latency p50 {approx}{p50}, p90 {approx}{p90}, p99 {approx}{p99}, max {max}"
-        )?;
-        if !quantiles.exact {
-            writeln!(
-                out,
-                "(~: estimated to within 0.1%, as there are more than {MAX_EXACT_LATENCIES} latencies)"
-            )?;
-        }
-    }
-    if stats.total.latency.n_backwards() > 0 {
-        let n = counted(stats.total.latency.n_backwards(), "response");
-        writeln!(
-            out,
-            "{n} captured before the request and excluded from latencies; capture timestamps may \
-             be unreliable"
-        )?;
-    }
-    Ok(())
-}
-
-fn table_text(
+/// Writes one table, with columns for shared exchanges and accepted records.
+pub(crate) fn table_text(
     out: &mut impl Write,
     table: &Table,
     attributions: &Attributions,
@@ -222,61 +169,73 @@ fn table_text(
     if shown < table.rows.len() {
         writeln!(out, "  {}", glyphs.and_more(table.rows.len() - shown))?;
     }
-    if visible
+    let is_shared = visible
         .filter_map(|(_, of)| of)
-        .any(|of| of.shared_exchanges > 0)
-    {
-        let (dim, subject) = (palette.dim(), title(table.by));
-        let note = format!("shared: exchanges with several {subject}, counted in full for each");
-        let lines = match line_width {
-            LineWidth::Bound(columns) => wrap(&note, columns.saturating_sub(2)),
-            LineWidth::Free(_) => vec![note],
+        .any(|of| of.shared_exchanges > 0);
+    match is_shared {
+        true => shared_note(out, title(table.by), palette, line_width),
+        false => Ok(()),
+    }
+}
+
+/// Writes the table of groups or transactional ids.
+pub(crate) fn entity_table_text(
+    out: &mut impl Write,
+    table: &EntityTable,
+    palette: Palette,
+    glyphs: Glyphs,
+    row_limit: RowLimit,
+    line_width: LineWidth,
+) -> fmt::Result {
+    let (title, heading) = match table.entity {
+        Entity::Group => ("groups", "group"),
+        Entity::TransactionalId => ("transactional ids", "transactional id"),
+    };
+    let bold = palette.title();
+    writeln!(out, "{bold}{title}{bold:#}")?;
+    let mut head = vec![(heading, Align::Left)];
+    head.extend(METRIC_COLUMNS.map(|name| (name, Align::Right)));
+    let mut text = TextTable::new(head);
+    let shown = row_limit.of(table.rows.len());
+    let visible = table.rows.iter().take(shown);
+    for row in visible.clone() {
+        let metrics = Metrics {
+            latency: row.tally.latency.without_waits(),
+            errors: row.tally.errors,
+            shared_exchanges: row.shared_exchanges,
+            ..Metrics::default()
         };
-        for line in lines {
-            writeln!(out, "  {dim}{line}{dim:#}")?;
-        }
+        let mut cells = vec![escape_str(&row.id)];
+        cells.extend(metric_cells(&row.tally, metrics));
+        text.push(cells);
     }
-    Ok(())
+    text.within(line_width, DROPPABLE_COLUMNS)
+        .write(out, palette)?;
+    if shown < table.rows.len() {
+        writeln!(out, "  {}", glyphs.and_more(table.rows.len() - shown))?;
+    }
+    match visible.map(|row| row.shared_exchanges).any(|n| n > 0) {
+        true => shared_note(out, title, palette, line_width),
+        false => Ok(()),
+    }
 }
 
-fn summary(stats: &Stats) -> String {
-    let total = &stats.total;
-    let mut text = format!(
-        "{} on {}",
-        counted(total.exchanges, "exchange"),
-        counted(stats.n_connections as u64, "connection")
-    );
-    if let Some((first, last)) = stats.span {
-        let _ = write!(
-            text,
-            " in {} from {}",
-            duration(last.saturating_sub(first)),
-            date_time(first)
-        );
-    }
-    let _ = write!(
-        text,
-        ": {} of requests and {} of responses",
-        with_unit(total.request_bytes),
-        with_unit(total.response_bytes)
-    );
-    for (n, what) in [
-        (total.errors, "with errors"),
-        (total.unanswered, "unanswered"),
-        (total.malformed, "malformed"),
-    ] {
-        if n > 0 {
-            let _ = write!(text, ", {n} {what}");
-        }
-    }
-    text
-}
-
-fn with_unit(n: u64) -> String {
-    match bytes(n) {
-        text if text.ends_with('B') => text,
-        text => format!("{text} B"),
-    }
+/// Explains the `shared` column of the table of `subjects`.
+fn shared_note(
+    out: &mut impl Write,
+    subjects: &str,
+    palette: Palette,
+    line_width: LineWidth,
+) -> fmt::Result {
+    let dim = palette.dim();
+    let note = format!("shared: exchanges with several {subjects}, counted in full for each");
+    let lines = match line_width {
+        LineWidth::Bound(columns) => wrap(&note, columns.saturating_sub(2)),
+        LineWidth::Free(_) => vec![note],
+    };
+    lines
+        .iter()
+        .try_for_each(|line| writeln!(out, "  {dim}{line}{dim:#}"))
 }
 
 fn title(by: By) -> &'static str {
@@ -349,7 +308,15 @@ fn rows<'r>(by: By, table: impl Iterator<Item = (&'r Row, Option<&'r Attribution
     let mut rows = TextTable::new(head);
     for (row, attribution) in table {
         let mut cells = key_cells(row);
-        cells.extend(metric_cells(by, row, attribution));
+        let metrics = Metrics {
+            latency: by.latency(&row.tally),
+            // In the table of errors this would only repeat the exchange count.
+            errors: if by == By::Error { 0 } else { row.tally.errors },
+            shared_exchanges: attribution.map_or(0, |of| of.shared_exchanges),
+            accepted: attribution.map(|of| of.accepted),
+            record_bytes: row.record_bytes,
+        };
+        cells.extend(metric_cells(&row.tally, metrics));
         if by == By::Error {
             cells.push(row.tally.first.to_string());
         }
@@ -411,29 +378,30 @@ fn software_text(software: Option<&Software>) -> String {
     })
 }
 
-fn metric_cells(
-    by: By,
-    row: &Row,
-    attribution: Option<&Attribution>,
-) -> [String; METRIC_COLUMNS.len()] {
-    let tally = &row.tally;
-    // In the table of errors this would only repeat the exchange count.
-    let errors = match by {
-        By::Error => 0,
-        _ => tally.errors,
-    };
-    let [p50, p90, p99, max] = quantiles(tally);
+/// The figures of a row that depend on its table.
+#[derive(Clone, Copy, Default)]
+struct Metrics {
+    latency: Option<Quantiles>,
+    errors: u64,
+    shared_exchanges: u64,
+    accepted: Option<u64>,
+    record_bytes: u64,
+}
+
+fn metric_cells(tally: &Tally, metrics: Metrics) -> [String; METRIC_COLUMNS.len()] {
+    let [p50, p90, p99, max] = quantiles(metrics.latency);
     [
         tally.exchanges.to_string(),
-        count(attribution.map_or(0, |of| of.shared_exchanges)),
+        count(metrics.shared_exchanges),
         bytes(tally.request_bytes),
         bytes(tally.response_bytes),
         count(tally.produced),
-        attribution
+        metrics
+            .accepted
             .filter(|_| tally.produced > 0)
-            .map_or(String::new(), |of| of.accepted.to_string()),
+            .map_or(String::new(), |n| n.to_string()),
         count(tally.fetched),
-        match row.record_bytes {
+        match metrics.record_bytes {
             0 => String::new(),
             n => bytes(n),
         },
@@ -442,13 +410,13 @@ fn metric_cells(
         p99,
         max,
         count(tally.unanswered),
-        count(errors),
+        count(metrics.errors),
         count(tally.malformed),
     ]
 }
 
-fn quantiles(tally: &Tally) -> [String; 4] {
-    let Some(quantiles) = tally.latency.quantiles() else {
+fn quantiles(quantiles: Option<Quantiles>) -> [String; 4] {
+    let Some(quantiles) = quantiles else {
         return Default::default();
     };
     let approx = |nanos| match quantiles.exact {
@@ -461,8 +429,4 @@ fn quantiles(tally: &Tally) -> [String; 4] {
         approx(quantiles.p99),
         latency(quantiles.max),
     ]
-}
-
-fn latency(nanos: u64) -> String {
-    latency_text(i64::try_from(nanos).unwrap_or(i64::MAX))
 }

@@ -1,0 +1,78 @@
+//! How tables group exchanges and order their rows.
+
+use super::{latency::Quantiles, tally::Tally};
+
+/// The dimension by which a table groups exchanges.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum By {
+    Api,
+    Client,
+    Topic,
+    Partition,
+    Connection,
+    Server,
+    Error,
+    Time,
+}
+
+impl By {
+    /// All dimensions, in display order.
+    pub const ALL: [By; 8] = [
+        By::Api,
+        By::Client,
+        By::Topic,
+        By::Partition,
+        By::Connection,
+        By::Server,
+        By::Error,
+        By::Time,
+    ];
+
+    /// The name used in arguments and output.
+    pub fn name(self) -> &'static str {
+        match self {
+            By::Api => "api",
+            By::Client => "client",
+            By::Topic => "topic",
+            By::Partition => "partition",
+            By::Connection => "connection",
+            By::Server => "server",
+            By::Error => "error",
+            By::Time => "time",
+        }
+    }
+
+    /// The latency that a row shows. Rows that mix APIs leave out intended waits.
+    pub(crate) fn latency(self, tally: &Tally) -> Option<Quantiles> {
+        match self {
+            By::Api | By::Error => tally.latency.quantiles(),
+            _ => tally.latency.without_waits(),
+        }
+    }
+}
+
+/// The row order, descending. The time table is always chronological.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Sort {
+    /// Most exchanges.
+    #[default]
+    Exchanges,
+    /// Most bytes.
+    Bytes,
+    /// Highest p99 latency.
+    Latency,
+    /// Most errors, then most unanswered requests.
+    Errors,
+}
+
+impl Sort {
+    /// The value by which a row with this tally and displayed latency is ordered.
+    pub(super) fn rank(self, tally: &Tally, latency: Option<Quantiles>) -> (u64, u64) {
+        match self {
+            Sort::Exchanges => (tally.exchanges, tally.bytes()),
+            Sort::Bytes => (tally.bytes(), tally.exchanges),
+            Sort::Latency => (latency.map_or(0, |latency| latency.p99), tally.exchanges),
+            Sort::Errors => (tally.errors, tally.unanswered),
+        }
+    }
+}
