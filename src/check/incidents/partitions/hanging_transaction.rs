@@ -1,0 +1,281 @@
+//! `hanging-transaction`: the last stable offset is stuck while the high watermark advances.
+
+use std::{
+    cell::OnceCell,
+    collections::{BTreeMap, BTreeSet},
+};
+
+use foldhash::HashMap;
+
+use super::reads::{Log, Reads, Replica, Watermarks};
+use crate::{
+    check::{
+        findings::{Occurrence, occurrence_at},
+        incidents::{
+            incident::Incident,
+            kind::IncidentKind,
+            phrases::{MILLISECOND, SECOND, duration, list},
+            traffic::Traffic,
+        },
+    },
+    session::Exchange,
+    stats::{self, Fields, Outcome, Transaction, Transactional},
+};
+
+/// The default `transaction.timeout.ms`, which no ordinary transaction exceeds.
+const DEFAULT_TIMEOUT: i64 = 60 * SECOND;
+/// The limit if the producer has disconnected: the interval at which the coordinator looks for
+/// expired transactions (`transaction.abort.timed.out.transaction.cleanup.interval.ms`).
+const ABANDONED_TIMEOUT: i64 = 10 * SECOND;
+
+/// A period in which the last stable offset of a partition did not move.
+struct Stall<'r> {
+    replica: Replica,
+    watermarks: &'r [Watermarks],
+    first: Watermarks,
+    last: Watermarks,
+    is_resolved: bool,
+    owner: Owner,
+}
+
+/// What the capture shows of the producer of the first unstable batch.
+#[derive(Default)]
+struct Owner {
+    producer_id: Option<i64>,
+    transactional_id: Option<String>,
+    produce: Option<Exchange>,
+    timeout_ms: Option<i64>,
+    has_disconnected: bool,
+}
+
+pub(super) fn detect(traffic: &Traffic<'_>, reads: &Reads<'_>) -> Vec<Incident> {
+    let timelines = OnceCell::new();
+    let mut by_subject: BTreeMap<String, Vec<Stall<'_>>> = BTreeMap::new();
+    for (&replica, log) in &reads.logs {
+        for mut stall in stalls(traffic, replica, log) {
+            let timeline = stall.owner.transactional_id.as_deref().and_then(|id| {
+                let timelines: &HashMap<_, _> = timelines.get_or_init(|| {
+                    let all = stats::transactions(traffic.session, traffic.index, &|_| true);
+                    (all.ids.into_iter().map(|seen| (seen.id.clone(), seen))).collect()
+                });
+                timelines.get(id)
+            });
+            if !is_hanging(traffic, &mut stall, timeline) {
+                continue;
+            }
+            let subject = match (&stall.owner.transactional_id, stall.owner.producer_id) {
+                (Some(id), _) => format!("transactional id {id}"),
+                (None, Some(id)) => format!("producer {id}"),
+                (None, None) => format!("topic {}", reads.reader.topic(replica.1)),
+            };
+            by_subject.entry(subject).or_default().push(stall);
+        }
+    }
+    let subjects = by_subject.into_iter();
+    let incidents = subjects.filter_map(|(who, stalls)| incident(traffic, reads, who, stalls));
+    incidents.collect()
+}
+
+/// The stalls of a log that are long enough to examine.
+fn stalls<'r>(traffic: &Traffic<'_>, replica: Replica, log: &'r Log) -> Vec<Stall<'r>> {
+    let is_same = |a: &Watermarks, b: &Watermarks| a.stable == b.stable && a.stable < a.high;
+    let newest = log.watermarks.last().map(|seen| seen.stable);
+    let stalls = log.watermarks.chunk_by(is_same).filter_map(|watermarks| {
+        let (first, last) = (*watermarks.first()?, *watermarks.last()?);
+        let is_resolved = newest > Some(last.stable);
+        let limit = if is_resolved {
+            DEFAULT_TIMEOUT
+        } else {
+            ABANDONED_TIMEOUT
+        };
+        (last.high > first.high && last.time.saturating_sub(first.time) >= limit).then(|| Stall {
+            replica,
+            watermarks,
+            first,
+            last,
+            is_resolved,
+            owner: owner(traffic, replica, log, first).unwrap_or_default(),
+        })
+    });
+    stalls.collect()
+}
+
+/// Finds the batch at the last stable offset in the request that produced it, or else in the
+/// response that first reported it.
+fn owner(traffic: &Traffic<'_>, replica: Replica, log: &Log, first: Watermarks) -> Option<Owner> {
+    let append = log.appends.iter().find(|seen| seen.offset == first.stable);
+    let Some(append) = append else {
+        let response = traffic.response(&traffic.index.exchange(first.n as usize)?)?;
+        let partitions = response
+            .rows("Responses")
+            .flat_map(|topic| topic.rows("Partitions"));
+        let batch = partitions
+            .filter(|row| row.int("PartitionIndex") == Some(replica.1.index.into()))
+            .filter(|row| row.int("LastStableOffset") == Some(first.stable))
+            .flat_map(batches)
+            .find(|batch| batch.int("base_offset") == Some(first.stable))?;
+        return Some(Owner {
+            producer_id: batch.int("producer_id").filter(|&id| id >= 0),
+            ..Owner::default()
+        });
+    };
+    let produce = traffic.index.exchange(append.n as usize)?;
+    let request = traffic.request(&produce)?;
+    let partitions = request
+        .rows("TopicData")
+        .flat_map(|topic| topic.rows("PartitionData"));
+    let producer_id = partitions
+        .flat_map(batches)
+        .find_map(|batch| batch.int("producer_id"));
+    Some(Owner {
+        producer_id: producer_id.filter(|&id| id >= 0),
+        transactional_id: request.text("TransactionalId").map(str::to_owned),
+        produce: Some(produce),
+        ..Owner::default()
+    })
+}
+
+fn batches(partition: &Fields) -> impl Iterator<Item = &Fields> {
+    let records = partition.inner("Records").into_iter();
+    records.flat_map(|records| records.siblings("RecordBatch"))
+}
+
+/// Tells a hanging transaction from a long one, and completes the stall's owner.
+fn is_hanging(traffic: &Traffic<'_>, stall: &mut Stall<'_>, of: Option<&Transactional>) -> bool {
+    let stuck = stall.duration();
+    let found = of.zip(stall.owner.produce).and_then(|(timeline, produce)| {
+        let holds = |seen: &&Transaction| (seen.first..=seen.last).contains(&produce.n);
+        Some((timeline, timeline.transactions.iter().find(holds)?, produce))
+    });
+    let Some((timeline, transaction, produce)) = found else {
+        return stuck >= DEFAULT_TIMEOUT;
+    };
+    stall.owner.timeout_ms = timeline.timeout_ms;
+    let latest = traffic
+        .index
+        .exchange(transaction.last as usize)
+        .unwrap_or(produce);
+    let silent = stall.last.time.saturating_sub(latest.time());
+    let is_closed = |exchange: &Exchange| {
+        let connection = traffic.index.connection(exchange.connection);
+        connection.is_some_and(|connection| connection.is_closed_by_client())
+    };
+    stall.owner.has_disconnected =
+        transaction.outcome == Outcome::Open && is_closed(&produce) && is_closed(&latest);
+    let is_overdue = (timeline.timeout_ms).is_some_and(|ms| stuck / MILLISECOND > ms);
+    match transaction.outcome {
+        _ if stall.owner.has_disconnected && silent >= ABANDONED_TIMEOUT => true,
+        _ if stuck < DEFAULT_TIMEOUT => false,
+        Outcome::Fenced | Outcome::Replaced => true,
+        // A producer that still writes to its transaction, or ends it, is within its rights.
+        _ => is_overdue || silent >= DEFAULT_TIMEOUT,
+    }
+}
+
+impl Stall<'_> {
+    fn duration(&self) -> i64 {
+        self.last.time.saturating_sub(self.first.time)
+    }
+}
+
+fn incident(
+    traffic: &Traffic<'_>,
+    reads: &Reads<'_>,
+    subject: String,
+    mut stalls: Vec<Stall<'_>>,
+) -> Option<Incident> {
+    stalls.sort_by_key(|stall| (std::cmp::Reverse(stall.duration()), stall.replica));
+    let (mut evidence, mut exchanges) = (Vec::new(), Vec::new());
+    let mut blocked = BTreeSet::new();
+    for stall in &stalls {
+        let (label, stable) = (reads.reader.label(stall.replica.1), stall.first.stable);
+        if let Some(produce) = stall.owner.produce {
+            evidence.push(Occurrence {
+                detail: format!("writes offset {stable} of {label} in a transaction"),
+                ..occurrence_at(&produce)
+            });
+            exchanges.push(produce);
+        }
+        let mut shown = None;
+        for seen in stall.watermarks {
+            let exchange = traffic.index.exchange(seen.n as usize)?;
+            let fetcher = reads.fetchers.get(&exchange.connection);
+            if let Some(fetcher) = fetcher.filter(|by| by.is_read_committed && !by.is_replica)
+                && blocked.insert(fetcher.client)
+            {
+                exchanges.push(exchange);
+            }
+            if shown.replace(seen.high) != Some(seen.high) || seen.n == stall.last.n {
+                let high = seen.high;
+                evidence.push(Occurrence {
+                    detail: format!("{label}: last stable offset {stable}, high watermark {high}"),
+                    ..occurrence_at(&exchange)
+                });
+            }
+        }
+    }
+    evidence.sort_by_key(|seen| seen.n);
+    evidence.dedup_by_key(|seen| seen.n);
+    let partitions: BTreeSet<_> = stalls.iter().map(|stall| stall.replica.1).collect();
+    let longest = stalls.first()?;
+    let (owner, stable, high) = (&longest.owner, longest.last.stable, longest.last.high);
+    let mut summary = format!(
+        "the last stable offset of {} stayed at {stable} for {} while the high watermark reached \
+         {high}",
+        reads.reader.label(longest.replica.1),
+        duration(longest.duration()),
+    );
+    if partitions.len() > 1 {
+        summary += &format!(" ({} partitions are affected)", partitions.len());
+    }
+    if !blocked.is_empty() {
+        summary += &format!(", blocking {}", list(&blocked));
+    }
+    let mut figures = vec![
+        ("partitions", partitions.len() as i64),
+        ("last_stable_offset", stable),
+        ("high_watermark", high),
+        ("duration_ms", longest.duration() / MILLISECOND),
+    ];
+    if let Some(id) = owner.producer_id {
+        summary += &match owner.has_disconnected {
+            true => format!("; producer {id} disconnected with its transaction open"),
+            false => format!("; the transaction belongs to producer {id}"),
+        };
+        figures.push(("producer_id", id));
+    }
+    if let Some(ms) = owner.timeout_ms {
+        summary += &format!(" (timeout {})", duration(ms.saturating_mul(MILLISECOND)));
+        figures.push(("transaction_timeout_ms", ms));
+    }
+    let advice = match (longest.is_resolved, &owner.transactional_id) {
+        (true, _) => {
+            "the transaction has ended since; lower transaction.timeout.ms so that the \
+                      coordinator aborts the next one sooner"
+        }
+        (false, Some(_)) => {
+            "restart the producer with the same transactional.id, which aborts the \
+                             transaction, or use kafka-transactions.sh abort; lower \
+                             transaction.timeout.ms"
+        }
+        (false, None) => {
+            "find the transaction with kafka-transactions.sh describe-producers or \
+                          find-hanging, then restart its producer or abort it"
+        }
+    };
+    let mut scope = traffic.scope(&exchanges);
+    let topics = partitions.iter().map(|&seen| reads.reader.topic(seen));
+    scope.topics = topics.map(str::to_owned).collect();
+    let brokers = stalls.iter().map(|stall| stall.replica.0);
+    scope.brokers = (brokers.map(|at| std::net::SocketAddr::from(at).to_string())).collect();
+    scope
+        .transactional_ids
+        .extend(owner.transactional_id.clone());
+    Some(Incident {
+        summary,
+        advice: advice.to_owned(),
+        scope,
+        figures,
+        ..Incident::new(IncidentKind::HangingTransaction, subject, evidence)
+    })
+}
