@@ -130,6 +130,35 @@ fn prefetching_consumer_lags_in_its_commits() {
 }
 
 #[test]
+fn lag_is_summed_when_partitions_are_processed_in_turn() {
+    let producing = |per_second: i64| {
+        let mut traffic = Traffic::new();
+        repeat(&mut traffic, 21, 1_000, |traffic, second| {
+            let end = |second: i64| 500 + per_second * second;
+            let offset = if second == 0 { 0 } else { end(second - 1) };
+            let asked = [0, 1, 2, 3].map(|at| json!({"Partition": at, "FetchOffset": offset}));
+            let got =
+                [0, 1, 2, 3].map(|at| json!({"PartitionIndex": at, "HighWatermark": end(second)}));
+            let request = json!({"ReplicaId": -1, "MaxWaitMs": 500, "MinBytes": 1,
+                "Topics": [{"Topic": "orders", "Partitions": asked}]});
+            let response = json!({"Responses": [{"Topic": "orders", "Partitions": got}]});
+            traffic.exchange(1, "app", ("Fetch", 12), &request, &response);
+            if second > 0 && second % 5 == 0 {
+                let done = json!({"PartitionIndex": second / 5 - 1, "CommittedOffset": 500});
+                let request = json!({"GroupId": "billing",
+                    "Topics": [{"Name": "orders", "Partitions": [done]}]});
+                traffic.exchange(1, "app", ("OffsetCommit", 8), &request, &json!({}));
+            }
+        });
+        traffic
+    };
+    let found = only(&producing(100), "consumer-lag");
+    assert_eq!(found["figures"]["partitions"], 4);
+    assert_eq!(found["figures"]["consumed_per_second"], 100);
+    assert_none(&producing(10), "consumer-lag");
+}
+
+#[test]
 fn followers_neither_lag_nor_poll_busily() {
     for (replica, expected) in [(-1, 1), (2, 0)] {
         let mut traffic = Traffic::new();
@@ -239,7 +268,7 @@ fn tiny_batches_need_a_high_rate_of_small_single_records() {
     assert_eq!(found["subject"], "client shop");
     assert_eq!(found["figures"]["records"], 400);
     assert_eq!(found["figures"]["requests_per_second"], 100);
-    assert_none(&producer(200, 20, 1, 10), "tiny-batches");
+    assert_none(&producer(200, 40, 1, 10), "tiny-batches");
     assert_none(&producer(200, 10, 1, 10), "tiny-batches");
     assert_none(&producer(200, 18, 3, 10), "tiny-batches");
     assert_none(&producer(200, 18, 1, 9_000), "tiny-batches");

@@ -9,8 +9,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use foldhash::HashMap;
 
 use super::{
+    lag_samples::{Ends, Sample},
     reader::Partition,
-    reads::{Fetcher, Log, Position, Reads, Replica},
+    reads::{Position, Reads},
 };
 use crate::check::{
     findings::{Occurrence, occurrence_at},
@@ -33,16 +34,7 @@ const MIN_GROWTH: i64 = 2 * CAUGHT_UP;
 /// A few offsets can be transaction markers, which an application never sees.
 const MIN_RECORDS: i64 = 10;
 
-/// A position compared with the end of the log at that time.
-#[derive(Clone, Copy)]
-struct Sample {
-    at: Position,
-    lag: i64,
-    /// For how long the record at the position is known to have been available.
-    delay: i64,
-}
-
-/// One consumer's progress in one partition.
+/// One consumer's progress in one partition, or in all of them together.
 struct Progress {
     is_committed: bool,
     /// The change in lag from the first sample to the last.
@@ -61,11 +53,13 @@ pub(super) fn detect(traffic: &Traffic<'_>, reads: &Reads<'_>) -> Vec<Incident> 
     let mut ends = Ends::new(reads);
     let mut consumers: BTreeMap<Consumer<'_>, BTreeMap<Partition, Progress>> = BTreeMap::new();
     let mut groups: HashMap<(ClientKey<'_>, Partition), BTreeSet<&str>> = HashMap::default();
+    let mut members: BTreeMap<ClientKey<'_>, BTreeSet<&str>> = BTreeMap::new();
     for (group, partitions) in &reads.committed {
         for (&partition, commits) in partitions {
             let samples = commits.iter().filter_map(|&at| {
                 let client = traffic.client(&traffic.index.exchange(at.n as usize)?);
                 groups.entry((client, partition)).or_default().insert(group);
+                members.entry(client).or_default().insert(group);
                 let fetcher = ends.fetcher(client, partition, at.time)?;
                 ends.sample(fetcher, partition, at)
             });
@@ -97,96 +91,40 @@ pub(super) fn detect(traffic: &Traffic<'_>, reads: &Reads<'_>) -> Vec<Incident> 
             partitions.insert(partition, progress);
         }
     }
-    // A consumer works through a backlog one partition at a time, while the others grow.
-    consumers.retain(|_, partitions| sum(partitions.values().map(|seen| seen.change)) > 0);
-    let consumers = consumers.iter();
-    let incidents = consumers.filter_map(|(&who, seen)| incident(traffic, reads, who, seen));
+    let mut exclusive: BTreeMap<&str, Vec<ClientKey<'_>>> = BTreeMap::new();
+    for (&client, groups) in members.iter().filter(|(_, groups)| groups.len() == 1) {
+        for group in groups {
+            exclusive.entry(group).or_default().push(client);
+        }
+    }
+    let incidents = consumers.into_iter().filter_map(|(consumer, partitions)| {
+        let total = match consumer {
+            Consumer::Group(group) => (reads.committed.get(group).zip(exclusive.get(group)))
+                .map(|(commits, members)| total(&mut ends, commits, members)),
+            Consumer::Client(_) => None,
+        };
+        let lagging = match total.filter(|(all, seen)| all.len() > 1 && seen.growth.is_some()) {
+            Some(total) => vec![total],
+            // A consumer works through a backlog one partition at a time, while the others grow.
+            None if sum(partitions.values().map(|seen| seen.change)) <= 0 => return None,
+            None => Vec::from_iter(partitions.into_iter().map(|(at, seen)| (vec![at], seen))),
+        };
+        incident(traffic, reads, consumer, &lagging)
+    });
     incidents.collect()
 }
 
-/// Looks up where a log ended at a given time.
-struct Ends<'r, 'a> {
-    reads: &'r Reads<'a>,
-    /// The times at which each end advanced and its new offsets, by replica and `read_committed`.
-    timelines: HashMap<(Replica, bool), Vec<(i64, i64)>>,
-    /// When each connection first fetched a partition, by its client and again by its host alone.
-    fetchers: HashMap<(ClientKey<'a>, Partition), Vec<(i64, u32)>>,
-}
-
-impl<'r, 'a> Ends<'r, 'a> {
-    fn new(reads: &'r Reads<'a>) -> Self {
-        let mut fetchers: HashMap<_, Vec<(i64, u32)>> = HashMap::default();
-        for (&(connection, partition), positions) in &reads.fetched {
-            if let Some((fetcher, first)) = reads.fetchers.get(&connection).zip(positions.first()) {
-                for client in [fetcher.client, host(fetcher.client)] {
-                    let starts = fetchers.entry((client, partition)).or_default();
-                    starts.push((first.time, connection));
-                }
-            }
-        }
-        for starts in fetchers.values_mut() {
-            starts.sort_unstable();
-        }
-        Ends {
-            reads,
-            timelines: HashMap::default(),
-            fetchers,
-        }
-    }
-
-    /// The connection that fetched what `client` commits at `time`. A transactional producer
-    /// commits for a consumer with another client id on the same host.
-    fn fetcher(
-        &self,
-        client: ClientKey<'a>,
-        partition: Partition,
-        time: i64,
-    ) -> Option<&'r Fetcher<'a>> {
-        let starts = |client| self.fetchers.get(&(client, partition));
-        let starts = starts(client).or_else(|| starts(host(client)))?;
-        let (_, connection) = latest(starts, time)?;
-        self.reads.fetchers.get(&connection)
-    }
-
-    fn sample(&mut self, by: &Fetcher<'_>, partition: Partition, at: Position) -> Option<Sample> {
-        let replica = (by.broker, partition);
-        let log = self.reads.logs.get(&replica)?;
-        let ends = self.timelines.entry((replica, by.is_read_committed));
-        let ends = ends.or_insert_with(|| timeline(log, by.is_read_committed));
-        let (_, end) = latest(ends, at.time)?;
-        let available = ends.get(ends.partition_point(|&(_, end)| end <= at.offset));
-        Some(Sample {
-            at,
-            lag: (end - at.offset).max(0),
-            delay: available.map_or(0, |&(since, _)| at.time.saturating_sub(since).max(0)),
-        })
-    }
-}
-
-fn host(client: ClientKey<'_>) -> ClientKey<'_> {
-    ClientKey { id: "", ..client }
-}
-
-/// The last entry at or before `time`.
-fn latest<T: Copy>(entries: &[(i64, T)], time: i64) -> Option<(i64, T)> {
-    let later = entries.partition_point(|&(at, _)| at <= time);
-    entries.get(later.checked_sub(1)?).copied()
-}
-
-/// A lower bound of the readable end of a log over time; both members increase.
-fn timeline(log: &Log, is_read_committed: bool) -> Vec<(i64, i64)> {
-    let watermarks = log.watermarks.iter();
-    let mut ends: Vec<(i64, i64)> = match is_read_committed {
-        true => watermarks.map(|seen| (seen.time, seen.stable)).collect(),
-        false => watermarks.map(|seen| (seen.time, seen.high)).collect(),
-    };
-    // A slow consumer fetches rarely, and producers show how far the log has grown since.
-    if !is_read_committed || log.watermarks.iter().all(|seen| seen.stable == seen.high) {
-        ends.extend(log.appends.iter().map(|seen| (seen.time, seen.offset)));
-        ends.sort();
-    }
-    ends.dedup_by(|later, earlier| later.1 <= earlier.1);
-    ends
+/// A group's progress in all the partitions that its members fetch from the topics that it commits.
+fn total<'a>(
+    ends: &mut Ends<'_, 'a>,
+    commits: &HashMap<Partition, Vec<Position>>,
+    members: &[ClientKey<'a>],
+) -> (Vec<Partition>, Progress) {
+    let topics: BTreeSet<usize> = commits.keys().map(|partition| partition.topic).collect();
+    let mut partitions = ends.fetched_by(members.iter().copied());
+    partitions.retain(|partition, _| topics.contains(&partition.topic));
+    let progress = Progress::of(ends.totals(commits, &partitions), true);
+    (partitions.into_keys().collect(), progress)
 }
 
 impl Progress {
@@ -226,7 +164,7 @@ fn growth(samples: &[Sample]) -> Option<&[Sample]> {
     );
     let period = peak.at.time.saturating_sub(start);
     let gained = peak.lag - first.lag;
-    let produced = gained as f64 + (peak.at.offset - first.at.offset) as f64;
+    let produced = gained as f64 + peak.at.offset.saturating_sub(first.at.offset) as f64;
     let is_significant = period >= MIN_DURATION
         && peak.delay >= MIN_DELAY
         && gained >= MIN_RECORDS
@@ -244,14 +182,15 @@ fn incident(
     traffic: &Traffic<'_>,
     reads: &Reads<'_>,
     consumer: Consumer<'_>,
-    partitions: &BTreeMap<Partition, Progress>,
+    series: &[(Vec<Partition>, Progress)],
 ) -> Option<Incident> {
     let (mut evidence, mut exchanges, mut lagging) = (Vec::new(), Vec::new(), Vec::new());
-    for (&partition, progress) in partitions {
+    let mut affected: Vec<Partition> = Vec::new();
+    for (partitions, progress) in series {
         let Some(samples) = &progress.growth else {
             continue;
         };
-        let label = reads.reader.label(partition);
+        let label = list(partitions.iter().map(|&seen| reads.reader.label(seen)));
         let verb = if progress.is_committed {
             "commits"
         } else {
@@ -259,34 +198,34 @@ fn incident(
         };
         for sample in samples {
             let exchange = traffic.index.exchange(sample.at.n as usize)?;
-            let (offset, lag) = (sample.at.offset, sample.lag);
             evidence.push(Occurrence {
-                detail: format!("{verb} {label} at offset {offset}, {lag} behind"),
+                detail: format!("{verb} with a lag of {} on {label}", sample.lag),
                 ..occurrence_at(&exchange)
             });
         }
         let (first, peak) = (*samples.first()?, *samples.last()?);
         exchanges.extend(traffic.index.exchange(peak.at.n as usize));
-        lagging.push((partition, first, peak));
+        lagging.push((first, peak));
+        affected.extend(partitions);
     }
     // One exchange can state the positions of many partitions.
     evidence.sort_by_key(|seen| seen.n);
     evidence.dedup_by_key(|seen| seen.n);
-    let start = lagging.iter().map(|(_, first, _)| first.at.time).min()?;
-    let end = lagging.iter().map(|(.., peak)| peak.at.time).max()?;
-    let delay = lagging.iter().map(|(.., peak)| peak.delay).max()?;
-    let from = sum(lagging.iter().map(|(_, first, _)| first.lag));
-    let to = sum(lagging.iter().map(|(.., peak)| peak.lag));
+    let start = lagging.iter().map(|(first, _)| first.at.time).min()?;
+    let end = lagging.iter().map(|(_, peak)| peak.at.time).max()?;
+    let delay = lagging.iter().map(|(_, peak)| peak.delay).max()?;
+    let from = sum(lagging.iter().map(|(first, _)| first.lag));
+    let to = sum(lagging.iter().map(|(_, peak)| peak.lag));
     let (mut consumed, mut produced) = (0.0, 0.0);
-    for (_, first, peak) in &lagging {
+    for (first, peak) in &lagging {
         let seconds = peak.at.time.saturating_sub(first.at.time) as f64 / SECOND as f64;
-        let read = (peak.at.offset - first.at.offset) as f64;
+        let read = peak.at.offset.saturating_sub(first.at.offset) as f64;
         consumed += read / seconds;
         produced += (read + (peak.lag - first.lag) as f64) / seconds;
     }
     let (consumed, produced) = (consumed.round() as i64, produced.round() as i64);
     let mut scope = traffic.scope(&exchanges);
-    let topics = lagging.iter().map(|seen| reads.reader.topic(seen.0));
+    let topics = affected.iter().map(|&seen| reads.reader.topic(seen));
     scope.topics = topics.map(str::to_owned).collect();
     let subject = match consumer {
         Consumer::Group(group) => {
@@ -300,7 +239,7 @@ fn incident(
         summary: format!(
             "lag on {} grew from {from} to {to} records in {}: {produced} per second were produced \
              and {consumed} consumed, leaving it at least {} behind",
-            list(lagging.iter().map(|seen| reads.reader.label(seen.0))),
+            list(affected.iter().map(|&seen| reads.reader.label(seen))),
             duration(period),
             duration(delay),
         ),
@@ -309,7 +248,7 @@ fn incident(
             .to_owned(),
         scope,
         figures: vec![
-            ("partitions", lagging.len() as i64),
+            ("partitions", affected.len() as i64),
             ("initial_lag", from),
             ("peak_lag", to),
             ("duration_ms", period / MILLISECOND),

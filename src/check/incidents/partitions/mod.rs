@@ -4,6 +4,7 @@ mod bursts;
 mod busy_polling;
 mod consumer_lag;
 mod hanging_transaction;
+mod lag_samples;
 mod metadata_storm;
 mod reader;
 mod reads;

@@ -16,7 +16,7 @@ use crate::{
 /// A partition. Its topic is a number that [`Reader::topic`] resolves.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Partition {
-    topic: usize,
+    pub(super) topic: usize,
     pub(super) index: i32,
 }
 

@@ -8,8 +8,8 @@ use crate::check::incidents::{
     traffic::Traffic,
 };
 
-/// Above this rate, a `linger.ms` of 100 would put at least five records into each request.
-const REQUESTS_PER_SECOND: usize = 50;
+/// Above this rate, a `linger.ms` of 100 would put at least three records into each request.
+const REQUESTS_PER_SECOND: usize = 25;
 /// The mean number of records per request from which a producer counts as batching.
 const BATCHED_RECORDS: u64 = 2;
 /// Half of the default `batch.size`: two larger records would not share a batch.
