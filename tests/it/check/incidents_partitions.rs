@@ -177,7 +177,7 @@ fn followers_neither_lag_nor_poll_busily() {
 
 fn write_in_transaction(traffic: &mut Traffic, offset: i64) {
     let transactional = json!({"attributes": 0x10, "producer_id": 7, "producer_epoch": 0,
-        "base_sequence": offset - 50});
+        "base_sequence": offset - 48});
     let batch = merged(batch(1, 1), &transactional);
     let settings = json!({"TransactionalId": "pay-1"});
     produce(traffic, &settings, batch, json!({"BaseOffset": offset}));
@@ -220,6 +220,22 @@ fn abandoned_transaction_is_reported_sooner() {
         write_in_transaction(&mut traffic, 50);
         traffic.close(2, Direction::Request, SegmentKind::Fin);
         block(&mut traffic, seconds);
+        assert_eq!(incidents(&traffic, "hanging-transaction").len(), expected);
+    }
+}
+
+#[test]
+fn silence_is_judged_against_the_earlier_transactions_of_the_producer() {
+    for (usual_ms, expected) in [(1_000, 1), (10_000, 0)] {
+        let mut traffic = Traffic::new();
+        write_in_transaction(&mut traffic, 48);
+        let end = json!({"TransactionalId": "pay-1", "ProducerId": 7, "Committed": true});
+        traffic.exchange(2, "shop", ("EndTxn", 3), &end, &json!({}));
+        write_in_transaction(&mut traffic, 49);
+        traffic.wait(usual_ms * MS);
+        traffic.exchange(2, "shop", ("EndTxn", 3), &end, &json!({}));
+        write_in_transaction(&mut traffic, 50);
+        block(&mut traffic, 15);
         assert_eq!(incidents(&traffic, "hanging-transaction").len(), expected);
     }
 }

@@ -24,9 +24,12 @@ use crate::{
 
 /// The default `transaction.timeout.ms`, which no ordinary transaction exceeds.
 const DEFAULT_TIMEOUT: i64 = 60 * SECOND;
-/// The limit if the producer has disconnected: the interval at which the coordinator looks for
+/// The limit if the producer has given up: the interval at which the coordinator looks for
 /// expired transactions (`transaction.abort.timed.out.transaction.cleanup.interval.ms`).
 const ABANDONED_TIMEOUT: i64 = 10 * SECOND;
+/// A connected producer has given up when it is silent this many times longer than any of its
+/// committed transactions took.
+const UNUSUAL_FACTOR: i64 = 5;
 
 /// A period in which the last stable offset of a partition did not move.
 struct Stall<'r> {
@@ -163,8 +166,17 @@ fn is_hanging(traffic: &Traffic<'_>, stall: &mut Stall<'_>, of: Option<&Transact
     stall.owner.has_disconnected =
         transaction.outcome == Outcome::Open && is_closed(&produce) && is_closed(&latest);
     let is_overdue = (timeline.timeout_ms).is_some_and(|ms| stuck / MILLISECOND > ms);
+    let committed = timeline
+        .transactions
+        .iter()
+        .filter(|seen| seen.outcome == Outcome::Committed);
+    let usual = committed
+        .filter_map(|seen| seen.ended?.checked_sub(seen.begun?))
+        .max();
+    let has_given_up =
+        stall.owner.has_disconnected || usual.is_some_and(|usual| silent / UNUSUAL_FACTOR >= usual);
     match transaction.outcome {
-        _ if stall.owner.has_disconnected && silent >= ABANDONED_TIMEOUT => true,
+        Outcome::Open if has_given_up && silent >= ABANDONED_TIMEOUT => true,
         _ if stuck < DEFAULT_TIMEOUT => false,
         Outcome::Fenced | Outcome::Replaced => true,
         // A producer that still writes to its transaction, or ends it, is within its rights.
