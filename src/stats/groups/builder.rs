@@ -2,7 +2,10 @@
 
 use std::collections::HashMap;
 
-use super::{Coordinator, Epoch, Event, Group, GroupEventKind, GroupKind, Member, expiry};
+use super::{
+    Coordinator, Epoch, Event, Group, GroupEventKind, GroupKind, Member, expiry,
+    fetch_pauses::FetchPauses,
+};
 use crate::{
     explain::Cluster,
     session::{Exchange, Index, Session},
@@ -20,6 +23,7 @@ pub(super) struct GroupsBuilder<'s> {
     pub(super) session: &'s Session,
     pub(super) index: &'s Index,
     pub(super) cluster: std::sync::Arc<Cluster>,
+    pub(super) fetch_pauses: FetchPauses,
     groups: Vec<Group>,
     by_id: HashMap<Box<str>, usize>,
     members: HashMap<(usize, Box<str>), usize>,
@@ -32,6 +36,7 @@ impl<'s> GroupsBuilder<'s> {
             session,
             index,
             cluster: session.cluster(),
+            fetch_pauses: FetchPauses::default(),
             groups: Vec::new(),
             by_id: HashMap::new(),
             members: HashMap::new(),
@@ -42,6 +47,7 @@ impl<'s> GroupsBuilder<'s> {
     /// Completes the timelines: adds expired members, sorts events and resolves coordinator node
     /// ids.
     pub(super) fn finish(mut self) -> Vec<Group> {
+        self.fetch_pauses.finish(self.index, &mut self.groups);
         for group in &mut self.groups {
             expiry::add_expired_members(group);
             group.events.sort_by_key(|event| event.time);

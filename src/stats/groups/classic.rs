@@ -227,6 +227,11 @@ pub(super) fn leave(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
         {
             member.left = Some(exchange.time());
         }
+        if let Some(member) = member {
+            builder
+                .fetch_pauses
+                .leave(builder.index, exchange, group, member);
+        }
         let what = GroupEventKind::Left {
             reason: non_empty(row.text("Reason")),
             comes_back: false,

@@ -62,6 +62,11 @@ pub(super) fn heartbeat(builder: &mut GroupsBuilder<'_>, exchange: &Exchange, ki
         previous_epoch,
     };
     if leaves {
+        if let Some(member) = member {
+            builder
+                .fetch_pauses
+                .leave(builder.index, exchange, group, member);
+        }
         let what = GroupEventKind::Left {
             reason: None,
             comes_back: request_epoch == STATIC_LEAVE_EPOCH,

@@ -9,6 +9,7 @@ mod assignment;
 mod builder;
 mod classic;
 mod expiry;
+mod fetch_pauses;
 mod heartbeats;
 mod loops;
 mod ownership;
@@ -16,7 +17,7 @@ mod poll_timeouts;
 mod rebalance;
 mod triggers;
 
-use std::net::IpAddr;
+use std::{net::IpAddr, ops::Range};
 
 use super::{ExchangeFilter, Failure, usable::usable_exchange};
 use crate::{
@@ -121,6 +122,8 @@ pub struct Member {
     progress: Vec<i64>,
     /// The wrapping sum of the offsets in its last commit.
     committed: Option<i64>,
+    /// From its last Fetch to its leave, in time order, where the consumer outlived the leave.
+    fetch_pauses: Vec<Range<i64>>,
 }
 
 impl Member {
@@ -272,6 +275,7 @@ pub fn groups(session: &Session, index: &Index, keep: ExchangeFilter<'_>) -> Vec
             continue;
         };
         match ApiKey(key).name().unwrap_or_default() {
+            "Fetch" => builder.fetch_pauses.fetch(index, &exchange),
             "OffsetCommit" => classic::offset_commit(&mut builder, &exchange),
             "OffsetFetch" => classic::offset_fetch(&mut builder, &exchange),
             "FindCoordinator" => classic::find_coordinator(&mut builder, &exchange),

@@ -2,7 +2,8 @@
 //!
 //! Only Java's classic consumer says so. Any other leaves without a reason, or stops sending
 //! heartbeats if it is static, and joins again at its next poll. A consumer that was closed does
-//! not come back on the same connection or with the same member id.
+//! not come back on the same connection or with the same member id. If there is no next poll,
+//! a pause in its fetches may show the stall.
 
 use std::collections::{HashMap, HashSet};
 
@@ -123,6 +124,7 @@ impl<'g> Finder<'g> {
             }
             GroupEventKind::Left { reason: None, .. } => {
                 let has_stalled = self.has_stalled(member, event.time, TOLERANCE)
+                    || has_stopped_fetching(member, event.time)
                     || (is_recurrent && self.left_on_expiry(member, event.time));
                 has_stalled.then_some(PollTimeoutSign::Left)?
             }
@@ -236,6 +238,24 @@ impl<'g> Finder<'g> {
                 .copied()
         })
     }
+}
+
+/// Whether the member neither fetched nor committed for a poll interval before it left at `time`.
+fn has_stopped_fetching(member: &Member, time: i64) -> bool {
+    let Some(interval) = member.rebalance_timeout_ms.filter(|&ms| ms > 0).map(nanos) else {
+        return false;
+    };
+    let pauses = &member.fetch_pauses;
+    let pause = pauses.get(pauses.partition_point(|pause| pause.end < time));
+    let n_commits = member.progress.partition_point(|&at| at < time - TOLERANCE);
+    let progress = n_commits
+        .checked_sub(1)
+        .and_then(|at| member.progress.get(at));
+    pause.is_some_and(|pause| {
+        pause.end == time
+            && time - pause.start >= (interval - TOLERANCE).max(interval / 2)
+            && progress.is_none_or(|at| at - pause.start <= AUTO_COMMIT_INTERVAL + TOLERANCE)
+    })
 }
 
 fn nanos(ms: i64) -> i64 {

@@ -425,6 +425,32 @@ fn consumer_groups_tell_poll_timeouts_from_restarts() {
 }
 
 #[test]
+fn a_consumer_that_stops_fetching_and_outlives_its_leave_has_timed_out() {
+    let scenario = |pause: u64, closes_after: u64| {
+        let mut group = Classic::new();
+        group.poll_interval_ms = 30_000;
+        group.join(1);
+        let batch = json!({"records": [{"value": "00"}]});
+        let records =
+            json!({"Responses": [{"Topic": "orders", "Partitions": [{"Records": [batch]}]}]});
+        let fetch = ("Fetch", 12);
+        group
+            .traffic
+            .exchange(1, "app", fetch, &json!({}), &records);
+        group.run_for(pause);
+        group.leave(1, None);
+        group.traffic.wait(closes_after * SECOND);
+        group
+            .traffic
+            .exchange(1, "app", fetch, &json!({}), &json!({}));
+        group.traffic
+    };
+    only(&scenario(30, 5), "poll-timeout");
+    assert_healthy(&scenario(30, 0));
+    assert_healthy(&scenario(10, 5));
+}
+
+#[test]
 fn only_frequent_commits_of_single_records_are_noted() {
     let commits = |n: i64, step: i64, interval: u64| {
         let mut traffic = Traffic::new();
