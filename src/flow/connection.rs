@@ -4,6 +4,7 @@ use std::mem;
 
 use super::delivery::Outlet;
 use super::half_stream::{self, HalfStream, Syn, millis};
+use super::timeline::TimelineRecorder;
 use super::{Both, Close, End, GapCause, Receiver, Sender, StreamStats, limits};
 use crate::net::{Flags, Segment};
 
@@ -22,6 +23,7 @@ pub(super) struct Connection {
     is_steady: bool,
     /// The last segment whose sequence numbers do not fit this connection.
     pub(super) outlier: Option<Box<(Segment, Sender)>>,
+    pub(super) recorder: TimelineRecorder,
 }
 
 /// When a hole first blocked delivery.
@@ -137,6 +139,8 @@ impl Connection {
         if segment.payload.len > 0 {
             half.data(from, segment.payload, to);
         }
+        self.recorder
+            .record_established(segment, from, &*to.receiver);
         true
     }
 
@@ -147,6 +151,7 @@ impl Connection {
         from: End,
         to: &mut Outlet<'_, impl Receiver>,
     ) -> isize {
+        self.recorder.record(segment, from, &*to.receiver);
         let pending_delta = self.process(segment, from, to);
         self.is_steady =
             self.stalled.is_none() && self.halves.a.is_steady() && self.halves.b.is_steady();

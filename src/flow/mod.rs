@@ -23,6 +23,7 @@ mod pairs;
 mod pending;
 mod reassembler;
 mod stream_start;
+mod timeline;
 
 #[cfg(test)]
 mod tests;
@@ -33,6 +34,7 @@ pub use half_stream::StreamStats;
 pub use nat::{Nat, Translation};
 pub use pairs::{EndpointPairs, Sender};
 pub use reassembler::{NextBatch, Reassembler};
+pub(crate) use timeline::{Handshake, MAX_STALLS, Stall, StallCause, Timeline};
 
 /// Identifies a connection. Ids count from 0 in order of first appearance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -136,6 +138,10 @@ pub trait Receiver {
     fn expect_data(&self, _piece: &Piece) {}
     /// A hint that `flow` will probably receive data soon, so that its state can be prefetched.
     fn expect_flow(&mut self, _flow: FlowId) {}
+    /// Returns the unscaled window of the TCP header that ends at `end` and acknowledges `ack`.
+    fn window(&self, _end: FileOffset, _ack: u32) -> Option<u16> {
+        None
+    }
     /// Returns the `len` bytes at `place` in the capture.
     fn bytes(&self, place: FileOffset, len: u32) -> &[u8];
 }

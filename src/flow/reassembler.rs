@@ -9,6 +9,7 @@ use super::finished::{FinishedConnection, is_far};
 use super::half_stream::{self, Syn};
 use super::history::History;
 use super::pairs::{self, Sender};
+use super::timeline::{Timeline, TimelineRecorder};
 use super::{Both, Close, End, FlowId, Receiver, limits, stream_start};
 use crate::net::{Flags, Segment};
 use crate::wire::prefetch;
@@ -36,6 +37,8 @@ pub struct Reassembler {
     is_two_way: bool,
     /// Time of the first connection.
     first_time: Option<i64>,
+    /// Those of finished connections, until they are taken.
+    timelines: Vec<(FlowId, Timeline)>,
 }
 
 /// When the next batch of segments will arrive.
@@ -63,6 +66,11 @@ impl Reassembler {
     /// Number of pending runs in all connections.
     pub fn n_pending(&self) -> usize {
         self.n_pending
+    }
+
+    /// Takes the timelines of the connections that have finished since the last call.
+    pub(crate) fn take_timelines(&mut self) -> Vec<(FlowId, Timeline)> {
+        mem::take(&mut self.timelines)
     }
 
     /// Processes a batch of segments in capture order. All `senders` must come from the same
@@ -376,6 +384,7 @@ impl Reassembler {
         let id = FlowId(self.flows.len() as u32);
         let mut flow = Box::<Connection>::default();
         let time = segment.payload.time;
+        flow.recorder = TimelineRecorder::new(time);
         let first_time = *self.first_time.get_or_insert(time);
         let initiator = match (segment.flags.has(Flags::SYN), segment.flags.has(Flags::ACK)) {
             (true, false) => Some(from),
@@ -410,6 +419,7 @@ impl Reassembler {
         let pending_delta = flow.drain(&mut Outlet::new(id, to, &mut self.history));
         self.n_pending = self.n_pending.saturating_add_signed(pending_delta);
         let counts = flow.counts();
+        self.timelines.push((id, flow.recorder.finish()));
         let outlier = flow.outlier.take();
         *slot = Slot::Finished(Box::new(FinishedConnection {
             syns: Both {

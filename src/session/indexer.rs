@@ -78,6 +78,7 @@ impl<'s, 'a> Indexer<'s, 'a> {
             self.idle = Duration::ZERO;
             self.flows.pause(&mut receiver);
         }
+        index.add_timelines(self.flows.take_timelines());
         for note in batch.notes.drain(..) {
             let input = self.capture.name(note.place).to_owned();
             index.add_capture_note(Subject::Capture { input, note });
@@ -99,6 +100,7 @@ impl<'s, 'a> Indexer<'s, 'a> {
         let rows = RowWriter::new(self.capture, index, &mut self.summaries);
         let mut receiver = FlowReceiver::new(&mut self.connections, &mut self.tls, rows);
         self.flows.finish_all(&mut receiver);
+        index.add_timelines(self.flows.take_timelines());
         self.tls.report_keys(index);
         self.flush(index);
     }

@@ -46,6 +46,7 @@ pub(crate) use topic_ids::{read_topic_ids, unresolved_note};
 pub use crate::capture::{
     BOOKMARKS_EXTENSION, Capture, CaptureWarning, Error, Finder, FoundInputs, Input, MappedFile,
 };
+pub(crate) use crate::flow::{Close, Handshake, MAX_STALLS, Stall, StallCause, Timeline};
 pub use crate::flow::{Endpoint, GapCause, StreamStats};
 pub use crate::kafka::{Protocol, RequestHeader, Side};
 pub use crate::schema::Direction;

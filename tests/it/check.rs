@@ -2,6 +2,7 @@
 
 mod healthy;
 mod incidents_groups;
+mod incidents_network;
 mod incidents_partitions;
 mod incidents_requests;
 mod symptoms;

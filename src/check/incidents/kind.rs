@@ -66,6 +66,7 @@ impl IncidentKind {
     pub(super) fn can_cause(self, effect: Self) -> bool {
         use IncidentKind::*;
         let effects: &[Self] = match self {
+            SecurityMismatch if effect == AuthFailures => return true,
             SecurityMismatch | AdvertisedListener | AuthFailures => &[
                 BrokerUnavailable,
                 ProduceFailures,
@@ -89,7 +90,8 @@ impl IncidentKind {
             HangingTransaction | OffsetOutOfRange => &[ConsumerLag, BusyPolling],
             PollTimeout => &[RebalanceLoop, ConsumerLag],
             RebalanceLoop => &[ConsumerLag, ConnectionChurn, MetadataStorm],
-            Throttled | NetworkStall => &[ConsumerLag],
+            Throttled => &[NetworkStall, ConsumerLag],
+            NetworkStall => &[ConsumerLag],
             ConnectionChurn => &[MetadataStorm, TinyBatches, CommitPerRecord],
             _ => &[],
         };

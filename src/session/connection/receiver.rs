@@ -1,5 +1,7 @@
 //! Keeps the state of the open connections and dispatches the flow layer's events to them.
 
+use etherparse::TcpHeaderSlice;
+
 use super::framer::{Framer, index_in_segment};
 use super::rows::RowWriter;
 use super::streams::KafkaStreams;
@@ -224,6 +226,17 @@ impl Receiver for FlowReceiver<'_, '_, '_> {
         framer.index_backlog(&mut streams, &mut self.rows);
         self.rows.finish_connection(&mut streams, counts);
         framer.retain_if_undecided(streams, counts, self.rows.index);
+    }
+
+    fn window(&self, end: FileOffset, ack: u32) -> Option<u16> {
+        // A header has 5 to 15 words; the right length is the one that the header itself states.
+        (5..=15_u8).find_map(|n_words| {
+            let len = 4 * n_words;
+            let bytes = self.rows.capture.bytes(end.minus(len.into()), len.into());
+            let header = TcpHeaderSlice::from_slice(bytes).ok()?;
+            (header.data_offset() == n_words && header.acknowledgment_number() == ack)
+                .then(|| header.window_size())
+        })
     }
 
     fn bytes(&self, place: FileOffset, len: u32) -> &[u8] {

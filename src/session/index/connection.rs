@@ -3,7 +3,7 @@
 use std::fmt;
 use std::net::SocketAddr;
 
-use crate::flow::{Both, Close, Endpoint, StreamStats};
+use crate::flow::{Both, Close, End, Endpoint, StreamStats};
 use crate::kafka::{Protocol, Side};
 use crate::schema::Direction;
 use crate::tls::{DecryptionFailure, Suite, Version};
@@ -67,6 +67,14 @@ impl Connection {
     /// Which of the two endpoints, ordered by address, is considered the client.
     pub fn client_side(&self) -> Side {
         self.client_side
+    }
+
+    /// The client's end in the connection's timeline.
+    pub(crate) fn client_end(&self) -> End {
+        match self.client_side {
+            Side::A => End::A,
+            Side::B => End::B,
+        }
     }
 
     pub(crate) fn set_client_side(&mut self, client: Side) {

@@ -25,7 +25,7 @@ pub(super) use summaries::{MessageSummary, Summaries};
 
 use std::{collections::HashMap, net::SocketAddr, sync::Arc};
 
-use crate::flow::Endpoint;
+use crate::flow::{Endpoint, FlowId, Timeline};
 use crate::kafka::Side;
 use crate::schema::Direction;
 use packed::{ExtentPacker, PackedExtent};
@@ -44,6 +44,8 @@ pub struct Index {
     times: Option<(i64, i64)>,
     extents: ExtentPacker,
     connections: Vec<Connection>,
+    /// Indexed like `connections`; empty until the connection has finished.
+    timelines: Vec<Timeline>,
     /// TLS server names (SNI), by connection number.
     server_names: HashMap<u32, Box<str>>,
     /// PROXY protocol headers, by connection number.
@@ -154,6 +156,11 @@ impl Index {
     /// All TCP connections that carried data, Kafka or not.
     pub fn connections(&self) -> &[Connection] {
         &self.connections
+    }
+
+    /// The TCP events of the connections, in their order; complete once indexing has finished.
+    pub(crate) fn timelines(&self) -> &[Timeline] {
+        &self.timelines
     }
 
     /// The server name (SNI) in the ClientHello of connection `n`.
@@ -319,6 +326,17 @@ impl Index {
         }
         self.connections.push(connection);
         self.connections.len() as u32 - 1
+    }
+
+    /// Stores the timelines of finished flows, which are numbered like the connections.
+    pub(super) fn add_timelines(&mut self, finished: Vec<(FlowId, Timeline)>) {
+        self.timelines
+            .resize_with(self.connections.len(), Timeline::default);
+        for (flow, timeline) in finished {
+            if let Some(slot) = self.timelines.get_mut(flow.idx()) {
+                *slot = timeline;
+            }
+        }
     }
 
     pub(super) fn set_client_random(&mut self, n: u32, random: [u8; 32]) {

@@ -1,5 +1,28 @@
 //! Detectors for brokers that clients cannot reach, and for connections and TCP.
 
-use super::{incident::Incident, traffic::Traffic};
+mod advertised_listener;
+mod broker_unavailable;
+mod cluster;
+mod connection_churn;
+mod connections;
+mod network_stall;
+mod outages;
+mod security_mismatch;
 
-pub(super) const DETECTORS: &[fn(&Traffic<'_>) -> Vec<Incident>] = &[];
+use super::{incident::Incident, traffic::Traffic};
+use cluster::LazyCluster;
+use connections::Connections;
+
+pub(super) const DETECTORS: &[fn(&Traffic<'_>) -> Vec<Incident>] = &[detect];
+
+/// Runs the detectors, which share one view of the connections and of the cluster.
+fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
+    let connections = Connections::of(traffic);
+    let cluster = LazyCluster::new(traffic);
+    let mut incidents = security_mismatch::detect(traffic, &connections);
+    incidents.extend(advertised_listener::detect(traffic, &connections, &cluster));
+    incidents.extend(broker_unavailable::detect(traffic, &connections, &cluster));
+    incidents.extend(network_stall::detect(traffic, &connections));
+    incidents.extend(connection_churn::detect(traffic, &connections));
+    incidents
+}
