@@ -90,7 +90,9 @@ fn incident(traffic: &Traffic<'_>, client: ClientKey<'_>, links: &[&Link<'_>]) -
             duration(lifetime(link).unwrap_or_default())
         );
         let mut occurrence = link.occurrence(link.tcp.start, detail);
-        occurrence.n = link.exchange_numbers.first().copied();
+        occurrence.n = link
+            .exchanges()
+            .find_map(|seen| link.number_if_successful(&seen));
         occurrence
     });
     Incident {

@@ -183,6 +183,13 @@ impl Link<'_> {
         }
     }
 
+    /// The number of an exchange that succeeded. An incident accounts for the errors of the exchanges
+    /// that it cites, so one that causes no errors cites only these.
+    pub(super) fn number_if_successful(&self, exchange: &Exchange) -> Option<u32> {
+        let is_complete = exchange.response.is_some() || !exchange.answered;
+        (is_complete && self.index.errors(exchange).is_empty()).then_some(exchange.n)
+    }
+
     /// Evidence of an attempt that led to no response.
     pub(super) fn failed_attempt(&self) -> Occurrence {
         let outcome = match self.tcp.handshake {

@@ -119,7 +119,9 @@ fn delay<'c>(
             stall.end - stall.start >= MIN_ZERO_WINDOW && !is_broker_busy
         }
     };
-    let n = interrupted.or(begun.last()).map(|exchange| exchange.n);
+    let n = interrupted
+        .or(begun.last())
+        .and_then(|exchange| link.number_if_successful(exchange));
     is_lost_time.then_some(Delay { link, stall, n })
 }
 
