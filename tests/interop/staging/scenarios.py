@@ -133,14 +133,14 @@ def _restarting_member(stage: Stage, group: Settings) -> None:
     stage.consumer("billing-b", group, seconds=22, lifetime_ms=3000)
 
 
-def _slow_member(stage: Stage, group: Settings, peers: int = 1) -> None:
+def _slow_member(stage: Stage, group: Settings, peers: int = 1, seconds: int = 24) -> None:
     """Nine seconds of work against a poll interval of six."""
     stage.create_topic(4)
-    stage.unrecorded_producer(seconds=28, interval_ms=500)
+    stage.unrecorded_producer(seconds=seconds + 4, interval_ms=500)
     settings = {**group, "max.poll.interval.ms": 6000}
     for _ in range(peers):
-        stage.consumer("billing-a", settings, seconds=28)
-    stage.consumer("billing-b", {**settings, "max.poll.records": 1}, seconds=24, work_ms=9000)
+        stage.consumer("billing-a", settings, seconds=seconds + 4)
+    stage.consumer("billing-b", {**settings, "max.poll.records": 1}, seconds=seconds, work_ms=9000)
 
 
 def _stale_leader(stage: Stage, role: str) -> None:
@@ -182,8 +182,8 @@ def _slow_consumer(stage: Stage, settings: Settings) -> None:
 
 def _abandoned_transaction(stage: Stage) -> None:
     stage.create_topic()
-    stage.producer("checkout", seconds=25, interval_ms=500)
-    stage.consumer("billing", READ_COMMITTED, seconds=25)
+    stage.producer("checkout", seconds=30, interval_ms=500)
+    stage.consumer("billing", READ_COMMITTED, seconds=30)
     settings = {"transactional.id": stage.named("ledger"), "transaction.timeout.ms": 900_000}
     stage.producer("ledger", settings, seconds=25, interval_ms=1000, abandon=4)
 
@@ -242,7 +242,8 @@ SCENARIOS = (
     Scenario("healthy-startup", _startup, phase=Phase.COLD),
     Scenario("poll-timeout", partial(_slow_member, group=CLASSIC)),
     Scenario("poll-timeout-alone", partial(_slow_member, group=CLASSIC, peers=0)),
-    Scenario("poll-timeout-kip848", partial(_slow_member, group=KIP_848), min_major=4),
+    # Partitions move at the pace of the broker's heartbeat interval, five seconds.
+    Scenario("poll-timeout-kip848", partial(_slow_member, group=KIP_848, seconds=45), min_major=4),
     Scenario("rebalance-loop", partial(_restarting_member, group=CLASSIC)),
     Scenario("rebalance-loop-cooperative", partial(_restarting_member, group=COOPERATIVE)),
     Scenario("rebalance-loop-kip848", partial(_restarting_member, group=KIP_848), min_major=4),
