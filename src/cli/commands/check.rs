@@ -125,7 +125,7 @@ fn print_entries(args: &CheckArgs, entries: &[Entry], output: &mut Output) -> an
         LineWidth::Bound(columns) => Some(columns),
         LineWidth::Free(_) => None,
     };
-    Ok(output.stream(|out| entries_text(out, entries, palette, extent, width))?)
+    output.stream(|out| entries_text(out, entries, palette, extent, width))
 }
 
 fn summary(entries: &[Entry]) -> String {
