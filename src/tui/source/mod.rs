@@ -15,6 +15,7 @@ mod reference_views;
 mod segments;
 mod session;
 mod stats_filter;
+pub(super) mod tables;
 mod view;
 
 pub(super) use batch_columns::{BATCH_COLUMNS, BatchColumn};

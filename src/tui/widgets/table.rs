@@ -8,7 +8,7 @@ use std::ops::Range;
 use ratatui::{
     buffer::Buffer,
     layout::Rect,
-    style::Style,
+    style::{Color, Style},
     widgets::{Clear, Widget},
 };
 use unicode_width::UnicodeWidthStr;
@@ -55,6 +55,8 @@ pub(crate) enum Tone {
     #[default]
     Normal,
     Dim,
+    Good,
+    Warning,
     Error,
 }
 
@@ -216,6 +218,8 @@ impl Table {
                     _ if is_selected => Style::new(),
                     Tone::Normal => Style::new(),
                     Tone::Dim => ui.theme.dim(),
+                    Tone::Good => ui.theme.ansi(Color::Green),
+                    Tone::Warning => ui.theme.ansi(Color::Yellow),
                     Tone::Error => ui.theme.error(),
                 };
                 (cell.text.as_str(), style)

@@ -1,0 +1,215 @@
+//! The content of a table: what a builder produces and the table component shows.
+//!
+//! All text must already be escaped, and must not contain SGR sequences.
+
+use std::sync::Arc;
+
+pub(crate) use crate::tui::widgets::table::{Sizing, TableColumn, Tone};
+use crate::{
+    stats::By,
+    tui::source::{exchanges::Side, view::View},
+};
+
+/// Identifies a table.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum TableId {
+    Findings,
+    Stats(By),
+    Groups,
+    /// The rebalances of the group with this id.
+    Group(String),
+    Transactions,
+    Connections,
+    Apis,
+    Errors,
+}
+
+impl TableId {
+    /// Whether the table is independent of the capture, and so never needs a refresh.
+    pub(crate) fn is_reference(&self) -> bool {
+        matches!(self, TableId::Apis | TableId::Errors)
+    }
+
+    /// The alternatives that Tab cycles through, including this table, each with a short label.
+    /// Empty if there are none.
+    pub(crate) fn siblings(&self) -> Vec<(&'static str, TableId)> {
+        match self {
+            TableId::Stats(_) => [
+                ("API", By::Api),
+                ("client", By::Client),
+                ("topic", By::Topic),
+                ("partition", By::Partition),
+                ("server", By::Server),
+                ("connection", By::Connection),
+                ("error", By::Error),
+                ("time", By::Time),
+            ]
+            .map(|(label, by)| (label, TableId::Stats(by)))
+            .into(),
+            TableId::Apis | TableId::Errors => {
+                vec![("APIs", TableId::Apis), ("errors", TableId::Errors)]
+            }
+            _ => Vec::new(),
+        }
+    }
+}
+
+/// A built table.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct TableData {
+    /// For example `3 groups`. The component appends the filter and the position.
+    pub title: String,
+    /// A column whose cells are all empty is hidden.
+    pub columns: Vec<TableColumn>,
+    pub rows: Vec<TableRow>,
+    /// The column that `rows` are initially sorted by; `None` keeps them as built.
+    pub sort: Option<SortOrder>,
+    /// The row that is selected at first, as an index into `rows`; `None` for the top one.
+    pub initial_row: Option<usize>,
+    /// A caveat about the whole table, shown above the details.
+    pub note: Option<String>,
+    /// Shown instead of the rows if there are none.
+    pub placeholder: String,
+}
+
+/// The column that a table is sorted by.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct SortOrder {
+    pub column: usize,
+    pub is_descending: bool,
+}
+
+/// A row, with one cell for each column.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct TableRow {
+    /// Identifies the row across refreshes, so that it stays selected. It is not shown.
+    pub id: String,
+    pub cells: Vec<TableCell>,
+    /// Shown below the table while the row is selected, most important first: about eight lines
+    /// fit at 80x24.
+    pub details: Vec<Detail>,
+    /// What Enter opens.
+    pub target: Option<RowTarget>,
+}
+
+/// A cell and its sort key.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct TableCell {
+    pub text: String,
+    pub tone: Tone,
+    pub key: SortKey,
+}
+
+/// How a cell sorts.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum SortKey {
+    /// By its text, with runs of digits compared as numbers.
+    #[default]
+    Text,
+    Number(i64),
+    /// Last in both directions.
+    Missing,
+}
+
+impl TableCell {
+    /// A cell that sorts by its text.
+    pub(crate) fn text(text: impl Into<String>) -> TableCell {
+        TableCell {
+            text: text.into(),
+            ..TableCell::default()
+        }
+    }
+
+    /// A cell that sorts by `value`.
+    pub(crate) fn number(text: impl Into<String>, value: impl TryInto<i64>) -> TableCell {
+        TableCell {
+            key: SortKey::Number(value.try_into().unwrap_or(i64::MAX)),
+            ..TableCell::text(text)
+        }
+    }
+
+    /// An empty cell.
+    pub(crate) fn missing() -> TableCell {
+        TableCell {
+            key: SortKey::Missing,
+            ..TableCell::default()
+        }
+    }
+
+    pub(crate) fn toned(self, tone: Tone) -> TableCell {
+        TableCell { tone, ..self }
+    }
+}
+
+/// A paragraph about the selected row, which the component wraps.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Detail {
+    /// A word in the left margin, such as `fix`; may be empty.
+    pub label: String,
+    pub text: String,
+    pub tone: Tone,
+}
+
+impl Detail {
+    pub(crate) fn new(label: impl Into<String>, text: impl Into<String>) -> Detail {
+        Detail {
+            label: label.into(),
+            text: text.into(),
+            tone: Tone::Normal,
+        }
+    }
+
+    pub(crate) fn toned(self, tone: Tone) -> Detail {
+        Detail { tone, ..self }
+    }
+}
+
+/// What Enter opens on a row.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum RowTarget {
+    /// The list, restricted to these exchanges.
+    Exchanges(ExchangeSet),
+    /// The list with this filter, combined with the one that the table was built with.
+    Filter(String),
+    Table(TableId),
+    View(View),
+}
+
+/// The exchanges behind a row.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct ExchangeSet {
+    /// Names the set in the title of the list, for example `rebalance 3 of ck-group`.
+    pub label: String,
+    /// Zero-based indexes, ascending and distinct.
+    pub members: Arc<Vec<u32>>,
+    /// The zero-based index of the exchange to select; `None` for the first.
+    pub selected: Option<u32>,
+    /// The side whose worst problem to select; `None` leaves the cursor alone.
+    pub problem_side: Option<Side>,
+}
+
+impl ExchangeSet {
+    /// The exchanges with these one-based numbers, given in any order.
+    pub(crate) fn of_numbers(
+        label: impl Into<String>,
+        numbers: impl IntoIterator<Item = u32>,
+    ) -> ExchangeSet {
+        let members = numbers.into_iter().filter_map(|n| n.checked_sub(1));
+        let mut members: Vec<u32> = members.collect();
+        members.sort_unstable();
+        members.dedup();
+        ExchangeSet {
+            label: label.into(),
+            members: Arc::new(members),
+            ..ExchangeSet::default()
+        }
+    }
+
+    /// Selects the exchange with the one-based number `n`.
+    pub(crate) fn selecting(self, n: u32) -> ExchangeSet {
+        ExchangeSet {
+            selected: n.checked_sub(1),
+            ..self
+        }
+    }
+}
