@@ -9,16 +9,17 @@
 //! |---|---|
 //! | `runtime` | The event loop and worker threads; the only code that touches the terminal |
 //! | `app` | Composes the components, dispatches input and coordinates between them |
-//! | `list`, `message`, `pastes`, `records`, `pager`, `overlay`, `prompt`, `search`, `export`, `layout` | Components, each with its own state |
+//! | `header`, `list`, `message`, `pastes`, `records`, `pager`, `overlay`, `prompt`, `search`, `export`, `layout` | Components, each with its own state |
 //! | `source` | The capture or reference data that the components show |
 //! | `effect`, `task` | The messages, effects and tasks exchanged with the runtime |
-//! | `keys`, `theme`, `config`, `history`, `widgets` | Settings and drawing primitives |
+//! | `keys`, `tab`, `theme`, `config`, `history`, `widgets` | Settings and drawing primitives |
 
 mod app;
 mod compat;
 mod config;
 mod effect;
 mod export;
+mod header;
 mod history;
 mod keys;
 mod layout;
@@ -33,6 +34,7 @@ mod runtime;
 mod search;
 mod source;
 mod suggest;
+mod tab;
 mod task;
 mod theme;
 mod widgets;

@@ -1,9 +1,13 @@
 //! Colour themes. Without colour, bold and reverse video still show everything essential.
 
-use ratatui::style::{Color, Modifier, Style};
+use ratatui::{
+    buffer::Buffer,
+    layout::Rect,
+    style::{Color, Modifier, Style},
+};
 
 use super::suggest::unknown_name;
-use crate::event::Section;
+use crate::event::{Section, Severity};
 
 /// A colour theme.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -52,7 +56,7 @@ impl Theme {
             Section::Response => (80, 30, Color::Cyan),
             Section::RecordBatch => (221, 94, Color::Yellow),
             Section::Record => (176, 90, Color::Magenta),
-            Section::TaggedFields => (209, 124, Color::Red),
+            Section::TaggedFields => (147, 61, Color::LightBlue),
         };
         self.colour(dark, light, sixteen)
     }
@@ -86,6 +90,27 @@ impl Theme {
         self.colour(239, 250, Color::DarkGray)
     }
 
+    /// Something suspicious that is not an error.
+    pub(super) fn warning(self) -> Style {
+        self.colour(220, 130, Color::Yellow)
+            .add_modifier(Modifier::BOLD)
+    }
+
+    /// Feedback and progress.
+    pub(super) fn notice(self) -> Style {
+        self.ansi(Color::Cyan).add_modifier(Modifier::BOLD)
+    }
+
+    /// A problem or finding of this severity.
+    pub(super) fn severity(self, severity: Severity) -> Style {
+        match severity {
+            Severity::Error => self.error(),
+            Severity::Warning => self.warning(),
+            _ => self.notice(),
+        }
+    }
+
+    /// Errors. Nothing else is red.
     pub(super) fn error(self) -> Style {
         self.colour(203, 160, Color::Red)
             .add_modifier(Modifier::BOLD)
@@ -102,18 +127,34 @@ impl Theme {
         }
     }
 
-    /// The selected row of a pane.
+    /// The selected row of a pane. It replaces every other style of the cells that it is applied to.
     pub(super) fn selection(self, focused: bool) -> Style {
-        let style = Style::new();
+        let style = Style::reset();
         if focused {
-            return style.add_modifier(Modifier::REVERSED);
+            let colour = self.colour(110, 25, Color::Reset);
+            return style.patch(colour).add_modifier(Modifier::REVERSED);
         }
-        let style = style.add_modifier(Modifier::UNDERLINED | Modifier::BOLD);
+        let style = style.add_modifier(Modifier::BOLD);
         match self {
-            Theme::Dark => style.bg(Color::Indexed(237)),
-            Theme::Light => style.bg(Color::Indexed(254)),
-            Theme::Sixteen | Theme::Plain => style,
+            Theme::Dark => style.bg(Color::Indexed(238)),
+            Theme::Light => style.bg(Color::Indexed(252)),
+            Theme::Sixteen | Theme::Plain => style.add_modifier(Modifier::UNDERLINED),
         }
+    }
+
+    /// Paints all cells of `row` as selected. Call it after drawing the row's text.
+    pub(super) fn paint_selection(self, focused: bool, row: Rect, buffer: &mut Buffer) {
+        buffer.set_style(row, self.selection(focused));
+    }
+
+    /// The tab that is on the screen.
+    pub(super) fn current_tab(self) -> Style {
+        self.selection(true).add_modifier(Modifier::BOLD)
+    }
+
+    /// The name of a key in a hint.
+    pub(super) fn key(self) -> Style {
+        self.ansi(Color::Blue).add_modifier(Modifier::BOLD)
     }
 
     fn colour(self, dark: u8, light: u8, sixteen: Color) -> Style {
@@ -158,7 +199,7 @@ mod tests {
             let styles = sections
                 .map(|section| theme.section(section))
                 .into_iter()
-                .chain([theme.dim(), theme.error()]);
+                .chain([theme.dim(), theme.error(), theme.warning()]);
             for style in styles {
                 let Some(Color::Indexed(index)) = style.fg else {
                     panic!("{style:?}");

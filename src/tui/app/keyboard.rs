@@ -129,6 +129,7 @@ impl App {
         }
         match action {
             Action::Help => self.overlay = Some(Overlay::help()),
+            Action::Tab(tab) => return self.show_tab(tab),
             Action::Search if self.shows_records() => {
                 self.open_prompt(PromptKind::RecordSearch, "")
             }

@@ -5,6 +5,7 @@
 //! here.
 
 mod batches;
+mod header;
 mod hints;
 mod keyboard;
 mod mouse;
@@ -13,6 +14,7 @@ mod records;
 mod screen;
 mod status_bar;
 mod submit;
+mod tabs;
 mod update;
 
 use ratatui::layout::Rect;

@@ -48,6 +48,9 @@ impl App {
                 return self.on_overlay_event(overlay.click(self.draw_context(), at));
             }
             Some(_) => return Effect::None,
+            None if is_press && self.layout.header().contains(at) => {
+                return self.on_header_mouse(event);
+            }
             None if self.pagers.is_open() => return self.on_pager_mouse(event),
             None if self.records.is_shown() => return self.on_records_mouse(event),
             None => {}
@@ -118,12 +121,13 @@ impl App {
     }
 
     fn on_pager_mouse(&mut self, event: MouseEvent) -> Effect {
+        let row = event.row.saturating_sub(self.layout.screen().y);
         let Some(pager) = self.pagers.top_mut() else {
             return Effect::None;
         };
         if let Some(rows) = vertical_scroll(event) {
             pager.move_cursor(rows);
-        } else if event.kind == MouseEventKind::Down(MouseButton::Left) && pager.click(event.row) {
+        } else if event.kind == MouseEventKind::Down(MouseButton::Left) && pager.click(row) {
             return self.follow_link();
         }
         Effect::None

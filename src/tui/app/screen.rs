@@ -13,6 +13,7 @@ use crate::tui::{
 /// Draws the state into `buffer`, without decoding or changing anything.
 pub fn draw(app: &App, buffer: &mut Buffer) {
     let (ui, areas) = (app.draw_context(), app.areas());
+    app.draw_header(buffer);
     let is_pasted = app.pastes.is_shown();
     if is_pasted {
         let widget = PasteListWidget {

@@ -29,22 +29,22 @@ pub(super) fn draw(app: &App, area: Rect, buffer: &mut Buffer) {
             false => app.list.unit.plural(),
         };
         let text = format!("searching, {n_searched} {unit} so far; Esc cancels");
-        parts.push((text, app.theme.error()));
+        parts.push((text, app.theme.notice()));
     }
     if let Some(n_searched) = app.records.search_progress() {
         let text = format!("searching, {n_searched} records so far; Esc cancels");
-        parts.push((text, app.theme.error()));
+        parts.push((text, app.theme.notice()));
     }
     if let Some(notice) = &app.notice {
         let text = escape_unquoted(notice);
-        parts.push((text, app.theme.error()));
+        parts.push((text, app.theme.notice()));
     }
     if let Some((name, n_bytes)) = app.saver.progress() {
         let text = format!(
             "saving {}, {n_bytes} bytes so far; Esc cancels",
             escape_str(name)
         );
-        parts.push((text, app.theme.error()));
+        parts.push((text, app.theme.notice()));
     }
     let summary = app.search.summary(&app.panes, app.status.len);
     if let Some(summary) = summary.filter(|_| !app.shows_records()) {
@@ -145,7 +145,7 @@ fn field(app: &App, message: &OpenMessage, parts: &mut Vec<(String, Style)>) {
 fn problem(app: &App, message: &OpenMessage, problem: &Problem, parts: &mut Vec<(String, Style)>) {
     let text = escape_str(&problem.message);
     let text = format!("{}: {text}", problem.severity.name());
-    parts.push((text, app.theme.error()));
+    parts.push((text, app.theme.severity(problem.severity)));
     if problem.severity != Severity::Error {
         return;
     }

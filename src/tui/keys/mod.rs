@@ -3,12 +3,14 @@
 mod global_bindings;
 mod keymap;
 mod pane_bindings;
+mod tab_bindings;
 
 use ratatui::crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 
-use super::{Pane, Target, View};
+use super::{Pane, Target, View, tab::Tab};
 use global_bindings::GLOBAL;
 use pane_bindings::PANE_SPECIFIC;
+use tab_bindings::TABS;
 
 pub(super) use keymap::{ActiveBinding, Keymap, parse_key};
 
@@ -107,6 +109,7 @@ pub(crate) enum Action {
     Records,
     /// Goes to the next Produce or Fetch that carries the selected record.
     TraceRecord,
+    Tab(Tab),
 }
 
 impl Action {
@@ -128,7 +131,7 @@ impl Action {
     /// Whether the action is newer than release 0.1.0, so that a valid `config.toml` may already
     /// use its default key for something else.
     pub(crate) fn is_recent(self) -> bool {
-        matches!(self, Action::Records | Action::TraceRecord)
+        matches!(self, Action::Records | Action::TraceRecord | Action::Tab(_))
     }
 
     /// Whether the action moves a cursor.
@@ -216,7 +219,7 @@ const fn section(name: &'static str, bindings: &'static [Binding]) -> Section {
 
 /// The default key table, in the order of the help.
 pub(crate) fn sections() -> impl Iterator<Item = &'static Section> {
-    GLOBAL.iter().chain(PANE_SPECIFIC)
+    TABS.iter().chain(GLOBAL).chain(PANE_SPECIFIC)
 }
 
 /// All default bindings.

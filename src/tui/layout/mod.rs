@@ -95,8 +95,20 @@ impl ScreenLayout {
         }
     }
 
+    /// The tab bar and the summary row. A short terminal has only the first, or neither.
+    pub(super) fn header(&self) -> Rect {
+        let rows = match self.size.1 {
+            ..16 => 0,
+            16..20 => 1,
+            _ => 2,
+        };
+        Rect::new(0, 0, self.size.0, rows)
+    }
+
+    /// The terminal below the header.
     pub(super) fn screen(&self) -> Rect {
-        Rect::new(0, 0, self.size.0, self.size.1)
+        let top = self.header().height;
+        Rect::new(0, top, self.size.0, self.size.1 - top)
     }
 
     pub(super) fn areas(&self, content: LayoutContent) -> Areas {

@@ -66,7 +66,7 @@ impl ListWidget<'_> {
             };
             self.draw_row(ui, &layout, (position, row), line, buffer);
             if position == list.selected {
-                buffer.set_style(line, ui.theme.selection(is_focused));
+                ui.theme.paint_selection(is_focused, line, buffer);
             }
         }
     }

@@ -194,7 +194,7 @@ impl Overlay {
         let height = screen.height.min(height);
         Rect {
             x: (screen.width - width) / 2,
-            y: (screen.height - height) / 2,
+            y: screen.y + (screen.height - height) / 2,
             width,
             height,
         }

@@ -1,0 +1,61 @@
+//! Switches between the top-level views.
+
+use super::App;
+use crate::tui::{Effect, Pane, View, tab::Tab};
+
+impl App {
+    /// The tab that is on the screen.
+    pub(super) fn current_tab(&self) -> Tab {
+        match self.pagers.top().map(|pager| &pager.view) {
+            Some(View::Problems | View::Occurrences(..)) => Tab::Findings,
+            Some(View::Stats) => Tab::Stats,
+            Some(View::Groups) => Tab::Groups,
+            Some(View::Transactions) => Tab::Transactions,
+            Some(View::Connections) => Tab::Connections,
+            Some(view) if view.is_reference() => Tab::Reference,
+            _ if self.records.is_shown() => Tab::Records,
+            _ => Tab::Exchanges,
+        }
+    }
+
+    /// Whether the input has anything for `tab` to show.
+    pub(super) fn has_tab(&self, tab: Tab) -> bool {
+        match tab {
+            Tab::Exchanges | Tab::Reference => true,
+            Tab::Records | Tab::Findings | Tab::Stats => self.has_capture(),
+            Tab::Groups | Tab::Transactions | Tab::Connections => {
+                self.has_capture() && !self.list.has_batches()
+            }
+        }
+    }
+
+    /// Shows `tab` in place of whatever is on the screen.
+    pub(super) fn show_tab(&mut self, tab: Tab) -> Effect {
+        if !self.has_tab(tab) {
+            self.notify(format!("the {} tab needs a capture", tab.labels().0));
+            return Effect::None;
+        }
+        let was_covered = self.are_panes_covered();
+        self.pagers.close_all();
+        self.records.close();
+        let view = match tab {
+            Tab::Exchanges => {
+                if !was_covered {
+                    self.layout.focus = Pane::Exchanges;
+                }
+                return Effect::None;
+            }
+            Tab::Records => {
+                self.show_records(None);
+                return Effect::None;
+            }
+            Tab::Findings => View::Problems,
+            Tab::Stats => View::Stats,
+            Tab::Groups => View::Groups,
+            Tab::Transactions => View::Transactions,
+            Tab::Connections => View::Connections,
+            Tab::Reference => View::Apis,
+        };
+        self.open_view(view)
+    }
+}
