@@ -130,6 +130,37 @@ fn prefetching_consumer_lags_in_its_commits() {
 }
 
 #[test]
+fn fetches_by_id_are_matched_with_commits_by_name_without_metadata() {
+    let processing = |per_second: i64, ids: &[&str]| {
+        let mut traffic = Traffic::new();
+        repeat(&mut traffic, 21, 1_000, |traffic, second| {
+            for id in ids {
+                let request = json!({"MaxWaitMs": 500, "MinBytes": 1, "Topics": [
+                    {"TopicId": id, "Partitions": [{"FetchOffset": 100 * second}]}]});
+                let end = 100 * (second + 1);
+                let response = json!({"Responses": [{"TopicId": id, "Partitions": [
+                    {"HighWatermark": end, "LastStableOffset": end}]}]});
+                traffic.exchange(1, "app", ("Fetch", 16), &request, &response);
+            }
+            if second > 0 && second % 5 == 0 {
+                commit(traffic, per_second * second);
+            }
+        });
+        traffic
+    };
+    let ids = [
+        "00000000-0000-0000-0000-0000000000a1",
+        "00000000-0000-0000-0000-0000000000a2",
+    ];
+    let found = only(&processing(20, &ids[..1]), "consumer-lag");
+    assert_eq!(found["topics"], json!(["orders"]));
+    assert_eq!(found["figures"]["peak_lag"], 1_700);
+    assert_none(&processing(100, &ids[..1]), "consumer-lag");
+    // Either id could be the committed topic.
+    assert_none(&processing(20, &ids), "consumer-lag");
+}
+
+#[test]
 fn lag_is_summed_when_partitions_are_processed_in_turn() {
     let producing = |per_second: i64| {
         let mut traffic = Traffic::new();

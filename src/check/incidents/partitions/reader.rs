@@ -105,6 +105,22 @@ impl<'a> Reader<'a> {
         format!("{}-{}", self.topic(partition), partition.index)
     }
 
+    /// Whether the topic is known only by its id.
+    pub(super) fn is_unnamed(&self, topic: usize) -> bool {
+        let mut ids = self.by_id.iter();
+        ids.any(|(&id, &number)| number == topic && self.cluster.topic(id).is_none())
+    }
+
+    /// Gives the topic `unnamed` the name of the topic `named`, whose number is no longer used.
+    pub(super) fn merge_topics(&mut self, unnamed: usize, named: usize) {
+        if let Some(name) = self.names.get(named).cloned()
+            && let Some(slot) = self.names.get_mut(unnamed)
+        {
+            self.by_name.insert(name.as_bytes().into(), unnamed);
+            *slot = name;
+        }
+    }
+
     fn number_of_name(&mut self, name: &[u8]) -> usize {
         if let Some(&number) = self.by_name.get(name) {
             return number;

@@ -3,7 +3,10 @@
 //! Only values stated in a message are recorded. A fetch session omits the partitions that did not
 //! change, so it yields fewer observations but no wrong ones, and so does packet loss.
 
-use std::{collections::BTreeMap, net::IpAddr};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    net::IpAddr,
+};
 
 use foldhash::HashMap;
 
@@ -98,14 +101,15 @@ impl<'a> Reads<'a> {
         if reads.logs.is_empty() {
             return reads;
         }
-        for exchange in traffic.of_api("Produce") {
-            reads.produce_response(&exchange);
-        }
         let commits = traffic.of_api("OffsetCommit");
         for exchange in commits.chain(traffic.of_api("TxnOffsetCommit")) {
             if is_accepted(traffic, &exchange) {
                 reads.commit_request(&exchange);
             }
+        }
+        reads.link_topic_ids(traffic);
+        for exchange in traffic.of_api("Produce") {
+            reads.produce_response(&exchange);
         }
         // Exchanges are ordered by their requests, but a long poll is answered much later.
         for log in reads.logs.values_mut() {
@@ -189,6 +193,55 @@ impl<'a> Reads<'a> {
                 let (n, time) = (exchange.n, response.time);
                 log.appends.push(Position { n, time, offset });
             }
+        }
+    }
+
+    /// Without Metadata, a consumer fetches a topic by id and commits it by name. The two are the
+    /// same topic if they are the client's only unmatched ones and its commits advance.
+    fn link_topic_ids(&mut self, traffic: &Traffic<'a>) {
+        let mut fetched: BTreeMap<ClientKey<'a>, BTreeSet<usize>> = BTreeMap::new();
+        for (connection, partition) in self.fetched.keys() {
+            if let Some(fetcher) = self.fetchers.get(connection) {
+                fetched
+                    .entry(fetcher.client)
+                    .or_default()
+                    .insert(partition.topic);
+            }
+        }
+        let mut committed: BTreeMap<ClientKey<'a>, BTreeSet<usize>> = BTreeMap::new();
+        for (partition, commits) in self.committed.values().flatten() {
+            if let (Some(first), Some(last)) = (commits.first(), commits.last())
+                && first.offset < last.offset
+                && let Some(exchange) = traffic.index.exchange(last.n as usize)
+            {
+                committed
+                    .entry(traffic.client(&exchange))
+                    .or_default()
+                    .insert(partition.topic);
+            }
+        }
+        let all_fetched: BTreeSet<usize> = fetched.values().flatten().copied().collect();
+        let mut links: BTreeMap<usize, usize> = BTreeMap::new();
+        for (client, names) in &committed {
+            let Some(ids) = fetched.get(client) else {
+                continue;
+            };
+            let ids: Vec<usize> = ids.difference(names).copied().collect();
+            let names: Vec<usize> = names.difference(&all_fetched).copied().collect();
+            if let (&[id], &[name]) = (ids.as_slice(), names.as_slice())
+                && !links.contains_key(&name)
+                && self.reader.is_unnamed(id)
+            {
+                self.reader.merge_topics(id, name);
+                links.insert(name, id);
+            }
+        }
+        for partitions in self.committed.values_mut().filter(|_| !links.is_empty()) {
+            let linked = partitions.drain().map(|(partition, commits)| {
+                let topic = *links.get(&partition.topic).unwrap_or(&partition.topic);
+                (Partition { topic, ..partition }, commits)
+            });
+            *partitions = linked.collect();
         }
     }
 
