@@ -38,7 +38,7 @@ pub use report::{
     findings_text, group_json, group_text, row_json, segment_json, segment_text, side_by_side_text,
     stats_lines, stats_text, total_json, transactions_json, transactions_text,
 };
-pub(crate) use report::{TimelineStyle, groups_text};
+pub(crate) use report::{TimelineStyle, groups_text, wording};
 pub(crate) use report::{
     attributed_lines, entity_table_json, entity_table_text, stalls_text, table_json, table_text,
     total_text,

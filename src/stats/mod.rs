@@ -45,6 +45,7 @@ pub(crate) use groups::{
 };
 pub(crate) use intended_wait::is_intended_wait;
 pub use latency::{Latencies, MAX_EXACT_LATENCIES, Quantiles};
+pub(crate) use partitions::partition_exchanges;
 pub(crate) use segment::partition_stats;
 pub use segment::{CodecShare, SegmentStats, segment_stats};
 pub use software::{Software, software};

@@ -4,12 +4,12 @@ use std::collections::HashMap;
 
 use uuid::Uuid;
 
-use super::attribution::Part;
+use super::{ExchangeFilter, attribution::Part};
 use crate::{
     event::{Descend, Node, Problem, Role, Shape, Sink, Value},
     explain::{self, Cluster},
     schema::{ApiKey, Catalogue, Direction},
-    session::{Exchange, Session},
+    session::{Exchange, Index, Session},
     wire::{BufferId, Span},
 };
 
@@ -60,6 +60,27 @@ impl PartitionCounts {
             part.has_error = true;
         }
     }
+}
+
+/// The numbers of the selected exchanges that count towards each partition.
+pub(crate) fn partition_exchanges(
+    session: &Session,
+    index: &Index,
+    keep: ExchangeFilter<'_>,
+) -> HashMap<Partition, Vec<u32>> {
+    let cluster = session.cluster();
+    let mut numbers: HashMap<Partition, Vec<u32>> = HashMap::new();
+    for exchange in index.exchanges().filter(|exchange| keep(exchange)) {
+        if exchange
+            .api
+            .is_some_and(|(key, _)| names_partitions(ApiKey(key)))
+        {
+            for partition in count_by_partition(session, &cluster, &exchange).into_keys() {
+                numbers.entry(partition).or_default().push(exchange.n);
+            }
+        }
+    }
+    numbers
 }
 
 /// Collects the counts for each partition in the request and the response.

@@ -15,7 +15,7 @@ pub use stats::{
     row_json, segment_json, segment_text, stats_lines, stats_text, total_json, transactions_json,
     transactions_text,
 };
-pub(crate) use stats::{TimelineStyle, groups_text, partitions_text};
+pub(crate) use stats::{TimelineStyle, groups_text, partitions_text, wording};
 pub(crate) use stats::{
     attributed_lines, entity_table_json, entity_table_text, stalls_text, table_json, table_text,
     total_text,

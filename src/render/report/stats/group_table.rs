@@ -25,9 +25,7 @@ pub(crate) fn groups_text(
     style: TimelineStyle,
     line_width: LineWidth,
 ) -> fmt::Result {
-    let analyses = groups.iter().map(GroupAnalysis::of);
-    let mut rows: Vec<_> = analyses.map(|of| (Trouble::of(&of), of)).collect();
-    rows.sort_by_key(|(trouble, _)| Reverse(*trouble));
+    let rows = by_trouble(groups);
     let line_width = match line_width {
         _ if style.truncation == Truncation::Wide => LineWidth::Free(DEFAULT_WIDTH),
         LineWidth::Free(_) => LineWidth::Bound(DEFAULT_WIDTH),
@@ -67,15 +65,23 @@ pub(crate) fn groups_text(
     Ok(())
 }
 
+/// Analyses the groups, and puts the most troubled first.
+pub(crate) fn by_trouble(groups: &[Group]) -> Vec<(Trouble, GroupAnalysis<'_>)> {
+    let analyses = groups.iter().map(GroupAnalysis::of);
+    let mut rows: Vec<_> = analyses.map(|of| (Trouble::of(&of), of)).collect();
+    rows.sort_by_key(|(trouble, _)| Reverse(*trouble));
+    rows
+}
+
 /// What is wrong with a group, by descending importance.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Trouble {
+pub(crate) struct Trouble {
     has_loop: bool,
     n_poll_timeouts: usize,
     n_unowned: usize,
     n_expired: usize,
-    n_errors: u64,
-    n_rebalances: usize,
+    pub(crate) n_errors: u64,
+    pub(crate) n_rebalances: usize,
 }
 
 impl Trouble {
@@ -99,7 +105,7 @@ impl Trouble {
         }
     }
 
-    fn problems(self) -> String {
+    pub(crate) fn problems(self) -> String {
         let counts = [
             (self.n_poll_timeouts, "poll timeout"),
             (self.n_unowned, "unowned partition"),

@@ -154,7 +154,7 @@ fn name(analysis: &GroupAnalysis<'_>, member: usize) -> String {
     escape_str(analysis.member_name(member))
 }
 
-fn summary(group: &Group) -> String {
+pub(crate) fn summary(group: &Group) -> String {
     let kind = match (group.kind, &group.protocol_type) {
         (None, _) => "no joins captured".to_owned(),
         (Some(GroupKind::Classic), Some(ty)) => format!("classic ({})", escape_str(ty)),
@@ -196,7 +196,7 @@ fn summary(group: &Group) -> String {
 }
 
 /// The term for an epoch in this group's protocol.
-fn epoch_term(group: &Group) -> &'static str {
+pub(crate) fn epoch_term(group: &Group) -> &'static str {
     match group.kind {
         Some(GroupKind::Classic) | None => "generation",
         Some(_) => "epoch",
@@ -255,7 +255,7 @@ fn id(id: &str, truncation: Truncation) -> String {
     }
 }
 
-fn event_text(analysis: &GroupAnalysis<'_>, event: &Event) -> String {
+pub(crate) fn event_text(analysis: &GroupAnalysis<'_>, event: &Event) -> String {
     let group = analysis.group;
     let epoch = epoch_term(group);
     let reason_suffix = |reason: &Option<Box<str>>| match reason {
@@ -329,7 +329,7 @@ fn event_text(analysis: &GroupAnalysis<'_>, event: &Event) -> String {
     }
 }
 
-fn epoch_start_text(analysis: &GroupAnalysis<'_>, at: usize) -> String {
+pub(crate) fn epoch_start_text(analysis: &GroupAnalysis<'_>, at: usize) -> String {
     let group = analysis.group;
     let Some(epoch) = group.epochs.get(at) else {
         return String::new();
@@ -388,7 +388,7 @@ fn dropout_text(group: &Group, event: &Event, since: i64, timeout_ms: Option<i64
 }
 
 /// Formats an assignment, e.g. `orders 0-2,5; payments 1`.
-fn assigned(assignment: &[Assigned]) -> String {
+pub(crate) fn assigned(assignment: &[Assigned]) -> String {
     let parts: Vec<String> = assignment
         .iter()
         .map(|assigned| {

@@ -15,6 +15,19 @@ pub(crate) fn total_text(
     stats: &Stats,
     line_width: LineWidth,
 ) -> fmt::Result {
+    total_lines(stats)
+        .iter()
+        .try_for_each(|line| match line_width {
+            LineWidth::Bound(columns) => {
+                let wrapped = wrap(line, columns.saturating_sub(2));
+                writeln!(out, "{}", wrapped.join("\n  "))
+            }
+            LineWidth::Free(_) => writeln!(out, "{line}"),
+        })
+}
+
+/// The totals: traffic, latency, then any qualifications of the latency.
+pub(crate) fn total_lines(stats: &Stats) -> Vec<String> {
     let latencies = &stats.total.latency;
     let mut lines = vec![summary(stats)];
     if let Some(quantiles) = latencies.without_waits() {
@@ -39,13 +52,7 @@ pub(crate) fn total_text(
              be unreliable"
         ));
     }
-    lines.iter().try_for_each(|line| match line_width {
-        LineWidth::Bound(columns) => {
-            let wrapped = wrap(line, columns.saturating_sub(2));
-            writeln!(out, "{}", wrapped.join("\n  "))
-        }
-        LineWidth::Free(_) => writeln!(out, "{line}"),
-    })
+    lines
 }
 
 /// Describes the stalled responses, if there are any.
@@ -106,7 +113,8 @@ fn summary(stats: &Stats) -> String {
     text
 }
 
-fn with_unit(n: u64) -> String {
+/// Formats a byte count with its unit.
+pub(crate) fn with_unit(n: u64) -> String {
     match bytes(n) {
         text if text.ends_with('B') => text,
         text => format!("{text} B"),

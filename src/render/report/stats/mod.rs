@@ -14,6 +14,7 @@ mod tables;
 mod text_table;
 mod transactions;
 mod transactions_json;
+pub(crate) mod wording;
 
 pub use chart::Glyphs;
 pub use encrypted::{encrypted_json, encrypted_text};
@@ -38,7 +39,7 @@ use crate::{
 };
 
 /// Formats a byte count: exact up to five digits, then with an SI prefix.
-fn bytes(n: u64) -> String {
+pub(crate) fn bytes(n: u64) -> String {
     const UNITS: [&str; 5] = ["kB", "MB", "GB", "TB", "PB"];
     if n < 100_000 {
         return n.to_string();
@@ -68,7 +69,7 @@ fn count(n: u64) -> String {
 }
 
 /// A count followed by a noun with a regular plural.
-fn counted(n: u64, word: &str) -> String {
+pub(crate) fn counted(n: u64, word: &str) -> String {
     match n {
         1 => format!("1 {word}"),
         n => format!("{n} {word}s"),
@@ -76,12 +77,12 @@ fn counted(n: u64, word: &str) -> String {
 }
 
 /// Formats a latency given in nanoseconds.
-fn latency(nanos: u64) -> String {
+pub(crate) fn latency(nanos: u64) -> String {
     latency_text(i64::try_from(nanos).unwrap_or(i64::MAX))
 }
 
 /// Formats a duration given in nanoseconds.
-fn duration(nanos: i64) -> String {
+pub(crate) fn duration(nanos: i64) -> String {
     let seconds = nanos / 1_000_000_000;
     match seconds {
         0..120 => latency_text(nanos),
@@ -92,7 +93,7 @@ fn duration(nanos: i64) -> String {
 }
 
 /// `2026-11-01 10:00:00.000250`, in UTC.
-fn date_time(nanos: i64) -> String {
+pub(crate) fn date_time(nanos: i64) -> String {
     format!("{} {}", date(nanos), time_of_day(nanos))
 }
 

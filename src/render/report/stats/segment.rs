@@ -5,7 +5,9 @@ use std::fmt::{self, Write};
 use serde_json::{Value as Json, json};
 
 use super::{
-    bytes, count, counted, date_time, duration, rfc3339,
+    bytes, count, counted, date_time, duration,
+    headline::with_unit,
+    rfc3339,
     text_table::{Align, TextTable},
 };
 use crate::{
@@ -57,18 +59,8 @@ pub(crate) fn partitions_text(
 
 /// Writes the statistics of a segment.
 pub fn segment_text(out: &mut impl Write, stats: &SegmentStats, palette: Palette) -> fmt::Result {
-    writeln!(out, "{}", summary(stats))?;
-    if let Some((first, last)) = stats.offsets {
-        let missing = match stats.missing {
-            0 => String::new(),
-            n => format!(", of which {n} are missing"),
-        };
-        writeln!(out, "offsets {first} to {last}{missing}")?;
-    }
-    if let Some((first, last)) = stats.times {
-        let span = duration(nanos(last).saturating_sub(nanos(first)));
-        let (first, last) = (date_time(nanos(first)), date_time(nanos(last)));
-        writeln!(out, "timestamps {first} to {last} ({span})")?;
+    for line in segment_lines(stats) {
+        writeln!(out, "{line}")?;
     }
     if stats.codecs.is_empty() {
         return Ok(());
@@ -90,6 +82,33 @@ pub fn segment_text(out: &mut impl Write, stats: &SegmentStats, palette: Palette
         ]);
     }
     rows.write(out, palette)
+}
+
+/// The counts, offsets and timestamps of a segment.
+pub(crate) fn segment_lines(stats: &SegmentStats) -> Vec<String> {
+    let mut lines = vec![summary(stats)];
+    if let Some((first, last)) = stats.offsets {
+        let missing = match stats.missing {
+            0 => String::new(),
+            n => format!(", of which {n} are missing"),
+        };
+        lines.push(format!("offsets {first} to {last}{missing}"));
+    }
+    if let Some((first, last)) = stats.times {
+        let span = duration(nanos(last).saturating_sub(nanos(first)));
+        let (first, last) = (date_time(nanos(first)), date_time(nanos(last)));
+        lines.push(format!("timestamps {first} to {last} ({span})"));
+    }
+    lines
+}
+
+/// The size of the batches of each compression codec, on one line.
+pub(crate) fn codecs(stats: &SegmentStats) -> String {
+    let shares = stats.codecs.iter().map(|(&number, share)| {
+        let codec = codec_name(Attributes(number)).unwrap_or_else(|| "uncompressed".to_owned());
+        format!("{codec} {}", with_unit(share.bytes))
+    });
+    shares.collect::<Vec<_>>().join(", ")
 }
 
 /// The one-line summary of counts.

@@ -326,7 +326,7 @@ fn rows<'r>(by: By, table: impl Iterator<Item = (&'r Row, Option<&'r Attribution
 }
 
 /// The escaped cells that identify a row.
-fn key_cells(row: &Row) -> Vec<String> {
+pub(crate) fn key_cells(row: &Row) -> Vec<String> {
     match &row.key {
         Key::Api { key, version } => vec![ApiKey(*key).to_string(), version.to_string()],
         Key::SaslToken => vec!["SASL token".to_owned(), String::new()],
@@ -415,7 +415,7 @@ fn metric_cells(tally: &Tally, metrics: Metrics) -> [String; METRIC_COLUMNS.len(
     ]
 }
 
-fn quantiles(quantiles: Option<Quantiles>) -> [String; 4] {
+pub(crate) fn quantiles(quantiles: Option<Quantiles>) -> [String; 4] {
     let Some(quantiles) = quantiles else {
         return Default::default();
     };

@@ -112,7 +112,7 @@ fn timeline(
 }
 
 /// Lists the client ids, if there are any.
-fn clients(ids: &BTreeSet<Box<str>>) -> Option<String> {
+pub(crate) fn clients(ids: &BTreeSet<Box<str>>) -> Option<String> {
     let ids: Vec<String> = ids.iter().map(|id| escape_str(id)).collect();
     (!ids.is_empty()).then(|| format!("client {}", ids.join(", ")))
 }
@@ -131,7 +131,7 @@ fn write_omitted(out: &mut impl Write, glyphs: Glyphs, more: usize) -> fmt::Resu
     }
 }
 
-fn transaction_details(transaction: &Transaction) -> String {
+pub(crate) fn transaction_details(transaction: &Transaction) -> String {
     let mut text = String::new();
     if transaction.outcome == Outcome::Unknown {
         text.push_str(" (its end may not have been captured)");
@@ -172,7 +172,7 @@ fn transaction_details(transaction: &Transaction) -> String {
     text
 }
 
-fn event_text(event: &Event) -> String {
+pub(crate) fn event_text(event: &Event) -> String {
     match &event.what {
         What::Initialised { producer_id, epoch } => {
             format!("initialised: producer {producer_id}, epoch {epoch}")
@@ -238,7 +238,7 @@ fn marker(commits: bool) -> &'static str {
 }
 
 /// Formats partitions, e.g. `orders 0-2; payments 1`.
-fn partitions(found: &Partitions) -> String {
+pub(crate) fn partitions(found: &Partitions) -> String {
     let mut topics: Vec<(&str, Vec<i32>)> = Vec::new();
     for (topic, partition) in found {
         match topics.last_mut() {
@@ -257,7 +257,7 @@ fn partitions(found: &Partitions) -> String {
 }
 
 /// The summary line of a producer.
-fn heading(producer: &Producer) -> String {
+pub(crate) fn heading(producer: &Producer) -> String {
     let mut parts = Vec::new();
     parts.push(match &producer.transactional_id {
         Some(id) => format!("transactional id {}", escape_str(id)),
@@ -324,7 +324,7 @@ fn sequences(
     write_omitted(out, glyphs, producer.faults.len() - shown)
 }
 
-fn fault_text(fault: &Fault) -> String {
+pub(crate) fn fault_text(fault: &Fault) -> String {
     let partition = format!("{} {}", escape_str(&fault.topic), fault.partition);
     match fault.trouble {
         FaultKind::Gap { expected, found } => format!(

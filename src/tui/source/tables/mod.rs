@@ -1,13 +1,22 @@
 //! Builds the tables: findings, statistics, groups, transactions, connections and the reference.
 #![allow(dead_code)]
 
+mod cells;
+mod connections;
+mod groups;
 pub(crate) mod model;
+mod reference;
+mod segment_statistics;
+mod statistics;
+mod transactions;
 
 use crate::{
     session::{Index, Session},
     stats::ExchangeFilter,
 };
 use model::{TableData, TableId};
+#[allow(unused_imports)]
+pub(crate) use segment_statistics::segment_statistics;
 
 /// What a table of a capture is built from.
 #[derive(Clone, Copy)]
@@ -21,11 +30,28 @@ pub(crate) struct TableInput<'a> {
 }
 
 /// Builds a table that needs no capture; `None` for any other.
-pub(crate) fn reference_table(_id: &TableId) -> Option<TableData> {
-    None
+pub(crate) fn reference_table(id: &TableId) -> Option<TableData> {
+    match id {
+        TableId::Apis => Some(reference::apis()),
+        TableId::Errors => Some(reference::errors()),
+        _ => None,
+    }
 }
 
 /// Builds a table of a capture.
-pub(crate) fn capture_table(_input: TableInput<'_>, _id: &TableId) -> TableData {
-    TableData::default()
+pub(crate) fn capture_table(input: TableInput<'_>, id: &TableId) -> TableData {
+    match id {
+        TableId::Findings => TableData::default(),
+        TableId::Stats(by) => statistics::by_dimension(input, *by),
+        TableId::EntityStats(entity) => statistics::by_entity(input, *entity),
+        TableId::Groups => groups::groups(input),
+        TableId::Group(id) => groups::rebalances(input, id),
+        TableId::GroupEvents(id) => groups::events(input, id),
+        TableId::Transactions => transactions::transactions(input),
+        TableId::Transaction(id, nth) => transactions::events(input, id, *nth),
+        TableId::ProducerFaults(id) => transactions::faults(input, *id),
+        TableId::Connections => connections::connections(input),
+        TableId::Apis => reference::apis(),
+        TableId::Errors => reference::errors(),
+    }
 }

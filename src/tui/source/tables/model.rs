@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 pub(crate) use crate::tui::widgets::table::{Sizing, TableColumn, Tone};
 use crate::{
+    session::Entity,
     stats::By,
     tui::source::{exchanges::Side, view::View},
 };
@@ -15,10 +16,18 @@ use crate::{
 pub(crate) enum TableId {
     Findings,
     Stats(By),
+    /// Statistics by group or transactional id.
+    EntityStats(Entity),
     Groups,
     /// The rebalances of the group with this id.
     Group(String),
+    /// The timeline of the group with this id.
+    GroupEvents(String),
     Transactions,
+    /// The events of a transactional id: of the transaction at this index, or all.
+    Transaction(String, Option<usize>),
+    /// The sequence faults of the producer with this id.
+    ProducerFaults(i64),
     Connections,
     Apis,
     Errors,
@@ -34,18 +43,21 @@ impl TableId {
     /// Empty if there are none.
     pub(crate) fn siblings(&self) -> Vec<(&'static str, TableId)> {
         match self {
-            TableId::Stats(_) => [
-                ("API", By::Api),
-                ("client", By::Client),
-                ("topic", By::Topic),
-                ("partition", By::Partition),
-                ("server", By::Server),
-                ("connection", By::Connection),
-                ("error", By::Error),
-                ("time", By::Time),
-            ]
-            .map(|(label, by)| (label, TableId::Stats(by)))
-            .into(),
+            TableId::Stats(_) | TableId::EntityStats(_) => vec![
+                ("API", TableId::Stats(By::Api)),
+                ("client", TableId::Stats(By::Client)),
+                ("topic", TableId::Stats(By::Topic)),
+                ("partition", TableId::Stats(By::Partition)),
+                ("group", TableId::EntityStats(Entity::Group)),
+                ("txn id", TableId::EntityStats(Entity::TransactionalId)),
+                ("broker", TableId::Stats(By::Server)),
+                ("error", TableId::Stats(By::Error)),
+                ("time", TableId::Stats(By::Time)),
+            ],
+            TableId::Group(id) | TableId::GroupEvents(id) => vec![
+                ("rebalances", TableId::Group(id.clone())),
+                ("events", TableId::GroupEvents(id.clone())),
+            ],
             TableId::Apis | TableId::Errors => {
                 vec![("APIs", TableId::Apis), ("errors", TableId::Errors)]
             }

@@ -1,0 +1,170 @@
+//! The table of TCP connections, including those that were refused or are not Kafka.
+
+use std::collections::{BTreeSet, HashSet};
+
+use super::{
+    TableInput,
+    cells::{self, count, details, list, number, number_column, text, text_column},
+    model::{RowTarget, TableCell, TableData, TableRow, Tone},
+};
+use crate::{
+    model::escape_str,
+    render::wording::{self, counted},
+    session::{Close, Connection, Handshake, Index, NameId, Timeline},
+    stats::is_unanswered,
+};
+
+/// What the selected exchanges of a connection add up to.
+#[derive(Clone, Default)]
+struct Traffic {
+    client_ids: HashSet<NameId>,
+    n_exchanges: u64,
+    n_errors: u64,
+    n_unanswered: u64,
+}
+
+pub(super) fn connections(input: TableInput<'_>) -> TableData {
+    let index = input.index;
+    let mut traffic = vec![Traffic::default(); index.connections().len()];
+    for exchange in index.exchanges().filter(|exchange| (input.keep)(exchange)) {
+        let Some(own) = traffic.get_mut(exchange.connection as usize - 1) else {
+            continue;
+        };
+        own.n_exchanges += 1;
+        own.n_errors += u64::from(!index.errors(&exchange).is_empty());
+        own.n_unanswered += u64::from(is_unanswered(&exchange));
+        own.client_ids.extend(exchange.client_id);
+    }
+    let all = (1..).zip(index.connections()).zip(&traffic);
+    // A filter on exchanges says nothing about a connection that has none.
+    let shown = all.filter(|((_, it), traffic)| it.n_exchanges == 0 || traffic.n_exchanges > 0);
+    let rows = Vec::from_iter(shown.map(|((n, it), traffic)| row(index, n, it, traffic)));
+    let has_failed =
+        |it: &&Timeline| matches!(it.handshake, Handshake::Refused | Handshake::TimedOut);
+    let mut title = counted(rows.len() as u64, "connection");
+    if let n @ 1.. = index.timelines().iter().filter(has_failed).count() {
+        title.push_str(&format!(", {n} failed to connect"));
+    }
+    TableData {
+        title,
+        columns: vec![
+            number_column("conn", "conn", 0),
+            text_column("client id", 14, 1),
+            text_column("client", 21, 8),
+            text_column("server", 15, 5),
+            number_column("exchanges", "exch.", 2),
+            number_column("errors", "errors", 3),
+            number_column("unanswered", "unans.", 9),
+            text_column("ended", 13, 4),
+            number_column("retransmits", "retx", 6),
+            number_column("lost B", "lost B", 10),
+            number_column("duration", "duration", 11),
+            number_column("sent B", "sent B", 12),
+            number_column("received B", "recv B", 13),
+        ],
+        rows,
+        placeholder: "no TCP connections".to_owned(),
+        ..TableData::default()
+    }
+}
+
+fn row(index: &Index, n: u32, connection: &Connection, traffic: &Traffic) -> TableRow {
+    // A connection has a timeline and final counts only once it, or the input, has ended.
+    let timeline = index.timelines().get(n as usize - 1);
+    let timeline = timeline.filter(|it| **it != Timeline::default());
+    let (sent, received) = (connection.counts.a, connection.counts.b);
+    let size = |n| timeline.map_or_else(TableCell::missing, |_| cells::bytes(n));
+    let client_ids = traffic
+        .client_ids
+        .iter()
+        .map(|&id| escape_str(index.name(id)));
+    let client_ids = list(BTreeSet::from_iter(client_ids), ", ");
+    let client = match (&connection.protocol, connection.tls) {
+        _ if connection.n_exchanges > 0 => text(&client_ids),
+        (Some(protocol), _) => text(format!("({protocol})")).toned(Tone::Dim),
+        (None, Some(_)) => text("(TLS)").toned(Tone::Dim),
+        (None, None) => TableCell::missing(),
+    };
+    let ending = ending(connection, timeline);
+    let mut ends = format!("{} to {}", connection.client, connection.server);
+    if let Some(client) = index.proxied_client(n) {
+        ends.push_str(&format!(", proxied for {client}"));
+    }
+    if let Some(name) = index.server_name(n) {
+        ends.push_str(&format!(", server name {}", escape_str(name)));
+    }
+    let lifetime = timeline.map(|it| {
+        let (start, last) = (cells::time(it.start).text, cells::time(it.end).text);
+        format!(
+            "{start} to {last}, {}; {} sent, {} received",
+            ending.text,
+            wording::with_unit(sent.bytes),
+            wording::with_unit(received.bytes)
+        )
+    });
+    TableRow {
+        id: n.to_string(),
+        cells: vec![
+            number(n),
+            client,
+            text(connection.client.to_string()),
+            text(connection.server.to_string()),
+            number(traffic.n_exchanges),
+            cells::errors(traffic.n_errors),
+            count(traffic.n_unanswered),
+            ending,
+            count(u64::from(sent.retransmits) + u64::from(received.retransmits)),
+            count(sent.lost + received.lost),
+            cells::duration(timeline.map(|it| it.end.saturating_sub(it.start))),
+            size(sent.bytes),
+            size(received.bytes),
+        ],
+        details: details([
+            ("from", ends),
+            ("client id", client_ids),
+            ("protocol", protocol(connection)),
+            ("traffic", lifetime.unwrap_or_default()),
+        ]),
+        target: (traffic.n_exchanges > 0).then(|| RowTarget::Filter(format!("connection == {n}"))),
+    }
+}
+
+/// How a connection ended.
+fn ending(connection: &Connection, timeline: Option<&Timeline>) -> TableCell {
+    let close = timeline.and_then(|it| it.close);
+    let close = close.map(|(_, end, how)| (end == connection.client_end(), how));
+    let (label, tone) = match (timeline.map(|it| it.handshake), close) {
+        (Some(Handshake::Refused), _) => ("refused", Tone::Error),
+        (Some(Handshake::TimedOut), _) => ("timed out", Tone::Error),
+        (Some(Handshake::Sent), None) => ("connecting", Tone::Normal),
+        (_, Some((true, Close::Reset))) => ("client reset", Tone::Normal),
+        (_, Some((false, Close::Reset))) => ("server reset", Tone::Warning),
+        (_, Some((true, Close::Fin))) => ("client closed", Tone::Normal),
+        (_, Some((false, Close::Fin))) => ("server closed", Tone::Warning),
+        _ if connection.is_closed_by_client() => ("client closed", Tone::Normal),
+        _ if connection.is_closed_by_server() => ("server closed", Tone::Warning),
+        _ => ("open", Tone::Dim),
+    };
+    text(label).toned(tone)
+}
+
+fn protocol(connection: &Connection) -> String {
+    let confidence = connection.confidence;
+    let mut parts = vec![match (&connection.protocol, connection.tls) {
+        (Some(protocol), None) => protocol.to_string(),
+        (_, Some(tls)) if !tls.is_decrypted => format!("{tls}, not decrypted"),
+        (Some(protocol), Some(tls)) => format!("{protocol} in {tls}"),
+        (None, Some(tls)) => format!("Kafka in {tls}, {confidence}% confidence"),
+        (None, None) if confidence == 0 => "undetermined".to_owned(),
+        (None, None) => format!("Kafka, {confidence}% confidence"),
+    }];
+    let refusal = connection.tls.and_then(|tls| tls.refusal);
+    parts.extend(refusal.map(|refusal| refusal.to_string()));
+    if !connection.from_start {
+        parts.push("captured mid-stream".to_owned());
+    }
+    if connection.n_exchanges == 0 {
+        parts.push("no exchanges".to_owned());
+    }
+    parts.join("; ")
+}

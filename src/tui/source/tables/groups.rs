@@ -1,0 +1,273 @@
+//! The table of groups, and the tables of one group's rebalances and events.
+
+use super::{
+    TableInput,
+    cells::{self, count, details, error_details, list, number, number_column, text, text_column},
+    model::{Detail, ExchangeSet, RowTarget, TableCell, TableData, TableId, TableRow, Tone},
+};
+use crate::{
+    model::escape_str,
+    query::text_literal,
+    render::wording::{self, counted},
+    session::Entity,
+    stats::{
+        self, Epoch, Event, GroupAnalysis, GroupEventKind, GroupKind, REBALANCE_IN_PROGRESS,
+        Rebalance, timeline_caveat,
+    },
+};
+
+/// All groups, the most troubled first.
+pub(super) fn groups(input: TableInput<'_>) -> TableData {
+    let groups = stats::groups(input.session, input.index, input.keep);
+    let rows = wording::by_trouble(&groups).into_iter();
+    let rows = rows.map(|(trouble, analysis)| {
+        let group = analysis.group;
+        let id = group.id.to_string();
+        let n_start_ups = analysis.rebalances.len() - trouble.n_rebalances;
+        let rebalances = analysis.rebalances.get(n_start_ups..).unwrap_or_default();
+        let causes = analysis.count_causes(rebalances);
+        let main_cause = causes.first().map(|(cause, _)| escape_str(cause));
+        let causes = causes.iter();
+        let causes = causes.map(|(cause, n)| format!("{n}× {}", escape_str(cause)));
+        let about = format!("{}: {}", escape_str(&id), wording::group_summary(group));
+        let target = if !group.epochs.is_empty() {
+            RowTarget::Table(TableId::Group(id.clone()))
+        } else if !group.events.is_empty() {
+            RowTarget::Table(TableId::GroupEvents(id.clone()))
+        } else {
+            RowTarget::Filter(format!("group == {}", text_literal(&id)))
+        };
+        TableRow {
+            cells: vec![
+                text(escape_str(&id)),
+                text(group.kind.map_or("", GroupKind::name)),
+                count(group.members.len() as u64),
+                number(trouble.n_rebalances),
+                cells::errors(trouble.n_errors),
+                text(trouble.problems()).toned(Tone::Warning),
+                text(main_cause.unwrap_or_default()),
+            ],
+            details: details([
+                ("causes", list(causes, "; ")),
+                ("problems", trouble.problems()),
+                ("group", about),
+            ]),
+            target: Some(target),
+            id,
+        }
+    });
+    TableData {
+        title: counted(groups.len() as u64, "group"),
+        columns: vec![
+            text_column("group", 20, 0),
+            text_column("kind", 8, 5),
+            number_column("members", "members", 4),
+            number_column("rebalances", "rebalances", 1),
+            number_column("errors", "errors", 3),
+            text_column("problems", 24, 2),
+            text_column("main cause", 30, 6),
+        ],
+        rows: rows.collect(),
+        note: timeline_caveat(input.index, input.keep),
+        placeholder: "no group membership or offset requests in these exchanges".to_owned(),
+        ..TableData::default()
+    }
+}
+
+/// The rebalances of a group, each with its cause.
+pub(super) fn rebalances(input: TableInput<'_>, id: &str) -> TableData {
+    of_group(input, id, |analysis, exchanges| {
+        let group = analysis.group;
+        let rebalances = analysis.rebalances.iter().zip(&group.epochs);
+        let rows = rebalances.map(|(it, epoch)| rebalance_row(analysis, it, epoch, exchanges));
+        let n_rebalances = analysis.n_rebalances();
+        let n_start_ups = analysis.rebalances.len() - n_rebalances;
+        let start_up = if n_start_ups > 0 {
+            " after start-up"
+        } else {
+            ""
+        };
+        let first_of_loop = analysis.loops.first().map(|range| range.start);
+        let (term, short_term) = match wording::epoch_term(group) {
+            "generation" => ("generation", "gen"),
+            term => (term, term),
+        };
+        TableData {
+            title: format!("{}{start_up}", counted(n_rebalances as u64, "rebalance")),
+            columns: vec![
+                number_column(term, short_term, 1),
+                text_column("time", 12, 5),
+                text_column("cause", 44, 0),
+                number_column("duration", "duration", 3),
+                number_column("members", "members", 4),
+                number_column("unowned", "unowned", 2),
+            ],
+            rows: rows.collect(),
+            initial_row: first_of_loop.or((n_rebalances > 0).then_some(n_start_ups)),
+            placeholder: "no rebalances were captured".to_owned(),
+            ..TableData::default()
+        }
+    })
+}
+
+/// The timeline of a group.
+pub(super) fn events(input: TableInput<'_>, id: &str) -> TableData {
+    of_group(input, id, |analysis, exchanges| {
+        let events = &analysis.group.events;
+        let numbers = exchanges.iter().map(|&(_, n)| n);
+        let numbers = numbers.chain(events.iter().map(|event| event.n));
+        let all = ExchangeSet::of_numbers(format!("group {}", escape_str(id)), numbers);
+        let rows = events.iter().enumerate();
+        TableData {
+            title: counted(events.len() as u64, "event"),
+            columns: vec![
+                text_column("time", 12, 2),
+                number_column("exchange", "n", 3),
+                text_column("member", 12, 1),
+                text_column("event", 44, 0),
+            ],
+            rows: Vec::from_iter(rows.map(|(nth, event)| event_row(analysis, nth, event, &all))),
+            placeholder: "no membership changes or errors were captured".to_owned(),
+            ..TableData::default()
+        }
+    })
+}
+
+/// Builds a table from a group's analysis and the times and numbers of its exchanges, in time order.
+fn of_group(
+    input: TableInput<'_>,
+    id: &str,
+    build: impl FnOnce(&GroupAnalysis<'_>, &[(i64, u32)]) -> TableData,
+) -> TableData {
+    let groups = stats::groups(input.session, input.index, input.keep);
+    let name = format!("group {}", escape_str(id));
+    let Some(group) = groups.iter().find(|group| *group.id == *id) else {
+        return TableData {
+            title: name,
+            placeholder: "this group is not in these exchanges".to_owned(),
+            ..TableData::default()
+        };
+    };
+    let own = input.index.exchanges().filter(|exchange| {
+        let ids = || input.session.entity_ids(exchange, Entity::Group);
+        (input.keep)(exchange) && ids().iter().any(|named| named == id)
+    });
+    let mut exchanges = Vec::from_iter(own.map(|exchange| (exchange.time(), exchange.n)));
+    exchanges.sort_unstable();
+    let table = build(&GroupAnalysis::of(group), &exchanges);
+    TableData {
+        title: format!("{name}: {}", table.title),
+        note: timeline_caveat(input.index, input.keep),
+        ..table
+    }
+}
+
+fn rebalance_row(
+    analysis: &GroupAnalysis<'_>,
+    rebalance: &Rebalance,
+    epoch: &Epoch,
+    exchanges: &[(i64, u32)],
+) -> TableRow {
+    let group = analysis.group;
+    let n_unowned = rebalance.unowned.as_ref().map(|topics| {
+        let counts = topics.iter().map(|topic| topic.partitions.len() as u64);
+        count(counts.sum()).toned(Tone::Warning)
+    });
+    let n_members = match (epoch.members.len(), epoch.is_complete) {
+        (0, _) => TableCell::missing(),
+        (n, true) => number(n),
+        (n, false) => TableCell::number(format!("{n}+"), n),
+    };
+    let start = rebalance.time.min(epoch.asked.unwrap_or(epoch.start));
+    let end = epoch.settled.unwrap_or(epoch.start);
+    let first = exchanges.partition_point(|&(time, _)| time < start);
+    let during = exchanges.get(first..).unwrap_or_default().iter();
+    let during = during.take_while(|&&(time, _)| time <= end);
+    let numbers = during.map(|&(_, n)| n).chain([rebalance.n, epoch.n]);
+    let term = wording::epoch_term(group);
+    let label = format!("{term} {} of {}", epoch.number, escape_str(&group.id));
+    let set = ExchangeSet::of_numbers(label, numbers).selecting(rebalance.n);
+    TableRow {
+        id: rebalance.epoch.to_string(),
+        cells: vec![
+            number(epoch.number),
+            cells::time(epoch.start),
+            text(escape_str(&analysis.cause(rebalance))),
+            cells::duration(epoch.took()),
+            n_members,
+            n_unowned.unwrap_or_else(TableCell::missing),
+        ],
+        details: rebalance_details(analysis, rebalance, epoch),
+        target: Some(RowTarget::Exchanges(set)),
+    }
+}
+
+fn rebalance_details(
+    analysis: &GroupAnalysis<'_>,
+    rebalance: &Rebalance,
+    epoch: &Epoch,
+) -> Vec<Detail> {
+    let mut cause = escape_str(&analysis.cause(rebalance));
+    if rebalance.member.is_some() {
+        cause.push_str(&format!(" (exchange {})", rebalance.n));
+    }
+    let mut about = vec![Detail::new("cause", cause)];
+    if let Some(unowned) = rebalance.unowned.as_ref().filter(|all| !all.is_empty()) {
+        let unowned = format!("no member owns {}", wording::assigned(unowned));
+        about.push(Detail::new("unowned", unowned).toned(Tone::Warning));
+    }
+    let mut loops = analysis.loops.iter();
+    if let Some(range) = loops.find(|range| range.contains(&rebalance.epoch)) {
+        let nth = rebalance.epoch - range.start + 1;
+        let place = format!("rebalance {nth} of {} in a loop", range.len());
+        about.push(Detail::new("loop", place).toned(Tone::Warning));
+    }
+    let start = wording::epoch_start_text(analysis, rebalance.epoch);
+    let time = cells::time(epoch.start).text;
+    about.push(Detail::new("result", format!("{time}: {start}")));
+    about
+}
+
+fn event_row(
+    analysis: &GroupAnalysis<'_>,
+    nth: usize,
+    event: &Event,
+    all: &ExchangeSet,
+) -> TableRow {
+    let member = event.member.map(|at| escape_str(analysis.member_name(at)));
+    let member = member.unwrap_or_default();
+    let what = wording::group_event(analysis, event);
+    let mut about = vec![Detail::new(
+        "event",
+        format!("{member} {what}").trim_start(),
+    )];
+    let tone = match event.what {
+        GroupEventKind::Failed(failure) => {
+            about.extend(error_details(failure.code));
+            match failure.code {
+                REBALANCE_IN_PROGRESS => Tone::Normal,
+                _ => Tone::Error,
+            }
+        }
+        GroupEventKind::Gone { .. } => Tone::Warning,
+        GroupEventKind::Began { epoch } => {
+            let rebalance = analysis.rebalances.get(epoch);
+            if let Some((rebalance, epoch)) = rebalance.zip(analysis.group.epochs.get(epoch)) {
+                about = rebalance_details(analysis, rebalance, epoch);
+            }
+            Tone::Normal
+        }
+        _ => Tone::Normal,
+    };
+    TableRow {
+        id: nth.to_string(),
+        cells: vec![
+            cells::time(event.time),
+            number(event.n),
+            text(member),
+            text(what).toned(tone),
+        ],
+        details: about,
+        target: Some(RowTarget::Exchanges(all.clone().selecting(event.n))),
+    }
+}

@@ -1,0 +1,88 @@
+//! The tables of APIs and error codes, which need no capture.
+
+use super::{
+    cells::{details, error_details, list, number, number_column, text, text_column},
+    model::{RowTarget, TableData, TableRow, Tone},
+};
+use crate::{
+    explain::{ErrorCode, api_facts},
+    render::wording::counted,
+    schema::{ApiKey, Catalogue, Direction},
+    tui::source::view::View,
+};
+
+pub(super) fn apis() -> TableData {
+    let rows: Vec<TableRow> = ApiKey::all().filter_map(api_row).collect();
+    TableData {
+        title: counted(rows.len() as u64, "API"),
+        columns: vec![
+            number_column("key", "key", 1),
+            text_column("API", 28, 0),
+            text_column("versions", 8, 2),
+            text_column("purpose", 20, 3),
+        ],
+        rows,
+        ..TableData::default()
+    }
+}
+
+fn api_row(api: ApiKey) -> Option<TableRow> {
+    let definition = Catalogue::current().api(api, Direction::Request)?;
+    let purpose = api_facts(api).map_or("", |facts| facts.summary.as_str());
+    let (ever, valid) = (definition.ever.to_string(), definition.valid.to_string());
+    let versions = match ever == valid {
+        true => ever.clone(),
+        false => format!("{ever}; current Kafka supports {valid}"),
+    };
+    Some(TableRow {
+        id: api.to_string(),
+        cells: vec![
+            number(api.0),
+            text(api.to_string()),
+            text(ever),
+            text(purpose),
+        ],
+        details: details([
+            ("API", api.to_string()),
+            ("purpose", purpose.to_owned()),
+            ("versions", versions),
+        ]),
+        target: Some(RowTarget::View(View::Layout(api, definition.newest()))),
+    })
+}
+
+pub(super) fn errors() -> TableData {
+    let rows: Vec<TableRow> = ErrorCode::all().map(error_row).collect();
+    TableData {
+        title: counted(rows.len() as u64, "error code"),
+        columns: vec![
+            number_column("code", "code", 1),
+            text_column("name", 34, 0),
+            text_column("retriable", 9, 2),
+            text_column("meaning", 20, 3),
+        ],
+        rows,
+        ..TableData::default()
+    }
+}
+
+fn error_row(code: ErrorCode) -> TableRow {
+    let retriable = match code.is_retriable() {
+        Some(true) => text("yes"),
+        _ => text("no").toned(Tone::Dim),
+    };
+    let apis = list(code.apis().map(|api| api.to_string()), ", ");
+    let mut about = error_details(code.0);
+    about.extend(details([("APIs", apis)]));
+    TableRow {
+        id: code.to_string(),
+        cells: vec![
+            number(code.0),
+            text(code.name().unwrap_or_default()),
+            retriable,
+            text(code.meaning().unwrap_or_default()),
+        ],
+        details: about,
+        target: Some(RowTarget::View(View::Error(code.0))),
+    }
+}

@@ -1,0 +1,338 @@
+//! The table of transactions and idempotent producers, and the tables of their events.
+
+use std::collections::HashMap;
+
+use super::{
+    TableInput,
+    cells::{self, count, details, error_details, list, number, number_column, text, text_column},
+    model::{Detail, ExchangeSet, RowTarget, TableCell, TableData, TableId, TableRow, Tone},
+};
+use crate::{
+    model::escape_str,
+    render::wording::{self, counted},
+    session::Entity,
+    stats::{
+        self, Fault, FaultKind, Outcome, Producer, Transaction, TransactionEvent,
+        TransactionEventKind, Transactional, Transactions, timeline_caveat,
+    },
+};
+
+/// Not a failure: the previous transaction is still completing, and clients retry.
+const CONCURRENT_TRANSACTIONS: i16 = 51;
+
+/// All transactions and idempotent producers, those with faults first.
+pub(super) fn transactions(input: TableInput<'_>) -> TableData {
+    let found = stats::transactions(input.session, input.index, input.keep);
+    let timelines = timelines(&found);
+    let mut rows = Vec::new();
+    for (id, timelines) in found.ids.iter().zip(&timelines) {
+        for (nth, transaction) in id.transactions.iter().enumerate() {
+            let own = timelines.get(&Some(nth)).map_or(&[][..], Vec::as_slice);
+            rows.push(transaction_row(id, Some((nth, transaction)), own));
+        }
+        let outside = timelines.get(&None).map_or(&[][..], Vec::as_slice);
+        if id.transactions.is_empty() || outside.iter().any(|entry| entry.n_faults() > 0) {
+            rows.push(transaction_row(id, None, outside));
+        }
+    }
+    let idempotent = found.producers.iter().filter(|producer| {
+        let has_batches = !producer.sequences.is_empty() || !producer.faults.is_empty();
+        producer.transactional_id.is_none() && has_batches
+    });
+    let n_idempotent = idempotent.clone().count() as u64;
+    rows.extend(idempotent.map(producer_row));
+    rows.sort_by_key(|&(is_troubled, _)| !is_troubled);
+    let n_transactions = found.ids.iter().map(|id| id.transactions.len() as u64);
+    TableData {
+        title: format!(
+            "{}, {}",
+            counted(n_transactions.sum(), "transaction"),
+            counted(n_idempotent, "idempotent producer")
+        ),
+        columns: vec![
+            text_column("transactional id", 16, 0),
+            number_column("txn", "txn", 6),
+            number_column("producer", "producer", 4),
+            number_column("epoch", "epoch", 9),
+            text_column("outcome", 10, 1),
+            text_column("begun", 12, 8),
+            number_column("duration", "duration", 3),
+            number_column("records", "records", 7),
+            number_column("faults", "faults", 2),
+            text_column("partitions", 12, 5),
+        ],
+        rows: rows.into_iter().map(|(_, row)| row).collect(),
+        note: timeline_caveat(input.index, input.keep),
+        placeholder: "no transactions or idempotent producers in these exchanges".to_owned(),
+        ..TableData::default()
+    }
+}
+
+/// The events of the transaction at index `nth` of an id or, without one, of all of the id.
+pub(super) fn events(input: TableInput<'_>, id: &str, nth: Option<usize>) -> TableData {
+    let found = stats::transactions(input.session, input.index, input.keep);
+    let mut timelines = found.ids.iter().zip(timelines(&found));
+    let (transaction, entries) = match timelines.find(|(it, _)| *it.id == *id) {
+        Some((it, mut timelines)) => match nth {
+            Some(at) => (it.transactions.get(at), timelines.remove(&nth)),
+            None => (None, Some(timelines.into_values().flatten().collect())),
+        },
+        None => (None, None),
+    };
+    let mut entries: Vec<Entry<'_>> = entries.unwrap_or_default();
+    entries.sort_by_key(Entry::place);
+    let own = input.index.exchanges().filter(|exchange| {
+        let ids = || input.session.entity_ids(exchange, Entity::TransactionalId);
+        transaction.is_none_or(|it| (it.first..=it.last).contains(&exchange.n))
+            && (input.keep)(exchange)
+            && ids().iter().any(|named| named == id)
+    });
+    let numbers = own.map(|exchange| exchange.n);
+    let numbers = numbers.chain(entries.iter().map(|entry| entry.place().1));
+    let label = match nth {
+        Some(nth) => format!("transaction {} of {}", nth + 1, escape_str(id)),
+        None => format!("transactional id {}", escape_str(id)),
+    };
+    event_table(input, &entries, &ExchangeSet::of_numbers(label, numbers))
+}
+
+/// The sequence faults of an idempotent producer.
+pub(super) fn faults(input: TableInput<'_>, producer_id: i64) -> TableData {
+    let found = stats::transactions(input.session, input.index, input.keep);
+    let producers = found.producers.iter();
+    let producers = producers.filter(|producer| producer.producer_id == producer_id);
+    let entries = Vec::from_iter(producers.flat_map(|it| &it.faults).map(Entry::Fault));
+    let numbers = entries.iter().map(|entry| entry.place().1);
+    let label = format!("faults of producer {producer_id}");
+    event_table(input, &entries, &ExchangeSet::of_numbers(label, numbers))
+}
+
+/// A line of a timeline.
+#[derive(Clone, Copy)]
+enum Entry<'a> {
+    Event(&'a TransactionEvent),
+    Fault(&'a Fault),
+}
+
+impl Entry<'_> {
+    /// The time and the exchange number.
+    fn place(&self) -> (i64, u32) {
+        match self {
+            Entry::Event(event) => (event.time, event.n),
+            Entry::Fault(fault) => (fault.time, fault.n),
+        }
+    }
+
+    fn text(&self) -> String {
+        match self {
+            Entry::Event(event) => wording::transaction_event(event),
+            Entry::Fault(fault) => wording::fault_text(fault),
+        }
+    }
+
+    /// The error code and how often it was returned.
+    fn error(&self) -> Option<(i16, u64)> {
+        match self {
+            Entry::Event(event) => match event.what {
+                TransactionEventKind::Failed(failure) => Some((failure.code, failure.count)),
+                _ => None,
+            },
+            Entry::Fault(fault) => match fault.trouble {
+                FaultKind::Refused { code } => Some((code, 1)),
+                _ => None,
+            },
+        }
+    }
+
+    fn n_faults(&self) -> u64 {
+        match self.error() {
+            Some((CONCURRENT_TRANSACTIONS, _)) => 0,
+            Some((_, count)) => count,
+            None => u64::from(matches!(self, Entry::Fault(_))),
+        }
+    }
+
+    fn tone(&self) -> Tone {
+        match (self.n_faults(), self.error()) {
+            (0, _) => Tone::Normal,
+            (_, Some(_)) => Tone::Error,
+            (_, None) => Tone::Warning,
+        }
+    }
+}
+
+/// The entries of one transactional id, by the index of their transaction.
+type Timelines<'a> = HashMap<Option<usize>, Vec<Entry<'a>>>;
+
+/// For each transactional id, its events and the sequence faults of its producers.
+fn timelines(found: &Transactions) -> Vec<Timelines<'_>> {
+    let mut faults: HashMap<&str, Vec<&Fault>> = HashMap::new();
+    for producer in &found.producers {
+        if let Some(id) = &producer.transactional_id {
+            // A rejected batch is already an event of its transactional id.
+            let own = producer.faults.iter();
+            let own = own.filter(|fault| !matches!(fault.trouble, FaultKind::Refused { .. }));
+            faults.entry(id).or_default().extend(own);
+        }
+    }
+    let timelines = found.ids.iter().map(|id| {
+        let mut timelines = Timelines::new();
+        for event in &id.events {
+            let own = timelines.entry(event.transaction).or_default();
+            own.push(Entry::Event(event));
+        }
+        for fault in faults.remove(&*id.id).unwrap_or_default() {
+            let mut transactions = id.transactions.iter();
+            let nth = transactions.rposition(|it| (it.first..=it.last).contains(&fault.n));
+            timelines.entry(nth).or_default().push(Entry::Fault(fault));
+        }
+        timelines
+    });
+    timelines.collect()
+}
+
+/// The row of a transaction, or of what an id did outside any, and whether it needs attention.
+fn transaction_row(
+    id: &Transactional,
+    transaction: Option<(usize, &Transaction)>,
+    entries: &[Entry<'_>],
+) -> (bool, TableRow) {
+    let (nth, transaction) = transaction.unzip();
+    let name = escape_str(&id.id);
+    let cell =
+        |of: &dyn Fn(&Transaction) -> TableCell| transaction.map_or_else(TableCell::missing, of);
+    let tone = match transaction.map(|it| it.outcome) {
+        Some(Outcome::Fenced) => Tone::Error,
+        Some(Outcome::Committed | Outcome::Aborted) => Tone::Normal,
+        Some(_) => Tone::Warning,
+        None => Tone::Dim,
+    };
+    let (n_faults, faults_cell, mut about) = summarise_faults(entries);
+    let outcome = transaction.map_or_else(
+        || "events outside any transaction".to_owned(),
+        |it| format!("{}{}", it.outcome.name(), wording::transaction_details(it)),
+    );
+    let mut owner = vec![name.clone()];
+    owner.extend(wording::clients(&id.clients));
+    let timeout = id.timeout_ms.map(|ms| ms.saturating_mul(1_000_000));
+    owner.extend(timeout.map(|nanos| format!("timeout {}", wording::duration(nanos))));
+    about.extend(details([("outcome", outcome), ("id", owner.join(", "))]));
+    let row = TableRow {
+        id: format!("{nth:?} {}", id.id),
+        cells: vec![
+            text(name),
+            nth.map_or_else(TableCell::missing, |nth| number(nth + 1)),
+            cell(&|it| number(it.producer_id)),
+            cell(&|it| number(it.epoch)),
+            text(transaction.map_or("not begun", |it| it.outcome.name())).toned(tone),
+            cell(&|it| it.begun.map_or_else(TableCell::missing, cells::time)),
+            cell(&|it| cells::duration(it.duration())),
+            cell(&|it| count(it.records)),
+            faults_cell,
+            cell(&|it| text(wording::partitions(&it.partitions))),
+        ],
+        details: about,
+        target: Some(RowTarget::Table(TableId::Transaction(
+            id.id.to_string(),
+            nth,
+        ))),
+    };
+    (
+        n_faults > 0 || matches!(tone, Tone::Error | Tone::Warning),
+        row,
+    )
+}
+
+/// The row of an idempotent producer, and whether it has faults.
+fn producer_row(producer: &Producer) -> (bool, TableRow) {
+    let entries = Vec::from_iter(producer.faults.iter().map(Entry::Fault));
+    let (n_faults, faults_cell, mut about) = summarise_faults(&entries);
+    let sequences = producer.sequences.iter();
+    let partitions = sequences.clone().map(|it| (it.topic.clone(), it.partition));
+    let rejected = producer.faults.iter();
+    let partitions = partitions.chain(rejected.map(|it| (it.topic.clone(), it.partition)));
+    let partitions = wording::partitions(&partitions.collect());
+    let epoch = sequences.clone().map(|it| it.epoch).max();
+    about.extend(details([
+        ("producer", wording::producer_summary(producer)),
+        ("wrote to", partitions.clone()),
+    ]));
+    let target = match producer.faults.is_empty() {
+        // Exchanges have no field for the producer id.
+        true => {
+            let id = producer.producer_id;
+            RowTarget::Filter(format!(
+                "api == \"Produce\" && request.body.TopicData.exists(t, t.PartitionData.exists(p, \
+                 p.Records.exists(b, b.producer_id == {id})))"
+            ))
+        }
+        false => RowTarget::Table(TableId::ProducerFaults(producer.producer_id)),
+    };
+    let clients = list(producer.clients.iter().map(|id| escape_str(id)), ", ");
+    let row = TableRow {
+        id: producer.producer_id.to_string(),
+        cells: vec![
+            text(format!("(client {clients})")).toned(Tone::Dim),
+            TableCell::missing(),
+            number(producer.producer_id),
+            epoch.map_or_else(TableCell::missing, number),
+            text("idempotent").toned(Tone::Dim),
+            TableCell::missing(),
+            TableCell::missing(),
+            count(sequences.map(|it| it.records).sum()),
+            faults_cell,
+            text(partitions),
+        ],
+        details: about,
+        target: Some(target),
+    };
+    (n_faults > 0, row)
+}
+
+/// The number of faults, its cell, and a description of the first one.
+fn summarise_faults(entries: &[Entry<'_>]) -> (u64, TableCell, Vec<Detail>) {
+    let n_faults = entries.iter().map(Entry::n_faults).sum();
+    let first = entries.iter().find(|entry| entry.n_faults() > 0);
+    let first = first.map(|entry| Detail::new("fault", entry.text()).toned(entry.tone()));
+    let tone = match entries.iter().any(|entry| entry.tone() == Tone::Error) {
+        true => Tone::Error,
+        false => Tone::Warning,
+    };
+    (n_faults, count(n_faults).toned(tone), Vec::from_iter(first))
+}
+
+fn event_table(input: TableInput<'_>, entries: &[Entry<'_>], all: &ExchangeSet) -> TableData {
+    let rows = entries.iter().enumerate().map(|(nth, entry)| {
+        let (time, n) = entry.place();
+        let mut about = vec![Detail::new("event", entry.text())];
+        about.extend(
+            entry
+                .error()
+                .into_iter()
+                .flat_map(|(code, _)| error_details(code)),
+        );
+        TableRow {
+            id: nth.to_string(),
+            cells: vec![
+                cells::time(time),
+                number(n),
+                text(entry.text()).toned(entry.tone()),
+            ],
+            details: about,
+            target: Some(RowTarget::Exchanges(all.clone().selecting(n))),
+        }
+    });
+    TableData {
+        title: format!("{}: {}", all.label, counted(entries.len() as u64, "event")),
+        columns: vec![
+            text_column("time", 12, 1),
+            number_column("exchange", "n", 2),
+            text_column("event", 40, 0),
+        ],
+        rows: rows.collect(),
+        initial_row: entries.iter().position(|entry| entry.n_faults() > 0),
+        note: timeline_caveat(input.index, input.keep),
+        placeholder: "no events in these exchanges".to_owned(),
+        ..TableData::default()
+    }
+}
