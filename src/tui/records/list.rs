@@ -7,7 +7,9 @@ use ratatui::{buffer::Buffer, layout::Rect};
 use super::columns::{cells, columns};
 use crate::tui::{
     list::Unit,
-    source::records::{RecordId, RecordIndex, RecordRow, RecordSelection, ScanPart, ScanState},
+    source::records::{
+        RecordId, RecordIndex, RecordRow, RecordSelection, RecordSort, ScanPart, ScanState,
+    },
     task::TaskRequest,
     widgets::{
         DrawContext,
@@ -19,6 +21,8 @@ use crate::tui::{
 #[derive(Debug)]
 pub(super) struct RecordList {
     pub selection: RecordSelection,
+    /// `None` for capture order.
+    pub sort: Option<RecordSort>,
     pub index: Arc<RecordIndex>,
     pub table: Table,
     /// Where the cursor goes as the scan delivers rows, until the user moves it.
@@ -47,6 +51,8 @@ pub(super) enum Anchor {
     Record(RecordId),
     /// The record after the one being traced, wrapping around.
     AfterOrigin,
+    /// The first row, whichever record the sort puts there.
+    Top,
     /// The last record.
     Newest,
 }
@@ -59,13 +65,19 @@ enum Scan {
 }
 
 impl RecordList {
-    pub(super) fn new(selection: RecordSelection, anchor: Anchor, unit: Unit) -> RecordList {
+    pub(super) fn new(
+        selection: RecordSelection,
+        sort: Option<RecordSort>,
+        anchor: Anchor,
+        unit: Unit,
+    ) -> RecordList {
         RecordList {
             selection,
+            sort,
             index: Arc::default(),
             table: Table::new(&columns(unit)),
             anchor,
-            scan: Scan::Idle(Box::default()),
+            scan: Scan::Idle(Box::new(ScanState::new(sort))),
             n_damaged: 0,
             examined: 0,
             has_caught_up: false,
@@ -115,7 +127,11 @@ impl RecordList {
     /// Adds the records that the scan has found, keeping the cursor on its anchor.
     pub(super) fn add(&mut self, part: ScanPart) {
         let selected = self.selected_id();
-        Arc::make_mut(&mut self.index).merge(&part.replaced, part.runs);
+        let index = Arc::make_mut(&mut self.index);
+        index.merge(&part.replaced, part.runs);
+        if part.sorted.is_some() {
+            index.sorted = part.sorted;
+        }
         (self.examined, self.n_damaged) = (part.examined, part.n_damaged);
         let len = self.index.len();
         self.table.set_len(len);
@@ -129,6 +145,7 @@ impl RecordList {
                 };
                 Some(if next < len { next } else { 0 })
             }
+            Anchor::Top => Some(0),
             Anchor::Newest => Some(usize::MAX),
         };
         if let Some(row) = row {
@@ -157,7 +174,8 @@ impl RecordList {
         // A page on either side keeps scrolling from showing rows that are still loading.
         let page = usize::from(area.height);
         let around = visible.start.saturating_sub(page)..visible.end + page;
-        let ids: Vec<RecordId> = around.filter_map(|row| self.index.get(row)).collect();
+        let mut ids: Vec<RecordId> = around.filter_map(|row| self.index.get(row)).collect();
+        ids.sort_unstable();
         (self.loading, self.are_rows_outdated) = (Some((ticket, ids.clone())), false);
         Some(TaskRequest::Rows(ids))
     }

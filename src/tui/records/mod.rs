@@ -58,7 +58,12 @@ impl RecordsView {
         self.visibility = Visibility::Shown;
         if self.list.is_none() {
             let anchor = Anchor::Record(RecordId { idx, nth: 0 });
-            self.list = Some(RecordList::new(RecordSelection::All, anchor, self.unit));
+            self.list = Some(RecordList::new(
+                RecordSelection::All,
+                None,
+                anchor,
+                self.unit,
+            ));
         }
     }
 
@@ -111,9 +116,10 @@ impl RecordsView {
         };
         // A new filter starts at its first match; removing one keeps the selection.
         let anchor = selected.filter(|_| selection == RecordSelection::All);
-        let anchor = anchor.map_or(Anchor::Cursor, Anchor::Record);
+        let anchor = anchor.map_or(Anchor::Top, Anchor::Record);
         self.end_trace();
-        self.list = Some(RecordList::new(selection, anchor, self.unit));
+        let sort = self.list.as_ref().and_then(|list| list.sort);
+        self.list = Some(RecordList::new(selection, sort, anchor, self.unit));
         self.visibility = Visibility::Shown;
     }
 
@@ -124,7 +130,12 @@ impl RecordsView {
         }
         self.end_trace();
         let selection = RecordSelection::SameAs(id);
-        self.trace = Some(RecordList::new(selection, Anchor::AfterOrigin, self.unit));
+        self.trace = Some(RecordList::new(
+            selection,
+            None,
+            Anchor::AfterOrigin,
+            self.unit,
+        ));
         self.visibility = Visibility::Shown;
     }
 

@@ -5,7 +5,7 @@
 
 use std::ops::Range;
 
-/// Identifies a record. Ids are ordered as the records are listed.
+/// Identifies a record. Ids are in capture order.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct RecordId {
     /// Zero-based exchange index.
@@ -45,24 +45,39 @@ impl Run {
 pub(crate) struct RecordIndex {
     /// Each run in order, with the row of its first record.
     runs: Vec<(usize, Run)>,
+    /// If the list is sorted, its rows, which may be fewer than the records in `runs`.
+    pub sorted: Option<Vec<RecordId>>,
 }
 
 impl RecordIndex {
+    /// Number of rows.
     pub(crate) fn len(&self) -> usize {
+        self.sorted.as_ref().map_or(self.n_records(), Vec::len)
+    }
+
+    /// Number of records, including those beyond the limit of a sorted list.
+    pub(crate) fn n_records(&self) -> usize {
         let last = self.runs.last();
         last.map_or(0, |(row, run)| row + run.len as usize)
     }
 
     /// The record in `row`.
     pub(crate) fn get(&self, row: usize) -> Option<RecordId> {
+        if let Some(sorted) = &self.sorted {
+            return sorted.get(row).copied();
+        }
         let after = self.runs.partition_point(|&(start, _)| start <= row);
         let (start, run) = self.runs.get(after.checked_sub(1)?)?;
         let nth = run.positions().nth(row - start)?;
         Some(RecordId { idx: run.idx, nth })
     }
 
-    /// The row of a record or, if it is not listed, of the next one that is.
+    /// The row of a record or, if it is not listed, of the next one that is; in a sorted list, the
+    /// first row.
     pub(crate) fn row_of(&self, id: RecordId) -> usize {
+        if let Some(sorted) = &self.sorted {
+            return sorted.iter().position(|&it| it == id).unwrap_or(0);
+        }
         let is_before =
             |(_, run): &(usize, Run)| (run.idx, run.positions().end) <= (id.idx, id.nth);
         match self.runs.get(self.runs.partition_point(is_before)) {
@@ -74,7 +89,7 @@ impl RecordIndex {
         }
     }
 
-    /// The rows of an exchange.
+    /// The rows of an exchange in an unsorted list.
     pub(super) fn rows_of(&self, idx: usize) -> Range<usize> {
         let start = |idx| self.row_of(RecordId { idx, nth: 0 });
         start(idx)..start(idx + 1)
@@ -91,7 +106,7 @@ impl RecordIndex {
         runs.extend(later.filter(|run| replaced.binary_search(&run.idx).is_err()));
         runs.sort_by_key(|run| (run.idx, run.first));
         for run in runs {
-            self.runs.push((self.len(), run));
+            self.runs.push((self.n_records(), run));
         }
     }
 }

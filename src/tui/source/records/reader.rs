@@ -1,6 +1,7 @@
 //! Visits the records of single exchanges for a background task, to format or search them.
 
 use std::{
+    collections::HashSet,
     ops::ControlFlow,
     sync::{Arc, PoisonError, RwLock},
     time::{Duration, Instant},
@@ -68,13 +69,13 @@ impl RecordReader<'_> {
         step: Step,
         progress: &mut dyn FnMut(usize),
     ) -> Option<RecordId> {
+        if let Some(sorted) = &index.sorted {
+            return self.search_sorted(sorted, from, pattern, step, progress);
+        }
         let len = index.len();
         let (mut n_searched, mut last_report) = (0, Instant::now());
         while n_searched < len && !(self.stop)() {
-            let row = match step {
-                Step::Forward => (from + 1 + n_searched) % len,
-                Step::Back => (from + len - 1 - n_searched) % len,
-            };
+            let row = nth_row(from, n_searched, step, len);
             // Search the rest of that row's exchange at once.
             let idx = index.get(row)?.idx;
             let rows = match (step, index.rows_of(idx)) {
@@ -83,8 +84,7 @@ impl RecordReader<'_> {
             };
             let mut found = None;
             self.visit(idx, &mut |id, record| {
-                let mut parts = [record.key, record.value].into_iter().flatten();
-                if parts.any(|bytes| pattern.is_in(bytes)) {
+                if is_match(record, pattern) {
                     let row = index.row_of(id);
                     if rows.contains(&row) && index.get(row) == Some(id) {
                         found = Some(id);
@@ -96,6 +96,37 @@ impl RecordReader<'_> {
                 return found;
             }
             n_searched += rows.len();
+            if last_report.elapsed() > PROGRESS_INTERVAL {
+                progress(n_searched);
+                last_report = Instant::now();
+            }
+        }
+        None
+    }
+
+    /// Searches a sorted list, in which the records of an exchange are scattered. Exchanges are read
+    /// once each, in the order of their nearest rows.
+    fn search_sorted(
+        &self,
+        sorted: &[RecordId],
+        from: usize,
+        pattern: &Pattern,
+        step: Step,
+        progress: &mut dyn FnMut(usize),
+    ) -> Option<RecordId> {
+        let (mut read, mut matches) = (HashSet::new(), HashSet::new());
+        let (len, mut last_report) = (sorted.len(), Instant::now());
+        for n_searched in (0..len).take_while(|_| !(self.stop)()) {
+            let wanted = *sorted.get(nth_row(from, n_searched, step, len))?;
+            if read.insert(wanted.idx) {
+                self.visit(wanted.idx, &mut |id, record| {
+                    matches.extend(is_match(record, pattern).then_some(id));
+                    true
+                });
+            }
+            if matches.contains(&wanted) {
+                return Some(wanted);
+            }
             if last_report.elapsed() > PROGRESS_INTERVAL {
                 progress(n_searched);
                 last_report = Instant::now();
@@ -160,6 +191,19 @@ impl RecordReader<'_> {
             partial.n_exchanges += 1;
         }
     }
+}
+
+/// The row to search after `n_searched` others, starting next to `from` and wrapping around.
+fn nth_row(from: usize, n_searched: usize, step: Step, len: usize) -> usize {
+    match step {
+        Step::Forward => (from + 1 + n_searched) % len,
+        Step::Back => (from + len - 1 - n_searched) % len,
+    }
+}
+
+fn is_match(record: &Record<'_>, pattern: &Pattern) -> bool {
+    let mut parts = [record.key, record.value].into_iter().flatten();
+    parts.any(|bytes| pattern.is_in(bytes))
 }
 
 /// Makes a visitor of a closure, and notes losses.

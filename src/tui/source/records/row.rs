@@ -55,20 +55,12 @@ impl RecordRow {
             Flow::Fetched => Side::Response,
             Flow::Produced | Flow::Stored => Side::Request,
         };
-        let stored_time = || record.timestamp?.checked_mul(1_000_000);
-        let time = provenance.time.or_else(stored_time).map(timestamp);
+        let time = shown_time(record).map(timestamp);
         let headers = record.headers.iter().take(MAX_SHOWN_HEADERS);
         let headers = headers.map(|(key, value)| {
             let value = value.map_or_else(|| "null".to_owned(), shown);
             format!("{}={value}", shown(key))
         });
-        let answer = record.outcome.map(|outcome| match outcome {
-            Outcome::Acknowledged => "ok".to_owned(),
-            Outcome::Failed(code) => ErrorCode(code).to_string(),
-            Outcome::Unacknowledged => "acks=0".to_owned(),
-            Outcome::Unknown => "no response".to_owned(),
-        });
-        let outcome = record.marks.names().map(str::to_owned).chain(answer);
         RecordRow {
             location: Some(RecordLocation { id, side }),
             time: time.map_or_else(String::new, |time| time.strftime("%T%.6f").to_string()),
@@ -80,7 +72,7 @@ impl RecordRow {
             key: record.key.map(shown),
             value: record.value.map(shown),
             headers: headers.collect::<Vec<_>>().join(", "),
-            outcome: outcome.collect::<Vec<_>>().join(", "),
+            outcome: outcome_text(record),
             is_failed: matches!(record.outcome, Some(Outcome::Failed(_)))
                 || record.marks.has(Mark::Aborted)
                 || record.marks.has(Mark::Corrupt),
@@ -105,6 +97,24 @@ impl RecordRow {
         ];
         parts.into_iter().flatten().collect()
     }
+}
+
+/// When a record was captured or, if it is stored, its timestamp; in nanoseconds.
+pub(super) fn shown_time(record: &Record<'_>) -> Option<i64> {
+    let stored_time = || record.timestamp?.checked_mul(1_000_000);
+    record.provenance.time.or_else(stored_time)
+}
+
+/// The marks of a record, then the broker's answer.
+pub(super) fn outcome_text(record: &Record<'_>) -> String {
+    let answer = record.outcome.map(|outcome| match outcome {
+        Outcome::Acknowledged => "ok".to_owned(),
+        Outcome::Failed(code) => ErrorCode(code).to_string(),
+        Outcome::Unacknowledged => "acks=0".to_owned(),
+        Outcome::Unknown => "no response".to_owned(),
+    });
+    let outcome = record.marks.names().map(str::to_owned).chain(answer);
+    outcome.collect::<Vec<_>>().join(", ")
 }
 
 /// The start of `bytes` as text that is safe to display. Empty bytes differ visibly from null.

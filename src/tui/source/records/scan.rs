@@ -6,6 +6,7 @@ use std::{collections::BTreeSet, mem, time::Instant};
 use super::{
     index::{RecordId, Run},
     reader::{PROGRESS_INTERVAL, RecordReader},
+    sort::{Ranking, RecordColumn, RecordSort},
 };
 use crate::{
     query::RecordFilter,
@@ -33,6 +34,19 @@ pub(crate) struct ScanState {
     /// The exchanges with records that cannot be read.
     damaged: BTreeSet<usize>,
     basis: Basis,
+    /// `None` for capture order.
+    sort: Option<RecordSort>,
+    ranking: Ranking,
+}
+
+impl ScanState {
+    /// The state before the first scan.
+    pub(crate) fn new(sort: Option<RecordSort>) -> ScanState {
+        ScanState {
+            sort,
+            ..ScanState::default()
+        }
+    }
 }
 
 /// What decides, besides an exchange itself, which of its records are selected. If it changes, all
@@ -54,6 +68,8 @@ pub(crate) struct ScanPart {
     /// The exchanges, in order, whose records from earlier scans are superseded.
     pub replaced: Vec<usize>,
     pub runs: Vec<Run>,
+    /// All rows of a sorted list, if they have changed.
+    pub sorted: Option<Vec<RecordId>>,
     /// Number of exchanges scanned.
     pub examined: usize,
     /// Number of exchanges with records that cannot be read.
@@ -74,15 +90,30 @@ pub(crate) fn scan(
         is_numbering_final,
         ..Basis::default()
     };
-    let len = reader.exchanges.status().len;
+    let status = reader.exchanges.status();
+    let len = status.len;
+    if let Some(sort) = state.sort {
+        basis.shows_secrets = reader.secrecy == Secrecy::Show;
+        match sort.column {
+            RecordColumn::Topic => basis.topics_revision = reader.exchanges.topics_revision(),
+            // A later exchange can abort a record. Sort again only once, at the end of the input.
+            RecordColumn::Outcome if status.progress >= 1.0 => {
+                basis.history_len = reader.extend_history(len);
+            }
+            _ => {}
+        }
+    }
     let is_selected = predicate(reader, selection, len, &mut basis);
     let n_seen = state.examined;
     if state.basis != basis {
         (state.pending, state.examined, state.basis) = (Vec::new(), 0, basis);
+        state.ranking.clear();
     }
     let is_pending = |idx| reader.input().is_some_and(|input| input.is_pending(idx));
-    let again: Vec<usize>;
+    let mut again: Vec<usize>;
     (state.pending, again) = state.pending.iter().partition(|&&idx| is_pending(idx));
+    again.sort_unstable();
+    state.ranking.remove(&again);
     let mut part = ScanPart::default();
     let mut last_report = Instant::now();
     // Renumbering can leave fewer exchanges than were seen.
@@ -98,6 +129,9 @@ pub(crate) fn scan(
         let has_loss = reader.visit(idx, &mut |id, record| {
             if is_selected(record) {
                 Run::push(&mut part.runs, id);
+                if let Some(sort) = state.sort {
+                    state.ranking.add(sort, id, record);
+                }
             }
             true
         });
@@ -108,6 +142,7 @@ pub(crate) fn scan(
         part.replaced.extend((idx < n_seen).then_some(idx));
         if last_report.elapsed() > PROGRESS_INTERVAL {
             (part.examined, part.n_damaged) = (idx + 1, state.damaged.len());
+            part.sorted = state.ranking.take_order();
             send(mem::take(&mut part));
             last_report = Instant::now();
         }
@@ -115,6 +150,7 @@ pub(crate) fn scan(
     reader.extend_history(len);
     state.examined = len;
     (part.examined, part.n_damaged) = (len, state.damaged.len());
+    part.sorted = state.ranking.take_order();
     part.state = Some(state);
     send(part);
 }
