@@ -13,7 +13,7 @@ const SHARE_FETCH: ApiKey = ApiKey(78);
 
 const NANOS_PER_MS: i64 = 1_000_000;
 
-/// A shorter wait cannot be told from the time that it takes to serve a request.
+/// A shorter wait is indistinguishable from the time that it takes to serve a request.
 const MIN_WAIT_NANOS: i64 = 5 * NANOS_PER_MS;
 
 /// Allowance for the round trip and the broker's timer. A fetch that overruns `MaxWaitMs` by more

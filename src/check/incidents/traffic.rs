@@ -18,7 +18,7 @@ pub(super) struct Traffic<'a> {
     groups: OnceCell<Vec<Group>>,
 }
 
-/// A client application, as far as a capture can tell them apart.
+/// A client application, identified by its client id and address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct ClientKey<'a> {
     /// Empty if it is null or unknown.

@@ -30,7 +30,7 @@ pub use assignment::{Assigned, AssignmentTarget, Task};
 pub(crate) use poll_timeouts::{PollTimeout, PollTimeoutSign};
 pub(crate) use rebalance::{Rebalance, Trigger};
 
-/// Not a failure: the coordinator tells a member of a classic group to rejoin.
+/// Not a failure: the coordinator asks a member of a classic group to rejoin.
 pub(crate) const REBALANCE_IN_PROGRESS: i16 = 27;
 
 /// The group protocol, as determined from the members' requests.

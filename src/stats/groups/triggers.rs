@@ -261,7 +261,7 @@ fn rejoin_cause(
     {
         Trigger::SubscriptionChanged
     } else if join.reason.is_none() && (member.has_gaps || earlier.is_none()) {
-        // The response that told it to rejoin may be missing.
+        // The response that asked it to rejoin may be missing.
         return None;
     } else {
         Trigger::Requested {

@@ -415,7 +415,7 @@ fn rejections_that_the_client_could_not_avoid_are_not_stale() {
     let cases: [fn(&mut Traffic, &str); 4] = [
         // Already in flight.
         |traffic, _| reject(traffic, 6, 10, Some((2, 1))),
-        // Never told.
+        // It never learned of the new leader.
         |traffic, _| reject(traffic, 6, 200, None),
         // Told, but then given outdated Metadata.
         |traffic, host| {

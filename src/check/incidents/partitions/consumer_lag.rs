@@ -77,7 +77,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, reads: &Reads<'_>) -> Vec<Incident> 
         let groups = groups.get(&(fetcher.client, partition));
         let consumer = match groups.map(|groups| (groups.first(), groups.len())) {
             Some((Some(group), 1)) => Consumer::Group(group),
-            // Several groups share the client id; their commits tell them apart.
+            // Several groups share the client id; their commits distinguish them.
             Some(_) => continue,
             None => Consumer::Client(fetcher.client),
         };

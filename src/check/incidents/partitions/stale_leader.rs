@@ -1,4 +1,4 @@
-//! `stale-leader`: a client keeps sending to a former leader after it was told of the new one.
+//! `stale-leader`: a client keeps sending to a former leader after it learned of the new one.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -38,7 +38,7 @@ struct History {
 struct Notice {
     n: u32,
     time: i64,
-    /// `None` if there is no leader, or the client has been told conflicting things.
+    /// `None` if there is no leader, or the client has received conflicting metadata.
     leader: Option<i64>,
     epoch: Option<i64>,
     /// Whether it is the `CurrentLeader` of an error response (KIP-951) rather than Metadata.

@@ -16,7 +16,7 @@ use crate::{
 
 /// Reports one incident per client id and error.
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
-    // Only the last step on a connection tells the result: SCRAM accepts the first one from anyone.
+    // Only the last step on a connection gives the result: SCRAM accepts the first one from anyone.
     let mut last_steps: HashMap<u32, Exchange> = HashMap::new();
     let mut handshakes: HashMap<u32, Exchange> = HashMap::new();
     for step in traffic

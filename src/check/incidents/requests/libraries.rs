@@ -22,7 +22,7 @@ pub(super) enum Library {
 pub(super) struct Libraries(OnceCell<HashMap<u32, Software>>);
 
 impl Libraries {
-    /// `None` unless an ApiVersions request or a default client id tells.
+    /// `None` unless an ApiVersions request or a default client id identifies it.
     pub(super) fn of(&self, traffic: &Traffic<'_>, exchange: &Exchange) -> Option<Library> {
         let read = || software(traffic.session, traffic.index, &|_| true);
         let name = match self.0.get_or_init(read).get(&exchange.connection) {

@@ -1,7 +1,7 @@
 //! `offset-out-of-range`: a consumer's position is not in the log, so it stops or jumps.
 //!
 //! An automatic reset is reported too: it skips records or reads them again, and the application
-//! is not told.
+//! is not notified.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -73,7 +73,7 @@ fn judge(producers: &mut Producers<'_, '_>, streak: &Streak<'_>) -> Option<(i16,
     for failure in &streak.failures {
         *counts.entry(failure.code).or_default() += 1;
     }
-    // The batches in flight behind a rejected one are out of sequence.
+    // The batches in flight after a rejected one are out of sequence.
     let rank = |&(code, count): &(i16, usize)| (code != OUT_OF_ORDER_SEQUENCE_NUMBER, count);
     let (code, _) = counts.into_iter().max_by_key(rank)?;
     Some((code, Verdict::Persistent))
