@@ -14,6 +14,7 @@ mod file_offset;
 mod follow;
 mod format;
 mod input;
+mod live;
 mod note;
 mod reader;
 mod writer;
@@ -29,6 +30,7 @@ pub(crate) use format::{Codec, SNIFF_LEN, file_type, with_article};
 pub use format::{Compression, Format, may_be_capture};
 pub use input::{BOOKMARKS_EXTENSION, Finder, FoundInputs, Input, MappedFile, Secret};
 pub(crate) use input::{InputFiles, limits::take_limit_error};
+pub(crate) use live::{LiveCapture, LiveMonitor, LiveStatus};
 pub use note::{CaptureWarning, Note};
 pub use reader::PacketReader;
 pub use writer::{CaptureWriter, WriterProfile};
@@ -170,6 +172,13 @@ impl Capture {
     /// An input is unreadable, compressed, or neither pcap nor pcapng.
     pub fn follow(finder: Finder) -> Result<Capture, Error> {
         Follower::open(finder)
+    }
+
+    /// Opens a stream that is read like standard input.
+    pub(crate) fn from_pipe(name: String, pipe: io::PipeReader) -> Result<Capture, Error> {
+        let scheduler = SpoolScheduler::new(1);
+        let source = Source::new(Content::live(name, pipe, &scheduler)?)?;
+        Capture::from_sources(vec![source], scheduler)
     }
 
     /// Opens in-memory inputs.

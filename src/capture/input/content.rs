@@ -108,7 +108,7 @@ impl Content {
     }
 
     /// Opens an input that may never end.
-    pub(super) fn live(
+    pub(crate) fn live(
         name: String,
         from: impl Read + Send + 'static,
         scheduler: &Arc<SpoolScheduler>,

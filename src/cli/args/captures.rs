@@ -17,7 +17,7 @@ pub(in crate::cli) struct ListArgs {
     /// Captures (files, directories or patterns), merged by time; log segments or their directories;
     /// one index file; or - for standard input. For a pipe, rows are printed as responses arrive.
     /// Compressed, piped and followed input is spooled to an unnamed file in TMPDIR
-    #[arg(value_name = "INPUT", required = true)]
+    #[arg(value_name = "INPUT", required_unless_present = "interface")]
     pub inputs: Vec<PathBuf>,
 
     /// Only consider servers on this port; may be given several times
@@ -34,6 +34,9 @@ pub(in crate::cli) struct ListArgs {
     /// interrupted
     #[arg(long)]
     pub follow: bool,
+
+    #[command(flatten)]
+    pub live: super::live::LiveArgs,
 
     /// Print one JSON object per exchange
     #[arg(long)]

@@ -12,6 +12,7 @@ mod export;
 mod fail_on;
 mod filter;
 pub(super) mod hex_argument;
+mod live;
 mod records;
 mod reference;
 mod topic;
@@ -29,6 +30,7 @@ pub(super) use exchange_options::{ExchangeOptions, applies_phrase};
 pub(super) use export::{ExportArgs, ExportFormat};
 pub(super) use fail_on::FailOn;
 pub(super) use filter::FilterArg;
+pub(super) use live::LiveArgs;
 pub(super) use records::RecordsArgs;
 pub(super) use reference::{
     ApisArgs, DiffArgs, DiffPart, ErrorArgs, ExampleArgs, ExamplePart, LayoutArgs, LayoutPart,
@@ -45,7 +47,7 @@ pub(super) struct Args {
 
     /// Captures or log segments to open in the TUI, or to list if standard output is not a
     /// terminal; - for standard input. May also be hex digits, or a file of hex text or raw bytes,
-    /// read as by decode
+    /// read as by decode. A number after them opens that exchange
     #[arg(value_name = "INPUT")]
     pub inputs: Vec<PathBuf>,
 
@@ -62,6 +64,12 @@ pub(super) struct Args {
     /// Keep reading files as they grow, and pick up new files in a directory or pattern
     #[arg(long)]
     pub follow: bool,
+
+    #[command(flatten)]
+    pub live: LiveArgs,
+
+    #[command(flatten)]
+    pub filter: FilterArg,
 
     /// When to colour the output
     #[arg(long, global = true, value_name = "WHEN", default_value = "auto")]
@@ -101,8 +109,10 @@ impl Args {
             Some("--topic-ids")
         } else if self.topic.name.is_some() {
             Some("--topic")
+        } else if self.filter.filter.is_some() {
+            Some("--filter")
         } else {
-            self.follow.then_some("--follow")
+            self.follow.then_some("--follow").or(self.live.given())
         }
     }
 }

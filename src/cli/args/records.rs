@@ -15,7 +15,7 @@ pub(in crate::cli) struct RecordsArgs {
 
     /// Captures (files, directories or patterns), merged by time; log segments or their
     /// directories; or - for standard input
-    #[arg(value_name = "INPUT", required = true)]
+    #[arg(value_name = "INPUT", required_unless_present = "interface")]
     pub inputs: Vec<PathBuf>,
 
     /// Only consider servers on this port; may be given several times
@@ -32,6 +32,9 @@ pub(in crate::cli) struct RecordsArgs {
     /// interrupted
     #[arg(long)]
     pub follow: bool,
+
+    #[command(flatten)]
+    pub live: super::live::LiveArgs,
 
     /// Only records that match an expression, e.g. key == "order-17"
     ///

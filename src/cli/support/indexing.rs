@@ -95,7 +95,7 @@ pub(in crate::cli) fn open_capture_or_dump(
 }
 
 /// Reads the auxiliary files first, since opening a pipe waits for its first bytes.
-fn new_session(
+pub(super) fn new_session(
     ports: &[u16],
     auxiliary: &AuxiliaryArgs,
     open_capture: impl FnOnce() -> anyhow::Result<Capture>,

@@ -8,6 +8,7 @@ pub(super) mod index_input;
 pub(super) mod indexing;
 pub(super) mod input;
 pub(super) mod interrupt;
+pub(super) mod live_input;
 pub(super) mod output;
 pub(super) mod parallel;
 pub(super) mod paste_input;

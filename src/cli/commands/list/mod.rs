@@ -14,6 +14,7 @@ use crate::cli::{
         filter::{note_no_match, selection, warn_unresolved},
         index_input,
         indexing::{self, ReadUntil},
+        live_input::{self, LiveInput},
         output::Output,
         segment_input,
     },
@@ -24,6 +25,16 @@ use rows::RowWriter;
 const LIVE_THRESHOLD: Duration = Duration::from_millis(300);
 
 pub(super) fn run(args: &ListArgs, output: &mut Output) -> anyhow::Result<Outcome> {
+    live_input::scope(&args.live, output, |input, output| {
+        list(args, input, output)
+    })
+}
+
+fn list(
+    args: &ListArgs,
+    input: &mut LiveInput<'_>,
+    output: &mut Output,
+) -> anyhow::Result<Outcome> {
     let selection = selection(&args.filter, args.sort.as_deref(), args.limit, output)?;
     let mut rows = RowWriter::new(args, &selection, output)?;
     if let Some((path, file)) = index_input::detect(&args.inputs, &args.exchange_options)? {
@@ -33,13 +44,17 @@ pub(super) fn run(args: &ListArgs, output: &mut Output) -> anyhow::Result<Outcom
     if let Some(logs) = segment_input::detect(&args.inputs, &args.topic, options, &[], output)? {
         return segment::list(args, &logs, output);
     }
-    let session = indexing::open_capture_or_dump(
-        &args.inputs,
-        &args.port,
-        &args.auxiliary,
-        ReadUntil::from_follow_flag(args.follow),
-        output,
-    )?;
+    let session = match input.open(&args.port, &args.auxiliary)? {
+        Some(session) => session,
+        None => indexing::open_capture_or_dump(
+            &args.inputs,
+            &args.port,
+            &args.auxiliary,
+            ReadUntil::from_follow_flag(args.follow),
+            output,
+        )?,
+    };
+    input.announce(output);
     if session.capture().is_live() {
         indexing::run_in_background(&session, |done| match done.wait(LIVE_THRESHOLD) {
             true => Ok(()),

@@ -10,12 +10,14 @@ use std::{path::Path, time::Duration};
 use anyhow::{Context, anyhow};
 
 use crate::{
+    capture::InputFiles,
     cli::{
         Outcome,
         args::RecordsArgs,
         support::{
             capture_notes,
             indexing::{self, ReadUntil},
+            live_input::{self, LiveInput},
             output::Output,
             segment_input,
         },
@@ -37,6 +39,18 @@ pub(super) fn run(
     args: &RecordsArgs,
     has_schemas: bool,
     definitions: Option<&Path>,
+    output: &mut Output,
+) -> anyhow::Result<Outcome> {
+    live_input::scope(&args.live, output, |input, output| {
+        write(args, has_schemas, definitions, input, output)
+    })
+}
+
+fn write(
+    args: &RecordsArgs,
+    has_schemas: bool,
+    definitions: Option<&Path>,
+    input: &mut LiveInput<'_>,
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
     if args.delimiter.is_some() && !args.raw {
@@ -84,7 +98,7 @@ pub(super) fn run(
             let totals = writer.write_all(&LogSource::new(logs, secrecy), selection, output)?;
             (totals, format!("no records in {}", logs.name))
         }
-        None => write_capture(args, selection, secrecy, &mut writer, output)?,
+        None => write_capture(args, input, selection, secrecy, &mut writer, output)?,
     };
     writer.finish(output)?;
     totals.report_losses(output);
@@ -102,6 +116,7 @@ pub(super) fn run(
 /// Writes the records of a capture. Also returns what to say if there are none.
 fn write_capture(
     args: &RecordsArgs,
+    input: &mut LiveInput<'_>,
     selection: Selection<'_>,
     secrecy: Secrecy,
     writer: &mut Writer,
@@ -113,8 +128,25 @@ fn write_capture(
         ));
     }
     let until = ReadUntil::from_follow_flag(args.follow);
-    let session =
-        indexing::open_capture_or_dump(&args.inputs, &args.port, &args.auxiliary, until, output)?;
+    let session = match input.open(&args.port, &args.auxiliary)? {
+        Some(session) => session,
+        None => indexing::open_capture_or_dump(
+            &args.inputs,
+            &args.port,
+            &args.auxiliary,
+            until,
+            output,
+        )?,
+    };
+    // The file of `--write` exists only now.
+    if let (Some(packets), Some(parquet)) = (&args.live.write, &args.parquet) {
+        let files = InputFiles {
+            auxiliary: vec![packets.clone()],
+            ..InputFiles::default()
+        };
+        files.check_output(parquet)?;
+    }
+    input.announce(output);
     let mut printed = None;
     if session.capture().is_live() {
         printed = indexing::run_in_background(&session, |done| match done.wait(LIVE_THRESHOLD) {

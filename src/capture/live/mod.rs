@@ -1,0 +1,329 @@
+//! Captures on a network interface by running dumpcap or tcpdump, so that kafscope itself needs no
+//! privileges.
+//!
+//! One thread copies the program's output to the spool and to the user's file, one reads its
+//! standard error, and one asks it for statistics and ends it.
+
+mod process_group;
+mod program;
+
+use std::fs::{self, File};
+use std::io::{self, BufRead, BufReader, PipeReader, PipeWriter, Read, Write};
+use std::os::fd::OwnedFd;
+use std::path::{Path, PathBuf};
+use std::process::{ChildStderr, Command, ExitStatus, Stdio};
+use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::thread::{self, JoinHandle};
+use std::time::{Duration, Instant};
+
+use rustix::process::Signal;
+
+use process_group::{EXIT_TIMEOUT, ProcessGroup, wait_until};
+use program::{LogLine, NOT_INSTALLED, Program, StartError, capture_filter};
+
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
+
+/// How often the program is asked for its statistics.
+const STATISTICS_INTERVAL: Duration = Duration::from_secs(1);
+
+/// The capacity of a pipe.
+const CHUNK_LEN: usize = 1 << 16;
+
+/// Lines of standard error that are kept to explain a failure.
+const MAX_MESSAGES: usize = 8;
+
+/// A running capture program. Dropping this ends it.
+#[derive(Debug)]
+pub(crate) struct LiveCapture {
+    monitor: LiveMonitor,
+    stop: Sender<()>,
+    supervisor: Option<JoinHandle<()>>,
+}
+
+/// What is known about a live capture so far.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct LiveStatus {
+    pub(crate) program: &'static str,
+    pub(crate) interface: String,
+    pub(crate) filter: String,
+    /// Packets dropped by the kernel; `None` until the program reports them.
+    pub(crate) n_dropped: Option<u64>,
+    /// Why capturing or writing stopped prematurely.
+    pub(crate) failure: Option<String>,
+    /// Whether the program's output has ended.
+    pub(crate) has_ended: bool,
+}
+
+/// A handle for reading the [`LiveStatus`] on any thread.
+#[derive(Clone, Debug)]
+pub(crate) struct LiveMonitor(Arc<Mutex<LiveStatus>>);
+
+impl LiveCapture {
+    /// Starts capturing the traffic of `ports` and copying it to a new file at `copy`. Returns once
+    /// the program has opened the interface. The reader yields its pcap or pcapng output.
+    ///
+    /// # Errors
+    /// The file exists or cannot be created, or no program can capture. The message has the fix.
+    pub(crate) fn start(
+        interface: &str,
+        ports: &[u16],
+        copy: Option<&Path>,
+    ) -> io::Result<(LiveCapture, PipeReader)> {
+        let (reader, spool) = io::pipe()?;
+        let copy = copy.map(CopyFile::create).transpose()?;
+        let (running, header) = match Running::start_any(interface, &capture_filter(ports)) {
+            Ok(started) => started,
+            Err(message) => {
+                copy.into_iter().for_each(CopyFile::discard);
+                return Err(io::Error::other(message));
+            }
+        };
+        let (monitor, packets) = (running.monitor.clone(), Arc::clone(&running.packets));
+        let pump_monitor = monitor.clone();
+        let pump = thread::spawn(move || {
+            let packets = io::Cursor::new(header).chain(&*packets);
+            let result = pump(packets, &spool, copy);
+            // The status is complete before the spool sees the end of its input.
+            let mut status = pump_monitor.lock();
+            status.failure = result.err().or(status.failure.take());
+            status.has_ended = true;
+        });
+        let (stop, stopped) = mpsc::channel();
+        let capture = LiveCapture {
+            monitor,
+            stop,
+            supervisor: Some(thread::spawn(move || running.supervise(&stopped, &pump))),
+        };
+        Ok((capture, reader))
+    }
+
+    pub(crate) fn monitor(&self) -> LiveMonitor {
+        self.monitor.clone()
+    }
+
+    /// Ends the program, completes the file and returns the final status. Drop the
+    /// [`Capture`](super::Capture) first, so that its spool does not hold up the last packets.
+    pub(crate) fn finish(self) -> LiveStatus {
+        let monitor = self.monitor();
+        drop(self);
+        monitor.status()
+    }
+}
+
+impl Drop for LiveCapture {
+    fn drop(&mut self) {
+        // Both fail only if the thread has already ended.
+        let _ = self.stop.send(());
+        let _ = self.supervisor.take().map(JoinHandle::join);
+    }
+}
+
+impl LiveStatus {
+    /// A sentence about dropped packets, if there are any.
+    pub(crate) fn drop_warning(&self) -> Option<String> {
+        match self.n_dropped? {
+            0 => None,
+            1 => Some("1 packet dropped by the kernel".to_owned()),
+            n => Some(format!("{n} packets dropped by the kernel")),
+        }
+    }
+}
+
+impl LiveMonitor {
+    pub(crate) fn status(&self) -> LiveStatus {
+        self.lock().clone()
+    }
+
+    fn lock(&self) -> MutexGuard<'_, LiveStatus> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// The file that keeps the packets.
+struct CopyFile {
+    file: File,
+    path: PathBuf,
+}
+
+impl CopyFile {
+    /// Creates a file, or opens a device or named pipe, which has no content to lose.
+    fn create(path: &Path) -> io::Result<CopyFile> {
+        let is_special = path.metadata().is_ok_and(|it| !it.is_file());
+        let opened = File::options()
+            .write(true)
+            .create_new(!is_special)
+            .open(path);
+        let name = path.display();
+        let file = opened.map_err(|error| match error.kind() {
+            io::ErrorKind::AlreadyExists => {
+                io::Error::other(format!("{name} exists; remove it or choose another name"))
+            }
+            _ => io::Error::other(format!("cannot write {name}: {error}")),
+        })?;
+        let path = path.to_owned();
+        Ok(CopyFile { file, path })
+    }
+
+    /// Removes the empty file, so that the same command can be repeated.
+    fn discard(self) {
+        if self.file.metadata().is_ok_and(|it| it.is_file()) {
+            let _ = fs::remove_file(self.path);
+        }
+    }
+}
+
+/// Copies `packets` until they end. The file is completed even if the spool is no longer read.
+fn pump(
+    mut packets: impl Read,
+    mut spool: &PipeWriter,
+    mut copy: Option<CopyFile>,
+) -> Result<(), String> {
+    let mut buffer = vec![0; CHUNK_LEN];
+    loop {
+        let chunk = match packets.read(&mut buffer) {
+            Ok(0) => return Ok(()),
+            Ok(len) => buffer.get(..len).unwrap_or_default(),
+            Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
+            Err(error) => return Err(format!("cannot read the captured packets: {error}")),
+        };
+        let written = copy.as_mut().map_or(Ok(()), |CopyFile { file, path }| {
+            let failed = |error| format!("cannot write {}: {error}", path.display());
+            file.write_all(chunk).map_err(failed)
+        });
+        let _ = spool.write_all(chunk);
+        written?;
+    }
+}
+
+/// A program and its output.
+struct Running {
+    program: Program,
+    group: ProcessGroup,
+    packets: Arc<File>,
+    /// Yields the messages once standard error is closed.
+    log: JoinHandle<Vec<String>>,
+    monitor: LiveMonitor,
+}
+
+impl Running {
+    /// Starts the first program that is permitted to capture, and reads its first bytes.
+    fn start_any(interface: &str, filter: &str) -> Result<(Running, Vec<u8>), String> {
+        let mut denied = None;
+        for program in Program::installed() {
+            match Running::start(program, interface, filter) {
+                Ok(started) => return Ok(started),
+                Err(StartError::Denied(message)) => denied = denied.or(Some(message)),
+                Err(StartError::Other(message)) => return Err(message),
+            }
+        }
+        Err(denied.unwrap_or_else(|| NOT_INSTALLED.to_owned()))
+    }
+
+    fn start(
+        program: Program,
+        interface: &str,
+        filter: &str,
+    ) -> Result<(Running, Vec<u8>), StartError> {
+        let mut command = Command::new(&program.path);
+        command
+            .args(program.arguments(interface, filter))
+            // The messages are parsed.
+            .env("LC_ALL", "C")
+            .stdin(Stdio::null())
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped());
+        let spawned = ProcessGroup::spawn(&mut command);
+        let mut group = spawned.map_err(|error| program.explain_spawn(&error))?;
+        let pipes = group.program.stdout.take().zip(group.program.stderr.take());
+        let closed = || program.explain_spawn(&io::ErrorKind::BrokenPipe.into());
+        let (stdout, stderr) = pipes.ok_or_else(closed)?;
+        let monitor = LiveMonitor(Arc::new(Mutex::new(LiveStatus {
+            program: program.name,
+            interface: interface.to_owned(),
+            filter: filter.to_owned(),
+            ..LiveStatus::default()
+        })));
+        let log_monitor = monitor.clone();
+        let log = thread::spawn(move || read_log(stderr, &log_monitor));
+        let packets = Arc::new(File::from(OwnedFd::from(stdout)));
+        // Both programs write the file header as soon as the interface is open.
+        let mut header = vec![0];
+        if (&*packets).read_exact(&mut header).is_err() {
+            let exit = group.wait(EXIT_TIMEOUT);
+            drop(group);
+            return Err(program.explain_exit(interface, &explanation(log, exit)));
+        }
+        let running = Running {
+            program,
+            group,
+            packets,
+            log,
+            monitor,
+        };
+        Ok((running, header))
+    }
+
+    /// Runs until the program ends or `stop` receives, and completes the status.
+    fn supervise(mut self, stop: &Receiver<()>, pump: &JoinHandle<()>) {
+        let mut last_request = Instant::now();
+        let exit = loop {
+            let is_stopping = stop.recv_timeout(POLL_INTERVAL) != Err(RecvTimeoutError::Timeout);
+            let status = self.monitor.status();
+            // A program that has closed its output is about to say why.
+            let exit = self.group.wait(match status.failure {
+                None if status.has_ended => EXIT_TIMEOUT,
+                _ => Duration::ZERO,
+            });
+            if exit.is_some() || is_stopping || status.has_ended {
+                break exit;
+            }
+            // With a full pipe, the signal could interrupt a write and corrupt the output.
+            if self.program.reports_on_request()
+                && last_request.elapsed() >= STATISTICS_INTERVAL
+                && rustix::io::ioctl_fionread(&*self.packets) == Ok(0)
+            {
+                self.group.signal_if_handled(Signal::USR1);
+                last_request = Instant::now();
+            }
+        };
+        drop(self.group);
+        let is_drained = wait_until(EXIT_TIMEOUT, || pump.is_finished());
+        let (name, explanation) = (self.program.name, explanation(self.log, exit));
+        let failure = match exit {
+            Some(exit) if !exit.success() => Some(format!("{name} stopped: {explanation}")),
+            _ if !is_drained => Some(format!("the last packets from {name} were not written")),
+            _ => None,
+        };
+        let mut status = self.monitor.lock();
+        status.failure = status.failure.take().or(failure);
+    }
+}
+
+/// Records the statistics on standard error, and returns the first other messages.
+fn read_log(stderr: ChildStderr, monitor: &LiveMonitor) -> Vec<String> {
+    let mut messages = Vec::new();
+    for bytes in BufReader::new(stderr).split(b'\n').map_while(Result::ok) {
+        for line in String::from_utf8_lossy(&bytes).split('\r') {
+            match LogLine::parse(line) {
+                LogLine::Dropped(n_dropped) => monitor.lock().n_dropped = Some(n_dropped),
+                LogLine::Message(text) if messages.len() < MAX_MESSAGES => {
+                    messages.push(text.to_owned());
+                }
+                LogLine::Message(_) | LogLine::Routine => {}
+            }
+        }
+    }
+    messages
+}
+
+/// Waits for the rest of standard error, and returns its messages or else the exit status.
+fn explanation(log: JoinHandle<Vec<String>>, exit: Option<ExitStatus>) -> String {
+    let is_closed = wait_until(EXIT_TIMEOUT, || log.is_finished());
+    let messages = is_closed.then(|| log.join().ok()).flatten();
+    match (messages.filter(|it| !it.is_empty()), exit) {
+        (Some(messages), _) => messages.join(" "),
+        (None, Some(exit)) => exit.to_string(),
+        (None, None) => "it closed its output".to_owned(),
+    }
+}

@@ -1,0 +1,116 @@
+//! Runs a command on the traffic of `--interface`, and reports the packets that were dropped.
+
+use std::{
+    path::Path,
+    sync::mpsc::{self, RecvTimeoutError, Sender},
+    thread::{self, JoinHandle},
+    time::Duration,
+};
+
+use anyhow::anyhow;
+
+use super::{indexing, output::Output};
+use crate::{
+    capture::{Capture, LiveCapture, LiveMonitor},
+    cli::args::{AuxiliaryArgs, ColorWhen, LiveArgs},
+    session::Session,
+};
+
+/// The least time between two warnings about dropped packets.
+const WARNING_INTERVAL: Duration = Duration::from_secs(2);
+
+/// The capture program of one command. It is started on demand, after the arguments are checked.
+pub(in crate::cli) struct LiveInput<'a> {
+    args: &'a LiveArgs,
+    capture: Option<LiveCapture>,
+    /// The thread that warns about drops, which ends when the sender is dropped.
+    reporter: Option<(Sender<()>, JoinHandle<()>)>,
+}
+
+/// Runs `command`, then ends the capture program if it was started and reports on it.
+pub(in crate::cli) fn scope<T>(
+    args: &LiveArgs,
+    output: &mut Output,
+    command: impl FnOnce(&mut LiveInput<'_>, &mut Output) -> anyhow::Result<T>,
+) -> anyhow::Result<T> {
+    let mut input = LiveInput {
+        args,
+        capture: None,
+        reporter: None,
+    };
+    let result = command(&mut input, output);
+    if let Some((sender, reporter)) = input.reporter {
+        drop(sender);
+        let _ = reporter.join();
+    }
+    let Some(status) = input.capture.map(LiveCapture::finish) else {
+        return result;
+    };
+    output.report(&match (status.drop_warning(), status.n_dropped) {
+        (Some(warning), _) => format!("warning: {warning}; the capture is incomplete"),
+        (None, Some(_)) => "0 packets dropped by the kernel".to_owned(),
+        (None, None) => format!("{} did not report dropped packets", status.program),
+    });
+    if let Some(failure) = status.failure {
+        if let Err(error) = result {
+            output.report(&format!("{error:#}"));
+        }
+        return Err(anyhow!(failure));
+    }
+    if let Some(path) = &args.write {
+        output.report(&format!("wrote the packets to {}", path.display()));
+    }
+    result
+}
+
+impl LiveInput<'_> {
+    /// Starts capturing, if `--interface` is given.
+    pub(in crate::cli) fn open(
+        &mut self,
+        ports: &[u16],
+        auxiliary: &AuxiliaryArgs,
+    ) -> anyhow::Result<Option<Session>> {
+        let Some(interface) = &self.args.interface else {
+            return Ok(None);
+        };
+        let copy = self.args.write.as_deref();
+        if copy == Some(Path::new("-")) {
+            return Err(anyhow!("--write needs a file, not standard output"));
+        }
+        let open = || {
+            let (capture, packets) = LiveCapture::start(interface, ports, copy)?;
+            self.capture = Some(capture);
+            let name = format!("interface {interface}");
+            Ok(Capture::from_pipe(name, packets)?)
+        };
+        indexing::new_session(ports, auxiliary, open).map(Some)
+    }
+
+    pub(in crate::cli) fn monitor(&self) -> Option<LiveMonitor> {
+        self.capture.as_ref().map(LiveCapture::monitor)
+    }
+
+    /// Says on standard error what is being captured, and from now on warns there about drops.
+    pub(in crate::cli) fn announce(&mut self, output: &mut Output) {
+        let Some(monitor) = self.monitor() else {
+            return;
+        };
+        let status = monitor.status();
+        output.report(&format!(
+            "capturing on {} with {}, filter \"{}\"; Ctrl-C stops",
+            status.interface, status.program, status.filter
+        ));
+        let (sender, receiver) = mpsc::channel();
+        let reporter = thread::spawn(move || {
+            let mut reported = None;
+            while receiver.recv_timeout(WARNING_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+                let warning = monitor.status().drop_warning();
+                if let Some(text) = warning.as_ref().filter(|_| warning != reported) {
+                    Output::new(ColorWhen::Never).report(&format!("warning: {text} so far"));
+                }
+                reported = warning;
+            }
+        });
+        self.reporter = Some((sender, reporter));
+    }
+}
