@@ -382,7 +382,8 @@ impl Capture {
         }
     }
 
-    fn is_following(&self) -> bool {
+    /// Whether the inputs are followed files.
+    pub(crate) fn is_following(&self) -> bool {
         self.follower.is_some()
     }
 

@@ -14,9 +14,16 @@ pub struct WriterProfile {
     has_nanos: bool,
     /// Some time does not fit into 32 bits of seconds.
     has_out_of_range_times: bool,
+    is_pcapng_wanted: bool,
 }
 
 impl WriterProfile {
+    /// Selects `format`, unless the packets require pcapng.
+    pub(crate) fn prefer(mut self, format: super::Format) -> WriterProfile {
+        self.is_pcapng_wanted = format == super::Format::Pcapng;
+        self
+    }
+
     /// Records a packet that will be written.
     pub fn observe(&mut self, packet: &Packet<'_>) {
         if !self.links.contains(&packet.link) {
@@ -28,7 +35,7 @@ impl WriterProfile {
     }
 
     fn fits_pcap(&self) -> bool {
-        self.links.len() <= 1 && !self.has_out_of_range_times
+        self.links.len() <= 1 && !self.has_out_of_range_times && !self.is_pcapng_wanted
     }
 }
 

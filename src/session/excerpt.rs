@@ -15,12 +15,16 @@ use std::{
 };
 
 use crate::{
-    capture::{Capture, CaptureWriter, Packet, PacketReader, Step, WriterProfile},
+    capture::{Capture, CaptureWriter, Packet, WriterProfile},
     flow::{EndpointPairs, Nat},
     net::{Endpoint, Ends, Flags, Hop, Segment, SegmentParser},
 };
 
-use super::{Direction, Exchange, Index, Kind, Message, Session, tls::TLS_KEY_LOG};
+use super::{
+    Direction, Exchange, Index, Kind, Message, Session,
+    packet_scan::{PacketScan, WriteOptions},
+    tls::TLS_KEY_LOG,
+};
 
 /// Recent packets searched for related IP fragments; matches the fragment limit of `net`.
 const MAX_RECENT_PACKETS: usize = 256;
@@ -29,6 +33,7 @@ const MAX_RECENT_PACKETS: usize = 256;
 #[derive(Debug)]
 pub struct Excerpt<'s> {
     capture: &'s Capture,
+    scan: PacketScan<'s>,
     numbers: HashSet<u64>,
     survey: WriterProfile,
     /// Whether any selected connection is decrypted TLS.
@@ -52,11 +57,21 @@ struct Selection {
 impl<'s> Excerpt<'s> {
     /// The packets of these exchanges.
     pub fn new(session: &'s Session, exchanges: impl Iterator<Item = Exchange>) -> Excerpt<'s> {
+        Excerpt::with_options(session, exchanges, WriteOptions::default())
+    }
+
+    /// Like [`Excerpt::new`], with a choice of format and the means to cancel.
+    pub(crate) fn with_options(
+        session: &'s Session,
+        exchanges: impl Iterator<Item = Exchange>,
+        options: WriteOptions<'_>,
+    ) -> Excerpt<'s> {
         let mut selection = Selection::default();
         let mut is_decrypted = false;
         let mut randoms = HashSet::new();
-        let index = session.index();
-        for exchange in exchanges {
+        for exchange in exchanges.take_while(|_| !(options.stop)()) {
+            // Lock for one exchange at a time, so that live input is still indexed.
+            let index = session.index();
             let Some(connection) = index.connection(exchange.connection) else {
                 continue;
             };
@@ -77,19 +92,19 @@ impl<'s> Excerpt<'s> {
                     .extend(origins.map(|origin| origin.packet));
             }
         }
-        drop(index);
         let capture = session.capture();
         let key_log = session.options.keylog.as_ref();
         let mut excerpt = Excerpt {
             capture,
+            scan: PacketScan::new(session),
             numbers: HashSet::new(),
-            survey: WriterProfile::default(),
+            survey: WriterProfile::default().prefer(options.format),
             is_decrypted,
             key_log: key_log.map_or_else(Vec::new, |log| log.lines_for(&randoms)),
             full_connections: selection.full_connections.clone(),
             payloads: HashMap::new(),
         };
-        excerpt.select_packets(&selection, &session.options.ports);
+        excerpt.select_packets(&selection, &session.options.ports, options.stop);
         excerpt
     }
 
@@ -118,7 +133,7 @@ impl<'s> Excerpt<'s> {
             CarriedSecrets::LeaveOut => Vec::new(),
         };
         let mut writer = CaptureWriter::new(out, self.survey.clone(), &secrets)?;
-        for packet in packets(self.capture) {
+        for packet in self.scan.packets() {
             if self.numbers.contains(&packet.number) {
                 writer.packet(&packet)?;
             }
@@ -188,13 +203,13 @@ impl<'s> Excerpt<'s> {
     }
 
     /// Scans the capture once and selects the packets.
-    fn select_packets(&mut self, selection: &Selection, ports: &[u16]) {
+    fn select_packets(&mut self, selection: &Selection, ports: &[u16], stop: &dyn Fn() -> bool) {
         let (mut pairs, mut nat, mut copies) =
             (EndpointPairs::default(), Nat::default(), Vec::new());
         let mut reader = SegmentParser::new();
         let mut recent: VecDeque<Packet<'_>> = VecDeque::new();
         let mut streams: HashMap<(Endpoint, Endpoint), StreamState<'_>> = HashMap::new();
-        for packet in packets(self.capture) {
+        for packet in self.scan.packets().take_while(|_| !stop()) {
             if recent.len() == MAX_RECENT_PACKETS {
                 recent.pop_front();
             }
@@ -255,7 +270,10 @@ impl<'s> Excerpt<'s> {
             .collect();
         copies.retain(|[first, _]| firsts.contains(first));
         let numbers: HashSet<u64> = copies.into_iter().flatten().collect();
-        let found = packets(self.capture).filter(|packet| numbers.contains(&packet.number));
+        let found = self
+            .scan
+            .packets()
+            .filter(|packet| numbers.contains(&packet.number));
         found
             .take(numbers.len())
             .for_each(|packet| self.keep(&packet));
@@ -334,13 +352,4 @@ impl<'a> StreamState<'a> {
 
 fn is_fin_or_rst(segment: &Segment) -> bool {
     segment.flags.has(Flags::FIN) || segment.flags.has(Flags::RST)
-}
-
-/// All packets of a complete capture.
-pub(super) fn packets(capture: &Capture) -> impl Iterator<Item = Packet<'_>> {
-    let mut walk = PacketReader::new();
-    std::iter::from_fn(move || match walk.next(capture) {
-        Step::Packet(packet) => Some(packet),
-        Step::Pending | Step::End => None,
-    })
 }

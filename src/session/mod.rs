@@ -17,6 +17,7 @@ mod empty_capture;
 mod excerpt;
 mod index;
 mod indexer;
+mod packet_scan;
 mod pipeline;
 mod position;
 mod redaction;
@@ -35,6 +36,7 @@ pub use index::{
     Connection, Disorder, Exchange, FirstBytes, Index, Kind, ListId, Message, NameId, Note,
     ProxyHeader, Status, Subject, Termination, TlsFacts,
 };
+pub(crate) use packet_scan::{WriteOptions, write_all_packets};
 pub(crate) use position::Position;
 pub(crate) use redaction::write_redacted_capture;
 pub use retrieve::{DecodedMessage, Origin, ReassembledMessage};

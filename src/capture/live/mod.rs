@@ -51,6 +51,8 @@ pub(crate) struct LiveStatus {
     pub(crate) n_dropped: Option<u64>,
     /// Why capturing or writing stopped prematurely.
     pub(crate) failure: Option<String>,
+    /// Whether the file lacks packets that the spool received.
+    pub(crate) is_copy_incomplete: bool,
     /// Whether the program's output has ended.
     pub(crate) has_ended: bool,
 }
@@ -86,6 +88,7 @@ impl LiveCapture {
             let result = pump(packets, &spool, copy);
             // The status is complete before the spool sees the end of its input.
             let mut status = pump_monitor.lock();
+            status.is_copy_incomplete = result.is_err();
             status.failure = result.err().or(status.failure.take());
             status.has_ended = true;
         });

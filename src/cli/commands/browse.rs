@@ -1,59 +1,100 @@
 //! The default command: opens the TUI, or prints the input if standard output is not a terminal.
 
 use std::{
+    ffi::OsString,
     io::{self, IsTerminal},
+    ops::RangeInclusive,
     panic,
-    path::PathBuf,
+    path::{Path, PathBuf},
+    sync::mpsc::{self, RecvTimeoutError},
     thread,
+    time::Duration,
 };
 
 use anyhow::{Context, anyhow};
+use clap::Parser;
 
-use super::{decode, list, segment};
+use super::{decode, list, segment, show};
 use crate::{
     annotate::Annotated,
     cli::{
         Outcome,
-        args::{Args, DecodeArgs, ListArgs},
+        args::{
+            Args, Command, DecodeArgs, FilterArg, ListArgs,
+            exchange_numbers::{self, NumberPolicy},
+        },
         support::{
+            filter::parse_filter,
             index_input,
             indexing::{self, ReadUntil},
+            live_input,
             output::Output,
             paste_input, segment_input, sigbus,
         },
     },
     log_segment::{Logs, index::to_tree},
     model::escape_str,
+    query::conjunction,
     render::Palette,
     schema::Catalogue,
+    session::Session,
     tui::{
         self, Bookmarks, Colours, Config, DecodedMessage, EmptySource, Ended, Exchanges, History,
-        SegmentSource, SessionSource, Setup, View, messages_in,
+        Launch, SegmentSource, SessionSource, Setup, View, messages_in,
     },
 };
 
+/// A pipe that ends within this time is treated like a file.
+const LIVE_THRESHOLD: Duration = Duration::from_millis(300);
+
+/// Exchange numbers and ranges.
+type Numbers = [RangeInclusive<usize>];
+
 pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
-    if args.inputs.is_empty() && output.is_terminal() && io::stdin().is_terminal() {
+    let (inputs, numbers) = split_inputs(&args.inputs)?;
+    let has_filter = args.filter.filter.is_some();
+    if inputs.is_empty() && args.live.interface.is_none() {
+        if has_filter || !output.is_terminal() || !io::stdin().is_terminal() {
+            return Err(anyhow!(
+                "expected a capture or a command; see kafscope --help"
+            ));
+        }
         let setup = Setup {
             view: Some(View::Apis),
             ..setup(output)
         };
-        return Ok(outcome(browse(args, &EmptySource, &setup)?));
+        return browse(&EmptySource, &setup, &launch(args, &inputs, &[]));
     }
-    if args.inputs.is_empty() {
-        return Err(anyhow!(
-            "expected a capture or a command; see kafscope --help"
-        ));
+    // Only captures and logs open on a selection. The commands handle or reject other input.
+    let is_printed = |inputs: &[PathBuf], output: &Output| {
+        let is_other =
+            |path: &PathBuf| index_input::recognise(path).is_some() || paste_input::is_paste(path);
+        !output.is_terminal()
+            || inputs.iter().any(is_other)
+                && matches!(segment_input::open_logs(inputs, &args.topic), Ok(None))
+    };
+    if !numbers.is_empty() && is_printed(&inputs, output) {
+        return print_exchanges(args, output);
     }
     let list = ListArgs {
-        inputs: args.inputs.clone(),
+        inputs: inputs.clone(),
         port: args.port.clone(),
         follow: args.follow,
         auxiliary: args.auxiliary.clone(),
         topic: args.topic.clone(),
+        live: args.live.clone(),
+        filter: FilterArg {
+            filter: args.filter.filter.clone(),
+        },
         ..ListArgs::default()
     };
-    if let Some((input, file)) = index_input::detect(&args.inputs, &list.exchange_options)? {
+    if let Some((input, file)) = index_input::detect(&inputs, &list.exchange_options)? {
+        if has_filter {
+            return Err(anyhow!(
+                "{} is an index file; --filter applies only to captures",
+                input.display()
+            ));
+        }
         if !output.is_terminal() {
             return decode::run(&DecodeArgs::for_input(input), output);
         }
@@ -66,20 +107,26 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
             file: Some(escape_str(&input.display().to_string())),
             ..setup(output)
         };
-        return Ok(outcome(browse(args, &EmptySource, &setup)?));
+        return browse(&EmptySource, &setup, &launch(args, &inputs, &[]));
     }
-    if let Some(logs) = segment_input::open_logs(&args.inputs, &args.topic)? {
+    if let Some(logs) = segment_input::open_logs(&inputs, &args.topic)? {
+        if has_filter {
+            segment_input::reject_options(&logs, &["--filter".to_owned()])?;
+        }
         if args.follow {
             output
                 .note("--follow applies only to captures; segments are read to their current end");
         }
         if output.is_terminal() {
-            return browse_logs(args, &logs, output);
+            return browse_logs(args, &logs, &numbers, output);
         }
         logs.notes.iter().for_each(|note| output.note(note));
         return segment::list(&list, &logs, output);
     }
-    if let [input] = args.inputs.as_slice()
+    if has_filter && is_printed(&inputs, output) {
+        return list::run(&list, output);
+    }
+    if let [input] = inputs.as_slice()
         && paste_input::is_paste(input)
     {
         // Standard input cannot be read again if `decode` has to take over.
@@ -100,74 +147,172 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
             file: Some(escape_str(&paste_input::name(input))),
             ..setup(output)
         };
-        return Ok(outcome(browse(args, &EmptySource, &setup)?));
+        return browse(&EmptySource, &setup, &launch(args, &inputs, &[]));
     }
     segment_input::reject_topic(&args.topic)?;
     if !output.is_terminal() {
         return list::run(&list, output);
     }
-    browse_captures(args, output)
+    parse_filter(&args.filter, output)?;
+    live_input::scope(&args.live, output, |live, output| {
+        let until = ReadUntil::from_follow_flag(args.follow);
+        let session = match live.open(&args.port, &args.auxiliary)? {
+            Some(session) => session,
+            None => indexing::open(&inputs, &args.port, &args.auxiliary, until)?,
+        };
+        let launch = Launch {
+            is_volatile: session.capture().is_live() && is_volatile(args, &inputs),
+            live: live.monitor(),
+            ..launch(args, &inputs, &numbers)
+        };
+        let setup = Setup {
+            bookmarks: bookmarks(&inputs),
+            ..setup(output)
+        };
+        browse_session(&session, &setup, launch)
+    })
+}
+
+/// Splits trailing exchange numbers from the inputs. A file whose name is a number is an input.
+fn split_inputs(
+    arguments: &[PathBuf],
+) -> anyhow::Result<(Vec<PathBuf>, Vec<RangeInclusive<usize>>)> {
+    let last_file = arguments.iter().rposition(|path| path.exists());
+    let (files, rest) = arguments.split_at(last_file.map_or(arguments.len().min(1), |idx| idx + 1));
+    let rest: Vec<OsString> = rest.iter().map(Into::into).collect();
+    let (others, numbers) = exchange_numbers::split(&rest, NumberPolicy::Required)?;
+    Ok(([files, &others].concat(), numbers))
+}
+
+/// Runs `show` on the inputs and numbers.
+fn print_exchanges(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
+    if args.follow {
+        return Err(anyhow!("--follow with exchange numbers requires the TUI"));
+    }
+    let mut words: Vec<OsString> = vec!["kafscope".into(), "show".into()];
+    words.extend(
+        args.filter
+            .filter
+            .iter()
+            .map(|it| format!("--filter={it}").into()),
+    );
+    words.push("--".into());
+    words.extend(args.inputs.iter().map(Into::into));
+    let Some(Command::Show(mut show)) = Args::try_parse_from(words)?.command else {
+        return Err(anyhow!("expected the arguments of show"));
+    };
+    show.port.clone_from(&args.port);
+    show.auxiliary = args.auxiliary.clone();
+    show.topic = args.topic.clone();
+    show::run(&show, output)
+}
+
+/// The first screen: one number opens that exchange, and several become part of the filter.
+fn launch(args: &Args, inputs: &[PathBuf], numbers: &Numbers) -> Launch {
+    let mut input_files = args.auxiliary.input_files(inputs, args.schemas.as_deref());
+    input_files.auxiliary.extend(args.live.write.clone());
+    let filter = args.filter.filter.clone().unwrap_or_default();
+    let (filter, exchange) = match numbers {
+        [] => (filter, None),
+        [only] if only.start() == only.end() => (filter, only.start().checked_sub(1)),
+        ranges => {
+            // CEL integers are signed.
+            let bound = |n: &usize| i64::try_from(*n).unwrap_or(i64::MAX);
+            let terms =
+                ranges
+                    .iter()
+                    .map(|range| match (bound(range.start()), bound(range.end())) {
+                        (start, end) if start == end => format!("n == {start}"),
+                        (start, end) => format!("n >= {start} && n <= {end}"),
+                    });
+            let terms = terms.collect::<Vec<_>>().join(" || ");
+            (conjunction(&filter, &format!("({terms})")), None)
+        }
+    };
+    Launch {
+        input_files,
+        filter,
+        exchange,
+        ..Launch::default()
+    }
+}
+
+/// Whether some of the traffic is in no file.
+fn is_volatile(args: &Args, inputs: &[PathBuf]) -> bool {
+    let is_pipe = |input: &PathBuf| {
+        let is_stdin = input.as_os_str() == "-";
+        let path = if is_stdin {
+            Path::new("/dev/stdin")
+        } else {
+            input
+        };
+        path.metadata()
+            .map_or(is_stdin, |it| !it.is_file() && !it.is_dir())
+    };
+    args.live.interface.is_some() && args.live.write.is_none() || inputs.iter().any(is_pipe)
 }
 
 /// Runs the TUI while the captures are indexed in the background.
-fn browse_captures(args: &Args, output: &Output) -> anyhow::Result<Outcome> {
-    let session = indexing::open(
-        &args.inputs,
-        &args.port,
-        &args.auxiliary,
-        ReadUntil::from_follow_flag(args.follow),
-    )?;
+fn browse_session(session: &Session, setup: &Setup, mut launch: Launch) -> anyhow::Result<Outcome> {
     let mut digest = session.summariser();
-    let live = SessionSource::new(&session, Catalogue::current());
-    let ended = thread::scope(|scope| {
+    let source = SessionSource::new(session, Catalogue::current());
+    let (sender, finished) = mpsc::channel::<()>();
+    thread::scope(|scope| {
         scope.spawn(|| {
             let indexing = panic::AssertUnwindSafe(|| session.run(&mut digest));
             if panic::catch_unwind(indexing).is_err() {
-                live.fail();
+                source.fail();
             }
+            drop(sender);
         });
-        let setup = Setup {
-            bookmarks: bookmarks(&args.inputs),
-            ..setup(output)
-        };
-        let ended = browse(args, &live, &setup);
-        session.stop();
-        ended
-    })?;
-    Ok(outcome(ended))
+        let stays_open = || finished.recv_timeout(LIVE_THRESHOLD) == Err(RecvTimeoutError::Timeout);
+        launch.follows = launch.exchange.is_none()
+            && session.capture().is_live()
+            && (launch.live.is_some() || stays_open());
+        // After a panic too, or the scope would wait for live input to end.
+        let _stop = StopOnDrop(session);
+        browse(&source, setup, &launch)
+    })
+}
+
+struct StopOnDrop<'s>(&'s Session);
+
+impl Drop for StopOnDrop<'_> {
+    fn drop(&mut self) {
+        self.0.stop();
+    }
 }
 
 /// Runs the TUI while the batches are indexed in the background.
-fn browse_logs(args: &Args, logs: &Logs, output: &Output) -> anyhow::Result<Outcome> {
+fn browse_logs(
+    args: &Args,
+    logs: &Logs,
+    numbers: &Numbers,
+    output: &Output,
+) -> anyhow::Result<Outcome> {
     let source = SegmentSource::new(logs);
     let files: Vec<PathBuf> = logs.paths().collect();
-    let ended = thread::scope(|scope| {
+    let launch = launch(args, &files, numbers);
+    if !launch.filter.is_empty() {
+        return Err(anyhow!(
+            "the TUI opens one batch at a time; show prints several"
+        ));
+    }
+    thread::scope(|scope| {
         scope.spawn(|| {
             if panic::catch_unwind(panic::AssertUnwindSafe(|| source.run())).is_err() {
                 source.fail();
             }
         });
-        let ended = browse_files(args, &files, &source, &setup(output));
+        let outcome = browse(&source, &setup(output), &launch);
         source.stop();
-        ended
-    })?;
-    Ok(outcome(ended))
+        outcome
+    })
 }
 
-fn browse(args: &Args, exchanges: &dyn Exchanges, setup: &Setup) -> anyhow::Result<Ended> {
-    browse_files(args, &args.inputs, exchanges, setup)
-}
-
-/// Runs the TUI, which refuses to save over `inputs`.
-fn browse_files(
-    args: &Args,
-    inputs: &[PathBuf],
-    exchanges: &dyn Exchanges,
-    setup: &Setup,
-) -> anyhow::Result<Ended> {
-    let input_files = args.auxiliary.input_files(inputs, args.schemas.as_deref());
-    sigbus::with_terminal_restore(|| tui::run_protecting(exchanges, setup, input_files))
-        .context(NEEDS_TERMINAL)
+fn browse(exchanges: &dyn Exchanges, setup: &Setup, launch: &Launch) -> anyhow::Result<Outcome> {
+    let ended = sigbus::with_terminal_restore(|| tui::run_with(exchanges, setup, launch));
+    ended.map(outcome).context(NEEDS_TERMINAL)
 }
 
 /// The TUI settings common to all kinds of input.

@@ -18,7 +18,10 @@ use crate::{
     flow::{EndpointPairs, Nat},
     net::{Ends, Flags, Hop, Segment, SegmentParser},
     redact::{RedactionReport, Serialized, serialize},
-    session::{DecodedMessage, Direction, Exchange, Kind, Session, excerpt::packets},
+    session::{
+        DecodedMessage, Direction, Exchange, Kind, Session,
+        packet_scan::{PacketScan, WriteOptions},
+    },
 };
 
 /// Bounds the uncaptured length that one segment may claim; above any offloaded segment.
@@ -39,20 +42,29 @@ pub(crate) fn write_redacted_capture(
     session: &Session,
     numbers: &[usize],
     out: impl Write,
+    options: WriteOptions<'_>,
 ) -> io::Result<RedactedCapture> {
     let mut result = RedactedCapture::default();
     let mut spool = tempfile::tempfile()?;
-    let mut connections = redact_messages(session, numbers, &mut spool, &mut result.report)?;
+    let mut connections = redact_messages(
+        session,
+        numbers,
+        &mut spool,
+        &mut result.report,
+        options.stop,
+    )?;
     let all = connections.0.values().flatten();
     result.decrypted_connections = all.filter(|it| it.is_tls && it.has_selected).count();
 
-    let mut writer = PacketWriter::new(out, packets(session.capture()))?;
+    let scan = PacketScan::new(session);
+    let packets = || scan.packets().take_while(|_| !(options.stop)());
+    let mut writer = PacketWriter::new(out, packets(), options.format)?;
     let (mut reader, mut pairs, mut nat) = (
         SegmentParser::new(),
         EndpointPairs::default(),
         Nat::default(),
     );
-    for packet in packets(session.capture()) {
+    for packet in packets() {
         let mut is_written = false;
         let first = reader.read(&packet);
         for mut segment in first
@@ -86,22 +98,30 @@ fn redact_messages(
     numbers: &[usize],
     spool: &mut File,
     report: &mut RedactionReport,
+    stop: &dyn Fn() -> bool,
 ) -> io::Result<Connections> {
-    let index = session.index();
+    // Lock the index for one exchange at a time, so that live input is still indexed.
+    let len = session.index().len();
+    let exchanges = || {
+        (1..=len)
+            .take_while(|_| !stop())
+            .filter_map(|n| session.index().exchange(n))
+    };
     let selected: HashSet<usize> = numbers.iter().copied().collect();
     // A raw SASL token can only be recognised after the handshake and tokens before it.
-    let tokens = index
-        .exchanges()
-        .filter(|it| it.kind == Kind::SaslToken && selected.contains(&(it.n as usize)));
+    let tokens =
+        exchanges().filter(|it| it.kind == Kind::SaslToken && selected.contains(&(it.n as usize)));
     let last_token: HashMap<u32, u32> = tokens.map(|token| (token.connection, token.n)).collect();
     let mut by_number: HashMap<u32, Connection> = HashMap::new();
-    for exchange in index.exchanges() {
+    for exchange in exchanges() {
+        let index = session.index();
         let Some(info) = index.connection(exchange.connection) else {
             continue;
         };
         let connection = by_number
             .entry(exchange.connection)
             .or_insert_with(|| Connection::new(info));
+        drop(index);
         let is_selected = selected.contains(&(exchange.n as usize))
             || last_token
                 .get(&exchange.connection)

@@ -6,7 +6,7 @@ use std::{io, net::IpAddr};
 use etherparse::{PacketBuilder, TcpHeader, TcpHeaderSlice, TcpOptionElement};
 
 use crate::{
-    capture::{CaptureWriter, LinkType, Packet, WriterProfile},
+    capture::{CaptureWriter, Format, LinkType, Packet, WriterProfile},
     net::{Ends, Flags, Segment},
 };
 
@@ -28,8 +28,12 @@ pub(super) struct PacketWriter<W>(CaptureWriter<W>);
 
 impl<W: io::Write> PacketWriter<W> {
     /// Starts a file whose timestamp resolution suits the `originals`.
-    pub(super) fn new<'a>(out: W, originals: impl Iterator<Item = Packet<'a>>) -> io::Result<Self> {
-        let mut survey = WriterProfile::default();
+    pub(super) fn new<'a>(
+        out: W,
+        originals: impl Iterator<Item = Packet<'a>>,
+        format: Format,
+    ) -> io::Result<Self> {
+        let mut survey = WriterProfile::default().prefer(format);
         originals.for_each(|packet| {
             survey.observe(&Packet {
                 link: ETHERNET,

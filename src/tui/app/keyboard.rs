@@ -25,6 +25,7 @@ impl App {
     pub(super) fn on_key(&mut self, event: KeyEvent) -> Effect {
         self.notice = None;
         self.records.cancel_deferred();
+        self.live.wanted_exchange = None;
         if self.prompt.is_some() {
             return self.on_prompt_key(event);
         }
@@ -52,6 +53,9 @@ impl App {
     pub(super) fn on_overlay_event(&mut self, event: OverlayEvent) -> Effect {
         if !matches!(event, OverlayEvent::StayOpen) {
             self.overlay = None;
+        }
+        if let OverlayEvent::Save(key) = event {
+            self.on_save_menu(key);
         }
         let (OverlayEvent::Copy(row), Some(message)) = (event, self.panes.message()) else {
             return Effect::None;
@@ -115,6 +119,10 @@ impl App {
             .in_any_scope(first, event)
             .filter(|_| !self.are_panes_covered())
         {
+            // Saving works in the list too, unless the user has bound its key there.
+            if row.binding.action == Action::Save {
+                return self.perform(Action::Save);
+            }
             let (help, scope) = (row.binding.help, row.binding.scope.description());
             self.notify(format!("{}: {help} (only {scope})", row.name()));
         }
@@ -134,6 +142,7 @@ impl App {
                 self.open_prompt(PromptKind::RecordSearch, "")
             }
             Action::Search => self.open_prompt(PromptKind::Search, ""),
+            Action::Save => self.on_save_key(),
             Action::Command => self.open_prompt(PromptKind::Command, ""),
             _ if self.pagers.is_open() => return self.perform_in_pager(action),
             _ if self.records.is_shown() => return self.perform_in_records(action),
@@ -310,10 +319,6 @@ impl App {
             (Action::Whole, message) => self.overlay = message.and_then(Overlay::field),
             (Action::Copy, Some(_)) => self.overlay = Some(Overlay::copy_menu()),
             (Action::Copy, None) => self.notify("there is no message to copy from"),
-            (Action::Save, Some(message)) => {
-                self.open_prompt(PromptKind::SaveAs, &self.default_file_name(message));
-            }
-            (Action::Save, None) => self.notify("there is no message to save"),
             (Action::DecodeAs, Some(message)) => {
                 self.open_prompt(PromptKind::DecodeAs, &describe_interpretation(message));
             }
@@ -376,13 +381,5 @@ impl App {
             None => {}
         }
         Effect::None
-    }
-
-    fn default_file_name(&self, message: &OpenMessage) -> String {
-        let name = message.name().replace(' ', "-");
-        match self.list.selected_exchange() {
-            Some(idx) if !self.pastes.is_shown() => format!("{}-{name}.txt", idx + 1),
-            _ => format!("{name}.txt"),
-        }
     }
 }

@@ -8,9 +8,11 @@ mod batches;
 mod header;
 mod hints;
 mod keyboard;
+mod live;
 mod mouse;
 mod navigation;
 mod records;
+mod saving;
 mod screen;
 mod status_bar;
 mod submit;
@@ -35,7 +37,8 @@ use super::{
     search::Search,
     widgets::DrawContext,
 };
-use crate::{capture::InputFiles, tree::Tree};
+use crate::tree::Tree;
+use live::LiveState;
 use mouse::MouseState;
 
 pub use screen::draw;
@@ -67,6 +70,7 @@ pub struct App {
     completer: Completer,
     search: Search,
     saver: Saver,
+    live: LiveState,
     jumps: JumpList,
     bookmarks: Bookmarks,
     history: TrackedHistory,
@@ -99,6 +103,7 @@ impl App {
             completer: Completer::default(),
             search: Search::default(),
             saver: Saver::default(),
+            live: LiveState::default(),
             jumps: JumpList::default(),
             bookmarks: Bookmarks::default(),
             history: TrackedHistory::default(),
@@ -187,11 +192,6 @@ impl App {
     /// The caller answers with [`Msg::Rows`](super::Msg::Rows).
     pub fn wanted_rows(&self) -> (usize, Vec<usize>) {
         self.list.wanted_rows(usize::from(self.layout.size.1))
-    }
-
-    /// Prevents saving over `files`.
-    pub(super) fn protect_files(&mut self, files: InputFiles) {
-        self.saver.input_files = files;
     }
 
     pub(super) fn set_unresolved_topic_ids(&mut self, count: usize) {

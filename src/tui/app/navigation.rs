@@ -235,15 +235,6 @@ impl App {
         }
         Effect::None
     }
-
-    /// Quits, after asking for confirmation if any message has edits.
-    pub(super) fn quit(&mut self) -> Effect {
-        if !self.panes.has_edits() && !self.pastes.has_edits() {
-            return Effect::Quit;
-        }
-        self.open_prompt(PromptKind::ConfirmQuit, "");
-        Effect::None
-    }
 }
 
 // Pasted messages.

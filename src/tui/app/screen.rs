@@ -79,6 +79,8 @@ fn empty_list_text(app: &App) -> Cow<'_, str> {
         .into()
     } else if total > 0 {
         "no exchanges match the filter: f edits it, F shows all".into()
+    } else if let Some(text) = app.live.placeholder() {
+        text.into()
     } else if app.is_indexing() {
         match app.list.has_batches() {
             true => "reading batches ...".into(),

@@ -46,6 +46,12 @@ pub(super) fn draw(app: &App, area: Rect, buffer: &mut Buffer) {
         );
         parts.push((text, app.theme.notice()));
     }
+    parts.extend(app.live.failure().map(|text| (text, app.theme.error())));
+    parts.extend(
+        app.live
+            .drop_warning()
+            .map(|text| (text, app.theme.notice())),
+    );
     let summary = app.search.summary(&app.panes, app.status.len);
     if let Some(summary) = summary.filter(|_| !app.shows_records()) {
         parts.push((summary, app.theme.mark()));
@@ -192,6 +198,7 @@ pub(super) fn draw_hints(app: &App, area: Rect, buffer: &mut Buffer) {
     let mut state = match &status.failure {
         Some(failure) => escape_str(failure),
         None if app.pastes.is_shown() => count,
+        None if app.live.is_capturing() => format!("live, {count}"),
         // The input has been read to its current end, and more may follow.
         None if (0.999..1.0).contains(&status.progress) => {
             format!("waiting for more, {count}")

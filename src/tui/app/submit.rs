@@ -1,6 +1,6 @@
 //! Opens prompts and executes what is entered in them: filters, searches and `:` commands.
 
-use ratatui::crossterm::event::KeyEvent;
+use ratatui::crossterm::event::{KeyCode, KeyEvent};
 
 use super::App;
 use crate::{
@@ -50,6 +50,11 @@ impl App {
         let Some(mut prompt) = self.prompt.take() else {
             return Effect::None;
         };
+        if (prompt.kind, event.code) == (PromptKind::SaveAs, KeyCode::Up) && self.can_save_capture()
+        {
+            self.open_save_menu();
+            return Effect::None;
+        }
         let tree = self.panes.message().map(|message| message.tree.as_ref());
         let complete = |kind, before: &str| self.completer.complete(kind, before, tree);
         match prompt.key(event, &complete) {
@@ -112,6 +117,8 @@ impl App {
             PromptKind::Search | PromptKind::RecordSearch => Command::Search(line.to_owned()),
             PromptKind::Note => Command::Bookmark(line.to_owned()),
             PromptKind::SaveAs => Command::Save(text),
+            PromptKind::SaveCapture => return Ok(self.save_capture(&text)?),
+            PromptKind::OfferSave => return Ok(self.on_save_offer(is_yes)),
             PromptKind::DecodeAs => Command::As(text),
             PromptKind::ConfirmQuit if is_yes => Command::ForceQuit,
             PromptKind::ConfirmQuit => return Ok(Effect::None),
@@ -167,7 +174,7 @@ impl App {
             Command::Show(view) => self.open_view(view),
             Command::Pasted => self.show_pasted(),
             Command::Decode(text) => Effect::Decode(text),
-            Command::Save(name) => Effect::Save(self.saver.start(self.panes.message(), &name)?),
+            Command::Save(arguments) => self.save(&arguments)?,
             Command::Quit => self.quit(),
             Command::ForceQuit => Effect::Quit,
             Command::As(line) => match self.panes.decode_as(&line)? {

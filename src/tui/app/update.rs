@@ -1,7 +1,5 @@
 //! Routes each [`Msg`] to its component, and then requests any data that the screen is missing.
 
-use std::io;
-
 use ratatui::crossterm::event::KeyEventKind;
 
 use super::App;
@@ -9,7 +7,7 @@ use crate::{
     query::Filter,
     tui::{
         DecodedMessage, Effect, Hit, Msg, Pane, PastedHit, Query, QueryResult, Row,
-        export::SaveOutcome, layout::LIST_HEADER_ROWS, message::MessageId, prompt::PromptKind,
+        layout::LIST_HEADER_ROWS, message::MessageId,
     },
 };
 
@@ -22,6 +20,7 @@ impl App {
 
     /// Scrolls to the selection and, if there is no `effect`, requests missing data.
     pub(super) fn finish_update(&mut self, effect: Effect) -> Effect {
+        self.update_following();
         self.scroll_to_selection();
         match effect {
             Effect::None => self.next_request().unwrap_or(Effect::None),
@@ -103,7 +102,7 @@ impl App {
             Msg::Showing(view, number) => self.pagers.set_progress(&view, number),
             Msg::Shown(view, text) => self.pagers.set_text(&view, text),
             Msg::Saving(n_bytes) => self.saver.set_progress(n_bytes),
-            Msg::Saved { name, result } => self.on_saved(&name, result),
+            Msg::Saved { name, result } => return self.on_saved(&name, result),
             Msg::Failed => {
                 self.saver.abort();
                 self.notify("the operation failed because of an internal error");
@@ -214,22 +213,5 @@ impl App {
             message.set_matches(hit.pattern, spans);
         }
         effect
-    }
-
-    fn on_saved(&mut self, name: &str, result: io::Result<usize>) {
-        match self.saver.finish(name, result) {
-            SaveOutcome::Finished(notice) => self.notify(notice),
-            SaveOutcome::FileExists => self.open_prompt(PromptKind::ConfirmOverwrite, ""),
-            SaveOutcome::Failed(error) => {
-                self.notify(&error);
-                // Offer the name for correction, unless the user is typing something else.
-                if self.prompt.is_none() {
-                    self.open_prompt(PromptKind::SaveAs, name);
-                    if let Some(prompt) = &mut self.prompt {
-                        prompt.error = vec![error];
-                    }
-                }
-            }
-        }
     }
 }

@@ -7,7 +7,7 @@ use super::save::{expand_home, is_savable};
 /// Maximum number of entries returned.
 const MAX_ENTRIES: usize = 10_000;
 
-/// The sub-directories (with a trailing slash) and the files that a message can be saved to. An
+/// The sub-directories (with a trailing slash) and the files that can be saved to. An
 /// unreadable directory gives an empty list; saving reports the error.
 pub(crate) fn list_directory(directory: &str, stop: &dyn Fn() -> bool) -> Vec<String> {
     let path = match expand_home(directory) {
@@ -45,14 +45,14 @@ mod tests {
     #[test]
     fn lists_directories_and_savable_files() {
         let directory = tempfile::tempdir().unwrap();
-        for name in ["b.txt", "a.BIN", "c.pcap", "\u{1}.txt"] {
+        for name in ["b.txt", "a.BIN", "c.pcap", "d.csv", "\u{1}.txt"] {
             fs::write(directory.path().join(name), b"").unwrap();
         }
         fs::create_dir(directory.path().join("pages")).unwrap();
         let path = format!("{}/", directory.path().display());
         assert_eq!(
             list_directory(&path, &|| false),
-            ["a.BIN", "b.txt", "pages/"]
+            ["a.BIN", "b.txt", "c.pcap", "pages/"]
         );
         assert!(list_directory("/no/such/directory/", &|| false).is_empty());
     }

@@ -1,10 +1,15 @@
-//! Gets a message out of the TUI: copying to the clipboard and saving to a file.
+//! Gets messages and packets out of the TUI: copying to the clipboard and saving to a file.
 
+mod capture;
 mod copy;
 mod directory;
 pub(super) mod osc52;
 mod save;
 
+pub(super) use capture::{
+    CaptureChoice, CaptureScope, ListedExchanges, MESSAGE_KEY, is_capture_name, parse_flags,
+    save_menu,
+};
 pub(super) use copy::{COPY_MENU, copy};
 pub(super) use directory::list_directory;
 pub use save::{Existing, SaveRequest};

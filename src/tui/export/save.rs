@@ -1,4 +1,4 @@
-//! Saves a message as raw bytes, annotated text or HTML, depending on the file extension.
+//! Saves packets as a capture, or a message as raw bytes, annotated text or HTML.
 //!
 //! A worker thread writes the file and can be cancelled. An existing file is replaced atomically
 //! and only after confirmation; a cancelled save leaves no partial file.
@@ -12,7 +12,10 @@ use std::{
     sync::Arc,
 };
 
-use super::copy::{SECRET_ERROR, write_annotated};
+use super::{
+    capture::{CaptureChoice, CaptureContent, ListedExchanges, is_capture_name},
+    copy::{SECRET_ERROR, write_annotated},
+};
 use crate::{
     annotate::Interpretation,
     capture::InputFiles,
@@ -22,6 +25,7 @@ use crate::{
         MessageSection,
         html::{self, page},
     },
+    session::Session,
     tree::Tree,
     tui::message::{OpenMessage, head},
 };
@@ -43,12 +47,23 @@ enum SaveFormat {
     Html,
 }
 
-/// A snapshot of a message to be saved, unaffected by later edits.
-#[derive(Clone, Debug)]
+/// A file to write, with a snapshot of its content that later edits and filters do not affect.
+#[derive(Clone, Debug, PartialEq)]
 pub struct SaveRequest {
     /// The path to write to.
     pub name: String,
     pub existing: Existing,
+    content: SaveContent,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+enum SaveContent {
+    Message(Box<MessageContent>),
+    Capture(CaptureContent),
+}
+
+#[derive(Clone, Debug)]
+struct MessageContent {
     format: SaveFormat,
     tree: Arc<Tree>,
     bytes: Arc<Vec<u8>>,
@@ -56,10 +71,9 @@ pub struct SaveRequest {
     interpretation: Interpretation,
 }
 
-impl PartialEq for SaveRequest {
-    fn eq(&self, other: &SaveRequest) -> bool {
-        let same = |request: &SaveRequest| (request.name.clone(), request.existing, request.format);
-        same(self) == same(other) && Arc::ptr_eq(&self.tree, &other.tree)
+impl PartialEq for MessageContent {
+    fn eq(&self, other: &MessageContent) -> bool {
+        self.format == other.format && Arc::ptr_eq(&self.tree, &other.tree)
     }
 }
 
@@ -72,12 +86,24 @@ pub(crate) struct Saver {
     last_request: Option<SaveRequest>,
     /// Files that must never be overwritten.
     pub input_files: InputFiles,
+    /// The packets that are being named or saved; `None` for a message.
+    pub choice: Option<CaptureChoice>,
+    pub quits_when_saved: bool,
+    /// Whether the traffic is in no file but those that are saved here.
+    pub is_volatile: bool,
+    /// Number of packets read so far, if the input is live.
+    pub n_packets: u64,
+    /// The value of `n_packets` when the last save started.
+    n_packets_at_start: u64,
+    n_saved_packets: u64,
 }
 
 /// How a save ended.
 pub(crate) enum SaveOutcome {
     /// It succeeded or was cancelled, as the notice explains.
     Finished(String),
+    /// It succeeded, and was the last step before quitting.
+    ReadyToQuit(String),
     /// The file exists, and the user must confirm overwriting it.
     FileExists,
     Failed(String),
@@ -100,14 +126,51 @@ impl Saver {
         message: Option<&OpenMessage>,
         name: &str,
     ) -> Result<SaveRequest, String> {
-        if let Some((name, _)) = &self.progress {
-            return Err(format!("{name} is still being saved; Esc cancels"));
-        }
+        self.ensure_idle()?;
         let message = message.ok_or("no message is open")?;
+        let request = SaveRequest::new(message, &self.output_path(name)?)?;
+        (self.choice, self.quits_when_saved) = (None, false);
+        Ok(self.track(request))
+    }
+
+    /// Selects the packets for [`Self::start_capture`].
+    pub(crate) fn choose(&mut self, choice: CaptureChoice) {
+        (self.choice, self.quits_when_saved) = (Some(choice), false);
+    }
+
+    /// Like [`Self::start`], for the chosen packets.
+    pub(crate) fn start_capture(
+        &mut self,
+        listed: &ListedExchanges,
+        name: &str,
+    ) -> Result<SaveRequest, String> {
+        self.ensure_idle()?;
+        let choice = self.choice.ok_or("no packets are chosen")?;
+        let name = self.output_path(&choice.file_name(name))?;
+        let content = SaveContent::Capture(CaptureContent::new(choice, listed, &name)?);
+        Ok(self.track(SaveRequest {
+            name,
+            existing: Existing::Keep,
+            content,
+        }))
+    }
+
+    pub(crate) fn ensure_idle(&self) -> Result<(), String> {
+        match &self.progress {
+            Some((name, _)) => Err(format!("{name} is still being saved; Esc cancels")),
+            None => Ok(()),
+        }
+    }
+
+    /// Whether quitting would lose packets.
+    pub(crate) fn has_unsaved_traffic(&self) -> bool {
+        self.is_volatile && self.n_packets > self.n_saved_packets
+    }
+
+    fn output_path(&self, name: &str) -> Result<String, String> {
         let path = expand_home(name);
         let allowed = self.input_files.check_output(Path::new(&path));
-        allowed.map_err(|error| error.to_string())?;
-        Ok(self.track(SaveRequest::new(message, &path)?))
+        allowed.map(|()| path).map_err(|error| error.to_string())
     }
 
     /// Retries the last request if `overwrite` is set, and otherwise discards it.
@@ -123,7 +186,7 @@ impl Saver {
     pub(crate) fn finish(&mut self, name: &str, result: io::Result<usize>) -> SaveOutcome {
         self.progress = None;
         let outcome = match result {
-            Ok(len) => SaveOutcome::Finished(format!("saved {len} bytes to {name}")),
+            Ok(len) => self.succeed(format!("saved {len} bytes to {name}")),
             Err(error) => match error.kind() {
                 ErrorKind::AlreadyExists if self.last_request.is_some() => {
                     return SaveOutcome::FileExists;
@@ -138,6 +201,22 @@ impl Saver {
         outcome
     }
 
+    fn succeed(&mut self, notice: String) -> SaveOutcome {
+        let content = self.last_request.as_ref().map(|request| &request.content);
+        let Some(SaveContent::Capture(CaptureContent { choice, .. })) = content else {
+            return SaveOutcome::Finished(notice);
+        };
+        let notice = format!("{notice}, {}", choice.caveat());
+        if *choice != CaptureChoice::default() {
+            return SaveOutcome::Finished(notice);
+        }
+        self.n_saved_packets = self.n_packets_at_start;
+        match self.quits_when_saved {
+            true => SaveOutcome::ReadyToQuit(notice),
+            false => SaveOutcome::Finished(notice),
+        }
+    }
+
     /// Forgets the save in progress after a worker thread has panicked.
     pub(crate) fn abort(&mut self) {
         self.progress = None;
@@ -146,6 +225,7 @@ impl Saver {
     fn track(&mut self, request: SaveRequest) -> SaveRequest {
         self.progress = Some((request.name.clone(), 0));
         self.last_request = Some(request.clone());
+        self.n_packets_at_start = self.n_packets;
         request
     }
 }
@@ -161,7 +241,7 @@ pub(crate) fn expand_home(name: &str) -> String {
 
 /// Whether the file name has a supported extension.
 pub(crate) fn is_savable(name: &str) -> bool {
-    SaveFormat::of(name).is_some()
+    SaveFormat::of(name).is_some() || is_capture_name(name)
 }
 
 impl SaveFormat {
@@ -191,12 +271,12 @@ impl SaveRequest {
             }
             Some(format) => format,
             None => {
-                return Err("the file name must end in .bin, .txt or .html");
+                return Err(
+                    "the file name must end in .bin, .txt or .html, or in .pcap for all packets",
+                );
             }
         };
-        Ok(SaveRequest {
-            name: name.to_owned(),
-            existing: Existing::Keep,
+        let content = MessageContent {
             format,
             tree: Arc::clone(&message.tree),
             // Only the binary format needs a copy of the frame.
@@ -206,6 +286,11 @@ impl SaveRequest {
             }),
             decoded: message.decoded.clone(),
             interpretation: message.interpretation().clone(),
+        };
+        Ok(SaveRequest {
+            name: name.to_owned(),
+            existing: Existing::Keep,
+            content: SaveContent::Message(Box::new(content)),
         })
     }
 
@@ -215,6 +300,7 @@ impl SaveRequest {
     /// The file cannot be written or already exists, or the save was cancelled.
     pub(crate) fn write(
         &self,
+        session: Option<&Session>,
         stop: &dyn Fn() -> bool,
         progress: &mut dyn FnMut(usize),
     ) -> io::Result<usize> {
@@ -226,12 +312,14 @@ impl SaveRequest {
             .write(true)
             .create_new(true)
             .open(&path)?;
-        let result = self.write_into(file, stop, progress).and_then(|len| {
-            if self.existing == Existing::Replace {
-                fs::rename(&path, &self.name)?;
-            }
-            Ok(len)
-        });
+        let result = self
+            .write_into(file, session, stop, progress)
+            .and_then(|len| {
+                if self.existing == Existing::Replace {
+                    fs::rename(&path, &self.name)?;
+                }
+                Ok(len)
+            });
         if result.is_err() {
             // Report the original error even if the clean-up fails too.
             let _ = fs::remove_file(&path);
@@ -242,6 +330,7 @@ impl SaveRequest {
     fn write_into(
         &self,
         file: File,
+        session: Option<&Session>,
         stop: &dyn Fn() -> bool,
         progress: &mut dyn FnMut(usize),
     ) -> io::Result<usize> {
@@ -253,21 +342,30 @@ impl SaveRequest {
             progress,
             error: None,
         };
+        let result = match &self.content {
+            SaveContent::Message(message) => message.write(&mut out),
+            SaveContent::Capture(capture) => capture.write(session, &mut out, stop),
+        };
+        if stop() {
+            return Err(ErrorKind::Interrupted.into());
+        }
+        result.and_then(|()| out.flush()).map(|()| out.n_bytes)
+    }
+}
+
+impl MessageContent {
+    fn write(&self, out: &mut ProgressWriter<'_>) -> io::Result<()> {
         let done = match self.format {
             SaveFormat::Bytes => {
                 let mut chunks = self.bytes.chunks(PROGRESS_INTERVAL);
-                chunks.try_for_each(|chunk| out.bytes(chunk))
+                return chunks.try_for_each(|chunk| out.write_all(chunk));
             }
-            SaveFormat::Text => write_annotated(&mut out, &self.tree),
-            SaveFormat::Html => self.write_html(&mut out),
+            SaveFormat::Text => write_annotated(&mut *out, &self.tree),
+            SaveFormat::Html => self.write_html(&mut *out),
         };
-        match (done, out.error.take()) {
-            (_, Some(error)) => Err(error),
-            (Err(fmt::Error), None) => Err(ErrorKind::Other.into()),
-            (Ok(()), None) => {
-                out.out.flush()?;
-                Ok(out.n_bytes)
-            }
+        match out.error.take() {
+            Some(error) => Err(error),
+            None => done.map_err(io::Error::other),
         }
     }
 
@@ -299,28 +397,32 @@ struct ProgressWriter<'a> {
     error: Option<io::Error>,
 }
 
-impl ProgressWriter<'_> {
-    fn bytes(&mut self, bytes: &[u8]) -> fmt::Result {
-        let result = match (self.stop)() {
-            true => Err(ErrorKind::Interrupted.into()),
-            false => self.out.write_all(bytes),
-        };
-        if let Err(error) = result {
-            self.error = Some(error);
-            return Err(fmt::Error);
+impl Write for ProgressWriter<'_> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        if (self.stop)() {
+            // Not `Interrupted`, which `write_all` would retry.
+            return Err(io::Error::other("cancelled"));
         }
+        self.out.write_all(bytes)?;
         self.n_bytes += bytes.len();
         if self.n_bytes - self.n_reported >= PROGRESS_INTERVAL {
             self.n_reported = self.n_bytes;
             (self.progress)(self.n_bytes);
         }
-        Ok(())
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.out.flush()
     }
 }
 
 impl fmt::Write for ProgressWriter<'_> {
     fn write_str(&mut self, text: &str) -> fmt::Result {
-        self.bytes(text.as_bytes())
+        self.write_all(text.as_bytes()).map_err(|error| {
+            self.error = Some(error);
+            fmt::Error
+        })
     }
 }
 
@@ -330,7 +432,7 @@ mod tests {
     use crate::tui::message::tests::open;
 
     fn save(request: &SaveRequest, stop: &dyn Fn() -> bool) -> io::Result<usize> {
-        request.write(stop, &mut |_| {})
+        request.write(None, stop, &mut |_| {})
     }
 
     #[test]

@@ -106,7 +106,12 @@ pub(super) const PANE_SPECIFIC: &[Section] = &[
             ),
             bind(&[Char('v')], Message, Whole, "show the field's full value"),
             bind(&[Char('y')], Message, Copy, "copy to the clipboard"),
-            bind(&[Char('w')], Message, Save, "save as binary, text or HTML"),
+            bind(
+                &[Char('w')],
+                Message,
+                Save,
+                "save; in the list, as a capture",
+            ),
             bind(
                 &[Char('a')],
                 Message,

@@ -107,6 +107,7 @@ impl ExchangeList {
 
     /// Selects the `row`th visible row.
     pub(super) fn select_visible(&mut self, row: usize) {
+        self.follows = false;
         self.select(self.scroll + row);
     }
 
@@ -206,7 +207,9 @@ impl ExchangeList {
         }
         let done = result.done;
         self.query.set_result(result);
-        if let Some(idx) = self.anchor {
+        if self.follows {
+            self.select(usize::MAX);
+        } else if let Some(idx) = self.anchor {
             self.select(self.position_of(idx));
         }
         if done {

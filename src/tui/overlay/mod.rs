@@ -1,4 +1,4 @@
-//! Pop-ups over the panes: the help, the copy menu and the full value of a field.
+//! Pop-ups over the panes: the help, the copy and save menus and the full value of a field.
 
 mod field_details;
 mod help;
@@ -22,8 +22,8 @@ use super::{
 /// Minimum width of the help and of field details, if the screen allows.
 const MIN_WIDTH: u16 = 100;
 
-/// Width of the copy menu.
-const MENU_WIDTH: u16 = 40;
+/// Width of a menu.
+const MENU_WIDTH: u16 = 56;
 
 /// Maximum width of wrapped text.
 const MAX_TEXT_WIDTH: usize = 100;
@@ -39,20 +39,27 @@ pub(crate) struct Overlay {
 #[derive(Clone, Debug)]
 enum Content {
     Help,
-    /// The copy menu and its selected row.
-    CopyMenu(usize),
-    Field {
-        title: String,
-        lines: Vec<String>,
-    },
+    Menu(Menu),
+    Field { title: String, lines: Vec<String> },
+}
+
+#[derive(Clone, Debug)]
+struct Menu {
+    title: &'static str,
+    /// The key, label and result of each row.
+    rows: Vec<(char, String, OverlayEvent)>,
+    selected: usize,
 }
 
 /// The result of input to an overlay.
+#[derive(Clone, Copy, Debug)]
 pub(crate) enum OverlayEvent {
     StayOpen,
     Close,
     /// Close, and copy this row of the copy menu.
     Copy(usize),
+    /// Close, and act on this key of the save menu.
+    Save(char),
 }
 
 impl Overlay {
@@ -65,7 +72,25 @@ impl Overlay {
     }
 
     pub(crate) fn copy_menu() -> Overlay {
-        Overlay::new(Content::CopyMenu(0))
+        let rows = COPY_MENU.iter().enumerate();
+        let rows =
+            rows.map(|(row, (key, _, label))| (*key, (*label).to_owned(), OverlayEvent::Copy(row)));
+        Overlay::menu("copy: a letter or Enter; Esc closes", rows.collect())
+    }
+
+    pub(crate) fn save_menu(rows: Vec<(char, String)>) -> Overlay {
+        let rows = rows
+            .into_iter()
+            .map(|(key, label)| (key, label, OverlayEvent::Save(key)));
+        Overlay::menu("save: a letter or Enter; Esc closes", rows.collect())
+    }
+
+    fn menu(title: &'static str, rows: Vec<(char, String, OverlayEvent)>) -> Overlay {
+        Overlay::new(Content::Menu(Menu {
+            title,
+            rows,
+            selected: 0,
+        }))
     }
 
     /// Shows the selected field of `message` in full.
@@ -74,26 +99,31 @@ impl Overlay {
         Some(Overlay::new(Content::Field { title, lines }))
     }
 
-    /// Handles a key in the copy menu, whose shortcuts take precedence over the keymap's `action`.
+    /// Handles a key in a menu, whose shortcuts take precedence over the keymap's `action`.
     /// Returns `None` for other overlays.
     pub(crate) fn menu_key(
         &mut self,
         event: KeyEvent,
         action: Option<Action>,
     ) -> Option<OverlayEvent> {
-        let Content::CopyMenu(row) = &mut self.content else {
+        let Content::Menu(Menu {
+            rows,
+            selected: row,
+            ..
+        }) = &mut self.content
+        else {
             return None;
         };
         let is_ctrl = event.modifiers.contains(KeyModifiers::CONTROL);
         let chosen = match event.code {
-            KeyCode::Enter => Some(*row),
-            KeyCode::Char(c) if !is_ctrl => COPY_MENU.iter().position(|(key, ..)| *key == c),
+            KeyCode::Enter => rows.get(*row),
+            KeyCode::Char(c) if !is_ctrl => rows.iter().find(|(key, ..)| *key == c),
             _ => None,
         };
         match (chosen, action) {
-            (Some(chosen), _) => return Some(OverlayEvent::Copy(chosen)),
+            (Some((.., chosen)), _) => return Some(*chosen),
             (None, Some(Action::Up)) => *row = row.saturating_sub(1),
-            (None, Some(Action::Down)) => *row = (*row + 1).min(COPY_MENU.len() - 1),
+            (None, Some(Action::Down)) => *row = (*row + 1).min(rows.len().saturating_sub(1)),
             (None, _) => return Some(OverlayEvent::Close),
         }
         Some(OverlayEvent::StayOpen)
@@ -124,7 +154,9 @@ impl Overlay {
     /// A click on a menu row chooses it; any other click closes the overlay.
     pub(crate) fn click(&self, ui: DrawContext<'_>, at: Position) -> OverlayEvent {
         match (&self.content, self.line_at(ui, at)) {
-            (Content::CopyMenu(_), Some(row)) if row < COPY_MENU.len() => OverlayEvent::Copy(row),
+            (Content::Menu(menu), Some(row)) => {
+                menu.rows.get(row).map_or(OverlayEvent::Close, |row| row.2)
+            }
             _ => OverlayEvent::Close,
         }
     }
@@ -140,7 +172,7 @@ impl Overlay {
         buffer.set_style(title, ui.theme.title(true));
         let text = match &self.content {
             Content::Help => "help: q or Esc closes, ↑ ↓ scroll",
-            Content::CopyMenu(_) => "copy: a letter or Enter; Esc closes",
+            Content::Menu(menu) => menu.title,
             Content::Field { title, .. } => title,
         };
         draw_border(ui, area, buffer);
@@ -182,7 +214,7 @@ impl Overlay {
     fn area(&self, ui: DrawContext<'_>, lines: &[(String, Style)]) -> Rect {
         let screen = ui.screen;
         let needed = match self.content {
-            Content::CopyMenu(_) => MENU_WIDTH,
+            Content::Menu(_) => MENU_WIDTH,
             Content::Help | Content::Field { .. } => {
                 let widest = lines.iter().map(|(line, _)| line.width()).max();
                 let widest = u16::try_from(widest.unwrap_or(0) + 2).unwrap_or(u16::MAX);
@@ -203,7 +235,7 @@ impl Overlay {
     fn lines(&self, ui: DrawContext<'_>) -> Vec<(String, Style)> {
         match &self.content {
             Content::Help => help::help(ui),
-            Content::CopyMenu(row) => menu(ui, *row),
+            Content::Menu(menu) => menu_lines(ui, menu),
             Content::Field { lines, .. } => {
                 let width = usize::from(ui.screen.width).saturating_sub(4);
                 let width = width.clamp(1, MAX_TEXT_WIDTH);
@@ -228,10 +260,10 @@ fn draw_border(ui: DrawContext<'_>, area: Rect, buffer: &mut Buffer) {
     }
 }
 
-fn menu(ui: DrawContext<'_>, selected: usize) -> Vec<(String, Style)> {
-    let rows = COPY_MENU.iter().enumerate();
-    rows.map(|(row, (letter, _, label))| {
-        let style = match row == selected {
+fn menu_lines(ui: DrawContext<'_>, menu: &Menu) -> Vec<(String, Style)> {
+    let rows = menu.rows.iter().enumerate();
+    rows.map(|(row, (letter, label, _))| {
+        let style = match row == menu.selected {
             true => ui.theme.selection(true),
             false => Style::new(),
         };

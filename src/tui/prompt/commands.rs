@@ -37,7 +37,7 @@ pub(crate) enum Command {
     Follow,
     /// Decodes the message with another interpretation.
     As(String),
-    /// Saves the message to the named file.
+    /// Saves the message or packets to the named file.
     Save(String),
     Theme(Theme),
     Help,
@@ -213,7 +213,7 @@ pub(crate) const COMMANDS: &[CommandSpec] = &[
     entry(
         "save",
         "FILE",
-        "save the message as .bin, .txt or .html",
+        "save the message (.bin, .txt, .html) or packets (.pcap)",
         |text| Ok(Command::Save(text.to_owned())),
     ),
     entry(

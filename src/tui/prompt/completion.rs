@@ -85,7 +85,7 @@ impl Completer {
             PromptKind::Filter => filter(before, &self.occurring),
             PromptKind::RecordFilter => record_filter(before, &self.occurring),
             PromptKind::Command => command(before, self, tree),
-            PromptKind::SaveAs => file(before, self),
+            PromptKind::SaveAs | PromptKind::SaveCapture => file(before, self),
             PromptKind::DecodeAs => decode_as(before),
             _ => (0, Vec::new()),
         }
@@ -221,7 +221,7 @@ fn start_of(text: &str, is_part: impl Fn(char) -> bool) -> usize {
 /// The file name being typed, if the prompt expects one.
 fn typed_file_name(kind: PromptKind, before: &str) -> Option<&str> {
     match kind {
-        PromptKind::SaveAs => Some(before),
+        PromptKind::SaveAs | PromptKind::SaveCapture => Some(before),
         PromptKind::Command => {
             let (name, rest) = before.split_once(' ')?;
             (find_command(name)?.name == "save").then_some(rest)

@@ -86,6 +86,7 @@ fn lines_above(prompt: &Prompt, width: usize) -> Vec<String> {
             let words = escape_unquoted(&words.join("  "));
             vec![format!("{} of {}: {words}", at + 1, completions.len())]
         }
-        None => Vec::new(),
+        None if prompt.note.is_empty() => Vec::new(),
+        None => wrap(&prompt.note, width.max(1)),
     }
 }

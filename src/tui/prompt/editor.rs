@@ -14,6 +14,10 @@ pub(crate) enum PromptKind {
     Note,
     /// The file to save to.
     SaveAs,
+    /// The file to save packets to.
+    SaveCapture,
+    /// Offers to save the traffic before quitting.
+    OfferSave,
     /// Confirms overwriting a file.
     ConfirmOverwrite,
     /// Another interpretation of the message.
@@ -31,7 +35,8 @@ impl PromptKind {
             PromptKind::Search | PromptKind::RecordSearch => "/",
             PromptKind::Command => ":",
             PromptKind::Note => "note: ",
-            PromptKind::SaveAs => "save as: ",
+            PromptKind::SaveAs | PromptKind::SaveCapture => "save as: ",
+            PromptKind::OfferSave => "save the captured traffic before quitting? (y/n) ",
             PromptKind::ConfirmOverwrite => "file exists; overwrite? (y/n) ",
             PromptKind::DecodeAs => "decode as: ",
             PromptKind::ConfirmQuit => "edits will be lost; quit anyway? (y/n) ",
@@ -54,6 +59,8 @@ impl PromptKind {
             PromptKind::SaveAs => {
                 ".bin for raw bytes, .txt for tree and grid, .html for a web page"
             }
+            PromptKind::SaveCapture => "a .pcap or .pcapng file; Enter saves, Esc cancels",
+            PromptKind::OfferSave => "Esc goes back",
             PromptKind::ConfirmOverwrite | PromptKind::ConfirmQuit => "",
             PromptKind::DecodeAs => {
                 "Metadata 12 response, RecordBatch, NAME:VERSION@OFFSET, --flags, captured"
@@ -63,7 +70,10 @@ impl PromptKind {
 
     /// Whether the prompt is a yes/no question.
     pub(crate) fn is_question(self) -> bool {
-        matches!(self, PromptKind::ConfirmOverwrite | PromptKind::ConfirmQuit)
+        matches!(
+            self,
+            PromptKind::ConfirmOverwrite | PromptKind::ConfirmQuit | PromptKind::OfferSave
+        )
     }
 }
 
@@ -90,6 +100,8 @@ pub(crate) struct Prompt {
     cursor: usize,
     /// The lines of the error that rejected the input.
     pub error: Vec<String>,
+    /// Shown above the input when there is no error or completion.
+    pub note: String,
     /// Earlier inputs, oldest first.
     history: Vec<String>,
     /// The history entry being shown.
@@ -106,6 +118,7 @@ impl Prompt {
             cursor: text.len(),
             text,
             error: Vec::new(),
+            note: String::new(),
             history,
             shown: None,
             completions: None,
@@ -143,10 +156,16 @@ impl Prompt {
         let ctrl = event.modifiers.contains(KeyModifiers::CONTROL);
         let alt = event.modifiers.contains(KeyModifiers::ALT);
         if self.kind.is_question() {
+            let is_cancel = event.code == KeyCode::Esc
+                || ctrl && matches!(event.code, KeyCode::Char('c' | 'g'));
             let answer = match event.code {
-                KeyCode::Char('c' | 'g') if ctrl => "n",
+                // Here, "no" discards the traffic.
+                _ if is_cancel && self.kind == PromptKind::OfferSave => {
+                    return PromptEvent::Cancelled;
+                }
+                _ if is_cancel => "n",
                 KeyCode::Char('y' | 'Y') => "y",
-                KeyCode::Char('n' | 'N') | KeyCode::Esc => "n",
+                KeyCode::Char('n' | 'N') => "n",
                 _ => return PromptEvent::Edited,
             };
             return PromptEvent::Entered(answer.to_owned());

@@ -36,9 +36,9 @@ use super::{
     worker::{Reply, Worker},
 };
 use crate::{
-    capture::InputFiles,
+    capture::LiveMonitor,
     tui::{
-        App, Config, DecodedMessage, Effect, Exchanges, History, Msg, Theme, View, draw,
+        App, Config, DecodedMessage, Effect, Exchanges, History, Launch, Msg, Theme, View, draw,
         export::osc52::{self, Multiplexer},
     },
 };
@@ -108,14 +108,14 @@ pub struct Setup {
 /// Runs the TUI on `exchanges` until the user quits. The terminal is restored on every exit path,
 /// including errors, panics and termination signals.
 pub fn run(exchanges: &dyn Exchanges, setup: &Setup) -> io::Result<Ended> {
-    run_protecting(exchanges, setup, InputFiles::default())
+    run_with(exchanges, setup, &Launch::default())
 }
 
-/// Like [`run`], but refuses to save over `input_files`.
-pub(crate) fn run_protecting(
+/// Like [`run`], with the settings of the command line.
+pub(crate) fn run_with(
     exchanges: &dyn Exchanges,
     setup: &Setup,
-    input_files: InputFiles,
+    launch: &Launch,
 ) -> io::Result<Ended> {
     let signal = Arc::new(AtomicUsize::new(0));
     for number in TERMINATION_SIGNALS {
@@ -127,7 +127,7 @@ pub(crate) fn run_protecting(
     spawn_signal_watchdog(Arc::clone(&signal), Arc::clone(&done));
     let ended = thread::scope(|scope| {
         let worker = Worker::start(scope, exchanges);
-        let ended = event_loop(exchanges, &worker, setup, input_files, &mut screen, &signal);
+        let ended = event_loop(exchanges, &worker, setup, launch, &mut screen, &signal);
         if let Ok(Ended::Quit) = ended {
             drop(screen);
         } else {
@@ -142,8 +142,9 @@ pub(crate) fn run_protecting(
             (Err(_), number) => Ended::Signal(i32::try_from(number).unwrap_or_default()),
         };
         // History and bookmarks are already saved. Decoding one large exchange cannot be
-        // interrupted, so exit rather than wait for a result that is no longer needed.
-        if !worker.stop_all_within(SHUTDOWN_TIMEOUT) {
+        // interrupted, so exit rather than wait for a result that is no longer needed. A live
+        // capture still has to complete its file and report its drops.
+        if !worker.stop_all_within(SHUTDOWN_TIMEOUT) && launch.live.is_none() {
             signal_hook::low_level::exit(ended.code());
         }
         Ok(ended)
@@ -176,12 +177,12 @@ fn event_loop(
     exchanges: &dyn Exchanges,
     worker: &Worker,
     setup: &Setup,
-    input_files: InputFiles,
+    launch: &Launch,
     screen: &mut TerminalGuard,
     signal: &AtomicUsize,
 ) -> io::Result<Ended> {
     let mut app = initial_app(exchanges, worker, setup, screen.terminal.size()?);
-    app.protect_files(input_files);
+    submit(worker, &app.launch(launch));
     let mut bookmarks =
         BookmarkStore::open(setup.bookmarks.as_deref(), exchanges.session(), &mut app);
     let update = |app: &mut App, msg| dispatch(app, worker, setup, msg);
@@ -197,12 +198,23 @@ fn event_loop(
             changed = true;
         }
         changed |= bookmarks.advance(&mut app);
+        let session = exchanges.session();
+        if let Some(session) = session.filter(|it| it.capture().is_live()) {
+            app.set_packet_count(session.index().n_packets());
+        }
+        changed |= app.set_live_status(launch.live.as_ref().map(LiveMonitor::status));
+        if session.is_none_or(|it| it.is_numbering_final()) {
+            changed |= app.open_wanted_exchange();
+        }
         let was_idle = !worker.is_busy();
         for result in worker.results() {
             let effect = match result {
                 Reply::Msg(msg) => app.update(msg),
                 Reply::Task(output) => app.apply_output(output),
             };
+            if effect == Effect::Quit {
+                return Ok(Ended::Quit);
+            }
             submit(worker, &effect);
             changed = true;
         }

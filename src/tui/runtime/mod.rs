@@ -5,6 +5,6 @@ mod bookmark_store;
 mod event_loop;
 mod worker;
 
-pub(crate) use event_loop::run_protecting;
+pub(crate) use event_loop::run_with;
 pub use event_loop::{Colours, Ended, Setup, run};
 pub use worker::perform;

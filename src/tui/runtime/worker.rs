@@ -313,7 +313,7 @@ impl Job<'_> {
 
     fn save(self, request: SaveRequest) {
         let mut progress = |n_bytes| (self.send)(Msg::Saving(n_bytes));
-        let result = request.write(self.stop, &mut progress);
+        let result = request.write(self.exchanges.session(), self.stop, &mut progress);
         (self.send)(Msg::Saved {
             name: request.name,
             result,

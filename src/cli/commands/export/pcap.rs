@@ -4,7 +4,10 @@ use super::print_redaction;
 use crate::{
     cli::{args::ExportArgs, support::output::Output},
     schema::{ApiKey, Catalogue, Direction, secrets::carries_secrets},
-    session::{CarriedSecrets, Excerpt, Exchange, Index, Kind, Session, write_redacted_capture},
+    session::{
+        CarriedSecrets, Excerpt, Exchange, Index, Kind, Session, WriteOptions,
+        write_redacted_capture,
+    },
 };
 
 /// Writes the packets of the exchanges with these numbers.
@@ -37,7 +40,7 @@ fn write_redacted(
     output: &mut Output,
 ) -> anyhow::Result<()> {
     let mut target = args.target(output)?;
-    let written = write_redacted_capture(session, numbers, &mut target)?;
+    let written = write_redacted_capture(session, numbers, &mut target, WriteOptions::default())?;
     target.finish()?;
     if written.omitted_packets > 0 {
         output.report(&format!(

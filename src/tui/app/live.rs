@@ -1,0 +1,102 @@
+//! Applies the command line's filter and exchange, and keeps the state of a live capture.
+
+use super::App;
+use crate::{
+    capture::LiveStatus,
+    model::escape_unquoted,
+    tui::{Effect, Launch, Pane, Side},
+};
+
+/// The state that comes from a [`Launch`].
+#[derive(Debug, Default)]
+pub(super) struct LiveState {
+    /// The exchange to open, until it is indexed or the user presses a key.
+    pub(super) wanted_exchange: Option<usize>,
+    /// Whether the list follows new exchanges without the user having asked for that.
+    follows_by_default: bool,
+    status: Option<LiveStatus>,
+}
+
+impl App {
+    /// Applies `launch` and returns the effect that runs its filter.
+    pub(in crate::tui) fn launch(&mut self, launch: &Launch) -> Effect {
+        self.saver.input_files = launch.input_files.clone();
+        self.saver.is_volatile = launch.is_volatile;
+        self.live.wanted_exchange = launch.exchange;
+        self.live.follows_by_default = launch.follows;
+        self.list.follows = launch.follows;
+        match launch.filter.as_str() {
+            "" => Effect::None,
+            filter => self.set_query(self.list.with_filter(filter.to_owned())),
+        }
+    }
+
+    /// Opens the exchange of the command line if it is now known. Returns whether it is.
+    pub(in crate::tui) fn open_wanted_exchange(&mut self) -> bool {
+        let (len, is_indexing) = (self.status.len, self.is_indexing());
+        let is_filtering = self.list.query_progress().is_some();
+        let is_known = |idx: &mut usize| !is_filtering && (*idx < len || !is_indexing);
+        let Some(idx) = self.live.wanted_exchange.take_if(is_known) else {
+            return false;
+        };
+        let (noun, nouns) = (self.list.unit.singular(), self.list.unit.plural());
+        if idx < len {
+            self.jump_to((idx, Side::Request));
+            self.layout.focus = Pane::Tree;
+        } else if len > 0 {
+            let n = idx + 1;
+            self.notify(format!(
+                "there is no {noun} {n}; {nouns} are numbered 1 to {len}"
+            ));
+        }
+        true
+    }
+
+    /// Stops following once the user opens a message or sorts, unless they asked to follow.
+    pub(super) fn update_following(&mut self) {
+        let is_reading = self.layout.focus != Pane::Exchanges || !self.list.query().sort.is_empty();
+        if self.live.follows_by_default && (is_reading || !self.list.follows) {
+            (self.live.follows_by_default, self.list.follows) = (false, false);
+        }
+    }
+
+    /// Records the state of the capture program. Returns whether it has changed.
+    pub(in crate::tui) fn set_live_status(&mut self, status: Option<LiveStatus>) -> bool {
+        let has_changed = self.live.status != status;
+        // If the file of `--write` is incomplete, the spool has the only copy.
+        self.saver.is_volatile |= status.as_ref().is_some_and(|it| it.is_copy_incomplete);
+        self.live.status = status;
+        has_changed
+    }
+
+    pub(in crate::tui) fn set_packet_count(&mut self, n_packets: u64) {
+        self.saver.n_packets = n_packets;
+    }
+}
+
+impl LiveState {
+    /// Whether a capture program is delivering packets.
+    pub(super) fn is_capturing(&self) -> bool {
+        self.status.as_ref().is_some_and(|it| !it.has_ended)
+    }
+
+    /// Why the capture program stopped.
+    pub(super) fn failure(&self) -> Option<String> {
+        Some(escape_unquoted(self.status.as_ref()?.failure.as_ref()?))
+    }
+
+    pub(super) fn drop_warning(&self) -> Option<String> {
+        self.status.as_ref()?.drop_warning()
+    }
+
+    /// What an empty list says while the capture program is running.
+    pub(super) fn placeholder(&self) -> Option<String> {
+        let status = self.status.as_ref().filter(|it| !it.has_ended)?;
+        Some(format!(
+            "waiting for Kafka messages on {} ({}, filter \"{}\") ...",
+            escape_unquoted(&status.interface),
+            status.program,
+            status.filter
+        ))
+    }
+}

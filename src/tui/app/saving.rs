@@ -1,0 +1,158 @@
+//! The dialogues for saving a message or a capture, and for quitting with something unsaved.
+
+use std::io;
+
+use super::App;
+use crate::tui::{
+    Effect, Pane,
+    export::{
+        CaptureChoice, CaptureScope, ListedExchanges, MESSAGE_KEY, SaveOutcome, is_capture_name,
+        parse_flags, save_menu,
+    },
+    overlay::Overlay,
+    prompt::PromptKind,
+};
+
+impl App {
+    /// Asks for the message's file name in the tree and the grid, and opens the menu elsewhere.
+    pub(super) fn on_save_key(&mut self) {
+        let is_in_message = self.layout.focus != Pane::Exchanges || self.pastes.is_shown();
+        match self.can_save_capture() && (self.are_panes_covered() || !is_in_message) {
+            true => self.open_save_menu(),
+            false => self.prompt_for_message(),
+        }
+    }
+
+    pub(super) fn can_save_capture(&self) -> bool {
+        self.has_capture() && !self.list.has_batches()
+    }
+
+    pub(super) fn open_save_menu(&mut self) {
+        self.overlay = Some(Overlay::save_menu(save_menu(&self.listed_exchanges())));
+    }
+
+    pub(super) fn on_save_menu(&mut self, key: char) {
+        if key == MESSAGE_KEY {
+            self.list.follows = false;
+            self.prompt_for_message();
+        } else if let Some(choice) = CaptureChoice::for_key(key) {
+            self.list.follows &= choice.scope != CaptureScope::Selected;
+            self.saver.choose(choice);
+            self.prompt_for_capture("");
+        }
+    }
+
+    fn prompt_for_message(&mut self) {
+        let Some(message) = self.panes.message() else {
+            return self.notify("there is no message to save");
+        };
+        let name = message.name().replace(' ', "-");
+        let name = match self.list.selected_exchange() {
+            Some(idx) if !self.pastes.is_shown() => format!("{}-{name}.txt", idx + 1),
+            _ => format!("{name}.txt"),
+        };
+        self.open_prompt(PromptKind::SaveAs, &name);
+        if self.can_save_capture() {
+            self.annotate_prompt("↑ saves a capture or a redacted excerpt instead".to_owned());
+        }
+    }
+
+    fn prompt_for_capture(&mut self, name: &str) {
+        let choice = self.saver.choice.unwrap_or_default();
+        self.open_prompt(PromptKind::SaveCapture, name);
+        self.annotate_prompt(format!(
+            "{}; the default name is {}",
+            choice.describe(&self.listed_exchanges()),
+            choice.default_name()
+        ));
+    }
+
+    fn annotate_prompt(&mut self, note: String) {
+        if let Some(prompt) = &mut self.prompt {
+            prompt.note = note;
+        }
+    }
+
+    fn listed_exchanges(&self) -> ListedExchanges {
+        ListedExchanges {
+            members: self.list.members().cloned(),
+            total: self.status.len,
+            selected: self.list.selected_exchange(),
+            is_complete: self.list.query_progress().is_none(),
+        }
+    }
+
+    /// Executes `:save`, whose flags or file extension may select a capture.
+    pub(super) fn save(&mut self, arguments: &str) -> Result<Effect, String> {
+        let (choice, name) = parse_flags(arguments)?;
+        if choice.is_none() && !is_capture_name(name) {
+            return Ok(Effect::Save(self.saver.start(self.panes.message(), name)?));
+        }
+        self.saver.ensure_idle()?;
+        self.saver.choose(choice.unwrap_or_default());
+        self.save_capture(name)
+    }
+
+    /// Saves the packets that were chosen last.
+    pub(super) fn save_capture(&mut self, name: &str) -> Result<Effect, String> {
+        if !self.can_save_capture() {
+            return Err("no capture is open; save a message as .bin, .txt or .html".to_owned());
+        }
+        let listed = self.listed_exchanges();
+        Ok(Effect::Save(self.saver.start_capture(&listed, name)?))
+    }
+
+    pub(super) fn on_saved(&mut self, name: &str, result: io::Result<usize>) -> Effect {
+        match self.saver.finish(name, result) {
+            SaveOutcome::Finished(notice) => self.notify(notice),
+            SaveOutcome::ReadyToQuit(notice) => {
+                self.notify(notice);
+                return self.quit_unless_edited();
+            }
+            SaveOutcome::FileExists => self.open_prompt(PromptKind::ConfirmOverwrite, ""),
+            SaveOutcome::Failed(error) => {
+                self.notify(&error);
+                // Offer the name for correction, unless the user is typing something else.
+                if self.prompt.is_none() {
+                    match self.saver.choice {
+                        Some(_) => self.prompt_for_capture(name),
+                        None => self.open_prompt(PromptKind::SaveAs, name),
+                    }
+                    if let Some(prompt) = &mut self.prompt {
+                        prompt.error = vec![error];
+                    }
+                }
+            }
+        }
+        Effect::None
+    }
+
+    /// Quits, after offering to save traffic that would be lost.
+    pub(super) fn quit(&mut self) -> Effect {
+        if !self.saver.has_unsaved_traffic() {
+            return self.quit_unless_edited();
+        }
+        self.open_prompt(PromptKind::OfferSave, "");
+        Effect::None
+    }
+
+    /// Handles the answer to the offer that [`Self::quit`] makes.
+    pub(super) fn on_save_offer(&mut self, is_accepted: bool) -> Effect {
+        if !is_accepted {
+            return self.quit_unless_edited();
+        }
+        self.saver.choose(CaptureChoice::default());
+        self.saver.quits_when_saved = true;
+        self.prompt_for_capture("");
+        Effect::None
+    }
+
+    /// Quits, after asking for confirmation if any message has edits.
+    fn quit_unless_edited(&mut self) -> Effect {
+        if !self.panes.has_edits() && !self.pastes.has_edits() {
+            return Effect::Quit;
+        }
+        self.open_prompt(PromptKind::ConfirmQuit, "");
+        Effect::None
+    }
+}

@@ -1,0 +1,217 @@
+//! The ways of saving packets: their menu, their flags for `:save`, and how each is written.
+
+use std::{io, path::Path, sync::Arc};
+
+use crate::{
+    capture::Format,
+    session::{
+        CarriedSecrets, Excerpt, Session, WriteOptions, write_all_packets, write_redacted_capture,
+    },
+};
+
+/// The menu's key for saving the open message instead.
+pub(crate) const MESSAGE_KEY: char = 'm';
+
+const MENU: [(char, CaptureScope, bool); 5] = [
+    ('r', CaptureScope::Listed, true),
+    ('s', CaptureScope::Selected, true),
+    ('R', CaptureScope::All, true),
+    ('l', CaptureScope::Listed, false),
+    ('a', CaptureScope::All, false),
+];
+
+/// Which traffic to save.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum CaptureScope {
+    #[default]
+    All,
+    Listed,
+    Selected,
+}
+
+/// A way of saving packets. The default loses nothing.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct CaptureChoice {
+    pub(crate) scope: CaptureScope,
+    pub(crate) is_redacted: bool,
+}
+
+/// The state of the exchange list.
+pub(crate) struct ListedExchanges {
+    /// Their indexes; `None` for all.
+    pub(crate) members: Option<Arc<Vec<u32>>>,
+    pub(crate) total: usize,
+    pub(crate) selected: Option<usize>,
+    /// Whether the filter has finished.
+    pub(crate) is_complete: bool,
+}
+
+/// The packets of a save in progress.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct CaptureContent {
+    pub(super) choice: CaptureChoice,
+    format: Format,
+    /// The indexes of the exchanges; `None` for all.
+    members: Option<Arc<Vec<u32>>>,
+}
+
+/// The keys and labels of the menu.
+pub(crate) fn save_menu(listed: &ListedExchanges) -> Vec<(char, String)> {
+    let is_filtered = listed.len() < listed.total;
+    let rows = MENU.into_iter().filter_map(|(key, scope, is_redacted)| {
+        let is_repeated = scope == CaptureScope::All && is_redacted && !is_filtered;
+        let label = CaptureChoice { scope, is_redacted }.describe(listed);
+        (!is_repeated).then_some((key, label))
+    });
+    let message = "the open message, as bytes, text or HTML".to_owned();
+    rows.chain([(MESSAGE_KEY, message)]).collect()
+}
+
+/// Splits the flags, if there are any, from the file name in the arguments of `:save`.
+pub(crate) fn parse_flags(mut rest: &str) -> Result<(Option<CaptureChoice>, &str), String> {
+    let mut choice: Option<CaptureChoice> = None;
+    while rest.starts_with("--") {
+        let (flag, after) = rest.split_once(' ').unwrap_or((rest, ""));
+        let choice = choice.get_or_insert_default();
+        match flag {
+            "--listed" => choice.scope = CaptureScope::Listed,
+            "--selected" => choice.scope = CaptureScope::Selected,
+            "--redact" => choice.is_redacted = true,
+            _ => return Err(format!("{flag} is not --listed, --selected or --redact")),
+        }
+        rest = after.trim_start();
+    }
+    // A flag after the name must not result in a file with more content than was asked for.
+    match rest.contains(" --") {
+        true => Err("flags must come before the file name".to_owned()),
+        false => Ok((choice, rest)),
+    }
+}
+
+/// Whether the file name has the extension of a capture.
+pub(crate) fn is_capture_name(name: &str) -> bool {
+    format_of(name).is_some()
+}
+
+fn format_of(name: &str) -> Option<Format> {
+    let extension = Path::new(name).extension()?.to_ascii_lowercase();
+    match extension.to_str()? {
+        "pcap" | "cap" => Some(Format::Pcap),
+        "pcapng" => Some(Format::Pcapng),
+        _ => None,
+    }
+}
+
+impl ListedExchanges {
+    fn len(&self) -> usize {
+        self.members.as_ref().map_or(self.total, |it| it.len())
+    }
+}
+
+impl CaptureChoice {
+    pub(crate) fn for_key(key: char) -> Option<CaptureChoice> {
+        let (_, scope, is_redacted) = MENU.into_iter().find(|row| row.0 == key)?;
+        Some(CaptureChoice { scope, is_redacted })
+    }
+
+    pub(crate) fn describe(self, listed: &ListedExchanges) -> String {
+        let exchanges = match (self.scope, listed.len()) {
+            (CaptureScope::All, _) if !self.is_redacted => return "all packets".to_owned(),
+            (CaptureScope::All, _) => "all exchanges".to_owned(),
+            (CaptureScope::Selected, _) => "the selected exchange".to_owned(),
+            (CaptureScope::Listed, 1) => "the listed exchange".to_owned(),
+            (CaptureScope::Listed, n) => format!("the {n} listed exchanges"),
+        };
+        match self.is_redacted {
+            true => format!("redacted: {exchanges}"),
+            false => format!("original packets: {exchanges}"),
+        }
+    }
+
+    pub(crate) fn default_name(self) -> &'static str {
+        match (self.scope, self.is_redacted) {
+            (_, true) => "redacted.pcap",
+            (CaptureScope::All, false) => "kafka.pcap",
+            (_, false) => "excerpt.pcap",
+        }
+    }
+
+    /// What to know before sharing the file.
+    pub(super) fn caveat(self) -> &'static str {
+        match self.is_redacted {
+            true => "without record data and secrets; names and addresses remain",
+            false => "with any record data and credentials in the packets",
+        }
+    }
+
+    /// The file to write for a typed `name`, which may be empty or lack the extension.
+    pub(super) fn file_name(self, name: &str) -> String {
+        match Path::new(name).extension() {
+            _ if name.is_empty() || name.ends_with('/') => format!("{name}{}", self.default_name()),
+            None => format!("{name}.pcap"),
+            Some(_) => name.to_owned(),
+        }
+    }
+}
+
+impl CaptureContent {
+    pub(super) fn new(
+        choice: CaptureChoice,
+        listed: &ListedExchanges,
+        name: &str,
+    ) -> Result<CaptureContent, &'static str> {
+        let format = format_of(name).ok_or("the file name must end in .pcap or .pcapng")?;
+        let members = match choice.scope {
+            CaptureScope::All => None,
+            CaptureScope::Listed if !listed.is_complete => {
+                return Err("the filter is still running; try again when it has finished");
+            }
+            CaptureScope::Listed if listed.len() == 0 => return Err("no exchanges are listed"),
+            CaptureScope::Listed => listed.members.clone(),
+            CaptureScope::Selected => {
+                let idx = listed.selected.and_then(|idx| u32::try_from(idx).ok());
+                Some(Arc::new(vec![idx.ok_or("no exchange is selected")?]))
+            }
+        };
+        Ok(CaptureContent {
+            choice,
+            format,
+            members,
+        })
+    }
+
+    /// Writes the packets as `export` does. The output is incomplete once `stop` returns true.
+    pub(super) fn write(
+        &self,
+        session: Option<&Session>,
+        out: impl io::Write,
+        stop: &dyn Fn() -> bool,
+    ) -> io::Result<()> {
+        let session = session.ok_or_else(|| io::Error::other("the input has no packets"))?;
+        let format = self.format;
+        let options = WriteOptions { format, stop };
+        if self.choice == CaptureChoice::default() {
+            return write_all_packets(session, out, options);
+        }
+        let capture = session.capture();
+        if capture.is_following() && capture.names().nth(1).is_some() {
+            // Their packet numbers depend on timing, so a second reader may select other packets.
+            return Err(io::Error::other(
+                "several files are being followed; save all packets, or use kafscope export",
+            ));
+        }
+        if !session.is_numbering_final() {
+            return Err(io::Error::other("the capture is still being indexed"));
+        }
+        let len = session.index().len();
+        let numbers: Vec<usize> = match &self.members {
+            Some(members) => members.iter().map(|&idx| idx as usize + 1).collect(),
+            None => (1..=len).collect(),
+        };
+        if self.choice.is_redacted {
+            return write_redacted_capture(session, &numbers, out, options).map(drop);
+        }
+        let exchanges = numbers.iter().filter_map(|&n| session.index().exchange(n));
+        Excerpt::with_options(session, exchanges, options).write(out, CarriedSecrets::LeaveOut)
+    }
+}
