@@ -51,6 +51,8 @@ mod layers;
 mod library;
 mod line_endings;
 mod list;
+#[cfg(target_os = "linux")]
+mod live_capture;
 mod log_segments;
 mod output_limits;
 mod overwrite;
@@ -81,6 +83,8 @@ mod tui_navigation;
 mod tui_paste;
 mod tui_pty;
 mod tui_records;
+#[cfg(unix)]
+mod tui_saving;
 mod tui_screens;
 mod tui_sizes;
 mod value_formats;

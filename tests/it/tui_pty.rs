@@ -203,7 +203,9 @@ fn shows_exchanges_as_they_arrive_on_a_pipe() {
     let early = terminal.wait_for("ApiVersions");
     assert!(!early.contains("of 24"), "{early}");
     std::fs::write(terminal.home().join("go"), "\n").unwrap();
-    terminal.wait_for("of 24");
+    terminal.wait_for("exchange 24 of 24, following");
     terminal.send("q");
+    terminal.wait_for("save the captured traffic before quitting?");
+    terminal.send("n");
     assert!(terminal.end().success());
 }

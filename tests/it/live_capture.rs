@@ -1,0 +1,311 @@
+//! `--interface`, with fake capture programs that replay a sample or fail like the real ones.
+
+use std::{
+    fs,
+    io::{BufRead, BufReader, Read},
+    os::unix::fs::symlink,
+    path::PathBuf,
+    process::{Child, Command, Stdio},
+    thread,
+    time::{Duration, Instant},
+};
+
+use crate::{program::Run, pty::Terminal};
+
+const ROOT: &str = env!("CARGO_MANIFEST_DIR");
+const TOPICS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/topics.pcap");
+
+/// Keeps a script alive without output, for a bounded time.
+const IDLE: &str = "sleep 60 & wait; wait; wait; wait; wait; wait; wait; wait; wait; wait";
+
+const DUMPCAP_DENIED: &str = r#"echo "Capturing on 'Loopback: lo'
+dumpcap: You do not have permission to capture on device \"lo\".
+(socket: Operation not permitted)" >&2; exit 1"#;
+
+/// A directory that is the entire `PATH`.
+struct Programs(tempfile::TempDir);
+
+impl Programs {
+    fn new(scripts: &[(&str, &str)]) -> Programs {
+        let programs = Programs(tempfile::tempdir().unwrap());
+        for (name, script) in scripts {
+            let launcher = format!("{ROOT}/tests/data/fake-program");
+            symlink(launcher, programs.path(name)).unwrap();
+            fs::write(programs.path(&format!("{name}.sh")), script).unwrap();
+        }
+        programs
+    }
+
+    fn path(&self, name: &str) -> PathBuf {
+        self.0.path().join(name)
+    }
+
+    fn read(&self, name: &str) -> String {
+        let text = fs::read_to_string(self.path(name)).unwrap();
+        text.trim().to_owned()
+    }
+
+    fn spawn(&self, line: &str) -> Child {
+        Command::new(env!("CARGO_BIN_EXE_kafscope"))
+            .args(line.split(' '))
+            .env("PATH", self.0.path())
+            .current_dir(self.0.path())
+            .stdin(Stdio::null())
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped())
+            .spawn()
+            .unwrap()
+    }
+
+    fn run(&self, line: &str) -> Run {
+        finish(self.spawn(line))
+    }
+
+    fn terminal(&self, arguments: &str) -> Terminal {
+        let (dir, program) = (self.0.path().display(), env!("CARGO_BIN_EXE_kafscope"));
+        let line = format!("cd '{dir}'; PATH='{dir}' exec '{program}' {arguments}");
+        Terminal::shell(&line, 80, 24)
+    }
+
+    /// Waits until the program has ended. An orphan may remain as a zombie.
+    fn assert_ends(&self, name: &str) {
+        let stat = format!("/proc/{}/stat", self.read(&format!("{name}.pid")));
+        let deadline = Instant::now() + Duration::from_secs(30);
+        while fs::read_to_string(&stat).is_ok_and(|text| !text.contains(") Z ")) {
+            assert!(Instant::now() < deadline, "{name} is still running");
+            thread::sleep(Duration::from_millis(10));
+        }
+    }
+}
+
+fn finish(child: Child) -> Run {
+    let output = child.wait_with_output().unwrap();
+    Run {
+        stdout: String::from_utf8(output.stdout).unwrap(),
+        stderr: String::from_utf8(output.stderr).unwrap(),
+        status: output.status.code().expect("an exit status"),
+    }
+}
+
+fn signal(name: &str, pid: u32) {
+    let kill = Command::new("kill")
+        .args(["-s", name, &pid.to_string()])
+        .status();
+    assert!(kill.unwrap().success());
+}
+
+/// Reads lines until one contains `text`.
+fn read_until(from: impl Read, text: &str) {
+    let mut lines = BufReader::new(from).lines();
+    assert!(lines.any(|line| line.unwrap().contains(text)), "no {text}");
+}
+
+/// A dumpcap that replays the sample, and reports drops when it is terminated.
+fn dumpcap(n_dropped: u32) -> String {
+    let statistics = format!(
+        "Packets received/dropped on interface 'Loopback: lo': 90/{n_dropped} \
+         (pcap:{n_dropped}/dumpcap:0/flushed:0/ps_ifdrop:0) (100.0%)"
+    );
+    format!("stop() {{ echo \"{statistics}\" >&2; exit; }}; trap stop TERM; cat {TOPICS}; {IDLE}")
+}
+
+/// A tcpdump that replays the sample, and reports drops on request and when it is terminated.
+fn tcpdump() -> String {
+    format!(
+        "trap 'echo tcpdump: 5 packets captured, 17 packets received by filter, 7 packets dropped \
+         by kernel >&2' USR1; trap 'echo 9 packets dropped by kernel >&2; exit' TERM; \
+         cat {TOPICS}; {IDLE}"
+    )
+}
+
+#[test]
+fn list_stops_the_program_at_the_limit_and_keeps_the_packets() {
+    let programs = Programs::new(&[("dumpcap", &dumpcap(3)), ("tcpdump", "exit 1")]);
+    let run = programs.run("list -i lo --port 19092 --port 9093 --limit 2 -w kept.pcap");
+    assert_eq!((run.status, run.stdout.lines().count()), (0, 3));
+    let filter = "tcp port 19092 or tcp port 9093";
+    let arguments = format!("-i lo -w - -q -B 64 -f {filter}");
+    assert_eq!(programs.read("dumpcap.args"), arguments);
+    for expected in [filter, "warning: 3 packets dropped by the kernel"] {
+        assert!(run.stderr.contains(expected), "{}", run.stderr);
+    }
+    assert!(fs::read(programs.path("kept.pcap")).unwrap() == fs::read(TOPICS).unwrap());
+    programs.assert_ends("dumpcap");
+}
+
+#[test]
+fn tcpdump_is_the_fallback_and_reports_drops_while_running() {
+    let programs = Programs::new(&[("dumpcap", DUMPCAP_DENIED), ("tcpdump", &tcpdump())]);
+    let mut child = programs.spawn("-i lo");
+    let stderr = child.stderr.as_mut().unwrap();
+    read_until(stderr, "7 packets dropped by the kernel so far");
+    signal("INT", child.id());
+    let run = finish(child);
+    assert_eq!((run.status, run.stdout.lines().count()), (0, 25));
+    assert!(run.stderr.contains("9 packets dropped"), "{}", run.stderr);
+    assert_eq!(
+        programs.read("tcpdump.args"),
+        "-i lo -w - -U --immediate-mode -B 65536 tcp and not port 22"
+    );
+    programs.assert_ends("tcpdump");
+}
+
+#[test]
+fn records_are_captured() {
+    let sample = fs::read(format!("{ROOT}/samples/workload.pcap.zst")).unwrap();
+    let programs = Programs::new(&[("tcpdump", &format!("cat sample; {IDLE}"))]);
+    let packets = zstd::decode_all(sample.as_slice()).unwrap();
+    fs::write(programs.path("sample"), packets).unwrap();
+    let run = programs.run("records -i lo --limit 1 --raw --columns key");
+    assert_eq!((run.status, run.stdout.as_str()), (0, "key-1\n"));
+    assert!(run.stderr.contains("tcpdump did not report dropped"));
+    let run = programs.run("records -i lo -w same --parquet ./same");
+    assert_eq!(run.status, 2);
+    assert!(run.stderr.contains("refusing to overwrite"));
+}
+
+#[test]
+fn failures_to_start_name_the_fix_and_leave_no_file() {
+    let fails = |message: &str| format!("echo \"{message}\" >&2; exit 1");
+    let denied = "tcpdump: lo: You don't have permission to perform this capture on that device";
+    let cases = [
+        ("other", String::new(), "sudo apt install tcpdump"),
+        (
+            "dumpcap",
+            DUMPCAP_DENIED.to_owned(),
+            "sudo setcap cap_net_raw",
+        ),
+        ("tcpdump", fails(denied), "sudo setcap cap_net_raw"),
+        (
+            "tcpdump",
+            fails("tcpdump: lo: No such device exists"),
+            "there is no interface lo; ",
+        ),
+        (
+            "dumpcap",
+            fails("dumpcap: There is no device named lo."),
+            "dumpcap -D lists",
+        ),
+        (
+            "tcpdump",
+            fails("tcpdump: lo: That device is not up"),
+            "sudo ip link set lo up",
+        ),
+        (
+            "tcpdump",
+            fails("tcpdump: out of memory"),
+            "cannot capture on lo: out of memory",
+        ),
+        ("dumpcap", "exit 7".to_owned(), "exit status: 7"),
+    ];
+    for (name, script, expected) in cases {
+        let programs = Programs::new(&[(name, &script)]);
+        let run = programs.run("list -i lo -w kept.pcap");
+        assert_eq!((run.status, run.stderr.lines().count()), (2, 1));
+        assert!(run.stderr.contains(expected), "{}", run.stderr);
+        assert!(!programs.path("kept.pcap").exists());
+    }
+    // The message stays on the normal screen.
+    let programs = Programs::new(&[("dumpcap", DUMPCAP_DENIED)]);
+    let terminal = programs.terminal("-i lo");
+    terminal.wait_for("dumpcap has no permission");
+    assert_eq!(terminal.end().exit_code(), 2);
+}
+
+#[test]
+fn invalid_arguments_start_no_program() {
+    let programs = Programs::new(&[("dumpcap", &dumpcap(0))]);
+    fs::write(programs.path("old.pcap"), "precious").unwrap();
+    for (line, expected) in [
+        ("list -i lo -w old.pcap", "old.pcap exists"),
+        ("list -i lo -w none/a.pcap", "cannot write none/a.pcap"),
+        ("list -i lo -w -", "--write needs a file"),
+        ("list -i lo old.pcap", "cannot be used with"),
+        ("list old.pcap -w new.pcap", "--write"),
+        ("-w new.pcap", "--interface"),
+        ("list -i lo --filter nonsense", "--filter"),
+        ("-i lo apis", "--interface must come after the command"),
+    ] {
+        let run = programs.run(line);
+        assert_eq!(run.status, 2, "{line}");
+        assert!(run.stderr.contains(expected), "{line}: {}", run.stderr);
+    }
+    assert_eq!(programs.read("old.pcap"), "precious");
+    assert!(!programs.path("dumpcap.pid").exists());
+}
+
+#[test]
+fn a_failure_while_capturing_is_an_error_after_the_rows() {
+    let script = format!("cat {TOPICS}; echo tcpdump: The interface disappeared >&2; exit 1");
+    let run = Programs::new(&[("tcpdump", &script)]).run("list -i lo");
+    assert_eq!((run.status, run.stdout.lines().count()), (2, 25));
+    let expected = "kafscope: tcpdump stopped: The interface disappeared\n";
+    assert!(run.stderr.ends_with(expected), "{}", run.stderr);
+
+    let programs = Programs::new(&[("dumpcap", &dumpcap(0))]);
+    let run = programs.run("list -i lo -w /dev/full");
+    assert_eq!(run.status, 2);
+    assert!(
+        run.stderr.contains("cannot write /dev/full"),
+        "{}",
+        run.stderr
+    );
+    programs.assert_ends("dumpcap");
+}
+
+/// The program is idle, so SIGPIPE cannot end it, and it ignores SIGTERM.
+#[test]
+fn the_program_ends_when_kafscope_is_killed() {
+    let script = format!("trap '' TERM; cat {TOPICS}; exec sleep 60");
+    for name in ["KILL", "HUP", "BUS"] {
+        let programs = Programs::new(&[("dumpcap", &script)]);
+        let mut child = programs.spawn("list -i lo");
+        read_until(child.stdout.as_mut().unwrap(), "rdkafka");
+        signal(name, child.id());
+        assert!(!child.wait().unwrap().success());
+        programs.assert_ends("dumpcap");
+    }
+}
+
+#[test]
+fn the_program_ends_when_the_output_is_closed() {
+    let programs = Programs::new(&[("dumpcap", &dumpcap(0))]);
+    let mut child = programs.spawn("list -i lo");
+    drop(child.stdout.take());
+    let run = finish(child);
+    assert_eq!(run.status, 0);
+    assert!(run.stderr.contains(": 0 packets dropped"), "{}", run.stderr);
+    programs.assert_ends("dumpcap");
+}
+
+#[test]
+fn the_tui_follows_shows_drops_and_offers_to_save() {
+    let programs = Programs::new(&[("tcpdump", &tcpdump())]);
+    let mut terminal = programs.terminal("-i lo");
+    terminal.wait_for("exchange 24 of 24, following");
+    terminal.wait_for("interface lo");
+    terminal.wait_for("7 packets dropped by the kernel");
+    terminal.send("k");
+    terminal.wait_for("exchange 23 of 24");
+    terminal.wait_for("L follow");
+    terminal.send("q");
+    terminal.wait_for("save the captured traffic before quitting?");
+    terminal.send("\x03qy\r");
+    terminal.wait_for("9 packets dropped by the kernel");
+    assert!(terminal.end().success());
+    let saved = programs.run("list kafka.pcap").stdout;
+    assert_eq!(saved, programs.run(&format!("list {TOPICS}")).stdout);
+    programs.assert_ends("tcpdump");
+}
+
+#[test]
+fn the_tui_protects_the_written_file_and_quits_without_asking() {
+    let programs = Programs::new(&[("dumpcap", &dumpcap(0))]);
+    let mut terminal = programs.terminal("-i lo -w kept.pcap --filter 'errors.size() > 0'");
+    terminal.wait_for("exchange 23, 4 of 4 of 24");
+    terminal.send(":save kept.pcap\r");
+    terminal.wait_for("refusing to overwrite");
+    terminal.send("\x03q");
+    assert!(terminal.end().success());
+    assert!(fs::read(programs.path("kept.pcap")).unwrap() == fs::read(TOPICS).unwrap());
+}
