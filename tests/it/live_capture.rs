@@ -16,7 +16,7 @@ const ROOT: &str = env!("CARGO_MANIFEST_DIR");
 const TOPICS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/topics.pcap");
 
 /// Keeps a script alive without output, for a bounded time.
-const IDLE: &str = "sleep 60 & wait; wait; wait; wait; wait; wait; wait; wait; wait; wait";
+const IDLE: &str = "sleep 60 & while kill -0 $! 2>/dev/null; do wait; done";
 
 const DUMPCAP_DENIED: &str = r#"echo "Capturing on 'Loopback: lo'
 dumpcap: You do not have permission to capture on device \"lo\".

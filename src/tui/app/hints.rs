@@ -162,6 +162,7 @@ fn in_records(app: &App) -> Vec<Hint> {
 fn in_panes(app: &App) -> Vec<Hint> {
     let other = app.wanted_side().other().name();
     let mut hints = vec![HELP, (&[Action::NextPane], "pane")];
+    hints.push((&[Action::Save], "save"));
     let message = app.panes.message();
     if message.is_some_and(|it| it.record_around(it.selected()).is_some()) {
         hints.push((&[Action::TraceRecord], "trace record"));
