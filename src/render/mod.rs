@@ -40,10 +40,11 @@ pub use report::{
 };
 pub(crate) use report::{TimelineStyle, groups_text, wording};
 pub(crate) use report::{
-    attributed_lines, entity_table_json, entity_table_text, stalls_text, table_json, table_text,
-    total_text,
+    entity_table_json, entity_table_text, stalls_text, table_json, table_text, total_text,
 };
-pub(crate) use report::{entries_summary, entries_text, entry_json, partitions_text};
+pub(crate) use report::{
+    entries_summary, entries_text, entry_details, entry_json, partitions_text,
+};
 pub use text::{
     Markup, Palette, csv_text, cut_to_width, indent, latency_text, push_json, push_name,
     push_spaces, time_of_day, width_of, wrap, write_json,

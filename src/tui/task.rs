@@ -1,7 +1,10 @@
 //! Background work that [`Effect`](super::Effect) cannot express, because its variants are fixed by
 //! the released API. [`Task`] and [`TaskOutput`] are opaque, so new kinds of work belong here.
 
-use std::sync::Arc;
+use std::{
+    sync::Arc,
+    time::{Duration, Instant},
+};
 
 use crate::tree::Secrecy;
 
@@ -11,7 +14,14 @@ use super::{
         RecordId, RecordIndex, RecordReader, RecordRow, RecordSelection, ScanPart, ScanState,
         SharedHistory, scan,
     },
+    source::tables::{
+        build::{BuiltTable, build},
+        model::TableId,
+    },
 };
+
+/// Time between two progress reports.
+pub(super) const PROGRESS_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Background work that [`App::next_task`](super::App::next_task) asks the runtime to do.
 #[derive(Debug)]
@@ -39,14 +49,18 @@ pub(super) enum TaskLane {
     Trace,
     Rows,
     Search,
+    Table,
+    Findings,
 }
 
 impl TaskLane {
-    pub(super) const ALL: [TaskLane; 4] = [
+    pub(super) const ALL: [TaskLane; 6] = [
         TaskLane::Scan,
         TaskLane::Trace,
         TaskLane::Rows,
         TaskLane::Search,
+        TaskLane::Table,
+        TaskLane::Findings,
     ];
 }
 
@@ -63,6 +77,8 @@ pub(super) enum TaskRequest {
         pattern: Pattern,
         step: Step,
     },
+    /// Build a table of the exchanges that match a filter.
+    Table(TableId, String),
 }
 
 #[derive(Debug)]
@@ -72,9 +88,27 @@ pub(super) enum TaskReply {
     /// The number of records searched so far.
     Searching(usize),
     Searched(Option<RecordId>),
+    Table(TableReply),
+}
+
+#[derive(Debug)]
+pub(super) enum TableReply {
+    /// The exchange number that the build has reached.
+    Progress(usize),
+    Built(Box<BuiltTable>),
 }
 
 impl Task {
+    pub(super) fn table(lane: TaskLane, ticket: u64, id: TableId, filter: String) -> Task {
+        Task {
+            lane,
+            ticket,
+            request: TaskRequest::Table(id, filter),
+            history: SharedHistory::default(),
+            secrecy: Secrecy::default(),
+        }
+    }
+
     /// Performs the task and passes its output to `send`. It ends early once `stop` returns true.
     pub fn perform(
         self,
@@ -111,6 +145,17 @@ impl Task {
                 let mut progress = |n_searched| send(TaskReply::Searching(n_searched));
                 let found = reader.search(&index, from, &pattern, step, &mut progress);
                 send(TaskReply::Searched(found));
+            }
+            TaskRequest::Table(id, filter) => {
+                let mut last_report = Instant::now();
+                let built = build(exchanges, &id, &filter, stop, &mut |n| {
+                    // Reading the clock for every exchange would slow the build down.
+                    if n.is_multiple_of(64) && last_report.elapsed() > PROGRESS_INTERVAL {
+                        send(TaskReply::Table(TableReply::Progress(n)));
+                        last_report = Instant::now();
+                    }
+                });
+                send(TaskReply::Table(TableReply::Built(Box::new(built))));
             }
         }
     }

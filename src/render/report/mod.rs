@@ -17,6 +17,5 @@ pub use stats::{
 };
 pub(crate) use stats::{TimelineStyle, groups_text, partitions_text, wording};
 pub(crate) use stats::{
-    attributed_lines, entity_table_json, entity_table_text, stalls_text, table_json, table_text,
-    total_text,
+    entity_table_json, entity_table_text, stalls_text, table_json, table_text, total_text,
 };

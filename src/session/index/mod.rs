@@ -37,7 +37,7 @@ use topic_sets::TopicSets;
 const MAX_NOTES: usize = 10_000;
 
 /// The exchanges, connections and notes of a capture.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Index {
     rows: Table<IndexRow>,
     /// The earliest and the latest row timestamp.

@@ -98,6 +98,15 @@ pub(crate) struct Interner<T: ?Sized> {
     known: HashMap<Arc<T>, u32, RandomState>,
 }
 
+impl<T: ?Sized> Clone for Interner<T> {
+    fn clone(&self) -> Self {
+        Interner {
+            values: self.values.clone(),
+            known: self.known.clone(),
+        }
+    }
+}
+
 impl<T: ?Sized> Default for Interner<T> {
     fn default() -> Self {
         Interner {

@@ -44,7 +44,7 @@ impl EndCode {
 }
 
 /// Packs and unpacks extents, and owns the overflow table.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct ExtentPacker(Table<OverflowEntry>);
 
 /// The distance from `place` to `last`, the two halves of `last_time - time`, and `captured`. If

@@ -33,6 +33,25 @@ impl<T> Default for Table<T> {
     }
 }
 
+impl<T> Clone for Table<T> {
+    fn clone(&self) -> Self {
+        let blocks = self.blocks.iter().enumerate().map(|(idx, block)| {
+            // Copying the unused end of the last block would make it resident.
+            let used = (self.len - idx * BLOCK_ENTRIES).min(BLOCK_ENTRIES) * size_of::<T>();
+            let mut copy = allocate_block::<T>(idx);
+            if let (Some(to), Some(from)) = (copy.get_mut(..used), block.get(..used)) {
+                to.copy_from_slice(from);
+            }
+            copy
+        });
+        Table {
+            blocks: blocks.collect(),
+            len: self.len,
+            entries: PhantomData,
+        }
+    }
+}
+
 impl<T> fmt::Debug for Table<T> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} entries", self.len)
@@ -117,6 +136,7 @@ mod tests {
             table.push(entry(idx));
         }
         *table.get_mut(BLOCK_ENTRIES).unwrap() = [7; 6];
+        let mut table = table.clone();
         assert_eq!(table.len(), n_entries);
         for idx in [0, 1, BLOCK_ENTRIES - 1, BLOCK_ENTRIES + 1, n_entries - 1] {
             assert_eq!(table.get(idx), Some(&entry(idx)));

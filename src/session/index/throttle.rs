@@ -11,7 +11,7 @@ use crate::{
 };
 
 /// Non-zero throttle times in milliseconds, by row index.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Throttles(HashMap<u32, i32>);
 
 impl Throttles {

@@ -11,7 +11,7 @@ use foldhash::{HashMap, HashSet};
 use super::names::{Interner, NameId};
 
 /// Sets are numbered from 1; 0 is the empty set.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct TopicSets {
     sets: Interner<[NameId]>,
     unions: HashMap<(u32, u32), u32>,

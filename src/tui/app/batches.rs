@@ -20,6 +20,7 @@ impl App {
         self.list.list_batches(n_partitions);
         self.search.unit = self.list.unit;
         self.records.unit = self.list.unit;
+        self.tables.unit = self.list.unit;
     }
 
     /// Handles the actions that differ for batches; returns `None` for others.
@@ -60,7 +61,7 @@ impl App {
             Command::Offset(offset) if !line.contains("0x") && !self.pastes.is_shown() => {
                 self.seek(Target::Packet(offset as u64), Step::Forward)
             }
-            Command::Sort(sort) => {
+            Command::Sort(sort) if !self.shows_table() => {
                 let name = sort.strip_prefix('-').unwrap_or(&sort);
                 let names = BATCH_COLUMNS.iter().map(|column| column.name);
                 if !sort.is_empty() && !names.clone().any(|known| known == name) {
@@ -75,7 +76,7 @@ impl App {
             }
             _ => return Ok(None),
         };
-        self.pagers.close_all();
+        self.close_views();
         self.records.close();
         Ok(Some(effect))
     }

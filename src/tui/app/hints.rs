@@ -66,13 +66,19 @@ fn current_hints(app: &App) -> Vec<Hint> {
     match (&app.overlay, app.pagers.top()) {
         (Some(_), _) => OVERLAY.to_vec(),
         (None, Some(_)) => in_pager(app),
+        (None, None) if app.tables.is_shown() => app.table_hints(),
         (None, None) if app.records.is_shown() => in_records(app),
         (None, None) if app.panes.is_editing() => EDIT_MODE.to_vec(),
         (None, None) if app.pastes.is_shown() => in_pasted(app),
         (None, None) if !app.has_capture() => when_empty(app),
-        (None, None) if app.list.has_batches() => in_batches(app),
-        (None, None) => in_panes(app),
+        (None, None) if app.list.has_batches() => with_way_back(app, in_batches(app)),
+        (None, None) => with_way_back(app, in_panes(app)),
     }
+}
+
+/// Puts the way back to a table first, so that it fits a narrow screen.
+fn with_way_back(app: &App, hints: Vec<Hint>) -> Vec<Hint> {
+    app.resume_tables_hint().into_iter().chain(hints).collect()
 }
 
 fn in_batches(app: &App) -> Vec<Hint> {

@@ -26,6 +26,7 @@ impl App {
         self.notice = None;
         self.records.cancel_deferred();
         self.live.wanted_exchange = None;
+        self.tables.is_open_deferred = false;
         if self.prompt.is_some() {
             return self.on_prompt_key(event);
         }
@@ -104,8 +105,10 @@ impl App {
             self.pending_key = Some(first);
             return Effect::None;
         }
-        // Views use the tree's bindings.
-        let pane = if self.are_panes_covered() {
+        // Tables use the list's bindings, and other views the tree's.
+        let pane = if self.shows_table() {
+            Pane::Exchanges
+        } else if self.are_panes_covered() {
             Pane::Tree
         } else {
             self.layout.focus
@@ -145,6 +148,7 @@ impl App {
             Action::Save => self.on_save_key(),
             Action::Command => self.open_prompt(PromptKind::Command, ""),
             _ if self.pagers.is_open() => return self.perform_in_pager(action),
+            _ if self.tables.is_shown() => return self.perform_in_table(action),
             _ if self.records.is_shown() => return self.perform_in_records(action),
             _ => return self.perform_in_panes(action),
         }
@@ -174,8 +178,8 @@ impl App {
                 }
             }
             Action::Records => self.show_records(None),
-            Action::NextHit => self.find_in_pager(1),
-            Action::PreviousHit => self.find_in_pager(-1),
+            Action::NextHit => self.find_in_view(1),
+            Action::PreviousHit => self.find_in_view(-1),
             Action::Notes => return self.toggle_view(View::Notes),
             Action::Show(shortcut) => return self.toggle_view(shortcut.into()),
             _ => {

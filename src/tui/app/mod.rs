@@ -16,6 +16,7 @@ mod saving;
 mod screen;
 mod status_bar;
 mod submit;
+mod tables;
 mod tabs;
 mod update;
 
@@ -35,6 +36,8 @@ use super::{
     prompt::{Completer, Prompt},
     records::RecordsView,
     search::Search,
+    source::tables::text::table_of,
+    tables::Tables,
     widgets::DrawContext,
 };
 use crate::tree::Tree;
@@ -64,6 +67,9 @@ pub struct App {
     panes: MessagePanes,
     pastes: Pastes,
     records: RecordsView,
+    tables: Tables,
+    /// Whether the caller performs tasks, without which there are no tables.
+    has_tasks: bool,
     pagers: PagerStack,
     overlay: Option<Overlay>,
     prompt: Option<Prompt>,
@@ -97,6 +103,8 @@ impl App {
             panes: MessagePanes::default(),
             pastes: Pastes::default(),
             records: RecordsView::default(),
+            tables: Tables::default(),
+            has_tasks: false,
             pagers: PagerStack::default(),
             overlay: None,
             prompt: None,
@@ -170,8 +178,12 @@ impl App {
         self.pastes.file = Some((file, n_messages));
     }
 
-    /// Opens a view in the pager and returns the effect that renders it.
+    /// Opens a view and returns the effect that renders it. Once [`Self::next_task`] has been called,
+    /// views with rows open as tables, which tasks build; until then, all open as text.
     pub fn open_view(&mut self, view: View) -> Effect {
+        if let Some(id) = table_of(&view).filter(|_| self.has_tasks) {
+            return self.open_table(id);
+        }
         let filter = &self.list.query().filter;
         // A sort order alone does not exclude any exchange.
         let is_filtered = !view.is_reference() && !filter.is_empty();
@@ -209,12 +221,13 @@ impl App {
         self.status.len > 0
             || self.records.is_shown()
             || self.pastes.is_shown()
+            || self.tables.is_shown()
             || self.pagers.depth() > 1
     }
 
     /// Whether a view covers the panes.
     fn are_panes_covered(&self) -> bool {
-        self.pagers.is_open() || self.records.is_shown()
+        self.pagers.is_open() || self.tables.is_shown() || self.records.is_shown()
     }
 
     /// Whether request and response are both on the screen.

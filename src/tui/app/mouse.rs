@@ -52,6 +52,7 @@ impl App {
                 return self.on_header_mouse(event);
             }
             None if self.pagers.is_open() => return self.on_pager_mouse(event),
+            None if self.tables.is_shown() => return self.on_table_mouse(event),
             None if self.records.is_shown() => return self.on_records_mouse(event),
             None => {}
         }
@@ -129,6 +130,15 @@ impl App {
             pager.move_cursor(rows);
         } else if event.kind == MouseEventKind::Down(MouseButton::Left) && pager.click(row) {
             return self.follow_link();
+        }
+        Effect::None
+    }
+
+    fn on_table_mouse(&mut self, event: MouseEvent) -> Effect {
+        if let Some(rows) = vertical_scroll(event) {
+            self.scroll_table(rows);
+        } else if event.kind == MouseEventKind::Down(MouseButton::Left) {
+            return self.click_table(Position::new(event.column, event.row));
         }
         Effect::None
     }

@@ -223,6 +223,10 @@ impl App {
             self.layout.focus = Pane::Tree;
         } else if self.resume_records() {
             self.layout.focus = Pane::Exchanges;
+        } else if self.layout.focus == Pane::Exchanges
+            && let Some(effect) = self.resume_tables()
+        {
+            return effect;
         } else {
             if !self.pastes.is_shown() {
                 self.pagers.resume(self.list.selected_exchange());
@@ -240,7 +244,7 @@ impl App {
 // Pasted messages.
 impl App {
     pub(super) fn open_pasted(&mut self, nth: usize) -> Effect {
-        self.pagers.close_all();
+        self.close_views();
         self.records.close();
         match self.pastes.open(nth, &mut self.panes) {
             true => self.redecode(),
@@ -286,6 +290,7 @@ impl App {
         let link = pager.and_then(Pager::link).cloned();
         if !matches!(link, None | Some(Link::View(_))) {
             self.records.close();
+            self.tables.close();
         }
         let query = match link {
             None => return Effect::None,
@@ -313,16 +318,5 @@ impl App {
         self.pagers.suspend(None);
         self.layout.focus = Pane::Exchanges;
         self.set_query(query)
-    }
-
-    /// Searches the pager for the most recent search text.
-    pub(super) fn find_in_pager(&mut self, direction: isize) {
-        let wanted = self.history.get().lines(PromptKind::Search).pop();
-        if let Some(wanted) = wanted.map(|text| text.to_lowercase())
-            && let Some(pager) = self.pagers.top_mut()
-            && !pager.find_line(&wanted, direction)
-        {
-            self.notify(format!("no line contains {wanted}"));
-        }
     }
 }

@@ -9,6 +9,7 @@ use crate::{
         keys::Action,
         prompt::PromptKind,
         source::records::{RecordId, RecordLocation},
+        task::TaskReply,
     },
 };
 
@@ -16,12 +17,27 @@ impl App {
     /// The next background task that the screen needs. After every update, call this until it
     /// returns `None`, and pass the output of each task to [`Self::apply_output`].
     pub fn next_task(&mut self) -> Option<Task> {
+        self.expect_tasks();
         self.records
             .next_task(self.pager_area(), self.panes.secrecy())
+            .or_else(|| self.next_table_task())
+    }
+
+    /// Declares that the caller will perform tasks.
+    pub(in crate::tui) fn expect_tasks(&mut self) {
+        self.has_tasks = true;
     }
 
     /// Applies the output of a task to the state, like [`Self::update`].
     pub fn apply_output(&mut self, output: TaskOutput) -> Effect {
+        if let TaskReply::Table(reply) = output.reply {
+            self.tables.apply(output.ticket, reply);
+            let effect = match self.tables.is_open_deferred {
+                true => self.open_row(),
+                false => Effect::None,
+            };
+            return self.finish_update(effect);
+        }
         if let Some(notice) = self.records.apply(output) {
             self.notify(notice);
         }
@@ -32,9 +48,9 @@ impl App {
         self.finish_update(effect)
     }
 
-    /// Whether the records view is on the screen, not covered by the pager.
+    /// Whether the records view is on the screen, not covered by another.
     pub(super) fn shows_records(&self) -> bool {
-        self.records.is_shown() && !self.pagers.is_open()
+        self.records.is_shown() && !self.pagers.is_open() && !self.tables.is_shown()
     }
 
     /// Opens the records view, with a new filter if one is given.
@@ -42,7 +58,7 @@ impl App {
         if !self.has_capture() {
             return self.notify("cannot list records: no capture or log segment is open");
         }
-        self.pagers.close_all();
+        self.close_views();
         match filter {
             Some(filter) => self.records.set_filter(filter),
             None => self

@@ -55,6 +55,8 @@ pub fn draw(app: &App, buffer: &mut Buffer) {
         app.records
             .draw(ui, app.status.len, areas.pager(ui.screen), buffer);
     }
+    app.tables
+        .draw(ui, app.status.len, areas.pager(ui.screen), buffer);
     if let Some(pager) = app.pagers.top() {
         draw_pager(ui, pager, app.status.len, areas.pager(ui.screen), buffer);
     }

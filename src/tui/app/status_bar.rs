@@ -75,6 +75,7 @@ pub(super) fn draw(app: &App, area: Rect, buffer: &mut Buffer) {
             let line = pager.truncated_line(app.pager_area());
             parts.extend(line.map(|text| (text, Style::new())));
         }
+        (None, _) if app.tables.is_shown() => {}
         (None, _) if app.records.is_shown() => {
             let details = app.records.selected().map(RecordRow::details);
             parts.extend(

@@ -135,9 +135,20 @@ impl App {
                 Command::Follow if self.shows_records() => {
                     return Ok(self.perform_in_records(Action::Follow));
                 }
+                Command::Sort(name) if self.shows_table() => {
+                    if let Some(table) = self.tables.top_mut() {
+                        table.sort_by_name(&name)?;
+                    }
+                    return Ok(Effect::None);
+                }
+                command @ (Command::Filter(_) | Command::Search(_) | Command::Theme(_))
+                    if self.shows_table() =>
+                {
+                    command
+                }
                 command => {
                     if command.acts_on_panes() {
-                        self.pagers.close_all();
+                        self.close_views();
                         if self.records.is_shown() && !matches!(command, Command::Theme(_)) {
                             self.records.close();
                         }
@@ -228,9 +239,9 @@ impl App {
     }
 
     fn start_search(&mut self, text: &str) -> Result<Effect, InputError> {
-        if self.pagers.is_open() {
+        if self.pagers.is_open() || self.tables.is_shown() {
             self.history.edit().push(PromptKind::Search, text);
-            self.find_in_pager(1);
+            self.find_in_view(1);
             return Ok(Effect::None);
         }
         if self.records.is_shown() {

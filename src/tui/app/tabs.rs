@@ -13,6 +13,7 @@ impl App {
             Some(View::Transactions) => Tab::Transactions,
             Some(View::Connections) => Tab::Connections,
             Some(view) if view.is_reference() => Tab::Reference,
+            _ if self.tables.is_shown() => self.table_tab().unwrap_or(Tab::Exchanges),
             _ if self.records.is_shown() => Tab::Records,
             _ => Tab::Exchanges,
         }
@@ -36,7 +37,7 @@ impl App {
             return Effect::None;
         }
         let was_covered = self.are_panes_covered();
-        self.pagers.close_all();
+        self.close_views();
         self.records.close();
         let view = match tab {
             Tab::Exchanges => {

@@ -21,6 +21,7 @@ impl App {
     /// Scrolls to the selection and, if there is no `effect`, requests missing data.
     pub(super) fn finish_update(&mut self, effect: Effect) -> Effect {
         self.update_following();
+        self.tables.set_filter(&self.list.query().filter);
         self.scroll_to_selection();
         match effect {
             Effect::None => self.next_request().unwrap_or(Effect::None),
@@ -118,6 +119,8 @@ impl App {
         self.pastes.scroll_to_selection(list_height);
         self.panes.scroll_to_cursor(&areas);
         self.records
+            .scroll_to_cursor(areas.pager(self.layout.screen()));
+        self.tables
             .scroll_to_cursor(areas.pager(self.layout.screen()));
         if let Some(pager) = self.pagers.top_mut() {
             pager.scroll_to_cursor(areas.pager(self.layout.screen()));

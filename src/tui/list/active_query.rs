@@ -10,6 +10,8 @@ pub(crate) struct ActiveQuery {
     pub query: Query,
     /// `None` when the query selects everything.
     result: Option<QueryResult>,
+    /// A label and the ascending indexes of a fixed set of exchanges, which replaces the filter.
+    subset: Option<(String, Arc<Vec<u32>>)>,
 }
 
 impl ActiveQuery {
@@ -20,12 +22,42 @@ impl ActiveQuery {
 
     /// Replaces the query and discards the previous result.
     pub(crate) fn start(&mut self, query: Query) {
-        self.result = (!query.is_all()).then(QueryResult::default);
+        if self.subset.is_none() {
+            self.result = (!query.is_all()).then(QueryResult::default);
+        }
         self.query = query;
     }
 
+    /// Lists exactly `members`, in capture order.
+    pub(crate) fn set_subset(&mut self, label: String, members: Arc<Vec<u32>>) {
+        self.clear();
+        self.result = Some(QueryResult {
+            members: Arc::clone(&members),
+            examined: usize::MAX,
+            done: true,
+        });
+        self.subset = Some((label, members));
+    }
+
+    pub(crate) fn subset_label(&self) -> Option<&str> {
+        self.subset.as_ref().map(|(label, _)| label.as_str())
+    }
+
+    pub(crate) fn take_subset(&mut self) -> Option<(String, Arc<Vec<u32>>)> {
+        self.subset.take()
+    }
+
     /// Stores a partial or final result.
-    pub(crate) fn set_result(&mut self, result: QueryResult) {
+    pub(crate) fn set_result(&mut self, mut result: QueryResult) {
+        if let Some((_, subset)) = &self.subset {
+            // A sort order is unknown until the last result.
+            if !result.done {
+                return;
+            }
+            let members = result.members.iter().copied();
+            let members = members.filter(|idx| subset.binary_search(idx).is_ok());
+            (result.members, result.examined) = (Arc::new(members.collect()), usize::MAX);
+        }
         if self.result.is_some() {
             self.result = Some(result);
         }

@@ -142,7 +142,7 @@ fn heading(list: &ExchangeList) -> String {
     match list.selected_exchange() {
         None if query.is_all() => text.push_str(list.unit.plural()),
         None => text.push_str(&format!("no {unit}")),
-        Some(idx) if query.is_all() => {
+        Some(idx) if query.is_all() && list.subset_label().is_none() => {
             text.push_str(&format!("{unit} {} of {}", idx + 1, list.len()));
         }
         Some(idx) if query.filter.is_empty() => text.push_str(&format!(
@@ -158,6 +158,9 @@ fn heading(list: &ExchangeList) -> String {
             list.len(),
             list.total
         )),
+    }
+    if let Some(label) = list.subset_label() {
+        text.push_str(&format!(" in {label}"));
     }
     if !query.filter.is_empty() {
         text.push_str(&format!(", filter {}", escape_unquoted(&query.filter)));

@@ -183,6 +183,17 @@ impl ExchangeList {
     /// Replaces the query. A new filter keeps the selection; a new sort order starts at the top.
     pub(super) fn set_query(&mut self, query: Query) -> Effect {
         let selected = self.selected_exchange();
+        // Only a change of the sort order keeps a subset.
+        if let Some((label, members)) = self.query.take_subset()
+            && query.filter.is_empty()
+            && query.sort != self.query().sort
+        {
+            let selected = selected.and_then(|idx| u32::try_from(idx).ok());
+            let stop = self.show_subset(label, members, selected);
+            if query.sort.is_empty() {
+                return stop;
+            }
+        }
         if query.is_all() {
             self.query.clear();
             self.selected = selected.unwrap_or(0);
@@ -198,6 +209,31 @@ impl ExchangeList {
             query,
             so_far: QueryResult::default(),
         }
+    }
+
+    /// Lists exactly `members`, which are ascending, and selects one of them or else the first.
+    pub(super) fn show_subset(
+        &mut self,
+        label: String,
+        members: Arc<Vec<u32>>,
+        selected: Option<u32>,
+    ) -> Effect {
+        self.query.set_subset(label, members);
+        (self.anchor, self.follows) = (None, false);
+        self.rows.clear();
+        self.select(selected.map_or(0, |idx| self.position_of(idx as usize)));
+        Effect::Stop(Work::Looking)
+    }
+
+    /// The name of the subset that is listed, if there is one.
+    pub(super) fn subset_label(&self) -> Option<&str> {
+        self.query.subset_label()
+    }
+
+    /// Replaces the query, and any subset.
+    pub(super) fn leave_subset(&mut self, query: Query) -> Effect {
+        self.query.take_subset();
+        self.set_query(query)
     }
 
     /// Stores a result unless its query is stale. Returns true if it is final and empty.

@@ -231,9 +231,12 @@ fn event_loop(
             let rows = wanted.into_iter().filter_map(|idx| exchanges.row(idx));
             let rows = rows.collect();
             update(&mut app, Msg::Rows { first, rows });
-            while let Some(task) = app.next_task() {
-                worker.submit_task(task);
-            }
+        }
+        // A refresh can fall due while nothing changes.
+        while let Some(task) = app.next_task() {
+            worker.submit_task(task);
+        }
+        if changed {
             screen
                 .terminal
                 .draw(|frame| draw(&app, frame.buffer_mut()))?;
@@ -303,6 +306,7 @@ fn initial_app(exchanges: &dyn Exchanges, worker: &Worker, setup: &Setup, size: 
     if let n_partitions @ 1.. = exchanges.n_log_partitions() {
         app.list_batches(n_partitions);
     }
+    app.expect_tasks();
     if let Some(view) = &setup.view {
         let effect = app.open_view(view.clone());
         worker.submit(effect);

@@ -16,11 +16,11 @@ use std::{
 
 use crate::tui::{
     Effect, Exchanges, MatchCount, Msg, Pattern, Query, QueryResult, SaveRequest, Side, Task,
-    TaskOutput, View, Work, export::list_directory, source::MAX_MATCHES, task::TaskLane,
+    TaskOutput, View, Work,
+    export::list_directory,
+    source::MAX_MATCHES,
+    task::{PROGRESS_INTERVAL, TaskLane},
 };
-
-/// Time between two progress reports.
-const PROGRESS_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Time between two checks for running work at shutdown.
 const SHUTDOWN_POLL_INTERVAL: Duration = Duration::from_millis(2);

@@ -11,6 +11,7 @@ use super::{
 use crate::{
     annotate::{Annotated, Interpretation},
     decode::Decoded,
+    log_segment::BatchIndex,
     query::{ObservedValues, QueryError},
     session::{Origin, Session},
     tree::Tree,
@@ -202,6 +203,11 @@ pub trait Exchanges: Sync {
     fn n_log_partitions(&self) -> usize {
         0
     }
+
+    /// Calls `visit` if the list shows the batches of log segments.
+    #[doc(hidden)]
+    #[allow(private_interfaces, reason = "only sources in this crate override it")]
+    fn with_batches(&self, _visit: &mut dyn FnMut(&BatchIndex<'_>)) {}
 
     /// The records for the records view.
     #[doc(hidden)]

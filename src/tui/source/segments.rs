@@ -19,26 +19,21 @@ use super::{
     query::{Query, QueryResult},
     record_input::RecordInput,
     reference_views::reference_view,
-    view::{Link, TextLine, View, ViewText},
+    tables::{build, text},
+    view::{View, ViewText},
 };
 use crate::{
     annotate::{Annotated, Interpretation},
-    check::{Extent, Finding, check_logs},
     decode::topic_log,
     log_segment::{BatchIndex, Logs, StoredBatch},
     model::escape_str,
     query::QueryError,
     record_scan::{History, Provenance, Scanner, Visitor},
     records::Overview,
-    render::{Palette, findings_summary, findings_text, partitions_text},
     schema::Catalogue,
-    stats::partition_stats,
     tree::{Builder, Tree},
     wire::Span,
 };
-
-/// Maximum number of batches listed per finding.
-const MAX_LISTED_BATCHES: usize = 100;
 
 const MILLIS_PER_DAY: i64 = 86_400_000;
 
@@ -95,30 +90,6 @@ impl<'l> SegmentSource<'l> {
             })
         })
     }
-
-    fn statistics(&self, stop: &dyn Fn() -> bool) -> ViewText {
-        let partitions = self.index.logs().partitions.iter().take_while(|_| !stop());
-        let partitions = partitions.map(|partition| (partition, partition_stats(partition)));
-        let mut text = String::new();
-        // Writing to a `String` cannot fail.
-        let _ = partitions_text(&mut text, &partitions.collect::<Vec<_>>(), Palette::Ansi);
-        ViewText::new("statistics", &text)
-    }
-
-    fn problems(&self, stop: &dyn Fn() -> bool, progress: &mut dyn FnMut(usize)) -> ViewText {
-        let extent = Extent::First(MAX_LISTED_BATCHES);
-        let (findings, _) = check_logs(self.index.logs(), extent, &mut |n| {
-            progress(n as usize);
-            !stop()
-        });
-        match findings.is_empty() {
-            true => ViewText::new("problems", "nothing found"),
-            false => ViewText {
-                title: format!("problems: {}", findings_summary(&findings)),
-                lines: findings.iter().flat_map(finding_lines).collect(),
-            },
-        }
-    }
 }
 
 /// The header of a batch, unless the bytes are not one.
@@ -131,23 +102,6 @@ fn message(tree: Tree) -> DecodedMessage {
         tree,
         decoded: None,
     })
-}
-
-/// One line per occurrence, linked to its batch.
-fn finding_lines(finding: &Finding) -> Vec<TextLine> {
-    let mut text = String::new();
-    let one = std::slice::from_ref(finding);
-    let _ = findings_text(&mut text, one, Palette::Ansi, Extent::All);
-    let lines = text.lines().zip(&finding.occurrences);
-    let lines = lines.map(|(text, found)| TextLine {
-        text: text.to_owned(),
-        link: (found.batch).map(|n| Link::Trouble(n as usize - 1, Side::Request)),
-    });
-    let n_more = finding.count - finding.occurrences.len() as u64;
-    let more = format!("    and {n_more} more; check --all lists them");
-    lines
-        .chain((n_more > 0).then(|| TextLine::of(&more)))
-        .collect()
 }
 
 impl RecordInput for SegmentSource<'_> {
@@ -193,6 +147,10 @@ impl Exchanges for SegmentSource<'_> {
 
     fn n_log_partitions(&self) -> usize {
         self.index.logs().partitions.len()
+    }
+
+    fn with_batches(&self, visit: &mut dyn FnMut(&BatchIndex<'_>)) {
+        visit(&self.index);
     }
 
     fn record_input(&self) -> Option<&dyn RecordInput> {
@@ -330,16 +288,17 @@ impl Exchanges for SegmentSource<'_> {
         stop: &dyn Fn() -> bool,
         progress: &mut dyn FnMut(usize),
     ) -> ViewText {
-        let notes = &self.index.logs().notes;
-        reference_view(view, width).unwrap_or_else(|| match view {
-            View::Stats => self.statistics(stop),
-            View::Problems => self.problems(stop, progress),
-            View::Notes if notes.is_empty() => ViewText::new("notes", "no notes"),
-            View::Notes => {
-                let notes: Vec<String> = notes.iter().map(|note| escape_str(note)).collect();
+        let logs = self.index.logs();
+        reference_view(view, width).unwrap_or_else(|| match text::table_of(view) {
+            Some(id) => text::to_text(&build::of_logs(&self.index, &id, stop, progress).data),
+            None if *view != View::Notes => {
+                ViewText::new("no capture", "this view applies only to captures")
+            }
+            None if logs.notes.is_empty() => ViewText::new("notes", "no notes"),
+            None => {
+                let notes: Vec<String> = logs.notes.iter().map(|note| escape_str(note)).collect();
                 ViewText::new("notes", &notes.join("\n"))
             }
-            _ => ViewText::new("no capture", "this view applies only to captures"),
         })
     }
 

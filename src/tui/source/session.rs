@@ -6,7 +6,7 @@ use std::sync::{
 };
 
 use super::{
-    capture_views::{FindingsCache, capture_view},
+    capture_views::capture_view,
     exchanges::{DecodedMessage, Exchanges, Row, SeekOrigin, Side, Status, Step, Target},
     message_search,
     paste::{decode_paste, flags_of, redecode_paste},
@@ -30,7 +30,6 @@ pub struct SessionSource<'s> {
     session: &'s Session,
     catalogue: &'static Catalogue,
     failed: AtomicBool,
-    findings: FindingsCache,
 }
 
 /// Exchanges that a query examines between two partial results.
@@ -58,7 +57,6 @@ impl<'s> SessionSource<'s> {
             session,
             catalogue,
             failed: AtomicBool::new(false),
-            findings: FindingsCache::default(),
         }
     }
 
@@ -392,15 +390,7 @@ impl Exchanges for SessionSource<'_> {
         stop: &dyn Fn() -> bool,
         progress: &mut dyn FnMut(usize),
     ) -> ViewText {
-        capture_view(
-            self.session,
-            &self.findings,
-            view,
-            members,
-            width,
-            stop,
-            progress,
-        )
+        capture_view(self.session, view, members, width, stop, progress)
     }
 
     fn pasted(&self, text: &str) -> Result<Vec<DecodedMessage>, String> {

@@ -3,21 +3,21 @@
 //! The table owns its cursor, scroll position and column widths, but no rows: it asks its owner for
 //! the visible ones when it draws, so there can be any number of them.
 
-use std::ops::Range;
+use std::{borrow::Cow, ops::Range};
 
 use ratatui::{
     buffer::Buffer,
-    layout::Rect,
+    layout::{Position, Rect},
     style::{Color, Style},
     widgets::{Clear, Widget},
 };
 use unicode_width::UnicodeWidthStr;
 
 use super::{DrawContext, draw_title, draw_wrapped, scroll_to_show, scrollbar, text_at, truncate};
-use crate::tui::keys::Action;
+use crate::tui::{Theme, keys::Action};
 
 /// Rows above the first data row: the title bar and the column headers.
-const HEADER_ROWS: u16 = 2;
+pub(crate) const HEADER_ROWS: u16 = 2;
 
 /// From this width, columns are two cells apart instead of one.
 const WIDE_GAP_FROM: usize = 120;
@@ -60,6 +60,18 @@ pub(crate) enum Tone {
     Error,
 }
 
+impl Tone {
+    pub(crate) fn style(self, theme: Theme) -> Style {
+        match self {
+            Tone::Normal => Style::new(),
+            Tone::Dim => theme.dim(),
+            Tone::Good => theme.ansi(Color::Green),
+            Tone::Warning => theme.warning(),
+            Tone::Error => theme.error(),
+        }
+    }
+}
+
 impl Cell {
     pub(crate) fn new(text: impl Into<String>, tone: Tone) -> Cell {
         Cell {
@@ -80,6 +92,8 @@ pub(crate) struct Table {
     scroll: usize,
     /// Number of columns scrolled out on the left.
     n_skipped: usize,
+    /// The column that the rows are sorted by, which is never hidden, and whether they descend.
+    pub sorted: Option<(usize, bool)>,
 }
 
 /// A visible column.
@@ -100,7 +114,35 @@ impl Table {
             cursor: 0,
             scroll: 0,
             n_skipped: 0,
+            sorted: None,
         }
+    }
+
+    /// Replaces the columns and forgets their widths.
+    pub(crate) fn set_columns(&mut self, columns: &[TableColumn]) {
+        self.columns = columns.iter().map(|&column| (column, 0)).collect();
+    }
+
+    /// The indexes of the columns that have content.
+    pub(crate) fn filled_columns(&self) -> impl Iterator<Item = usize> {
+        let columns = self.columns.iter().enumerate();
+        columns.filter(|(_, it)| it.1 > 0).map(|(idx, _)| idx)
+    }
+
+    /// Whether scrolling right would reveal a column.
+    pub(crate) fn has_hidden_columns(&self, area: Rect) -> bool {
+        let candidates = self.filled_columns().filter(|&idx| idx >= self.n_skipped);
+        self.layout(self.width_for_columns(area)).len() < candidates.count()
+    }
+
+    /// The column whose header is at this screen position.
+    pub(crate) fn header_at(&self, at: Position, area: Rect) -> Option<usize> {
+        let (available, mut end) = (self.width_for_columns(area), usize::from(area.x));
+        let slot = self.layout(available).into_iter().find(|slot| {
+            end += slot.width + gap(available);
+            usize::from(at.x) < end
+        });
+        slot.filter(|_| at.y == area.y + 1).map(|slot| slot.idx)
     }
 
     /// Sets the number of rows.
@@ -125,8 +167,12 @@ impl Table {
 
     /// Widens the columns for a row that is about to be shown.
     pub(crate) fn measure(&mut self, cells: &[Cell]) {
-        for ((_, width), cell) in self.columns.iter_mut().zip(cells) {
-            *width = cell.text.width().max(*width);
+        self.measure_texts(cells.iter().map(|cell| cell.text.as_str()));
+    }
+
+    pub(crate) fn measure_texts<'a>(&mut self, texts: impl Iterator<Item = &'a str>) {
+        for ((_, width), text) in self.columns.iter_mut().zip(texts) {
+            *width = text.width().max(*width);
         }
     }
 
@@ -201,34 +247,46 @@ impl Table {
         }
         let slots = self.layout(usize::from(body.width));
         draw_line(&slots, body, 0, buffer, |slot| {
-            let title = match slot.column.title.width() <= slot.width {
+            let arrow = self.arrow(slot.idx);
+            let title = match slot.column.title.width() + arrow.width() <= slot.width {
                 true => slot.column.title,
                 false => slot.column.short_title,
             };
-            (title, ui.theme.dim())
+            match arrow {
+                "" => (title.into(), ui.theme.dim()),
+                _ => (format!("{title}{arrow}").into(), ui.theme.notice()),
+            }
         });
         for (y, row) in (1..body.height).zip(visible) {
             let (cells, is_selected) = (cells(row), row == self.cursor);
             draw_line(&slots, body, y, buffer, |slot| {
                 let Some(cell) = cells.and_then(|cells| cells.get(slot.idx)) else {
-                    return ("…", Style::new());
+                    return ("…".into(), Style::new());
                 };
-                let style = match cell.tone {
-                    // Reverse video would turn the colour into a background.
-                    _ if is_selected => Style::new(),
-                    Tone::Normal => Style::new(),
-                    Tone::Dim => ui.theme.dim(),
-                    Tone::Good => ui.theme.ansi(Color::Green),
-                    Tone::Warning => ui.theme.ansi(Color::Yellow),
-                    Tone::Error => ui.theme.error(),
-                };
-                (cell.text.as_str(), style)
+                (cell.text.as_str().into(), cell.tone.style(ui.theme))
             });
             if is_selected {
                 let line = Rect::new(body.x, body.y + y, body.width, 1);
-                buffer.set_style(line, ui.theme.selection(true));
+                ui.theme.paint_selection(true, line, buffer);
             }
         }
+    }
+
+    /// The mark after the title of a column.
+    fn arrow(&self, column: usize) -> &'static str {
+        match self.sorted {
+            Some((idx, true)) if idx == column => "↓",
+            Some((idx, false)) if idx == column => "↑",
+            _ => "",
+        }
+    }
+
+    /// The width of `area` without the scrollbar, if there is one.
+    fn width_for_columns(&self, area: Rect) -> usize {
+        usize::from(match self.len > height(area) {
+            true => area.width.saturating_sub(scrollbar::WIDTH),
+            false => area.width,
+        })
     }
 
     /// Fits the columns into `available` cells: hides the empty ones, and others until the minimum widths
@@ -242,11 +300,12 @@ impl Table {
                     Sizing::Number => content,
                     Sizing::Text { min } => content.min(min),
                 };
+                let arrow = self.arrow(idx).width();
                 Slot {
                     idx,
                     column,
-                    width: min.max(column.short_title.width()),
-                    full_width: content.max(column.title.width()),
+                    width: min.max(column.short_title.width() + arrow),
+                    full_width: content.max(column.title.width() + arrow),
                 }
             })
             .collect();
@@ -256,7 +315,9 @@ impl Table {
             widths.sum::<usize>().saturating_sub(gap)
         };
         while used(&slots) > available && slots.len() > 1 {
-            let hidden = slots.iter().max_by_key(|slot| slot.column.hide_rank);
+            let hidden = slots
+                .iter()
+                .max_by_key(|slot| (self.arrow(slot.idx).is_empty(), slot.column.hide_rank));
             let hidden = hidden.map(|slot| slot.idx);
             slots.retain(|slot| Some(slot.idx) != hidden);
         }
@@ -291,12 +352,12 @@ fn draw_line<'a>(
     area: Rect,
     y: u16,
     buffer: &mut Buffer,
-    content: impl Fn(&Slot) -> (&'a str, Style),
+    content: impl Fn(&Slot) -> (Cow<'a, str>, Style),
 ) {
     let mut x = 0;
     for slot in slots {
         let (text, style) = content(slot);
-        let text = truncate(text, slot.width);
+        let text = truncate(&text, slot.width);
         let indent = match slot.column.sizing {
             Sizing::Number => slot.width.saturating_sub(text.width()),
             Sizing::Text { .. } => 0,

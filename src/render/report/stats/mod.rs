@@ -28,7 +28,7 @@ pub use json::{row_json, total_json};
 pub(crate) use segment::partitions_text;
 pub use segment::{segment_json, segment_text};
 pub use tables::{RowLimit, StatsLine, stats_lines, stats_text};
-pub(crate) use tables::{attributed_lines, entity_table_text, table_text};
+pub(crate) use tables::{entity_table_text, table_text};
 pub use text_table::LineWidth;
 pub use transactions::transactions_text;
 pub use transactions_json::transactions_json;

@@ -1,13 +1,15 @@
 //! Builds the tables: findings, statistics, groups, transactions, connections and the reference.
-#![allow(dead_code)]
 
+pub(crate) mod build;
 mod cells;
 mod connections;
+pub(crate) mod findings;
 mod groups;
 pub(crate) mod model;
 mod reference;
 mod segment_statistics;
 mod statistics;
+pub(crate) mod text;
 mod transactions;
 
 use crate::{
@@ -15,8 +17,6 @@ use crate::{
     stats::ExchangeFilter,
 };
 use model::{TableData, TableId};
-#[allow(unused_imports)]
-pub(crate) use segment_statistics::segment_statistics;
 
 /// What a table of a capture is built from.
 #[derive(Clone, Copy)]

@@ -1,0 +1,247 @@
+//! Connects the tables to the other components: their tasks and input, and visits to the exchanges
+//! of a row.
+
+use ratatui::layout::Position;
+
+use super::App;
+use crate::{
+    query::conjunction,
+    tui::{
+        Effect, Pane, Task, View,
+        keys::Action,
+        prompt::PromptKind,
+        source::tables::{
+            findings::FindingsSummary,
+            model::{RowTarget, TableId},
+            text::table_of,
+        },
+        tab::Tab,
+        tables::{Excursion, InputVersion},
+        widgets::DrawContext,
+    },
+};
+
+/// From this progress, the indexer is waiting for live input rather than working through a file.
+const CAUGHT_UP: f64 = 0.999;
+
+/// From this screen width there is room for the less important hints.
+const WIDE_HINTS_FROM: u16 = 120;
+
+impl App {
+    /// The findings of the whole input, which are computed in the background; `None` until then.
+    pub(super) fn findings_summary(&self) -> Option<&FindingsSummary> {
+        self.tables.findings()
+    }
+
+    /// Whether a table is on the screen, not covered by the pager.
+    pub(super) fn shows_table(&self) -> bool {
+        self.tables.is_shown() && !self.pagers.is_open()
+    }
+
+    /// The tab of the open or suspended tables.
+    pub(super) fn table_tab(&self) -> Option<Tab> {
+        Some(match self.tables.root()? {
+            TableId::Findings => Tab::Findings,
+            TableId::Stats(_) => Tab::Stats,
+            TableId::Groups => Tab::Groups,
+            TableId::Transactions => Tab::Transactions,
+            TableId::Connections => Tab::Connections,
+            _ => Tab::Reference,
+        })
+    }
+
+    /// Closes the pager and the tables, unless those are waiting for Esc.
+    pub(super) fn close_views(&mut self) {
+        self.pagers.close_all();
+        if self.tables.is_shown() {
+            self.tables.close();
+        }
+    }
+
+    /// Shows a table in place of any other view.
+    pub(super) fn open_table(&mut self, id: TableId) -> Effect {
+        // A table follows the user's filter, which a fixed set of exchanges has displaced.
+        let effect = match self.list.subset_label() {
+            Some(_) => self.resume_tables(),
+            None => None,
+        };
+        self.pagers.close_all();
+        self.tables.close();
+        self.tables.push(id);
+        self.tables.set_filter(&self.list.query().filter);
+        effect.unwrap_or(Effect::None)
+    }
+
+    /// Whether the list still shows the exchanges of a table row.
+    pub(super) fn can_resume_tables(&self) -> bool {
+        let excursion = self.tables.excursion().filter(|_| !self.pastes.is_shown());
+        excursion.is_some_and(|excursion| match &excursion.filter {
+            Some(filter) => *filter == self.list.query().filter,
+            None => self.list.subset_label().is_some(),
+        })
+    }
+
+    /// Returns from the exchanges of a row to that row, and gives the list its earlier query.
+    pub(super) fn resume_tables(&mut self) -> Option<Effect> {
+        if !self.can_resume_tables() {
+            return None;
+        }
+        let excursion = self.tables.resume()?;
+        Some(self.list.leave_subset(excursion.previous))
+    }
+
+    pub(super) fn next_table_task(&mut self) -> Option<Task> {
+        let (status, is_growing) = (&self.status, self.is_indexing());
+        // Checking a file that is still being indexed would only slow both down.
+        let is_settled = !is_growing || !status.is_sized || status.progress >= CAUGHT_UP;
+        let input = InputVersion {
+            revision: status.revision,
+            is_growing,
+        };
+        let has_input = status.len > 0 || status.absence.is_some();
+        self.tables.next_task(input, is_settled && has_input)
+    }
+
+    pub(super) fn perform_in_table(&mut self, action: Action) -> Effect {
+        match action {
+            Action::Open => return self.open_row(),
+            Action::Quit if !self.has_content_under_table() => return self.quit(),
+            Action::Back | Action::Quit | Action::Earlier => self.tables.back(),
+            Action::NextHit => self.find_in_view(1),
+            Action::PreviousHit => self.find_in_view(-1),
+            Action::Records => self.show_records(None),
+            Action::Notes => return self.open_view(View::Notes),
+            Action::Show(shortcut) => {
+                let view = View::from(shortcut);
+                match self.tables.root() == table_of(&view).as_ref() {
+                    true => self.tables.close(),
+                    false => return self.open_view(view),
+                }
+            }
+            Action::ClearFilter if self.list.query().filter.is_empty() => {}
+            Action::Filter
+            | Action::ClearFilter
+            | Action::Pasted
+            | Action::Suspend
+            | Action::NextTheme => return self.perform_in_panes(action),
+            _ => self.tables.perform(action, self.pager_area()),
+        }
+        Effect::None
+    }
+
+    /// A click selects a row, and another opens it.
+    pub(super) fn click_table(&mut self, at: Position) -> Effect {
+        let area = self.pager_area();
+        let ui = DrawContext::new(self.theme, &self.keymap, &self.layout);
+        match self.tables.click(ui, at, area) {
+            true => self.open_row(),
+            false => Effect::None,
+        }
+    }
+
+    pub(super) fn scroll_table(&mut self, rows: isize) {
+        let action = if rows < 0 { Action::Up } else { Action::Down };
+        for _ in 0..rows.unsigned_abs() {
+            self.tables.perform(action, self.pager_area());
+        }
+    }
+
+    /// Searches the pager or table for the most recent search text.
+    pub(super) fn find_in_view(&mut self, direction: isize) {
+        let Some(wanted) = self.history.get().lines(PromptKind::Search).pop() else {
+            return self.notify("no search pattern; / starts a search");
+        };
+        let wanted = wanted.to_lowercase();
+        let (noun, is_found) = match (self.pagers.top_mut(), self.tables.top_mut()) {
+            (Some(pager), _) => ("line", pager.find_line(&wanted, direction)),
+            (None, table) => ("row", table.is_some_and(|it| it.find(&wanted, direction))),
+        };
+        if !is_found {
+            self.notify(format!("no {noun} contains {wanted}"));
+        }
+    }
+
+    /// Opens the target of the selected row, once there is one.
+    pub(super) fn open_row(&mut self) -> Effect {
+        self.tables.is_open_deferred = self.tables.is_loading();
+        let Some(row) = self.tables.top().and_then(|table| table.selected()) else {
+            return Effect::None;
+        };
+        let previous = self.list.query().clone();
+        let (effect, filter) = match row.target.clone() {
+            None => {
+                self.notify("this row has no exchanges");
+                return Effect::None;
+            }
+            Some(RowTarget::Table(id)) => {
+                self.tables.push(id);
+                return Effect::None;
+            }
+            Some(RowTarget::View(view)) => return self.open_view(view),
+            Some(RowTarget::Filter(filter)) => {
+                let filter = conjunction(&previous.filter, &filter);
+                let query = self.list.with_filter(filter.clone());
+                (self.set_query(query), Some(filter))
+            }
+            Some(RowTarget::Exchanges(set)) => {
+                self.pastes.hide(&mut self.panes);
+                let effect = self.list.show_subset(set.label, set.members, set.selected);
+                if let (Some(idx), Some(side)) = (self.list.selected_exchange(), set.problem_side) {
+                    self.jump_to_problem((idx, side));
+                }
+                self.search.update_list_marks(&self.list);
+                (effect, None)
+            }
+        };
+        self.records.close();
+        self.tables.suspend(Excursion { previous, filter });
+        self.layout.focus = Pane::Exchanges;
+        effect
+    }
+
+    /// The key hints for the table on the screen, most important first, with the exit key last.
+    pub(super) fn table_hints(&self) -> Vec<(&'static [Action], &'static str)> {
+        let mut hints: Vec<(&'static [Action], &'static str)> = vec![(&[Action::Help], "help")];
+        let table = self.tables.top();
+        match table.and_then(|table| table.selected()?.target.as_ref()) {
+            Some(RowTarget::Exchanges(_) | RowTarget::Filter(_)) => {
+                hints.push((&[Action::Open], self.list.unit.plural()));
+            }
+            Some(_) => hints.push((&[Action::Open], "open")),
+            None => {}
+        }
+        if !self.list.query().filter.is_empty() {
+            hints.push((&[Action::ClearFilter], "all"));
+        }
+        hints.push((&[Action::Sort, Action::OrderByColumn], "sort"));
+        hints.push((&[Action::Search], "search"));
+        if self.tables.has_hidden_columns(self.pager_area()) {
+            hints.push((&[Action::ColumnRight], "more columns"));
+        }
+        hints.push((&[Action::Command], "command"));
+        if !self.has_content_under_table() {
+            hints.push((&[Action::Quit], "quit"));
+            return hints;
+        }
+        hints.push((&[Action::Quit], "back"));
+        if self.layout.size.0 >= WIDE_HINTS_FROM {
+            hints.push((&[Action::Exit], "quit"));
+        }
+        hints
+    }
+
+    /// The hint for returning from the exchanges of a row to its table.
+    pub(super) fn resume_tables_hint(&self) -> Option<(&'static [Action], &'static str)> {
+        let is_next = self.layout.focus == Pane::Exchanges && self.can_resume_tables();
+        let tab = self.table_tab().filter(|_| is_next)?;
+        Some((&[Action::Back], tab.labels().0))
+    }
+
+    /// Whether going back from the top table would leave something on the screen.
+    fn has_content_under_table(&self) -> bool {
+        self.has_capture()
+            || self.pastes.is_shown()
+            || self.tables.depth() > 1
+            || self.tables.is_zoomed()
+    }
+}

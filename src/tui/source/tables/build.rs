@@ -1,0 +1,176 @@
+//! Builds any table for any source.
+
+use std::{cell::RefCell, sync::Arc};
+
+use super::{
+    TableInput, capture_table,
+    findings::{self, FindingsSummary},
+    model::{TableData, TableId},
+    reference_table,
+    segment_statistics::segment_statistics,
+    text,
+};
+use crate::{
+    check::{Entry, Extent, Options, check_logs, check_with_incidents},
+    log_segment::BatchIndex,
+    session::{Exchange, Index, Session},
+    tui::source::{exchanges::Exchanges, query::Query, query::QueryResult},
+};
+
+/// The width at which a source of another crate renders its views.
+const TEXT_WIDTH: usize = 80;
+
+/// A table and, for the findings, their summary.
+#[derive(Debug, Default)]
+pub(crate) struct BuiltTable {
+    pub data: TableData,
+    pub findings: Option<FindingsSummary>,
+}
+
+impl From<TableData> for BuiltTable {
+    fn from(data: TableData) -> BuiltTable {
+        BuiltTable {
+            data,
+            findings: None,
+        }
+    }
+}
+
+/// Builds a table of the exchanges that match a valid `filter`, or of all if it is empty.
+/// `progress` receives the number of each exchange as it is reached.
+pub(crate) fn build(
+    exchanges: &dyn Exchanges,
+    id: &TableId,
+    filter: &str,
+    stop: &dyn Fn() -> bool,
+    progress: &mut dyn FnMut(usize),
+) -> BuiltTable {
+    if let Some(data) = reference_table(id) {
+        return data.into();
+    }
+    let mut members = None;
+    if !filter.is_empty() {
+        let query = Query {
+            filter: filter.to_owned(),
+            ..Query::default()
+        };
+        let mut found = |result: QueryResult| members = Some(result.members);
+        if let Err(error) = exchanges.choose(&query, QueryResult::default(), stop, &mut found) {
+            return placeholder(&error.to_string());
+        }
+    }
+    let members = members.as_ref().map(Arc::as_ref);
+    if let Some(session) = exchanges.session() {
+        return of_capture(session, id, members, stop, progress);
+    }
+    let mut built = None;
+    exchanges.with_batches(&mut |batches| built = Some(of_logs(batches, id, stop, progress)));
+    built.unwrap_or_else(|| match text::view_of(id) {
+        Some(view) => {
+            text::to_table(&exchanges.view(&view, members, TEXT_WIDTH, stop, progress)).into()
+        }
+        None => placeholder("no capture is open"),
+    })
+}
+
+/// Builds a table of the exchanges with the zero-based indexes in `members`, or of all.
+pub(crate) fn of_capture(
+    session: &Session,
+    id: &TableId,
+    members: Option<&Vec<u32>>,
+    stop: &dyn Fn() -> bool,
+    progress: &mut dyn FnMut(usize),
+) -> BuiltTable {
+    with_input(session, members, stop, progress, |input| {
+        if *id != TableId::Findings {
+            return capture_table(input, id).into();
+        }
+        let options = Options {
+            extent: Extent::All,
+            slow: None,
+        };
+        let entries = check_with_incidents(session, input.index, input.keep, options);
+        of_entries(&entries, Some(input.index))
+    })
+}
+
+/// Calls `build` with an index that it may keep for as long as it needs.
+pub(crate) fn with_input<T>(
+    session: &Session,
+    members: Option<&Vec<u32>>,
+    stop: &dyn Fn() -> bool,
+    progress: &mut dyn FnMut(usize),
+    build: impl FnOnce(TableInput<'_>) -> T,
+) -> T {
+    // A reader blocks the indexer, which in turn blocks every later reader, including the screen.
+    let (guard, snapshot);
+    let index = if session.progress().finished {
+        guard = session.index();
+        &*guard
+    } else {
+        snapshot = Index::clone(&session.index());
+        &snapshot
+    };
+    let is_member = members.map(|members| {
+        let mut is_member = vec![false; index.len()];
+        for &idx in members {
+            if let Some(flag) = is_member.get_mut(idx as usize) {
+                *flag = true;
+            }
+        }
+        is_member
+    });
+    let progress = RefCell::new(progress);
+    let keep = |exchange: &Exchange| {
+        // Rejecting every exchange skips all decoding, so a cancelled scan ends quickly.
+        if stop() {
+            return false;
+        }
+        let n = exchange.n as usize;
+        (progress.borrow_mut())(n);
+        let flags = is_member.as_ref();
+        flags.is_none_or(|flags| flags.get(n.wrapping_sub(1)) == Some(&true))
+    };
+    build(TableInput {
+        session,
+        index,
+        keep: &keep,
+        stop,
+    })
+}
+
+/// Builds a table of log segments.
+pub(crate) fn of_logs(
+    batches: &BatchIndex<'_>,
+    id: &TableId,
+    stop: &dyn Fn() -> bool,
+    progress: &mut dyn FnMut(usize),
+) -> BuiltTable {
+    match id {
+        TableId::Findings => {
+            let (found, _) = check_logs(batches.logs(), Extent::All, &mut |n| {
+                progress(n as usize);
+                !stop()
+            });
+            let entries: Vec<Entry> = found.into_iter().map(Entry::from).collect();
+            of_entries(&entries, None)
+        }
+        TableId::Stats(_) => segment_statistics(batches, stop).into(),
+        _ => placeholder("this view applies only to captures"),
+    }
+}
+
+fn of_entries(entries: &[Entry], index: Option<&Index>) -> BuiltTable {
+    BuiltTable {
+        data: findings::table(entries, index),
+        findings: Some(findings::summary(entries)),
+    }
+}
+
+fn placeholder(text: &str) -> BuiltTable {
+    BuiltTable::from(TableData {
+        title: "nothing to show".to_owned(),
+        placeholder: text.to_owned(),
+        ..TableData::default()
+    })
+}

@@ -1,0 +1,343 @@
+//! The table component, which shows the findings, statistics, groups, transactions, connections and
+//! the reference. Drilling down pushes a table on a stack.
+//!
+//! Closed tables are kept for a while, so that switching tabs is instant and keeps the selection.
+
+mod details;
+mod open_table;
+mod order;
+mod refresh;
+mod screen;
+
+use std::time::Instant;
+
+use ratatui::{
+    buffer::Buffer,
+    layout::{Position, Rect},
+};
+
+use super::{
+    Query, Task,
+    keys::Action,
+    list::Unit,
+    source::tables::{findings::FindingsSummary, model::TableId},
+    task::{TableReply, TaskLane},
+    widgets::DrawContext,
+};
+use screen::Screen;
+
+pub(super) use open_table::OpenTable;
+pub(super) use refresh::InputVersion;
+
+/// Maximum number of tables that are kept.
+const MAX_KEPT: usize = 16;
+
+/// The open tables, and the findings, which are built whether or not they are open.
+#[derive(Debug, Default)]
+pub(super) struct Tables {
+    /// What the exchange list holds.
+    pub unit: Unit,
+    /// Whether Enter was pressed while the top table was loading.
+    pub is_open_deferred: bool,
+    /// The last one is on the screen, unless there is an excursion.
+    stack: Vec<TableId>,
+    excursion: Option<Excursion>,
+    /// The exchange filter, which all tables of the capture follow.
+    filter: String,
+    /// Oldest first.
+    kept: Vec<OpenTable>,
+    /// The first visible line of details, while they fill the screen.
+    zoom: Option<usize>,
+    findings: Option<FindingsSummary>,
+    last_ticket: u64,
+}
+
+/// A visit to the exchanges of a row.
+#[derive(Debug)]
+pub(super) struct Excursion {
+    /// The query of the list before the visit.
+    pub previous: Query,
+    /// The filter that selects the exchanges; `None` if they are a fixed set.
+    pub filter: Option<String>,
+}
+
+// Opening and closing.
+impl Tables {
+    /// The table on the screen.
+    pub(super) fn top(&self) -> Option<&OpenTable> {
+        self.kept.get(self.top_idx()?)
+    }
+
+    pub(super) fn top_mut(&mut self) -> Option<&mut OpenTable> {
+        let idx = self.top_idx()?;
+        self.kept.get_mut(idx)
+    }
+
+    pub(super) fn is_shown(&self) -> bool {
+        !self.stack.is_empty() && self.excursion.is_none()
+    }
+
+    /// The table from which the others were reached.
+    pub(super) fn root(&self) -> Option<&TableId> {
+        self.stack.first()
+    }
+
+    pub(super) fn depth(&self) -> usize {
+        self.stack.len()
+    }
+
+    pub(super) fn push(&mut self, id: TableId) {
+        self.stack.push(id);
+        self.show_top();
+    }
+
+    /// Leaves the zoomed details, or else the top table.
+    pub(super) fn back(&mut self) {
+        if self.zoom.is_none() {
+            self.stack.pop();
+        }
+        self.show_top();
+    }
+
+    pub(super) fn close(&mut self) {
+        self.stack.clear();
+        self.excursion = None;
+    }
+
+    /// Hides the tables in order to show the exchanges of a row.
+    pub(super) fn suspend(&mut self, excursion: Excursion) {
+        self.excursion = Some(excursion);
+    }
+
+    pub(super) fn excursion(&self) -> Option<&Excursion> {
+        self.excursion.as_ref()
+    }
+
+    /// Shows the suspended tables again.
+    pub(super) fn resume(&mut self) -> Option<Excursion> {
+        self.excursion.take()
+    }
+
+    /// Makes the tables on the screen describe the exchanges that match `filter`.
+    pub(super) fn set_filter(&mut self, filter: &str) {
+        if self.is_shown() && self.filter != filter {
+            filter.clone_into(&mut self.filter);
+            self.show_top();
+        }
+    }
+
+    fn show_top(&mut self) {
+        self.zoom = None;
+        let Some(id) = self.stack.last().filter(|_| self.top_idx().is_none()) else {
+            return;
+        };
+        let table = OpenTable::new(id.clone(), self.filter_for(id).to_owned());
+        if self.kept.len() >= MAX_KEPT {
+            let is_needed = |it: &OpenTable| {
+                is_summarised(it) || (self.stack.contains(&it.id) && it.filter == self.filter)
+            };
+            if let Some(oldest) = self.kept.iter().position(|it| !is_needed(it)) {
+                self.kept.remove(oldest);
+            }
+        }
+        self.kept.push(table);
+    }
+
+    fn top_idx(&self) -> Option<usize> {
+        let id = self.stack.last().filter(|_| self.is_shown())?;
+        let mut kept = self.kept.iter();
+        kept.position(|table| table.id == *id && table.filter == self.filter_for(id))
+    }
+
+    fn filter_for(&self, id: &TableId) -> &str {
+        if id.is_reference() { "" } else { &self.filter }
+    }
+}
+
+/// Whether `table` has the findings of the whole input.
+fn is_summarised(table: &OpenTable) -> bool {
+    table.id == TableId::Findings && table.filter.is_empty()
+}
+
+// Input.
+impl Tables {
+    /// Performs an action that concerns only this component, and ignores any other.
+    pub(super) fn perform(&mut self, action: Action, area: Rect) {
+        let Some(screen) = self.screen() else {
+            return;
+        };
+        let areas = screen.areas(area);
+        let page = usize::from(areas.details.height.saturating_sub(1));
+        let last = screen.n_detail_lines(area.width).saturating_sub(page);
+        match (action, self.zoom) {
+            (Action::Zoom, zoom) => self.zoom = zoom.xor(Some(0)),
+            (Action::NextPane, _) => self.show_sibling(1),
+            (Action::PreviousPane, _) => self.show_sibling(-1),
+            (_, Some(first)) if action.is_move() => {
+                self.zoom = Some(last.min(match action {
+                    Action::Up => first.saturating_sub(1),
+                    Action::Down => first + 1,
+                    Action::PageUp => first.saturating_sub(page),
+                    Action::PageDown => first + page,
+                    Action::Bottom => last,
+                    _ => 0,
+                }));
+            }
+            _ => {
+                self.zoom = self.zoom.and(Some(0));
+                if let Some(table) = self.top_mut() {
+                    perform_on_rows(table, action, areas.grid);
+                }
+            }
+        }
+    }
+
+    /// Switches to a sibling, sorts by a column or selects a row. Returns whether the click was on
+    /// the selected row.
+    pub(super) fn click(&mut self, ui: DrawContext<'_>, at: Position, area: Rect) -> bool {
+        let Some(screen) = self.screen() else {
+            return false;
+        };
+        let areas = screen.areas(area);
+        if areas.siblings.contains(at) {
+            let mut spans = screen.sibling_spans(ui).into_iter();
+            if let Some((.., id)) = spans.find(|(span, ..)| span.contains(&(at.x - area.x))) {
+                self.stack.pop();
+                self.push(id);
+            }
+        } else if let Some(table) = self.top_mut().filter(|_| areas.grid.contains(at)) {
+            match table.grid.header_at(at, areas.grid) {
+                Some(column) => table.sort_by(column),
+                None => return table.grid.click(at.y, areas.grid),
+            }
+        }
+        false
+    }
+
+    fn show_sibling(&mut self, by: isize) {
+        let siblings = self.screen().map(Screen::siblings).unwrap_or_default();
+        let mut ids = siblings.iter().map(|(_, id)| id);
+        let Some(at) = ids.position(|id| Some(id) == self.stack.last()) else {
+            return;
+        };
+        let next = (at.cast_signed() + by).rem_euclid(siblings.len().cast_signed());
+        if let Some((_, id)) = siblings.into_iter().nth(next.cast_unsigned()) {
+            self.stack.pop();
+            self.push(id);
+        }
+    }
+}
+
+fn perform_on_rows(table: &mut OpenTable, action: Action, area: Rect) {
+    let movement = match action {
+        Action::Sort => return table.sort_by_next_column(),
+        Action::OrderByColumn => return table.sort_by(table.sort().map_or(0, |it| it.column)),
+        Action::NextExchange => Action::Down,
+        Action::PreviousExchange => Action::Up,
+        Action::ColumnLeft => Action::Left,
+        Action::ColumnRight => Action::Right,
+        action => action,
+    };
+    table.grid.navigate(movement, area);
+}
+
+// Background work.
+impl Tables {
+    /// The findings of the whole input; `None` until they have been computed.
+    pub(super) fn findings(&self) -> Option<&FindingsSummary> {
+        self.findings.as_ref()
+    }
+
+    /// The next build that is due: of the table on the screen or, if `wants_findings`, of the
+    /// findings.
+    pub(super) fn next_task(&mut self, input: InputVersion, wants_findings: bool) -> Option<Task> {
+        if wants_findings && !self.kept.iter().any(is_summarised) {
+            let findings = OpenTable::new(TableId::Findings, String::new());
+            self.kept.push(findings);
+        }
+        // The findings of log segments come from the files, not from the index.
+        let is_fixed = |table: &OpenTable| {
+            table.id.is_reference() || (self.unit == Unit::Batch && is_summarised(table))
+        };
+        let findings = self.kept.iter().position(is_summarised);
+        let wanted = [self.top_idx(), findings.filter(|_| wants_findings)];
+        let now = Instant::now();
+        let (idx, version) = wanted.into_iter().flatten().find_map(|idx| {
+            let table = self.kept.get(idx)?;
+            let version = match is_fixed(table) {
+                true => InputVersion::default(),
+                false => input,
+            };
+            table.refresh.is_due(version, now).then_some((idx, version))
+        })?;
+        let lane = if Some(idx) == findings {
+            TaskLane::Findings
+        } else {
+            let others = self.kept.iter_mut().filter(|table| !is_summarised(table));
+            others.for_each(|table| table.refresh.cancel());
+            TaskLane::Table
+        };
+        self.last_ticket += 1;
+        let table = self.kept.get_mut(idx)?;
+        table.refresh.start(self.last_ticket, version, now);
+        let (id, filter) = (table.id.clone(), table.filter.clone());
+        Some(Task::table(lane, self.last_ticket, id, filter))
+    }
+
+    /// Applies the output of a build, unless it has been superseded.
+    pub(super) fn apply(&mut self, ticket: u64, reply: TableReply) {
+        let mut kept = self.kept.iter_mut();
+        let Some(table) = kept.find(|table| table.refresh.is_running(ticket)) else {
+            return;
+        };
+        match reply {
+            TableReply::Progress(n) => table.progress = n,
+            TableReply::Built(built) => {
+                table.set_data(built.data);
+                table.refresh.finish(Instant::now());
+                if is_summarised(table) {
+                    self.findings = built.findings;
+                }
+            }
+        }
+    }
+
+    pub(super) fn is_loading(&self) -> bool {
+        self.top().is_some_and(|table| table.data.is_none())
+    }
+}
+
+// Display.
+impl Tables {
+    pub(super) fn is_zoomed(&self) -> bool {
+        self.zoom.is_some()
+    }
+
+    /// Whether columns with content are hidden for lack of space.
+    pub(super) fn has_hidden_columns(&self, area: Rect) -> bool {
+        let screen = self.screen();
+        screen.is_some_and(|it| it.table.grid.has_hidden_columns(it.areas(area).grid))
+    }
+
+    pub(super) fn scroll_to_cursor(&mut self, area: Rect) {
+        let grid = self.screen().map(|screen| screen.areas(area).grid);
+        if let (Some(area), Some(table)) = (grid, self.top_mut()) {
+            table.grid.scroll_to_cursor(area);
+        }
+    }
+
+    /// Draws the top table. `total` is the number of exchanges, for the progress display.
+    pub(super) fn draw(&self, ui: DrawContext<'_>, total: usize, area: Rect, buffer: &mut Buffer) {
+        if let Some(screen) = self.screen() {
+            screen.draw(ui, total, area, buffer);
+        }
+    }
+
+    fn screen(&self) -> Option<Screen<'_>> {
+        Some(Screen {
+            table: self.top()?,
+            unit: self.unit,
+            zoom: self.zoom,
+        })
+    }
+}

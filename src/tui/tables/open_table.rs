@@ -1,0 +1,155 @@
+//! One table with its selection and sort order, which both survive a refresh.
+
+use super::{order::sorted, refresh::Refresh};
+use crate::tui::{
+    source::tables::model::{SortKey, SortOrder, TableData, TableId, TableRow},
+    suggest::unknown_name,
+    widgets::table::Table,
+};
+
+/// A table that has been opened, for one filter.
+#[derive(Debug)]
+pub(crate) struct OpenTable {
+    pub id: TableId,
+    pub(super) filter: String,
+    pub(super) refresh: Refresh,
+    /// The exchange number that the first build has reached; 0 before it has reported any.
+    pub(super) progress: usize,
+    /// `None` until the first build has finished.
+    pub(super) data: Option<TableData>,
+    pub(super) grid: Table,
+    /// The user's sort order, which replaces that of `data`.
+    chosen_sort: Option<SortOrder>,
+    /// Indexes into the rows of `data`, in display order.
+    order: Vec<usize>,
+}
+
+impl OpenTable {
+    pub(super) fn new(id: TableId, filter: String) -> OpenTable {
+        OpenTable {
+            id,
+            filter,
+            refresh: Refresh::default(),
+            progress: 0,
+            data: None,
+            grid: Table::new(&[]),
+            chosen_sort: None,
+            order: Vec::new(),
+        }
+    }
+
+    /// Replaces the content, and selects the same row in it.
+    pub(super) fn set_data(&mut self, data: TableData) {
+        let mut rows = data.rows.iter();
+        let selected = match self.selected() {
+            Some(old) => rows.position(|row| row.id == old.id),
+            None => data.initial_row,
+        };
+        self.grid.set_columns(&data.columns);
+        for row in &data.rows {
+            let texts = row.cells.iter().map(|cell| cell.text.as_str());
+            self.grid.measure_texts(texts);
+        }
+        self.grid.set_len(data.rows.len());
+        self.data = Some(data);
+        self.reorder();
+        if let Some(position) = self.order.iter().position(|&idx| Some(idx) == selected) {
+            self.grid.select(position);
+        }
+    }
+
+    pub(crate) fn len(&self) -> usize {
+        self.order.len()
+    }
+
+    /// The row at a position in display order.
+    pub(super) fn row(&self, position: usize) -> Option<&TableRow> {
+        self.data.as_ref()?.rows.get(*self.order.get(position)?)
+    }
+
+    pub(crate) fn selected(&self) -> Option<&TableRow> {
+        self.row(self.grid.selected()?)
+    }
+
+    pub(super) fn sort(&self) -> Option<SortOrder> {
+        self.chosen_sort.or(self.data.as_ref()?.sort)
+    }
+
+    /// Sorts by the next column that has content. The default order follows the last one.
+    pub(super) fn sort_by_next_column(&mut self) {
+        let first = self.chosen_sort.map_or(0, |sort| sort.column + 1);
+        let current = self.sort().map(|sort| sort.column);
+        let mut columns = self.grid.filled_columns();
+        let next = columns.find(|&column| column >= first && Some(column) != current);
+        drop(columns);
+        self.set_sort(next.map(|column| self.initial_order(column)));
+    }
+
+    /// Sorts by `column`, or reverses the order if that is the current one.
+    pub(super) fn sort_by(&mut self, column: usize) {
+        self.set_sort(Some(match self.sort() {
+            Some(sort) if sort.column == column => SortOrder {
+                is_descending: !sort.is_descending,
+                ..sort
+            },
+            _ => self.initial_order(column),
+        }));
+    }
+
+    /// Sorts by the column with this title, descending if it starts with `-`. An empty name
+    /// restores the default order.
+    pub(crate) fn sort_by_name(&mut self, name: &str) -> Result<(), String> {
+        let title = name.strip_prefix('-').unwrap_or(name);
+        let columns = self.data.iter().flat_map(|data| &data.columns);
+        let titles = columns.map(|column| column.title);
+        let column = titles.clone().position(|it| it.eq_ignore_ascii_case(title));
+        if column.is_none() && !name.is_empty() {
+            return Err(unknown_name("column", title, titles));
+        }
+        self.set_sort(column.map(|column| SortOrder {
+            column,
+            is_descending: name.starts_with('-'),
+        }));
+        Ok(())
+    }
+
+    /// Selects the next (`direction` 1) or previous (-1) row with the lower-case text `wanted` in
+    /// a cell or, failing that, in its details. Returns false if there is none.
+    pub(crate) fn find(&mut self, wanted: &str, direction: isize) -> bool {
+        let from = self.grid.selected().unwrap_or(0).cast_signed();
+        let len = self.len().cast_signed();
+        let positions = (1..=len).map(|n| (from + direction * n).rem_euclid(len).cast_unsigned());
+        let mut rows = positions.filter_map(|position| Some((position, self.row(position)?)));
+        let has = |text: &str| text.to_lowercase().contains(wanted);
+        let found = (rows.clone())
+            .find(|(_, row)| row.cells.iter().any(|cell| has(&cell.text)))
+            .or_else(|| rows.find(|(_, row)| row.details.iter().any(|it| has(&it.text))));
+        let Some((position, _)) = found else {
+            return false;
+        };
+        self.grid.select(position);
+        true
+    }
+
+    /// Numbers start with the largest, and text with the first in the alphabet.
+    fn initial_order(&self, column: usize) -> SortOrder {
+        let rows = self.data.iter().flat_map(|data| &data.rows);
+        let mut cells = rows.filter_map(|row| row.cells.get(column));
+        SortOrder {
+            column,
+            is_descending: cells.any(|cell| matches!(cell.key, SortKey::Number(_))),
+        }
+    }
+
+    fn set_sort(&mut self, sort: Option<SortOrder>) {
+        self.chosen_sort = sort;
+        self.reorder();
+        self.grid.select(0);
+    }
+
+    fn reorder(&mut self) {
+        let sort = self.sort();
+        self.order = sorted(self.data.as_ref().map_or(&[], |data| &data.rows), sort);
+        self.grid.sorted = sort.map(|sort| (sort.column, sort.is_descending));
+    }
+}

@@ -1,0 +1,97 @@
+//! Decides when a table is rebuilt.
+
+use std::time::{Duration, Instant};
+
+/// The shortest pause between two builds while the input grows.
+const MIN_PAUSE: Duration = Duration::from_millis(500);
+
+/// While the input grows, the pause after a build is this many times as long as the build.
+const PAUSE_FACTOR: u32 = 4;
+
+/// The state of the input that a table describes.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct InputVersion {
+    pub revision: u64,
+    pub is_growing: bool,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Refresh {
+    running: Option<Build>,
+    /// The version last built, and the end of the pause after that.
+    built: Option<(InputVersion, Instant)>,
+}
+
+#[derive(Debug)]
+struct Build {
+    ticket: u64,
+    version: InputVersion,
+    started: Instant,
+}
+
+impl Refresh {
+    /// Whether to start a build. The final version of the input never waits.
+    pub(super) fn is_due(&self, version: InputVersion, now: Instant) -> bool {
+        match (&self.running, self.built) {
+            (Some(running), _) => !version.is_growing && running.version != version,
+            (None, Some((built, resume))) => {
+                built != version && (!version.is_growing || now >= resume)
+            }
+            (None, None) => true,
+        }
+    }
+
+    pub(super) fn start(&mut self, ticket: u64, version: InputVersion, started: Instant) {
+        self.running = Some(Build {
+            ticket,
+            version,
+            started,
+        });
+    }
+
+    pub(super) fn is_running(&self, ticket: u64) -> bool {
+        self.running.as_ref().is_some_and(|it| it.ticket == ticket)
+    }
+
+    /// Forgets the running build, which another has cancelled.
+    pub(super) fn cancel(&mut self) {
+        self.running = None;
+    }
+
+    pub(super) fn finish(&mut self, now: Instant) {
+        if let Some(build) = self.running.take() {
+            let pause = MIN_PAUSE.max((now - build.started) * PAUSE_FACTOR);
+            self.built = Some((build.version, now + pause));
+        }
+    }
+
+    /// Whether the last build saw only part of the input.
+    pub(super) fn is_partial(&self) -> bool {
+        self.built.is_some_and(|(version, _)| version.is_growing)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn pauses_in_proportion_to_the_cost_until_the_input_ends() {
+        let version = |revision, is_growing| InputVersion {
+            revision,
+            is_growing,
+        };
+        let start = Instant::now();
+        let at = |seconds| start + Duration::from_secs(seconds);
+        let mut refresh = Refresh::default();
+        assert!(refresh.is_due(version(1, true), at(0)));
+        refresh.start(1, version(1, true), at(0));
+        assert!(!refresh.is_due(version(2, true), at(1)));
+        assert!(refresh.is_due(version(2, false), at(1)));
+        refresh.finish(at(2));
+        assert!(!refresh.is_due(version(2, true), at(9)));
+        assert!(refresh.is_due(version(2, true), at(10)));
+        assert!(!refresh.is_due(version(1, true), at(10)));
+        assert!(refresh.is_due(version(2, false), at(3)));
+    }
+}

@@ -1,0 +1,169 @@
+//! Lays out and draws a table: the bar of its siblings, its rows and the selected row's details.
+
+use std::ops::Range;
+
+use ratatui::{
+    buffer::Buffer,
+    layout::Rect,
+    style::Modifier,
+    widgets::{Clear, Widget},
+};
+use unicode_width::UnicodeWidthStr;
+
+use super::{details, open_table::OpenTable};
+use crate::{
+    model::escape_user_input,
+    tui::{
+        keys::Action,
+        list::Unit,
+        source::tables::model::{TableId, TableRow},
+        widgets::{
+            DrawContext,
+            table::{Cell, HEADER_ROWS},
+            text_at,
+        },
+    },
+};
+
+/// Rows whose details decide the height of the detail area, so that it stays put while scrolling.
+const SAMPLED_ROWS: usize = 16;
+
+/// Below this height there is no detail area.
+const MIN_HEIGHT_FOR_DETAILS: u16 = 9;
+
+/// The parts of the screen.
+pub(super) struct Areas {
+    pub siblings: Rect,
+    pub grid: Rect,
+    pub details: Rect,
+}
+
+/// A table and the state that affects how it looks.
+#[derive(Clone, Copy)]
+pub(super) struct Screen<'a> {
+    pub table: &'a OpenTable,
+    pub unit: Unit,
+    /// The first visible line of details, while they fill the screen.
+    pub zoom: Option<usize>,
+}
+
+impl<'a> Screen<'a> {
+    pub(super) fn siblings(self) -> Vec<(&'static str, TableId)> {
+        match self.unit == Unit::Batch && !self.table.id.is_reference() {
+            true => Vec::new(),
+            false => self.table.id.siblings(),
+        }
+    }
+
+    /// The details get up to half of `area`, and whatever the rows do not need.
+    pub(super) fn areas(self, area: Rect) -> Areas {
+        let (siblings, body) = split(area, u16::from(!self.siblings().is_empty()));
+        let len = u16::try_from(self.table.len().max(2)).unwrap_or(u16::MAX);
+        let half = usize::from(body.height / 2);
+        let sampled = (0..SAMPLED_ROWS).map(|position| self.table.row(position));
+        let wanted = sampled.map(|row| self.lines(row, body.width).take(half).count());
+        let height = match wanted.max().unwrap_or(0) {
+            _ if self.zoom.is_some() => HEADER_ROWS + 1,
+            _ if body.height < MIN_HEIGHT_FOR_DETAILS => body.height,
+            0 if self.n_detail_lines(body.width) == 0 => body.height,
+            wanted => {
+                let reserved = u16::try_from((wanted + 1).max(3).min(half)).unwrap_or(0);
+                (body.height - reserved).min(len.saturating_add(HEADER_ROWS))
+            }
+        };
+        let (grid, details) = split(body, height);
+        Areas {
+            siblings,
+            grid,
+            details,
+        }
+    }
+
+    pub(super) fn n_detail_lines(self, width: u16) -> usize {
+        self.lines(self.table.selected(), width).count()
+    }
+
+    /// Each sibling with its label and its columns in the bar, which starts with a key hint.
+    pub(super) fn sibling_spans(self, ui: DrawContext<'_>) -> Vec<(Range<u16>, String, TableId)> {
+        let cells = |text: &str| u16::try_from(text.width()).unwrap_or(0);
+        let mut x = cells(&ui.keymap.name_of(Action::NextPane)) + 2;
+        let spans = self.siblings().into_iter().map(|(label, id)| {
+            let (start, label) = (x, format!(" {label} "));
+            x += cells(&label);
+            (start..x, label, id)
+        });
+        spans.collect()
+    }
+
+    /// Draws the table. `total` is the number of exchanges, for the progress display.
+    pub(super) fn draw(self, ui: DrawContext<'_>, total: usize, area: Rect, buffer: &mut Buffer) {
+        let (table, areas) = (self.table, self.areas(area));
+        Clear.render(area.intersection(buffer.area), buffer);
+        let key = ui.keymap.name_of(Action::NextPane);
+        text_at(buffer, areas.siblings, 1, 0, &key, ui.theme.key());
+        for (span, label, id) in self.sibling_spans(ui) {
+            let style = match id == table.id {
+                true => ui.theme.notice().add_modifier(Modifier::UNDERLINED),
+                false => ui.theme.dim(),
+            };
+            text_at(
+                buffer,
+                areas.siblings,
+                span.start + 1,
+                0,
+                label.trim(),
+                style,
+            );
+        }
+        let visible = table.grid.visible(areas.grid);
+        let rows = visible.clone().filter_map(|position| table.row(position));
+        let rows = rows.map(|row| row.cells.iter().map(|it| Cell::new(&it.text, it.tone)));
+        let rows: Vec<Vec<Cell>> = rows.map(Iterator::collect).collect();
+        let cells = |position: usize| Some(rows.get(position - visible.start)?.as_slice());
+        let placeholder = table.data.as_ref().map_or("", |data| &data.placeholder);
+        let texts = (&*self.title(total), placeholder);
+        table.grid.draw(ui, texts, cells, areas.grid, buffer);
+        let lines = self.lines(table.selected(), area.width);
+        let lines = lines.skip(self.zoom.unwrap_or(0));
+        details::draw(ui, lines, self.zoom.is_some(), areas.details, buffer);
+    }
+
+    fn lines(
+        self,
+        row: Option<&'a TableRow>,
+        width: u16,
+    ) -> impl Iterator<Item = details::Line<'a>> {
+        let note = (self.table.data.as_ref()).and_then(|data| data.note.as_deref());
+        details::lines(note, row.map_or(&[], |row| &row.details), width)
+    }
+
+    fn title(self, total: usize) -> String {
+        let table = self.table;
+        let mut title = match (&table.data, table.progress) {
+            (Some(data), _) => data.title.clone(),
+            (None, 0) => "loading ...".to_owned(),
+            (None, n) => format!("loading, at {} {n} of {total}", self.unit.singular()),
+        };
+        if !table.filter.is_empty() {
+            title.push_str(&format!(", filter {}", escape_user_input(&table.filter)));
+        }
+        if table.refresh.is_partial() {
+            title.push_str(", updating");
+        }
+        if let Some(position) = table.grid.selected() {
+            title.push_str(&format!(", row {} of {}", position + 1, table.len()));
+        }
+        title
+    }
+}
+
+/// The first `height` rows of `area`, and the rest.
+fn split(area: Rect, height: u16) -> (Rect, Rect) {
+    let height = height.min(area.height);
+    let rest = Rect {
+        y: area.y + height,
+        height: area.height - height,
+        ..area
+    };
+    (Rect { height, ..area }, rest)
+}
