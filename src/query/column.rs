@@ -73,14 +73,6 @@ pub fn column_names() -> impl Iterator<Item = &'static str> + Clone {
     F::ALL.iter().map(|field| field.short())
 }
 
-/// The field name for a column's short name or heading, if the two differ.
-pub(super) fn member_of_column(name: &str) -> Option<&'static str> {
-    let is_called =
-        |field: &&F| field.short() == name || field.heading().eq_ignore_ascii_case(name);
-    let member = F::ALL.iter().find(is_called)?.name();
-    (member != name).then_some(member)
-}
-
 /// The columns shown when none are chosen.
 pub(crate) fn default_columns() -> Vec<Column> {
     DEFAULT_COLUMNS.map(Column::of).to_vec()

@@ -13,6 +13,12 @@ const CONTEXT_CHARS: usize = 24;
 /// Only a message that quotes a huge name or literal exceeds this.
 const MAX_MESSAGE_CHARS: usize = 1000;
 
+/// What precedes similar names in a message.
+const DID_YOU_MEAN: &str = "; did you mean ";
+
+/// The hint for an unknown name that resembles no other.
+pub(super) const EXPECTED_NAME: &str = "; expected a column name or a quoted string";
+
 /// An error or warning about a filter, column list or sort order. `Display` gives the message and
 /// [`QueryError::pointer`] the position.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -22,6 +28,8 @@ pub struct QueryError {
     /// The offending span, in characters.
     at: Range<usize>,
     message: String,
+    /// The whole input as it was probably meant.
+    correction: Option<String>,
 }
 
 impl QueryError {
@@ -31,10 +39,37 @@ impl QueryError {
             text: text.to_owned(),
             at,
             message: abridged(message.into()),
+            correction: None,
         }
     }
 
-    /// The input, escaped for a terminal, with carets under the offending span.
+    /// Offers `correction`, and drops the hints that it replaces or contradicts.
+    pub(super) fn with_correction(mut self, correction: String) -> QueryError {
+        let agrees = self
+            .suggested_name()
+            .is_some_and(|it| correction.contains(it));
+        let hints = [EXPECTED_NAME, "; to test"].into_iter();
+        let hints = hints.chain((!agrees).then_some(DID_YOU_MEAN));
+        let end = hints.filter_map(|hint| self.message.find(hint)).min();
+        self.message.truncate(end.unwrap_or(self.message.len()));
+        self.correction = Some(correction);
+        self
+    }
+
+    /// The first name that the message offers in place of the offending span.
+    pub(super) fn suggested_name(&self) -> Option<&str> {
+        let (_, names) = self.message.rsplit_once(DID_YOU_MEAN)?;
+        names.split([' ', ',', '?']).next()
+    }
+
+    /// The input before, within and after the offending span.
+    pub(super) fn split_input(&self) -> [String; 3] {
+        let mut chars = self.text.chars();
+        [self.at.start, self.at.len(), usize::MAX].map(|n| chars.by_ref().take(n).collect())
+    }
+
+    /// The input, escaped for a terminal, with carets under the offending span. A third line has
+    /// the corrected filter, if one was found.
     pub fn pointer(&self) -> String {
         let part = |range: Range<usize>| {
             let chars = self.text.chars().skip(range.start).take(range.len());
@@ -57,8 +92,13 @@ impl QueryError {
         let before = ellipsis(from > 0).to_owned() + &part(from..start);
         let marked = part(start..end);
         let width = |text: &str| unicode_width::UnicodeWidthStr::width(text);
+        let correction = self.correction.as_deref().map(|filter| {
+            let filter = escape_user_input(&filter.replace(['\n', '\r', '\t'], " "));
+            format!("\n  try: {filter}")
+        });
+        let correction = correction.unwrap_or_default();
         format!(
-            "  {before}{marked}{}\n  {}{}",
+            "  {before}{marked}{}\n  {}{}{correction}",
             part(end..to) + ellipsis(to < len),
             " ".repeat(width(&before)),
             "^".repeat(width(&marked).max(1))
@@ -116,9 +156,9 @@ pub(super) fn suggestion<'a>(name: &str, names: impl Iterator<Item = &'a str>) -
         _ if candidates.is_empty() => String::new(),
         Some((first, more)) if !more.is_empty() => {
             let (first, more) = (first.join(", "), more.len());
-            format!("; did you mean {first} and {more} more?")
+            format!("{DID_YOU_MEAN}{first} and {more} more?")
         }
-        _ => format!("; did you mean {}?", candidates.join(" or ")),
+        _ => format!("{DID_YOU_MEAN}{}?", candidates.join(" or ")),
     }
 }
 

@@ -1,6 +1,7 @@
 //! Filters, checked against the JSON output of the same exchanges.
 
 mod bytes_fields;
+mod corrections;
 mod limits;
 mod projection;
 mod standard;
@@ -330,7 +331,8 @@ fn invalid_filters_are_errors_with_a_location() {
             "expected &&",
         ),
         ("not (n == 1)", "^^^", "expected !"),
-        ("conn == 1", "^^^^", "in a filter, use connection"),
+        ("conn", "^^^^", "expected a boolean"),
+        ("request_size", "^^^^^^^^^^^^", "expected a boolean"),
         (
             "status == \"lost\"",
             "          ^^^^^^",
@@ -359,7 +361,11 @@ fn invalid_filters_are_errors_with_a_location() {
             "                        ^^^^",
             "Name",
         ),
-        ("body.Topics.Name == \"x\"", "            ^^^^", "exists"),
+        (
+            "body.Topics.Name == \"x\"",
+            "            ^^^^",
+            "a list has no field Name",
+        ),
         ("request.boddy == null", "        ^^^^^", "body"),
         ("api.startWith(\"F\")", "    ^^^^^^^^^", "startsWith"),
         ("api.startsWith(1)", "               ^", "expects a string"),

@@ -273,12 +273,13 @@ fn query_errors_are_reported_before_opening_the_input() {
         let run = kafscope(args, "");
         assert_eq!(run.status, 2);
         let lines: Vec<&str> = run.stderr.lines().collect();
-        let [message, text, carets] = lines[..] else {
+        let [message, text, carets, ref correction @ ..] = lines[..] else {
             panic!("{}", run.stderr);
         };
         assert!(message.contains(args[2]) && message.contains("did you mean latency_ms?"));
         assert_eq!(text.trim(), args[3]);
         assert_eq!(carets.trim(), "^^^^^^^^^");
+        assert_eq!(correction.len(), usize::from(args[2] == "--filter"));
     }
 }
 

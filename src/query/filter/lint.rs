@@ -87,13 +87,12 @@ fn hint_if_unknown(text: &str, names: &[&str]) -> Option<String> {
 /// Points to the `records` command if `name`, which no exchange has, is a field of a record.
 pub(super) fn record_field(name: &str) -> Option<String> {
     let alternative = match name {
-        "key" => "; for the API key, use api_key",
+        "key" => ", or api_key here",
         "value" | "headers" | "offset" | "partition" => "",
         _ => return None,
     };
     Some(format!(
-        "{name} is a field of a record, not of an exchange; use `kafscope records --filter`\
-         {alternative}"
+        "{name} is a field of a record; use `kafscope records --filter`{alternative}"
     ))
 }
 

@@ -4,9 +4,11 @@
 //! unknown` is false and `true || unknown` is true, so this often decides the result. Only
 //! otherwise are the messages decoded and the filter evaluated again.
 
+mod aliases;
 mod bytes_operands;
 mod constants;
 mod convert;
+mod correction;
 mod entities;
 mod functions;
 mod limits;
@@ -29,7 +31,9 @@ use std::sync::Arc;
 use cel::{Context, Env, IdedExpr, Value, common::types::CelBool, context::VariableResolver};
 
 use self::{
+    aliases::{exchange_alias, expand_aliases},
     constants::fold,
+    correction::{Names, with_correction},
     entities::{ADDED_DEPTH, quantify},
     limits::{check_depth, with_evaluator_stack, with_parser_stack},
     references::Reads,
@@ -64,7 +68,12 @@ impl Filter {
     /// # Errors
     /// A syntax error, an unknown name, a type mismatch, or excessive length or depth.
     pub fn parse(text: &str) -> Result<Filter, QueryError> {
-        with_parser_stack(text, || Filter::compile(text))
+        with_parser_stack(text, || {
+            Filter::compile(text).map_err(|error| {
+                let compile = |text: &str| Filter::compile(text).map(drop);
+                with_correction(error, text, &Names::of_exchanges(), &compile)
+            })
+        })
     }
 
     fn compile(text: &str) -> Result<Filter, QueryError> {
@@ -78,6 +87,7 @@ impl Filter {
             info: program.source_info(),
         };
         let mut expr = program.expression().clone();
+        expand_aliases(&mut expr, exchange_alias);
         let hex_warnings = bytes_operands::rewrite(&mut expr, &source_map);
         let (dependencies, mut warnings) = check(text, &expr, program.source_info())?;
         warnings.extend(hex_warnings);

@@ -13,8 +13,10 @@ use cel::{
 };
 
 use super::{
-    constants::{fold, operands},
+    aliases::{expand_aliases, record_alias, visit_scoped},
+    constants::fold,
     convert::to_cel,
+    correction::{Names, with_correction},
     evaluate,
     limits::{check_depth, with_evaluator_stack, with_parser_stack},
     source_map::SourceMap,
@@ -45,21 +47,29 @@ impl RecordFilter {
     /// A syntax error, an unknown name, a type mismatch, or excessive length or depth.
     pub(crate) fn parse(text: &str) -> Result<RecordFilter, QueryError> {
         with_parser_stack(text, || {
-            let env = Env::stdlib().with_optional_support(false);
-            let program = env.compile(text);
-            let program = program.map_err(|errors| syntax_error(text, &errors))?;
-            let depth = check_depth(text, program.expression())?;
-            let (mut expr, info) = (program.expression().clone(), program.source_info());
-            expand_shorthands(&mut expr, &mut Vec::new());
-            let (_, warnings) = check_with(record_variables(), text, &expr, info)?;
-            let mut context = Context::with_env(Arc::new(env));
-            fold(&mut expr, &SourceMap { text, info }, &mut context)?;
-            Ok(RecordFilter {
-                expr,
-                depth,
-                context,
-                warnings,
+            RecordFilter::compile(text).map_err(|error| {
+                let compile = |text: &str| RecordFilter::compile(text).map(drop);
+                with_correction(error, text, &Names::of_records(), &compile)
             })
+        })
+    }
+
+    fn compile(text: &str) -> Result<RecordFilter, QueryError> {
+        let env = Env::stdlib().with_optional_support(false);
+        let program = env.compile(text);
+        let program = program.map_err(|errors| syntax_error(text, &errors))?;
+        let depth = check_depth(text, program.expression())?;
+        let (mut expr, info) = (program.expression().clone(), program.source_info());
+        expand_aliases(&mut expr, record_alias);
+        visit_scoped(&mut expr, &mut Vec::new(), &expand_shorthands);
+        let (_, warnings) = check_with(record_variables(), text, &expr, info)?;
+        let mut context = Context::with_env(Arc::new(env));
+        fold(&mut expr, &SourceMap { text, info }, &mut context)?;
+        Ok(RecordFilter {
+            expr,
+            depth,
+            context,
+            warnings,
         })
     }
 
@@ -82,7 +92,7 @@ impl RecordFilter {
 
 /// Replaces `value.x` with `value_fields.x`, likewise for `key`, and `timestamp` with `record_time`
 /// where it is compared with a time. `bound` holds the variables of the enclosing macros.
-fn expand_shorthands(expr: &mut IdedExpr, bound: &mut Vec<String>) {
+fn expand_shorthands(expr: &mut IdedExpr, bound: &[String]) {
     const FIELDS: &[(&str, &str)] = &[("key", "key_fields"), ("value", "value_fields")];
     const TIME: &[(&str, &str)] = &[("timestamp", "record_time")];
     let rename = |operand: &mut IdedExpr, names: &[(&str, &str)]| {
@@ -103,17 +113,6 @@ fn expand_shorthands(expr: &mut IdedExpr, bound: &mut Vec<String>) {
         },
         _ => {}
     }
-    let mut variable = match &expr.expr {
-        Expr::Comprehension(parts) => Some(parts.iter_var.clone()),
-        _ => None,
-    };
-    let n_outer = bound.len();
-    for operand in operands(expr) {
-        expand_shorthands(operand, bound);
-        // A macro's variable is in scope after its first operand, the list.
-        bound.extend(variable.take());
-    }
-    bound.truncate(n_outer);
 }
 
 /// Whether `expr` is a time, or starts with one.

@@ -24,6 +24,8 @@ impl SourceMap<'_> {
     fn span(&self, expr: &IdedExpr) -> Range<usize> {
         let token = self.token(expr);
         match &expr.expr {
+            // An expanded alias is one token.
+            Expr::Select(select) if select.operand.id == expr.id => token,
             Expr::Select(select) => self.find_after(token.end, &select.field),
             Expr::Call(call) if !call.func_name.contains(['_', '@']) => {
                 self.find_before(token.start, &call.func_name)

@@ -70,6 +70,11 @@ fn syntax_message(text: &str, at: usize, parser_message: &str) -> String {
     let rest: String = text.chars().skip(at).collect();
     let found = match rest.trim_start().chars().next() {
         None => "the end".to_owned(),
+        Some(c) if c.is_alphabetic() => {
+            let word = rest.trim_start().chars();
+            word.take_while(|c| c.is_alphanumeric() || *c == '_')
+                .collect()
+        }
         Some(c) => c.to_string(),
     };
     let parser_message = parser_message

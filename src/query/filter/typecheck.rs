@@ -21,8 +21,7 @@ use super::{
 };
 use crate::{
     query::{
-        column::member_of_column,
-        error::{QueryError, operator, suggestion},
+        error::{EXPECTED_NAME, QueryError, operator, suggestion},
         types::{Ty, variables},
     },
     schema::ApiKey,
@@ -160,18 +159,8 @@ impl Checker<'_> {
         if let Some(message) = record_field(name) {
             return self.fail(expr, message);
         }
-        if let Some(member) = member_of_column(name)
-            && names().any(|known| member.split('.').next() == Some(known))
-        {
-            return self.fail(
-                expr,
-                format!("{name} is a column name; in a filter, use {member}"),
-            );
-        }
         let known = match suggestion(name, names()) {
-            hint if hint.is_empty() => {
-                format!("; available: {}", names().collect::<Vec<_>>().join(", "))
-            }
+            hint if hint.is_empty() => EXPECTED_NAME.to_owned(),
             hint => hint,
         };
         self.fail(expr, format!("unknown variable {name}{known}"))
@@ -220,10 +209,9 @@ impl Checker<'_> {
             return self.fail(expr, message);
         }
         let message = match owner {
-            Ty::List(_) => format!(
-                "a list has no field {name}; to test its elements, use \
-                 LIST.exists(x, x.{name} == ...)"
-            ),
+            Ty::List(_) => {
+                format!("a list has no field {name}; to test its elements, use .exists(x, ...)")
+            }
             Ty::Bodies(_) | Ty::Structs(_) | Ty::Object(_) => {
                 let hint = suggestion(name, names.iter().copied());
                 match owner {
@@ -396,11 +384,11 @@ impl Checker<'_> {
             let names = FUNCTIONS.iter().map(|f| f.name);
             let macros = ["exists", "exists_one", "all", "map", "filter", "has"];
             if macros.contains(&name) {
-                let how = "exists(x, ...), all(x, ...), map(x, ...), filter(x, ...), has(a.b)";
-                return self.fail(
-                    expr,
-                    format!("invalid use of {name}; expected one of {how}"),
-                );
+                let how = match name {
+                    "has" => "has(a.b)".to_owned(),
+                    _ => format!("LIST.{name}(x, ...)"),
+                };
+                return self.fail(expr, format!("invalid use of {name}; expected {how}"));
             }
             let hint = suggestion(name, names.chain(macros));
             return self.fail(expr, format!("unknown function {name}{hint}"));

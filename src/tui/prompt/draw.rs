@@ -67,8 +67,17 @@ pub(crate) fn draw_prompt(ui: DrawContext<'_>, prompt: &Prompt, buffer: &mut Buf
 fn lines_above(prompt: &Prompt, width: usize) -> Vec<String> {
     match prompt.error.as_slice() {
         [] => {}
-        // A multi-line error has a caret under the input, so it must not be wrapped.
         [sentence] => return wrap(sentence, width.max(1)),
+        // The input and the carets under it must not be wrapped.
+        [message, input, carets, correction @ ..] => {
+            let fitted = |line: &String| match line.width() > width {
+                true => wrap(line, width.max(1)),
+                false => vec![line.clone()],
+            };
+            let above = fitted(message).into_iter();
+            let above = above.chain([input.clone(), carets.clone()]);
+            return above.chain(correction.iter().flat_map(fitted)).collect();
+        }
         lines => return lines.to_vec(),
     }
     match prompt.completions() {
