@@ -11,13 +11,13 @@ mod support;
 use std::{ffi::OsString, io, process::ExitCode};
 
 use anyhow::anyhow;
-use clap::Parser;
+use clap::FromArgMatches;
 
 use crate::{
     query::QueryError,
     schema::{Catalogue, load_release},
 };
-use args::Args;
+use args::{Args, usage_error};
 use support::{input, output::Output, sigbus, value_schemas};
 
 /// The result of a command that ran without an error. It determines the exit status.
@@ -32,14 +32,16 @@ enum Outcome {
 
 /// Runs the program with `args`, which include the program name.
 pub fn run(args: impl IntoIterator<Item = OsString>) -> ExitCode {
-    let mut args = match Args::try_parse_from(args) {
+    let mut args = match parse(&args.into_iter().collect::<Vec<_>>()) {
         Ok(args) => args,
-        Err(error) => return report_clap_error(&error),
+        Err(status) => return status,
     };
     args.join_hex_arguments();
     sigbus::install_handler();
     let mut output = Output::new(args.color);
-    let result = apply_global_args(&args)
+    let result = args
+        .split_api_versions()
+        .and_then(|()| apply_global_args(&args))
         .and_then(|()| commands::run(&args, &mut output))
         .and_then(|outcome| {
             output.flush()?;
@@ -64,17 +66,30 @@ pub fn run(args: impl IntoIterator<Item = OsString>) -> ExitCode {
     }
 }
 
-/// Prints help and version output unchanged, and shortens a usage error to one line.
-fn report_clap_error(error: &clap::Error) -> ExitCode {
-    if !error.use_stderr() {
-        let _ = error.print();
-        return ExitCode::SUCCESS;
-    }
-    let text = error.to_string();
-    let summary = text.split("\n\n").next().unwrap_or_default();
-    let summary = summary.strip_prefix("error: ").unwrap_or(summary);
-    Output::new(args::ColorWhen::Never).report(&format!("{summary}; see kafscope --help"));
-    ExitCode::from(2)
+/// Parses the command line. Prints help, the version or a usage error, and fails with the exit
+/// status, if there is nothing to run.
+fn parse(words: &[OsString]) -> Result<Args, ExitCode> {
+    let matches = args::command().try_get_matches_from(words);
+    let parsed = match matches.and_then(|mut matches| Args::from_arg_matches_mut(&mut matches)) {
+        Ok(args) if args.command.is_some() && args.misplaced_argument().is_none() => {
+            return Ok(args);
+        }
+        Err(error) if !error.use_stderr() => {
+            let _ = error.print();
+            return Err(ExitCode::SUCCESS);
+        }
+        parsed => parsed,
+    };
+    let mut root = args::command();
+    root.build();
+    // A misspelt command parses as an input.
+    let message = match (usage_error::misspelt_command(&root, words), parsed) {
+        (Some(message), _) => message,
+        (None, Err(error)) => usage_error::describe(&root, words, &error),
+        (None, Ok(args)) => return Ok(args),
+    };
+    Output::new(args::ColorWhen::Never).report(&message);
+    Err(ExitCode::from(2))
 }
 
 /// Rejects misplaced arguments and installs message definitions and the schemas of keys and values.

@@ -20,7 +20,7 @@ use crate::{
 pub enum Truncation {
     /// Truncate meanings to 78 characters and values to 64.
     Short,
-    /// Like `Short`, but meanings may fill the rest of a line of this width.
+    /// Like `Short`, but lines are fitted to this width: meanings fill the rest, or are dropped.
     Fit(usize),
     /// Do not truncate.
     Wide,
@@ -113,16 +113,6 @@ pub(crate) fn full_meaning(tree: &Tree, id: NodeId, wording: Wording) -> Option<
             None => meaning(node, tree.value(id), wording),
         },
     })
-}
-
-/// Truncates a meaning to the `available` characters left in its line.
-pub(crate) fn fit_meaning(meaning: &str, truncation: Truncation, available: usize) -> Cow<'_, str> {
-    match truncation {
-        Truncation::Fit(_) if meaning.len() > MAX_MEANING_CHARS => {
-            ellipsize(meaning.to_owned(), available.max(MAX_MEANING_CHARS)).into()
-        }
-        _ => meaning.into(),
-    }
 }
 
 /// Formats a span as offset and length, prefixed with the buffer number if it is decompressed data.

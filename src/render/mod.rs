@@ -22,10 +22,12 @@ pub use list::{
 };
 pub(crate) use list::{RecordParquet, RecordTable, RecordText};
 pub(crate) use list::{batch_cells, index_json, index_table};
+pub(crate) use message::fitted_grid;
 pub use message::{
     BYTES_PER_ROW, LEGEND, Parts, UNCAPTURED_BYTE, ascii, grid, label_width, legend, message,
     notes, object_tree, problems, provenance, sections,
 };
+pub(crate) use reference::{Nesting, Prose, wire_text};
 pub use reference::{
     PlanPair, VersionDiff, VersionDiffPart, WireDiagram, WireField, WireGroup, api_purpose,
     definition_text, framed_tree, layout, layout_facts, layout_intro, notations, related_errors,
@@ -49,6 +51,7 @@ pub use text::{
     Markup, Palette, csv_text, cut_to_width, indent, latency_text, push_json, push_name,
     push_spaces, time_of_day, width_of, wrap, write_json,
 };
+pub(crate) use text::{fitted_width, reflowed};
 
 // `model` is private, so its public items are exported here and in `compat`.
 pub use crate::model::{

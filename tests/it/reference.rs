@@ -113,3 +113,22 @@ fn the_schema_notation_matches_the_reference() {
     let documented = golden("create-topics-response-v7.notation");
     assert_eq!(run.stdout, format!("CreateTopicsResponse v7\n{documented}"));
 }
+
+#[test]
+fn a_page_starts_with_the_purpose_and_labels_nested_structs() {
+    let args = ["layout", "CreateTopics", "--version", "7", "--response"];
+    let page = kafscope(&args, "").stdout;
+    assert!(page.starts_with("CreateTopics\n\nWhat is CreateTopics?\n"));
+    let (_, diagram) = page.split_once("Wire Diagram\n\n").unwrap();
+    let diagram = diagram.split("\n\n").next().unwrap();
+    for nested in [
+        "\ntagged var\nEach element of Topics:\n  Name ",
+        "\n  tagged var\n  Each element of Configs:\n    Name ",
+    ] {
+        assert!(diagram.contains(nested), "{diagram}");
+    }
+    let rows = diagram.lines().map(str::trim_start);
+    let rows: Vec<&str> = rows.filter(|row| !row.ends_with(':')).collect();
+    let documented = golden("create-topics-response-v7.wire");
+    assert_eq!(rows, documented.lines().collect::<Vec<_>>());
+}

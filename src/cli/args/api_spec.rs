@@ -17,22 +17,35 @@ pub(in crate::cli) fn api_and_version(
     name: &str,
     requested: Option<i16>,
 ) -> anyhow::Result<(ApiKey, i16)> {
-    let Some((name, text)) = name.split_once(':') else {
-        let api = api(name)?;
-        return Ok((api, version(api, requested)?));
+    let (name, requested) = split_version(name, requested)?;
+    let api = api(name)?;
+    Ok((api, version(api, requested)?))
+}
+
+/// Splits `NAME[:VERSION]`, whose version must agree with `--version`.
+pub(in crate::cli) fn split_version(
+    spec: &str,
+    requested: Option<i16>,
+) -> anyhow::Result<(&str, Option<i16>)> {
+    let Some((name, text)) = spec.split_once(':') else {
+        return Ok((spec, requested));
     };
-    let inline = text
-        .parse()
-        .map_err(|_| anyhow!("{name}:{text}: invalid version \"{text}\""))?;
+    let inline = parse_version(text)
+        .map_err(|_| anyhow!("{spec}: invalid version \"{text}\"; expected NAME:VERSION"))?;
     match requested {
         Some(requested) if requested != inline => {
             Err(anyhow!("{name}:{inline} contradicts --version {requested}"))
         }
-        _ => {
-            let api = api(name)?;
-            Ok((api, version(api, Some(inline))?))
-        }
+        _ => Ok((name, Some(inline))),
     }
+}
+
+/// Parses a version written as `9` or `v9`.
+pub(in crate::cli) fn parse_version(text: &str) -> Result<i16, String> {
+    let digits = text.strip_prefix(['v', 'V']).unwrap_or(text);
+    digits
+        .parse()
+        .map_err(|_| "expected a version, e.g. 9".to_owned())
 }
 
 /// Checks that the API has ever had the requested version. Defaults to the newest.

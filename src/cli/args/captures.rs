@@ -113,12 +113,12 @@ pub(in crate::cli) struct StatsArgs {
     #[arg(long, conflicts_with_all = ["groups", "by", "sort", "buckets"])]
     pub transactions: bool,
 
-    /// Sort order of the rows [default: exchanges]
-    #[arg(long, value_name = "WHAT")]
+    /// Sort the rows, largest first; -WHAT and WHAT:desc mean the same [default: exchanges]
+    #[arg(long, value_name = "WHAT", allow_hyphen_values = true)]
     pub sort: Option<StatsSort>,
 
     /// Number of rows per table, or of events per timeline [default: 15 rows, all events]
-    #[arg(long, value_name = "N", value_parser = RangedU64ValueParser::<usize>::new().range(1..))]
+    #[arg(long, visible_alias = "limit", value_name = "N", value_parser = RangedU64ValueParser::<usize>::new().range(1..))]
     pub top: Option<usize>,
 
     /// Print all rows, and do not fold rebalance loops
@@ -143,14 +143,18 @@ pub(in crate::cli) enum StatsBy {
     /// API and version
     Api,
     /// Client id and client software
+    #[value(alias = "client_id")]
     Client,
+    #[value(alias = "topics")]
     Topic,
     /// Topic partition, for APIs that operate on partitions
     Partition,
+    #[value(alias = "conn")]
     Connection,
     /// Server address and the broker listening on it
     Server,
     /// Error code and API
+    #[value(alias = "errors")]
     Error,
     /// Consumer, share or streams group that a request names
     Group,
@@ -165,12 +169,16 @@ pub(in crate::cli) enum StatsBy {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(in crate::cli) enum StatsSort {
+    #[value(aliases = ["-exchanges", "exchanges:desc"])]
     Exchanges,
     /// Combined size of requests and responses
+    #[value(aliases = ["-bytes", "bytes:desc"])]
     Bytes,
     /// 99th percentile latency, as the table shows it
+    #[value(aliases = ["-latency", "latency:desc", "latency_ms", "-latency_ms", "latency_ms:desc"])]
     Latency,
     /// Errors, then unanswered requests
+    #[value(aliases = ["-errors", "errors:desc", "error", "-error", "error:desc"])]
     Errors,
 }
 
@@ -207,6 +215,10 @@ pub(in crate::cli) struct CheckArgs {
     /// Print each occurrence separately
     #[arg(long)]
     pub all: bool,
+
+    /// Do not wrap lines to the terminal width
+    #[arg(long)]
+    pub wide: bool,
 
     /// Print one JSON object per finding
     #[arg(long)]
@@ -272,7 +284,7 @@ pub(in crate::cli) struct ShowArgs {
     #[arg(long)]
     pub provenance: bool,
 
-    /// Do not truncate long values and explanations
+    /// Do not truncate values and explanations, or drop columns to fit the terminal
     #[arg(long)]
     pub wide: bool,
 

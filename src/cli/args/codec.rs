@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use clap::ValueEnum;
 
-use super::{fail_on::FailOn, hex_argument, topic::TopicArg};
+use super::{api_spec::parse_version, fail_on::FailOn, hex_argument, topic::TopicArg};
 use crate::render::Parts;
 
 #[derive(Debug, Default, clap::Args)]
@@ -23,12 +23,7 @@ pub(in crate::cli) struct DecodeArgs {
     pub request: bool,
 
     /// Decode the bytes as responses; requires --api and --version
-    #[arg(
-        long,
-        requires = "api",
-        requires = "version",
-        conflicts_with = "structure"
-    )]
+    #[arg(long, requires = "api", conflicts_with = "structure")]
     pub response: bool,
 
     /// API of the requests or responses, by name or key
@@ -36,7 +31,7 @@ pub(in crate::cli) struct DecodeArgs {
     pub api: Option<String>,
 
     /// API version of the requests or responses
-    #[arg(long, value_name = "N", allow_negative_numbers = true)]
+    #[arg(long, value_name = "N", value_parser = parse_version, allow_negative_numbers = true)]
     pub version: Option<i16>,
 
     /// Decode a body or data structure without a header, e.g. DeleteTopicsRequest:6. If the version
@@ -61,7 +56,7 @@ pub(in crate::cli) struct DecodeArgs {
     #[arg(long, value_name = "PART", conflicts_with = "json")]
     pub only: Option<DecodePart>,
 
-    /// Do not truncate long values and explanations
+    /// Do not truncate values and explanations, or drop columns to fit the terminal
     #[arg(long)]
     pub wide: bool,
 
@@ -119,7 +114,7 @@ pub(in crate::cli) struct EncodeArgs {
     pub values: Option<PathBuf>,
 
     /// API version [default: from the input, otherwise the newest]
-    #[arg(long, value_name = "N", allow_negative_numbers = true)]
+    #[arg(long, value_name = "N", value_parser = parse_version, allow_negative_numbers = true)]
     pub version: Option<i16>,
 
     /// Encode a request (the default)

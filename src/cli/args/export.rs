@@ -5,7 +5,8 @@ use std::{ffi::OsString, path::PathBuf, str::FromStr};
 use clap::ValueEnum;
 
 use super::{
-    auxiliary::AuxiliaryArgs, exchange_options::ExchangeOptions, filter::FilterArg, topic::TopicArg,
+    api_spec::parse_version, auxiliary::AuxiliaryArgs, captures::parse_limit,
+    exchange_options::ExchangeOptions, filter::FilterArg, topic::TopicArg,
 };
 
 #[derive(Debug, clap::Args)]
@@ -38,7 +39,7 @@ pub(in crate::cli) struct ExportArgs {
     pub sort: Option<String>,
 
     /// Export at most N exchanges, after filtering and sorting
-    #[arg(long, value_name = "N")]
+    #[arg(long, value_name = "N", value_parser = parse_limit, allow_negative_numbers = true)]
     pub limit: Option<usize>,
 
     /// Include the messages of at most N exchanges; the exchange list is not affected [default: 200
@@ -70,7 +71,7 @@ pub(in crate::cli) struct ExportArgs {
     pub api: Option<String>,
 
     /// API version of those requests or responses
-    #[arg(long, value_name = "N", allow_negative_numbers = true)]
+    #[arg(long, value_name = "N", value_parser = parse_version, allow_negative_numbers = true)]
     pub version: Option<i16>,
 
     /// Decode hex text or raw bytes as a body or data structure, as decode does

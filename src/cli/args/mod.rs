@@ -6,6 +6,7 @@ mod auxiliary;
 mod captures;
 mod codec;
 pub(super) mod decode_mode;
+mod examples;
 pub(super) mod exchange_numbers;
 mod exchange_options;
 mod export;
@@ -16,11 +17,12 @@ mod live;
 mod records;
 mod reference;
 mod topic;
+pub(super) mod usage_error;
 mod value_schemas;
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
-use clap::{Parser, Subcommand, ValueEnum};
+use clap::{CommandFactory, Parser, Subcommand, ValueEnum};
 use clap_complete::Shell;
 
 pub(super) use auxiliary::AuxiliaryArgs;
@@ -37,6 +39,11 @@ pub(super) use reference::{
     SchemaArgs, SiteArgs,
 };
 pub(super) use topic::TopicArg;
+
+/// The definition of the command line, with examples in its help.
+pub(super) fn command() -> clap::Command {
+    examples::attach(Args::command())
+}
 
 /// Dissects and annotates Kafka protocol traffic, byte by byte.
 #[derive(Debug, Parser)]
@@ -94,6 +101,23 @@ impl Args {
             Some(Command::Export(args)) => hex_argument::join(&mut args.inputs_and_numbers),
             Some(_) => {}
         }
+    }
+
+    /// Moves the version of an API that is given as `API:VERSION` to `--version`.
+    pub(super) fn split_api_versions(&mut self) -> anyhow::Result<()> {
+        let (api, version) = match &mut self.command {
+            Some(Command::Decode(args)) => (&mut args.api, &mut args.version),
+            Some(Command::Encode(args)) => (&mut args.api, &mut args.version),
+            Some(Command::Export(args)) => (&mut args.api, &mut args.version),
+            Some(Command::Diff(args)) => (&mut args.api, &mut args.version),
+            _ => return Ok(()),
+        };
+        // The first argument of `encode` may be a file.
+        if let Some(spec) = api.take_if(|spec| !Path::new(spec).exists()) {
+            let (name, inline) = api_spec::split_version(&spec, *version)?;
+            (*api, *version) = (Some(name.to_owned()), inline);
+        }
+        Ok(())
     }
 
     /// Names the first TUI argument that precedes a subcommand, where it would have no effect.

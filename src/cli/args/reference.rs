@@ -4,7 +4,7 @@ use std::{ffi::OsString, path::PathBuf};
 
 use clap::ValueEnum;
 
-use super::auxiliary::AuxiliaryArgs;
+use super::{api_spec::parse_version, auxiliary::AuxiliaryArgs};
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct LayoutArgs {
@@ -13,7 +13,7 @@ pub(in crate::cli) struct LayoutArgs {
     pub api: String,
 
     /// API version [default: the newest]
-    #[arg(long, value_name = "N", allow_negative_numbers = true)]
+    #[arg(long, value_name = "N", value_parser = parse_version, allow_negative_numbers = true)]
     pub version: Option<i16>,
 
     /// Only the request
@@ -28,7 +28,7 @@ pub(in crate::cli) struct LayoutArgs {
     #[arg(long, value_name = "PART")]
     pub only: Option<LayoutPart>,
 
-    /// Do not truncate long values and explanations
+    /// Do not truncate values and explanations, or drop columns to fit the terminal
     #[arg(long)]
     pub wide: bool,
 }
@@ -57,6 +57,10 @@ pub(in crate::cli) struct SchemaArgs {
     #[arg(value_name = "NAME[:VERSION]")]
     pub name: String,
 
+    /// Show only this version
+    #[arg(long, value_name = "N", value_parser = parse_version, allow_negative_numbers = true)]
+    pub version: Option<i16>,
+
     /// Only the request
     #[arg(long, conflicts_with = "response")]
     pub request: bool,
@@ -77,7 +81,7 @@ pub(in crate::cli) struct ExampleArgs {
     pub api: String,
 
     /// API version [default: the newest]
-    #[arg(long, value_name = "N", allow_negative_numbers = true)]
+    #[arg(long, value_name = "N", value_parser = parse_version, allow_negative_numbers = true)]
     pub version: Option<i16>,
 
     /// Only the request
@@ -96,7 +100,7 @@ pub(in crate::cli) struct ExampleArgs {
     #[arg(long, value_name = "PART", conflicts_with = "json")]
     pub only: Option<ExamplePart>,
 
-    /// Do not truncate long values and explanations
+    /// Do not truncate values and explanations, or drop columns to fit the terminal
     #[arg(long)]
     pub wide: bool,
 }
@@ -131,7 +135,7 @@ pub(in crate::cli) struct DiffArgs {
     pub api: Option<String>,
 
     /// API version of those requests or responses
-    #[arg(long, value_name = "N", allow_negative_numbers = true)]
+    #[arg(long, value_name = "N", value_parser = parse_version, allow_negative_numbers = true)]
     pub version: Option<i16>,
 
     /// Decode pastes as a body or data structure, as decode does
@@ -153,7 +157,7 @@ pub(in crate::cli) struct DiffArgs {
     #[arg(long)]
     pub json: bool,
 
-    /// Do not truncate long values
+    /// Do not truncate long values, or fit lines to the terminal
     #[arg(long)]
     pub wide: bool,
 

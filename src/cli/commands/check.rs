@@ -1,5 +1,7 @@
 //! `check`: reports problems in a capture, log segment or index file.
 
+use std::fmt::Write;
+
 use crate::{
     check::{Entry, Extent, Finding, Options, check_index_file, check_logs, check_with_incidents},
     cli::{
@@ -15,7 +17,7 @@ use crate::{
     },
     log_segment::Logs,
     query::{Filter, Matches},
-    render::{LineWidth, entries_summary, entries_text, entry_json},
+    render::{entries_summary, entries_text, entry_json, fitted_width, reflowed},
     session::Exchange,
 };
 
@@ -62,12 +64,14 @@ pub(super) fn run(args: &CheckArgs, output: &mut Output) -> anyhow::Result<Outco
             0 => String::new(),
             n => format!("; {} without exchanges", pluralise(n, "connection")),
         };
-        output.line(format_args!(
+        let total = format!(
             "{} in {} on {}{others}",
             summary(&entries),
             pluralise(index.len(), "exchange"),
             pluralise(connections.len() - n_silent, "connection")
-        ))?;
+        );
+        let cut = screen::truncation(args.wide);
+        output.stream(|out| reflowed(out, cut, |out| writeln!(out, "{total}")))?;
     }
     if index.is_empty() {
         output.note(&session.explain_no_exchanges());
@@ -121,11 +125,13 @@ fn print_entries(args: &CheckArgs, entries: &[Entry], output: &mut Output) -> an
         return Ok(());
     }
     let palette = output.palette();
-    let width = match screen::line_width() {
-        LineWidth::Bound(columns) => Some(columns),
-        LineWidth::Free(_) => None,
-    };
-    output.stream(|out| entries_text(out, entries, palette, extent, width))
+    let cut = screen::truncation(args.wide);
+    let width = fitted_width(cut);
+    output.stream(|out| {
+        reflowed(out, cut, |out| {
+            entries_text(out, entries, palette, extent, width)
+        })
+    })
 }
 
 fn summary(entries: &[Entry]) -> String {

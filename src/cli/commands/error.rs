@@ -4,9 +4,13 @@ use anyhow::anyhow;
 use serde_json::json;
 
 use crate::{
-    cli::{Outcome, args::ErrorArgs, support::output::Output},
+    cli::{
+        Outcome,
+        args::ErrorArgs,
+        support::{output::Output, screen},
+    },
     explain::{ErrorCode, version_notes},
-    render::wrap,
+    render::{fitted_width, wrap},
     schema::ApiKey,
 };
 
@@ -58,15 +62,21 @@ pub(super) fn run(args: &ErrorArgs, output: &mut Output) -> anyhow::Result<Outco
             },
         ));
     }
+    let columns = fitted_width(screen::truncation(false));
+    let width = columns.map_or(TEXT_WIDTH, |columns| {
+        TEXT_WIDTH.min(columns - LABEL_WIDTH - 1)
+    });
     for (label, text) in rows {
         let mut label = label;
-        for line in wrap(text, TEXT_WIDTH) {
-            output.line(format_args!("{label:<12} {line}"))?;
+        for line in wrap(text, width) {
+            output.line(format_args!("{label:<LABEL_WIDTH$} {line}"))?;
             label = "";
         }
     }
     Ok(Outcome::Success)
 }
 
-/// Width of the text column.
+const LABEL_WIDTH: usize = 12;
+
+/// The widest that the text column gets.
 const TEXT_WIDTH: usize = 86;

@@ -8,7 +8,7 @@ use crate::{
     },
     encode::{example, example_frame},
     model::{DecodedAs, JsonLine, Wording, hex},
-    render::{Parts, framed_tree, grid, legend, message, object_tree, value_notation},
+    render::{Parts, fitted_grid, framed_tree, legend, message, object_tree, value_notation},
     schema::Catalogue,
     tree::Secrecy,
     wire::BufferId,
@@ -47,7 +47,7 @@ pub(super) fn run(args: &ExampleArgs, output: &mut Output) -> anyhow::Result<Out
                 object_tree(&mut text, &tree, Wording::Counted, cut, palette)?;
             }
             Some(ExamplePart::Grid) => {
-                grid(&mut text, &tree, BufferId::FRAME, palette)?;
+                fitted_grid(&mut text, &tree, cut, palette)?;
                 text.push_str(&legend(&tree, BufferId::FRAME, palette));
                 text.push('\n');
             }

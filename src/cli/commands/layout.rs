@@ -8,11 +8,10 @@ use crate::{
     },
     model::{Truncation, Wording, hex},
     render::{
-        Palette, api_purpose, grid, layout, notations, object_tree, related_errors, schema_text,
-        smallest_tree, version_history, wire,
+        Nesting, Palette, Prose, WireDiagram, fitted_grid, layout, notations, object_tree,
+        reflowed, schema_text, smallest_tree, wire_text,
     },
     schema::{ApiKey, Catalogue, Direction},
-    wire::BufferId,
 };
 
 pub(super) fn run(args: &LayoutArgs, output: &mut Output) -> anyhow::Result<Outcome> {
@@ -26,19 +25,32 @@ pub(super) fn run(args: &LayoutArgs, output: &mut Output) -> anyhow::Result<Outc
         output.text(text)?;
         return Ok(Outcome::Success);
     };
+    let prose = Prose::new(cut, palette);
+    // Redirected, the diagram on its own has exactly the documented rows.
+    let nesting = match output.is_terminal() {
+        true => Nesting::Labelled,
+        false => Nesting::Indented,
+    };
     match part {
         LayoutPart::About => {
-            api_purpose(&mut text, api, palette)?;
+            prose.purpose(&mut text, api)?;
             text.push('\n');
-            related_errors(&mut text, api, palette)?;
+            prose.errors(&mut text, api)?;
         }
-        LayoutPart::History => version_history(&mut text, api, palette)?,
+        LayoutPart::History => prose.history(&mut text, api)?,
         _ => {
             for (idx, &direction) in directions.iter().enumerate() {
                 if idx > 0 {
                     text.push('\n');
                 }
-                message_part(&mut text, part, (api, direction, version), cut, palette)?;
+                message_part(
+                    &mut text,
+                    part,
+                    (api, direction, version),
+                    nesting,
+                    cut,
+                    palette,
+                )?;
             }
         }
     }
@@ -51,6 +63,7 @@ fn message_part(
     text: &mut String,
     part: LayoutPart,
     (api, direction, version): (ApiKey, Direction, i16),
+    nesting: Nesting,
     cut: Truncation,
     palette: Palette,
 ) -> anyhow::Result<()> {
@@ -63,7 +76,11 @@ fn message_part(
                 text.push_str(&schema_text(catalogue, &definition.name));
             }
         }
-        (LayoutPart::Wire, _) => wire(text, catalogue, api, direction, version, palette)?,
+        (LayoutPart::Wire, _) => {
+            let diagram = WireDiagram::of_message(catalogue, api, direction, version);
+            let diagram = diagram.unwrap_or_default();
+            reflowed(text, cut, |out| wire_text(out, &diagram, nesting, palette))?;
+        }
         (LayoutPart::Notation, _) => {
             if let Some(plan) = plan {
                 notations(text, plan, palette)?;
@@ -72,7 +89,7 @@ fn message_part(
         (LayoutPart::Tree, Some(tree)) => {
             object_tree(text, &tree, Wording::Sample, cut, palette)?;
         }
-        (LayoutPart::Grid, Some(tree)) => grid(text, &tree, BufferId::FRAME, palette)?,
+        (LayoutPart::Grid, Some(tree)) => fitted_grid(text, &tree, cut, palette)?,
         (LayoutPart::Hex, Some(tree)) => {
             let bytes = tree.buffers().first().map(|buffer| buffer.bytes.as_slice());
             text.push_str(&hex(bytes.unwrap_or_default()).to_string());

@@ -15,7 +15,7 @@ use crate::{
 };
 
 pub(super) fn run(args: &SchemaArgs, output: &mut Output) -> anyhow::Result<Outcome> {
-    let (name, version) = split(&args.name)?;
+    let (name, version) = api_spec::split_version(&args.name, args.version)?;
     let catalogue = Catalogue::current();
     let mut text = String::new();
     for (idx, name) in definitions(args, name)?.into_iter().enumerate() {
@@ -54,17 +54,6 @@ pub(super) fn run(args: &SchemaArgs, output: &mut Output) -> anyhow::Result<Outc
     }
     output.text(text)?;
     Ok(Outcome::Success)
-}
-
-/// Splits `NAME[:VERSION]`.
-fn split(spec: &str) -> anyhow::Result<(&str, Option<i16>)> {
-    let Some((name, version)) = spec.split_once(':') else {
-        return Ok((spec, None));
-    };
-    let version = version
-        .parse::<i16>()
-        .map_err(|_| anyhow!("{spec}: invalid version \"{version}\"; expected NAME:VERSION"))?;
-    Ok((name, Some(version)))
 }
 
 /// Resolves `name` to one definition, or to the request and response of an API.

@@ -1,19 +1,18 @@
 //! `completions` and `man`: generate a shell completion script or the manual page.
 
-use clap::CommandFactory;
 use clap_complete::Shell;
 
-use crate::cli::{Outcome, args::Args, support::output::Output};
+use crate::cli::{Outcome, args, support::output::Output};
 
 pub(super) fn completions(shell: Shell, output: &mut Output) -> anyhow::Result<Outcome> {
     // The generator panics on write errors, so it writes to a buffer.
     let mut script = Vec::new();
-    clap_complete::generate(shell, &mut Args::command(), "kafscope", &mut script);
+    clap_complete::generate(shell, &mut args::command(), "kafscope", &mut script);
     std::io::Write::write_all(output.raw(), &script)?;
     Ok(Outcome::Success)
 }
 
 pub(super) fn man(output: &mut Output) -> anyhow::Result<Outcome> {
-    clap_mangen::Man::new(Args::command()).render(output.raw())?;
+    clap_mangen::Man::new(args::command()).render(output.raw())?;
     Ok(Outcome::Success)
 }

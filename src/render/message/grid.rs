@@ -3,7 +3,13 @@
 
 use std::fmt;
 
-use crate::{event::Section, render::text::Palette, tree::Tree, wire::BufferId};
+use crate::{
+    event::Section,
+    model::Truncation,
+    render::text::{Palette, fitted_width},
+    tree::Tree,
+    wire::BufferId,
+};
 
 /// Bytes in a full row.
 pub const BYTES_PER_ROW: usize = 16;
@@ -29,7 +35,17 @@ pub fn grid(
     buffer: BufferId,
     palette: Palette,
 ) -> fmt::Result {
-    grid_up_to(out, tree, buffer, usize::MAX, palette)
+    grid_up_to(out, tree, buffer, usize::MAX, Truncation::Wide, palette)
+}
+
+/// Writes the grid of the frame, without the ASCII column if that does not fit the terminal.
+pub(crate) fn fitted_grid(
+    out: &mut impl fmt::Write,
+    tree: &Tree,
+    truncation: Truncation,
+    palette: Palette,
+) -> fmt::Result {
+    grid_up_to(out, tree, BufferId::FRAME, usize::MAX, truncation, palette)
 }
 
 /// Like [`grid`], but limited to the first `max_bytes` bytes.
@@ -38,6 +54,7 @@ pub(super) fn grid_up_to(
     tree: &Tree,
     buffer: BufferId,
     max_bytes: usize,
+    truncation: Truncation,
     palette: Palette,
 ) -> fmt::Result {
     let Some(bytes) = tree.buffers().get(usize::from(buffer.0)) else {
@@ -47,6 +64,8 @@ pub(super) fn grid_up_to(
     let bytes = bytes.get(..max_bytes).unwrap_or(bytes);
     let sections = sections_up_to(tree, buffer, bytes.len());
     let width = label_width(bytes.len());
+    let full_width = width + 1 + 4 * BYTES_PER_ROW + "  ||".len();
+    let has_ascii = fitted_width(truncation).is_none_or(|columns| columns >= full_width);
     let dim = palette.dim();
     write!(out, "{dim}{:width$} ", "")?;
     for column in 0..BYTES_PER_ROW {
@@ -83,6 +102,10 @@ pub(super) fn grid_up_to(
             } else {
                 write!(out, " {style}{byte:02x}{style:#}")?;
             }
+        }
+        if !has_ascii {
+            out.write_char('\n')?;
+            continue;
         }
         for _ in chunk.len()..BYTES_PER_ROW {
             out.write_str("   ")?;

@@ -7,9 +7,11 @@ mod legend;
 mod object_tree;
 mod problems;
 pub mod provenance;
+mod tree_columns;
 
 pub(super) use byte_runs::{ByteRun, GridRow, grid_rows};
 pub use error_notes::notes;
+pub(crate) use grid::fitted_grid;
 pub use grid::{BYTES_PER_ROW, UNCAPTURED_BYTE, ascii, grid, label_width, sections};
 pub(super) use legend::legend_sections;
 pub use legend::{LEGEND, legend};
@@ -21,7 +23,7 @@ use std::fmt::{self, Write};
 use crate::{
     event::n_bytes,
     model::{Truncation, Wording, range},
-    render::text::Palette,
+    render::text::{Palette, fitted_width, reflowed},
     tree::{NodeProblem, Tree},
     wire::BufferId,
 };
@@ -54,23 +56,25 @@ pub fn message(
     palette: Palette,
     source: impl Fn(&NodeProblem) -> Option<String>,
 ) -> fmt::Result {
-    if parts != Parts::Grid {
-        object_tree(out, tree, Wording::Counted, truncation, palette)?;
-        problems(out, tree, palette, source)?;
-        notes(out, tree, palette)?;
-    }
-    if parts == Parts::All {
-        writeln!(out)?;
-    }
-    if parts != Parts::Tree {
-        grid(out, tree, BufferId::FRAME, palette)?;
-        let legend = legend(tree, BufferId::FRAME, palette);
-        if !legend.is_empty() {
-            writeln!(out, "{legend}")?;
+    reflowed(out, truncation, |out| {
+        if parts != Parts::Grid {
+            object_tree(out, tree, Wording::Counted, truncation, palette)?;
+            problems::fitted_problems(out, tree, fitted_width(truncation), palette, source)?;
+            notes(out, tree, palette)?;
         }
-        decompressed(out, tree, truncation, palette)?;
-    }
-    Ok(())
+        if parts == Parts::All {
+            writeln!(out)?;
+        }
+        if parts != Parts::Tree {
+            fitted_grid(out, tree, truncation, palette)?;
+            let legend = legend(tree, BufferId::FRAME, palette);
+            if !legend.is_empty() {
+                writeln!(out, "{legend}")?;
+            }
+            decompressed(out, tree, truncation, palette)?;
+        }
+        Ok(())
+    })
 }
 
 /// Writes the grids of the decompressed buffers.
@@ -103,7 +107,7 @@ fn decompressed(
         let shown = size.min(budget);
         budget -= shown;
         if shown > 0 {
-            grid::grid_up_to(out, tree, id, shown, palette)?;
+            grid::grid_up_to(out, tree, id, shown, truncation, palette)?;
             writeln!(out, "{}", legend(tree, id, palette))?;
         }
         if shown < size {

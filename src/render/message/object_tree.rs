@@ -4,26 +4,16 @@ use std::{fmt, iter};
 
 use unicode_width::UnicodeWidthStr;
 
+use super::tree_columns::{GAP, TreeRow, Widths};
 use crate::{
-    model::{NodeText, Truncation, Wording, fit_meaning, node_text},
-    render::text::Palette,
+    model::{Truncation, Wording, node_text},
+    render::text::{Palette, fitted_width},
     tree::{NodeId, Tree},
 };
-
-struct TreeRow {
-    /// The tree-drawing prefix.
-    branch: String,
-    columns: NodeText,
-    id: NodeId,
-}
 
 /// Rows shown without `--wide`. A megabyte of records yields a million nodes, and rows are buffered
 /// until the column widths are known. With `--wide`, the widths are measured on this many rows.
 const MAX_ROWS: usize = 50_000;
-
-/// The widest value that other rows are padded to. With [`Truncation::Wide`], a value can be megabytes
-/// long.
-const MAX_ALIGNED_VALUE_WIDTH: usize = 160;
 
 /// Writes the tree, one line per node. The number of rows is limited except with [`Truncation::Wide`].
 pub fn object_tree(
@@ -59,9 +49,6 @@ pub fn object_tree(
     }
 }
 
-/// Spaces between columns.
-const GAP: usize = 2;
-
 /// Buffers the first rows to measure the columns, then streams the rest.
 struct TreeWriter<'t, 'o, W> {
     tree: &'t Tree,
@@ -71,26 +58,6 @@ struct TreeWriter<'t, 'o, W> {
     out: &'o mut W,
     buffered: Vec<TreeRow>,
     widths: Option<Widths>,
-}
-
-/// Widths of the columns.
-#[derive(Clone, Copy)]
-struct Widths {
-    name: usize,
-    ty: usize,
-    value: usize,
-    range: usize,
-}
-
-impl Widths {
-    /// The total width to the left of the meaning column.
-    fn before_meaning(self) -> usize {
-        let value = match self.value {
-            0 => 0,
-            value => value + GAP,
-        };
-        self.name + GAP + self.ty + GAP + value + self.range + GAP
-    }
 }
 
 impl<W: fmt::Write> TreeWriter<'_, '_, W> {
@@ -130,13 +97,7 @@ impl<W: fmt::Write> TreeWriter<'_, '_, W> {
 
     fn measure_and_write(&mut self) -> fmt::Result {
         let rows = std::mem::take(&mut self.buffered);
-        let widest = |width: &dyn Fn(&TreeRow) -> usize| rows.iter().map(width).max().unwrap_or(0);
-        let widths = Widths {
-            name: widest(&|row| row.branch.width() + row.columns.name.width()),
-            ty: widest(&|row| row.columns.ty.width()),
-            value: widest(&|row| value_text(row).width().min(MAX_ALIGNED_VALUE_WIDTH)),
-            range: widest(&|row| row.columns.range.len()),
-        };
+        let widths = Widths::measure(&rows, fitted_width(self.truncation));
         self.widths = Some(widths);
         rows.iter().try_for_each(|row| self.write(row, widths))
     }
@@ -147,35 +108,20 @@ impl<W: fmt::Write> TreeWriter<'_, '_, W> {
         let style =
             section.map_or_else(anstyle::Style::new, |section| self.palette.section(section));
         let dim = self.palette.dim();
-        let branch = row.branch.width();
-        line.text(&row.branch, branch, dim)?;
-        line.text(&row.columns.name, widths.name.saturating_sub(branch), style)?;
+        let cells = widths.cells(row);
+        line.text(&cells.branch, 0, dim)?;
+        line.text(&cells.name.0, cells.name.1, style)?;
         line.pad(GAP);
-        line.text(&row.columns.ty, widths.ty, anstyle::Style::new())?;
-        line.pad(GAP);
-        if widths.value > 0 {
-            line.text(&value_text(row), widths.value, anstyle::Style::new())?;
-            line.pad(GAP);
+        for (text, width) in [cells.ty, (cells.value.0.as_str(), cells.value.1)] {
+            if width > 0 {
+                line.text(text, width, anstyle::Style::new())?;
+                line.pad(GAP);
+            }
         }
-        line.text(&row.columns.range, widths.range, dim)?;
+        line.text(cells.range.0, cells.range.1, dim)?;
         line.pad(GAP);
-        let available = match self.truncation {
-            Truncation::Fit(columns) => columns.saturating_sub(widths.before_meaning()),
-            Truncation::Short | Truncation::Wide => 0,
-        };
-        line.text(
-            &fit_meaning(&row.columns.meaning, self.truncation, available),
-            0,
-            dim,
-        )?;
+        line.text(&cells.meaning, 0, dim)?;
         self.out.write_char('\n')
-    }
-}
-
-fn value_text(row: &TreeRow) -> String {
-    match &row.columns.value {
-        Some(value) => format!("= {value}"),
-        None => String::new(),
     }
 }
 
@@ -247,13 +193,11 @@ mod tests {
         let (short, wide) = (line(Truncation::Short), line(Truncation::Wide));
         let start = wide.len() - about.len();
         assert_eq!(short.len(), start + 78);
-        for columns in [0, 80, start + 78] {
-            assert_eq!(line(Truncation::Fit(columns)), short);
-        }
-        for columns in [start + 79, 150, start + 160] {
+        assert_eq!(line(Truncation::Fit(start)), short[..start].trim_end());
+        for columns in [80, 150, start + 159] {
             let fitted = line(Truncation::Fit(columns));
-            assert_eq!(fitted.len(), columns);
-            assert!(fitted.ends_with("..."), "{fitted}");
+            assert_eq!(fitted.width(), columns);
+            assert!(fitted.ends_with('…'), "{fitted}");
         }
         assert_eq!(line(Truncation::Fit(1000)).len(), start + 160);
     }

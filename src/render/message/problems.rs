@@ -19,6 +19,17 @@ pub fn problems(
     palette: Palette,
     source: impl Fn(&NodeProblem) -> Option<String>,
 ) -> fmt::Result {
+    fitted_problems(out, tree, None, palette, source)
+}
+
+/// Like [`problems`], showing only as many bytes around a diagnosis as fit in `columns`.
+pub(super) fn fitted_problems(
+    out: &mut impl Write,
+    tree: &Tree,
+    columns: Option<usize>,
+    palette: Palette,
+    source: impl Fn(&NodeProblem) -> Option<String>,
+) -> fmt::Result {
     for found in tree.problems() {
         let problem = &found.problem;
         let style = palette.severity(problem.severity);
@@ -38,7 +49,7 @@ pub fn problems(
         }
         writeln!(out, ": {}", escape_str(&problem.message))?;
         if problem.code == Code::Diagnosis {
-            caret(out, tree, problem.span)?;
+            caret(out, tree, problem.span, columns)?;
         }
     }
     Ok(())
@@ -48,16 +59,22 @@ pub fn problems(
 const CONTEXT_BYTES: usize = 8;
 /// Bytes of the span itself that are shown.
 const MAX_MARKED_BYTES: usize = 16;
+/// The width of the offset before the bytes, at most.
+const LABEL_WIDTH: usize = 12;
 
 /// Writes the bytes around `span` with carets under it. An empty span, which marks missing bytes,
 /// gets one caret between two bytes.
-fn caret(out: &mut impl Write, tree: &Tree, span: Span) -> fmt::Result {
+fn caret(out: &mut impl Write, tree: &Tree, span: Span, columns: Option<usize>) -> fmt::Result {
     let Some(buffer) = tree.buffers().get(usize::from(span.buffer.0)) else {
         return Ok(());
     };
-    let from = span.at.saturating_sub(CONTEXT_BYTES);
-    let marked = span.len.min(MAX_MARKED_BYTES);
-    let end = (span.at + marked + CONTEXT_BYTES).min(buffer.bytes.len());
+    let n_fitting = columns.map_or(usize::MAX, |columns| {
+        columns.saturating_sub(LABEL_WIDTH) / 3
+    });
+    let context = CONTEXT_BYTES.min(n_fitting / 4);
+    let from = span.at.saturating_sub(context);
+    let marked = span.len.min(MAX_MARKED_BYTES).min(n_fitting - 2 * context);
+    let end = (span.at + marked + context).min(buffer.bytes.len());
     let bytes = buffer.bytes.get(from..end).unwrap_or_default();
     let hex: Vec<String> = (from..)
         .zip(bytes)

@@ -1,18 +1,19 @@
-//! The text reference page of one API version: facts, hex grid, object tree and schema.
+//! The text reference page of one API version: purpose, facts, hex grid, object tree and schema.
 
 use std::fmt::{self, Write};
 
 use super::{
-    api_facts::{api_purpose, related_errors, version_history},
+    api_facts::Prose,
     notation::notations,
     sample::{smallest_frame, smallest_tree},
-    wire_text::wire,
+    wire_diagram::WireDiagram,
+    wire_text::{Nesting, wire_text},
 };
 use crate::{
     model::{Truncation, Wording},
     render::{
-        message::{grid, legend, object_tree},
-        text::Palette,
+        message::{fitted_grid, legend, object_tree},
+        text::{Palette, reflowed},
     },
     schema::{
         ApiKey, Catalogue, Definition, Direction, request_header_version, response_header_version,
@@ -50,7 +51,9 @@ pub fn layout(
         version,
         trees: directions.iter().copied().filter_map(tree).collect(),
     };
-    write_page(out, &page, truncation, palette)
+    let mut text = String::new();
+    write_page(&mut text, &page, truncation, palette)?;
+    reflowed(out, truncation, |out| out.write_str(&text))
 }
 
 fn write_page(
@@ -67,7 +70,13 @@ fn write_page(
         return Ok(());
     };
     writeln!(out, "{title}{}{title:#}\n", page.api)?;
-    writeln!(out, "{}\n", layout_intro(request, page.version))?;
+    let (prose, len) = (Prose::new(truncation, palette), out.len());
+    prose.purpose(out, page.api)?;
+    if out.len() > len {
+        writeln!(out)?;
+    }
+    prose.line(out, &layout_intro(request, page.version))?;
+    writeln!(out)?;
     let facts = layout_facts(page.catalogue, page.api, page.version);
     for (name, value) in facts.into_iter().flatten() {
         writeln!(out, "{name:<18} {value}")?;
@@ -95,33 +104,30 @@ fn write_page(
         )?;
         writeln!(out, "{}\n", legend(tree, BufferId::FRAME, palette))?;
         writeln!(out, "byte layout ({size} bytes, 16 bytes per row)\n")?;
-        grid(out, tree, BufferId::FRAME, palette)?;
+        fitted_grid(out, tree, truncation, palette)?;
         writeln!(out, "\nobject tree\n")?;
         object_tree(out, tree, Wording::Sample, truncation, palette)?;
         writeln!(out, "\nkafka message schema (.json)\n")?;
         out.write_str(&schema_text(page.catalogue, &definition.name))?;
     }
     writeln!(out)?;
-    write_appendix(out, page, palette)
+    write_appendix(out, page, prose, palette)
 }
 
 /// Writes the sections after the byte layouts.
-fn write_appendix(out: &mut String, page: &Page, palette: Palette) -> fmt::Result {
-    api_purpose(out, page.api, palette)?;
+fn write_appendix(out: &mut String, page: &Page, prose: Prose, palette: Palette) -> fmt::Result {
+    prose.errors(out, page.api)?;
     writeln!(out)?;
-    related_errors(out, page.api, palette)?;
-    writeln!(out)?;
-    version_history(out, page.api, palette)?;
+    prose.history(out, page.api)?;
     let title = palette.title();
     writeln!(out, "\n{title}Wire Diagram{title:#}")?;
     for (direction, _) in &page.trees {
         writeln!(out)?;
-        wire(
+        let diagram = WireDiagram::of_message(page.catalogue, page.api, *direction, page.version);
+        wire_text(
             out,
-            page.catalogue,
-            page.api,
-            *direction,
-            page.version,
+            &diagram.unwrap_or_default(),
+            Nesting::Labelled,
             palette,
         )?;
     }

@@ -10,6 +10,7 @@ mod version_diff;
 mod wire_diagram;
 mod wire_text;
 
+pub(crate) use api_facts::Prose;
 pub use api_facts::{api_purpose, related_errors, version_fact, version_history};
 pub use definition_text::definition_text;
 pub use layout::{layout, layout_facts, layout_intro, schema_text};
@@ -18,3 +19,4 @@ pub use sample::{framed_tree, smallest_frame, smallest_tree};
 pub use version_diff::{PlanPair, VersionDiff, VersionDiffPart};
 pub use wire_diagram::{WireDiagram, WireField, WireGroup};
 pub use wire_text::wire;
+pub(crate) use wire_text::{Nesting, wire_text};

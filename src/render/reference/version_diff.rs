@@ -11,7 +11,7 @@ use crate::{
     },
     explain::{VersionFact, VersionNote, api_facts, version_notes_of},
     render::{
-        report::{changes_text, encoding_text, facts_text, side_by_side_text},
+        report::{changes_text, encoding_text, fitted_facts_text, fitted_side_by_side_text},
         text::Palette,
     },
     schema::{ApiKey, Catalogue, Direction, Plan, request_header_version, response_header_version},
@@ -123,6 +123,17 @@ impl VersionDiff {
         only: Option<VersionDiffPart>,
         palette: Palette,
     ) -> fmt::Result {
+        self.fitted_text(out, only, None, palette)
+    }
+
+    /// Like [`VersionDiff::text`], with its paragraphs and byte layouts within `columns`.
+    pub(crate) fn fitted_text(
+        &self,
+        out: &mut String,
+        only: Option<VersionDiffPart>,
+        columns: Option<usize>,
+        palette: Palette,
+    ) -> fmt::Result {
         let bold = palette.title();
         let shows = |part| only.is_none_or(|only| only == part);
         writeln!(
@@ -137,15 +148,20 @@ impl VersionDiff {
             changes_text(out, &changes(side.from, side.to), palette)?;
         }
         if shows(VersionDiffPart::Facts) {
-            self.facts_text(out, palette)?;
+            self.facts_text(out, columns, palette)?;
         }
         for side in self.sides.iter().filter(|_| shows(VersionDiffPart::Bytes)) {
-            self.bytes_text(out, side, palette)?;
+            self.bytes_text(out, side, columns, palette)?;
         }
         Ok(())
     }
 
-    fn facts_text(&self, out: &mut String, palette: Palette) -> fmt::Result {
+    fn facts_text(
+        &self,
+        out: &mut String,
+        columns: Option<usize>,
+        palette: Palette,
+    ) -> fmt::Result {
         let notes = self.notes().map(|note| {
             let label = format!("v{}", note.since);
             (label, format!("Error {}: {note}.", note.code))
@@ -164,10 +180,16 @@ impl VersionDiff {
         };
         let bold = palette.title();
         writeln!(out, "\n{bold}{heading}{bold:#}")?;
-        facts_text(out, &facts)
+        fitted_facts_text(out, &facts, columns)
     }
 
-    fn bytes_text(&self, out: &mut String, side: &PlanPair, palette: Palette) -> fmt::Result {
+    fn bytes_text(
+        &self,
+        out: &mut String,
+        side: &PlanPair,
+        columns: Option<usize>,
+        palette: Palette,
+    ) -> fmt::Result {
         let Some([from, to]) = side.trees() else {
             return Ok(());
         };
@@ -184,11 +206,12 @@ impl VersionDiff {
                 .map_or(0, |buffer| buffer.bytes.len());
             format!("v{version}, {size} bytes")
         };
-        side_by_side_text(
+        fitted_side_by_side_text(
             out,
             [&from, &to],
             [&title(self.from, &from), &title(self.to, &to)],
             &location_pairs(&from, &to),
+            columns,
             palette,
         )
     }

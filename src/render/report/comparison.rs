@@ -6,7 +6,7 @@ use crate::{
     compare::{Change, Difference, Encoding, FieldLocation, LocationPair},
     event::Section,
     model::{NodeText, Truncation, Wording, node_text},
-    render::text::{Palette, wrap},
+    render::text::{Palette, cut_to_width, wrap},
     tree::{NodeId, Tree},
 };
 
@@ -107,7 +107,7 @@ pub fn side_by_side_text(
         let shown = match &pair.from {
             Some(placed) => {
                 let section = palette.section(placed.section);
-                let prefix = offset_and_hex(from, placed);
+                let prefix = offset_and_hex(from, placed, MAX_LEAF_BYTES);
                 write!(out, "{prefix} {section}{}{section:#}", placed.path)?;
                 prefix.len() + 1 + placed.path.len()
             }
@@ -117,10 +117,58 @@ pub fn side_by_side_text(
         write!(out, "{:pad$}  {style}{mark}{style:#}", "")?;
         if let Some(placed) = &pair.to {
             let section = palette.section(placed.section);
-            let (prefix, path) = (offset_and_hex(to, placed), &placed.path);
+            let (prefix, path) = (offset_and_hex(to, placed, MAX_LEAF_BYTES), &placed.path);
             write!(out, "  {prefix} {section}{path}{section:#}")?;
         }
         writeln!(out)?;
+    }
+    Ok(())
+}
+
+/// Like [`side_by_side_text`], but if that is wider than `columns`, with fewer bytes and each path
+/// only once.
+pub(crate) fn fitted_side_by_side_text(
+    out: &mut impl Write,
+    [from, to]: [&Tree; 2],
+    [first, second]: [&str; 2],
+    pairs: &[LocationPair],
+    columns: Option<usize>,
+    palette: Palette,
+) -> fmt::Result {
+    const N_BYTES: usize = 4;
+    const WIDTH: usize = 5 + 2 * N_BYTES + 2;
+    let mut full = String::new();
+    side_by_side_text(
+        &mut full,
+        [from, to],
+        [first, second],
+        pairs,
+        Palette::Plain,
+    )?;
+    let overflows = |columns: &usize| full.lines().any(|line| line.len() > *columns);
+    let Some(columns) = columns.filter(overflows) else {
+        return side_by_side_text(out, [from, to], [first, second], pairs, palette);
+    };
+    let title = palette.title();
+    writeln!(out, "  {title}{first:<WIDTH$}   {second}{title:#}")?;
+    for pair in pairs {
+        let Some(placed) = pair.to.as_ref().or(pair.from.as_ref()) else {
+            continue;
+        };
+        let [was, is] = [(from, &pair.from), (to, &pair.to)].map(|(tree, placed)| {
+            let cell = placed.as_ref().map(|it| offset_and_hex(tree, it, N_BYTES));
+            cell.unwrap_or_default()
+        });
+        let mark = mark_of(pair);
+        let (style, section) = (mark_style(mark, palette), palette.section(placed.section));
+        // The end of a path says most.
+        let reversed: String = placed.path.chars().rev().collect();
+        let path = cut_to_width(&reversed, columns.saturating_sub(2 * WIDTH + 6));
+        let path: String = path.chars().rev().collect();
+        writeln!(
+            out,
+            "  {was:<WIDTH$} {style}{mark}{style:#} {is:<WIDTH$} {section}{path}{section:#}"
+        )?;
     }
     Ok(())
 }
@@ -137,17 +185,17 @@ fn mark_of(pair: &LocationPair) -> char {
 }
 
 /// The offset and first bytes of a leaf.
-fn offset_and_hex(tree: &Tree, placed: &FieldLocation) -> String {
+fn offset_and_hex(tree: &Tree, placed: &FieldLocation, n_bytes: usize) -> String {
     let bytes = tree.masked(placed.span);
     let mut hex: String = bytes
         .iter()
-        .take(MAX_LEAF_BYTES)
+        .take(n_bytes)
         .map(|byte| format!("{byte:02x}"))
         .collect();
-    if bytes.len() > MAX_LEAF_BYTES {
+    if bytes.len() > n_bytes {
         hex.push_str("..");
     }
-    let width = MAX_LEAF_BYTES * 2 + 2;
+    let width = n_bytes * 2 + 2;
     format!("{:04x} {hex:<width$}", placed.span.at)
 }
 
@@ -219,11 +267,23 @@ fn value(text: Option<String>) -> String {
 
 /// Writes labelled paragraphs.
 pub fn facts_text(out: &mut impl Write, facts: &[(String, String)]) -> fmt::Result {
+    fitted_facts_text(out, facts, None)
+}
+
+/// Like [`facts_text`], within `columns`.
+pub(crate) fn fitted_facts_text(
+    out: &mut impl Write,
+    facts: &[(String, String)],
+    columns: Option<usize>,
+) -> fmt::Result {
     const LABEL_WIDTH: usize = 5;
     const LINE_WIDTH: usize = 90;
+    let available = columns.map_or(LINE_WIDTH, |columns| {
+        columns.saturating_sub(LABEL_WIDTH + 2)
+    });
     for (label, text) in facts {
         let mut label = label.as_str();
-        for line in wrap(text, LINE_WIDTH) {
+        for line in wrap(text, available.min(LINE_WIDTH)) {
             writeln!(out, "  {label:<LABEL_WIDTH$}{line}")?;
             label = "";
         }

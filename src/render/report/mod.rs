@@ -8,6 +8,7 @@ mod stats;
 pub use comparison::{
     changes_text, differences_text, encoding_changes, encoding_text, facts_text, side_by_side_text,
 };
+pub(super) use comparison::{fitted_facts_text, fitted_side_by_side_text};
 pub use findings::{finding_json, findings_summary, findings_text};
 pub(crate) use incidents::{entries_summary, entries_text, entry_details, entry_json};
 pub use stats::{

@@ -14,7 +14,7 @@ pub enum Palette {
 }
 
 impl Palette {
-    /// The style of a section's bytes and names.
+    /// The style of a section's bytes and names. None is red, which means an error.
     pub fn section(self, section: Section) -> Style {
         let colour = match section {
             Section::Frame => AnsiColor::BrightBlack,
@@ -23,7 +23,7 @@ impl Palette {
             Section::Response => AnsiColor::Cyan,
             Section::RecordBatch => AnsiColor::Yellow,
             Section::Record => AnsiColor::Magenta,
-            Section::TaggedFields => AnsiColor::Red,
+            Section::TaggedFields => AnsiColor::BrightMagenta,
         };
         self.only_coloured(colour.on_default())
     }

@@ -5,6 +5,7 @@
 
 use std::{
     collections::HashMap,
+    fmt::Write,
     path::{Path, PathBuf},
 };
 
@@ -19,12 +20,13 @@ use crate::{
             indexing, input,
             output::Output,
             paste_input::{self, PasteInput},
+            screen,
         },
     },
     compare::differences,
     model::{Truncation, Wording, node_text},
     paste::{ItemKind, PasteOptions, flags::DecodeFlags},
-    render::{ExchangeRow, differences_text},
+    render::{ExchangeRow, differences_text, reflowed},
     schema::{Catalogue, Direction},
     session::{Exchange, Session},
     tree::{NodeId, Secrecy, Tree},
@@ -155,16 +157,15 @@ fn compare(
         return Ok(false);
     }
     if !args.json {
-        let title = output.palette().title();
-        output.line(format_args!("{title}{}{title:#}", from.name))?;
-        output.line(format_args!("{title}{}{title:#}", to.name))?;
-        let palette = output.palette();
-        let cut = if args.wide {
-            Truncation::Wide
-        } else {
-            Truncation::Short
-        };
-        output.stream(|out| differences_text(out, [&from.tree, &to.tree], &list, cut, palette))?;
+        let (palette, cut) = (output.palette(), screen::truncation(args.wide));
+        let title = palette.title();
+        output.stream(|out| {
+            reflowed(out, cut, |out| {
+                writeln!(out, "{title}{}{title:#}", from.name)?;
+                writeln!(out, "{title}{}{title:#}", to.name)?;
+                differences_text(out, [&from.tree, &to.tree], &list, cut, palette)
+            })
+        })?;
         output.line("")?;
         return Ok(true);
     }

@@ -10,10 +10,10 @@ use anyhow::anyhow;
 use crate::{
     cli::{
         Outcome,
-        args::{DiffArgs, hex_argument},
+        args::{DiffArgs, api_spec, hex_argument},
         support::output::Output,
     },
-    schema::{ApiKey, Catalogue},
+    schema::{ApiKey, Catalogue, nearest},
 };
 
 pub(super) fn run(args: &DiffArgs, output: &mut Output) -> anyhow::Result<Outcome> {
@@ -33,7 +33,7 @@ pub(super) fn run(args: &DiffArgs, output: &mut Output) -> anyhow::Result<Outcom
             let versions = versions
                 .iter()
                 .map(|text| {
-                    text.trim_start_matches(['v', 'V']).parse().map_err(|_| {
+                    api_spec::parse_version(text).map_err(|_| {
                         anyhow!("{text}: invalid version; expected e.g. `diff {name} 3 4`")
                     })
                 })
@@ -42,7 +42,12 @@ pub(super) fn run(args: &DiffArgs, output: &mut Output) -> anyhow::Result<Outcom
             versions::run(args, name, &versions, output)
         }
         [name, ..] if !Path::new(name).exists() && *name != "-" => {
-            Err(anyhow!("{name}: no such file, API or definition"))
+            let names = ApiKey::all().filter_map(ApiKey::name);
+            let hint = match nearest(name, names.chain(Catalogue::current().names())) {
+                Some(near) => format!("; did you mean {near}?"),
+                None => String::new(),
+            };
+            Err(anyhow!("{name}: no such file, API or definition{hint}"))
         }
         _ => messages::run(args, output),
     }

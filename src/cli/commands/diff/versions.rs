@@ -1,14 +1,16 @@
 //! Compares two versions of an API or of any other definition.
 
+use std::fmt::Write;
+
 use anyhow::anyhow;
 
 use crate::{
     cli::{
         Outcome,
         args::{DiffArgs, DiffPart, api_spec},
-        support::output::Output,
+        support::{output::Output, screen},
     },
-    render::{VersionDiff, VersionDiffPart},
+    render::{VersionDiff, VersionDiffPart, fitted_width, reflowed},
     schema::{ApiKey, Catalogue, Direction, Versions, nearest},
 };
 
@@ -57,8 +59,9 @@ pub(super) fn run(
         DiffPart::Bytes => VersionDiffPart::Bytes,
     });
     let mut text = String::new();
-    diff.text(&mut text, part, output.palette())?;
-    output.text(text)?;
+    let cut = screen::truncation(args.wide);
+    diff.fitted_text(&mut text, part, fitted_width(cut), output.palette())?;
+    output.stream(|out| reflowed(out, cut, |out| out.write_str(&text)))?;
     Ok(Outcome::Success)
 }
 

@@ -16,7 +16,7 @@ use crate::{
     },
     model::{DecodedAs, JsonLine, Truncation, escape_str},
     query::Filter,
-    render::{ExchangeRow, Palette, message, provenance, write_json},
+    render::{ExchangeRow, Palette, message, provenance, reflowed, write_json},
     schema::{Catalogue, Direction},
     session::{DecodedMessage, Exchange, Index, Session},
     tree::Secrecy,
@@ -104,7 +104,12 @@ impl Printer<'_> {
         if !args.json {
             let row = ExchangeRow::new(index, exchange);
             let title = self.palette.title();
-            writeln!(out, "{title}{}{title:#}", row.title())?;
+            let mut line = String::new();
+            reflowed(&mut line, self.truncation, |out| {
+                writeln!(out, "{title}{}{title:#}", row.title())
+            })
+            .map_err(io::Error::other)?;
+            out.write_all(line.as_bytes())?;
             self.hosts(out, index, exchange)?;
         }
         for direction in [Direction::Request, Direction::Response] {
@@ -182,7 +187,9 @@ impl Printer<'_> {
             out.write_char('\n')?;
             message(out, tree, parts, self.truncation, self.palette, |_| None)?;
             if self.args.provenance {
-                provenance::text(out, self.session, &opened.gathered)?;
+                reflowed(out, self.truncation, |out| {
+                    provenance::text(out, self.session, &opened.gathered)
+                })?;
             }
             Ok(())
         });

@@ -1,0 +1,170 @@
+//! Describes a mistake on the command line in one line, with what was probably meant and the help
+//! page to read.
+
+use std::{ffi::OsString, path::Path};
+
+use clap::{
+    Arg, Command,
+    error::{ContextKind, ContextValue, ErrorKind},
+};
+
+use crate::schema::{ApiKey, nearest};
+
+/// What other tools call a command.
+const COMMAND_SYNONYMS: [(&str, &str); 9] = [
+    ("version", "--version"),
+    ("ls", "list"),
+    ("cat", "records"),
+    ("consume", "records"),
+    ("summary", "stats"),
+    ("statistics", "stats"),
+    ("groups", "stats --groups"),
+    ("transactions", "stats --transactions"),
+    ("findings", "check"),
+];
+
+/// What other commands or tools call a flag.
+const FLAG_SYNONYMS: [(&str, &str); 9] = [
+    ("--top", "--limit"),
+    ("-n", "--limit"),
+    ("--where", "--filter"),
+    ("-Y", "--filter"),
+    ("--fields", "--columns"),
+    ("--format", "--json"),
+    ("--json", "--format json"),
+    ("--csv", "--format csv"),
+    ("--parquet", "--format parquet"),
+];
+
+/// The message for an input that is not a file but is, or resembles, a command.
+pub(in crate::cli) fn misspelt_command(root: &Command, args: &[OsString]) -> Option<String> {
+    let words = positionals(root, args);
+    let first = words
+        .first()
+        .filter(|word| root.find_subcommand(word).is_none())?;
+    words.iter().find_map(|&word| {
+        let is_name = word.chars().all(|c| c.is_ascii_alphabetic())
+            && !word.chars().all(|c| c.is_ascii_hexdigit());
+        if !is_name || Path::new(word).symlink_metadata().is_ok() {
+            return None;
+        }
+        if root.find_subcommand(word).is_some() {
+            let meant = format!("{word} {first}");
+            return Some(message(
+                "the command must come first",
+                Some(&meant),
+                Some(word),
+            ));
+        }
+        let meant = similar_command(root, word)?;
+        let summary = format!("{word}: no such command or file");
+        let command = meant
+            .split(' ')
+            .next()
+            .filter(|name| *name != "help" && !name.starts_with('-'));
+        Some(message(&summary, Some(meant.as_str()), command))
+    })
+}
+
+/// The message for an error from the parser.
+pub(in crate::cli) fn describe(root: &Command, args: &[OsString], error: &clap::Error) -> String {
+    let text = error.to_string();
+    let summary = text.split("\n\n").next().unwrap_or_default();
+    let mut summary = summary.trim_start_matches("error: ").to_owned();
+    let mut words = positionals(root, args).into_iter();
+    let command = words.find_map(|word| root.find_subcommand(word));
+    let command = command.filter(|command| command.get_name() != "help");
+    let context = |kind| error.get(kind).map(ToString::to_string).unwrap_or_default();
+    let meant = match (error.kind(), error.get(ContextKind::ValidValue)) {
+        (ErrorKind::UnknownArgument, _) => {
+            let (typed, command) = (context(ContextKind::InvalidArg), command.unwrap_or(root));
+            let owners = root.get_subcommands().filter(|it| has_flag(it, &typed));
+            let owners: Vec<&str> = owners.map(Command::get_name).collect();
+            // A flag that exists elsewhere is not a misspelling.
+            let similar = || similar_flag(command, &typed).filter(|_| owners.is_empty());
+            let meant = equivalent_flag(command, &typed).or_else(similar);
+            if meant.is_none() && !owners.is_empty() {
+                summary += &format!("; it is an option of {}", owners.join(", "));
+            }
+            meant
+        }
+        (ErrorKind::InvalidValue, Some(ContextValue::Strings(valid))) => {
+            let typed = context(ContextKind::InvalidValue);
+            let (typed, valid) = (typed.trim_start_matches('-'), valid.iter());
+            let meant = nearest(typed, valid.map(String::as_str));
+            meant.filter(|_| !typed.is_empty()).map(str::to_owned)
+        }
+        (ErrorKind::InvalidSubcommand, _) => {
+            similar_command(root, &context(ContextKind::InvalidSubcommand))
+        }
+        _ => None,
+    };
+    message(&summary, meant.as_deref(), command.map(Command::get_name))
+}
+
+fn message(summary: &str, meant: Option<&str>, command: Option<&str>) -> String {
+    let command = command.map(|name| format!(" {name}")).unwrap_or_default();
+    let help = format!("see kafscope{command} --help");
+    match meant {
+        Some(meant) => format!("{summary}; did you mean {meant}? ({help})"),
+        None => format!("{summary}; {help}"),
+    }
+}
+
+/// The arguments that are neither top-level options nor their values, up to the first other option.
+fn positionals<'a>(root: &Command, args: &'a [OsString]) -> Vec<&'a str> {
+    let mut words = args.iter().skip(1).map(|arg| arg.to_str().unwrap_or("."));
+    let mut found = Vec::new();
+    while let Some(word) = words.next() {
+        let name = word.split('=').next().unwrap_or(word);
+        match flag(root, name) {
+            Some(arg) if name == word && arg.get_action().takes_values() => {
+                words.next();
+            }
+            Some(_) => {}
+            None if word.starts_with('-') => break,
+            None => found.push(word),
+        }
+    }
+    found
+}
+
+/// The option that is written `word`, such as `--output` or `-o`.
+fn flag<'c>(command: &'c Command, word: &str) -> Option<&'c Arg> {
+    command.get_arguments().find(|arg| {
+        let mut longs = arg.get_long_and_visible_aliases().into_iter().flatten();
+        longs.any(|long| word.strip_prefix("--") == Some(long))
+            || arg.get_short().is_some_and(|c| word == format!("-{c}"))
+    })
+}
+
+fn has_flag(command: &Command, word: &str) -> bool {
+    flag(command, word).is_some()
+}
+
+fn similar_command(root: &Command, word: &str) -> Option<String> {
+    let synonym = COMMAND_SYNONYMS.iter().find(|(other, _)| *other == word);
+    let api = || ApiKey::parse(word).map(|api| format!("layout {api}"));
+    let near = || nearest(word, root.get_subcommands().map(Command::get_name)).map(str::to_owned);
+    let synonym = synonym.map(|(_, meant)| (*meant).to_owned());
+    synonym.or_else(api).or_else(near)
+}
+
+/// How `command` spells what `typed` means elsewhere.
+fn equivalent_flag(command: &Command, typed: &str) -> Option<String> {
+    let is_version = typed.trim_start_matches('v').parse::<i16>().is_ok();
+    if is_version && has_flag(command, "--version") {
+        return Some(format!("--version {typed}"));
+    }
+    let (_, meant) = FLAG_SYNONYMS.iter().find(|(other, _)| *other == typed)?;
+    has_flag(command, meant.split(' ').next()?).then(|| (*meant).to_owned())
+}
+
+fn similar_flag(command: &Command, typed: &str) -> Option<String> {
+    let name = typed.strip_prefix('-')?.trim_start_matches('-');
+    let longs = command.get_arguments();
+    let longs = longs.flat_map(|arg| arg.get_long_and_visible_aliases().unwrap_or_default());
+    // One letter is close to any short name, so it must be the first.
+    let longs = longs.filter(|long| name.len() > 2 || long.starts_with(name));
+    nearest(name, longs).map(|long| format!("--{long}"))
+}
