@@ -151,6 +151,34 @@ fn tcpdump_is_the_fallback_and_reports_drops_while_running() {
 }
 
 #[test]
+fn an_interrupt_does_not_discard_packets_that_have_arrived() {
+    let programs = Programs::new(&[("dumpcap", &format!("cat sample; echo >sent; {IDLE}"))]);
+    let sample = fs::read(TOPICS).unwrap();
+    // Packets of another protocol keep the indexer busy, and the last packet is incomplete.
+    let mut padding = [&sample[24..32], &[60, 0, 0, 0, 60, 0, 0, 0]].concat();
+    padding.resize(16 + 60, 0);
+    let (header, packets) = sample.split_at(24);
+    let content = [header, &padding.repeat(300_000), packets, &padding[..20]].concat();
+    fs::write(programs.path("sample"), content).unwrap();
+    let mut child = programs.spawn("list -i lo");
+    read_until(child.stderr.as_mut().unwrap(), "capturing on lo");
+    let deadline = Instant::now() + Duration::from_secs(30);
+    while !programs.path("sent").exists() || !handles_sigint(child.id()) {
+        assert!(Instant::now() < deadline, "the sample was not read");
+        thread::sleep(Duration::from_millis(10));
+    }
+    signal("INT", child.id());
+    let run = finish(child);
+    assert_eq!((run.status, run.stdout.lines().count()), (0, 25));
+}
+
+fn handles_sigint(pid: u32) -> bool {
+    let status = fs::read_to_string(format!("/proc/{pid}/status")).unwrap();
+    let mask = status.lines().find_map(|line| line.strip_prefix("SigCgt:"));
+    u128::from_str_radix(mask.unwrap().trim(), 16).unwrap() & 0b10 != 0
+}
+
+#[test]
 fn records_are_captured() {
     let sample = fs::read(format!("{ROOT}/samples/workload.pcap.zst")).unwrap();
     let programs = Programs::new(&[("tcpdump", &format!("cat sample; {IDLE}"))]);

@@ -312,9 +312,7 @@ pub(in crate::cli) fn wait_for_end(session: &Session, done: &IndexingDone) -> an
     let mut bar = IndexProgress::new(session);
     while !done.wait(TICK_INTERVAL) {
         bar.tick();
-        if interrupt.should_stop() {
-            session.stop();
-        }
+        interrupt.poll(session);
     }
     Ok(())
 }

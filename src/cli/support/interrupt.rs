@@ -14,14 +14,27 @@ use signal_hook::{
     flag,
 };
 
+use crate::session::Session;
+
 /// How long to keep reading after a signal. The process writing to the pipe is interrupted too, and
 /// may still have to flush its buffers.
 const GRACE_PERIOD: Duration = Duration::from_millis(300);
+
+/// How long indexing may stand still before the rest is taken to be an incomplete packet.
+const STALL_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Tracks whether, and since when, the process has been interrupted.
 pub(in crate::cli) struct Interrupt {
     is_signalled: Arc<AtomicBool>,
     first_seen: Option<Instant>,
+    backlog: Option<Backlog>,
+}
+
+/// The input that had arrived by the end of the grace period, and how far it has been indexed.
+struct Backlog {
+    end: u64,
+    done: u64,
+    last_advance: Instant,
 }
 
 impl Interrupt {
@@ -35,11 +48,30 @@ impl Interrupt {
         Ok(Interrupt {
             is_signalled,
             first_seen: None,
+            backlog: None,
         })
     }
 
-    /// Whether a signal has arrived and the grace period has passed. Must be polled regularly.
-    pub(in crate::cli) fn should_stop(&mut self) -> bool {
+    /// Stops `session` after a signal, once it has indexed what had arrived. Must be polled.
+    pub(in crate::cli) fn poll(&mut self, session: &Session) {
+        if !self.has_grace_period_passed() {
+            return;
+        }
+        let (progress, now) = (session.progress(), Instant::now());
+        let backlog = self.backlog.get_or_insert(Backlog {
+            end: progress.total,
+            done: progress.done,
+            last_advance: now,
+        });
+        if progress.done != backlog.done {
+            (backlog.done, backlog.last_advance) = (progress.done, now);
+        }
+        if backlog.done >= backlog.end || now - backlog.last_advance >= STALL_TIMEOUT {
+            session.stop();
+        }
+    }
+
+    fn has_grace_period_passed(&mut self) -> bool {
         self.is_signalled.load(Ordering::Relaxed)
             && self.first_seen.get_or_insert_with(Instant::now).elapsed() >= GRACE_PERIOD
     }

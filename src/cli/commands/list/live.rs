@@ -65,9 +65,7 @@ pub(super) fn print_rows(
             is_warning_pending = false;
         }
         arrivals.forget(printed);
-        if interrupt.should_stop() {
-            session.stop();
-        }
+        interrupt.poll(session);
     }
 }
 

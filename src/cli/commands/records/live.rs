@@ -73,9 +73,7 @@ pub(super) fn print_rows(
             output.note(&warning);
             has_warned = true;
         }
-        if interrupt.should_stop() {
-            session.stop();
-        }
+        interrupt.poll(session);
     }
 }
 
