@@ -21,7 +21,7 @@ pub use exchange::{
     DEFAULT_COLUMNS, DecidedBy, ERROR_WORDS, ExchangeField, ExchangeFields, FieldType, FieldValue,
     PROBLEM_MEMBERS, Presence, error_text, exchange_problems,
 };
-pub(crate) use exchange::{has_only_error_codes, push_error};
+pub(crate) use exchange::{has_only_error_codes, is_follower_fetch, is_routine, push_error};
 pub use hex::hex;
 pub use json::{DecodedAs, JsonLine, json_message, json_problems, problem_position};
 pub(crate) use json::{HIDDEN, body_value, embedded_values};

@@ -80,6 +80,7 @@ pub(super) fn variables() -> Vec<(&'static str, Ty)> {
         .chain(Entity::ALL.map(|entity| (entity.name(), Ty::Text)))
         .chain([
             ("error", Ty::Text),
+            ("routine", Ty::Bool),
             (
                 "body",
                 Ty::Bodies(&[Direction::Request, Direction::Response]),

@@ -163,6 +163,11 @@ impl Search {
         self.tally.as_ref().map_or(&[], |tally| &tally.marks)
     }
 
+    /// The sorted indexes of the exchanges that have a match.
+    pub(super) fn matching_exchanges(&self) -> &[u32] {
+        self.tally.as_ref().map_or(&[], |it| &it.count.exchanges)
+    }
+
     /// Recomputes [`Self::list_marks`] after the list has changed.
     pub(super) fn update_list_marks(&mut self, list: &ExchangeList) {
         if let Some(tally) = &mut self.tally {

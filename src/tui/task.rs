@@ -18,6 +18,7 @@ use super::{
         build::{BuiltTable, build},
         model::TableId,
     },
+    source::traffic::TrafficScan,
 };
 
 /// Time between two progress reports.
@@ -51,16 +52,18 @@ pub(super) enum TaskLane {
     Search,
     Table,
     Findings,
+    Traffic,
 }
 
 impl TaskLane {
-    pub(super) const ALL: [TaskLane; 6] = [
+    pub(super) const ALL: [TaskLane; 7] = [
         TaskLane::Scan,
         TaskLane::Trace,
         TaskLane::Rows,
         TaskLane::Search,
         TaskLane::Table,
         TaskLane::Findings,
+        TaskLane::Traffic,
     ];
 }
 
@@ -79,6 +82,8 @@ pub(super) enum TaskRequest {
     },
     /// Build a table of the exchanges that match a filter.
     Table(TableId, String),
+    /// Count the exchanges that the scan has not seen.
+    Traffic(Box<TrafficScan>),
 }
 
 #[derive(Debug)]
@@ -89,6 +94,7 @@ pub(super) enum TaskReply {
     Searching(usize),
     Searched(Option<RecordId>),
     Table(TableReply),
+    Traffic(Box<TrafficScan>),
 }
 
 #[derive(Debug)]
@@ -104,6 +110,16 @@ impl Task {
             lane,
             ticket,
             request: TaskRequest::Table(id, filter),
+            history: SharedHistory::default(),
+            secrecy: Secrecy::default(),
+        }
+    }
+
+    pub(super) fn traffic(scan: Box<TrafficScan>) -> Task {
+        Task {
+            lane: TaskLane::Traffic,
+            ticket: 0,
+            request: TaskRequest::Traffic(scan),
             history: SharedHistory::default(),
             secrecy: Secrecy::default(),
         }
@@ -145,6 +161,12 @@ impl Task {
                 let mut progress = |n_searched| send(TaskReply::Searching(n_searched));
                 let found = reader.search(&index, from, &pattern, step, &mut progress);
                 send(TaskReply::Searched(found));
+            }
+            TaskRequest::Traffic(mut scan) => {
+                if let Some(session) = exchanges.session() {
+                    scan.advance(session, stop);
+                }
+                send(TaskReply::Traffic(scan));
             }
             TaskRequest::Table(id, filter) => {
                 let mut last_report = Instant::now();

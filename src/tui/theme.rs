@@ -80,6 +80,17 @@ impl Theme {
             .add_modifier(Modifier::BOLD | Modifier::UNDERLINED)
     }
 
+    /// A list row that contains a search match.
+    pub(super) fn matching_row(self) -> Style {
+        let bold = Style::new().add_modifier(Modifier::BOLD);
+        match self {
+            Theme::Dark => Style::new().bg(Color::Indexed(58)),
+            Theme::Light => Style::new().bg(Color::Indexed(229)),
+            Theme::Sixteen => bold.fg(Color::Yellow),
+            Theme::Plain => bold,
+        }
+    }
+
     /// Secondary text: types, offsets and descriptions.
     pub(super) fn dim(self) -> Style {
         self.colour(246, 242, Color::DarkGray)

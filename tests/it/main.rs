@@ -80,6 +80,7 @@ mod transcripts;
 mod tui_columns;
 mod tui_completion;
 mod tui_editing;
+mod tui_header;
 mod tui_navigation;
 mod tui_paste;
 mod tui_pty;

@@ -15,7 +15,7 @@ impl Session<SessionSource<'static>> {
     /// The screen column of `title` in the list header.
     fn title_at(&self, title: &str) -> Option<usize> {
         let screen = self.screen(140, 40).replace(['⟦', '⟧'], "");
-        let header = screen.lines().nth(1)?;
+        let header = screen.lines().nth(3)?;
         let at = header.find(title)?;
         Some(header[..at].chars().count())
     }
@@ -23,7 +23,7 @@ impl Session<SessionSource<'static>> {
     /// The text of each list row, starting at screen column `x`.
     fn texts_from(&self, x: usize) -> Vec<String> {
         let screen = self.screen(140, 40).replace(['⟦', '⟧'], "");
-        let rows = screen.lines().skip(2).take(14);
+        let rows = screen.lines().skip(4).take(13);
         rows.map(|row| row.chars().skip(x).collect()).collect()
     }
 }
@@ -39,10 +39,10 @@ fn on_four_columns() -> Session<SessionSource<'static>> {
 #[test]
 fn dragged_column_width_is_remembered() {
     let mut tui = on_four_columns();
-    tui.mouse(MouseEventKind::Down(MouseButton::Left), 27, 1);
-    tui.mouse(MouseEventKind::Drag(MouseButton::Left), 33, 1);
-    tui.mouse(MouseEventKind::Drag(MouseButton::Left), 37, 2);
-    tui.mouse(MouseEventKind::Up(MouseButton::Left), 37, 2);
+    tui.mouse(MouseEventKind::Down(MouseButton::Left), 27, 3);
+    tui.mouse(MouseEventKind::Drag(MouseButton::Left), 33, 3);
+    tui.mouse(MouseEventKind::Drag(MouseButton::Left), 37, 4);
+    tui.mouse(MouseEventKind::Up(MouseButton::Left), 37, 4);
     assert_eq!(tui.title_at("error"), Some(45));
     assert!(tui.shows("column api is 30 wide"));
     // The drag does not count as a header click, which would sort the list.
@@ -79,9 +79,9 @@ fn keys_resize_and_fit_the_current_column() {
     let fitted = tui.title_at("error");
     tui.press("} } }");
     let boundary = tui.title_at("error").unwrap() - 8;
-    tui.click(boundary as u16, 1);
-    tui.mouse(MouseEventKind::Up(MouseButton::Left), boundary as u16, 1);
-    tui.click(boundary as u16, 1);
+    tui.click(boundary as u16, 3);
+    tui.mouse(MouseEventKind::Up(MouseButton::Left), boundary as u16, 3);
+    tui.click(boundary as u16, 3);
     assert_eq!(tui.title_at("error"), fitted);
     tui.press("O");
     assert!(tui.heading().contains("by api"), "{}", tui.heading());
@@ -181,7 +181,7 @@ fn hidden_columns_can_be_scrolled_to() {
     let mut session = Session::on(SessionSource::new(capture(), Catalogue::current()), 60, 24);
     let header = |session: &Session<SessionSource<'_>>| {
         let screen = session.screen(60, 24).replace(['⟦', '⟧'], "");
-        screen.lines().nth(1).unwrap().to_owned()
+        screen.lines().nth(3).unwrap().to_owned()
     };
     let first = header(&session);
     assert!(
@@ -196,7 +196,7 @@ fn hidden_columns_can_be_scrolled_to() {
         "{scrolled}"
     );
     assert!(scrolled.trim_start().starts_with('n'), "{scrolled}");
-    session.mouse(MouseEventKind::ScrollRight, 5, 4);
+    session.mouse(MouseEventKind::ScrollRight, 5, 6);
     assert!(header(&session).contains("topics"));
     session.press("<shift-left> h h h h h h h");
     assert_eq!(header(&session), first);
@@ -208,7 +208,7 @@ fn truncated_tree_lines_can_be_scrolled() {
     session.press("<enter>");
     let tree = |session: &Session<SessionSource<'_>>| {
         let screen = session.screen(60, 24);
-        let lines: Vec<&str> = screen.lines().skip(6).take(9).collect();
+        let lines: Vec<&str> = screen.lines().skip(8).take(9).collect();
         lines.join("\n")
     };
     let initial = tree(&session);

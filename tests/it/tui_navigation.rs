@@ -31,7 +31,7 @@ pub(crate) fn workload_tui() -> Session<SessionSource<'static>> {
 impl Session<SessionSource<'static>> {
     pub(crate) fn heading(&self) -> String {
         let screen = self.screen(140, 40).replace(['⟦', '⟧'], "");
-        screen.lines().next().unwrap().trim().to_owned()
+        screen.lines().nth(2).unwrap().trim().to_owned()
     }
 
     pub(crate) fn shows(&self, text: &str) -> bool {
@@ -476,7 +476,7 @@ fn columns_can_be_chosen_and_header_clicks_sort() {
         let screen = tui.screen(140, 40).replace(['⟦', '⟧'], "");
         screen
             .lines()
-            .nth(1)
+            .nth(3)
             .unwrap()
             .replace('│', " ")
             .split_whitespace()
@@ -493,7 +493,7 @@ fn columns_can_be_chosen_and_header_clicks_sort() {
         "1 of 132, sorted by -api",
         " of 132",
     ] {
-        tui.click(6, 1);
+        tui.click(6, 3);
         assert!(tui.heading().ends_with(ending), "{}", tui.heading());
     }
     tui.enter(":", "columns");
@@ -519,11 +519,11 @@ fn search_matches_are_counted_and_marked_across_the_capture() {
     );
     assert!(here >= 1 && all > here, "{status}");
     // Marked in the list, the tree and the grid.
-    assert!(screen.matches('◆').count() > 2, "{screen}");
+    assert!(screen.matches('╪').count() > 2, "{screen}");
     insta::assert_snapshot!("hits_140x40", tui.screen(140, 40));
     // A new pattern resets the marks.
     tui.enter("/", "nowhere to be found");
-    assert!(!tui.shows("◆"), "{}", tui.screen(140, 40));
+    assert!(!tui.shows("╪"), "{}", tui.screen(140, 40));
 }
 
 #[test]

@@ -25,6 +25,7 @@ fn lines<E: Exchanges>(session: &Session<E>) -> Vec<String> {
     let screen = session.screen(80, 24).replace(['⟦', '⟧'], "");
     screen
         .lines()
+        .skip(2)
         .map(|line| line.trim_end().to_owned())
         .collect()
 }
@@ -70,7 +71,7 @@ fn pasted_messages_are_listed_and_navigable() {
     assert_eq!(heading(&session), "pasted message 2 of 2");
     session.enter(":", "1");
     assert_eq!(heading(&session), "pasted message 1 of 2");
-    session.click(4, 3);
+    session.click(4, 5);
     assert_eq!(heading(&session), "pasted message 2 of 2");
 }
 

@@ -12,7 +12,7 @@ const TOPICS: &str = "samples/topics.pcap";
 /// Opens the sample capture and waits for its exchange list.
 fn open(columns: u16, rows: u16) -> Terminal {
     let terminal = Terminal::start(&[TOPICS], columns, rows);
-    terminal.wait_for("24 exchanges");
+    terminal.wait_for("exchange 1 of 24");
     terminal
 }
 
@@ -85,7 +85,7 @@ fn redraws_after_extreme_resizes() {
     }
     terminal.resize(120, 40);
     // Keys may arrive before the resizes, leaving the list scrolled for an earlier size.
-    terminal.wait_for(": command   q quit        24 exchanges");
+    terminal.wait_for("r response  q quit   24 exchanges");
     terminal.send("kj");
     // All panes are back, with no leftovers from other sizes.
     terminal.wait("screen of this size", |screen| {
@@ -95,7 +95,7 @@ fn redraws_after_extreme_resizes() {
             "▸\n 1  17:52:33.943834     1  ApiVersions",
             "request: MetadataRequest message v12",
             "\n0000  00 00 00 17 00 03 00 0c",
-            "\n? help   Tab pane",
+            "\n? help  Enter open",
         ];
         parts.iter().all(|part| contents.contains(part))
     });

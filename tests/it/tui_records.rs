@@ -107,6 +107,7 @@ fn selected(tui: &Tui) -> String {
     let screen = tui.screen(140, 40);
     let mut rows = screen
         .lines()
+        .skip(2)
         .filter(|line| line.contains('⟦') && !line.contains('▌'));
     let row = rows.next().unwrap_or_else(|| panic!("{screen}"));
     let row = row.replace(['⟦', '⟧'], "");
@@ -148,7 +149,7 @@ fn fits_small_and_large_screens() {
 #[test]
 fn key_and_command_open_the_view_at_the_selected_exchange() {
     let mut tui = open(&shop());
-    assert!(tui.screen(140, 40).contains("R records"));
+    assert!(tui.screen(140, 40).contains("2 records"));
     tui.press("j j");
     tui.enter(":", "records");
     assert_eq!(tui.heading(), "▌records: record 6 of 15");
@@ -194,9 +195,9 @@ fn enter_opens_the_record_in_its_message_and_escape_returns() {
         tui.press("<esc>");
         assert_eq!(selected(&tui), row);
     }
-    tui.click(5, 2);
+    tui.click(5, 4);
     assert_selected(&tui, "100 order-15");
-    tui.click(5, 2);
+    tui.click(5, 4);
     assert_shows(&tui, "Records[0].records[0]  [0x");
 }
 

@@ -19,14 +19,20 @@ const EXCHANGE: usize = 22;
 const SMALLEST: (u16, u16) = (20, 6);
 const LARGEST: (u16, u16) = (220, 60);
 
-/// Every small size, and one in ten of the larger ones, chosen by `seed`.
+/// One in three of the small sizes and one in 24 of the larger ones, so that 24
+/// consecutive seeds visit every size.
 fn sizes(seed: usize) -> impl Iterator<Item = (u16, u16)> {
     let widths = SMALLEST.0..=LARGEST.0;
     let all = widths.flat_map(|width| (SMALLEST.1..=LARGEST.1).map(move |height| (width, height)));
     all.filter(move |&(width, height)| {
         let is_small = width <= 60 && height <= 24;
-        is_small || (usize::from(width) * 3 + usize::from(height) + seed).is_multiple_of(10)
+        let period = if is_small { 3 } else { 24 };
+        (usize::from(width) * 7 + usize::from(height) + seed).is_multiple_of(period)
     })
+}
+
+fn header_rows(height: u16) -> usize {
+    usize::from(height >= 16) + usize::from(height >= 20)
 }
 
 fn bytes() -> &'static [u8] {
@@ -161,7 +167,8 @@ fn the_selected_exchange_and_field_are_visible_at_every_size() {
         for (width, height) in sizes(seed) {
             tui.send(Msg::Resize(width, height));
             let screen = tui.screen(width, height);
-            let mut lines = screen.lines().skip(1);
+            // Skip the header and the first title.
+            let mut lines = screen.lines().skip(1 + header_rows(height));
             assert!(
                 lines.any(|line| line.contains('⟦') && line.contains(text)),
                 "{width}x{height}, {keys:?}:\n{screen}"

@@ -3,6 +3,7 @@
 mod errors;
 mod fields;
 mod problems;
+mod routine;
 
 pub use errors::{ERROR_WORDS, error_text};
 pub(crate) use errors::{has_only_error_codes, push_error};
@@ -11,3 +12,4 @@ pub use fields::{
     PROBLEM_MEMBERS, Presence,
 };
 pub use problems::exchange_problems;
+pub(crate) use routine::{is_follower_fetch, is_routine};

@@ -16,7 +16,10 @@ use super::{
     objects::{BodyVal, GroupVal, LazyContent},
 };
 use crate::{
-    model::{ExchangeField, ExchangeFields, FieldType, FieldValue, error_text, exchange_problems},
+    model::{
+        ExchangeField, ExchangeFields, FieldType, FieldValue, error_text, exchange_problems,
+        is_follower_fetch, is_routine,
+    },
     schema::Direction,
     session::{Entity, Projection},
 };
@@ -87,6 +90,16 @@ impl VariableResolver for Variables<'_> {
             "error" => {
                 let text = error_text(state.fields.index, state.fields.exchange);
                 CowVal::owned(CelString::from(text))
+            }
+            "routine" => {
+                let ExchangeFields {
+                    session,
+                    index,
+                    exchange,
+                } = state.fields;
+                let is_follower = || is_follower_fetch(session, exchange);
+                let is_routine = is_routine(session, index, exchange, is_follower);
+                CowVal::owned(CelBool::from(is_routine))
             }
             "body" => {
                 let direction = self.body?;

@@ -4,6 +4,7 @@ use super::cells::push_cell;
 use crate::{
     model::{DEFAULT_COLUMNS, ExchangeField},
     session::{Exchange, Index},
+    stats::Stalls,
 };
 
 use ExchangeField as F;
@@ -21,6 +22,10 @@ pub struct ExchangeRow {
     pub has_request: bool,
     /// Whether the response was captured.
     pub has_response: bool,
+    /// The time of the first byte; `None` for a batch.
+    pub(crate) time: Option<i64>,
+    /// Nanoseconds to the last byte of the response, if it stalled after its first.
+    pub(crate) stalled_for: Option<i64>,
 }
 
 impl ExchangeRow {
@@ -55,6 +60,10 @@ impl ExchangeRow {
         });
         self.has_request = exchange.request.is_some();
         self.has_response = exchange.response.is_some();
+        self.time = Some(exchange.time());
+        let mut stalls = Stalls::default();
+        stalls.add(exchange);
+        self.stalled_for = stalls.longest.map(|stall| stall.to_last);
         for (cell, field) in self.cells.iter_mut().zip(DEFAULT_COLUMNS) {
             set(cell, |out| push_cell(out, field, index, exchange));
         }

@@ -12,7 +12,7 @@ use crate::tui::{
 type Hint = (&'static [Action], &'static str);
 
 /// Separator between hints.
-const GAP: &str = "   ";
+pub(super) const GAP: &str = "  ";
 
 const NEXT_PREVIOUS: &[Action] = &[Action::NextExchange, Action::PreviousExchange];
 
@@ -33,32 +33,28 @@ const EDIT_MODE: [Hint; 6] = [
 
 const OVERLAY: [Hint; 2] = [(&[Action::Quit], "back"), (&[Action::Exit], "quit")];
 
-/// As many hints as fit in `available` cells. The last one, which exits, is always included.
-pub(super) fn line(app: &App, available: usize) -> String {
+/// The keys and labels of as many hints as fit in `available` cells. The last one, which exits, is
+/// included first.
+pub(super) fn fitting(app: &App, available: usize) -> Vec<(String, &'static str)> {
     let hints = current_hints(app)
         .into_iter()
         .filter_map(|(actions, label)| {
             let keys = actions.iter();
             let keys = keys.filter_map(|&action| app.keymap.key_of(action));
             let keys: Vec<String> = keys.map(Key::name).collect();
-            (!keys.is_empty()).then(|| format!("{} {label}", keys.join("/")))
+            (!keys.is_empty()).then(|| (keys.join("/"), label))
         });
-    let hints: Vec<String> = hints.collect();
-    let Some((last, others)) = hints.split_last() else {
-        return String::new();
+    let mut hints: Vec<(String, &str)> = hints.collect();
+    let mut free = available + GAP.len();
+    let mut fits = |(keys, label): &(String, &str)| {
+        let rest = free.checked_sub(keys.width() + 1 + label.width() + GAP.len());
+        free = rest.unwrap_or(free);
+        rest.is_some()
     };
-    let mut line = String::new();
-    for hint in others {
-        let needed = [line.as_str(), hint, GAP, last].map(str::width);
-        if needed.iter().sum::<usize>() <= available {
-            line.push_str(hint);
-            line.push_str(GAP);
-        }
-    }
-    if line.width() + last.width() <= available {
-        line.push_str(last);
-    }
-    line
+    let last = hints.pop().filter(&mut fits);
+    hints.retain(fits);
+    hints.extend(last);
+    hints
 }
 
 /// The hints for the current screen, most important first, with the exit key last.
@@ -166,26 +162,72 @@ fn in_records(app: &App) -> Vec<Hint> {
 }
 
 fn in_panes(app: &App) -> Vec<Hint> {
-    let other = app.wanted_side().other().name();
-    let mut hints = vec![HELP, (&[Action::NextPane], "pane")];
-    hints.push((&[Action::Save], "save"));
+    let mut hints = vec![HELP];
+    // The way back to the records view must fit a narrow screen.
+    if app.can_resume_records() {
+        hints.push(records_hint(app));
+    }
+    if app.is_indexing() {
+        let label = if app.list.follows {
+            "unfollow"
+        } else {
+            "follow"
+        };
+        hints.push((&[Action::Follow], label));
+    }
+    match app.layout.focus {
+        Pane::Exchanges => hints.extend(in_list(app)),
+        Pane::Tree | Pane::Grid => hints.extend(in_message(app)),
+    }
+    hints.extend([COMMAND, QUIT]);
+    hints
+}
+
+fn in_list(app: &App) -> Vec<Hint> {
+    let query = app.list.query();
+    let sort = if query.sort.is_empty() {
+        "slowest"
+    } else {
+        "sort"
+    };
+    let routine = match app.list.hides_routine() {
+        true => "show routine",
+        false => "hide routine",
+    };
+    let mut hints: Vec<Hint> = vec![
+        (&[Action::Open], "open"),
+        (&[Action::Filter], "filter"),
+        (&[Action::Sort], sort),
+        (&[Action::Save], "save"),
+    ];
+    if !query.is_all() {
+        hints.push((&[Action::ClearFilter], "clear"));
+    }
+    hints.extend::<[Hint; 5]>([
+        (&[Action::HideRoutine], routine),
+        (&[Action::Search], "find"),
+        (&[Action::NextProblem], "next error"),
+        (&[Action::OtherSide], app.wanted_side().other().name()),
+        (&[Action::NextPane], "pane"),
+    ]);
+    hints
+}
+
+fn in_message(app: &App) -> Vec<Hint> {
+    let mut hints: Vec<Hint> = vec![(&[Action::NextPane], "pane")];
     let message = app.panes.message();
     if message.is_some_and(|it| it.record_around(it.selected()).is_some()) {
         hints.push((&[Action::TraceRecord], "trace record"));
     }
-    let at = hints.len();
-    hints.extend::<[Hint; 3]>([
-        (&[Action::OtherSide], other),
-        (&[Action::Filter], "filter"),
+    hints.extend::<[Hint; 7]>([
+        (&[Action::OtherSide], app.wanted_side().other().name()),
         (NEXT_PREVIOUS, "exchange"),
+        (&[Action::Save], "save"),
+        (&[Action::Whole], "full value"),
+        SEARCH,
+        (&[Action::Copy], "copy"),
+        (&[Action::Filter], "filter"),
     ]);
-    // The way back to the records view must fit a narrow screen.
-    let at = if app.can_resume_records() { at } else { at + 2 };
-    hints.insert(at, records_hint(app));
-    if app.layout.focus != Pane::Exchanges {
-        hints.push((&[Action::Whole], "full value"));
-    }
-    hints.extend([SEARCH, COMMAND, QUIT]);
     hints
 }
 

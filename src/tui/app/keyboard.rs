@@ -14,6 +14,7 @@ use crate::{
         message::{OpenMessage, describe_interpretation, field_filter},
         overlay::{Overlay, OverlayEvent},
         prompt::PromptKind,
+        tab::Tab,
         widgets::DrawContext,
     },
 };
@@ -132,7 +133,7 @@ impl App {
         Effect::None
     }
 
-    fn perform(&mut self, action: Action) -> Effect {
+    pub(super) fn perform(&mut self, action: Action) -> Effect {
         if let Some(overlay) = &mut self.overlay {
             let ui = DrawContext::new(self.theme, &self.keymap, &self.layout);
             let event = overlay.perform(ui, action);
@@ -141,6 +142,12 @@ impl App {
         match action {
             Action::Help => self.overlay = Some(Overlay::help()),
             Action::Tab(tab) => return self.show_tab(tab),
+            Action::Next(Target::Error)
+                if self.current_tab() != Tab::Exchanges && self.has_capture() =>
+            {
+                self.show_tab(Tab::Exchanges);
+                return self.perform_in_panes(action);
+            }
             Action::Search if self.shows_records() => {
                 self.open_prompt(PromptKind::RecordSearch, "")
             }
@@ -237,6 +244,7 @@ impl App {
             }
             Action::FilterLikeThis => self.prompt_filter_from_selection(),
             Action::ClearFilter => return Some(self.set_query(self.list.cleared())),
+            Action::HideRoutine => return Some(self.toggle_routine()),
             Action::Sort => return Some(self.next_sort_preset()),
             Action::OrderByColumn => return Some(self.sort_by_cursor_column()),
             Action::Records => self.show_records(None),
@@ -349,10 +357,24 @@ impl App {
         Effect::None
     }
 
+    fn toggle_routine(&mut self) -> Effect {
+        if !self.has_capture() || self.list.has_batches() {
+            self.notify("only a capture has routine traffic to hide");
+            return Effect::None;
+        }
+        self.list.toggle_routine();
+        self.notify(match self.list.hides_routine() {
+            true => "hiding heartbeats, empty fetches, replication and controller traffic",
+            false => "showing routine traffic",
+        });
+        self.set_query(self.list.query().clone())
+    }
+
     fn next_sort_preset(&mut self) -> Effect {
         let query = self.list.with_next_sort_preset();
         self.notify(match (query.sort.as_str(), query.sort.strip_prefix('-')) {
             ("", _) => "in capture order".to_owned(),
+            ("-latency", _) => "sorted by latency, slowest first".to_owned(),
             (_, Some(column)) => format!("sorted by {column}, descending"),
             (column, None) => format!("sorted by {column}"),
         });

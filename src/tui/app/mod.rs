@@ -25,6 +25,7 @@ use ratatui::layout::Rect;
 use super::{
     Bookmarks, Config, Effect, History, Side, Status, Theme, View,
     export::Saver,
+    header::TrafficCounter,
     history::TrackedHistory,
     keys::Keymap,
     layout::{Areas, LayoutContent, ScreenLayout},
@@ -63,6 +64,7 @@ pub struct App {
     mouse: MouseState,
 
     layout: ScreenLayout,
+    traffic: TrafficCounter,
     list: ExchangeList,
     panes: MessagePanes,
     pastes: Pastes,
@@ -99,6 +101,7 @@ impl App {
             pending_key: None,
             mouse: MouseState::default(),
             layout: ScreenLayout::new(width, height),
+            traffic: TrafficCounter::default(),
             list: ExchangeList::default(),
             panes: MessagePanes::default(),
             pastes: Pastes::default(),

@@ -131,8 +131,13 @@ impl App {
     }
 
     fn reveal(&mut self, location: JumpLocation) {
+        let had_filter = !self.list.query().filter.is_empty();
         if self.list.reveal(location.idx) {
-            self.notify("cleared the filter because it hides this exchange");
+            self.search.update_list_marks(&self.list);
+            self.notify(match had_filter {
+                true => "cleared the filter because it hides this exchange",
+                false => "showing all exchanges, because this one was hidden",
+            });
         }
         self.panes.side = location.side;
     }
@@ -210,6 +215,7 @@ impl App {
     /// Cancels background work or, if there is none, goes back one level.
     pub(super) fn back(&mut self) -> Effect {
         let cancel = (self.search.cancel())
+            .map(|stop| self.list.resume_query().unwrap_or(stop))
             .or_else(|| self.saver.progress().map(|_| Effect::Stop(Work::Saving)))
             .or_else(|| self.search.cancel_count());
         if let Some(effect) = cancel {

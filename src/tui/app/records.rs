@@ -20,6 +20,7 @@ impl App {
         self.expect_tasks();
         self.records
             .next_task(self.pager_area(), self.panes.secrecy())
+            .or_else(|| self.traffic.request(self.is_indexing()).map(Task::traffic))
             .or_else(|| self.next_table_task())
     }
 
@@ -30,6 +31,10 @@ impl App {
 
     /// Applies the output of a task to the state, like [`Self::update`].
     pub fn apply_output(&mut self, output: TaskOutput) -> Effect {
+        if let TaskReply::Traffic(scan) = output.reply {
+            self.traffic.finish(scan);
+            return self.finish_update(Effect::None);
+        }
         if let TaskReply::Table(reply) = output.reply {
             self.tables.apply(output.ticket, reply);
             let effect = match self.tables.is_open_deferred {

@@ -6,8 +6,8 @@ use ratatui::buffer::Buffer;
 
 use super::{App, status_bar};
 use crate::tui::{
-    list::ListWidget, message::draw_notes, pager::draw_pager, pastes::PasteListWidget,
-    prompt::draw_prompt,
+    keys::Action, list::ListWidget, message::draw_notes, pager::draw_pager,
+    pastes::PasteListWidget, prompt::draw_prompt,
 };
 
 /// Draws the state into `buffer`, without decoding or changing anything.
@@ -29,6 +29,7 @@ pub fn draw(app: &App, buffer: &mut Buffer) {
             placeholder: empty_list_text(app),
             bookmarks: &app.bookmarks,
             matches: app.search.list_marks(),
+            matching_exchanges: app.search.matching_exchanges(),
         };
         widget.draw(ui, areas.exchanges, buffer);
     }
@@ -79,6 +80,10 @@ fn empty_list_text(app: &App) -> Cow<'_, str> {
             app.list.unit.plural()
         )
         .into()
+    } else if total > 0 && app.list.hides_routine() {
+        let key = app.keymap.name_of(Action::HideRoutine);
+        format!("nothing to list with routine traffic hidden: {key} shows it, f edits the filter")
+            .into()
     } else if total > 0 {
         "no exchanges match the filter: f edits it, F shows all".into()
     } else if let Some(text) = app.live.placeholder() {

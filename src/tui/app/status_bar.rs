@@ -8,9 +8,10 @@ use crate::{
     event::{Code, Problem, Role, Severity, Value},
     explain::ErrorCode,
     model::{Truncation, Wording, escape_str, escape_unquoted, node_text},
-    render::provenance,
+    render::{latency_text, provenance},
     tree::{NodeId, NodeProblem},
     tui::{
+        Pane,
         message::OpenMessage,
         source::records::RecordRow,
         widgets::{draw_wrapped, text_at},
@@ -19,6 +20,9 @@ use crate::{
 
 /// Maximum number of raw bytes shown for the selected field.
 const MAX_RAW_BYTES: usize = 8;
+
+/// From this width, the hint line also has the number of exchanges of a fully indexed input.
+const MIN_COUNT_WIDTH: u16 = 100;
 
 /// Draws notices and progress, then any problem at the cursor, then the selected field's details.
 pub(super) fn draw(app: &App, area: Rect, buffer: &mut Buffer) {
@@ -68,6 +72,16 @@ pub(super) fn draw(app: &App, area: Rect, buffer: &mut Buffer) {
         .and_then(|idx| app.bookmarks.note(idx));
     if let Some(note) = note.filter(|note| !note.is_empty() && !app.shows_records()) {
         parts.push((format!("note: {}", escape_str(note)), app.theme.mark()));
+    }
+    let is_in_list =
+        app.layout.focus == Pane::Exchanges && !app.are_panes_covered() && !app.pastes.is_shown();
+    let stall = app.list.selected_row().and_then(|row| row.stalled_for);
+    if let Some(nanos) = stall.filter(|_| is_in_list) {
+        let text = format!(
+            "+ response stalled: last byte after {}",
+            latency_text(nanos)
+        );
+        parts.push((text, app.theme.warning()));
     }
     match (app.pagers.top(), app.panes.message()) {
         // The pager covers the message, so show its selected line instead if that is truncated.
@@ -208,17 +222,46 @@ pub(super) fn draw_hints(app: &App, area: Rect, buffer: &mut Buffer) {
         None if status.progress < 1.0 => {
             format!("indexing {:.0}%, {count}", 100.0 * status.progress)
         }
+        // The list's title has the count too, and the hints need the space.
+        None if area.width < MIN_COUNT_WIDTH
+            && status.len > 0
+            && !app.list.has_batches()
+            && app.summary_area().is_some() =>
+        {
+            String::new()
+        }
         None => count,
     };
+    let mut append = |text: String| {
+        state.push_str(if state.is_empty() { "" } else { ", " });
+        state.push_str(&text);
+    };
+    let traffic = app
+        .traffic
+        .traffic()
+        .filter(|_| app.summary_area().is_none());
+    match traffic.map_or(0, |traffic| traffic.n_errors) {
+        0 => {}
+        1 => append("1 error".to_owned()),
+        n => append(format!("{n} errors")),
+    }
     match status.n_notes {
         0 => {}
-        1 => state.push_str(", 1 note (N)"),
-        n => state.push_str(&format!(", {n} notes (N)")),
+        1 => append("1 note (N)".to_owned()),
+        n => append(format!("{n} notes (N)")),
     }
     let available = usize::from(area.width);
     let start = available.saturating_sub(state.width());
-    let hints = hints::line(app, start.saturating_sub(2));
-    text_at(buffer, area, 0, 0, &hints, app.theme.dim());
+    let margin = if state.is_empty() { 0 } else { 2 };
+    let mut x = 0;
+    for (keys, label) in hints::fitting(app, start.saturating_sub(margin)) {
+        x = text_at(buffer, area, x, 0, &keys, app.theme.key());
+        let label = format!(" {label}{}", hints::GAP);
+        x = text_at(buffer, area, x, 0, &label, app.theme.dim());
+    }
+    if state.is_empty() {
+        return;
+    }
     let style = match status.failure {
         Some(_) => app.theme.error(),
         None => Style::new(),

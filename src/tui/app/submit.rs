@@ -174,7 +174,11 @@ impl App {
                 self.show_records(filter);
                 Effect::None
             }
-            Command::Filter(filter) => self.apply_query(self.list.with_filter(filter))?,
+            Command::Filter(filter) => {
+                let expanded = self.completer.expand_name(&filter);
+                let expanded = expanded.filter(|_| Filter::parse(&filter).is_err());
+                self.apply_query(self.list.with_filter(expanded.unwrap_or(filter)))?
+            }
             Command::Sort(sort) => self.apply_query(self.list.with_sort(sort))?,
             Command::Search(text) => self.start_search(&text)?,
             Command::Go(idx) => self.go_to_number(idx)?,

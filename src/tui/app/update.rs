@@ -14,7 +14,11 @@ use crate::{
 impl App {
     /// Applies `msg` to the state and returns the next work for the runtime.
     pub fn update(&mut self, msg: Msg) -> Effect {
-        let effect = self.handle(msg);
+        let ends_lookup = matches!(msg, Msg::Sought(..) | Msg::Searched(_));
+        let effect = match self.handle(msg) {
+            Effect::None if ends_lookup => self.list.resume_query().unwrap_or(Effect::None),
+            effect => effect,
+        };
         self.finish_update(effect)
     }
 
@@ -56,7 +60,11 @@ impl App {
             Msg::Status(status) => {
                 self.status = status;
                 self.records.invalidate();
-                return self.list.set_total(self.status.len).unwrap_or(Effect::None);
+                self.traffic.invalidate();
+                // Resuming the query would cancel a running search.
+                let resume = self.list.set_total(self.status.len);
+                let resume = resume.filter(|_| self.search.progress().is_none());
+                return resume.unwrap_or(Effect::None);
             }
             Msg::Rows { first, rows } => self.on_rows(first, rows),
             Msg::Chosen { query, chosen } => self.on_query_result(&query, chosen),
@@ -155,7 +163,10 @@ impl App {
     fn on_query_result(&mut self, query: &Query, result: QueryResult) {
         if self.list.set_result(query, result) {
             self.panes.clear();
-            let notice = "no exchanges match the filter; F shows all";
+            let notice = match self.list.hides_routine() {
+                true => "no exchanges to list, apart from any routine traffic",
+                false => "no exchanges match the filter; F shows all",
+            };
             let filter = Filter::parse(&query.filter).ok();
             match filter.and_then(|filter| self.filter_warning(&filter)) {
                 Some(warning) => self.notify(format!("{notice}; {warning}")),

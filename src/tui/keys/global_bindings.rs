@@ -229,10 +229,16 @@ pub(super) const GLOBAL: &[Section] = &[
                 "filter by the selected field or the exchange's API",
             ),
             bind(
+                &[Char('H')],
+                Everywhere,
+                HideRoutine,
+                "hide or show heartbeats, empty fetches and replication",
+            ),
+            bind(
                 &[Char('o')],
                 Everywhere,
                 Sort,
-                "cycle the sort order: latency, bytes, API and others",
+                "sort: slowest first, then by size, API and others",
             ),
             bind(
                 &[Char('/')],

@@ -110,6 +110,8 @@ pub(crate) enum Action {
     /// Goes to the next Produce or Fetch that carries the selected record.
     TraceRecord,
     Tab(Tab),
+    /// Hides or shows heartbeats, empty fetches, replication and controller traffic.
+    HideRoutine,
 }
 
 impl Action {
@@ -131,7 +133,10 @@ impl Action {
     /// Whether the action is newer than release 0.1.0, so that a valid `config.toml` may already
     /// use its default key for something else.
     pub(crate) fn is_recent(self) -> bool {
-        matches!(self, Action::Records | Action::TraceRecord | Action::Tab(_))
+        matches!(
+            self,
+            Action::Records | Action::TraceRecord | Action::Tab(_) | Action::HideRoutine
+        )
     }
 
     /// Whether the action moves a cursor.

@@ -2,12 +2,18 @@
 
 use std::sync::Arc;
 
-use crate::tui::{Query, QueryResult};
+use crate::{
+    query::conjunction,
+    tui::{Query, QueryResult},
+};
 
 /// The active query, which maps between list positions and exchange indexes.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ActiveQuery {
+    /// The user's filter and sort order.
     pub query: Query,
+    /// Whether routine traffic is excluded as well.
+    pub hides_routine: bool,
     /// `None` when the query selects everything.
     result: Option<QueryResult>,
     /// A label and the ascending indexes of a fixed set of exchanges, which replaces the filter.
@@ -15,22 +21,36 @@ pub(crate) struct ActiveQuery {
 }
 
 impl ActiveQuery {
-    /// Removes the filter and the sort order.
+    /// Lists every exchange in capture order.
     pub(crate) fn clear(&mut self) {
         *self = ActiveQuery::default();
     }
 
     /// Replaces the query and discards the previous result.
     pub(crate) fn start(&mut self, query: Query) {
-        if self.subset.is_none() {
-            self.result = (!query.is_all()).then(QueryResult::default);
-        }
         self.query = query;
+        if self.subset.is_none() {
+            self.result = (!self.effective().is_all()).then(QueryResult::default);
+        }
+    }
+
+    /// Whether routine traffic is being hidden. A subset is always listed whole.
+    pub(crate) fn is_hiding_routine(&self) -> bool {
+        self.hides_routine && self.subset.is_none()
+    }
+
+    /// The query that a worker thread runs.
+    pub(crate) fn effective(&self) -> Query {
+        let Query { mut filter, sort } = self.query.clone();
+        if self.is_hiding_routine() {
+            filter = conjunction(&filter, "!routine");
+        }
+        Query { filter, sort }
     }
 
     /// Lists exactly `members`, in capture order.
     pub(crate) fn set_subset(&mut self, label: String, members: Arc<Vec<u32>>) {
-        self.clear();
+        self.query = Query::default();
         self.result = Some(QueryResult {
             members: Arc::clone(&members),
             examined: usize::MAX,
@@ -102,16 +122,26 @@ impl ActiveQuery {
         result.map(|result| result.examined)
     }
 
-    /// The result to resume from if new exchanges have been indexed since the query finished. A
-    /// sorted query starts again from the beginning.
+    /// The result to resume from after the index has changed, once the query has finished. A sorted
+    /// query starts again from the beginning, and so only if there are new exchanges.
     pub(crate) fn resume_point(&self, total: usize) -> Option<QueryResult> {
-        let result = self.result.as_ref()?;
-        if !result.done || result.examined >= total {
+        let result = self.result.as_ref().filter(|_| self.subset.is_none())?;
+        if !result.done || (result.examined >= total && !self.query.sort.is_empty()) {
             return None;
         }
-        Some(match self.query.sort.is_empty() {
+        Some(self.restart_from(result))
+    }
+
+    /// The result to resume from if some of the `total` exchanges have not been examined.
+    pub(crate) fn unfinished(&self, total: usize) -> Option<QueryResult> {
+        let result = self.result.as_ref()?;
+        (!result.done || result.examined < total).then(|| self.restart_from(result))
+    }
+
+    fn restart_from(&self, result: &QueryResult) -> QueryResult {
+        match self.query.sort.is_empty() {
             true => result.clone(),
             false => QueryResult::default(),
-        })
+        }
     }
 }

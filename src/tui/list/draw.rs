@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use ratatui::{
     buffer::Buffer,
     layout::Rect,
-    style::{Modifier, Style},
+    style::{Color, Modifier, Style},
 };
 use unicode_width::UnicodeWidthStr;
 
@@ -35,6 +35,8 @@ pub(crate) struct ListWidget<'a> {
     pub bookmarks: &'a Bookmarks,
     /// List positions that match the search.
     pub matches: &'a [usize],
+    /// The sorted indexes of all exchanges that match the search.
+    pub matching_exchanges: &'a [u32],
 }
 
 impl ListWidget<'_> {
@@ -82,6 +84,10 @@ impl ListWidget<'_> {
         let exchange = self.list.query.exchange_at(position);
         let is_bookmarked =
             exchange.is_some_and(|exchange| self.bookmarks.note(exchange).is_some());
+        let idx = exchange.and_then(|idx| u32::try_from(idx).ok());
+        if idx.is_some_and(|idx| self.matching_exchanges.binary_search(&idx).is_ok()) {
+            buffer.set_style(line, ui.theme.matching_row());
+        }
         for visible in &layout.columns {
             let Some(column) = self.list.columns.all().get(visible.idx) else {
                 continue;
@@ -92,6 +98,7 @@ impl ListWidget<'_> {
                 .text(visible.idx, exchange.unwrap_or(usize::MAX), row);
             let style = match (column.name.as_str(), text) {
                 (_, None) => ui.theme.dim(),
+                (_, Some("")) => Style::new(),
                 ("error", _) => ui.theme.error(),
                 ("n", _) if is_bookmarked => ui.theme.mark(),
                 _ => Style::new(),
@@ -101,7 +108,14 @@ impl ListWidget<'_> {
                 visible.width,
                 column.is_right_aligned(),
             );
-            text_at(buffer, line, to_u16(visible.x), 0, &text, style);
+            let end = text_at(buffer, line, to_u16(visible.x), 0, &text, style);
+            // Marks are characters in the gap, so that they survive the selection's colour.
+            let (mark, style) = match column.name.as_str() {
+                "n" if is_bookmarked => ("●", ui.theme.ansi(Color::Yellow)),
+                "latency" if row.stalled_for.is_some() => ("+", ui.theme.warning()),
+                _ => continue,
+            };
+            text_at(buffer, line, end, 0, mark, style);
         }
     }
 
@@ -142,10 +156,10 @@ fn heading(list: &ExchangeList) -> String {
     match list.selected_exchange() {
         None if query.is_all() => text.push_str(list.unit.plural()),
         None => text.push_str(&format!("no {unit}")),
-        Some(idx) if query.is_all() && list.subset_label().is_none() => {
+        Some(idx) if list.members().is_none() => {
             text.push_str(&format!("{unit} {} of {}", idx + 1, list.len()));
         }
-        Some(idx) if query.filter.is_empty() => text.push_str(&format!(
+        Some(idx) if query.filter.is_empty() && !list.hides_routine() => text.push_str(&format!(
             "{unit} {}, {} of {}",
             idx + 1,
             list.selected + 1,

@@ -157,6 +157,15 @@ impl ExchangeList {
         &self.query.query
     }
 
+    pub(super) fn hides_routine(&self) -> bool {
+        self.query.is_hiding_routine()
+    }
+
+    /// Hides or shows routine traffic, whatever the filter. Takes effect with the next query.
+    pub(super) fn toggle_routine(&mut self) {
+        self.query.hides_routine = !self.hides_routine();
+    }
+
     /// The listed exchanges; `None` when the query selects everything.
     pub(super) fn members(&self) -> Option<&Arc<Vec<u32>>> {
         self.query.members()
@@ -176,7 +185,15 @@ impl ExchangeList {
         }
         Some(Effect::Choose {
             so_far: self.query.resume_point(total)?,
-            query: self.query().clone(),
+            query: self.query.effective(),
+        })
+    }
+
+    /// Continues the query after a search or seek, which runs in the same lane and so cancels it.
+    pub(super) fn resume_query(&self) -> Option<Effect> {
+        Some(Effect::Choose {
+            so_far: self.query.unfinished(self.total)?,
+            query: self.query.effective(),
         })
     }
 
@@ -194,19 +211,19 @@ impl ExchangeList {
                 return stop;
             }
         }
-        if query.is_all() {
+        if query.is_all() && !self.hides_routine() {
             self.query.clear();
             self.selected = selected.unwrap_or(0);
             return Effect::Stop(Work::Looking);
         }
         let is_resorted = query.sort != self.query().sort && !query.sort.is_empty();
-        self.query.start(query.clone());
+        self.query.start(query);
         self.anchor = selected.filter(|_| !is_resorted);
         if is_resorted {
             self.selected = 0;
         }
         Effect::Choose {
-            query,
+            query: self.query.effective(),
             so_far: QueryResult::default(),
         }
     }
@@ -238,14 +255,17 @@ impl ExchangeList {
 
     /// Stores a result unless its query is stale. Returns true if it is final and empty.
     pub(super) fn set_result(&mut self, query: &Query, result: QueryResult) -> bool {
-        if query != self.query() {
+        if *query != self.query.effective() {
             return false;
         }
         let done = result.done;
+        // A resumed query may add or remove rows above the selection.
+        let is_unsorted = self.query().sort.is_empty();
+        let kept = self.selected_exchange().filter(|_| is_unsorted);
         self.query.set_result(result);
         if self.follows {
             self.select(usize::MAX);
-        } else if let Some(idx) = self.anchor {
+        } else if let Some(idx) = self.anchor.or(kept) {
             self.select(self.position_of(idx));
         }
         if done {

@@ -6,8 +6,9 @@ use unicode_width::UnicodeWidthStr;
 use crate::{
     render::wrap,
     tui::{
-        keys::{ActiveBinding, Key},
+        keys::{Action, ActiveBinding, Key},
         prompt::COMMANDS,
+        tab::Tab,
         widgets::DrawContext,
     },
 };
@@ -28,7 +29,9 @@ const DESCRIPTION_INDENT: usize = 6;
 const MAX_NAMES_WIDTH: usize = 96;
 
 /// Help that comes from neither table.
-const TIPS: [&str; 5] = [
+const TIPS: [&str; 7] = [
+    "sparkline: requests over time; red or ! marks errors, ◆ the selection; a click goes there",
+    "+ after a latency: the response stalled after its first byte",
     "the tree keys, including ← and →, also scroll views and this help",
     "side-by-side request and response needs at least 160 columns",
     "~/.config/kafscope/config.toml sets keys, columns and theme: docs/TUI.md",
@@ -36,32 +39,111 @@ const TIPS: [&str; 5] = [
     "mouse: click selects, double click unfolds, wheel scrolls, drag moves dividers",
 ];
 
-pub(super) fn help(ui: DrawContext<'_>) -> Vec<(String, Style)> {
-    let heading = Style::new().add_modifier(Modifier::BOLD);
+/// Common tasks: the actions to perform in turn, and what they achieve.
+const TASKS: [(&[Action], &str); 7] = [
+    (
+        &[Action::Tab(Tab::Findings), Action::Open],
+        "find the main problem and see its exchanges",
+    ),
+    (
+        &[Action::Tab(Tab::Groups), Action::Open],
+        "learn why a group rebalanced",
+    ),
+    (
+        &[Action::Tab(Tab::Records), Action::Search],
+        "find a record: type its key",
+    ),
+    (
+        &[Action::Filter, Action::Sort],
+        "find the slowest produce: type Produce as the filter",
+    ),
+    (
+        &[Action::Save],
+        "save a redacted excerpt of the listed exchanges",
+    ),
+    (&[Action::NextProblem], "go to the next error"),
+    (&[Action::HideRoutine], "hide routine traffic"),
+];
+
+/// A heading, and the lines of each entry below it.
+struct Topic {
+    heading: &'static str,
+    entries: Vec<Vec<String>>,
+    style: Style,
+}
+
+/// The lines of the help. A non-empty `search` keeps only the entries that contain all its words,
+/// in their text or their heading.
+pub(super) fn help(ui: DrawContext<'_>, search: &str) -> Vec<(String, Style)> {
+    let bold = Style::new().add_modifier(Modifier::BOLD);
+    let search = search.to_lowercase();
+    let mut lines = Vec::new();
+    for mut topic in topics(ui) {
+        topic.entries.retain(|entry| {
+            let text = format!("{} {}", topic.heading, entry.join(" ")).to_lowercase();
+            search.split_whitespace().all(|word| text.contains(word))
+        });
+        if !topic.entries.is_empty() {
+            lines.push((topic.heading.to_owned(), bold));
+            let entries = topic.entries.into_iter().flatten();
+            lines.extend(entries.map(|line| (line, topic.style)));
+        }
+    }
+    if lines.is_empty() {
+        lines.push(("nothing in the help matches".to_owned(), ui.theme.dim()));
+    }
+    lines
+}
+
+/// The tabs, common tasks and other views, then the remaining keys, commands and tips.
+fn topics(ui: DrawContext<'_>) -> Vec<Topic> {
     let rows = ui.keymap.rows();
     let available = usize::from(ui.screen.width).saturating_sub(2);
-    let mut lines = Vec::new();
+    let topic = |heading, entries| Topic {
+        heading,
+        entries,
+        style: Style::new(),
+    };
+    let key_entry = |(keys, description): (String, String)| {
+        format_entry(&keys, KEY_WIDTH + 1, &description, available)
+    };
+    let tasks = TASKS.iter().filter_map(|(actions, description)| {
+        let keys = actions
+            .iter()
+            .map(|&action| Some(ui.keymap.key_of(action)?.name()));
+        let keys: Vec<String> = keys.collect::<Option<_>>()?;
+        Some(key_entry((keys.join(", then "), (*description).to_owned())))
+    });
+    let mut topics = vec![topic("common tasks", tasks.collect())];
     for rows in rows.chunk_by(|one, other| one.section == other.section) {
-        lines.extend(rows.first().map(|row| (row.section.to_owned(), heading)));
-        let keys = keys(rows).into_iter();
-        let keys = keys.flat_map(|(keys, description)| {
-            format_entry(&keys, KEY_WIDTH + 1, &description, available)
-        });
-        lines.extend(keys.map(|line| (line, Style::new())));
+        let heading = rows.first().map_or("", |row| row.section);
+        topics.push(topic(
+            heading,
+            keys(rows).into_iter().map(key_entry).collect(),
+        ));
     }
-    lines.push(("commands (after :)".to_owned(), heading));
-    let commands = COMMANDS.iter().flat_map(|entry| {
+    topics.sort_by_key(|topic| match topic.heading {
+        "tabs" => 0,
+        "common tasks" => 1,
+        "views" => 2,
+        _ => 3,
+    });
+    let commands = COMMANDS.iter().map(|entry| {
         let command = format!("{} {}", entry.name, entry.arguments);
         format_entry(&command, COMMAND_WIDTH, entry.help, available)
     });
-    lines.extend(commands.map(|line| (line, Style::new())));
-    lines.push(("tips".to_owned(), heading));
-    let tips = TIPS.iter().flat_map(|line| wrap(line, available.max(1)));
-    lines.extend(tips.map(|line| (line, Style::new())));
-    lines.push(("action names for config.toml".to_owned(), heading));
+    let tips = TIPS.iter().map(|line| wrap(line, available.max(1)));
     let names = names(rows, available.min(MAX_NAMES_WIDTH)).into_iter();
-    lines.extend(names.map(|line| (line, ui.theme.dim())));
-    lines
+    topics.extend([
+        topic("commands (after :)", commands.collect()),
+        topic("tips", tips.collect()),
+        Topic {
+            heading: "action names for config.toml",
+            entries: names.map(|line| vec![line]).collect(),
+            style: ui.theme.dim(),
+        },
+    ]);
+    topics
 }
 
 /// Formats a key and its description, which starts at `column`, in lines of at most `available`
@@ -161,7 +243,7 @@ mod tests {
             focus: Pane::Exchanges,
             screen: ratatui::layout::Rect::new(0, 0, columns, 24),
         };
-        help(ui).into_iter().map(|(line, _)| line).collect()
+        help(ui, "").into_iter().map(|(line, _)| line).collect()
     }
 
     #[test]

@@ -18,6 +18,7 @@ use super::{
     message::OpenMessage,
     widgets::{DrawContext, text_at, truncate},
 };
+use crate::model::escape_unquoted;
 
 /// Minimum width of the help and of field details, if the screen allows.
 const MIN_WIDTH: u16 = 100;
@@ -38,7 +39,7 @@ pub(crate) struct Overlay {
 
 #[derive(Clone, Debug)]
 enum Content {
-    Help,
+    Help(HelpSearch),
     Menu(Menu),
     Field { title: String, lines: Vec<String> },
 }
@@ -49,6 +50,43 @@ struct Menu {
     /// The key, label and result of each row.
     rows: Vec<(char, String, OverlayEvent)>,
     selected: usize,
+}
+
+/// The words that narrow the help.
+#[derive(Clone, Debug, Default)]
+struct HelpSearch {
+    text: String,
+    is_typing: bool,
+}
+
+impl HelpSearch {
+    /// Handles a key. Returns false if it is not for the search.
+    fn key(&mut self, event: KeyEvent, action: Option<Action>) -> bool {
+        let is_ctrl = event.modifiers.contains(KeyModifiers::CONTROL);
+        match (self.is_typing, event.code) {
+            (_, KeyCode::Esc) if self.is_typing || !self.text.is_empty() => {
+                *self = HelpSearch::default();
+            }
+            (true, KeyCode::Enter) => self.is_typing = false,
+            (true, KeyCode::Backspace) => self.is_typing = self.text.pop().is_some(),
+            (true, KeyCode::Char('u')) if is_ctrl => self.text.clear(),
+            (true, KeyCode::Char(c)) if !is_ctrl => self.text.push(c),
+            (false, _) if action == Some(Action::Search) => {
+                (self.text, self.is_typing) = (String::new(), true);
+            }
+            _ => return false,
+        }
+        true
+    }
+
+    fn title(&self) -> String {
+        let text = escape_unquoted(&self.text);
+        match (self.is_typing, text.is_empty()) {
+            (true, _) => format!("help: /{text}▏ Enter keeps, Esc clears"),
+            (false, false) => format!("help: /{text}  Esc clears, q closes"),
+            (false, true) => "help: / searches, ↑ ↓ scroll, q or Esc closes".to_owned(),
+        }
+    }
 }
 
 /// The result of input to an overlay.
@@ -68,7 +106,7 @@ impl Overlay {
     }
 
     pub(crate) fn help() -> Overlay {
-        Overlay::new(Content::Help)
+        Overlay::new(Content::Help(HelpSearch::default()))
     }
 
     pub(crate) fn copy_menu() -> Overlay {
@@ -99,13 +137,19 @@ impl Overlay {
         Some(Overlay::new(Content::Field { title, lines }))
     }
 
-    /// Handles a key in a menu, whose shortcuts take precedence over the keymap's `action`.
-    /// Returns `None` for other overlays.
+    /// Handles a key in a menu or the help's search, which take precedence over the
+    /// keymap's `action`. Returns `None` for other keys.
     pub(crate) fn menu_key(
         &mut self,
         event: KeyEvent,
         action: Option<Action>,
     ) -> Option<OverlayEvent> {
+        if let Content::Help(search) = &mut self.content
+            && search.key(event, action)
+        {
+            self.scroll = 0;
+            return Some(OverlayEvent::StayOpen);
+        }
         let Content::Menu(Menu {
             rows,
             selected: row,
@@ -171,7 +215,7 @@ impl Overlay {
         };
         buffer.set_style(title, ui.theme.title(true));
         let text = match &self.content {
-            Content::Help => "help: q or Esc closes, ↑ ↓ scroll",
+            Content::Help(search) => &search.title(),
             Content::Menu(menu) => menu.title,
             Content::Field { title, .. } => title,
         };
@@ -215,7 +259,7 @@ impl Overlay {
         let screen = ui.screen;
         let needed = match self.content {
             Content::Menu(_) => MENU_WIDTH,
-            Content::Help | Content::Field { .. } => {
+            Content::Help(_) | Content::Field { .. } => {
                 let widest = lines.iter().map(|(line, _)| line.width()).max();
                 let widest = u16::try_from(widest.unwrap_or(0) + 2).unwrap_or(u16::MAX);
                 widest.max(MIN_WIDTH)
@@ -223,7 +267,11 @@ impl Overlay {
         };
         let width = screen.width.min(needed);
         let height = u16::try_from(lines.len() + 3).unwrap_or(u16::MAX);
-        let height = screen.height.min(height);
+        let height = match self.content {
+            // The help keeps its place while a search narrows it.
+            Content::Help(_) => screen.height,
+            _ => screen.height.min(height),
+        };
         Rect {
             x: (screen.width - width) / 2,
             y: screen.y + (screen.height - height) / 2,
@@ -234,7 +282,7 @@ impl Overlay {
 
     fn lines(&self, ui: DrawContext<'_>) -> Vec<(String, Style)> {
         match &self.content {
-            Content::Help => help::help(ui),
+            Content::Help(search) => help::help(ui, &search.text),
             Content::Menu(menu) => menu_lines(ui, menu),
             Content::Field { lines, .. } => {
                 let width = usize::from(ui.screen.width).saturating_sub(4);

@@ -87,6 +87,17 @@ impl Pastes {
         self.scroll + row
     }
 
+    /// Counts the messages, and those with a problem.
+    pub(super) fn summary(&self) -> String {
+        let n_problems = (0..self.len()).filter(|&nth| self.state(nth).1.is_some());
+        match (self.len(), n_problems.count()) {
+            (1, 0) => "1 message, no problems".to_owned(),
+            (1, _) => "1 message, with a problem".to_owned(),
+            (n, 0) => format!("{n} messages, no problems"),
+            (n, n_problems) => format!("{n} messages, {n_problems} with a problem"),
+        }
+    }
+
     /// Whether any closed message has edited bytes.
     pub(super) fn has_edits(&self) -> bool {
         self.edits.values().any(|edit| edit.buffer.is_changed())

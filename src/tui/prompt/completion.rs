@@ -70,6 +70,11 @@ impl Completer {
         self.occurring = values;
     }
 
+    /// The filter that a bare name, such as `Produce`, stands for.
+    pub(crate) fn expand_name(&self, word: &str) -> Option<String> {
+        super::shorthand::expand(word, &self.occurring)
+    }
+
     pub(crate) fn set_listing(&mut self, directory: String, names: Vec<String>) {
         self.listing = (directory, names);
     }

@@ -47,7 +47,7 @@ impl PromptKind {
     pub(crate) fn usage(self) -> &'static str {
         match self {
             PromptKind::Filter => {
-                "api == \"Produce\" && latency_ms > 100   Tab completes, ↑ history, empty shows all"
+                "Produce, a topic, or latency_ms > 100   Tab completes, ↑ history, empty shows all"
             }
             PromptKind::Search => "text, 0x00 14 ?? for bytes, or .ErrorCode for a field",
             PromptKind::RecordFilter => {

@@ -4,6 +4,7 @@ mod commands;
 mod completion;
 mod draw;
 mod editor;
+mod shorthand;
 
 pub(super) use commands::{COMMANDS, Command, parse_command};
 pub(super) use completion::Completer;

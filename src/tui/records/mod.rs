@@ -296,7 +296,7 @@ impl RecordsView {
             TaskReply::Rows(rows) => lists.next()?.set_rows(ticket, rows),
             TaskReply::Searching(n_searched) => self.search.set_progress(ticket, n_searched),
             TaskReply::Searched(found) => return self.search.finish(ticket, found, lists.next()?),
-            TaskReply::Table(_) => {}
+            TaskReply::Table(_) | TaskReply::Traffic(_) => {}
         }
         None
     }

@@ -16,6 +16,7 @@ mod segments;
 mod session;
 mod stats_filter;
 pub(super) mod tables;
+pub(super) mod traffic;
 mod view;
 
 pub(super) use batch_columns::{BATCH_COLUMNS, BatchColumn};

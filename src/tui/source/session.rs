@@ -50,6 +50,20 @@ fn direction(side: Side) -> Direction {
     }
 }
 
+/// The number of leading exchanges that have not changed since only `examined` were indexed. On
+/// live input, the others received their response after a query had seen them.
+fn n_settled(index: &Index, examined: usize) -> usize {
+    let Some(newest) = index.exchange(examined) else {
+        return examined;
+    };
+    let is_answered_since = |&idx: &usize| {
+        let response = index.exchange(idx + 1).and_then(|it| it.response);
+        response.is_some_and(|response| response.last_time >= newest.time())
+    };
+    let mut recent = examined.saturating_sub(QUERY_BATCH / 2)..examined;
+    recent.find(is_answered_since).unwrap_or(examined)
+}
+
 impl<'s> SessionSource<'s> {
     /// Creates a source that reads from `session`.
     pub fn new(session: &'s Session, catalogue: &'static Catalogue) -> SessionSource<'s> {
@@ -301,6 +315,10 @@ impl Exchanges for SessionSource<'_> {
         };
         let mut members = so_far.members.as_ref().clone();
         let mut examined = so_far.examined;
+        if sort.is_none() {
+            examined = n_settled(&self.session.index(), examined);
+            members.truncate(members.partition_point(|&idx| (idx as usize) < examined));
+        }
         let mut keyed = SortKeys::default();
         loop {
             // Release the index lock between batches so that indexing and drawing can proceed.

@@ -1,4 +1,5 @@
-//! A vertical scrollbar that also marks problems, bookmarks and search matches.
+//! A vertical scrollbar that also marks problems, bookmarks and search matches. The marks of the
+//! last two cross the track, so that they are not mistaken for marks on the rows beside them.
 
 use ratatui::{buffer::Buffer, layout::Rect, style::Color};
 
@@ -47,8 +48,8 @@ pub(crate) fn draw(theme: Theme, scrolled: &Scrolled<'_>, area: Rect, buffer: &m
         let mark = scrolled.marks.iter().find(|(_, rows)| is_here(rows));
         let (symbol, style) = match (mark, is_thumb) {
             (Some((Mark::Problem, _)), _) => ("!", theme.error()),
-            (Some((Mark::Bookmark, _)), _) => ("●", theme.ansi(Color::Yellow)),
-            (Some((Mark::Hit, _)), _) => ("◆", theme.ansi(Color::Cyan)),
+            (Some((Mark::Bookmark, _)), _) => ("┿", theme.ansi(Color::Yellow)),
+            (Some((Mark::Hit, _)), _) => ("╪", theme.ansi(Color::Cyan)),
             (None, true) => ("┃", theme.dim()),
             (None, false) => ("│", theme.faint()),
         };
@@ -95,6 +96,6 @@ mod tests {
     fn content_that_fits_shows_only_marks() {
         assert_eq!(bar(5, 0, &[]), "     ");
         assert_eq!(bar(5, 0, &[4]), "││││!");
-        assert_eq!(marked(5, 0, &[4], &[2, 4]), "││◆│!");
+        assert_eq!(marked(5, 0, &[4], &[2, 4]), "││╪│!");
     }
 }

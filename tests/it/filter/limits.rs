@@ -78,7 +78,7 @@ fn long_columns_and_sort_keys_are_refused_briefly() {
 #[test]
 fn tui_refuses_a_pasted_chain() {
     let mut terminal = Terminal::start(&["samples/topics.pcap"], 120, 40);
-    terminal.wait_for("24 exchanges");
+    terminal.wait_for("exchange 1 of 24");
     terminal.send(&format!("f\x1b[200~n{}>0\x1b[201~\r", "+1".repeat(20_000)));
     assert!(terminal.wait_for("the limit is 250").contains("too deep"));
 }

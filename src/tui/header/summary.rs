@@ -1,0 +1,236 @@
+//! The summary row: counts with their keys, the worst finding and the traffic sparkline.
+
+use ratatui::{
+    buffer::Buffer,
+    layout::Rect,
+    style::{Color, Style},
+};
+use unicode_width::UnicodeWidthStr;
+
+use super::sparkline;
+use crate::{
+    event::Severity,
+    render::latency_text,
+    tui::{
+        keys::Action,
+        source::{tables::findings::FindingsSummary, traffic::Traffic},
+        tab::Tab,
+        widgets::{DrawContext, text_at, truncate},
+    },
+};
+
+/// Cells between two items.
+const GAP: usize = 2;
+
+/// The sparkline is dropped rather than made narrower than this.
+const MIN_SPARKLINE_WIDTH: usize = 12;
+
+/// The worst finding is dropped rather than truncated to fewer cells than this.
+const MIN_WORST_WIDTH: usize = 10;
+
+/// From this width, findings are counted by severity and the sparkline has its duration.
+const WIDE: usize = 110;
+
+/// The state that the summary row displays.
+pub(crate) struct Summary<'a> {
+    /// Describes an input that is not a capture.
+    pub description: Option<String>,
+    pub traffic: Option<&'a Traffic>,
+    /// The time of the selected exchange.
+    pub selected: Option<i64>,
+    /// The action that leads to the next error from the current screen.
+    pub next_error: Action,
+    pub has_findings_tab: bool,
+    /// `None` while the findings are being computed.
+    pub findings: Option<&'a FindingsSummary>,
+    pub hides_routine: bool,
+}
+
+/// What a click on the summary row asks for.
+pub(crate) enum SummaryClick {
+    Perform(Action),
+    /// Select the exchange with this index.
+    Select(usize),
+}
+
+/// Styled text, and the action that a click on it performs.
+struct Item {
+    spans: Vec<(String, Style)>,
+    action: Option<Action>,
+}
+
+impl Item {
+    fn text(text: String, style: Style) -> Item {
+        Item {
+            spans: vec![(text, style)],
+            action: None,
+        }
+    }
+
+    /// Appends the key of `action`, if it has one.
+    fn with_key(mut self, ui: DrawContext<'_>, action: Action) -> Item {
+        if let Some(key) = ui.keymap.key_of(action) {
+            self.spans.extend([
+                (" <".to_owned(), ui.theme.dim()),
+                (key.name(), ui.theme.key()),
+                (">".to_owned(), ui.theme.dim()),
+            ]);
+        }
+        self.action = Some(action);
+        self
+    }
+
+    /// The width, including the gap that follows.
+    fn width(&self) -> usize {
+        let widths = self.spans.iter().map(|(text, _)| text.width());
+        widths.sum::<usize>() + GAP
+    }
+}
+
+impl Summary<'_> {
+    pub(crate) fn draw(&self, ui: DrawContext<'_>, area: Rect, buffer: &mut Buffer) {
+        let (items, chart) = self.layout(ui, area);
+        let mut x = 1;
+        for item in &items {
+            for (text, style) in &item.spans {
+                let text = truncate(text, usize::from(area.width.saturating_sub(x)));
+                x = text_at(buffer, area, x, 0, &text, *style);
+            }
+            x = x.saturating_add(GAP as u16);
+        }
+        if let Some(traffic) = self.traffic.filter(|_| !chart.is_empty()) {
+            sparkline::draw(ui.theme, traffic, self.selected, chart, buffer);
+            let label = self.duration_label(area);
+            text_at(buffer, area, chart.right(), 0, &label, ui.theme.dim());
+        }
+    }
+
+    /// A click on a count acts as its key. One on the sparkline selects the first error of that
+    /// period, or else its first exchange.
+    pub(crate) fn click(&self, ui: DrawContext<'_>, area: Rect, x: u16) -> Option<SummaryClick> {
+        let (items, chart) = self.layout(ui, area);
+        if (chart.x..chart.right()).contains(&x) {
+            let periods = self.traffic?.periods(chart.width.into());
+            let period = periods.get(usize::from(x - chart.x))?;
+            let n = period.first_error.or(period.first)?;
+            return Some(SummaryClick::Select((n as usize).checked_sub(1)?));
+        }
+        let mut end = 0;
+        let item = items.iter().find(|item| {
+            end += item.width();
+            usize::from(x) < end
+        });
+        item?.action.map(SummaryClick::Perform)
+    }
+
+    /// The items from the left, and the area of the sparkline. The counts get their width first,
+    /// then the shortest sparkline, then the worst finding.
+    fn layout(&self, ui: DrawContext<'_>, area: Rect) -> (Vec<Item>, Rect) {
+        let width = usize::from(area.width);
+        let description = self.description.clone();
+        let mut items = Vec::from_iter(description.map(|text| Item::text(text, ui.theme.dim())));
+        items.extend(self.errors(ui));
+        items.extend(self.hidden(ui));
+        items.extend(self.finding_counts(ui, width >= WIDE));
+        let label = self.duration_label(area).width();
+        let free = |items: &[Item]| {
+            width.saturating_sub(1 + label + items.iter().map(Item::width).sum::<usize>())
+        };
+        let reserved = match self.traffic {
+            Some(_) => (width / 5).max(MIN_SPARKLINE_WIDTH),
+            None => 0,
+        };
+        items.extend(self.worst(ui, free(&items).saturating_sub(reserved + GAP)));
+        let cells = match free(&items).min(width * 2 / 5) {
+            cells if cells >= MIN_SPARKLINE_WIDTH && self.traffic.is_some() => cells,
+            _ => return (items, Rect::default()),
+        };
+        let chart = Rect {
+            x: u16::try_from(width - label - cells).unwrap_or(0),
+            width: u16::try_from(cells).unwrap_or(0),
+            ..area
+        };
+        (items, chart)
+    }
+
+    fn errors(&self, ui: DrawContext<'_>) -> Option<Item> {
+        Some(match self.traffic?.n_errors {
+            0 => Item::text("no errors".to_owned(), ui.theme.dim()),
+            n => Item::text(counted(n, "error"), ui.theme.error()).with_key(ui, self.next_error),
+        })
+    }
+
+    fn hidden(&self, ui: DrawContext<'_>) -> Option<Item> {
+        let n = self.traffic.filter(|_| self.hides_routine)?.n_routine;
+        let item = Item::text(format!("{n} routine hidden"), ui.theme.notice());
+        Some(item.with_key(ui, Action::HideRoutine))
+    }
+
+    fn finding_counts(&self, ui: DrawContext<'_>, is_wide: bool) -> Option<Item> {
+        if !self.has_findings_tab {
+            return None;
+        }
+        let action = Action::Tab(Tab::Findings);
+        let Some(findings) = self.findings else {
+            return Some(Item::text("checking…".to_owned(), ui.theme.dim()).with_key(ui, action));
+        };
+        let counts = [
+            (Severity::Error, findings.n_errors),
+            (Severity::Warning, findings.n_warnings),
+            (Severity::Note, findings.n_notes),
+        ];
+        let mut counts = counts.into_iter().filter(|&(_, n)| n > 0).peekable();
+        let Some(&(worst, _)) = counts.peek() else {
+            let style = ui.theme.ansi(Color::Green);
+            return Some(Item::text("no findings".to_owned(), style));
+        };
+        if !is_wide {
+            let text = counted(counts.map(|(_, n)| n).sum(), "finding");
+            return Some(Item::text(text, ui.theme.severity(worst)).with_key(ui, action));
+        }
+        let mut item = Item::text("findings".to_owned(), Style::new());
+        for (severity, n) in counts {
+            let separator = if severity == worst { ": " } else { ", " };
+            item.spans.extend([
+                (separator.to_owned(), Style::new()),
+                (counted(n, severity.name()), ui.theme.severity(severity)),
+            ]);
+        }
+        Some(item.with_key(ui, action))
+    }
+
+    /// The kind and subject of the worst finding in at most `width` cells, unless it is a mere note.
+    fn worst(&self, ui: DrawContext<'_>, width: usize) -> Option<Item> {
+        let worst = self.findings?.worst.as_ref()?;
+        if !self.has_findings_tab || width < MIN_WORST_WIDTH || worst.severity == Severity::Note {
+            return None;
+        }
+        let kind = truncate(worst.kind, width).into_owned();
+        let rest = width.saturating_sub(kind.width());
+        let mut item = Item::text(kind, ui.theme.severity(worst.severity));
+        if rest >= MIN_WORST_WIDTH.min(worst.subject.width() + 1) {
+            let subject = format!(" {}", worst.subject);
+            let subject = truncate(&subject, rest).into_owned();
+            item.spans.push((subject, Style::new()));
+        }
+        item.action = Some(Action::Tab(Tab::Findings));
+        Some(item)
+    }
+
+    /// The text to the right of the sparkline.
+    fn duration_label(&self, area: Rect) -> String {
+        let duration = self.traffic.and_then(Traffic::duration);
+        let Some(nanos) = duration.filter(|_| usize::from(area.width) >= WIDE) else {
+            return " ".to_owned();
+        };
+        match nanos / 1_000_000_000 {
+            ..120 => format!(" {} ", latency_text(nanos)),
+            seconds @ 120..7_200 => format!(" {} min ", seconds / 60),
+            seconds => format!(" {} h ", seconds / 3_600),
+        }
+    }
+}
+
+fn counted(n: usize, noun: &str) -> String {
+    format!("{n} {noun}{}", if n == 1 { "" } else { "s" })
+}

@@ -1,0 +1,147 @@
+//! Counts the exchanges and errors of a capture over time, resuming as the index grows.
+
+use std::collections::{BTreeMap, HashMap};
+
+use crate::{
+    model::{is_follower_fetch, is_routine},
+    session::{Exchange, Index, Session},
+};
+
+/// Exchanges examined while the index is locked.
+const BATCH: usize = 1 << 10;
+
+/// Number of intervals beyond which their length doubles; far more than a screen has columns.
+const MAX_INTERVALS: i64 = 1 << 12;
+
+/// The totals of a capture and their distribution over time.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Traffic {
+    /// Number of exchanges with an error code.
+    pub n_errors: usize,
+    pub n_routine: usize,
+    /// The times of the earliest and the latest exchange.
+    times: Option<(i64, i64)>,
+    /// An interval is `1 << shift` nanoseconds long.
+    shift: u32,
+    /// The non-empty intervals, by `time >> shift`.
+    intervals: BTreeMap<i64, Interval>,
+}
+
+/// The exchanges that started in one period.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Interval {
+    pub n_exchanges: u64,
+    /// The numbers of the first exchange, and of the first with an error code.
+    pub first: Option<u32>,
+    pub first_error: Option<u32>,
+}
+
+impl Interval {
+    fn merge(&mut self, other: Interval) {
+        let earliest = |one: Option<u32>, other| one.into_iter().chain(other).min();
+        self.n_exchanges += other.n_exchanges;
+        self.first = earliest(self.first, other.first);
+        self.first_error = earliest(self.first_error, other.first_error);
+    }
+}
+
+impl Traffic {
+    /// Nanoseconds from the earliest exchange to the latest; `None` if there are none.
+    pub(crate) fn duration(&self) -> Option<i64> {
+        self.times.map(|(first, last)| last.saturating_sub(first))
+    }
+
+    /// Divides the capture into `count` periods of equal length.
+    pub(crate) fn periods(&self, count: usize) -> Vec<Interval> {
+        let mut periods = vec![Interval::default(); count];
+        for (&key, &interval) in &self.intervals {
+            let period = self.period_of(key << self.shift, count);
+            if let Some(period) = period.and_then(|period| periods.get_mut(period)) {
+                period.merge(interval);
+            }
+        }
+        periods
+    }
+
+    /// Which of `count` periods contains `time`, or is nearest to it.
+    pub(crate) fn period_of(&self, time: i64, count: usize) -> Option<usize> {
+        let (first, last) = self.times?;
+        let key = |time: i64| i128::from(time >> self.shift);
+        let offset = key(time.clamp(first, last)) - key(first);
+        let period = offset * i128::try_from(count).ok()? / (key(last) - key(first)).max(1);
+        Some(usize::try_from(period).ok()?.min(count.checked_sub(1)?))
+    }
+
+    fn add(&mut self, time: i64, interval: Interval) {
+        let (first, last) = self.times.unwrap_or((time, time));
+        let (first, last) = (first.min(time), last.max(time));
+        self.times = Some((first, last));
+        while (last >> self.shift).saturating_sub(first >> self.shift) >= MAX_INTERVALS {
+            self.shift += 1;
+            for (key, interval) in std::mem::take(&mut self.intervals) {
+                self.intervals.entry(key >> 1).or_default().merge(interval);
+            }
+        }
+        let key = time >> self.shift;
+        self.intervals.entry(key).or_default().merge(interval);
+    }
+}
+
+/// The state from which counting resumes.
+#[derive(Debug, Default)]
+pub(crate) struct TrafficScan {
+    pub traffic: Traffic,
+    /// Number of exchanges counted.
+    examined: usize,
+    /// The numbers of the counted exchanges whose outcome is not known yet.
+    pending: Vec<usize>,
+    /// Whether the fetches of a connection come from a replica.
+    followers: HashMap<u32, bool>,
+    was_numbering_final: bool,
+}
+
+impl TrafficScan {
+    /// Counts what has been indexed since the last call. The state is invalid once `stop` is true.
+    pub(crate) fn advance(&mut self, session: &Session, stop: &dyn Fn() -> bool) {
+        let (is_final, len) = (session.is_numbering_final(), session.index().len());
+        // Until the numbering is final, indexing may have restarted.
+        if len < self.examined || is_final != self.was_numbering_final {
+            *self = TrafficScan::default();
+            self.was_numbering_final = is_final;
+        }
+        let pending = std::mem::take(&mut self.pending);
+        let mut numbers = pending
+            .into_iter()
+            .chain(self.examined + 1..=len)
+            .peekable();
+        while numbers.peek().is_some() && !stop() {
+            let index = session.index();
+            for n in numbers.by_ref().take(BATCH) {
+                if let Some(exchange) = index.exchange(n) {
+                    self.count(session, &index, &exchange);
+                }
+            }
+        }
+        self.examined = len;
+    }
+
+    fn count(&mut self, session: &Session, index: &Index, exchange: &Exchange) {
+        let n = exchange.n as usize;
+        let has_error = exchange.is_complete() && !index.errors(exchange).is_empty();
+        let interval = Interval {
+            n_exchanges: u64::from(n > self.examined),
+            first: Some(exchange.n),
+            first_error: has_error.then_some(exchange.n),
+        };
+        self.traffic.add(exchange.time(), interval);
+        if !exchange.is_complete() {
+            return self.pending.push(n);
+        }
+        let is_follower = || {
+            let cached = self.followers.entry(exchange.connection);
+            *cached.or_insert_with(|| is_follower_fetch(session, exchange))
+        };
+        self.traffic.n_routine += usize::from(is_routine(session, index, exchange, is_follower));
+        self.traffic.n_errors += usize::from(has_error);
+    }
+}
