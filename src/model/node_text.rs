@@ -295,7 +295,7 @@ fn is_text(bytes: &[u8]) -> bool {
 }
 
 /// Describes the length prefix, e.g. ` (compact, len+1=7)`.
-fn length_note(prefix: Prefix, len: Option<usize>) -> String {
+pub(crate) fn length_note(prefix: Prefix, len: Option<usize>) -> String {
     let stored = len.map_or(-1, |len| len as i64);
     match prefix {
         Prefix::None => String::new(),

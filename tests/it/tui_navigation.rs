@@ -418,7 +418,7 @@ fn paste_opens_as_a_message_and_closes_again() {
 fn error_code_is_selected_and_explained() {
     let mut tui = workload_tui();
     tui.enter(":", "7");
-    tui.press("r <tab> e");
+    tui.press("<tab> e");
     assert!(tui.shows("Topics[0].ErrorCode"), "{}", tui.screen(140, 40));
     tui.press("v");
     assert!(

@@ -65,7 +65,7 @@ fn fetch(traffic: &mut Traffic, connection: u8, client: &str, records: &[u8]) {
 }
 
 /// Two Produce requests, the second compressed; two consumers; and a rejected Produce request.
-fn shop() -> Traffic {
+pub(crate) fn shop() -> Traffic {
     let mut traffic = Traffic::new();
     let first = |base_offset| orders(base_offset, 15..17).bytes();
     let second = |base_offset| orders(base_offset, 17..20).compressed(Codec::Gzip).bytes();
@@ -90,7 +90,7 @@ fn shop() -> Traffic {
     traffic
 }
 
-fn source(traffic: &Traffic) -> SessionSource<'static> {
+pub(crate) fn source(traffic: &Traffic) -> SessionSource<'static> {
     let mut file = tempfile::NamedTempFile::new().unwrap();
     file.write_all(&traffic.file()).unwrap();
     let session = Box::leak(Box::new(timed_capture::session(file.path())));
@@ -204,7 +204,7 @@ fn enter_opens_the_record_in_its_message_and_escape_returns() {
 #[test]
 fn enter_opens_the_other_side_of_a_pair() {
     let mut tui = Session::on(source(&shop()), 200, 50);
-    tui.press("| j j R j <enter>");
+    tui.press("j j R j <enter>");
     let screen = tui.screen(200, 50);
     let path = "Responses[0].Partitions[0].Records[0].records[1]  [0x";
     assert!(screen.contains(path), "{screen}");

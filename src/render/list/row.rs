@@ -26,6 +26,7 @@ pub struct ExchangeRow {
     pub(crate) time: Option<i64>,
     /// Nanoseconds to the last byte of the response, if it stalled after its first.
     pub(crate) stalled_for: Option<i64>,
+    has_error_code: bool,
 }
 
 impl ExchangeRow {
@@ -43,6 +44,11 @@ impl ExchangeRow {
             has_request: true,
             ..ExchangeRow::default()
         }
+    }
+
+    /// Whether the response has a non-zero error code.
+    pub(crate) fn has_error_code(&self) -> bool {
+        self.has_error_code
     }
 
     /// A cell passed to [`Self::of_batch`].
@@ -64,6 +70,7 @@ impl ExchangeRow {
         let mut stalls = Stalls::default();
         stalls.add(exchange);
         self.stalled_for = stalls.longest.map(|stall| stall.to_last);
+        self.has_error_code = !index.errors(exchange).is_empty();
         for (cell, field) in self.cells.iter_mut().zip(DEFAULT_COLUMNS) {
             set(cell, |out| push_cell(out, field, index, exchange));
         }

@@ -41,7 +41,7 @@ impl App {
             Some(SummaryClick::Perform(action)) => self.perform(action),
             Some(SummaryClick::Select(idx)) => {
                 self.show_tab(Tab::Exchanges);
-                self.jump_to((idx, self.panes.side));
+                self.jump_to((idx, self.panes.choice.side));
                 Effect::None
             }
             None => Effect::None,

@@ -280,20 +280,18 @@ impl App {
     /// Handles actions on the focus, layout and theme; returns `None` for others.
     fn perform_on_screen(&mut self, action: Action) -> Option<Effect> {
         match action {
-            Action::Open => self.layout.focus = Pane::Tree,
+            Action::Open => self.enter_message(),
             Action::NextPane => self.cycle_focus(Step::Forward),
             Action::PreviousPane => self.cycle_focus(Step::Back),
             Action::OtherSide => self.switch_side(),
             Action::Zoom => self.layout.zoomed ^= true,
             Action::Inspect => self.layout.show_inspector ^= true,
-            Action::BothSides => {
-                self.layout.side_by_side ^= true;
-                if self.layout.side_by_side && self.layout.size.0 < MIN_PAIR_WIDTH {
-                    self.notify(format!(
-                        "side by side needs at least {MIN_PAIR_WIDTH} columns"
-                    ));
-                }
+            Action::BothSides if self.layout.size.0 < MIN_PAIR_WIDTH => {
+                self.notify(format!(
+                    "side by side needs at least {MIN_PAIR_WIDTH} columns"
+                ));
             }
+            Action::BothSides => self.layout.side_by_side ^= true,
             Action::Taller => self.layout.resize_focused(&self.areas(), 1),
             Action::Lower => self.layout.resize_focused(&self.areas(), -1),
             Action::BorderLeft | Action::BorderRight => {

@@ -235,12 +235,12 @@ impl App {
 
     /// Whether request and response are both on the screen.
     fn is_paired(&self) -> bool {
-        self.layout.allows_pair() && !self.pastes.is_shown()
+        self.layout.allows_pair() && !self.pastes.is_shown() && !self.list.has_batches()
     }
 
     /// The side of the selected exchange that should be shown.
     fn wanted_side(&self) -> Side {
-        self.panes.side_for(self.list.selected_row())
+        (self.panes.choice).side_for(self.list.selected_exchange(), self.list.selected_row())
     }
 
     fn wanted_message(&self) -> Option<MessageId> {
@@ -265,6 +265,7 @@ impl App {
                 u16::try_from(lines.count()).unwrap_or(height)
             }),
             grid_width: self.panes.grid_width(),
+            grid_rows: self.panes.grid_rows(self.is_paired()),
             is_paired: self.is_paired(),
             active_side: self.panes.active_side(),
         })

@@ -59,17 +59,17 @@ impl App {
         if self.track_drag(event.kind, at) {
             return Effect::None;
         }
-        if is_press && self.areas().other.contains(at) {
-            // Clicking the inactive tree makes it the active one.
+        if is_press && self.areas().is_on_other_side(at) {
+            // Clicking the inactive side makes it the active one.
             self.switch_side();
         }
         let areas = self.areas();
-        if areas.other.contains(at) {
+        if areas.is_on_other_side(at) {
             if let Some(by) = horizontal_scroll(event) {
                 let ui = DrawContext::new(self.theme, &self.keymap, &self.layout);
                 self.panes.scroll_horizontally(ui, &areas, true, by);
-            } else if let Some(message) = self.panes.other_mut() {
-                message.move_cursor(vertical_scroll(event).unwrap_or(0));
+            } else if let Some(rows) = vertical_scroll(event) {
+                self.panes.move_other_cursor(at, rows, &areas);
             }
             return Effect::None;
         }
@@ -183,7 +183,7 @@ impl App {
             return Effect::None;
         };
         if is_double {
-            self.layout.focus = Pane::Tree;
+            self.enter_message();
         }
         if self.pastes.is_shown() {
             return self.select_pasted(self.pastes.at_visible_row(row));

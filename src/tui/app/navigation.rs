@@ -6,7 +6,7 @@ use super::App;
 use crate::{
     query::conjunction,
     tui::{
-        Effect, Link, Pane, Query, SeekOrigin, Side, Step, Target, View, Work,
+        Effect, Link, Pane, Query, Row, SeekOrigin, Side, Step, Target, View, Work,
         list::JumpLocation,
         message::{MessageId, OpenMessage},
         pager::Pager,
@@ -38,9 +38,29 @@ impl App {
         self.list.follows = false;
     }
 
-    /// Like [`Self::jump_to`], and also selects the worst problem in the message.
-    pub(super) fn jump_to_problem(&mut self, id: MessageId) {
+    /// Like [`Self::jump_to`], but shows this side even if the other has an error.
+    pub(super) fn jump_to_side(&mut self, id: MessageId) {
         self.jump_to(id);
+        self.panes.choice.pin(id);
+    }
+
+    /// Moves the focus from the list to the message, and to its error if it has one.
+    pub(super) fn enter_message(&mut self) {
+        self.layout.focus = Pane::Tree;
+        if let Some(idx) = self
+            .list
+            .selected_exchange()
+            .filter(|_| !self.pastes.is_shown())
+            && self.list.selected_row().is_some_and(Row::has_error_code)
+        {
+            self.panes.show_error(idx);
+        }
+    }
+
+    /// Like [`Self::jump_to_side`], and also selects the worst problem in the message.
+    pub(super) fn jump_to_problem(&mut self, id: MessageId) {
+        self.jump_to_side(id);
+        self.panes.choice.follow_errors();
         self.panes.jump_to_problem_on_open();
         if self.panes.loaded() == Some(id) {
             self.panes.apply_pending_jump();
@@ -63,7 +83,7 @@ impl App {
     pub(super) fn jump_to_bookmark(&mut self, step: Step) {
         let current = self.list.selected_exchange().unwrap_or(0);
         match self.bookmarks.next_from(current, step) {
-            Some(idx) if idx < self.status.len => self.jump_to((idx, self.panes.side)),
+            Some(idx) if idx < self.status.len => self.jump_to((idx, self.panes.choice.side)),
             _ => self.notify("no further bookmark; b sets one"),
         }
     }
@@ -126,7 +146,7 @@ impl App {
     fn jump_location(&self) -> Option<JumpLocation> {
         Some(JumpLocation {
             idx: self.list.selected_exchange()?,
-            side: self.panes.side,
+            side: self.panes.choice.side,
         })
     }
 
@@ -139,7 +159,7 @@ impl App {
                 false => "showing all exchanges, because this one was hidden",
             });
         }
-        self.panes.side = location.side;
+        self.panes.choice.prefer(location.side);
     }
 
     fn seek_origin(&self) -> SeekOrigin {
@@ -158,45 +178,40 @@ impl App {
 impl App {
     /// Switches between request and response.
     pub(super) fn switch_side(&mut self) {
-        self.panes.side = self.wanted_side().other();
-        if let Some(idx) = self.list.selected_exchange().filter(|_| self.is_paired()) {
-            self.panes.activate_other((idx, self.panes.side));
+        let side = self.wanted_side().other();
+        // Moving the focus within a pair says nothing about other exchanges.
+        if !self.is_paired() {
+            self.panes.choice.choose_side(side);
+        }
+        if let Some(idx) = self.list.selected_exchange() {
+            self.panes.choice.pin((idx, side));
+            self.panes.activate_other((idx, side));
         }
     }
 
-    /// Cycles the focus through list, tree and grid. A side-by-side pair counts as two trees.
+    /// Cycles the focus through list, tree and grid; in a pair, through those of each side in turn.
     pub(super) fn cycle_focus(&mut self, step: Step) {
-        let (before_trees, first_side, after_trees) = match step {
-            Step::Forward => (Pane::Exchanges, Side::Request, Pane::Grid),
-            Step::Back => (Pane::Grid, Side::Response, Pane::Exchanges),
+        let (first_pane, last_pane, first_side) = match step {
+            Step::Forward => (Pane::Tree, Pane::Grid, Side::Request),
+            Step::Back => (Pane::Grid, Pane::Tree, Side::Response),
         };
-        let is_on_first_side = self.panes.active_side() == first_side;
-        match self.layout.focus {
-            Pane::Tree if self.is_paired() && is_on_first_side => self.switch_side(),
-            Pane::Tree => self.layout.focus = after_trees,
-            focus if focus == before_trees => {
-                if self.is_paired() && !is_on_first_side {
-                    self.switch_side();
-                }
-                self.layout.focus = Pane::Tree;
-            }
-            _ => self.layout.focus = before_trees,
+        let is_on_first_side = self.wanted_side() == first_side;
+        let (focus, switches) = match self.layout.focus {
+            Pane::Exchanges => (first_pane, !is_on_first_side),
+            focus if focus == first_pane => (last_pane, false),
+            _ if self.is_paired() && is_on_first_side => (first_pane, true),
+            _ => (Pane::Exchanges, false),
+        };
+        if switches && self.is_paired() {
+            self.switch_side();
         }
+        self.layout.focus = focus;
     }
 
     /// Requests a new decode of the active message after an edit or a change of interpretation.
     pub(super) fn redecode(&self) -> Effect {
-        let Some(message) = self.panes.message() else {
-            return Effect::None;
-        };
-        // A pasted message belongs to no exchange.
-        let id = self.panes.loaded();
-        Effect::Reread {
-            idx: id.map(|(idx, _)| idx),
-            side: id.map_or(Side::Request, |(_, side)| side),
-            bytes: Arc::new(message.frame().to_vec()),
-            reading: message.redecode_interpretation(id.is_none()),
-        }
+        let message = self.panes.message();
+        message.map_or(Effect::None, |it| redecode(it, self.panes.loaded()))
     }
 
     /// Undoes or redoes an edit with `step`, or shows `notice` if there is none.
@@ -244,6 +259,16 @@ impl App {
             self.layout.focus = Pane::Exchanges;
         }
         Effect::None
+    }
+}
+
+/// Requests a new decode of `message`. A pasted message has no `id`.
+pub(super) fn redecode(message: &OpenMessage, id: Option<MessageId>) -> Effect {
+    Effect::Reread {
+        idx: id.map(|(idx, _)| idx),
+        side: id.map_or(Side::Request, |(_, side)| side),
+        bytes: Arc::new(message.frame().to_vec()),
+        reading: message.redecode_interpretation(id.is_none()),
     }
 }
 
@@ -304,6 +329,7 @@ impl App {
             Some(Link::Exchange(idx)) => {
                 self.pagers.suspend(Some(idx));
                 self.jump_to((idx, Side::Request));
+                self.panes.show_error(idx);
                 return Effect::None;
             }
             Some(Link::Trouble(idx, side)) => {

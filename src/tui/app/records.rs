@@ -152,11 +152,8 @@ impl App {
     /// Shows a record in its message.
     fn open_record(&mut self, RecordLocation { id, side }: RecordLocation) {
         let RecordId { idx, nth } = id;
-        self.jump_to((idx, side));
+        self.jump_to_side((idx, side));
         self.records.suspend(idx);
-        if self.is_paired() {
-            self.panes.activate_other((idx, side));
-        }
         self.panes.jump_to_record((idx, side), nth);
         self.layout.focus = Pane::Tree;
     }

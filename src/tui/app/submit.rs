@@ -276,7 +276,7 @@ impl App {
         if self.pastes.is_shown() {
             return Ok(self.select_pasted(idx));
         }
-        self.jump_to((idx, self.panes.side));
+        self.jump_to((idx, self.panes.choice.side));
         Ok(Effect::None)
     }
 

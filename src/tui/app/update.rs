@@ -2,11 +2,11 @@
 
 use ratatui::crossterm::event::KeyEventKind;
 
-use super::App;
+use super::{App, navigation::redecode};
 use crate::{
     query::Filter,
     tui::{
-        DecodedMessage, Effect, Hit, Msg, Pane, PastedHit, Query, QueryResult, Row,
+        DecodedMessage, Effect, Hit, Msg, Pane, PastedHit, Query, QueryResult, Row, Target,
         layout::LIST_HEADER_ROWS, message::MessageId,
     },
 };
@@ -91,6 +91,7 @@ impl App {
                 return self.open_pasted(first);
             }
             Msg::Sought(target, Ok(id)) if target.is_problem() => self.jump_to_problem(id),
+            Msg::Sought(Target::Packet(_), Ok(id)) => self.jump_to_side(id),
             Msg::Sought(_, Ok(id)) => self.jump_to(id),
             Msg::Pasted(Err(error)) | Msg::Sought(_, Err(error)) => self.notify(error),
             Msg::Searching(n_searched) => self.search.set_progress(Some(n_searched)),
@@ -121,6 +122,9 @@ impl App {
     }
 
     fn scroll_to_selection(&mut self) {
+        if let Some(wanted) = self.wanted_message().filter(|_| !self.pastes.is_shown()) {
+            self.panes.settle(wanted);
+        }
         let areas = self.areas();
         let list_height = usize::from(areas.exchanges.height).saturating_sub(LIST_HEADER_ROWS);
         self.list.scroll_to_selection(list_height);
@@ -177,9 +181,13 @@ impl App {
     }
 
     fn on_opened(&mut self, id: MessageId, message: Option<DecodedMessage>) -> Effect {
-        if self.is_paired() && self.panes.other_side_id() == Some(id) {
-            self.panes.open_other(id, message);
-        } else if self.wanted_message() != Some(id) || self.pastes.is_shown() {
+        let is_wanted = self.wanted_message() == Some(id);
+        if !is_wanted && self.is_paired() && self.panes.other_side_id() == Some(id) {
+            self.panes.discard_request(id);
+            if let Some(edited) = self.panes.open_other(id, message) {
+                return redecode(edited, Some(id));
+            }
+        } else if !is_wanted || self.pastes.is_shown() {
             // The selection moved while the message was being decoded.
             self.panes.discard_request(id);
         } else if self.panes.open(id, message, self.list.selected_row()) {
@@ -198,7 +206,7 @@ impl App {
         self.panes.jump_on_open(Some(hit.span));
         match self.panes.loaded() == Some((hit.idx, hit.side)) {
             true => self.panes.apply_pending_jump(),
-            false => self.jump_to((hit.idx, hit.side)),
+            false => self.jump_to_side((hit.idx, hit.side)),
         }
         self.layout.leave_list_for(Pane::Tree);
     }

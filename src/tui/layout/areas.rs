@@ -1,6 +1,6 @@
 //! Divides a screen of any size among the panes.
 
-use ratatui::layout::{Constraint, Layout, Rect};
+use ratatui::layout::{Constraint, Layout, Position, Rect};
 
 use super::{
     GRID_HEADER_ROWS, LIST_HEADER_ROWS, LayoutContent, Pane, ScreenLayout, TREE_HEADER_ROWS,
@@ -18,6 +18,8 @@ pub(crate) struct Areas {
     /// The inactive tree, when request and response are side by side.
     pub other: Rect,
     pub grid: Rect,
+    /// The grid below `other`.
+    pub other_grid: Rect,
     pub inspector: Rect,
     pub notes: Rect,
     pub status: Rect,
@@ -45,6 +47,11 @@ impl Areas {
         }
     }
 
+    /// Whether `at` is in the inactive tree or grid.
+    pub(crate) fn is_on_other_side(&self, at: Position) -> bool {
+        self.other.contains(at) || self.other_grid.contains(at)
+    }
+
     /// The left (request) and right (response) trees.
     pub(super) fn pair(&self) -> (Rect, Rect) {
         match self.active_side {
@@ -53,9 +60,6 @@ impl Areas {
         }
     }
 }
-
-/// From this width, the grid is beside a pair of trees rather than below it.
-const GRID_BESIDE_PAIR_WIDTH: u16 = 240;
 
 /// Minimum content rows of a pane. If not all panes can have this many, one is hidden.
 const MIN_CONTENT_ROWS: u16 = 3;
@@ -69,7 +73,7 @@ const MIN_GRID_HEIGHT: u16 = GRID_HEADER_ROWS as u16 + MIN_CONTENT_ROWS;
 const SMALL_SCREEN_LIST_HEIGHT: u16 = 10;
 
 /// Rows reserved for a stacked tree and grid before the list may exceed a third of the screen.
-const STACKED_MESSAGE_HEIGHT: u16 = 40;
+const STACKED_MESSAGE_HEIGHT: u16 = 29;
 
 /// Minimum height of the tree when the grid grows to match the inspector.
 const MIN_TREE_HEIGHT_WITH_INSPECTOR: u16 = 6;
@@ -141,17 +145,14 @@ pub(super) fn compute(layout: &ScreenLayout, content: LayoutContent) -> Areas {
         true => divide_message(layout, content, message, &mut areas),
         false => message,
     };
-    divide_trees(layout, content, trees, &mut areas);
+    divide_sides(layout, content, trees, &mut areas);
     place_inspector(layout, content, &mut areas, main);
     areas
 }
 
-/// Whether the grid is beside the tree or trees at this width.
+/// Whether the grid is beside the tree at this width. In a pair, each grid is below its tree.
 fn is_grid_beside_tree(content: LayoutContent, width: u16) -> bool {
-    match content.is_paired {
-        true => width >= GRID_BESIDE_PAIR_WIDTH,
-        false => width >= GRID_BESIDE_TREE_WIDTH,
-    }
+    !content.is_paired && width >= GRID_BESIDE_TREE_WIDTH
 }
 
 /// Minimum combined height of the tree and the grid.
@@ -172,7 +173,7 @@ fn exchanges_rows(layout: &ScreenLayout, content: LayoutContent, main: Rect, res
     };
     let rows = match layout.splits.exchanges {
         Some(rows) => rows.max(MIN_LIST_HEIGHT),
-        None => list_rows(main).min(needed),
+        None => list_rows(main, is_grid_beside_tree(content, main.width)).min(needed),
     };
     rows.min(main.height.saturating_sub(reserved))
 }
@@ -193,9 +194,14 @@ fn divide_message(
             .areas(message);
         (trees, grid)
     } else {
-        let mut default = grid_rows(message.height);
+        // A short message leaves the spare rows of its grid to the tree.
+        let needed = content
+            .grid_rows
+            .and_then(|rows| rows.checked_add(GRID_HEADER_ROWS));
+        let needed = needed.and_then(|rows| u16::try_from(rows).ok());
+        let mut default = grid_rows(message.height).min(needed.unwrap_or(u16::MAX));
         // Make the grid as tall as the inspector beside it.
-        if layout.show_inspector && inspector_fits_beside(content, message) {
+        if layout.show_inspector && !content.is_paired && inspector_fits_beside(content, message) {
             let max = message
                 .height
                 .saturating_sub(MIN_TREE_HEIGHT_WITH_INSPECTOR);
@@ -215,8 +221,8 @@ fn divide_message(
     trees
 }
 
-/// Splits the tree area between request and response if both are shown.
-fn divide_trees(layout: &ScreenLayout, content: LayoutContent, trees: Rect, areas: &mut Areas) {
+/// Splits the tree area and the grid between request and response if both are shown.
+fn divide_sides(layout: &ScreenLayout, content: LayoutContent, trees: Rect, areas: &mut Areas) {
     areas.tree = trees;
     if !content.is_paired {
         return;
@@ -234,16 +240,25 @@ fn divide_trees(layout: &ScreenLayout, content: LayoutContent, trees: Rect, area
         Side::Request => (left, right),
         Side::Response => (right, left),
     };
+    let grids = areas.grid;
+    if !grids.is_empty() {
+        let below = |tree: Rect| Rect {
+            x: tree.x,
+            width: tree.width,
+            ..grids
+        };
+        (areas.grid, areas.other_grid) = (below(areas.tree), below(areas.other));
+    }
 }
 
 /// The maximum automatic height of the list: about a third of `main`. A small screen gives it
-/// nearly half because of its two header rows, and so does a large one where the message has space
-/// to spare. It depends only on the screen size, so panes do not move between messages.
-fn list_rows(main: Rect) -> u16 {
+/// more because of its two header rows, and so does a large one where the message has space to
+/// spare. It does not depend on the message, so the list keeps its height as the cursor moves.
+fn list_rows(main: Rect, is_grid_beside: bool) -> u16 {
     let height = main.height;
-    let on_small = (height * 3 / 7).min(SMALL_SCREEN_LIST_HEIGHT);
+    let on_small = (height * 2 / 5).min(SMALL_SCREEN_LIST_HEIGHT);
     let min = (height * 3 / 10).clamp(MIN_LIST_HEIGHT, 18).max(on_small);
-    let reserved = match main.width >= GRID_BESIDE_TREE_WIDTH {
+    let reserved = match is_grid_beside {
         true => 0,
         false => STACKED_MESSAGE_HEIGHT,
     };
@@ -261,14 +276,21 @@ fn clamp_max_first(min: u16, wanted: u16, max: u16) -> u16 {
     wanted.max(min).min(max)
 }
 
-/// Places the inspector: beside the grid, below it, or else over another pane.
+/// Places the inspector: instead of the inactive grid, beside the grid, below it, or else over
+/// another pane.
 fn place_inspector(layout: &ScreenLayout, content: LayoutContent, areas: &mut Areas, main: Rect) {
     if !layout.show_inspector {
         return;
     }
     let grid = areas.grid;
     let needed = content.grid_width;
-    if inspector_fits_beside(content, grid) {
+    if !areas.other_grid.is_empty() {
+        let column = areas.other.union(areas.other_grid);
+        let max = column.height.saturating_sub(MIN_TREE_HEIGHT);
+        let rows = INSPECTOR_HEIGHT.min(max).max(grid.height);
+        [areas.other, areas.inspector] = split_bottom(column, rows);
+        areas.other_grid = Rect::default();
+    } else if inspector_fits_beside(content, grid) {
         [areas.grid, areas.inspector, _] = Layout::horizontal([
             Constraint::Length(needed),
             Constraint::Length(INSPECTOR_WIDTH),
@@ -364,6 +386,7 @@ mod tests {
             list_len: 1_000,
             note_rows: 0,
             grid_width: 76,
+            grid_rows: None,
             is_paired: layout.allows_pair(),
             active_side: Side::Request,
         });
@@ -391,16 +414,16 @@ mod tests {
 
     #[test]
     fn default_heights_grow_with_the_screen() {
-        // An 80x24 screen leaves 21 rows for the panes.
-        let narrow = |height| list_rows(Rect::new(0, 0, 80, height));
-        let wide = |height| list_rows(Rect::new(0, 0, 200, height));
-        let (list, all) = (narrow(21), 21);
+        // An 80x24 screen leaves 19 rows for the panes.
+        let narrow = |height| list_rows(Rect::new(0, 0, 80, height), false);
+        let wide = |height| list_rows(Rect::new(0, 0, 200, height), true);
+        let (list, all) = (narrow(19), 19);
         let grid = grid_rows(all - list);
         let tree = all - list - grid;
-        assert_eq!((list, tree, grid), (9, 7, 5));
+        assert_eq!((list, tree, grid), (7, 7, 5));
         // The list gets nearly half of a large screen sooner when tree and grid are side by side.
-        assert_eq!((narrow(37), grid_rows(26)), (11, 10));
-        assert_eq!((narrow(47), wide(37), wide(47)), (14, 16, 21));
+        assert_eq!((narrow(35), grid_rows(25)), (10, 10));
+        assert_eq!((narrow(45), wide(35), wide(45)), (16, 15, 20));
         assert_eq!((narrow(77), wide(77)), (34, 34));
         for height in 10..200 {
             assert!(narrow(height) <= narrow(height + 1), "{height}");

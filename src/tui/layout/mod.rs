@@ -57,9 +57,11 @@ pub(super) struct LayoutContent {
     pub note_rows: u16,
     /// Width of a full grid for the open message.
     pub grid_width: u16,
+    /// Number of rows that the longest grid needs, if known.
+    pub grid_rows: Option<usize>,
     /// Whether request and response are both shown.
     pub is_paired: bool,
-    /// The side that the grid and the keys apply to.
+    /// The side that the keys apply to.
     pub active_side: Side,
 }
 
@@ -91,6 +93,7 @@ impl ScreenLayout {
     pub(super) fn new(width: u16, height: u16) -> ScreenLayout {
         ScreenLayout {
             size: (width, height),
+            side_by_side: true,
             ..ScreenLayout::default()
         }
     }
@@ -196,11 +199,15 @@ impl Divider {
             area.x > 0 && at.x + 1 == area.x && (area.y..area.bottom()).contains(&at.y)
         };
         let message_panes = [areas.tree, areas.other, areas.grid];
-        if !areas.other.is_empty() && on_left(areas.pair().1) {
+        let right = areas.pair().1;
+        let is_between = at.x + 1 == right.x && (right.y..areas.notes.y).contains(&at.y);
+        if !areas.other.is_empty() && is_between {
             Some(Divider::BetweenTrees)
         } else if !areas.grid.is_empty() && on_left(areas.grid) {
             Some(Divider::LeftOfGrid)
-        } else if areas.grid.y > areas.tree.y && on_title(areas.grid) {
+        } else if areas.grid.y > areas.tree.y
+            && (on_title(areas.grid) || on_title(areas.other_grid))
+        {
             Some(Divider::AboveGrid)
         } else if !areas.exchanges.is_empty() && message_panes.into_iter().any(on_title) {
             Some(Divider::BelowList)

@@ -26,8 +26,10 @@ impl MessageCache {
     }
 
     pub(super) fn store_view_state(&mut self, message: &OpenMessage) {
-        self.view_states
-            .insert(message.kind(), ViewState::of(message));
+        if message.offered_error != Some(message.selected()) {
+            self.view_states
+                .insert(message.kind(), ViewState::of(message));
+        }
     }
 
     /// Applies the view state of the last message of the same type.
@@ -35,6 +37,7 @@ impl MessageCache {
         if let Some(state) = self.view_states.get(message.kind()) {
             state.apply(message);
         }
+        message.placed = message.selected();
     }
 
     /// Moves the stored edits of `id` into `message`. Returns whether there were any that apply.

@@ -9,7 +9,9 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::{
+    grid_shades::byte_style,
     hex_editor::{Digit, EditCursor},
+    leaf_index::ByteOwner,
     open_message::OpenMessage,
     scroll_marks::ScrollMarks,
 };
@@ -21,7 +23,7 @@ use crate::{
         keys::Action,
         layout::GRID_HEADER_ROWS,
         widgets::{
-            DrawContext, draw_title,
+            DrawContext, draw_title, scroll_to_show,
             scrollbar::{self, Mark},
             text_at,
         },
@@ -41,8 +43,37 @@ pub(super) const fn width(len: usize) -> u16 {
 }
 
 /// The number of bytes per row in a grid that occupies `area`.
-pub(crate) fn bytes_per_row(message: &OpenMessage, area: Rect) -> usize {
+fn bytes_per_row(message: &OpenMessage, area: Rect) -> usize {
     RowLayout::of(message.bytes().len(), area.width).bytes
+}
+
+/// The number of rows that a full grid needs for the largest buffer of `message`.
+pub(super) fn max_rows(message: &OpenMessage) -> usize {
+    match message.tree.buffers() {
+        [_] => message.frame().len().div_ceil(BYTES_PER_ROW),
+        // There may be thousands of buffers, and decompressed data is seldom short.
+        _ => usize::MAX,
+    }
+}
+
+/// Scrolls a grid that occupies `area` so that its cursor is visible.
+pub(super) fn scroll_to_cursor(message: &mut OpenMessage, area: Rect) {
+    let per_row = bytes_per_row(message, area);
+    let (row, n_rows) = (
+        message.byte / per_row,
+        message.bytes().len().div_ceil(per_row),
+    );
+    let height = usize::from(area.height).saturating_sub(GRID_HEADER_ROWS);
+    if message.is_centring {
+        message.grid_scroll = row.saturating_sub(height.saturating_sub(1) / 2);
+    }
+    message.grid_scroll = scroll_to_show(message.grid_scroll, row, height, n_rows);
+}
+
+/// Moves the cursor of a grid that occupies `area` by `rows`.
+pub(super) fn move_cursor(message: &mut OpenMessage, area: Rect, rows: isize) {
+    let bytes = rows.saturating_mul(bytes_per_row(message, area).cast_signed());
+    message.select_byte(message.byte.saturating_add_signed(bytes));
 }
 
 /// The layout of one grid row. A narrow grid has fewer bytes per row, so that none are clipped.
@@ -217,9 +248,11 @@ impl Grid<'_> {
         let digits = layout.digits;
         let dim = self.ui.theme.dim();
         text_at(buffer, body, 0, y, &format!("{start:0digits$x}"), dim);
-        let sections = message.sections(start, bytes.len());
-        for (at, (&byte, &section)) in (start..).zip(bytes.iter().zip(&sections)) {
-            self.byte(y, at, byte, section, buffer);
+        let owners = (message.leaves).owners(&message.tree, message.buffer(), start, bytes.len());
+        let mut previous = None;
+        for (at, (&byte, &owner)) in (start..).zip(bytes.iter().zip(&owners)) {
+            self.byte(y, at, byte, owner, previous == Some(owner), buffer);
+            previous = Some(owner);
         }
         if let Some(text) = layout.text {
             text_at(buffer, body, text - 1, y, "|", dim);
@@ -232,15 +265,23 @@ impl Grid<'_> {
         }
     }
 
-    /// Draws the byte at offset `at` in hex and in ASCII.
-    fn byte(&self, y: u16, at: usize, byte: u8, section: Section, buffer: &mut Buffer) {
+    /// Draws the byte at offset `at` in hex and in ASCII. It `continues` the field to its left.
+    fn byte(
+        &self,
+        y: u16,
+        at: usize,
+        byte: u8,
+        owner: ByteOwner,
+        continues: bool,
+        buffer: &mut Buffer,
+    ) {
         let Grid {
             ui, message, body, ..
         } = *self;
         let selected = message.span();
         let in_buffer = message.buffer();
         let is_selected = selected.contains(in_buffer, at);
-        let mut style = ui.theme.section(section);
+        let mut style = byte_style(ui.theme, owner);
         if is_selected {
             style = style.patch(selection(ui.focus == Pane::Grid, at == message.byte));
         }
@@ -248,7 +289,14 @@ impl Grid<'_> {
         let x = self.layout.hex + 3 * column;
         // Highlight the gap between two selected bytes, so that the selection is one block.
         let joined = is_selected && column > 0 && selected.contains(in_buffer, at - 1);
-        let gap = if joined { style } else { Style::new() };
+        let gap = match (continues, joined) {
+            (true, _) => style,
+            (false, true) => ui
+                .theme
+                .section(owner.section)
+                .patch(selection(false, false)),
+            (false, false) => Style::new(),
+        };
         text_at(buffer, body, x, y, " ", gap);
         let (digits, shown) = if message.tree.gap_at(in_buffer, at).is_some() {
             (UNCAPTURED_BYTE.to_owned(), ' ')
@@ -277,8 +325,9 @@ impl Grid<'_> {
         }
         let bold = Style::new().add_modifier(Modifier::BOLD);
         let x = self.layout.hex + 3 * column;
-        text_at(buffer, body, x, y, "[", bold);
-        text_at(buffer, body, x + 3, y, "]", bold);
+        let bracket = bold.remove_modifier(Modifier::UNDERLINED);
+        text_at(buffer, body, x, y, "[", bracket);
+        text_at(buffer, body, x + 3, y, "]", bracket);
         let edited = match self.edit_cursor {
             None => return,
             // Without an ASCII column, underline the hex digits instead.

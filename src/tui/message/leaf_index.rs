@@ -1,10 +1,10 @@
-//! Maps byte offsets to leaf nodes.
+//! Maps byte offsets to leaf nodes, and subtrees to their error codes.
 //!
 //! The leaves of a tree tile each buffer in order, so a lookup is a binary search, and memory use
 //! depends on the number of nodes rather than the number of bytes.
 
 use crate::{
-    event::Section,
+    event::{Role, Section, Value},
     tree::{NodeId, Tree},
     wire::BufferId,
 };
@@ -13,6 +13,17 @@ use crate::{
 #[derive(Clone, Debug)]
 pub(super) struct LeafIndex {
     buffers: Vec<BufferLeaves>,
+    /// The non-zero error codes, in wire order.
+    errors: Vec<NodeId>,
+}
+
+/// The leaf that a byte belongs to.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) struct ByteOwner {
+    pub section: Section,
+    /// The position of the leaf among those of its buffer.
+    pub ordinal: usize,
+    pub is_error: bool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -25,48 +36,71 @@ struct BufferLeaves {
 impl LeafIndex {
     pub(super) fn new(tree: &Tree) -> LeafIndex {
         let mut buffers = vec![BufferLeaves::default(); tree.buffers().len()];
+        let mut errors = Vec::new();
         for id in tree.nodes() {
             let span = tree.span(id);
             if span.len == 0 || tree.children(id).next().is_some() {
                 continue;
             }
             let section = tree.node(id).map(|node| node.section).unwrap_or_default();
+            if tree.node(id).is_some_and(|it| it.role == Role::ErrorCode)
+                && matches!(tree.value(id), Some(Value::Int16(code)) if code != 0)
+            {
+                errors.push(id);
+            }
             if let Some(entry) = buffers.get_mut(usize::from(span.buffer.0)) {
                 entry.leaves.push(id);
                 entry.sections |= 1 << section as u8;
             }
         }
-        LeafIndex { buffers }
+        LeafIndex { buffers, errors }
+    }
+
+    /// The non-zero error codes in the subtree of `id`.
+    pub(super) fn errors_in(&self, tree: &Tree, id: NodeId) -> &[NodeId] {
+        let before = |limit| self.errors.partition_point(|&error| error < limit);
+        let end = tree.after(id).map_or(self.errors.len(), before);
+        self.errors.get(before(id)..end).unwrap_or_default()
+    }
+
+    /// Whether a node is a non-zero error code.
+    pub(super) fn is_error(&self, id: NodeId) -> bool {
+        self.errors.binary_search(&id).is_ok()
     }
 
     /// The innermost node that contains byte `at` of `buffer`.
     pub(super) fn at(&self, tree: &Tree, buffer: BufferId, at: usize) -> Option<NodeId> {
         let leaf = self.leaves_from(tree, buffer, at).next();
-        leaf.filter(|&id| tree.span(id).contains(buffer, at))
+        leaf.map(|(_, id)| id)
+            .filter(|&id| tree.span(id).contains(buffer, at))
             // Fall back to a tree walk if the leaves do not tile the buffer.
             .or_else(|| tree.at(buffer, at))
     }
 
-    /// The section of each of the `len` bytes from `at`.
-    pub(super) fn sections(
+    /// The owner of each of the `len` bytes from `at`.
+    pub(super) fn owners(
         &self,
         tree: &Tree,
         buffer: BufferId,
         at: usize,
         len: usize,
-    ) -> Vec<Section> {
-        let mut sections = vec![Section::default(); len];
-        for id in self.leaves_from(tree, buffer, at) {
+    ) -> Vec<ByteOwner> {
+        let mut owners = vec![ByteOwner::default(); len];
+        for (ordinal, id) in self.leaves_from(tree, buffer, at) {
             let span = tree.span(id);
             let Some(first) = span.at.checked_sub(at).or(Some(0)).filter(|&at| at < len) else {
                 break;
             };
             let end = span.end().saturating_sub(at).min(len);
-            if let (Some(node), Some(run)) = (tree.node(id), sections.get_mut(first..end)) {
-                run.fill(node.section);
+            if let (Some(node), Some(run)) = (tree.node(id), owners.get_mut(first..end)) {
+                run.fill(ByteOwner {
+                    section: node.section,
+                    ordinal,
+                    is_error: self.is_error(id),
+                });
             }
         }
-        sections
+        owners
     }
 
     /// Whether a section occurs in a buffer.
@@ -75,20 +109,20 @@ impl LeafIndex {
         entry.is_some_and(|entry| entry.sections >> section as u8 & 1 == 1)
     }
 
-    /// The leaves from the one that contains byte `at` onwards.
+    /// The leaves from the one that contains byte `at` onwards, with their ordinals.
     fn leaves_from(
         &self,
         tree: &Tree,
         buffer: BufferId,
         at: usize,
-    ) -> impl Iterator<Item = NodeId> + use<'_> {
+    ) -> impl Iterator<Item = (usize, NodeId)> + use<'_> {
         let leaves = self
             .buffers
             .get(usize::from(buffer.0))
             .map(|entry| entry.leaves.as_slice())
             .unwrap_or_default();
         let first = leaves.partition_point(|&id| tree.span(id).end() <= at);
-        leaves.iter().skip(first).copied()
+        (first..).zip(leaves.iter().skip(first).copied())
     }
 }
 
@@ -108,10 +142,9 @@ mod tests {
                 tree.at(BufferId::FRAME, at)
             );
             let len = (sections.len() - at).min(16);
-            assert_eq!(
-                leaves.sections(&tree, BufferId::FRAME, at, len),
-                sections[at..at + len]
-            );
+            let owners = leaves.owners(&tree, BufferId::FRAME, at, len);
+            let found: Vec<Section> = owners.iter().map(|owner| owner.section).collect();
+            assert_eq!(found, sections[at..at + len]);
         }
         assert!(leaves.has(BufferId::FRAME, Section::Response));
         assert!(!leaves.has(BufferId::FRAME, Section::Record));

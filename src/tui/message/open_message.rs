@@ -11,7 +11,7 @@ use super::{
 use crate::{
     annotate::Interpretation,
     decode::Decoded,
-    event::{Role, Section, Severity, Shape, Value},
+    event::{Role, Section, Severity, Shape},
     record_scan::record_node,
     session::Origin,
     tree::{NodeId, NodeProblem, Secrecy, Tree},
@@ -37,6 +37,12 @@ pub(crate) struct OpenMessage {
     pub byte: usize,
     /// The first visible grid row.
     pub(super) grid_scroll: usize,
+    /// Whether the cursor is to be centred the next time the panes scroll.
+    pub(super) is_centring: bool,
+    /// The last selection that the user did not make by moving the cursor.
+    pub(super) placed: NodeId,
+    /// The error code that was selected without being asked for.
+    pub(super) offered_error: Option<NodeId>,
     /// Index of the problem most recently jumped to.
     pub(super) problem: Option<usize>,
     /// The edited frame, once the user has changed any byte.
@@ -69,6 +75,9 @@ impl OpenMessage {
             hscroll: 0,
             byte: 0,
             grid_scroll: 0,
+            is_centring: false,
+            placed: NodeId::ROOT,
+            offered_error: None,
             problem: None,
             edit: None,
             interpretation: Interpretation::Captured,
@@ -138,11 +147,6 @@ impl OpenMessage {
         origin.range.contains(&self.byte).then_some((origin, file))
     }
 
-    /// The section of each byte in `at..at + len` of the current buffer.
-    pub(crate) fn sections(&self, at: usize, len: usize) -> Vec<Section> {
-        self.leaves.sections(&self.tree, self.buffer(), at, len)
-    }
-
     /// Whether a section occurs in the current buffer.
     pub(crate) fn has_section(&self, section: Section) -> bool {
         self.leaves.has(self.buffer(), section)
@@ -198,6 +202,9 @@ impl OpenMessage {
 
     /// Scrolls the tree so that the selected row is among the `height` visible ones.
     pub(super) fn scroll_tree(&mut self, height: usize) {
+        if height > 0 && std::mem::take(&mut self.is_centring) {
+            self.scroll = self.cursor.saturating_sub((height - 1) / 2);
+        }
         self.scroll = scroll_to_show(self.scroll, self.cursor, height, self.rows().len());
     }
 
@@ -221,11 +228,11 @@ impl OpenMessage {
         self.byte = at;
     }
 
-    /// Selects the innermost node at byte `at` of any buffer.
+    /// Selects and centres the innermost node at byte `at` of any buffer.
     pub(crate) fn select_in(&mut self, buffer: BufferId, at: usize) {
         if let Some(id) = self.leaves.at(&self.tree, buffer, at) {
             self.select(id);
-            self.byte = at;
+            (self.byte, self.is_centring) = (at, true);
         }
     }
 
@@ -262,6 +269,7 @@ impl OpenMessage {
         self.folding.unfold(&self.tree, record);
         // Scrolling back to the cursor from the end leaves it in the first row.
         (self.scroll, self.grid_scroll) = (usize::MAX, usize::MAX);
+        self.is_centring = false;
     }
 
     /// Selects a node, unfolding its ancestors.
@@ -374,7 +382,7 @@ impl OpenMessage {
             let node = self.leaves.at(&self.tree, span.buffer, span.at);
             let node = node.unwrap_or(found.node);
             self.select(node);
-            self.byte = span.at;
+            (self.byte, self.is_centring) = (span.at, true);
         }
         true
     }
@@ -387,19 +395,14 @@ impl OpenMessage {
             .position(|severity| severity == Severity::Error);
         self.problem = error.and_then(|idx| idx.checked_sub(1));
         let _ = error.is_some() && self.select_problem(Step::Forward)
-            || self.select_error(Step::Forward)
+            || self.select_first_error()
             || self.select_problem(Step::Forward);
     }
 
     /// Selects the next or previous non-zero error code, wrapping around. Returns false if there
     /// are none.
     pub(crate) fn select_error(&mut self, step: Step) -> bool {
-        let is_error = |&id: &NodeId| {
-            let role = self.tree.node(id).map(|node| node.role);
-            role == Some(Role::ErrorCode)
-                && matches!(self.tree.value(id), Some(Value::Int16(code)) if code != 0)
-        };
-        let errors: Vec<NodeId> = self.tree.nodes().filter(is_error).collect();
+        let errors = self.leaves.errors_in(&self.tree, NodeId::ROOT);
         let current = self.selected();
         let next = match step {
             Step::Forward => errors.iter().find(|&&id| id > current).or(errors.first()),
@@ -409,7 +412,32 @@ impl OpenMessage {
             return false;
         };
         self.select(id);
+        self.is_centring = true;
         true
+    }
+
+    /// Selects the first non-zero error code without making it the selection of later messages.
+    /// Returns false if there is none.
+    pub(super) fn select_first_error(&mut self) -> bool {
+        let Some(&id) = self.leaves.errors_in(&self.tree, NodeId::ROOT).first() else {
+            return false;
+        };
+        self.select(id);
+        (self.placed, self.offered_error) = (id, Some(id));
+        (self.is_centring, self.hscroll) = (true, 0);
+        true
+    }
+
+    /// Whether the user has moved the cursor to a field other than an error since the last call.
+    pub(super) fn take_field_choice(&mut self) -> bool {
+        let id = self.selected();
+        std::mem::replace(&mut self.placed, id) != id && !self.leaves.is_error(id)
+    }
+
+    /// The name of the message's API; empty for other data.
+    pub(super) fn api_name(&self) -> String {
+        let api = self.decoded.as_ref().map(|decoded| decoded.api.to_string());
+        api.unwrap_or_default()
     }
 
     /// The problem most recently jumped to, while the cursor is still on it.

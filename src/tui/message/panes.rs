@@ -1,10 +1,9 @@
 //! The state of the message panes: which messages are open or being loaded.
 //!
-//! When request and response are side by side, the *active* one is the one that the grid and the
-//! keys apply to. Switching sides swaps it with the other.
+//! When request and response are side by side, the *active* one is the one that the keys and the
+//! status line apply to. Switching sides swaps it with the other.
 
 use ratatui::{
-    buffer::Buffer,
     crossterm::event::KeyEvent,
     layout::{Position, Rect},
 };
@@ -12,33 +11,29 @@ use ratatui::{
 use super::{
     cache::{MessageCache, MessageId},
     decode_as::decode_as,
-    draw_grid, draw_inspector,
-    draw_tree::{self, TreeOptions, TreePane},
+    draw_grid,
     hex_editor::EditCursor,
     open_message::OpenMessage,
     pending_jump::PendingJump,
+    side_choice::SideChoice,
+    tree_lines::TreeOptions,
 };
 use crate::{
     tree::Secrecy,
     tui::{
         DecodedMessage, Pane, Row, Side, Step,
         keys::Action,
-        layout::{Areas, GRID_HEADER_ROWS, TREE_HEADER_ROWS},
-        widgets::{DrawContext, scroll_to_show},
+        layout::{Areas, TREE_HEADER_ROWS},
     },
     wire::{BufferId, Span},
 };
 
-/// Cells by which one key press scrolls the tree horizontally.
-const HSCROLL_STEP: usize = 8;
-
 /// The tree and grid panes. Methods that return a `&'static str` return a notice for the user.
 #[derive(Debug, Default)]
 pub(crate) struct MessagePanes {
-    /// The side that the user prefers to see.
-    pub side: Side,
+    pub choice: SideChoice,
     pub tree_options: TreeOptions,
-    active: Option<OpenMessage>,
+    pub(super) active: Option<OpenMessage>,
     /// The identity of `active`, even after it has been invalidated; `None` for a pasted message.
     active_id: Option<MessageId>,
     /// The captured message that is loaded and up to date, or known not to have been captured.
@@ -48,12 +43,14 @@ pub(crate) struct MessagePanes {
     /// The exchange's list row at the time of loading. If the row changes, so has the exchange.
     loaded_row: Option<Row>,
     /// The second message of a side-by-side pair; the inner `None` means it was not captured.
-    other: Option<(MessageId, Option<OpenMessage>)>,
+    pub(super) other: Option<(MessageId, Option<OpenMessage>)>,
+    /// Whether `other` must be loaded again.
+    is_other_stale: bool,
     requested_other: Option<MessageId>,
     pending: PendingJump,
     cache: MessageCache,
     /// Set in edit mode.
-    edit_cursor: Option<EditCursor>,
+    pub(super) edit_cursor: Option<EditCursor>,
     secrecy: Secrecy,
 }
 
@@ -69,7 +66,7 @@ impl MessagePanes {
     }
 
     /// The inactive message of a pair.
-    pub(crate) fn other_mut(&mut self) -> Option<&mut OpenMessage> {
+    pub(super) fn other_mut(&mut self) -> Option<&mut OpenMessage> {
         self.other.as_mut()?.1.as_mut()
     }
 
@@ -97,15 +94,7 @@ impl MessagePanes {
     }
 
     pub(crate) fn active_side(&self) -> Side {
-        self.loaded.map_or(self.side, |(_, side)| side)
-    }
-
-    /// The side to show for `row`: the preferred one, or the response if there is no request.
-    pub(crate) fn side_for(&self, row: Option<&Row>) -> Side {
-        match (self.side, row) {
-            (Side::Request, Some(row)) if !row.has_request && row.has_response => Side::Response,
-            (side, _) => side,
-        }
+        self.loaded.map_or(self.choice.side, |(_, side)| side)
     }
 
     /// The next message to load so that `wanted`, and its other side if paired, are shown.
@@ -120,15 +109,21 @@ impl MessagePanes {
             self.requested_other = None;
             return wanted;
         }
-        if !is_paired || self.loaded != self.requested {
+        if !is_paired || self.loaded != wanted {
             return None;
         }
         let other = self.other_side_id();
-        if self.other.as_ref().map(|(id, _)| *id) == other || self.requested_other == other {
+        if other.is_some_and(|id| self.is_other(id)) || self.requested_other == other {
             return None;
         }
-        self.requested_other = Some(other?);
+        // This request supersedes any other.
+        (self.requested, self.requested_other) = (wanted, Some(other?));
         other
+    }
+
+    /// Whether `id` is the inactive message, and up to date.
+    fn is_other(&self, id: MessageId) -> bool {
+        !self.is_other_stale && self.other.as_ref().is_some_and(|(other, _)| *other == id)
     }
 
     /// The other side of the loaded exchange.
@@ -139,6 +134,7 @@ impl MessagePanes {
     /// Forgets a request whose result arrived after the selection had moved on.
     pub(crate) fn discard_request(&mut self, id: MessageId) {
         self.requested.take_if(|requested| *requested == id);
+        self.requested_other.take_if(|requested| *requested == id);
     }
 
     /// Makes a captured message the active one. Returns whether it has edits to be decoded.
@@ -148,22 +144,49 @@ impl MessagePanes {
         decoded: Option<DecodedMessage>,
         row: Option<&Row>,
     ) -> bool {
+        if matches!(self.other, Some(((_, side), _)) if side == id.1) {
+            // The sides change places. The old message stays until its replacement has loaded.
+            self.close_other();
+            let previous = self.active_id.take_if(|(_, side)| *side != id.1);
+            self.other = previous.map(|previous| (previous, self.active.take()));
+        }
         self.close();
+        self.choice.arrive_at(id.0);
         (self.loaded, self.requested, self.active_id) = (Some(id), Some(id), Some(id));
         self.loaded_row = row.cloned();
-        self.active = decoded.map(|decoded| self.prepare(decoded));
+        self.active = decoded.map(|decoded| self.prepare_captured(id, decoded));
         let has_edits = self.cache.restore_edits(id, self.active.as_mut());
         self.apply_pending_jump();
         has_edits
     }
 
-    /// Shows a captured message next to the active one.
-    pub(crate) fn open_other(&mut self, id: MessageId, decoded: Option<DecodedMessage>) {
-        self.requested_other = None;
-        if let Some((previous_id, Some(previous))) = self.other.take() {
-            self.cache.store(previous_id, previous);
+    /// Shows a captured message next to the active one. Returns it if it has edits to be decoded.
+    pub(crate) fn open_other(
+        &mut self,
+        id: MessageId,
+        decoded: Option<DecodedMessage>,
+    ) -> Option<&OpenMessage> {
+        (self.requested_other, self.is_other_stale) = (None, false);
+        self.close_other();
+        let mut message = decoded.map(|decoded| self.prepare_captured(id, decoded));
+        let has_edits = self.cache.restore_edits(id, message.as_mut());
+        let (_, message) = self.other.insert((id, message));
+        message.as_ref().filter(|_| has_edits)
+    }
+
+    fn close_other(&mut self) {
+        if let Some((id, Some(message))) = self.other.take() {
+            self.cache.store(id, message);
         }
-        self.other = Some((id, decoded.map(|decoded| self.prepare(decoded))));
+    }
+
+    /// Like [`Self::prepare`], and selects a response's error unless the user has chosen a field.
+    fn prepare_captured(&self, (_, side): MessageId, decoded: DecodedMessage) -> OpenMessage {
+        let mut message = self.prepare(decoded);
+        if side == Side::Response && !self.choice.has_field(&message.api_name()) {
+            message.select_first_error();
+        }
+        message
     }
 
     /// Makes a pasted message the active one.
@@ -199,13 +222,16 @@ impl MessagePanes {
 
     /// Empties the panes when there is no exchange to show.
     pub(crate) fn clear(&mut self) {
+        self.close();
+        self.close_other();
         self.active = None;
         self.invalidate();
     }
 
     /// Makes the selected exchange load again.
     pub(crate) fn invalidate(&mut self) {
-        (self.loaded, self.requested) = (None, None);
+        (self.loaded, self.requested, self.requested_other) = (None, None, None);
+        self.is_other_stale = true;
     }
 
     /// Reloads exchange `idx` if its row has changed, as when its response has just been indexed.
@@ -219,10 +245,38 @@ impl MessagePanes {
 
     /// Swaps the two messages of a pair if the inactive one is `id`.
     pub(crate) fn activate_other(&mut self, id: MessageId) {
-        if let Some((other_id, other)) = self.other.as_mut().filter(|(other, _)| *other == id) {
+        if self.other_side_id() == Some(id)
+            && self.is_other(id)
+            && let Some((other_id, other)) = &mut self.other
+        {
             std::mem::swap(&mut self.active, other);
             other_id.1 = other_id.1.other();
             (self.loaded, self.requested, self.active_id) = (Some(id), Some(id), Some(id));
+            self.edit_cursor = None;
+            self.apply_pending_jump();
+        }
+    }
+
+    /// Notes a field that the user has selected in the `wanted` message, or makes that message the
+    /// active one if it is already loaded as the other side.
+    pub(crate) fn settle(&mut self, wanted: MessageId) {
+        if self.loaded != Some(wanted) {
+            self.activate_other(wanted);
+        } else if let Some(message) = &mut self.active
+            && message.take_field_choice()
+        {
+            self.choice.choose_field(wanted, message.api_name());
+        }
+    }
+
+    /// Shows the error of failed exchange `idx`, unless the user has chosen a place within it.
+    pub(crate) fn show_error(&mut self, idx: usize) {
+        if self.choice.is_pinned(idx) {
+            return;
+        }
+        self.choice.follow_errors();
+        if let Some(response) = self.find_mut((idx, Side::Response)) {
+            response.select_first_error();
         }
     }
 }
@@ -277,12 +331,17 @@ impl MessagePanes {
     pub(crate) fn move_cursor(&mut self, pane: Pane, rows: isize, areas: &Areas) {
         match (pane, &mut self.active) {
             (Pane::Tree, Some(message)) => message.move_cursor(rows),
-            (Pane::Grid, Some(message)) => {
-                let per_row = draw_grid::bytes_per_row(message, areas.grid);
-                let bytes = rows.saturating_mul(per_row.cast_signed());
-                message.select_byte(message.byte.saturating_add_signed(bytes));
-            }
+            (Pane::Grid, Some(message)) => draw_grid::move_cursor(message, areas.grid, rows),
             _ => {}
+        }
+    }
+
+    /// Moves the cursor of the inactive tree or grid, whichever is at `at`, by `rows`.
+    pub(crate) fn move_other_cursor(&mut self, at: Position, rows: isize, areas: &Areas) {
+        match self.other_mut() {
+            Some(message) if areas.other.contains(at) => message.move_cursor(rows),
+            Some(message) => draw_grid::move_cursor(message, areas.other_grid, rows),
+            None => {}
         }
     }
 
@@ -302,48 +361,6 @@ impl MessagePanes {
             if is_double {
                 message.toggle();
             }
-        }
-    }
-
-    /// Scrolls the active or the other tree one step left (`by` < 0) or right. Returns false if
-    /// all its lines fit.
-    pub(crate) fn scroll_horizontally(
-        &mut self,
-        ui: DrawContext<'_>,
-        areas: &Areas,
-        is_other: bool,
-        by: isize,
-    ) -> bool {
-        let (message, area) = match (is_other, &mut self.other) {
-            (false, _) => (self.active.as_mut(), areas.tree),
-            (true, other) => (other.as_mut().and_then(|(_, it)| it.as_mut()), areas.other),
-        };
-        let Some(message) = message else {
-            return true;
-        };
-        let max = draw_tree::overflow(ui, &self.tree_options, message, area);
-        message.hscroll = match by {
-            ..0 => message.hscroll.min(max).saturating_sub(HSCROLL_STEP),
-            _ => (message.hscroll + HSCROLL_STEP).min(max),
-        };
-        max > 0
-    }
-
-    /// Scrolls every pane so that its cursor is visible.
-    pub(crate) fn scroll_to_cursor(&mut self, areas: &Areas) {
-        let height = |area: Rect, header| usize::from(area.height).saturating_sub(header);
-        if let Some(message) = &mut self.active {
-            message.scroll_tree(height(areas.tree, TREE_HEADER_ROWS));
-            let per_row = draw_grid::bytes_per_row(message, areas.grid);
-            let (row, n_rows) = (
-                message.byte / per_row,
-                message.bytes().len().div_ceil(per_row),
-            );
-            let height = height(areas.grid, GRID_HEADER_ROWS);
-            message.grid_scroll = scroll_to_show(message.grid_scroll, row, height, n_rows);
-        }
-        if let Some(message) = self.other_mut() {
-            message.scroll_tree(height(areas.other, TREE_HEADER_ROWS));
         }
     }
 }
@@ -425,7 +442,7 @@ impl MessagePanes {
     }
 }
 
-// Display.
+// Secrets.
 impl MessagePanes {
     pub(crate) fn secrecy(&self) -> Secrecy {
         self.secrecy
@@ -445,49 +462,5 @@ impl MessagePanes {
             message.set_secrecy(secrecy);
         }
         notice
-    }
-
-    /// The width of a full grid for the active message.
-    pub(crate) fn grid_width(&self) -> u16 {
-        draw_grid::width(self.message().map_or(0, |message| message.bytes().len()))
-    }
-
-    /// Draws the trees and the grid. `side` is the side selected in the list.
-    pub(crate) fn draw(
-        &self,
-        ui: DrawContext<'_>,
-        side: Side,
-        label: Option<&'static str>,
-        has_selection: bool,
-        areas: &Areas,
-        buffer: &mut Buffer,
-    ) {
-        let active = TreePane {
-            message: self.message(),
-            options: &self.tree_options,
-            side,
-            is_active: true,
-            label,
-            is_loading: has_selection,
-            is_loaded: self.loaded.is_some(),
-        };
-        draw_tree::draw(ui, &active, areas.tree, buffer);
-        if let Some(((_, side), message)) = &self.other {
-            let other = TreePane {
-                message: message.as_ref(),
-                side: *side,
-                is_active: false,
-                is_loaded: true,
-                ..active
-            };
-            draw_tree::draw(ui, &other, areas.other, buffer);
-        }
-        draw_grid::draw(ui, self.message(), self.edit_cursor, areas.grid, buffer);
-    }
-
-    pub(crate) fn draw_inspector(&self, ui: DrawContext<'_>, area: Rect, buffer: &mut Buffer) {
-        if let Some(message) = self.message() {
-            draw_inspector::draw(ui, message, area, buffer);
-        }
     }
 }

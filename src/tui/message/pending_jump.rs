@@ -21,6 +21,7 @@ impl PendingJump {
         let Some(message) = message else {
             return;
         };
+        let before = message.selected();
         if let Some(span) = span {
             message.select_in(span.buffer, span.at);
         }
@@ -29,6 +30,9 @@ impl PendingJump {
         }
         if std::mem::take(&mut self.to_problem) {
             message.select_worst();
+        }
+        if message.selected() != before {
+            message.placed = message.selected();
         }
     }
 }

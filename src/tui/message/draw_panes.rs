@@ -1,0 +1,121 @@
+//! Measures, scrolls and draws the trees, grids and inspector of the open messages.
+
+use ratatui::{buffer::Buffer, layout::Rect};
+
+use super::{
+    draw_grid, draw_inspector,
+    draw_tree::{self, TreePane},
+    open_message::OpenMessage,
+    panes::MessagePanes,
+};
+use crate::tui::{
+    Pane, Side,
+    layout::{Areas, TREE_HEADER_ROWS},
+    widgets::DrawContext,
+};
+
+/// Cells by which one key press scrolls the tree horizontally.
+const HSCROLL_STEP: usize = 8;
+
+impl MessagePanes {
+    /// The number of rows that the longest visible grid needs; `None` while there is no message.
+    pub(crate) fn grid_rows(&self, is_paired: bool) -> Option<usize> {
+        let other = self.other.as_ref().filter(|_| is_paired);
+        let other = other.and_then(|(_, message)| message.as_ref());
+        let messages = self.message().into_iter().chain(other);
+        messages.map(draw_grid::max_rows).max()
+    }
+
+    /// The width of a full grid for the active message.
+    pub(crate) fn grid_width(&self) -> u16 {
+        draw_grid::width(self.message().map_or(0, |message| message.bytes().len()))
+    }
+
+    /// Scrolls the active or the other tree one step left (`by` < 0) or right. Returns false if
+    /// all its lines fit.
+    pub(crate) fn scroll_horizontally(
+        &mut self,
+        ui: DrawContext<'_>,
+        areas: &Areas,
+        is_other: bool,
+        by: isize,
+    ) -> bool {
+        let (message, area) = match (is_other, &mut self.other) {
+            (false, _) => (self.active.as_mut(), areas.tree),
+            (true, other) => (other.as_mut().and_then(|(_, it)| it.as_mut()), areas.other),
+        };
+        let Some(message) = message else {
+            return true;
+        };
+        let max = draw_tree::overflow(ui, &self.tree_options, message, area);
+        message.hscroll = match by {
+            ..0 => message.hscroll.min(max).saturating_sub(HSCROLL_STEP),
+            _ => (message.hscroll + HSCROLL_STEP).min(max),
+        };
+        max > 0
+    }
+
+    /// Scrolls every pane so that its cursor is visible.
+    pub(crate) fn scroll_to_cursor(&mut self, areas: &Areas) {
+        let scroll = |message: Option<&mut OpenMessage>, tree: Rect, grid| {
+            if let Some(message) = message {
+                draw_grid::scroll_to_cursor(message, grid);
+                message.scroll_tree(usize::from(tree.height).saturating_sub(TREE_HEADER_ROWS));
+                // A grid on its own is centred once, too.
+                message.is_centring &= grid.is_empty();
+            }
+        };
+        scroll(self.active.as_mut(), areas.tree, areas.grid);
+        scroll(self.other_mut(), areas.other, areas.other_grid);
+    }
+
+    /// Draws the trees and the grids. `side` is the side selected in the list.
+    pub(crate) fn draw(
+        &self,
+        ui: DrawContext<'_>,
+        side: Side,
+        label: Option<&'static str>,
+        has_selection: bool,
+        areas: &Areas,
+        buffer: &mut Buffer,
+    ) {
+        let active = TreePane {
+            message: self.message(),
+            options: &self.tree_options,
+            side,
+            is_active: true,
+            label,
+            is_loading: has_selection,
+            is_loaded: self.loaded().is_some(),
+        };
+        draw_tree::draw(ui, &active, areas.tree, buffer);
+        let other_side = self.active_side().other();
+        let other = self.other.as_ref().filter(|(id, _)| id.1 == other_side);
+        let other_pane = TreePane {
+            message: other.and_then(|(_, message)| message.as_ref()),
+            side: other_side,
+            is_active: false,
+            is_loaded: other.is_some(),
+            ..active
+        };
+        draw_tree::draw(ui, &other_pane, areas.other, buffer);
+        let unfocused = DrawContext {
+            focus: Pane::Exchanges,
+            ..ui
+        };
+        draw_grid::draw(
+            unfocused,
+            other_pane.message,
+            None,
+            areas.other_grid,
+            buffer,
+        );
+        draw_grid::draw(ui, self.message(), self.edit_cursor, areas.grid, buffer);
+    }
+
+    pub(crate) fn draw_inspector(&self, ui: DrawContext<'_>, area: Rect, buffer: &mut Buffer) {
+        if let Some(message) = self.message() {
+            draw_inspector::draw(ui, message, area, buffer);
+        }
+    }
+}

@@ -1,0 +1,130 @@
+//! The text in the value column of one tree row, in forms of several widths.
+
+use unicode_width::UnicodeWidthStr;
+
+use super::{open_message::OpenMessage, summary::Summariser};
+use crate::{
+    event::{Shape, Value},
+    model::{escape, length_note},
+    tree::NodeId,
+    tui::widgets::truncate,
+};
+
+/// The most that one value takes from the other columns.
+const MAX_CLAIM: usize = 100;
+
+/// The width up to which the details of a folded node take precedence over the other columns.
+const FOLDED_CLAIM: usize = 56;
+
+/// The most that the summary of an unfolded node takes, since the rows below it repeat it.
+const UNFOLDED_CLAIM: usize = 32;
+
+/// Number of bytes shown of a text value.
+const MAX_TEXT_BYTES: usize = 256;
+
+/// A value or a summary.
+pub(super) struct ValueCell {
+    /// The shortest form first. Later ones add a length prefix or details.
+    forms: Vec<String>,
+    /// The width that the cell gets before any other column does.
+    pub claim: usize,
+    /// The width that it gets if there is space to spare.
+    pub wish: usize,
+    pub has_error: bool,
+}
+
+impl ValueCell {
+    /// The cell of node `id`, for which other outputs print `printed`.
+    pub(super) fn new(message: &OpenMessage, id: NodeId, printed: &str) -> ValueCell {
+        match message.has_children(id) {
+            true => ValueCell::of_compound(message, id, printed),
+            false => ValueCell::of_leaf(message, id, printed),
+        }
+    }
+
+    /// The longest form that fits in `width` cells, or else the start of the shortest.
+    pub(super) fn text(&self, width: usize) -> String {
+        let fitting = self.forms.iter().rfind(|form| form.width() <= width);
+        let form = fitting.or(self.forms.first());
+        truncate(form.map_or("", String::as_str), width).into_owned()
+    }
+
+    /// The width of the longest form.
+    pub(super) fn full_width(&self) -> usize {
+        self.forms.last().map_or(0, |form| form.width())
+    }
+
+    /// The width of the shortest form.
+    pub(super) fn min_width(&self) -> usize {
+        self.forms.first().map_or(0, |form| form.width())
+    }
+
+    fn of_leaf(message: &OpenMessage, id: NodeId, printed: &str) -> ValueCell {
+        let tree = &message.tree;
+        let forms = match tree.value(id).filter(|_| !tree.is_hidden(id)) {
+            Some(Value::String(bytes, prefix) | Value::Bytes(bytes, prefix)) => {
+                let note = length_note(prefix, Some(bytes.len()));
+                // `printed` has only the start of a long text.
+                let bare = match (printed.starts_with('"'), bytes.get(..MAX_TEXT_BYTES)) {
+                    (true, Some(start)) if start.len() < bytes.len() => {
+                        format!("\"{}…\"", escape(whole_characters(start)))
+                    }
+                    (true, _) => format!("\"{}\"", escape(bytes)),
+                    (false, _) => printed.strip_suffix(&note).unwrap_or(printed).to_owned(),
+                };
+                let full = format!("{bare}{note}");
+                vec![bare, full]
+            }
+            Some(Value::Null(prefix)) => {
+                let bare = printed.replacen(&length_note(prefix, None), "", 1);
+                vec![bare, printed.to_owned()]
+            }
+            _ => vec![printed.to_owned()],
+        };
+        let width = |form: Option<&String>| form.map_or(0, |form| form.width().min(MAX_CLAIM));
+        ValueCell {
+            claim: width(forms.first()),
+            wish: width(forms.last()),
+            has_error: message.leaves.is_error(id),
+            forms,
+        }
+    }
+
+    fn of_compound(message: &OpenMessage, id: NodeId, printed: &str) -> ValueCell {
+        let (tree, leaves) = (message.tree.as_ref(), &message.leaves);
+        let is_folded = !message.is_unfolded(id);
+        let size = match tree.node(id).map(|node| node.shape) {
+            Some(Shape::Struct { .. }) => "",
+            _ => printed,
+        };
+        let summary = Summariser { tree, leaves }.summary(id, size, is_folded);
+        let essence = summary.essence.width();
+        let mut text = summary.essence;
+        let mut forms = vec![text.clone()];
+        let n_details = summary.details.len();
+        for (idx, detail) in summary.details.iter().enumerate() {
+            text.push_str(detail);
+            let is_cut = idx + 1 < n_details;
+            forms.push(format!("{text}{}", if is_cut { " …" } else { "" }));
+        }
+        let widths = forms.iter().map(|form| form.width());
+        let detailed = widths.filter(|&width| width <= FOLDED_CLAIM).max();
+        let detailed = detailed.unwrap_or(essence).min(MAX_CLAIM);
+        ValueCell {
+            claim: match (is_folded, summary.has_error) {
+                (true, _) => detailed,
+                (false, true) => essence.min(FOLDED_CLAIM),
+                (false, false) => essence.min(UNFOLDED_CLAIM),
+            },
+            wish: detailed,
+            has_error: summary.has_error,
+            forms,
+        }
+    }
+}
+
+/// Drops an incomplete UTF-8 sequence from the end of `text`.
+fn whole_characters(text: &[u8]) -> &[u8] {
+    let rest = text.utf8_chunks().last().map_or(0, |it| it.invalid().len());
+    text.get(..text.len() - rest).unwrap_or(text)
+}

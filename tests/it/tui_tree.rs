@@ -1,0 +1,244 @@
+//! The object tree and hex grid: column widths, summaries, errors, pairs and shading.
+
+use kafscope::tui::{App, Config, Exchanges, Msg, SessionSource, Theme};
+use ratatui::{
+    buffer::{Buffer, Cell},
+    style::{Color, Modifier},
+};
+use serde_json::json;
+
+use crate::{
+    capture_builder::Traffic,
+    tui_records::{shop, source},
+    tui_screens::Session,
+};
+
+const ERROR: &str = "6 (NOT_LEADER_OR_FOLLOWER)";
+
+/// A TUI that knows its size.
+struct Tui {
+    session: Session<SessionSource<'static>>,
+    size: (u16, u16),
+}
+
+impl Tui {
+    fn open(traffic: &Traffic, width: u16, height: u16) -> Tui {
+        Tui {
+            session: Session::on(source(traffic), width, height),
+            size: (width, height),
+        }
+    }
+
+    fn press(&mut self, keys: &str) -> &mut Tui {
+        self.session.press(keys);
+        self
+    }
+
+    fn run(&mut self, command: &str) -> &mut Tui {
+        self.session.enter(":", command);
+        self
+    }
+
+    fn buffer(&self) -> Buffer {
+        self.session.buffer(self.size.0, self.size.1)
+    }
+
+    fn text(&self) -> String {
+        let screen = self.session.screen(self.size.0, self.size.1);
+        screen.replace(['⟦', '⟧'], "")
+    }
+
+    /// The column and row at which `text` first appears.
+    #[track_caller]
+    fn find(&self, text: &str) -> (u16, u16) {
+        let screen = self.text();
+        let found = screen.lines().enumerate().find_map(|(y, line)| {
+            let x = line[..line.find(text)?].chars().count();
+            Some((x as u16, y as u16))
+        });
+        found.unwrap_or_else(|| panic!("{text}\n{screen}"))
+    }
+
+    #[track_caller]
+    fn line(&self, text: &str) -> String {
+        let y = usize::from(self.find(text).1);
+        self.text().lines().nth(y).unwrap().to_owned()
+    }
+
+    #[track_caller]
+    fn cell(&self, text: &str) -> Cell {
+        self.buffer()[self.find(text)].clone()
+    }
+
+    #[track_caller]
+    fn lacks(&self, text: &str) {
+        assert!(!self.text().contains(text), "{text}\n{}", self.text());
+    }
+
+    #[track_caller]
+    fn assert_selected(&self, text: &str) {
+        let is_selected = self.cell(text).modifier.contains(Modifier::REVERSED);
+        assert!(is_selected, "{text}\n{}", self.text());
+    }
+}
+
+#[test]
+fn values_get_their_width_before_other_columns() {
+    for width in (64..=200).step_by(4) {
+        let mut tui = Tui::open(&shop(), width, 40);
+        let line = tui.run("5").press("<enter> z").line(ERROR);
+        // A column is whole or absent.
+        let rest = line.split_once(ERROR).unwrap().1;
+        let words: Vec<&str> = rest.split_whitespace().collect();
+        assert!(words.iter().take(5).all(|it| !it.contains('…')), "{line}");
+    }
+    let mut tui = Tui::open(&shop(), 200, 40);
+    let line = tui.run("5").press("<enter> z").line(r#""orders""#);
+    assert!(line.contains("(compact, len+1=7)"), "{line}");
+    assert!(line.contains("string") && line.contains("[0x"), "{line}");
+}
+
+#[test]
+fn configured_columns_keep_their_order() {
+    let config = Config::read("c", "[columns]\ntree = [\"place\", \"name\"]");
+    let mut tui = Tui::open(&shop(), 120, 40);
+    tui.session.app = App::new(String::new(), 120, 40, true).configured(config, Theme::Dark);
+    tui.session.send(Msg::Status(source(&shop()).status()));
+    let line = tui.line("Acks");
+    assert!(line.starts_with("[0x") && !line.contains("-1"), "{line}");
+}
+
+#[test]
+fn records_and_batches_are_summarised() {
+    let mut tui = Tui::open(&shop(), 120, 60);
+    tui.run("3").press("r <enter> z");
+    tui.find("offsets 100-101, 2 records, uncompressed");
+    tui.find(r#"key="order-15" value={"item":"widget 15"}"#);
+    assert!(tui.line("PartitionData[0]").contains(" orders-2"));
+    tui.run("path Partitions[0].Records[1]").press("h");
+    let line = tui.line("▸ RecordBatch[1]");
+    assert!(line.contains("offsets 102-104, 3 records, gzip"), "{line}");
+    // Bytes that are not text never reach the terminal.
+    tui.run("5").press("r");
+    tui.run("path records[0]").find("key=0xff00 value=0x1b5b");
+}
+
+#[test]
+fn summaries_name_topics_by_id_and_count_errors() {
+    let id = "00000000-0000-0000-0000-00000000002a";
+    let mut traffic = Traffic::new();
+    let topics = json!({"Topics": [{"Name": "orders", "TopicId": id}]});
+    traffic.exchange(1, "c", ("Metadata", 12), &json!({}), &topics);
+    let partitions = (0..500).map(|n| json!({"PartitionIndex": n, "ErrorCode": 6 * (n / 497)}));
+    let partitions: Vec<_> = partitions.collect();
+    let response = json!({"Responses": [{"TopicId": id, "Partitions": partitions}]});
+    traffic.exchange(1, "c", ("Fetch", 13), &json!({}), &response);
+    let mut tui = Tui::open(&traffic, 120, 40);
+    tui.press("j <enter>").assert_selected(ERROR);
+    assert!(tui.line("▸ PartitionData[496]").contains(" orders-496"));
+    let summary = "500 elements: orders-497 NOT_LEADER_OR_FOLLOWER (+2 more)";
+    tui.run("path Responses[0].Partitions").press("h k");
+    assert_eq!(tui.cell(summary).fg, Color::Red);
+}
+
+#[test]
+fn summaries_mask_secrets() {
+    let mut traffic = Traffic::new();
+    let config = json!({"Name": "ssl.key.password", "Value": "hunter2"});
+    let request = json!({"Resources": [{"ResourceName": "1", "Configs": [config]}]});
+    traffic.exchange(1, "c", ("AlterConfigs", 2), &request, &json!({}));
+    let mut tui = Tui::open(&traffic, 150, 40);
+    tui.press("<enter> z").run("path Configs[0]").press("h");
+    tui.find(r#"Name="ssl.key.password" Value=***"#);
+    tui.lacks("hunter2");
+    tui.press("s").find(r#"Value="hunter2""#);
+}
+
+#[test]
+fn errors_are_red_and_the_selection_has_one_colour() {
+    let mut tui = Tui::open(&shop(), 120, 40);
+    tui.run("5").press("<enter>");
+    let (buffer, (_, y)) = (tui.buffer(), tui.find(ERROR));
+    assert!((0..110).all(|x| buffer[(x, y)].style() == buffer[(0, y)].style()));
+    tui.press("j");
+    assert_eq!(tui.cell(ERROR).fg, Color::Red);
+    assert_eq!(tui.cell("orders-2 NOT_LEADER_OR_FOLLOWER").fg, Color::Red);
+    tui.press("p");
+    assert_ne!(tui.cell("ErrorCode").fg, Color::Red);
+}
+
+#[test]
+fn a_failed_exchange_shows_its_error_unless_the_user_chose_otherwise() {
+    let mut tui = Tui::open(&shop(), 80, 24);
+    tui.press("G").find(ERROR);
+    tui.press("k").find("request: Fetch");
+    // A chosen side stays, until Enter asks for the error.
+    tui.press("r r j").find("request: Produce");
+    tui.press("<enter>").assert_selected(ERROR);
+    // Within the exchange, Enter returns to where the user was.
+    tui.press("r <esc> <enter>").find("request: Produce");
+
+    let mut tui = Tui::open(&shop(), 80, 24);
+    tui.run("path Acks").run("5").find("request: Produce");
+    tui.run("1").press("<esc> e <enter>").assert_selected(ERROR);
+}
+
+#[test]
+fn a_search_hit_is_centred_even_in_the_request_of_a_failed_exchange() {
+    let mut tui = Tui::open(&shop(), 120, 40);
+    tui.session.enter("/", "order-18");
+    let (title, grid) = (tui.find("▌request").1, tui.find(" decompressed (").1);
+    let screen = tui.session.screen(120, 40);
+    let is_hit = |line: &str| line.starts_with('⟦') && line.contains(r#""order-18""#);
+    let row = screen.lines().position(is_hit).unwrap() as u16;
+    assert!(row.abs_diff((title + grid) / 2) <= 1, "{screen}");
+    tui.session.enter("/", "0x04 ff 00");
+    tui.find("exchange 5 of 5");
+    tui.find("▌request: Produce");
+}
+
+#[test]
+fn a_wide_screen_has_a_grid_for_each_side() {
+    let mut tui = Tui::open(&shop(), 200, 50);
+    let (left, right) = (tui.find("request body"), tui.find("response body"));
+    assert!(left.0 < 100 && right.0 > 100 && left.1 == right.1);
+    // A click in the other grid selects its byte, which can be inspected and edited.
+    tui.session.click(100 + 6 + 3 * 7, right.1 + 2);
+    tui.find("correlation_id  [0x0004");
+    assert!(tui.press("i").find("▌at 0x0007").0 < 100);
+    tui.press("i c 7 f <esc>").find(", edited");
+    // The edit survives leaving the exchange, whichever side is active.
+    tui.press("r n").lacks(", edited");
+    assert!(tui.press("p").find(", edited").0 > 100);
+    tui.find(" 127 ");
+    tui.press("|").lacks("response: Produce");
+}
+
+#[test]
+fn the_sides_of_a_pair_stay_in_place_around_a_failed_exchange() {
+    let mut tui = Tui::open(&shop(), 200, 50);
+    for (key, api) in [("G", "Produce"), ("k", "Fetch"), ("j", "Produce")] {
+        assert!(tui.press(key).find(&format!("request: {api}")).0 < 100);
+        assert!(tui.find(&format!("response: {api}")).0 >= 100);
+    }
+    tui.press("<enter>").assert_selected(ERROR);
+    // A hit on the inactive side activates it.
+    tui.session.enter("/", "0x04 ff 00");
+    tui.find("▌request: Produce");
+}
+
+#[test]
+fn neighbouring_fields_differ_in_every_theme() {
+    let mut tui = Tui::open(&shop(), 120, 40);
+    for theme in ["dark", "light", "16", "none"] {
+        let (x, y) = tui.run(&format!("theme {theme}")).find("0000  00 00");
+        let buffer = tui.buffer();
+        let style = |byte: u16| buffer[(x + 6 + 3 * byte, y)].style();
+        // The API key, the API version and the correlation id are all in the header.
+        assert_eq!(
+            (style(4), style(6), style(8)),
+            (style(5), style(7), style(11))
+        );
+        assert!(style(5) != style(6) && style(7) != style(8), "{theme}");
+    }
+}
