@@ -6,6 +6,7 @@ use unicode_width::UnicodeWidthStr;
 use super::{Decoding, Pastes, worst_problem_text};
 use crate::{
     decode::Decoded,
+    event::Severity,
     model::{Truncation, Wording, escape_str, escape_unquoted, node_text},
     tree::{NodeId, Tree},
     tui::{
@@ -72,7 +73,19 @@ impl PasteListWidget<'_> {
             let available = usize::from(area.width.saturating_sub(x));
             let status = self.status_text(nth);
             let problem = truncate(&status, available);
-            text_at(buffer, area, x, row, &problem, ui.theme.error());
+            let problems = listed.get(nth).map_or(&[][..], |it| it.tree.problems());
+            let style = match self.state(nth) {
+                (_, None) => ui.theme.notice(),
+                (false, _)
+                    if problems
+                        .iter()
+                        .all(|it| it.problem.severity < Severity::Error) =>
+                {
+                    ui.theme.warning()
+                }
+                _ => ui.theme.error(),
+            };
+            text_at(buffer, area, x, row, &problem, style);
             if nth == self.pastes.selected() {
                 let line = Rect {
                     y: area.y + row,
