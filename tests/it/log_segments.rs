@@ -538,6 +538,7 @@ fn rejects_options_that_apply_only_to_captures() {
             "--port, --follow and --limit apply",
         ),
         (&["show", "--response"], "--response applies"),
+        (&["list", "--filter", "n > 1"], "--filter applies"),
     ] {
         let number = ["1"];
         let numbers = number.iter().filter(|_| args[0] == "show");
@@ -552,6 +553,9 @@ fn rejects_options_that_apply_only_to_captures() {
         let expected = format!("; {subject} only to captures");
         let is_reported = subject.is_empty() || run.stderr.contains(&expected);
         assert!(is_reported, "{args:?}: {}", run.stderr);
+        if subject == "--filter applies" {
+            assert!(run.stderr.contains("`kafscope records`"), "{}", run.stderr);
+        }
     }
     let plain = kafscope(&["stats", &path], "").stdout;
     assert_eq!(

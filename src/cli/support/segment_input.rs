@@ -49,7 +49,16 @@ pub(in crate::cli) fn reject_options(logs: &Logs, given: &[String]) -> anyhow::R
         true => " is a log segment",
         false => ": the input is log segments",
     };
-    Err(anyhow!("{}{what}; {phrase} only to captures", logs.name))
+    let is_row_option =
+        |flag: &String| ["--filter", "--columns", "--sort", "--limit"].contains(&flag.as_str());
+    let hint = match given.iter().all(is_row_option) {
+        true => ", and to `kafscope records` on segments",
+        false => "",
+    };
+    Err(anyhow!(
+        "{}{what}; {phrase} only to captures{hint}",
+        logs.name
+    ))
 }
 
 /// Opens the inputs if they are logs. Fails if only some of them are.
