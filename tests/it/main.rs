@@ -89,6 +89,7 @@ mod tui_records;
 mod tui_saving;
 mod tui_screens;
 mod tui_sizes;
+mod tui_table_data;
 mod tui_tree;
 mod usage;
 mod value_formats;

@@ -448,3 +448,64 @@ fn live_input_adds_records() {
     terminal.send("qq");
     assert!(terminal.end().success());
 }
+
+/// The keys `order-N` on the screen, as their numbers, from top to bottom.
+fn order_numbers(tui: &Tui) -> Vec<u32> {
+    let screen = tui.screen(140, 40);
+    let rows = screen.lines().filter(|line| !line.contains("key: "));
+    let numbers = rows.filter_map(|row| row.split_once("order-")?.1.get(..2)?.parse().ok());
+    numbers.collect()
+}
+
+#[test]
+fn sorts_by_a_column_with_null_keys_last() {
+    let mut tui = open(&shop());
+    tui.press("R");
+    let captured = order_numbers(&tui);
+    tui.enter(":", "sort key");
+    assert_shows(&tui, "key↑");
+    let ascending = [15, 15, 16, 16, 17, 17, 17, 18, 18, 18, 19, 19, 19];
+    assert_eq!(order_numbers(&tui), ascending);
+    tui.press("O");
+    assert_shows(&tui, "key↓");
+    assert!(order_numbers(&tui).iter().eq(ascending.iter().rev()));
+    tui.press("G");
+    assert_selected(&tui, "null null");
+    // A filter keeps the order.
+    tui.enter("f", "offset < 102");
+    assert_eq!(order_numbers(&tui), [16, 16, 15, 15]);
+    tui.press("F");
+    tui.enter(":", "sort");
+    assert_eq!(order_numbers(&tui), captured);
+    tui.press("o");
+    assert_shows(&tui, "exchange↓");
+    assert_selected(&tui, "null null");
+    tui.enter(":", "sort ofset");
+    assert_shows(&tui, "did you mean offset?");
+}
+
+#[test]
+fn searches_a_sorted_list_in_its_order() {
+    let mut tui = open(&shop());
+    tui.press("R");
+    tui.enter(":", "sort client");
+    tui.enter("/", "order-18");
+    assert_selected(&tui, "audit");
+    tui.press(".");
+    assert_selected(&tui, "billing");
+    tui.press(", ,");
+    assert_selected(&tui, "shop");
+    tui.press("<enter>");
+    assert_shows(&tui, "order-18");
+    assert!(!tui.heading().contains("records:"));
+}
+
+#[test]
+fn three_visible_keys_find_a_record_by_key_at_80x24() {
+    let mut tui = Session::on(source(&shop()), 80, 24);
+    assert!(tui.screen(80, 24).contains("2 records"));
+    tui.press("2");
+    assert!(tui.screen(80, 24).contains("/ search"));
+    tui.enter("/", "order-19");
+    assert_selected(&tui, "order-19");
+}

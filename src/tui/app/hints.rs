@@ -152,6 +152,7 @@ fn in_records(app: &App) -> Vec<Hint> {
         (&[Action::TraceRecord], trace),
         (&[Action::Filter], "filter"),
         SEARCH,
+        (&[Action::Sort, Action::OrderByColumn], "sort"),
         (&[Action::FilterLikeThis], "same key"),
     ];
     if app.is_indexing() {

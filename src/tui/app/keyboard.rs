@@ -117,6 +117,11 @@ impl App {
         if let Some(action) = self.keymap.action(first, event, pane) {
             return self.perform(action);
         }
+        if self.shows_records()
+            && self.keymap.action(first, event, Pane::Exchanges) == Some(Action::OrderByColumn)
+        {
+            return self.perform(Action::OrderByColumn);
+        }
         // Explain where the key would have worked.
         if let Some(row) = self
             .keymap

@@ -148,7 +148,9 @@ impl App {
         if let Some(rows) = vertical_scroll(event) {
             self.records.move_cursor(rows);
         } else if event.kind == MouseEventKind::Down(MouseButton::Left)
-            && self.records.click(event.row, self.pager_area())
+            && self
+                .records
+                .click(Position::new(event.column, event.row), self.pager_area())
         {
             return self.perform_in_records(Action::Open);
         }

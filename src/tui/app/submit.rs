@@ -135,6 +135,10 @@ impl App {
                 Command::Follow if self.shows_records() => {
                     return Ok(self.perform_in_records(Action::Follow));
                 }
+                Command::Sort(name) if self.shows_records() => {
+                    self.records.sort_by_name(&name)?;
+                    return Ok(Effect::None);
+                }
                 Command::Sort(name) if self.shows_table() => {
                     if let Some(table) = self.tables.top_mut() {
                         table.sort_by_name(&name)?;

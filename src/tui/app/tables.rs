@@ -42,7 +42,7 @@ impl App {
     pub(super) fn table_tab(&self) -> Option<Tab> {
         Some(match self.tables.root()? {
             TableId::Findings => Tab::Findings,
-            TableId::Stats(_) => Tab::Stats,
+            TableId::Stats(_) | TableId::EntityStats(_) => Tab::Stats,
             TableId::Groups => Tab::Groups,
             TableId::Transactions => Tab::Transactions,
             TableId::Connections => Tab::Connections,

@@ -10,7 +10,8 @@ use crate::tui::{
     },
 };
 
-/// The columns, in the order of [`cells`]. The minimum widths of all but the headers and the time
+/// The columns, in the order of [`cells`] and of `RecordColumn`.
+/// The minimum widths of all but the headers and the time
 /// fit 80 cells.
 pub(super) fn columns(unit: Unit) -> [TableColumn; 11] {
     [

@@ -71,11 +71,13 @@ impl RecordList {
         anchor: Anchor,
         unit: Unit,
     ) -> RecordList {
+        let mut table = Table::new(&columns(unit));
+        table.sorted = sort.map(header_mark);
         RecordList {
             selection,
             sort,
             index: Arc::default(),
-            table: Table::new(&columns(unit)),
+            table,
             anchor,
             scan: Scan::Idle(Box::new(ScanState::new(sort))),
             n_damaged: 0,
@@ -86,6 +88,15 @@ impl RecordList {
             are_rows_outdated: false,
             loading: None,
         }
+    }
+
+    /// Scans again in another order, and selects the first row.
+    pub(super) fn set_sort(&mut self, sort: Option<RecordSort>) {
+        (self.sort, self.anchor, self.index) = (sort, Anchor::Top, Arc::default());
+        self.table.sorted = sort.map(header_mark);
+        self.table.set_len(0);
+        self.scan = Scan::Idle(Box::new(ScanState::new(sort)));
+        (self.examined, self.has_caught_up, self.is_outdated) = (0, false, true);
     }
 
     pub(super) fn selected_id(&self) -> Option<RecordId> {
@@ -208,4 +219,8 @@ impl RecordList {
         let cells = |row| Some(self.rows.get(&self.index.get(row)?)?.1.as_slice());
         self.table.draw(ui, texts, cells, area, buffer);
     }
+}
+
+fn header_mark(sort: RecordSort) -> (usize, bool) {
+    (sort.column as usize, sort.is_descending)
 }

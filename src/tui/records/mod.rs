@@ -4,14 +4,18 @@
 mod columns;
 mod list;
 mod search;
+mod sort;
 
-use ratatui::{buffer::Buffer, layout::Rect};
+use ratatui::{
+    buffer::Buffer,
+    layout::{Position, Rect},
+};
 
 use super::{
     Pattern, Step, Task, TaskOutput,
     keys::Action,
     list::Unit,
-    source::records::{RecordId, RecordRow, RecordSelection, SharedHistory},
+    source::records::{RecordId, RecordRow, RecordSelection, RecordSort, SharedHistory},
     task::{TaskLane, TaskReply},
     widgets::DrawContext,
 };
@@ -187,7 +191,21 @@ impl RecordsView {
                     .then_some(())
                     .ok_or(NO_PATTERN);
             }
+            Action::Sort => {
+                let sort = sort::by_next_column(list.sort, list.table.filled_columns());
+                self.set_sort(sort);
+                return Ok(());
+            }
+            Action::OrderByColumn => {
+                let column = list.sort.map_or(0, |sort| sort.column as usize);
+                let sort = sort::by_column(list.sort, column);
+                self.set_sort(sort);
+                return Ok(());
+            }
             Action::Follow if list.anchor != Anchor::Newest => {
+                if list.sort.is_some() {
+                    list.set_sort(None);
+                }
                 list.table.select(usize::MAX);
                 list.anchor = Anchor::Newest;
                 return Ok(());
@@ -208,11 +226,30 @@ impl RecordsView {
         }
     }
 
-    /// Selects the record in screen row `y`. Returns whether it was already selected.
-    pub(super) fn click(&mut self, y: u16, area: Rect) -> bool {
+    /// Sorts by a column title, descending if it starts with `-`.
+    pub(super) fn sort_by_name(&mut self, name: &str) -> Result<(), String> {
+        self.set_sort(sort::by_name(name, self.unit)?);
+        Ok(())
+    }
+
+    fn set_sort(&mut self, sort: Option<RecordSort>) {
+        self.search.cancel();
+        if let Some(list) = self.top_mut() {
+            list.set_sort(sort);
+        }
+    }
+
+    /// Sorts by a header or selects a record. Returns whether that was already selected.
+    pub(super) fn click(&mut self, at: Position, area: Rect) -> bool {
+        if let Some(list) = self.top()
+            && let Some(column) = list.table.header_at(at, area)
+        {
+            self.set_sort(sort::by_column(list.sort, column));
+            return false;
+        }
         self.top_mut().is_some_and(|list| {
             list.anchor = Anchor::Cursor;
-            list.table.click(y, area)
+            list.table.click(at.y, area)
         })
     }
 
@@ -348,6 +385,10 @@ fn title(list: &RecordList, n_exchanges: usize) -> String {
     let mut title = name.to_owned();
     if let Some(row) = list.table.selected() {
         title.push_str(&format!(": {noun} {} of {}", row + 1, list.index.len()));
+    }
+    let n_records = list.index.n_records();
+    if n_records > list.index.len() {
+        title.push_str(&format!(" (sort limit; {n_records} in all)"));
     }
     if let Some(examined) = list.progress() {
         let percent = 100 * examined / n_exchanges.max(examined).max(1);

@@ -106,7 +106,11 @@ impl RecordSearch {
                 self.state = State::Waiting(step);
                 return None;
             }
-            return Some("no key or value matches".to_owned());
+            let scope = match list.index.n_records() > list.index.len() {
+                true => " within the sort limit",
+                false => "",
+            };
+            return Some(format!("no key or value matches{scope}"));
         };
         let (from, to) = (list.table.selected()?, list.index.row_of(id));
         list.table.select(to);

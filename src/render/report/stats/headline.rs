@@ -27,7 +27,7 @@ pub(crate) fn total_text(
 }
 
 /// The totals: traffic, latency, then any qualifications of the latency.
-pub(crate) fn total_lines(stats: &Stats) -> Vec<String> {
+fn total_lines(stats: &Stats) -> Vec<String> {
     let latencies = &stats.total.latency;
     let mut lines = vec![summary(stats)];
     if let Some(quantiles) = latencies.without_waits() {
@@ -67,7 +67,8 @@ pub(crate) fn stalls_text(stalls: Stalls) -> Option<String> {
     ))
 }
 
-fn excluded_waits(latencies: &Latencies) -> Option<String> {
+/// Counts the intended waits by API, if there are any.
+pub(crate) fn excluded_waits(latencies: &Latencies) -> Option<String> {
     let by_api: Vec<String> = latencies
         .waits()
         .map(|(key, n)| format!("{n} {}", ApiKey(key)))

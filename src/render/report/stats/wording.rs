@@ -6,7 +6,7 @@ pub(crate) use super::{
     groups::{
         assigned, epoch_start_text, epoch_term, event_text as group_event, summary as group_summary,
     },
-    headline::{total_lines, with_unit},
+    headline::{excluded_waits, with_unit},
     latency,
     segment::{codecs, segment_lines},
     tables::{key_cells, quantiles},

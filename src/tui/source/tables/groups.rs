@@ -12,7 +12,7 @@ use crate::{
     session::Entity,
     stats::{
         self, Epoch, Event, GroupAnalysis, GroupEventKind, GroupKind, REBALANCE_IN_PROGRESS,
-        Rebalance, timeline_caveat,
+        Rebalance, Trigger, timeline_caveat,
     },
 };
 
@@ -87,7 +87,12 @@ pub(super) fn rebalances(input: TableInput<'_>, id: &str) -> TableData {
         } else {
             ""
         };
-        let first_of_loop = analysis.loops.first().map(|range| range.start);
+        // Members that come and go are routine, so start at the first other cause.
+        let is_routine = |it: &Rebalance| {
+            use Trigger::{Joined, Left, SecondRound, Unknown};
+            matches!(it.trigger, Joined | Left { .. } | SecondRound | Unknown)
+        };
+        let notable = analysis.rebalances.iter().position(|it| !is_routine(it));
         let (term, short_term) = match wording::epoch_term(group) {
             "generation" => ("generation", "gen"),
             term => (term, term),
@@ -103,7 +108,7 @@ pub(super) fn rebalances(input: TableInput<'_>, id: &str) -> TableData {
                 number_column("unowned", "unowned", 2),
             ],
             rows: rows.collect(),
-            initial_row: first_of_loop.or((n_rebalances > 0).then_some(n_start_ups)),
+            initial_row: notable.or((n_rebalances > 0).then_some(n_start_ups)),
             placeholder: "no rebalances were captured".to_owned(),
             ..TableData::default()
         }

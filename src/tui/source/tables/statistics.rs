@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use super::{
     TableInput,
-    cells::{self, count, details, error_details, number, number_column, text, text_column},
+    cells::{self, count, error_details, number, number_column, text, text_column},
     model::{
         Detail, ExchangeSet, RowTarget, SortOrder, TableCell, TableColumn, TableData, TableRow,
     },
@@ -12,10 +12,7 @@ use super::{
 use crate::{
     model::escape_str,
     query::text_literal,
-    render::{
-        stalls_text,
-        wording::{self, counted},
-    },
+    render::wording::{self, counted},
     session::Entity,
     stats::{
         Attribution, By, Key, Quantiles, Row, Sort, Stats, Tally, encrypted, entity_table,
@@ -157,10 +154,7 @@ fn finish(
         is_descending: true,
     };
     columns.extend(FIGURES);
-    let stalls = stalls_text(stats.total.latency.stalls());
-    let mut totals = wording::total_lines(stats);
-    totals.retain(|line| Some(line) != stalls.as_ref());
-    let totals = Detail::new("total", totals.join("; "));
+    let totals = Detail::new("total", totals(stats));
     for row in &mut rows {
         row.details.push(totals.clone());
     }
@@ -173,14 +167,7 @@ fn finish(
         let scope = if has_waits { " without waits" } else { "" };
         title.push_str(&format!(", p99 {}{scope}", wording::latency(latency.p99)));
     }
-    let undecrypted = match encrypted(input.index).len() as u64 {
-        0 => None,
-        n => Some(format!(
-            "{} not decrypted, and so not counted",
-            counted(n, "TLS connection")
-        )),
-    };
-    let notes = Vec::from_iter(stalls.into_iter().chain(undecrypted));
+    let notes = caveats(input, stats);
     TableData {
         title,
         columns,
@@ -193,6 +180,53 @@ fn finish(
         },
         ..TableData::default()
     }
+}
+
+/// The totals that the title has no room for.
+fn totals(stats: &Stats) -> String {
+    let mut text = counted(stats.n_connections as u64, "connection");
+    if let Some((first, last)) = stats.span {
+        text.push_str(&format!(
+            " in {}",
+            wording::duration(last.saturating_sub(first))
+        ));
+    }
+    let latencies = &stats.total.latency;
+    if let Some(quantiles) = latencies.without_waits() {
+        let [p50, _, _, max] = wording::quantiles(Some(quantiles));
+        text.push_str(&format!(", p50 {p50}, max {max}"));
+    }
+    text.extend(wording::excluded_waits(latencies).map(|waits| format!("; {waits}")));
+    text
+}
+
+/// What the figures hide or leave out.
+fn caveats(input: TableInput<'_>, stats: &Stats) -> Vec<String> {
+    let latencies = &stats.total.latency;
+    let stalls = latencies.stalls();
+    let stalled = stalls.longest.map(|longest| {
+        format!(
+            "{} stalled after the first byte, up to {} (exchange {})",
+            counted(stalls.count, "response"),
+            wording::duration(longest.to_last),
+            longest.n
+        )
+    });
+    let omitted = [
+        (
+            latencies.n_backwards(),
+            "response",
+            "captured before the request",
+        ),
+        (
+            encrypted(input.index).len() as u64,
+            "TLS connection",
+            "not decrypted",
+        ),
+    ];
+    let omitted = omitted.into_iter().filter(|(n, ..)| *n > 0);
+    let omitted = omitted.map(|(n, noun, what)| format!("{} {what}", counted(n, noun)));
+    stalled.into_iter().chain(omitted).collect()
 }
 
 /// What a row stands for, and the columns that identify it.
@@ -241,14 +275,10 @@ struct Figures<'a> {
 impl Figures<'_> {
     fn row(&self, id: String, mut cells: Vec<TableCell>) -> TableRow {
         cells.extend(self.cells());
-        let stalls = stalls_text(self.tally.latency.stalls());
         TableRow {
             id,
             cells,
-            details: details([
-                ("traffic", self.traffic()),
-                ("stalls", stalls.unwrap_or_default()),
-            ]),
+            details: vec![Detail::new("traffic", self.traffic())],
             target: None,
         }
     }
@@ -287,6 +317,7 @@ impl Figures<'_> {
             (attribution.failed, "record", "rejected"),
             (tally.fetched, "record", "fetched"),
             (tally.unanswered, "request", "unanswered"),
+            (tally.latency.stalls().count, "response", "stalled"),
             (tally.malformed, "exchange", "malformed"),
             (
                 attribution.shared_exchanges,
