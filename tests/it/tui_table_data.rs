@@ -107,21 +107,22 @@ fn an_idempotent_producer_without_faults_leads_to_its_requests() {
 fn statistics_fit_errors_and_latencies_and_every_dimension_leads_to_exchanges() {
     let mut tui = incident("hanging-transaction");
     tui.press("4");
-    for heading in [
-        "API",
-        "client id",
-        "topic",
-        "partition",
-        "group",
-        "transactional id",
-        "broker",
-        "error",
-        "time",
+    for (heading, n_exchanges) in [
+        ("API", 108),
+        ("client id", 118),
+        ("topic", 217),
+        ("partition", 112),
+        ("group", 17),
+        ("transactional id", 23),
+        ("broker", 135),
+        ("error", 5),
+        ("time", 31),
     ] {
         assert_line(&tui, &[heading, "p99", "max"]);
+        assert_line(&tui, &[&format!(" {n_exchanges} "), " ms"]);
         tui.press("<enter>");
         assert_line(&tui, &["Esc stats"]);
-        assert_line(&tui, &["exchange ", ", 1 of "]);
+        assert_line(&tui, &["exchange ", &format!(" of {n_exchanges} ")]);
         tui.press("<esc> <tab>");
     }
     assert_line(&tui, &["API", "errors", "p50", "p99", "max"]);
