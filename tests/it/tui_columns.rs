@@ -135,7 +135,6 @@ fn tree_field_becomes_a_sortable_column() {
     assert_eq!(tui.title_at("TimeoutMs"), None);
     tui.press("<esc>");
     tui.enter(":", "7");
-    tui.press("r");
     tui.enter(":", "path Topics[0].Name");
     tui.enter(":", "field topics[0].name");
     assert!(tui.shows("added column response.body.Topics[0].Name"));

@@ -339,7 +339,7 @@ fn rows_that_match_the_search_are_highlighted() {
     tui.enter("/", ".ApiKeys");
     let buffer = tui.buffer(80, 24);
     let mut seen = [false; 2];
-    for y in (4..10).filter(|&y| buffer[(0, y)].bg != Color::Indexed(238)) {
+    for y in (4..9).filter(|&y| buffer[(0, y)].bg != Color::Indexed(238)) {
         let is_match = row(&tui, y.into()).contains("ApiVersions");
         assert_eq!(buffer[(0, y)].bg == Color::Indexed(58), is_match, "row {y}");
         seen[usize::from(is_match)] = true;

@@ -453,6 +453,7 @@ fn tree_and_grid_selections_are_linked() {
 #[test]
 fn a_click_selects_the_field_under_it() {
     let mut session = Session::new(200, 50);
+    session.press("|");
     let screen = session.screen(200, 50);
     let (row, line) = screen
         .lines()
