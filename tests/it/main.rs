@@ -92,5 +92,6 @@ mod tui_sizes;
 mod tui_table_data;
 mod tui_tree;
 mod usage;
+mod tui_tables;
 mod value_formats;
 mod vectors;

@@ -10,7 +10,6 @@ use crate::{
         list::JumpLocation,
         message::{MessageId, OpenMessage},
         pager::Pager,
-        prompt::PromptKind,
     },
 };
 
