@@ -206,15 +206,12 @@ fn jumps_go_to_similar_exchanges_and_back() {
 fn views_summarise_the_capture_and_link_to_exchanges() {
     let mut tui = workload_tui();
     for (key, texts) in [
-        (
-            "S",
-            &["132 exchanges on 32 connections", "exchanges per"][..],
-        ),
+        ("S", &["132 exchanges on 32 connections", "p99"][..]),
         ("C", &["32 connections", "127.0.0.1:46902"]),
         ("P", &["unexpected-response"]),
-        ("U", &["group ai-group"]),
+        ("U", &["ai-group", "rebalances"]),
         ("N", &["capture notes"]),
-        ("A", &["DeleteTopics", "Deletes topics"]),
+        ("A", &["DeleteTopics", "Appends record batches"]),
     ] {
         tui.press(key);
         for text in texts {
@@ -224,17 +221,18 @@ fn views_summarise_the_capture_and_link_to_exchanges() {
     }
     tui.press("P <enter>");
     assert!(
-        tui.heading().ends_with("exchange 35 of 132"),
+        tui.heading()
+            .contains("exchange 35, 1 of 20 in unexpected-response"),
         "{}",
         tui.heading()
     );
-    tui.press("C j <enter>");
+    tui.press("C <enter>");
     let heading = tui.heading();
     assert!(heading.contains("filter connection == 1"), "{heading}");
     // Statistics cover only the filtered exchanges.
     tui.press("S");
     assert!(
-        tui.shows("of 2 filtered exchanges"),
+        tui.shows("statistics of 2 exchanges"),
         "{}",
         tui.screen(140, 40)
     );
@@ -246,16 +244,16 @@ fn statistics_rows_apply_a_filter() {
     let mut tui = workload_tui();
     tui.enter("f", r#"version >= 1"#);
     tui.press("S");
-    assert!(!tui.shows("Enter filter by this"));
-    tui.enter("/", "  Metadata");
-    assert!(tui.shows("Enter filter by this"), "{}", tui.screen(140, 40));
+    tui.enter("/", "Metadata");
+    assert!(tui.shows("Enter exchanges"), "{}", tui.screen(140, 40));
     tui.press("<enter>");
     let heading = tui.heading();
     let filter = r#"filter (version >= 1) && api == "Metadata" && version == "#;
     assert!(heading.contains(filter), "{heading}");
     // Go back and pick another row of the same statistics.
     tui.press("<esc>");
-    assert!(tui.heading().starts_with("statistics of "));
+    assert!(tui.shows("▌statistics of "));
+    tui.press("<tab> <tab> <tab> <tab> <tab> <tab> <tab>");
     tui.enter("/", "MEMBER_ID_REQUIRED");
     tui.press("<enter>");
     let heading = tui.heading();
@@ -301,10 +299,14 @@ fn view_shows_progress_until_it_is_ready() {
     let mut tui = workload_tui();
     let key = KeyEvent::new(KeyCode::Char('S'), KeyModifiers::NONE);
     let effect = tui.app.update(Msg::Key(key));
-    tui.app.update(Msg::Showing(View::Stats, 57));
+    assert!(tui.shows("loading ..."));
+    tui.carry(effect);
+    assert!(!tui.shows("loading") && tui.shows("132 exchanges on 32 connections"));
+    let effect = tui.app.open_view(View::Notes);
+    tui.app.update(Msg::Showing(View::Notes, 57));
     assert!(tui.shows("at exchange 57 of 132"));
     tui.carry(effect);
-    assert!(!tui.shows("at exchange") && tui.shows("132 exchanges on 32 connections"));
+    assert!(!tui.shows("at exchange"));
     let live = SessionSource::new(capture(), Catalogue::current());
     let mut numbers = Vec::new();
     live.view(&View::Stats, None, 80, &|| false, &mut |n| numbers.push(n));
@@ -346,11 +348,11 @@ fn escape_closes_the_inspector_and_returns_to_the_previous_view() {
     tui.press("<esc>");
     assert!(!tui.shows("swapped"));
     tui.press("P <enter>");
-    assert!(tui.heading().ends_with("exchange 35 of 132"));
-    tui.press("<esc>");
-    assert!(tui.heading().starts_with("problems"), "{}", tui.heading());
-    // After moving to another exchange, Escape no longer returns to the view.
-    tui.press("<enter> n <esc>");
+    assert!(tui.heading().contains("exchange 35, 1 of 20"));
+    tui.press("n <esc>");
+    assert!(tui.heading().starts_with("▌findings"), "{}", tui.heading());
+    // Once the list shows something else, Escape no longer returns to the view.
+    tui.press("<enter> n F <esc>");
     assert!(tui.heading().ends_with("exchange 36 of 132"));
 }
 
@@ -566,39 +568,25 @@ fn pasted_log_numbers_point_to_the_decode_command() {
     assert!(tui.shows("`kafscope decode` explains them"));
 }
 
-/// A frequent problem lists only its first occurrences until Enter is pressed.
 #[test]
 fn all_occurrences_of_a_problem_are_reachable() {
     let mut tui = workload_tui();
-    tui.press("P j j j j j j j j");
-    assert!(
-        tui.shows("and 12 more: Enter lists all 20"),
-        "{}",
-        tui.screen(140, 40)
-    );
-    tui.press("<enter>");
-    assert!(tui.heading().starts_with("unexpected-response: all 20"));
-    let listed = tui.screen(140, 40).matches("[unexpected-response]").count();
-    assert_eq!(listed, 20);
-    tui.press("G <enter>");
+    tui.press("P <enter>");
     assert!(tui.shows("response: ProduceResponse"));
-    // Back through both views.
+    tui.press("G");
+    assert!(tui.heading().contains("20 of 20 in unexpected-response"));
     tui.press("<esc>");
-    assert!(tui.heading().starts_with("unexpected-response: all 20"));
-    tui.press("<esc>");
-    assert!(tui.heading().starts_with("problems: "));
+    assert!(tui.heading().starts_with("▌findings: "));
 }
 
-/// A truncated line is repeated in full below the view, and a prefix key lists its continuations.
+/// A truncated cell is repeated in full below the table, and a prefix key lists its continuations.
 #[test]
 fn footer_shows_truncated_lines_and_pending_keys() {
     let mut session = Session::on(SessionSource::new(capture(), Catalogue::current()), 80, 24);
     session.press("P");
     let screen = session.screen(80, 24);
-    assert!(screen.contains("expects non…"), "{screen}");
-    assert!(screen.contains("→ scrolls"), "{screen}");
-    let bottom = screen.lines().skip(21).collect::<Vec<&str>>().join(" ");
-    assert!(bottom.contains("expects none"), "{screen}");
+    assert!(screen.contains("response to a req…"), "{screen}");
+    assert!(screen.contains("request that expects none"), "{screen}");
     session.press("<esc> ]");
     let screen = session.screen(80, 24);
     assert!(

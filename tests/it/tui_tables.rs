@@ -93,10 +93,10 @@ fn two_keys_show_why_a_group_rebalanced() {
     let mut tui = incident("librdkafka-3.9.2-poll-timeout");
     assert_shows(&tui, "5 groups");
     tui.press("5");
-    assert_shows(&tui, "Enter open");
+    assert_shows(&tui, "Enter rebalances");
     tui.press("<enter>");
     assert!(title(&tui).contains("rebalance"), "{}", title(&tui));
-    assert_shows(&tui, "max.poll.interval.ms");
+    assert_shows(&tui, "cause billing-b-1#1 exceeded its poll interval");
     let row = selected(&tui);
     tui.press("<enter>");
     assert!(title(&tui).contains(" in generation "), "{}", title(&tui));
@@ -152,7 +152,7 @@ fn rows_are_searched_clicked_and_kept_across_tabs() {
     assert_eq!(selected(&tui), row);
     let bar = title_row(&tui) - 1;
     tui.click(column_of(&tui, bar, "client"), bar as u16);
-    assert!(title(&tui).contains("client"), "{}", title(&tui));
+    assert!(title(&tui).contains("row 1 of 14"), "{}", title(&tui));
     tui.mouse(MouseEventKind::ScrollDown, 5, 10);
     assert!(title(&tui).contains("row 4 of"), "{}", title(&tui));
     let second = title_row(&tui) as u16 + 3;
@@ -179,6 +179,21 @@ fn tables_follow_the_filter_which_a_visit_restores() {
     assert!(title(&tui).ends_with("of 98 of 132, filter n > 34"));
     tui.press("3 F");
     assert!(!title(&tui).contains("filter"), "{}", title(&tui));
+}
+
+#[test]
+fn a_row_lists_its_exchanges_even_if_they_are_routine() {
+    let mut tui = incident("librdkafka-3.9.2-poll-timeout");
+    tui.press("H");
+    let hidden = title(&tui);
+    tui.press("4");
+    tui.enter("/", "Heartbeat");
+    let count = selected(&tui).split(' ').nth(2).unwrap().to_owned();
+    tui.press("<enter>");
+    assert_shows(&tui, &format!(" of {count} "));
+    tui.press("<esc> 1");
+    let totals = |title: &str| title.split_once(" of ").unwrap().1.to_owned();
+    assert_eq!(totals(&title(&tui)), totals(&hidden));
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use ratatui::buffer::Buffer;
+use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::{App, status_bar};
 use crate::tui::{
@@ -56,8 +56,12 @@ pub fn draw(app: &App, buffer: &mut Buffer) {
         app.records
             .draw(ui, app.status.len, areas.pager(ui.screen), buffer);
     }
-    app.tables
-        .draw(ui, app.status.len, areas.pager(ui.screen), buffer);
+    if app.shows_table() {
+        let spare_rows = blank_rows(areas.status, buffer);
+        let area = areas.pager(ui.screen);
+        app.tables
+            .draw(ui, app.status.len, area, spare_rows, buffer);
+    }
     if let Some(pager) = app.pagers.top() {
         draw_pager(ui, pager, app.status.len, areas.pager(ui.screen), buffer);
     }
@@ -67,6 +71,13 @@ pub fn draw(app: &App, buffer: &mut Buffer) {
     if let Some(prompt) = &app.prompt {
         draw_prompt(ui, prompt, buffer);
     }
+}
+
+/// The number of leading rows of `area` in which nothing has been drawn.
+fn blank_rows(area: Rect, buffer: &Buffer) -> u16 {
+    let is_blank = |at| buffer.cell(at).is_some_and(|cell| cell.symbol() == " ");
+    let rows = area.rows().take_while(|row| row.positions().all(is_blank));
+    u16::try_from(rows.count()).unwrap_or(0)
 }
 
 /// Explains why the list would be empty and what to do about it.

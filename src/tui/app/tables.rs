@@ -87,6 +87,9 @@ impl App {
             return None;
         }
         let excursion = self.tables.resume()?;
+        if excursion.hid_routine && !self.list.hides_routine() {
+            self.list.toggle_routine();
+        }
         Some(self.list.leave_subset(excursion.previous))
     }
 
@@ -167,7 +170,7 @@ impl App {
         let Some(row) = self.tables.top().and_then(|table| table.selected()) else {
             return Effect::None;
         };
-        let previous = self.list.query().clone();
+        let (previous, hid_routine) = (self.list.query().clone(), self.list.hides_routine());
         let (effect, filter) = match row.target.clone() {
             None => {
                 self.notify("this row has no exchanges");
@@ -179,6 +182,10 @@ impl App {
             }
             Some(RowTarget::View(view)) => return self.open_view(view),
             Some(RowTarget::Filter(filter)) => {
+                // The row counts routine exchanges too.
+                if hid_routine {
+                    self.list.toggle_routine();
+                }
                 let filter = conjunction(&previous.filter, &filter);
                 let query = self.list.with_filter(filter.clone());
                 (self.set_query(query), Some(filter))
@@ -194,7 +201,11 @@ impl App {
             }
         };
         self.records.close();
-        self.tables.suspend(Excursion { previous, filter });
+        self.tables.suspend(Excursion {
+            previous,
+            hid_routine,
+            filter,
+        });
         self.layout.focus = Pane::Exchanges;
         effect
     }
@@ -206,6 +217,9 @@ impl App {
         match table.and_then(|table| table.selected()?.target.as_ref()) {
             Some(RowTarget::Exchanges(_) | RowTarget::Filter(_)) => {
                 hints.push((&[Action::Open], self.list.unit.plural()));
+            }
+            Some(RowTarget::Table(TableId::Group(_))) => {
+                hints.push((&[Action::Open], "rebalances"))
             }
             Some(_) => hints.push((&[Action::Open], "open")),
             None => {}

@@ -57,6 +57,8 @@ pub(super) struct Tables {
 pub(super) struct Excursion {
     /// The query of the list before the visit.
     pub previous: Query,
+    /// Whether the list hid routine traffic before the visit.
+    pub hid_routine: bool,
     /// The filter that selects the exchanges; `None` if they are a fixed set.
     pub filter: Option<String>,
 }
@@ -326,10 +328,18 @@ impl Tables {
         }
     }
 
-    /// Draws the top table. `total` is the number of exchanges, for the progress display.
-    pub(super) fn draw(&self, ui: DrawContext<'_>, total: usize, area: Rect, buffer: &mut Buffer) {
+    /// Draws the top table. `total` is the number of exchanges, for the progress display. The
+    /// details may run on into `spare_rows` below `area`.
+    pub(super) fn draw(
+        &self,
+        ui: DrawContext<'_>,
+        total: usize,
+        area: Rect,
+        spare_rows: u16,
+        buffer: &mut Buffer,
+    ) {
         if let Some(screen) = self.screen() {
-            screen.draw(ui, total, area, buffer);
+            screen.draw(ui, total, area, spare_rows, buffer);
         }
     }
 

@@ -55,19 +55,19 @@ impl<'a> Screen<'a> {
         }
     }
 
-    /// The details get up to half of `area`, and whatever the rows do not need.
+    /// The details get up to two fifths of `area`, and whatever the rows do not need.
     pub(super) fn areas(self, area: Rect) -> Areas {
         let (siblings, body) = split(area, u16::from(!self.siblings().is_empty()));
         let len = u16::try_from(self.table.len().max(2)).unwrap_or(u16::MAX);
-        let half = usize::from(body.height / 2);
+        let limit = usize::from(body.height) * 2 / 5;
         let sampled = (0..SAMPLED_ROWS).map(|position| self.table.row(position));
-        let wanted = sampled.map(|row| self.lines(row, body.width).take(half).count());
+        let wanted = sampled.map(|row| self.lines(row, body.width).take(limit).count());
         let height = match wanted.max().unwrap_or(0) {
             _ if self.zoom.is_some() => HEADER_ROWS + 1,
             _ if body.height < MIN_HEIGHT_FOR_DETAILS => body.height,
             0 if self.n_detail_lines(body.width) == 0 => body.height,
             wanted => {
-                let reserved = u16::try_from((wanted + 1).max(3).min(half)).unwrap_or(0);
+                let reserved = u16::try_from((wanted + 1).max(3).min(limit)).unwrap_or(0);
                 (body.height - reserved).min(len.saturating_add(HEADER_ROWS))
             }
         };
@@ -96,8 +96,18 @@ impl<'a> Screen<'a> {
     }
 
     /// Draws the table. `total` is the number of exchanges, for the progress display.
-    pub(super) fn draw(self, ui: DrawContext<'_>, total: usize, area: Rect, buffer: &mut Buffer) {
-        let (table, areas) = (self.table, self.areas(area));
+    pub(super) fn draw(
+        self,
+        ui: DrawContext<'_>,
+        total: usize,
+        area: Rect,
+        spare_rows: u16,
+        buffer: &mut Buffer,
+    ) {
+        let (table, mut areas) = (self.table, self.areas(area));
+        if !areas.details.is_empty() {
+            areas.details.height += spare_rows;
+        }
         Clear.render(area.intersection(buffer.area), buffer);
         let key = ui.keymap.name_of(Action::NextPane);
         text_at(buffer, areas.siblings, 1, 0, &key, ui.theme.key());

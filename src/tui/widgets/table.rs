@@ -8,7 +8,7 @@ use std::{borrow::Cow, ops::Range};
 use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect},
-    style::{Color, Style},
+    style::Style,
     widgets::{Clear, Widget},
 };
 use unicode_width::UnicodeWidthStr;
@@ -16,31 +16,13 @@ use unicode_width::UnicodeWidthStr;
 use super::{DrawContext, draw_title, draw_wrapped, scroll_to_show, scrollbar, text_at, truncate};
 use crate::tui::{Theme, keys::Action};
 
+pub(crate) use crate::tui::source::tables::model::{Sizing, TableColumn, Tone};
+
 /// Rows above the first data row: the title bar and the column headers.
 pub(crate) const HEADER_ROWS: u16 = 2;
 
 /// From this width, columns are two cells apart instead of one.
 const WIDE_GAP_FROM: usize = 120;
-
-/// The definition of a column.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct TableColumn {
-    pub title: &'static str,
-    /// Replaces the title when space is short.
-    pub short_title: &'static str,
-    pub sizing: Sizing,
-    /// Columns that do not fit are hidden, highest rank first.
-    pub hide_rank: u8,
-}
-
-/// How a column is aligned and how far it can shrink.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Sizing {
-    /// Right-aligned and never truncated.
-    Number,
-    /// Left-aligned, and truncated to no fewer than `min` cells.
-    Text { min: usize },
-}
 
 /// The content of a cell. The text must already be escaped.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -49,23 +31,11 @@ pub(crate) struct Cell {
     pub tone: Tone,
 }
 
-/// The emphasis of a cell, which the theme maps to a style.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum Tone {
-    #[default]
-    Normal,
-    Dim,
-    Good,
-    Warning,
-    Error,
-}
-
 impl Tone {
     pub(crate) fn style(self, theme: Theme) -> Style {
         match self {
             Tone::Normal => Style::new(),
             Tone::Dim => theme.dim(),
-            Tone::Good => theme.ansi(Color::Green),
             Tone::Warning => theme.warning(),
             Tone::Error => theme.error(),
         }

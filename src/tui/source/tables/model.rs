@@ -4,7 +4,6 @@
 
 use std::sync::Arc;
 
-pub(crate) use crate::tui::widgets::table::{Sizing, TableColumn, Tone};
 use crate::{
     session::Entity,
     stats::By,
@@ -84,6 +83,26 @@ pub(crate) struct TableData {
     pub placeholder: String,
 }
 
+/// The definition of a column.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct TableColumn {
+    pub title: &'static str,
+    /// Replaces the title when space is short.
+    pub short_title: &'static str,
+    pub sizing: Sizing,
+    /// Columns that do not fit are hidden, highest rank first.
+    pub hide_rank: u8,
+}
+
+/// How a column is aligned and how far it can shrink.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Sizing {
+    /// Right-aligned and never truncated.
+    Number,
+    /// Left-aligned, and truncated to no fewer than `min` cells.
+    Text { min: usize },
+}
+
 /// The column that a table is sorted by.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct SortOrder {
@@ -110,6 +129,16 @@ pub(crate) struct TableCell {
     pub text: String,
     pub tone: Tone,
     pub key: SortKey,
+}
+
+/// The emphasis of a cell, which the theme maps to a style.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Tone {
+    #[default]
+    Normal,
+    Dim,
+    Warning,
+    Error,
 }
 
 /// How a cell sorts.

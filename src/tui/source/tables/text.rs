@@ -8,10 +8,7 @@ use super::model::{
 };
 use crate::{
     stats::By,
-    tui::{
-        source::view::{Link, TextLine, View, ViewText},
-        widgets::ansi,
-    },
+    tui::source::view::{Link, TextLine, View, ViewText},
 };
 
 /// The views that are tables.
@@ -84,7 +81,7 @@ fn link(target: &RowTarget) -> Option<Link> {
 /// A table with one row for each line.
 pub(super) fn to_table(text: &ViewText) -> TableData {
     let rows = text.lines.iter().map(|line| {
-        let plain = ansi::strip(&line.text);
+        let plain = anstream::adapter::strip_str(&line.text).to_string();
         TableRow {
             cells: vec![TableCell::text(plain.clone())],
             details: vec![Detail::new("", plain.clone())],
