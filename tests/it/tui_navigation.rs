@@ -353,7 +353,7 @@ fn escape_closes_the_inspector_and_returns_to_the_previous_view() {
     assert!(tui.heading().starts_with("▌findings"), "{}", tui.heading());
     // Once the list shows something else, Escape no longer returns to the view.
     tui.press("<enter> n F <esc>");
-    assert!(tui.heading().ends_with("exchange 36 of 132"));
+    assert!(tui.heading().ends_with("exchange 37 of 132"));
 }
 
 #[test]

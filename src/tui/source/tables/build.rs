@@ -135,7 +135,6 @@ pub(crate) fn with_input<T>(
         session,
         index,
         keep: &keep,
-        stop,
     })
 }
 

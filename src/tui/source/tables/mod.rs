@@ -23,10 +23,8 @@ use model::{TableData, TableId};
 pub(crate) struct TableInput<'a> {
     pub session: &'a Session,
     pub index: &'a Index,
-    /// Selects the exchanges to count. It rejects all of them once `stop` returns true.
+    /// Selects the exchanges to count. It rejects all of them once the build is cancelled.
     pub keep: ExchangeFilter<'a>,
-    /// Whether the table is no longer wanted.
-    pub stop: &'a dyn Fn() -> bool,
 }
 
 /// Builds a table that needs no capture; `None` for any other.
