@@ -99,6 +99,16 @@ fn values_get_their_width_before_other_columns() {
 }
 
 #[test]
+fn offsets_stay_visible_beside_a_long_value() {
+    for width in [80, 120, 200] {
+        let mut tui = Tui::open(&shop(), width, 40);
+        let line = tui.run("5").press("<enter>").line("BaseOffset");
+        assert!(line.contains("[0x"), "{}", tui.text());
+        tui.find(ERROR);
+    }
+}
+
+#[test]
 fn configured_columns_keep_their_order() {
     let config = Config::read("c", "[columns]\ntree = [\"place\", \"name\"]");
     let mut tui = Tui::open(&shop(), 120, 40);

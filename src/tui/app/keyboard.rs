@@ -366,11 +366,12 @@ impl App {
             return Effect::None;
         }
         self.list.toggle_routine();
+        let effect = self.set_query(self.list.query().clone());
         self.notify(match self.list.hides_routine() {
             true => "hiding heartbeats, empty fetches, replication and controller traffic",
             false => "showing routine traffic",
         });
-        self.set_query(self.list.query().clone())
+        effect
     }
 
     fn next_sort_preset(&mut self) -> Effect {

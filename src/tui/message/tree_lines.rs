@@ -1,6 +1,7 @@
 //! Lays out the visible rows of the object tree in columns.
 //!
-//! Names and values get their width first. Any other column is shown only if it fits as a whole.
+//! Names and values get their width first, then the location. Any other column is shown only if it
+//! fits as a whole. A value that is longer than its column covers the next cells of its own row.
 
 use ratatui::style::Style;
 use unicode_width::UnicodeWidthStr;
@@ -18,6 +19,12 @@ use crate::{
 
 /// Cells between two columns.
 const GAP: usize = 2;
+
+/// The location is shown if it leaves this much for values.
+const MIN_VALUE_WIDTH: usize = 20;
+
+/// The type is shown if it leaves this much for values.
+const COMFORTABLE_VALUE_WIDTH: usize = 40;
 
 /// A description that is cut shorter than this says too little to be shown.
 const MIN_MEANING_WIDTH: usize = 32;
@@ -151,8 +158,16 @@ impl Row {
         let section = message.tree.node(self.id).map(|node| node.section);
         let mut segments: Vec<Segment> = Vec::new();
         let (mut x, mut previous) = (0, None);
-        for &column in columns.iter().filter(|&&column| widths.get(column) > 0) {
-            let width = widths.get(column);
+        let shown = columns.iter().copied().filter(|&it| widths.get(it) > 0);
+        let mut shown = shown.peekable();
+        while let Some(column) = shown.next() {
+            let mut width = widths.get(column);
+            while column == TreeColumn::Value
+                && width < self.value.claim
+                && let Some(next) = shown.next_if(|&next| next != TreeColumn::Name)
+            {
+                width += GAP + widths.get(next);
+            }
             // A value that is too long for its column starts in the space after a short name.
             let spare = match (column, previous) {
                 (TreeColumn::Value, Some(TreeColumn::Name)) => {
@@ -228,12 +243,14 @@ fn fit(columns: &[TreeColumn], rows: &[Row], available: usize) -> Widths {
     let mut widths = Widths::default();
     let max_name = (available * 3 / 5).max(available.saturating_sub(claim + GAP));
     widths.set(Name, full.get(Name).min(max_name));
-    widths.set(Value, claim.min(widths.room_for(Value, available)));
-    for column in [Type, Place] {
+    for (column, min_value) in [(Place, MIN_VALUE_WIDTH), (Type, COMFORTABLE_VALUE_WIDTH)] {
+        let width = claim.min(min_value);
+        widths.set(Value, width.min(widths.room_for(Value, available)));
         if full.get(column) <= widths.room_for(column, available) {
             widths.set(column, full.get(column));
         }
     }
+    widths.set(Value, claim.min(widths.room_for(Value, available)));
     let min_meaning = full.get(Meaning).min(MIN_MEANING_WIDTH).min(available);
     if min_meaning <= widths.room_for(Meaning, available) {
         widths.set(Meaning, min_meaning);
