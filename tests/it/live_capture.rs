@@ -330,7 +330,7 @@ fn the_tui_follows_shows_drops_and_offers_to_save() {
 fn the_tui_protects_the_written_file_and_quits_without_asking() {
     let programs = Programs::new(&[("dumpcap", &dumpcap(0))]);
     let mut terminal = programs.terminal("-i lo -w kept.pcap --filter 'errors.size() > 0'");
-    terminal.wait_for("exchange 23, 4 of 4 of 24");
+    terminal.wait_for("exchange 23, 4 of 4 (24 total)");
     terminal.send(":save kept.pcap\r");
     terminal.wait_for("refusing to overwrite");
     terminal.send("\x03q");

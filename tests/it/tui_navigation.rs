@@ -89,7 +89,7 @@ fn filter_narrows_the_list_and_keeps_the_selection() {
     tui.enter("f", r#"api == "Produce""#);
     let heading = tui.heading();
     assert!(
-        heading.ends_with(r#"exchange 17, 1 of 35 of 132, filter api == "Produce""#),
+        heading.ends_with(r#"exchange 17, 1 of 35 (132 total), filter api == "Produce""#),
         "{heading}"
     );
     tui.press("j");
@@ -465,7 +465,11 @@ fn bookmarks_have_notes_and_can_be_jumped_to() {
         tui.heading()
     );
     tui.enter(":", "bookmarks");
-    assert!(tui.heading().contains("1 of 1 of 132"), "{}", tui.heading());
+    assert!(
+        tui.heading().contains("1 of 1 (132 total)"),
+        "{}",
+        tui.heading()
+    );
     assert_eq!(tui.press("b"), Effect::Keep);
     assert_eq!(tui.app.bookmarks().all().count(), 0);
 }

@@ -319,21 +319,21 @@ fn filter_from_a_field_matches_any_record() {
     produce(&mut traffic, 9, &long.bytes(), 204, 0);
     let mut tui = open(&traffic);
     for (exchange, path, expected) in [
-        ("1", "records[1].key", "exchange 1, 1 of 1 of 8"),
-        ("2", "records[2].value", "exchange 2, 1 of 1 of 8"),
-        ("2", "records[1]", "exchange 2, 1 of 1 of 8"),
+        ("1", "records[1].key", "exchange 1, 1 of 1 (8 total)"),
+        ("2", "records[2].value", "exchange 2, 1 of 1 (8 total)"),
+        ("2", "records[1]", "exchange 2, 1 of 1 (8 total)"),
         (
             "2",
             "records[1].headers[0].value",
-            "exchange 2, 1 of 1 of 8",
+            "exchange 2, 1 of 1 (8 total)",
         ),
-        ("5", "records[0].key", "exchange 5, 1 of 1 of 8"),
-        ("5", "records[0].value", "exchange 5, 1 of 1 of 8"),
-        ("5", "records[1].key", "exchange 5, 1 of 1 of 8"),
-        ("6", "Records[1].key", "exchange 6, 1 of 2 of 8"),
-        ("7", "value[1].key", "exchange 7, 2 of 2 of 8"),
-        ("8", "records[0].key", "exchange 8, 1 of 1 of 8"),
-        ("8", "records[0].value", "exchange 8, 1 of 1 of 8"),
+        ("5", "records[0].key", "exchange 5, 1 of 1 (8 total)"),
+        ("5", "records[0].value", "exchange 5, 1 of 1 (8 total)"),
+        ("5", "records[1].key", "exchange 5, 1 of 1 (8 total)"),
+        ("6", "Records[1].key", "exchange 6, 1 of 2 (8 total)"),
+        ("7", "value[1].key", "exchange 7, 2 of 2 (8 total)"),
+        ("8", "records[0].key", "exchange 8, 1 of 1 (8 total)"),
+        ("8", "records[0].value", "exchange 8, 1 of 1 (8 total)"),
     ] {
         tui.press("F");
         tui.enter(":", exchange);
@@ -349,7 +349,7 @@ fn filter_from_a_field_matches_any_record() {
     tui.press("=");
     assert_shows(&tui, r#"b.records.exists(r, r.key == "order-17")"#);
     tui.press("<enter>");
-    assert_shows(&tui, "exchange 4, 2 of 2 of 8");
+    assert_shows(&tui, "exchange 4, 2 of 2 (8 total)");
 }
 
 #[test]

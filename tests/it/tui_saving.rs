@@ -124,7 +124,7 @@ fn quitting_asks_only_while_piped_traffic_is_unsaved() {
 #[test]
 fn the_tui_opens_on_numbers_and_rejects_a_bad_filter() {
     for (arguments, expected) in [
-        (&["3-5", "9"][..], "exchange 3, 1 of 4 of 24"),
+        (&["3-5", "9"][..], "exchange 3, 1 of 4 (24 total)"),
         (
             &["19", "--filter", "errors.size() > 0"],
             "exchange 19, 2 of 4",

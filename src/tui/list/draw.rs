@@ -166,7 +166,7 @@ fn heading(list: &ExchangeList) -> String {
             list.len()
         )),
         Some(idx) => text.push_str(&format!(
-            "{unit} {}, {} of {} of {}",
+            "{unit} {}, {} of {} ({} total)",
             idx + 1,
             list.selected + 1,
             list.len(),
