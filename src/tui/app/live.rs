@@ -34,8 +34,8 @@ impl App {
     /// Opens the exchange of the command line if it is now known. Returns whether it is.
     pub(in crate::tui) fn open_wanted_exchange(&mut self) -> bool {
         let (len, is_indexing) = (self.status.len, self.is_indexing());
-        let is_filtering = self.list.query_progress().is_some();
-        let is_known = |idx: &mut usize| !is_filtering && (*idx < len || !is_indexing);
+        let is_filtering = || self.list.resume_query().is_some();
+        let is_known = |idx: &mut usize| (*idx < len || !is_indexing) && !is_filtering();
         let Some(idx) = self.live.wanted_exchange.take_if(is_known) else {
             return false;
         };

@@ -67,7 +67,7 @@ impl App {
                 return resume.unwrap_or(Effect::None);
             }
             Msg::Rows { first, rows } => self.on_rows(first, rows),
-            Msg::Chosen { query, chosen } => self.on_query_result(&query, chosen),
+            Msg::Chosen { query, chosen } => return self.on_query_result(&query, chosen),
             Msg::Mistaken(error) => self.notify(error.to_string()),
             Msg::Filled { names, cells } => self.list.columns.store_cells(&names, cells),
             Msg::Opened { idx, side, page } => {
@@ -164,9 +164,17 @@ impl App {
         }
     }
 
-    fn on_query_result(&mut self, query: &Query, result: QueryResult) {
-        if self.list.set_result(query, result) {
+    fn on_query_result(&mut self, query: &Query, result: QueryResult) -> Effect {
+        // The index grew while the result was on its way, and may not change again.
+        let is_outdated = result.done && result.examined < self.status.len;
+        let is_empty = self.list.set_result(query, result);
+        if is_empty {
             self.panes.clear();
+        } else if self.list.len() > 0 {
+            // Later exchanges have matched.
+            self.notice.take_if(|it| it.starts_with("no exchanges "));
+        }
+        if is_empty && !is_outdated && self.status.len > 0 {
             let notice = match self.list.hides_routine() {
                 true => "no exchanges to list, apart from any routine traffic",
                 false => "no exchanges match the filter; F shows all",
@@ -178,6 +186,8 @@ impl App {
             }
         }
         self.search.update_list_marks(&self.list);
+        let resumed = is_outdated.then(|| self.list.set_total(self.status.len));
+        resumed.flatten().unwrap_or(Effect::None)
     }
 
     fn on_opened(&mut self, id: MessageId, message: Option<DecodedMessage>) -> Effect {
