@@ -15,31 +15,28 @@ use ratatui::{
 
 use crate::tui_screens::Session;
 
-const SIZE: (u16, u16) = (150, 42);
-
-/// The name of each screenshot and the keys that lead to it.
-const SCREENSHOTS: [(&str, &str); 3] = [
-    (
-        "tui",
-        "j j j j j j j j j j j j j j j j j j j <enter> j j j j j j",
-    ),
-    ("statistics", "S"),
-    ("reference", "A j j j j j j j j"),
+/// The name and size of each screenshot, and the commands that lead to it.
+const SCREENSHOTS: [(&str, (u16, u16), &[&str]); 2] = [
+    ("tui", (160, 36), &["36", "path Members[0].Reason"]),
+    ("findings", (80, 24), &["problems"]),
 ];
 
 #[test]
 fn screenshots_are_current() {
     let capture = kafscope::session::Session::open(
-        &[Input::named("samples/cluster.pcap.zst")],
+        &[Input::named("samples/slow-consumer.pcap.zst")],
         Options::default(),
     )
     .unwrap();
     capture.run(&mut SchemaSummariser::new(Catalogue::current()));
-    for (name, keys) in SCREENSHOTS {
+    for (name, (width, height), commands) in SCREENSHOTS {
         let live = SessionSource::new(&capture, Catalogue::current());
-        let mut session = Session::on(live, SIZE.0, SIZE.1);
-        session.press(keys);
-        let drawn = to_svg(&session.buffer(SIZE.0, SIZE.1));
+        let mut session = Session::on(live, width, height);
+        session.enter(":", "theme dark");
+        for command in commands {
+            session.enter(":", command);
+        }
+        let drawn = to_svg(&session.buffer(width, height));
         let file = format!("{}/docs/pictures/{name}.svg", env!("CARGO_MANIFEST_DIR"));
         if std::env::var("TRYCMD").is_ok_and(|mode| mode == "overwrite") {
             std::fs::write(&file, drawn).unwrap();
@@ -75,7 +72,7 @@ fn to_svg(buffer: &Buffer) -> String {
                 text.push_str(buffer[(x, y)].symbol());
                 x += 1;
             }
-            run(&mut svg, (start, y), x - start, &text, style);
+            run(&mut svg, (start, y), x - start, &text, &style);
         }
     }
     svg.push_str("</svg>\n");
@@ -83,7 +80,7 @@ fn to_svg(buffer: &Buffer) -> String {
 }
 
 /// The foreground colour, background colour and boldness of a cell.
-type CellStyle = (&'static str, &'static str, bool);
+type CellStyle = (String, String, bool);
 
 fn style(cell: &Cell) -> CellStyle {
     let (foreground, background) = (colour(cell.fg, FOREGROUND), colour(cell.bg, BACKGROUND));
@@ -94,7 +91,7 @@ fn style(cell: &Cell) -> CellStyle {
     }
 }
 
-fn run(svg: &mut String, (x, y): (u16, u16), columns: u16, text: &str, style: CellStyle) {
+fn run(svg: &mut String, (x, y): (u16, u16), columns: u16, text: &str, style: &CellStyle) {
     let (foreground, background, bold) = style;
     let (left, top) = (8.0 + f32::from(x) * WIDTH, 8.0 + f32::from(y) * HEIGHT);
     if background != BACKGROUND {
@@ -108,7 +105,7 @@ fn run(svg: &mut String, (x, y): (u16, u16), columns: u16, text: &str, style: Ce
     if text.trim().is_empty() {
         return;
     }
-    let weight = if bold { " font-weight=\"bold\"" } else { "" };
+    let weight = if *bold { " font-weight=\"bold\"" } else { "" };
     let escaped = text
         .replace('&', "&amp;")
         .replace('<', "&lt;")
@@ -126,17 +123,14 @@ fn run(svg: &mut String, (x, y): (u16, u16), columns: u16, text: &str, style: Ce
 const FOREGROUND: &str = "#d8dbe0";
 const BACKGROUND: &str = "#16181d";
 
-fn colour(colour: Color, reset: &'static str) -> &'static str {
-    match colour {
-        Color::Black => "#16181d",
-        Color::Red | Color::LightRed => "#ff8f87",
-        Color::Green | Color::LightGreen => "#7dd492",
-        Color::Yellow | Color::LightYellow => "#e5b252",
-        Color::Blue | Color::LightBlue => "#86b5ff",
-        Color::Magenta | Color::LightMagenta => "#e69ae0",
-        Color::Cyan | Color::LightCyan => "#5fd0da",
-        Color::DarkGray => "#8b93a0",
-        Color::Gray | Color::White => "#d8dbe0",
-        _ => reset,
-    }
+/// Converts an entry of the 256-colour cube or grey ramp, which is all that the dark theme uses.
+fn colour(colour: Color, reset: &str) -> String {
+    let level = |n: u8| if n == 0 { 0 } else { 55 + 40 * n };
+    let [red, green, blue] = match colour {
+        Color::Reset => return reset.to_owned(),
+        Color::Indexed(n @ 16..=231) => [(n - 16) / 36, (n - 16) / 6 % 6, (n - 16) % 6].map(level),
+        Color::Indexed(n @ 232..) => [8 + 10 * (n - 232); 3],
+        other => panic!("{other} depends on the terminal's palette"),
+    };
+    format!("#{red:02x}{green:02x}{blue:02x}")
 }

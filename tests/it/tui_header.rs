@@ -216,7 +216,7 @@ fn one_key_hides_routine_traffic_under_any_filter() {
     );
     assert_has(
         &row(&tui, 2),
-        &format!("of {} of {total}", total - routine.len()),
+        &format!("of {} ({total} total)", total - routine.len()),
     );
     tui.enter("f", "n > 50");
     tui.press("o");
@@ -228,7 +228,7 @@ fn one_key_hides_routine_traffic_under_any_filter() {
     tui.press("F F");
     assert_has(
         &row(&tui, 2),
-        &format!("of {} of {total}", total - routine.len()),
+        &format!("of {} ({total} total)", total - routine.len()),
     );
     tui.enter(":", &routine[3].n.to_string());
     assert_has(

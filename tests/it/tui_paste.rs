@@ -218,7 +218,7 @@ fn filtering_requires_a_capture() {
     let mut session = pasted(SessionSource::new(capture(), Catalogue::current()));
     session.enter("f", "api == \"Produce\"");
     assert!(
-        heading(&session).contains("of 35 of 132"),
+        heading(&session).contains("of 35 (132 total)"),
         "{}",
         heading(&session)
     );

@@ -176,7 +176,7 @@ fn tables_follow_the_filter_which_a_visit_restores() {
     tui.enter(":", "sort -n");
     assert!(title(&tui).contains("1 of 20 in"), "{}", title(&tui));
     tui.press("<esc> 1");
-    assert!(title(&tui).ends_with("of 98 of 132, filter n > 34"));
+    assert!(title(&tui).ends_with("of 98 (132 total), filter n > 34"));
     tui.press("3 F");
     assert!(!title(&tui).contains("filter"), "{}", title(&tui));
 }
