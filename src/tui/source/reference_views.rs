@@ -2,9 +2,15 @@
 
 use std::fmt::Write;
 
-use super::view::{Link, TextLine, View, ViewText};
+use super::{
+    tables::{
+        reference_table,
+        text::{table_of, to_text},
+    },
+    view::{Link, TextLine, View, ViewText},
+};
 use crate::{
-    explain::{ErrorCode, api_facts, version_notes},
+    explain::{ErrorCode, version_notes},
     model::Truncation,
     render::{Palette, VersionDiff, layout, wrap},
     schema::{ApiKey, Catalogue, Direction},
@@ -13,7 +19,7 @@ use crate::{
 /// Renders a reference view; `None` for a view that needs a capture.
 pub(crate) fn reference_view(view: &View, width: usize) -> Option<ViewText> {
     Some(match *view {
-        View::Apis => apis(),
+        View::Apis | View::Errors => to_text(&reference_table(&table_of(view)?)?),
         View::Layout(api, version) => {
             let mut text = String::new();
             let both = [Direction::Request, Direction::Response];
@@ -35,7 +41,6 @@ pub(crate) fn reference_view(view: &View, width: usize) -> Option<ViewText> {
             let _ = VersionDiff::of_api(api, from, to).text(&mut text, None, Palette::Ansi);
             ViewText::new(format!("{api} v{from} -> v{to}"), &text)
         }
-        View::Errors => errors(),
         View::Error(code) => error(ErrorCode(code), width),
         _ => return None,
     })
@@ -85,52 +90,6 @@ fn adjacent_versions(api: ApiKey, version: i16) -> Vec<TextLine> {
     }
     lines.push(TextLine::default());
     lines
-}
-
-fn apis() -> ViewText {
-    let catalogue = Catalogue::current();
-    let mut lines = vec![
-        TextLine::to("all error codes", Link::View(View::Errors)),
-        TextLine::default(),
-        TextLine::of("\x1b[2mkey  API                             now     ever    summary\x1b[0m"),
-    ];
-    for api in ApiKey::all() {
-        let Some(definition) = catalogue.api(api, Direction::Request) else {
-            continue;
-        };
-        let summary = api_facts(api).map_or("", |facts| facts.summary.as_str());
-        let text = format!(
-            "{:>3}  {:<37}  {:<6}  {:<6}  {summary}",
-            api.0,
-            api.to_string(),
-            definition.valid.to_string(),
-            definition.ever.to_string(),
-        );
-        let view = View::Layout(api, definition.newest());
-        lines.push(TextLine::to(text, Link::View(view)));
-    }
-    ViewText {
-        title: "APIs: Enter opens the newest version, / searches".to_owned(),
-        lines,
-    }
-}
-
-fn errors() -> ViewText {
-    let line = |code: ErrorCode| {
-        let retriable = match code.is_retriable() {
-            Some(true) => "retriable",
-            _ => "",
-        };
-        let name = code.name().unwrap_or_default();
-        let meaning = code.meaning().unwrap_or_default();
-        let first = meaning.split(". ").next().unwrap_or_default();
-        let text = format!("{:>4}  {name:<42}  {retriable:<9}  {first}", code.0);
-        TextLine::to(text, Link::View(View::Error(code.0)))
-    };
-    ViewText {
-        title: "errors".to_owned(),
-        lines: ErrorCode::all().map(line).collect(),
-    }
 }
 
 fn error(code: ErrorCode, width: usize) -> ViewText {
