@@ -223,7 +223,7 @@ fn one_key_hides_routine_traffic_under_any_filter() {
     let n_listed = matching(&capture, "n > 50 && !routine").len();
     assert_has(
         &row(&tui, 2),
-        &format!(" 1 of {n_listed} of {total}, filter n > 50"),
+        &format!(" 1 of {n_listed} ({total} total), filter n > 50"),
     );
     tui.press("F F");
     assert_has(
@@ -298,7 +298,7 @@ fn a_seek_does_not_abandon_the_running_query() {
     assert_has(&row(&tui, 3), "scanning exchanges");
     tui.press("e");
     let n_listed = matching(capture(), "!routine").len();
-    assert_has(&row(&tui, 2), &format!("of {n_listed} of"));
+    assert_has(&row(&tui, 2), &format!("of {n_listed} ("));
 }
 
 #[test]

@@ -206,7 +206,10 @@ fn jumps_go_to_similar_exchanges_and_back() {
 fn views_summarise_the_capture_and_link_to_exchanges() {
     let mut tui = workload_tui();
     for (key, texts) in [
-        ("S", &["132 exchanges on 32 connections", "p99"][..]),
+        (
+            "S",
+            &["statistics of 132 exchanges", "32 connections", "p99"][..],
+        ),
         ("C", &["32 connections", "127.0.0.1:46902"]),
         ("P", &["unexpected-response"]),
         ("U", &["ai-group", "rebalances"]),
@@ -301,7 +304,7 @@ fn view_shows_progress_until_it_is_ready() {
     let effect = tui.app.update(Msg::Key(key));
     assert!(tui.shows("loading ..."));
     tui.carry(effect);
-    assert!(!tui.shows("loading") && tui.shows("132 exchanges on 32 connections"));
+    assert!(!tui.shows("loading") && tui.shows("statistics of 132 exchanges"));
     let effect = tui.app.open_view(View::Notes);
     tui.app.update(Msg::Showing(View::Notes, 57));
     assert!(tui.shows("at exchange 57 of 132"));

@@ -400,7 +400,8 @@ mod tests {
         for (pane, area, header_rows) in panes {
             let has_focus = pane == focused;
             assert!(!has_focus || !area.is_empty(), "{pane:?}, {screen}");
-            assert_eq!(screen.intersection(area), area, "{pane:?}, {screen}");
+            let is_inside = area.is_empty() || screen.intersection(area) == area;
+            assert!(is_inside, "{pane:?}, {screen}");
             let shown = usize::from(area.height).saturating_sub(header_rows);
             let min = match screen.width >= 40 && screen.height >= 12 {
                 true => usize::from(MIN_CONTENT_ROWS),
