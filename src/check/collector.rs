@@ -58,11 +58,16 @@ impl Findings {
 
     /// A collector that keeps symptoms apart from other occurrences. Malformed messages must be
     /// added first, then lost framing, then unmatched messages.
-    pub(super) fn with_causes(extent: Extent, incidents: Causes) -> Findings {
+    pub(super) fn with_symptoms(extent: Extent) -> Findings {
         Findings {
-            incidents: Some(incidents),
+            incidents: Some(Causes::default()),
             ..Findings::new(extent)
         }
+    }
+
+    /// Sets the incidents that can account for the occurrences added from now on.
+    pub(super) fn set_incidents(&mut self, incidents: Causes) {
+        self.incidents = Some(incidents);
     }
 
     /// Adds an occurrence. `detail` is called only for the first one with this key.

@@ -30,23 +30,8 @@ pub(super) fn check(
     let mut tolerated = Tolerated::default();
     for exchange in index.exchanges().filter(|exchange| keep(exchange)) {
         for direction in [Direction::Request, Direction::Response] {
-            let Some(message) = exchange.message(direction) else {
-                continue;
-            };
-            if !message.is_fully_captured() {
-                let occurrence = Occurrence {
-                    detail: format!("{} of {} bytes", message.captured, message.size),
-                    ..occurrence_at(&exchange)
-                };
-                let subject = message_name(&exchange, direction);
-                let cause = match message.ended {
-                    Some(_) => "the connection ended in the middle of the message",
-                    None => "the message was only partly captured",
-                };
-                let kind = Kind::Incomplete;
-                findings.add_with_cause(Severity::Note, kind, subject, occurrence, cause);
-            }
-            if exchange.problems == 0 && exchange.records == 0 {
+            let is_trivial = exchange.problems == 0 && exchange.records == 0;
+            if is_trivial || exchange.message(direction).is_none() {
                 continue;
             }
             let mut problems = ProblemCollector::default();
@@ -97,7 +82,31 @@ pub(super) fn check(
     }
 }
 
-/// Puts first the error from which the other problems follow; `false` if there is no error.
+/// Reports the messages that were not captured in full.
+pub(super) fn check_completeness(index: &Index, keep: ExchangeFilter<'_>, findings: &mut Findings) {
+    for exchange in index.exchanges() {
+        for direction in [Direction::Request, Direction::Response] {
+            let Some(message) = exchange.message(direction) else {
+                continue;
+            };
+            if !message.is_fully_captured() && keep(&exchange) {
+                let occurrence = Occurrence {
+                    detail: format!("{} of {} bytes", message.captured, message.size),
+                    ..occurrence_at(&exchange)
+                };
+                let subject = message_name(&exchange, direction);
+                let cause = match message.ended {
+                    Some(_) => "the connection ended in the middle of the message",
+                    None => "the message was only partly captured",
+                };
+                let kind = Kind::Incomplete;
+                findings.add_with_cause(Severity::Note, kind, subject, occurrence, cause);
+            }
+        }
+    }
+}
+
+/// Moves to the front the error from which the other problems follow; `false` if there is no error.
 ///
 /// A wrong size or checksum shows that bytes are missing or changed, which explains the rest.
 /// Otherwise decoding went wrong at the first error.

@@ -35,6 +35,8 @@ pub use segment::check_segment;
 
 pub use crate::event::Severity;
 
+use std::{panic::resume_unwind, thread};
+
 use crate::{
     session::{Index, Session},
     stats::ExchangeFilter,
@@ -58,6 +60,7 @@ pub fn check(
     options: Options,
 ) -> Vec<Finding> {
     let mut findings = collector::Findings::new(options.extent);
+    messages::check(session, index, keep, &mut findings);
     collect(session, index, keep, options.slow, &mut findings);
     findings.finish()
 }
@@ -69,13 +72,22 @@ pub(crate) fn check_with_incidents(
     keep: ExchangeFilter<'_>,
     options: Options,
 ) -> Vec<Entry> {
-    let incidents = incidents::detect(session, index, keep);
-    let causes = incidents::Causes::of(&incidents);
-    let mut findings = collector::Findings::with_causes(options.extent, causes);
+    let mut findings = collector::Findings::with_symptoms(options.extent);
+    // These two decode most of the capture, and neither needs the other's result.
+    let detected = thread::scope(|scope| {
+        let detection = scope.spawn(|| incidents::detect(session, index));
+        messages::check(session, index, keep, &mut findings);
+        detection
+            .join()
+            .unwrap_or_else(|panic| resume_unwind(panic))
+    });
+    let incidents = incidents::rank(detected, index, keep);
+    findings.set_incidents(incidents::Causes::of(&incidents));
     collect(session, index, keep, options.slow, &mut findings);
     report::merge(incidents, findings.finish_with_causes())
 }
 
+/// Runs the checks whose findings can be symptoms of a malformed message or an incident.
 fn collect(
     session: &Session,
     index: &Index,
@@ -83,7 +95,7 @@ fn collect(
     slow: Option<i64>,
     findings: &mut collector::Findings,
 ) {
-    messages::check(session, index, keep, findings);
+    messages::check_completeness(index, keep, findings);
     notes::check(index, keep, findings);
     connections::check(index, findings);
     proxied::check(index, findings);

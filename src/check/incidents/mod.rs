@@ -24,10 +24,9 @@ use crate::{
 };
 use traffic::Traffic;
 
-/// Returns the incidents with evidence that `keep` selects, by descending impact.
-///
-/// Detectors see the whole capture, because a filter could hide the retry that succeeded.
-pub(super) fn detect(session: &Session, index: &Index, keep: ExchangeFilter<'_>) -> Vec<Incident> {
+/// Runs all detectors. They see the whole capture, because a filter could hide the retry that
+/// succeeded.
+pub(super) fn detect(session: &Session, index: &Index) -> Vec<Incident> {
     let traffic = Traffic::new(session, index);
     let families = [
         network::DETECTORS,
@@ -36,7 +35,15 @@ pub(super) fn detect(session: &Session, index: &Index, keep: ExchangeFilter<'_>)
         partitions::DETECTORS,
     ];
     let detectors = families.into_iter().flatten();
-    let mut incidents: Vec<Incident> = detectors.flat_map(|detect| detect(&traffic)).collect();
+    detectors.flat_map(|detect| detect(&traffic)).collect()
+}
+
+/// Returns the incidents with evidence that `keep` selects, by descending impact.
+pub(super) fn rank(
+    mut incidents: Vec<Incident>,
+    index: &Index,
+    keep: ExchangeFilter<'_>,
+) -> Vec<Incident> {
     incidents.retain(|incident| {
         incident.evidence.iter().any(|evidence| match evidence.n {
             Some(n) => index.exchange(n as usize).is_some_and(|seen| keep(&seen)),
