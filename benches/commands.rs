@@ -18,6 +18,8 @@
 mod command;
 #[path = "traffic/recording.rs"]
 mod recording;
+#[allow(dead_code, reason = "shared with other benchmarks")]
+mod traffic;
 
 use std::{env, fs};
 
@@ -52,7 +54,17 @@ fn main() {
         .find_map(|argument| argument.parse().ok())
         .unwrap_or(100);
     versus_list(megabytes);
+    check_small_requests(megabytes);
     versus_dump_log_segments(megabytes);
+}
+
+/// The worst case for `check`: every message is decoded, and `list` has little to do.
+fn check_small_requests(megabytes: u64) {
+    let file = traffic::Workload::SmallRequests.file(megabytes, megabytes * 1_000_000);
+    let [list, check] = ["list", "check"].map(|name| measure(RUNS, &kafscope(), &[name, &file]));
+    println!("\nsmall requests, {megabytes} MB\n{}", row("list", &list));
+    let ratio = check.time.div_duration_f64(list.time);
+    println!("{} {ratio:>6.1}x", row("check", &check));
 }
 
 fn versus_list(megabytes: u64) {
