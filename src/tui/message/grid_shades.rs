@@ -1,4 +1,4 @@
-//! The alternating styles that tell neighbouring fields apart in the hex grid.
+//! The alternating styles that distinguish neighbouring fields in the hex grid.
 
 use ratatui::style::{Color, Modifier, Style};
 

@@ -216,7 +216,7 @@ pub(crate) enum RowTarget {
     View(View),
 }
 
-/// The exchanges behind a row.
+/// The exchanges that a row summarises.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct ExchangeSet {
     /// Names the set in the title of the list, for example `rebalance 3 of ck-group`.

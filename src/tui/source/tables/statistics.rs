@@ -200,7 +200,7 @@ fn totals(stats: &Stats) -> String {
     text
 }
 
-/// What the figures hide or leave out.
+/// What the figures do not show.
 fn caveats(input: TableInput<'_>, stats: &Stats) -> Vec<String> {
     let latencies = &stats.total.latency;
     let stalls = latencies.stalls();
