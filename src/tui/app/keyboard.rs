@@ -333,7 +333,7 @@ impl App {
             }
             (Action::Whole, message) => self.overlay = message.and_then(Overlay::field),
             (Action::Copy, Some(_)) => self.overlay = Some(Overlay::copy_menu()),
-            (Action::Copy, None) => self.notify("there is no message to copy from"),
+            (Action::Copy, None) => self.notify("cannot copy: no message is open"),
             (Action::DecodeAs, Some(message)) => {
                 self.open_prompt(PromptKind::DecodeAs, &describe_interpretation(message));
             }

@@ -44,7 +44,7 @@ impl App {
 
     fn prompt_for_message(&mut self) {
         let Some(message) = self.panes.message() else {
-            return self.notify("there is no message to save");
+            return self.notify("cannot save: no message is open");
         };
         let name = message.name().replace(' ', "-");
         let name = match self.list.selected_exchange() {

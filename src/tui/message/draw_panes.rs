@@ -18,7 +18,7 @@ use crate::tui::{
 const HSCROLL_STEP: usize = 8;
 
 impl MessagePanes {
-    /// The number of rows that the longest visible grid needs; `None` while there is no message.
+    /// The number of rows that the longest visible grid needs; `None` if no message is open.
     pub(crate) fn grid_rows(&self, is_paired: bool) -> Option<usize> {
         let other = self.other.as_ref().filter(|_| is_paired);
         let other = other.and_then(|(_, message)| message.as_ref());
