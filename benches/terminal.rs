@@ -41,10 +41,12 @@ fn main() {
     for (columns, rows) in SIZES {
         let start = Instant::now();
         let mut terminal = Terminal::start(&[&file], columns, rows);
-        terminal.wait_for("exchange 1 of ");
+        terminal.first_frame("the list", |screen| {
+            screen.contents().contains("exchange 1 of ")
+        });
         println!("\n{columns}x{rows}: first screen {}", ms(start.elapsed()));
         report("while indexing", key_latencies(&mut terminal, "j"));
-        terminal.wait("end of indexing", |screen| {
+        terminal.first_frame("end of indexing", |screen| {
             !screen.contents().contains(" MB of ") && !screen.contents().contains('%')
         });
         println!("  indexed after {}", ms(start.elapsed()));
@@ -65,7 +67,7 @@ fn key_latencies(terminal: &mut Terminal, key: &str) -> Vec<Duration> {
         .map(|_| {
             let start = Instant::now();
             terminal.send(key);
-            let after = terminal.wait("another exchange", |screen| {
+            let after = terminal.first_frame("another exchange", |screen| {
                 exchange_number(&screen.contents()) != before
             });
             let latency = start.elapsed();

@@ -17,6 +17,9 @@ use vt100::{MouseProtocolMode, Parser, Screen};
 /// How long to wait before a test fails.
 const TIMEOUT: Duration = Duration::from_secs(30);
 
+/// How long an awaited screen must last, so that a test cannot come to depend on a passing one.
+const SETTLE_TIME: Duration = Duration::from_millis(50);
+
 /// A terminal in which a program runs.
 pub(crate) struct Terminal {
     child: Box<dyn Child + Send + Sync>,
@@ -133,11 +136,18 @@ impl Terminal {
         self.master.resize(size(columns, rows)).expect("a size");
     }
 
-    /// Waits until the screen satisfies the predicate and returns its text.
+    /// Waits until the screen satisfies the predicate for [`SETTLE_TIME`] and returns its text.
     ///
     /// # Panics
     /// On timeout, printing the screen.
     pub(crate) fn wait(&self, what: &str, predicate: impl Fn(&Screen) -> bool) -> String {
+        self.first_frame(what, &predicate);
+        thread::sleep(SETTLE_TIME);
+        self.first_frame(what, &predicate)
+    }
+
+    /// Like [`Self::wait`], but returns at once, for measurements.
+    pub(crate) fn first_frame(&self, what: &str, predicate: impl Fn(&Screen) -> bool) -> String {
         let end = Instant::now() + TIMEOUT;
         let mut parser = self.shared.parser.lock().unwrap();
         while !predicate(parser.screen()) {

@@ -29,7 +29,7 @@ fn a_redacted_excerpt_takes_three_keys_that_the_screen_offers() {
     let line = format!("kafscope $SAMPLES/workload.pcap.zst --filter '{PRODUCE}'");
     let mut terminal = in_home(&line);
     let home = terminal.home().to_owned();
-    terminal.wait_for("of 132");
+    terminal.wait_for("1 of 35 (132 total)");
     terminal.wait_for("request: ProduceRequest");
     for (offer, key) in [
         ("w save", "w"),
