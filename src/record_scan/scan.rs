@@ -54,12 +54,8 @@ impl Scan<'_> {
             return ControlFlow::Continue(());
         };
         let (catalogue, cluster) = (Catalogue::current(), session.cluster());
-        let reassembled = session.bytes(message);
-        let (bytes, gaps) = (reassembled.bytes.as_slice(), reassembled.missing.as_slice());
-        let framing = match gaps {
-            [] => Framing::Sized,
-            holes => Framing::Cut { holes },
-        };
+        let frame = session.frame(message);
+        let (bytes, gaps, framing) = (&*frame.bytes, frame.missing.as_slice(), frame.framing());
         let read_peer = || {
             let mut outline = Outline::new(Some(&cluster));
             if api == ApiKey::SHARE_FETCH {
@@ -149,8 +145,8 @@ fn api_with_records(session: &Session, exchange: &Exchange) -> Option<(ApiKey, i
     if !response.is_fully_captured() || response.size < MIN_FETCH_RESPONSE_BYTES {
         return None;
     }
-    let reassembled = session.bytes(response);
-    let candidates = response_candidates(Catalogue::current(), Framing::Sized, &reassembled.bytes);
+    let frame = session.frame(response);
+    let candidates = response_candidates(Catalogue::current(), Framing::Sized, &frame.bytes);
     let best = candidates.first().filter(|best| is_fetch(best.api))?;
     Some((best.api, best.version))
 }

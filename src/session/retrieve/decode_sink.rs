@@ -21,9 +21,8 @@ impl Session {
     ) -> Option<Decoded> {
         let message = exchange.message(direction)?;
         let (api, version) = exchange.api.filter(|_| exchange.kind == Kind::Api)?;
-        let reassembled = self.bytes(message);
-        let framing = reassembled.framing();
-        let bytes = &reassembled.bytes;
+        let frame = self.frame(message);
+        let (framing, bytes) = (frame.framing(), &frame.bytes);
         Some(match direction {
             Direction::Request => request(catalogue, framing, bytes, sink),
             Direction::Response => response(catalogue, framing, bytes, ApiKey(api), version, sink),

@@ -3,6 +3,7 @@
 mod decode_sink;
 mod decode_tree;
 mod entities;
+mod frame;
 mod nat_aliases;
 mod packet_lookup;
 mod projection;

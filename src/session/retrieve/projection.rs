@@ -93,9 +93,9 @@ impl Session {
         let Some((key, version)) = exchange.api.filter(can_prune) else {
             return Some(self.decode_message(catalogue, exchange, direction)?.tree);
         };
-        let mut reassembled = self.bytes(exchange.message(direction)?);
-        let bytes = std::mem::take(&mut reassembled.bytes);
-        let framing = reassembled.framing();
+        let mut frame = self.frame(exchange.message(direction)?);
+        let bytes = std::mem::take(&mut frame.bytes).into_owned();
+        let framing = frame.framing();
         let (tree, _) = Builder::with_cluster(self.cluster()).decode(bytes, |bytes, builder| {
             let sink = &mut Pruner {
                 builder,

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::nat_aliases::NatAliases;
+use super::{frame::framing, nat_aliases::NatAliases};
 use crate::capture::{Capture, FileOffset, Packet, PacketReader, Step};
 use crate::decode::Framing;
 use crate::net::{Flags, Segment, SegmentParser};
@@ -229,10 +229,7 @@ impl PacketLog {
 impl ReassembledMessage {
     /// The framing with which to decode `bytes`.
     pub(super) fn framing(&self) -> Framing<'_> {
-        match self.missing.as_slice() {
-            [] => Framing::Sized,
-            holes => Framing::Cut { holes },
-        }
+        framing(&self.missing)
     }
 
     /// Copies the message bytes in `segment` that are still missing; returns their number.
