@@ -1,6 +1,6 @@
 //! Validates messages and their records against the definitions.
 //!
-//! A message is decoded again if the index counted problems in its exchange, or if the exchange has
+//! A message is decoded again if the index counted problems in its exchange, or if it has
 //! records, which indexing does not validate. Only the first message of each finding is diagnosed.
 
 use super::{
@@ -28,20 +28,20 @@ pub(super) fn check(
 ) {
     let mut n_diagnoses = 0;
     let mut tolerated = Tolerated::default();
+    let mut problems = ProblemCollector::default();
     for exchange in index.exchanges().filter(|exchange| keep(exchange)) {
         for direction in [Direction::Request, Direction::Response] {
-            let is_trivial = exchange.problems == 0 && exchange.records == 0;
+            let is_trivial = exchange.problems == 0 && !has_records(&exchange, direction);
             if is_trivial || exchange.message(direction).is_none() {
                 continue;
             }
-            let mut problems = ProblemCollector::default();
             let catalogue = Catalogue::current();
             session.decode_into(catalogue, &exchange, direction, &mut problems);
             let is_accepted = direction == Direction::Request
                 && tolerated.accepts(index, &exchange, &problems.list);
             let has_defect = !is_accepted && move_cause_to_front(&mut problems.list);
             let mut described = Vec::with_capacity(problems.list.len());
-            for problem in problems.list {
+            for problem in problems.list.drain(..) {
                 let (severity, kind) = match is_accepted {
                     true => (Severity::Note, Kind::Irregular),
                     false => (problem.severity, problem.kind()),
@@ -80,6 +80,12 @@ pub(super) fn check(
             }
         }
     }
+}
+
+/// Records travel in Produce requests and in the responses of the fetch APIs.
+fn has_records(exchange: &Exchange, direction: Direction) -> bool {
+    let is_produce = matches!(exchange.api, Some((key, _)) if ApiKey(key) == ApiKey::PRODUCE);
+    exchange.records > 0 && is_produce == (direction == Direction::Request)
 }
 
 /// Reports the messages that were not captured in full.

@@ -18,14 +18,18 @@ mod traffic;
 pub(super) use causes::Causes;
 pub(crate) use incident::{Incident, Scope};
 
+use std::{panic::resume_unwind, thread};
+
 use crate::{
     session::{Index, Session},
     stats::ExchangeFilter,
 };
 use traffic::Traffic;
 
-/// Runs all detectors. They see the whole capture, because a filter could hide the retry that
-/// succeeded.
+type Detector = fn(&Traffic<'_>) -> Vec<Incident>;
+
+/// Runs all detectors, each family on its own thread. They see the whole capture, because a filter
+/// could hide the retry that succeeded.
 pub(super) fn detect(session: &Session, index: &Index) -> Vec<Incident> {
     let traffic = Traffic::new(session, index);
     let families = [
@@ -34,8 +38,16 @@ pub(super) fn detect(session: &Session, index: &Index) -> Vec<Incident> {
         groups::DETECTORS,
         partitions::DETECTORS,
     ];
-    let detectors = families.into_iter().flatten();
-    detectors.flat_map(|detect| detect(&traffic)).collect()
+    thread::scope(|scope| {
+        let threads = families.map(|detectors| {
+            let run = |detect: &Detector| detect(&traffic);
+            scope.spawn(move || Vec::from_iter(detectors.iter().flat_map(run)))
+        });
+        let threads = threads.into_iter();
+        threads
+            .flat_map(|thread| thread.join().unwrap_or_else(|panic| resume_unwind(panic)))
+            .collect()
+    })
 }
 
 /// Returns the incidents with evidence that `keep` selects, by descending impact.

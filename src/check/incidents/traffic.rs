@@ -1,6 +1,6 @@
 //! The capture as detectors see it. What several of them need is computed once, on first use.
 
-use std::{cell::OnceCell, collections::HashMap, net::IpAddr};
+use std::{collections::HashMap, net::IpAddr, sync::OnceLock};
 
 use super::incident::Scope;
 use crate::{
@@ -15,7 +15,7 @@ pub(super) struct Traffic<'a> {
     pub(super) index: &'a Index,
     /// Exchange numbers in time order, by API key.
     by_api: HashMap<i16, Vec<u32>>,
-    groups: OnceCell<Vec<Group>>,
+    groups: OnceLock<Vec<Group>>,
 }
 
 /// A client application, identified by its client id and address.
@@ -48,7 +48,7 @@ impl<'a> Traffic<'a> {
             session,
             index,
             by_api,
-            groups: OnceCell::new(),
+            groups: OnceLock::new(),
         }
     }
 

@@ -178,8 +178,11 @@ fn count_request(
     if let Some(member) = builder.member_mut(group, member) {
         record_progress(member, &request, exchange.time());
     }
-    // These are the most frequent group requests, and the index knows which of them succeeded.
-    if !exchange.is_looked_into || !builder.index.errors(exchange).is_empty() {
+    // These are the most frequent group requests, and the index usually has their error codes.
+    if exchange.is_looked_into {
+        let index = builder.index;
+        builder.errors(group, exchange, member, index.errors(exchange));
+    } else {
         let response = fields(builder.session, exchange, Direction::Response);
         let errors = response.map(|response| response.errors());
         builder.errors(group, exchange, member, &errors.unwrap_or_default());

@@ -5,9 +5,9 @@ mod evidence;
 mod poll_timeout;
 mod rebalance_loop;
 
-use super::{incident::Incident, traffic::Traffic};
+use super::Detector;
 
-pub(super) const DETECTORS: &[fn(&Traffic<'_>) -> Vec<Incident>] = &[
+pub(super) const DETECTORS: &[Detector] = &[
     poll_timeout::detect,
     rebalance_loop::detect,
     commit_per_record::detect,

@@ -9,11 +9,11 @@ mod network_stall;
 mod outages;
 mod security_mismatch;
 
-use super::{incident::Incident, traffic::Traffic};
+use super::{Detector, incident::Incident, traffic::Traffic};
 use cluster::LazyCluster;
 use connections::Connections;
 
-pub(super) const DETECTORS: &[fn(&Traffic<'_>) -> Vec<Incident>] = &[detect];
+pub(super) const DETECTORS: &[Detector] = &[detect];
 
 /// Runs the detectors, which share one view of the connections and of the cluster.
 fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {

@@ -11,9 +11,9 @@ mod reads;
 mod stale_leader;
 mod tiny_batches;
 
-use super::{incident::Incident, traffic::Traffic};
+use super::{Detector, incident::Incident, traffic::Traffic};
 
-pub(super) const DETECTORS: &[fn(&Traffic<'_>) -> Vec<Incident>] = &[
+pub(super) const DETECTORS: &[Detector] = &[
     stale_leader::detect,
     detect_in_reads,
     metadata_storm::detect,

@@ -14,9 +14,9 @@ mod throttled;
 mod unknown_topic;
 mod wording;
 
-use super::{incident::Incident, traffic::Traffic};
+use super::Detector;
 
-pub(super) const DETECTORS: &[fn(&Traffic<'_>) -> Vec<Incident>] = &[
+pub(super) const DETECTORS: &[Detector] = &[
     authentication::detect,
     authorization::detect,
     offset_out_of_range::detect,
