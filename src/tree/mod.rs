@@ -15,7 +15,7 @@ pub use compat::*;
 use std::{borrow::Cow, ops::Range, sync::Arc};
 
 use crate::{
-    event::{Code, Node, Prefix, Problem, Role, Severity, Shape, Value},
+    event::{Code, Node, Prefix, Problem, Role, Section, Severity, Shape, Value},
     explain::{Cluster, ClusterLookup},
     wire::{BufferId, Span},
 };
@@ -144,6 +144,17 @@ impl Tree {
     /// The description of a node.
     pub fn node(&self, id: NodeId) -> Option<&Node> {
         self.entry(id).map(|entry| &entry.node)
+    }
+
+    /// The name of a section in legends. A structure that is decoded by itself has the section of a
+    /// response body, but goes by its own name.
+    pub(crate) fn section_name(&self, section: Section) -> &'static str {
+        match self.node(NodeId::ROOT) {
+            Some(root) if section == Section::Response && !root.name.ends_with("Response") => {
+                root.name
+            }
+            _ => section.name(),
+        }
     }
 
     /// The byte range of a node.

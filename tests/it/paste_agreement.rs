@@ -125,6 +125,14 @@ fn notes_are_readable_on_a_small_screen() {
 }
 
 #[test]
+fn the_legend_does_not_call_a_bare_token_a_response() {
+    let screen = screen_text(&pasted(BARE_TOKEN, 120, 40), 120, 40);
+    assert!(!screen.contains("response body"), "{screen}");
+    let printed = kafscope(&["decode"], BARE_TOKEN).stdout;
+    assert!(printed.contains("\nSaslToken 0000-"), "{printed}");
+}
+
+#[test]
 fn a_token_stays_masked_whatever_is_typed_into_it() {
     for (text, flags, separator) in [(TOKEN, "captured", "8"), (BARE_TOKEN, "SaslToken", "6")] {
         let mut session = pasted(text, 120, 40);

@@ -35,10 +35,10 @@ pub fn legend(tree: &Tree, buffer: BufferId, palette: Palette) -> String {
         let style = palette.section(section);
         match palette {
             Palette::Ansi => {
-                let _ = write!(line, "{style}■ {}{style:#}", section.name());
+                let _ = write!(line, "{style}■ {}{style:#}", tree.section_name(section));
             }
             Palette::Plain => {
-                line.push_str(section.name());
+                line.push_str(tree.section_name(section));
                 for (idx, (_, span)) in spans.enumerate() {
                     // The tree has the remaining ranges.
                     if idx == 12 {

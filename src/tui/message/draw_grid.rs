@@ -405,15 +405,11 @@ fn legend(ui: DrawContext<'_>, message: &OpenMessage, area: Rect, from: u16, buf
         .filter(|&section| message.has_section(section))
         .collect();
     let available = usize::from(area.width.saturating_sub(from));
-    let needed = |name: fn(Section) -> &'static str| -> usize {
-        sections
-            .iter()
-            .map(|&section| name(section).len() + 1)
-            .sum()
-    };
-    let name = match needed(Section::name) <= available + 1 {
-        true => Section::name,
-        false => short_name,
+    let full_name = |section| message.tree.section_name(section);
+    let needed: usize = sections.iter().map(|&it| full_name(it).len() + 1).sum();
+    let name = |section| match needed <= available + 1 {
+        true => full_name(section),
+        false => short_name(section),
     };
     let mut x = from;
     for section in sections {

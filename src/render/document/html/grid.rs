@@ -111,7 +111,7 @@ fn legend(out: &mut dyn fmt::Write, tree: &Tree, buffer: BufferId) -> fmt::Resul
             out,
             "<li class=\"{}\">{}</li>",
             section_class(section),
-            section.name()
+            tree.section_name(section)
         )?;
     }
     writeln!(out, "</ul>")

@@ -128,7 +128,7 @@ fn legend(image: &mut SvgImage, tree: &Tree, buffer: BufferId) {
     let mut line = Vec::new();
     for section in legend_sections(tree, buffer) {
         let gap = if line.is_empty() { "" } else { "  " };
-        let text = format!("{gap}■ {}", section.name());
+        let text = format!("{gap}■ {}", tree.section_name(section));
         line.push(TextSpan::new(section_class(section), text));
     }
     image.lines.push(line);
