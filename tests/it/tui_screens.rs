@@ -500,7 +500,7 @@ fn jumps_to_the_problem_of_a_truncated_message() {
     assert!(
         session
             .screen(200, 50)
-            .contains("the response was not captured")
+            .contains("no response in the capture")
     );
 }
 

@@ -49,8 +49,8 @@ pub(super) fn draw(ui: DrawContext<'_>, pane: &TreePane<'_>, area: Rect, buffer:
         let side = pane.label.unwrap_or(pane.side.name());
         let area = draw_title(ui.theme, focused, side, area, buffer);
         let text = match (pane.is_loaded, pane.is_active) {
-            (true, true) => format!("the {side} was not captured; r shows the other side"),
-            (true, false) => format!("the {side} was not captured"),
+            (true, true) => format!("no {side} in the capture; r shows the other side"),
+            (true, false) => format!("no {side} in the capture"),
             (false, _) if pane.is_loading => "decoding ...".to_owned(),
             (false, _) => return,
         };
