@@ -332,6 +332,26 @@ fn stalled_responses_are_marked_and_explained() {
 }
 
 #[test]
+fn slowest_first_counts_the_time_to_the_last_byte() {
+    let capture = open("samples/malformed.pcap");
+    let index = capture.index();
+    let slowest = |time: fn(&Exchange) -> Option<i64>| index.exchanges().max_by_key(time).unwrap();
+    let (stalled, late) = (
+        slowest(Exchange::latency_to_last),
+        slowest(Exchange::latency),
+    );
+    assert_ne!(stalled.n, late.n);
+    let mut tui = tui(&capture);
+    tui.press("o");
+    assert_has(&row(&tui, 2), &format!("exchange {}, 1 of", stalled.n));
+    assert_has(&row(&tui, 3), "to last");
+    let millis = stalled.latency_to_last().unwrap() as f64 / 1e6;
+    assert_has(&row(&tui, 4), &format!("{millis:.1} ms+"));
+    tui.press("o");
+    assert_has(&row(&tui, 3), "latency");
+}
+
+#[test]
 fn rows_that_match_the_search_are_highlighted() {
     let mut tui = tui(capture());
     set_theme(&mut tui, Theme::Dark);

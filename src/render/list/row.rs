@@ -24,8 +24,10 @@ pub struct ExchangeRow {
     pub has_response: bool,
     /// The time of the first byte; `None` for a batch.
     pub(crate) time: Option<i64>,
-    /// Nanoseconds to the last byte of the response, if it stalled after its first.
-    pub(crate) stalled_for: Option<i64>,
+    /// Nanoseconds to the last byte of the response.
+    pub(crate) latency_to_last: Option<i64>,
+    /// Whether the response stalled after its first byte.
+    pub(crate) is_stalled: bool,
     has_error_code: bool,
 }
 
@@ -69,7 +71,8 @@ impl ExchangeRow {
         self.time = Some(exchange.time());
         let mut stalls = Stalls::default();
         stalls.add(exchange);
-        self.stalled_for = stalls.longest.map(|stall| stall.to_last);
+        self.is_stalled = stalls.longest.is_some();
+        self.latency_to_last = exchange.latency_to_last();
         self.has_error_code = !index.errors(exchange).is_empty();
         for (cell, field) in self.cells.iter_mut().zip(DEFAULT_COLUMNS) {
             set(cell, |out| push_cell(out, field, index, exchange));

@@ -11,6 +11,7 @@ use crate::{
         export::copy,
         keys::Action,
         layout::MIN_PAIR_WIDTH,
+        list::SLOWEST_FIRST,
         message::{OpenMessage, describe_interpretation, field_filter},
         overlay::{Overlay, OverlayEvent},
         prompt::PromptKind,
@@ -378,7 +379,7 @@ impl App {
         let query = self.list.with_next_sort_preset();
         self.notify(match (query.sort.as_str(), query.sort.strip_prefix('-')) {
             ("", _) => "in capture order".to_owned(),
-            ("-latency", _) => "sorted by latency, slowest first".to_owned(),
+            (SLOWEST_FIRST, _) => "slowest first, by time to the last byte".to_owned(),
             (_, Some(column)) => format!("sorted by {column}, descending"),
             (column, None) => format!("sorted by {column}"),
         });

@@ -75,8 +75,8 @@ pub(super) fn draw(app: &App, area: Rect, buffer: &mut Buffer) {
     }
     let is_in_list =
         app.layout.focus == Pane::Exchanges && !app.are_panes_covered() && !app.pastes.is_shown();
-    let stall = app.list.selected_row().and_then(|row| row.stalled_for);
-    if let Some(nanos) = stall.filter(|_| is_in_list) {
+    let stalled = (app.list.selected_row()).filter(|row| is_in_list && row.is_stalled);
+    if let Some(nanos) = stalled.and_then(|row| row.latency_to_last) {
         let text = format!(
             "+ response stalled: last byte after {}",
             latency_text(nanos)

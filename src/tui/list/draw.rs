@@ -9,9 +9,10 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use super::{Bookmarks, ExchangeList, columns::ColumnLayout};
+use super::{Bookmarks, ExchangeList, SLOWEST_FIRST, columns::ColumnLayout};
 use crate::{
-    model::escape_unquoted,
+    model::{ExchangeField, escape_unquoted},
+    render::latency_text,
     tui::{
         Pane, Row,
         widgets::{
@@ -92,10 +93,13 @@ impl ListWidget<'_> {
             let Some(column) = self.list.columns.all().get(visible.idx) else {
                 continue;
             };
-            let text = self
-                .list
-                .columns
-                .text(visible.idx, exchange.unwrap_or(usize::MAX), row);
+            let to_last = (row.latency_to_last)
+                .filter(|_| shows_last_byte(self.list, &column.name))
+                .map(latency_text);
+            let text = to_last.as_deref().or_else(|| {
+                let exchange = exchange.unwrap_or(usize::MAX);
+                self.list.columns.text(visible.idx, exchange, row)
+            });
             let style = match (column.name.as_str(), text) {
                 (_, None) => ui.theme.dim(),
                 (_, Some("")) => Style::new(),
@@ -112,7 +116,7 @@ impl ListWidget<'_> {
             // Marks are characters in the gap, so that they survive the selection's colour.
             let (mark, style) = match column.name.as_str() {
                 "n" if is_bookmarked => ("●", ui.theme.ansi(Color::Yellow)),
-                "latency" if row.stalled_for.is_some() => ("+", ui.theme.warning()),
+                "latency" if row.is_stalled => ("+", ui.theme.warning()),
                 _ => continue,
             };
             text_at(buffer, line, end, 0, mark, style);
@@ -201,7 +205,11 @@ fn draw_header(
         let Some(column) = list.columns.all().get(visible.idx) else {
             continue;
         };
-        let title = truncate_start(column.title(), visible.width);
+        let title = match shows_last_byte(list, &column.name) {
+            true => ExchangeField::LatencyLastMs.heading(),
+            false => column.title(),
+        };
+        let title = truncate_start(title, visible.width);
         let title = aligned(&title, visible.width, column.is_right_aligned());
         let mut style = ui.theme.dim();
         if visible.idx == list.columns.cursor && ui.focus == Pane::Exchanges {
@@ -219,6 +227,12 @@ fn draw_header(
         let edge = area.width.saturating_sub(1);
         text_at(buffer, area, edge, 0, "▸", ui.theme.dim());
     }
+}
+
+/// Whether a column shows the time to the last byte in place of the latency. It does while that is
+/// the sort key, because the list would otherwise look unsorted.
+fn shows_last_byte(list: &ExchangeList, column: &str) -> bool {
+    column == "latency" && list.query().sort == SLOWEST_FIRST
 }
 
 fn to_u16(x: usize) -> u16 {

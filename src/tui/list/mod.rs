@@ -30,9 +30,12 @@ pub(super) use draw::ListWidget;
 pub(super) use jump_list::{JumpList, JumpLocation};
 pub(super) use unit::Unit;
 
+/// Sorts by the time that the client waited, which includes stalls within the response.
+pub(super) const SLOWEST_FIRST: &str = "-latency_last";
+
 /// The sort orders that the `sort` action cycles through. The `:sort` command accepts any column.
 const SORT_PRESETS: [&str; 8] = [
-    "-latency",
+    SLOWEST_FIRST,
     "latency",
     "-bytes",
     "api",
