@@ -1,9 +1,6 @@
 //! End-to-end tests of the TUI in a pseudo-terminal.
 
-use std::{
-    process::Command,
-    time::{Duration, Instant},
-};
+use std::process::Command;
 
 use crate::pty::Terminal;
 
@@ -48,7 +45,7 @@ fn restores_the_terminal_on_sigbus() {
     assert_eq!(terminal.end().exit_code(), 2);
 }
 
-/// A filter that takes more than a minute per exchange.
+/// A filter that takes more than a minute per exchange, which is longer than the tests wait.
 fn slow_filter() -> String {
     let open = (0..9).map(|n| format!("[0,1,2,3,4,5,6,7,8,9].all(x{n}, "));
     format!("{}n > 0{}", open.collect::<String>(), ")".repeat(9))
@@ -60,7 +57,6 @@ fn exit_does_not_wait_for_a_slow_filter() {
         let mut terminal = open(100, 30);
         terminal.send(&format!("f{}\r", slow_filter()));
         terminal.wait_for("scanning exchanges");
-        let start = Instant::now();
         match keys {
             "" => {
                 let pid = terminal.pid().to_string();
@@ -70,7 +66,6 @@ fn exit_does_not_wait_for_a_slow_filter() {
             keys => terminal.send(keys),
         }
         assert_eq!(terminal.end().success(), !keys.is_empty());
-        assert!(start.elapsed() < Duration::from_secs(3), "{keys:?}");
     }
 }
 
