@@ -259,6 +259,7 @@ fn browse_session(session: &Session, setup: &Setup, mut launch: Launch) -> anyho
     let (sender, finished) = mpsc::channel::<()>();
     thread::scope(|scope| {
         scope.spawn(|| {
+            tui::lower_priority();
             let indexing = panic::AssertUnwindSafe(|| session.run(&mut digest));
             if panic::catch_unwind(indexing).is_err() {
                 source.fail();
@@ -300,6 +301,7 @@ fn browse_logs(
     }
     thread::scope(|scope| {
         scope.spawn(|| {
+            tui::lower_priority();
             if panic::catch_unwind(panic::AssertUnwindSafe(|| source.run())).is_err() {
                 source.fail();
             }

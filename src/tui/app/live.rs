@@ -14,6 +14,8 @@ pub(super) struct LiveState {
     pub(super) wanted_exchange: Option<usize>,
     /// Whether the list follows new exchanges without the user having asked for that.
     follows_by_default: bool,
+    /// Whether the input is a pipe or a followed file, which may never end.
+    pub(super) is_live: bool,
     status: Option<LiveStatus>,
 }
 
@@ -69,7 +71,9 @@ impl App {
         has_changed
     }
 
-    pub(in crate::tui) fn set_packet_count(&mut self, n_packets: u64) {
+    /// Records that the input is live, and how many packets it has delivered.
+    pub(in crate::tui) fn set_live_packet_count(&mut self, n_packets: u64) {
+        self.live.is_live = true;
         self.saver.n_packets = n_packets;
     }
 }

@@ -21,7 +21,7 @@ use crate::{
     },
 };
 
-/// From this progress, the indexer is waiting for live input rather than working through a file.
+/// From this progress, the indexer is waiting for a followed file to grow.
 const CAUGHT_UP: f64 = 0.999;
 
 /// From this screen width there is room for the less important hints.
@@ -95,8 +95,9 @@ impl App {
 
     pub(super) fn next_table_task(&mut self) -> Option<Task> {
         let (status, is_growing) = (&self.status, self.is_indexing());
-        // Checking a file that is still being indexed would only slow both down.
-        let is_settled = !is_growing || !status.is_sized || status.progress >= CAUGHT_UP;
+        // Checking a growing index takes a copy of it, so a file is checked only once it is indexed.
+        let has_caught_up = !status.is_sized || status.progress >= CAUGHT_UP;
+        let is_settled = !is_growing || (self.live.is_live && has_caught_up);
         let input = InputVersion {
             revision: status.revision,
             is_growing,

@@ -200,7 +200,7 @@ fn event_loop(
         changed |= bookmarks.advance(&mut app);
         let session = exchanges.session();
         if let Some(session) = session.filter(|it| it.capture().is_live()) {
-            app.set_packet_count(session.index().n_packets());
+            app.set_live_packet_count(session.index().n_packets());
         }
         changed |= app.set_live_status(launch.live.as_ref().map(LiveMonitor::status));
         if session.is_none_or(|it| it.is_numbering_final()) {
@@ -228,8 +228,7 @@ fn event_loop(
         }
         if changed {
             let (first, wanted) = app.wanted_rows();
-            let rows = wanted.into_iter().filter_map(|idx| exchanges.row(idx));
-            let rows = rows.collect();
+            let rows = exchanges.rows(&wanted);
             update(&mut app, Msg::Rows { first, rows });
         }
         // A refresh can fall due while nothing changes.

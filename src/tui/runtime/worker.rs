@@ -14,6 +14,7 @@ use std::{
     time::{Duration, Instant},
 };
 
+use super::priority::lower_priority;
 use crate::tui::{
     Effect, Exchanges, MatchCount, Msg, Pattern, Query, QueryResult, SaveRequest, Side, Task,
     TaskOutput, View, Work,
@@ -46,6 +47,18 @@ fn lane_of(effect: &Effect) -> Work {
 enum LaneId {
     Effect(Work),
     Task(TaskLane),
+}
+
+impl LaneId {
+    /// Whether the lane's work can take a pass over the whole input.
+    fn scans_input(self) -> bool {
+        !matches!(
+            self,
+            LaneId::Effect(
+                Work::Opening | Work::Changing | Work::Listing | Work::Filling | Work::Marking
+            ) | LaneId::Task(TaskLane::Rows)
+        )
+    }
 }
 
 enum Request {
@@ -81,11 +94,11 @@ impl Worker {
     ) -> Worker {
         let (sender, results) = mpsc::channel();
         let n_pending = Arc::new(AtomicU64::new(0));
-        let lane = || Lane::start(scope, exchanges, sender.clone(), Arc::clone(&n_pending));
+        let lane = |id| Lane::start(scope, id, exchanges, sender.clone(), Arc::clone(&n_pending));
         let ids = Work::ALL.map(LaneId::Effect).into_iter();
         let ids = ids.chain(TaskLane::ALL.map(LaneId::Task));
         Worker {
-            lanes: ids.map(|id| (id, lane())).collect(),
+            lanes: ids.map(|id| (id, lane(id))).collect(),
             results,
             n_pending: Arc::clone(&n_pending),
         }
@@ -156,6 +169,7 @@ impl Drop for Worker {
 impl Lane {
     fn start<'scope>(
         scope: &'scope Scope<'scope, '_>,
+        id: LaneId,
         exchanges: &'scope dyn Exchanges,
         results: Sender<Reply>,
         n_pending: Arc<AtomicU64>,
@@ -164,6 +178,9 @@ impl Lane {
         let generation = Arc::new(AtomicU64::new(0));
         let current = Arc::clone(&generation);
         scope.spawn(move || {
+            if id.scans_input() {
+                lower_priority();
+            }
             for (number, request) in received {
                 let is_stale = || current.load(Ordering::SeqCst) != number;
                 if !is_stale() {

@@ -229,6 +229,11 @@ pub trait Exchanges: Sync {
     /// The list row of the exchange with zero-based index `idx`.
     fn row(&self, idx: usize) -> Option<Row>;
 
+    /// The list rows of those of the exchanges that exist.
+    fn rows(&self, indices: &[usize]) -> Vec<Row> {
+        indices.iter().filter_map(|&idx| self.row(idx)).collect()
+    }
+
     /// Decodes one side of exchange `idx`; `None` if it was not captured.
     fn message(&self, _idx: usize, _side: Side) -> Option<DecodedMessage> {
         None

@@ -181,9 +181,15 @@ impl Exchanges for SessionSource<'_> {
     }
 
     fn row(&self, idx: usize) -> Option<Row> {
+        self.rows(&[idx]).pop()
+    }
+
+    /// Locks the index once, because each attempt can wait for a batch of packets to be indexed.
+    fn rows(&self, indices: &[usize]) -> Vec<Row> {
         let index = self.session.index();
-        let exchange = index.exchange(idx + 1)?;
-        Some(ExchangeRow::new(&index, &exchange))
+        let exchanges = indices.iter().filter_map(|idx| index.exchange(idx + 1));
+        let rows = exchanges.map(|exchange| ExchangeRow::new(&index, &exchange));
+        rows.collect()
     }
 
     fn message(&self, idx: usize, side: Side) -> Option<DecodedMessage> {
