@@ -57,10 +57,11 @@ fn is_compatible(meaning: Meaning, field_type: &Type) -> bool {
 }
 
 fn matches(pattern: &str, name: &str) -> bool {
-    match (pattern.strip_prefix('*'), pattern.strip_suffix('*')) {
-        (Some(end), _) => name.ends_with(end),
-        (None, Some(start)) => name.starts_with(start),
-        (None, None) => name == pattern,
+    let name = name.as_bytes();
+    match pattern.as_bytes() {
+        [b'*', end @ ..] => name.ends_with(end),
+        [start @ .., b'*'] => name.starts_with(start),
+        exact => name == exact,
     }
 }
 
