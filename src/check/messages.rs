@@ -82,7 +82,7 @@ pub(super) fn check(
     }
 }
 
-/// Records travel in Produce requests and in the responses of the fetch APIs.
+/// Only Produce requests and the responses of the fetch APIs contain records.
 fn has_records(exchange: &Exchange, direction: Direction) -> bool {
     let is_produce = matches!(exchange.api, Some((key, _)) if ApiKey(key) == ApiKey::PRODUCE);
     exchange.records > 0 && is_produce == (direction == Direction::Request)

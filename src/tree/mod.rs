@@ -146,8 +146,8 @@ impl Tree {
         self.entry(id).map(|entry| &entry.node)
     }
 
-    /// The name of a section in legends. A structure that is decoded by itself has the section of a
-    /// response body, but goes by its own name.
+    /// The name of a section in legends. A standalone structure uses [`Section::Response`] for its
+    /// colour, but is labelled with its own name.
     pub(crate) fn section_name(&self, section: Section) -> &'static str {
         match self.node(NodeId::ROOT) {
             Some(root) if section == Section::Response && !root.name.ends_with("Response") => {

@@ -4,7 +4,6 @@
 use super::decode_tree::diagnosis_subject;
 use crate::{
     annotate::{Annotated, Interpretation, annotate_with, diagnose_if_suspect},
-    decode::Framing,
     schema::{Catalogue, Direction},
     session::{Exchange, Session},
     tree::Builder,
@@ -28,10 +27,7 @@ impl Session {
             .filter(|original| original.bytes.len() == bytes.len())
             .map(|original| original.missing)
             .unwrap_or_default();
-        let framing = match missing.is_empty() {
-            true => Framing::Sized,
-            false => Framing::Cut { holes: &missing },
-        };
+        let framing = super::frame::framing(&missing);
         if *interpretation != Interpretation::Captured {
             let builder = Builder::with_cluster(self.cluster());
             return annotate_with(catalogue, builder, framing, bytes, interpretation);

@@ -165,7 +165,7 @@ impl App {
     }
 
     fn on_query_result(&mut self, query: &Query, result: QueryResult) -> Effect {
-        // The index grew while the result was on its way, and may not change again.
+        // The index grew while the result was being computed, and may not change again.
         let is_outdated = result.done && result.examined < self.status.len;
         let is_empty = self.list.set_result(query, result);
         if is_empty {

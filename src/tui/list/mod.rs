@@ -30,7 +30,7 @@ pub(super) use draw::ListWidget;
 pub(super) use jump_list::{JumpList, JumpLocation};
 pub(super) use unit::Unit;
 
-/// Sorts by the time that the client waited, which includes stalls within the response.
+/// Sorts by time to last byte, which includes stalls within the response.
 pub(super) const SLOWEST_FIRST: &str = "-latency_last";
 
 /// The sort orders that the `sort` action cycles through. The `:sort` command accepts any column.

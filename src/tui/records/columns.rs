@@ -11,8 +11,7 @@ use crate::tui::{
 };
 
 /// The columns, in the order of [`cells`] and of `RecordColumn`.
-/// The minimum widths of all but the headers and the time
-/// fit 80 cells.
+/// The minimum widths of all but the headers and the time fit 80 cells.
 pub(super) fn columns(unit: Unit) -> [TableColumn; 11] {
     [
         column(unit.singular(), "n", Number, 3),

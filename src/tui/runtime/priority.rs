@@ -6,7 +6,7 @@ pub(crate) fn lower_priority() {
     #[cfg(target_os = "linux")]
     {
         const NICE_INCREMENT: i32 = 10;
-        // A failure costs nothing but latency.
+        // Best effort: a failure only affects key latency.
         let _ = rustix::process::nice(NICE_INCREMENT);
     }
 }

@@ -50,7 +50,7 @@ enum LaneId {
 }
 
 impl LaneId {
-    /// Whether the lane's work can take a pass over the whole input.
+    /// Whether the lane's work may scan the whole input.
     fn scans_input(self) -> bool {
         !matches!(
             self,

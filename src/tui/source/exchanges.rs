@@ -229,7 +229,7 @@ pub trait Exchanges: Sync {
     /// The list row of the exchange with zero-based index `idx`.
     fn row(&self, idx: usize) -> Option<Row>;
 
-    /// The list rows of those of the exchanges that exist.
+    /// The list rows for several indexes, skipping any that are out of range.
     fn rows(&self, indices: &[usize]) -> Vec<Row> {
         indices.iter().filter_map(|&idx| self.row(idx)).collect()
     }
