@@ -33,6 +33,7 @@ pub use api::{
 mod annotate;
 #[warn(missing_docs)]
 mod api;
+mod files;
 mod log_segment;
 mod model;
 mod paste;

@@ -18,7 +18,7 @@ pub enum Error {
         source: io::Error,
     },
     /// Compressed or piped input cannot be written to a temporary file.
-    #[error("cannot spool {name} to a temporary file")]
+    #[error("cannot spool {name}")]
     Spool { name: String, source: io::Error },
     /// The format is recognised but unsupported.
     #[error("{name} is {why}")]

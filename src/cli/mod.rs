@@ -44,6 +44,7 @@ pub fn run(args: impl IntoIterator<Item = OsString>) -> ExitCode {
         .and_then(|()| apply_global_args(&args))
         .and_then(|()| commands::run(&args, &mut output))
         .and_then(|outcome| {
+            output.outlive_reader();
             output.flush()?;
             input::ensure_complete()?;
             Ok(outcome)

@@ -7,6 +7,7 @@ mod compat;
 pub(crate) mod index;
 mod name;
 mod partition;
+mod recording;
 mod segment;
 mod validate;
 
@@ -15,4 +16,5 @@ pub(crate) use name::{
     DirName, is_snapshot_name, is_topic_name, segment_base_offset, topic_partition_of,
 };
 pub(crate) use partition::{Logs, Partition, SegmentFile, StoredBatch};
+pub(crate) use recording::Recording;
 pub use segment::{Batch, Ending, Segment};

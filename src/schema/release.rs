@@ -17,6 +17,7 @@ use thiserror::Error;
 use zip::ZipArchive;
 
 use super::{Definition, LoadError, load};
+use crate::files::{MAX_TEXT_BYTES, decode_text, read_limited};
 
 /// A definition loaded from a release.
 #[derive(Debug)]
@@ -38,9 +39,9 @@ pub enum ReleaseError {
          or in subdirectories named message or metadata) or kafka-*.jar files that contain them"
     )]
     Empty { place: String },
-    #[error("{place}: too large for a definition ({size} bytes, limit {MAX_DEFINITION_BYTES})")]
+    #[error("{place}: too large for a definition ({size} bytes, limit {MAX_TEXT_BYTES})")]
     TooLong { place: String, size: u64 },
-    #[error("{place}: not valid UTF-8")]
+    #[error("{place}: not valid UTF-8 or UTF-16")]
     NoText { place: String },
     #[error("{name} is defined twice, in {first} and in {second}")]
     Twice {
@@ -51,10 +52,6 @@ pub enum ReleaseError {
     #[error(transparent)]
     Load(#[from] LoadError),
 }
-
-/// Size limit for a definition; Kafka's largest is 30 kB. It is enforced while reading, because the
-/// size declared in a jar is not trusted.
-const MAX_DEFINITION_BYTES: u64 = 4 << 20;
 
 /// Maximum directory depth to search. A Kafka checkout has its definitions at depth eight.
 const MAX_DEPTH: usize = 12;
@@ -206,20 +203,16 @@ fn read_jar(path: &Path, sources: &mut Sources) -> Result<(), ReleaseError> {
     Ok(())
 }
 
-/// Reads a definition whose declared length is `size` bytes.
+/// Reads a definition whose declared length is `size` bytes, which a jar may understate.
 fn read_text(place: &str, reader: impl Read, size: u64) -> Result<String, ReleaseError> {
-    let mut bytes = Vec::new();
-    reader
-        .take(MAX_DEFINITION_BYTES)
-        .read_to_end(&mut bytes)
-        .map_err(|error| io_error(place, error))?;
-    if size.max(bytes.len() as u64) >= MAX_DEFINITION_BYTES {
-        return Err(ReleaseError::TooLong {
+    let bytes = read_limited(reader, MAX_TEXT_BYTES).map_err(|error| match error.kind() {
+        io::ErrorKind::FileTooLarge => ReleaseError::TooLong {
             place: place.to_owned(),
             size,
-        });
-    }
-    String::from_utf8(bytes).map_err(|_| ReleaseError::NoText {
+        },
+        _ => io_error(place, error),
+    })?;
+    decode_text(&bytes).map_err(|_| ReleaseError::NoText {
         place: place.to_owned(),
     })
 }

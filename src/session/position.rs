@@ -9,7 +9,7 @@ use super::{Error, Exchange, Input, Message, Options, Session};
 use crate::kafka::Rules;
 
 /// The first byte of an exchange.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(crate) struct Position {
     /// The number of the packet that holds the byte.
     packet: u64,

@@ -5,10 +5,11 @@
 
 use std::{
     collections::HashSet,
-    fs::{self, File},
-    io::{self, Write},
+    fs, io,
     path::{Path, PathBuf},
 };
+
+use crate::files;
 
 /// An error generating the site.
 #[derive(Debug, thiserror::Error)]
@@ -89,7 +90,7 @@ impl OutputDir {
     /// Writes a page.
     pub(super) fn write(&self, name: &str, text: &str) -> Result<(), SiteError> {
         let path = self.path.join(name);
-        fs::write(&path, text).map_err(|source| SiteError::Write { path, source })
+        files::write(&path, text).map_err(|source| SiteError::Write { path, source })
     }
 
     /// Deletes the stale pages and updates the marker.
@@ -108,19 +109,8 @@ impl OutputDir {
     fn write_marker<'n>(&self, names: impl Iterator<Item = &'n String>) -> Result<(), SiteError> {
         let mut names: Vec<&str> = names.map(String::as_str).collect();
         names.sort_unstable();
-        let path = self.path.join(MARKER);
-        let write = || -> io::Result<()> {
-            let mut file = io::BufWriter::new(File::create(&path)?);
-            writeln!(file, "{MARKER_HEADER}")?;
-            for name in names {
-                writeln!(file, "{name}")?;
-            }
-            file.flush()
-        };
-        write().map_err(|source| SiteError::Write {
-            path: path.clone(),
-            source,
-        })
+        names.insert(0, MARKER_HEADER);
+        self.write(MARKER, &(names.join("\n") + "\n"))
     }
 }
 

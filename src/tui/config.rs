@@ -2,7 +2,7 @@
 //!
 //! An invalid setting is reported with its line number and ignored; the other settings still apply.
 
-use std::{env, fs, io::ErrorKind, ops::Range, path::PathBuf};
+use std::{env, io::ErrorKind, ops::Range, path::PathBuf};
 
 use toml::de::{DeTable, DeValue};
 
@@ -13,6 +13,7 @@ use super::{
     suggest::unknown_name,
     theme::Theme,
 };
+use crate::files;
 
 /// The user's settings.
 #[derive(Clone, Debug)]
@@ -46,7 +47,7 @@ impl Config {
             return Config::default();
         };
         let name = path.display().to_string();
-        match fs::read_to_string(&path) {
+        match files::read_text(&path) {
             Ok(text) => Config::read(&name, &text),
             Err(error) if error.kind() == ErrorKind::NotFound => Config::default(),
             Err(error) => Config {

@@ -12,6 +12,7 @@ use std::{
 use serde::{Deserialize, Serialize};
 
 use super::prompt::PromptKind;
+use crate::files;
 
 /// Prompt history by kind, oldest first, and saved column widths.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -35,6 +36,9 @@ pub(super) struct TrackedHistory {
 
 /// Maximum number of lines of each kind.
 const MAX_LINES: usize = 200;
+
+/// Maximum size of the file. A command may hold a long paste.
+const MAX_FILE_BYTES: u64 = 256 << 20;
 
 impl TrackedHistory {
     pub(super) fn get(&self) -> &History {
@@ -69,7 +73,7 @@ impl History {
 
     /// Reads a history file. A missing or invalid file gives an empty history.
     pub fn read(file: &Path) -> History {
-        fs::read_to_string(file)
+        files::read_text_up_to(file, MAX_FILE_BYTES)
             .ok()
             .and_then(|text| serde_json::from_str(&text).ok())
             .unwrap_or_default()
@@ -83,7 +87,7 @@ impl History {
         if let Some(dir) = file.parent() {
             fs::create_dir_all(dir)?;
         }
-        fs::write(file, serde_json::to_string_pretty(self)?)
+        files::write(file, serde_json::to_string_pretty(self)?)
     }
 
     /// The saved width of a column.

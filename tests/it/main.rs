@@ -54,6 +54,7 @@ mod list;
 #[cfg(target_os = "linux")]
 mod live_capture;
 mod log_segments;
+mod output_files;
 mod output_limits;
 mod overwrite;
 mod parquet;
@@ -75,6 +76,7 @@ mod site;
 mod stats;
 mod stats_latency;
 mod terminal_width;
+mod text_inputs;
 mod timed_capture;
 mod transcripts;
 mod tui_columns;

@@ -9,6 +9,7 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use super::map::Map;
 use super::spool::{SPOOL_ADDRESS_SPACE, SpoolQuota, SpoolScheduler, create_spool};
 use crate::capture::FileOffset;
+use crate::files::in_temporary_directory;
 
 /// An append-only store. Its file is created on the first write.
 #[derive(Debug, Default)]
@@ -48,7 +49,7 @@ impl DerivedStore {
         let at = self.filled.load(Ordering::Relaxed);
         let end = at + bytes.len() as u64;
         quota.reserve(file, bytes.len())?;
-        file.write_all(bytes)?;
+        file.write_all(bytes).map_err(in_temporary_directory)?;
         self.filled.store(end, Ordering::Release);
         Ok(FileOffset::derived(at))
     }

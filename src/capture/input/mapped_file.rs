@@ -15,6 +15,7 @@ use super::{
 };
 use crate::capture::Error;
 use crate::capture::format::{Codec, SNIFF_LEN};
+use crate::files::in_temporary_directory;
 
 /// The memory-mapped, decompressed content of a file.
 #[derive(Debug)]
@@ -109,7 +110,7 @@ impl MappedFile {
             };
             if let Err(error) = quota
                 .reserve(&spool, bytes.len())
-                .and_then(|()| append_sparse(&mut spool, bytes))
+                .and_then(|()| append_sparse(&mut spool, bytes).map_err(in_temporary_directory))
             {
                 limits::report(name, &error);
                 break;

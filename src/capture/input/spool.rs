@@ -14,6 +14,7 @@ use std::time::Duration;
 use super::limits::{self, Limit};
 use super::map::Map;
 use crate::capture::format::Codec;
+use crate::files::{in_temporary_directory, temporary_file};
 
 /// Address space reserved for one spool, whose final length is unknown. Reserving it costs nothing.
 pub(crate) const SPOOL_ADDRESS_SPACE: u64 = 1 << 42;
@@ -256,7 +257,7 @@ impl SpoolProgress {
 
 /// Creates an unnamed temporary file and maps `space` bytes of it, or less if that fails.
 pub(crate) fn create_spool(space: u64) -> io::Result<(File, Map)> {
-    let spool = tempfile::tempfile()?;
+    let spool = temporary_file()?;
     let map = std::iter::successors(Some(space), |len| Some(len / 4))
         .take_while(|&len| len >= MIN_ADDRESS_SPACE)
         .find_map(|len| Map::new(&spool, len).ok())
@@ -292,7 +293,7 @@ impl SpoolWriter {
                 break SpoolEnd::Failed(SpoolFailure::Spool(error));
             }
             if let Err(error) = self.spool.write_all(chunk.get(..n).unwrap_or_default()) {
-                break SpoolEnd::Failed(SpoolFailure::Spool(error));
+                break SpoolEnd::Failed(SpoolFailure::Spool(in_temporary_directory(error)));
             }
             // Stored under the lock, so that a waiter cannot miss the update between checking and
             // sleeping.

@@ -19,6 +19,7 @@ use std::time::{Duration, Instant};
 
 use rustix::process::Signal;
 
+use crate::files;
 use process_group::{EXIT_TIMEOUT, ProcessGroup, wait_until};
 use program::{LogLine, NOT_INSTALLED, Program, StartError, capture_filter};
 
@@ -152,11 +153,7 @@ struct CopyFile {
 impl CopyFile {
     /// Creates a file, or opens a device or named pipe, which has no content to lose.
     fn create(path: &Path) -> io::Result<CopyFile> {
-        let is_special = path.metadata().is_ok_and(|it| !it.is_file());
-        let opened = File::options()
-            .write(true)
-            .create_new(!is_special)
-            .open(path);
+        let opened = files::open_stream(path);
         let name = path.display();
         let file = opened.map_err(|error| match error.kind() {
             io::ErrorKind::AlreadyExists => {
@@ -170,7 +167,7 @@ impl CopyFile {
 
     /// Removes the empty file, so that the same command can be repeated.
     fn discard(self) {
-        if self.file.metadata().is_ok_and(|it| it.is_file()) {
+        if files::is_replaced(&self.path) {
             let _ = fs::remove_file(self.path);
         }
     }

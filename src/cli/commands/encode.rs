@@ -18,6 +18,7 @@ use crate::{
         support::{input, output::Output},
     },
     encode::{body, records, request_frame, response_frame},
+    files::decode_text,
     paste::structure_spec,
     schema::{ApiKey, Catalogue, Direction, Plan, Rename},
 };
@@ -34,10 +35,10 @@ const FORMER_DEFAULTS: [(&str, i16); 2] = [
 
 pub(super) fn run(args: &EncodeArgs, output: &mut Output) -> anyhow::Result<Outcome> {
     let (api, values) = positional(args)?;
-    let text = input::read(&values)?;
     let name = input::name(&values);
+    let text = decode_text(&input::read(&values)?).with_context(|| name.clone())?;
     let mut has_input = false;
-    for line in Deserializer::from_slice(&text).into_iter::<Json>() {
+    for line in Deserializer::from_str(&text).into_iter::<Json>() {
         let json = line.with_context(|| format!("{name}: invalid JSON"))?;
         let mut note = |text: &str| output.note(&format!("{name}: {text}"));
         let bytes = encode_value(args, api, &json, &mut note).with_context(|| name.clone())?;

@@ -29,6 +29,10 @@ use super::{
 
 /// Runs the selected command.
 pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
+    // The exit status of these is a verdict that scripts rely on.
+    if let Some(Command::Check(_) | Command::Decode(_) | Command::Diff(_)) = args.command {
+        output.outlive_reader();
+    }
     match &args.command {
         Some(Command::List(list)) => list::run(list, output),
         Some(Command::Show(show)) => show::run(show, output),

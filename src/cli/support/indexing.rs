@@ -61,6 +61,7 @@ pub(in crate::cli) fn open(
             "standard input is given more than once but can only be read once"
         ));
     }
+    auxiliary.input_files(paths, None).check_stdout()?;
     new_session(ports, auxiliary, || {
         let finder = Finder::new(paths);
         Ok(match until {

@@ -8,7 +8,10 @@ use std::{
 
 use anyhow::{Context, anyhow};
 
-use crate::capture::{Codec, MappedFile, SNIFF_LEN, may_be_capture, take_limit_error};
+use crate::{
+    capture::{Codec, InputFiles, MappedFile, SNIFF_LEN, may_be_capture, take_limit_error},
+    files::read_limited,
+};
 
 /// Maximum size of an input read into memory. It exceeds a broker's default maximum request size,
 /// and stops an endless device from exhausting memory. Captures are not subject to it.
@@ -41,42 +44,33 @@ pub(in crate::cli) fn is_compressed(path: &Path) -> bool {
 
 /// Reads a file, or standard input for `-`.
 pub(in crate::cli) fn read(path: &Path) -> anyhow::Result<Vec<u8>> {
-    let mut bytes = Vec::new();
     if path == Path::new("-") {
-        io::stdin()
-            .lock()
-            .take(MAX_INPUT_BYTES + 1)
-            .read_to_end(&mut bytes)
-            .context("cannot read standard input")?;
+        read_all(path, Ok(io::stdin().lock()))
+    } else if path.is_dir() {
+        Err(anyhow!("{} is a directory, expected a file", name(path)))
     } else {
-        if path.is_dir() {
-            return Err(anyhow!("{} is a directory, expected a file", name(path)));
-        }
-        File::open(path)
-            .and_then(|file| file.take(MAX_INPUT_BYTES + 1).read_to_end(&mut bytes))
-            .with_context(|| format!("cannot read {}", name(path)))?;
+        read_all(path, File::open(path))
     }
-    within_limit(path, bytes)
 }
 
 /// Reads a file that may be compressed.
 pub(in crate::cli) fn decompress(path: &Path) -> anyhow::Result<Vec<u8>> {
-    let mut bytes = Vec::new();
-    MappedFile::decoder(path)
-        .and_then(|from| from.take(MAX_INPUT_BYTES + 1).read_to_end(&mut bytes))
-        .with_context(|| format!("cannot read {}", name(path)))?;
-    within_limit(path, bytes)
+    read_all(path, MappedFile::decoder(path))
 }
 
-fn within_limit(path: &Path, bytes: Vec<u8>) -> anyhow::Result<Vec<u8>> {
-    if bytes.len() as u64 > MAX_INPUT_BYTES {
-        return Err(anyhow!(
-            "{} is larger than the limit of {} MiB; list and show read log segments of any size",
-            name(path),
-            MAX_INPUT_BYTES >> 20
-        ));
+fn read_all(path: &Path, reader: io::Result<impl Read>) -> anyhow::Result<Vec<u8>> {
+    let files = InputFiles {
+        captures: vec![path.to_owned()],
+        ..InputFiles::default()
+    };
+    files.check_stdout()?;
+    match reader.and_then(|reader| read_limited(reader, MAX_INPUT_BYTES)) {
+        Err(error) if error.kind() == io::ErrorKind::FileTooLarge => Err(anyhow!(
+            "{} is {error}; list and show read log segments of any size",
+            name(path)
+        )),
+        result => result.with_context(|| format!("cannot read {}", name(path))),
     }
-    Ok(bytes)
 }
 
 /// Fails if a limit truncated an input. Called after a command has printed what it could read.

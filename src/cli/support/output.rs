@@ -22,24 +22,40 @@ pub(in crate::cli) struct Output {
 }
 
 /// Standard output, with errors that name it.
-struct LabelledStdout(Stdout);
+struct LabelledStdout {
+    stdout: Stdout,
+    /// Whether output is discarded, without an error, once its reader has closed the pipe.
+    outlives_reader: bool,
+    is_discarding: bool,
+}
 
-impl Write for LabelledStdout {
-    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        self.0.write(bytes).map_err(label_error)
-    }
-
-    fn flush(&mut self) -> io::Result<()> {
-        self.0.flush().map_err(label_error)
+impl LabelledStdout {
+    fn attempt<T>(
+        &mut self,
+        discarded: T,
+        operation: impl FnOnce(&mut Stdout) -> io::Result<T>,
+    ) -> io::Result<T> {
+        if self.is_discarding {
+            return Ok(discarded);
+        }
+        operation(&mut self.stdout).or_else(|error| {
+            self.is_discarding = self.outlives_reader && error.kind() == io::ErrorKind::BrokenPipe;
+            // The kind is preserved, so that a broken pipe can be recognised.
+            let message = format!("cannot write to standard output: {error}");
+            let labelled = io::Error::new(error.kind(), message);
+            self.is_discarding.then_some(discarded).ok_or(labelled)
+        })
     }
 }
 
-/// Preserves the error kind, so that a broken pipe can be recognised and ignored.
-fn label_error(error: io::Error) -> io::Error {
-    io::Error::new(
-        error.kind(),
-        format!("cannot write to standard output: {error}"),
-    )
+impl Write for LabelledStdout {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        self.attempt(bytes.len(), |stdout| stdout.write(bytes))
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.attempt((), Stdout::flush)
+    }
 }
 
 /// Maximum number of notes printed. A 1 MB paste can produce 100,000.
@@ -55,8 +71,13 @@ impl Output {
                 anstream::AutoStream::choice(&stdout) != anstream::ColorChoice::Never
             }
         };
+        let stdout = LabelledStdout {
+            stdout,
+            outlives_reader: false,
+            is_discarding: false,
+        };
         Output {
-            out: BufWriter::with_capacity(1 << 16, LabelledStdout(stdout)),
+            out: BufWriter::with_capacity(1 << 16, stdout),
             palette: if coloured {
                 Palette::Ansi
             } else {
@@ -66,13 +87,19 @@ impl Output {
         }
     }
 
+    /// Lets the command go on when a reader such as `head` closes the pipe, so that it still
+    /// reaches its exit status.
+    pub(in crate::cli) fn outlive_reader(&mut self) {
+        self.out.get_mut().outlives_reader = true;
+    }
+
     pub(in crate::cli) fn palette(&self) -> Palette {
         self.palette
     }
 
     /// Whether standard output is a terminal.
     pub(in crate::cli) fn is_terminal(&self) -> bool {
-        self.out.get_ref().0.is_terminal()
+        self.out.get_ref().stdout.is_terminal()
     }
 
     /// Writes text without escaping it.

@@ -11,7 +11,7 @@ use anyhow::{Context, anyhow};
 
 use super::{input, output::Output};
 use crate::{
-    capture::{self, MappedFile, SNIFF_LEN, may_be_capture},
+    capture::{self, InputFiles, MappedFile, SNIFF_LEN, may_be_capture},
     cli::args::{DecodeArgs, ExchangeOptions, TopicArg, applies_phrase},
     log_segment::{
         DirName, Logs, Segment, SegmentFile, is_snapshot_name, segment_base_offset,
@@ -88,6 +88,11 @@ pub(in crate::cli) fn open_logs(
             other.display()
         ));
     }
+    let files = InputFiles {
+        auxiliary: found.files.iter().map(|file| file.path.clone()).collect(),
+        ..InputFiles::default()
+    };
+    files.check_stdout()?;
     let name = match paths.len() {
         1 => first.display().to_string(),
         n => format!("{} and {} more", first.display(), n - 1),

@@ -1,20 +1,20 @@
 //! The available TLS secrets: a key log file, and key logs embedded in pcapng inputs.
 
 use std::collections::HashSet;
-use std::fs::File;
-use std::io::{self, Read, Seek, SeekFrom};
-use std::path::{Path, PathBuf};
+use std::io;
+use std::path::Path;
 use std::sync::Arc;
 
 use thiserror::Error;
 
 use crate::capture::{Capture, PacketReader, Step};
+use crate::files::TextFile;
 use crate::tls::{BadLine, KeyLog};
 
-/// An opened TLS key log: its content at that time, and its path for reading later additions.
+/// An opened TLS key log: its content at that time, and the file for reading later additions.
 #[derive(Clone)]
 pub struct KeyLogFile {
-    path: PathBuf,
+    file: TextFile,
     text: Arc<[u8]>,
 }
 
@@ -45,12 +45,13 @@ impl KeyLogFile {
     /// The file cannot be read or contains no secrets.
     pub fn open(path: &Path) -> Result<KeyLogFile, KeyLogError> {
         let name = path.display().to_string();
-        let text = read(path, 0).map_err(|source| KeyLogError::Read {
+        let read = TextFile::read(path, MAX_KEY_LOG_BYTES);
+        let (file, text) = read.map_err(|source| KeyLogError::Read {
             name: name.clone(),
             source,
         })?;
         let mut log = KeyLog::new();
-        log.extend(&text);
+        log.extend(text.as_bytes());
         log.end();
         match (log.n_sessions(), log.bad_lines().0.first()) {
             (0, Some(first)) => Err(KeyLogError::Broken {
@@ -62,8 +63,8 @@ impl KeyLogFile {
                 n_lines: log.n_lines(),
             }),
             _ => Ok(KeyLogFile {
-                path: path.to_owned(),
-                text: text.into(),
+                file,
+                text: text.into_bytes().into(),
             }),
         }
     }
@@ -86,17 +87,6 @@ impl KeyLogFile {
         let lines = self.text.split(|&byte| byte == b'\n').filter(is_wanted);
         lines.flat_map(|line| [line, b"\n"].concat()).collect()
     }
-}
-
-/// Reads a file from offset `at`.
-fn read(path: &Path, at: u64) -> io::Result<Vec<u8>> {
-    let mut file = File::open(path)?;
-    if at > 0 {
-        file.seek(SeekFrom::Start(at))?;
-    }
-    let mut text = Vec::new();
-    file.take(MAX_KEY_LOG_BYTES).read_to_end(&mut text)?;
-    Ok(text)
 }
 
 /// When secrets are missing, inputs up to this size are scanned for them once, which takes about a
@@ -125,11 +115,10 @@ pub(super) struct Keyring {
     may_have_embedded: bool,
 }
 
-/// A key log file and how much of it has been read.
+/// The key log file, from which later additions are read.
 #[derive(Debug)]
 struct FollowedFile {
-    path: PathBuf,
-    len: u64,
+    text: TextFile,
     /// Whether to check for additions: the key log is a regular file and the capture is live.
     grows: bool,
 }
@@ -145,14 +134,12 @@ impl Keyring {
         };
         if let Some(file) = file {
             keyring.log.extend(&file.text);
-            let is_file = std::fs::metadata(&file.path).is_ok_and(|metadata| metadata.is_file());
-            let grows = is_file && capture.is_live();
+            let grows = file.file.path().is_file() && capture.is_live();
             if !grows {
                 keyring.log.end();
             }
             keyring.file = Some(FollowedFile {
-                path: file.path.clone(),
-                len: file.text.len() as u64,
+                text: file.file.clone(),
                 grows,
             });
         }
@@ -171,7 +158,7 @@ impl Keyring {
     /// The path of the key log file, for messages.
     pub(super) fn name(&self) -> Option<String> {
         let file = self.file.as_ref()?;
-        Some(file.path.display().to_string())
+        Some(file.text.path().display().to_string())
     }
 
     /// Whether more secrets may still appear.
@@ -202,11 +189,9 @@ impl Keyring {
         }
         if let Some(file) = &mut self.file
             && file.grows
-            && std::fs::metadata(&file.path).is_ok_and(|metadata| metadata.len() > file.len)
-            && let Ok(text) = read(&file.path, file.len)
+            && let Ok(text) = file.text.read_appended()
         {
-            file.len += text.len() as u64;
-            self.log.extend(&text);
+            self.log.extend(text.as_bytes());
         }
         self.log.has(random)
     }
@@ -216,7 +201,7 @@ impl Keyring {
 impl std::fmt::Debug for KeyLogFile {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("KeyLogFile")
-            .field("path", &self.path)
+            .field("path", &self.file.path())
             .finish_non_exhaustive()
     }
 }

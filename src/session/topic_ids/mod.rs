@@ -12,7 +12,10 @@ use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use uuid::Uuid;
 
 use super::Index;
-use crate::explain::{self, Cluster, ClusterFact};
+use crate::{
+    explain::{self, Cluster, ClusterFact},
+    files::TextFile,
+};
 
 /// Unresolved ids that the note spells out.
 const EXAMPLE_IDS: usize = 3;
@@ -105,28 +108,7 @@ fn quoted(value: &str) -> String {
     format!("\"{value:.QUOTED_CHARS$}\"")
 }
 
-/// Reads a text file of at most `limit` bytes: UTF-8, or UTF-16 as PowerShell redirects output.
+/// Reads a text file of at most `limit` bytes, whose other lines may be in any encoding.
 fn read_text(path: &Path, limit: u64) -> io::Result<String> {
-    use io::Read;
-
-    let mut bytes = Vec::new();
-    std::fs::File::open(path)?
-        .take(limit + 1)
-        .read_to_end(&mut bytes)?;
-    if bytes.len() as u64 > limit {
-        return Err(io::Error::other(format!(
-            "larger than the limit of {} MiB",
-            limit >> 20
-        )));
-    }
-    let utf16 = |unit: fn([u8; 2]) -> u16| {
-        let units: Vec<u16> = bytes.as_chunks().0.iter().copied().map(unit).collect();
-        String::from_utf16_lossy(&units)
-    };
-    let text = match bytes[..] {
-        [0xff, 0xfe, ..] | [1..=0x7f, 0, ..] => utf16(u16::from_le_bytes),
-        [0xfe, 0xff, ..] | [0, 1..=0x7f, ..] => utf16(u16::from_be_bytes),
-        _ => String::from_utf8_lossy(&bytes).into_owned(),
-    };
-    Ok(text.replace('\u{feff}', ""))
+    TextFile::read(path, limit).map(|(_, text)| text)
 }

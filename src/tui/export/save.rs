@@ -1,14 +1,12 @@
 //! Saves packets as a capture, or a message as raw bytes, annotated text or HTML.
 //!
-//! A worker thread writes the file and can be cancelled. An existing file is replaced atomically
-//! and only after confirmation; a cancelled save leaves no partial file.
+//! A worker thread writes the file and can be cancelled. An existing file is replaced only after
+//! confirmation.
 
 use std::{
     env, fmt,
-    fs::{self, File, OpenOptions},
-    io::{self, BufWriter, ErrorKind, Write},
+    io::{self, ErrorKind, Write},
     path::{Path, PathBuf},
-    process,
     sync::Arc,
 };
 
@@ -20,6 +18,8 @@ use crate::{
     annotate::Interpretation,
     capture::InputFiles,
     decode::Decoded,
+    files::OutputFile,
+    log_segment::Recording,
     model::Truncation,
     render::{
         MessageSection,
@@ -304,38 +304,14 @@ impl SaveRequest {
         stop: &dyn Fn() -> bool,
         progress: &mut dyn FnMut(usize),
     ) -> io::Result<usize> {
-        let path = match self.existing {
-            Existing::Keep => PathBuf::from(&self.name),
-            Existing::Replace => temporary_path(Path::new(&self.name)),
+        let path = Path::new(&self.name);
+        Recording::replaced_at(path, self.content.recording())?;
+        let file = match self.existing {
+            Existing::Keep => OutputFile::create_new(path)?,
+            Existing::Replace => OutputFile::create(path)?,
         };
-        let file = OpenOptions::new()
-            .write(true)
-            .create_new(true)
-            .open(&path)?;
-        let result = self
-            .write_into(file, session, stop, progress)
-            .and_then(|len| {
-                if self.existing == Existing::Replace {
-                    fs::rename(&path, &self.name)?;
-                }
-                Ok(len)
-            });
-        if result.is_err() {
-            // Report the original error even if the clean-up fails too.
-            let _ = fs::remove_file(&path);
-        }
-        result
-    }
-
-    fn write_into(
-        &self,
-        file: File,
-        session: Option<&Session>,
-        stop: &dyn Fn() -> bool,
-        progress: &mut dyn FnMut(usize),
-    ) -> io::Result<usize> {
         let mut out = ProgressWriter {
-            out: BufWriter::new(file),
+            out: file,
             n_bytes: 0,
             n_reported: 0,
             stop,
@@ -349,7 +325,16 @@ impl SaveRequest {
         if stop() {
             return Err(ErrorKind::Interrupted.into());
         }
-        result.and_then(|()| out.flush()).map(|()| out.n_bytes)
+        result.and_then(|()| out.out.commit()).map(|()| out.n_bytes)
+    }
+}
+
+impl SaveContent {
+    fn recording(&self) -> Option<Recording> {
+        match self {
+            SaveContent::Message(message) => Recording::detect(&message.bytes),
+            SaveContent::Capture(_) => Some(Recording::Capture),
+        }
     }
 }
 
@@ -379,16 +364,9 @@ impl MessageContent {
     }
 }
 
-/// A temporary path in the same directory, so that it can be renamed over `path`.
-fn temporary_path(path: &Path) -> PathBuf {
-    let mut name = path.file_name().unwrap_or_default().to_owned();
-    name.push(format!(".{}.partial", process::id()));
-    path.with_file_name(name)
-}
-
 /// A file writer that reports progress and can be cancelled.
 struct ProgressWriter<'a> {
-    out: BufWriter<File>,
+    out: OutputFile,
     n_bytes: usize,
     n_reported: usize,
     stop: &'a dyn Fn() -> bool,
@@ -428,6 +406,8 @@ impl fmt::Write for ProgressWriter<'_> {
 
 #[cfg(test)]
 mod tests {
+    use std::fs;
+
     use super::*;
     use crate::tui::message::tests::open;
 

@@ -4,7 +4,7 @@
 //! object per line, which `docs/TUI.md` describes.
 
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, HashSet},
     fs, io,
     path::{Path, PathBuf},
 };
@@ -12,12 +12,16 @@ use std::{
 use serde::{Deserialize, Serialize};
 
 use crate::{
+    files,
     session::{BOOKMARKS_EXTENSION, Position},
     tui::Step,
 };
 
 /// The format version of new lines. Lines of version 1 do not state theirs.
 const VERSION: u32 = 2;
+
+/// Enough for a million bookmarks.
+const MAX_FILE_BYTES: u64 = 256 << 20;
 
 /// The bookmarks of one capture.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -28,14 +32,14 @@ pub struct Bookmarks {
     detached: Vec<(usize, Bookmark)>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Bookmark {
     note: String,
     anchor: Anchor,
 }
 
 /// What identifies the exchange of a bookmark.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(in crate::tui) enum Anchor {
     /// The number that release 0.1.0 gave it.
     FirstReleaseNumber,
@@ -100,7 +104,7 @@ impl Bookmarks {
     /// # Errors
     /// The file cannot be read or contains an invalid line.
     pub fn read(file: &Path) -> io::Result<Bookmarks> {
-        let text = match fs::read_to_string(file) {
+        let text = match files::read_text_up_to(file, MAX_FILE_BYTES) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => {
                 return Ok(Bookmarks::default());
             }
@@ -132,13 +136,33 @@ impl Bookmarks {
                 _ => Ok(()),
             };
         }
-        let detached = self.detached.iter().map(|(idx, bookmark)| (idx, bookmark));
         let mut lines = String::new();
-        for (&idx, bookmark) in detached.chain(&self.attached) {
+        for (idx, bookmark) in self.entries() {
             lines += &serde_json::to_string(&Line::new(idx, bookmark))?;
             lines.push('\n');
         }
-        fs::write(file, lines)
+        files::write(file, lines)
+    }
+
+    /// Applies the changes from `base` to `self` to `stored`, which another window may have changed
+    /// since `base`. If both changed one note, both versions stay, and are joined when loaded.
+    pub(in crate::tui) fn merged(&self, base: &Bookmarks, stored: &Bookmarks) -> Bookmarks {
+        let [ours, base, theirs] =
+            [self, base, stored].map(|all| all.entries().map(identity).collect::<HashSet<_>>());
+        let is_kept = |id| theirs.contains(&id) || !base.contains(&id);
+        let is_foreign = |id| !base.contains(&id) && !ours.contains(&id);
+        let own = self.entries().filter(|&it| is_kept(identity(it)));
+        let foreign = stored.entries().filter(|&it| is_foreign(identity(it)));
+        let entries = own.chain(foreign).map(|(idx, it)| (idx, it.clone()));
+        Bookmarks {
+            detached: entries.collect(),
+            ..Bookmarks::default()
+        }
+    }
+
+    fn entries(&self) -> impl Iterator<Item = (usize, &Bookmark)> {
+        let detached = self.detached.iter().map(|(idx, bookmark)| (idx, bookmark));
+        detached.chain(&self.attached).map(|(&idx, it)| (idx, it))
     }
 
     /// The note on an exchange; `None` if it is not bookmarked.
@@ -238,6 +262,12 @@ impl Bookmarks {
     }
 }
 
+/// What makes two lines the same bookmark. With a position, the number does not matter.
+fn identity((idx, bookmark): (usize, &Bookmark)) -> (Option<usize>, &Bookmark) {
+    let has_position = matches!(bookmark.anchor, Anchor::Position(_));
+    ((!has_position).then_some(idx), bookmark)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -255,6 +285,33 @@ mod tests {
         assert!(bookmarks.remove(11) && bookmarks.remove(2) && !bookmarks.remove(2));
         bookmarks.write(&file).unwrap();
         assert!(!file.exists());
+    }
+
+    #[test]
+    fn a_merge_keeps_the_changes_of_both_windows() {
+        let with = |notes: &[(usize, &str)]| {
+            let mut bookmarks = Bookmarks::default();
+            for &(idx, note) in notes {
+                bookmarks.set(idx, note.to_owned());
+            }
+            bookmarks
+        };
+        let base = with(&[
+            (0, "same"),
+            (1, "we remove"),
+            (2, "they remove"),
+            (3, "old"),
+        ]);
+        let ours = with(&[(0, "same"), (2, "they remove"), (3, "ours"), (4, "we add")]);
+        let stored = with(&[
+            (0, "same"),
+            (1, "we remove"),
+            (3, "theirs"),
+            (5, "they add"),
+        ]);
+        let merged = ours.merged(&base, &stored);
+        let notes = Vec::from_iter(merged.entries().map(|(_, bookmark)| &bookmark.note));
+        assert_eq!(notes, ["same", "ours", "we add", "theirs", "they add"]);
     }
 
     #[test]

@@ -7,10 +7,12 @@
 //! detached, and are saved unchanged.
 
 use std::{
+    fs::{File, TryLockError},
     ops::Range,
     path::{Path, PathBuf},
     sync::Arc,
     thread,
+    time::Duration,
 };
 
 use crate::{
@@ -21,13 +23,17 @@ use crate::{
 /// Exchanges that are searched between two frames; this takes about ten milliseconds.
 const SEARCH_BATCH: usize = 1 << 18;
 
+/// Another window holds the lock for about a millisecond.
+const LOCK_INTERVAL: Duration = Duration::from_millis(5);
+const LOCK_ATTEMPTS: usize = 40;
+
 /// The bookmark file of the open capture.
 #[derive(Default)]
 pub(super) struct BookmarkStore<'s> {
     /// `None` if bookmarks are not persisted.
     file: Option<PathBuf>,
-    /// The file could not be read, so it must not be overwritten.
-    is_unreadable: bool,
+    /// This window's bookmarks when it last read or wrote the file. Only changes since are saved.
+    saved: Bookmarks,
     session: Option<&'s Session>,
     first_release: Option<FirstReleaseIndex>,
     /// The number of exchanges searched for a message that starts at a position.
@@ -56,9 +62,9 @@ impl<'s> BookmarkStore<'s> {
         };
         let mut bookmarks = Bookmarks::read(file).unwrap_or_else(|error| {
             app.notify(format!("cannot read the bookmarks: {error}"));
-            store.is_unreadable = true;
             Bookmarks::default()
         });
+        store.saved = bookmarks.clone();
         if let Some(session) = session {
             bookmarks.detach_all();
             if bookmarks.last_first_release_number().is_some() {
@@ -70,7 +76,7 @@ impl<'s> BookmarkStore<'s> {
     }
 
     /// Writes the bookmarks, giving new ones the position of their exchange.
-    pub(super) fn save(&self, app: &mut App) {
+    pub(super) fn save(&mut self, app: &mut App) {
         let Some(file) = &self.file else {
             return;
         };
@@ -79,11 +85,14 @@ impl<'s> BookmarkStore<'s> {
             let position_of = |idx: usize| Position::of(&index.exchange(idx + 1)?);
             app.bookmarks_mut().anchor_new(position_of);
         }
-        if self.is_unreadable {
+        let _lock = lock_directory(file);
+        let Ok(stored) = Bookmarks::read(file) else {
             let file = file.display();
-            app.notify(format!("bookmarks are not saved: {file} could not be read"));
-        } else if let Err(error) = app.bookmarks().write(file) {
-            app.notify(format!("cannot save the bookmarks: {error}"));
+            return app.notify(format!("bookmarks are not saved: {file} could not be read"));
+        };
+        match app.bookmarks().merged(&self.saved, &stored).write(file) {
+            Ok(()) => self.saved = app.bookmarks().clone(),
+            Err(error) => app.notify(format!("cannot save the bookmarks: {error}")),
         }
     }
 
@@ -143,6 +152,19 @@ impl<'s> BookmarkStore<'s> {
         }
         progress.finished && self.n_searched_within == index.len()
     }
+}
+
+/// Keeps other windows from saving until the result is dropped. The file itself cannot be locked,
+/// because it is replaced. Gives up if there are no locks, or another program holds this one.
+fn lock_directory(file: &Path) -> Option<File> {
+    let directory = File::open(file.with_file_name(".")).ok()?;
+    for _ in 0..LOCK_ATTEMPTS {
+        match directory.try_lock() {
+            Err(TryLockError::WouldBlock) => thread::sleep(LOCK_INTERVAL),
+            result => return result.ok().map(|()| directory),
+        }
+    }
+    None
 }
 
 /// Attaches each detached bookmark to the first exchange in `batch` that has a matching message.

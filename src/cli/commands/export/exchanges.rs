@@ -22,6 +22,7 @@ use crate::{
             parallel::write_in_order,
         },
     },
+    files,
     model::{DecodedAs, JsonLine},
     query::{Column, columns},
     redact::RedactionReport,
@@ -83,6 +84,13 @@ pub(super) fn run(
     {
         output.note(&missing);
         outcome = Outcome::Failure;
+    }
+    if let Some(path) = &args.output
+        && outcome == Outcome::Failure
+        && files::is_replaced(path)
+    {
+        output.report(&format!("{} was not replaced", path.display()));
+        return Ok(outcome);
     }
     let numbers = selection.numbers_among(&session, &session.index(), ranges);
     if numbers.is_empty() {

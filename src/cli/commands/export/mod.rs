@@ -24,7 +24,7 @@ use crate::{
         },
         support::{dump_input, index_input, input, output::Output, paste_input, segment_input},
     },
-    log_segment::Logs,
+    log_segment::{Logs, Recording},
     model::Truncation,
     redact::RedactionReport,
 };
@@ -47,6 +47,12 @@ pub(super) fn run(
         None => input_files.check_stdout()?,
     }
     let format = args.format()?;
+    if let Some(path) = &args.output {
+        let new = (format == ExportFormat::Pcap).then_some(Recording::Capture);
+        if Recording::replaced_at(path, new)?.is_some() && !args.force {
+            target::confirm_replacing(path)?;
+        }
+    }
     let binary = match format {
         ExportFormat::Pcap => Some("pcap"),
         ExportFormat::Parquet => Some("Parquet"),

@@ -1,75 +1,40 @@
 //! The destination of an export: standard output or a file.
-//!
-//! A file is written under a temporary name and renamed, so a failed export leaves no partial file.
 
 use std::{
-    fs::File,
-    io::{self, BufWriter, Write},
+    io::{self, BufRead, IsTerminal, Write},
     path::{Path, PathBuf},
 };
 
-use anyhow::Context;
-use tempfile::NamedTempFile;
+use anyhow::{Context, anyhow};
 
-use crate::cli::support::output::Output;
+use crate::{
+    cli::support::{input, output::Output},
+    files::OutputFile,
+    model::escape_user_input,
+};
 
 pub(in crate::cli::commands) enum Target<'o> {
     Stdout(&'o mut Output),
-    File {
-        out: BufWriter<NamedTempFile>,
-        path: PathBuf,
-    },
-    /// A device or named pipe, which cannot be replaced by renaming.
-    Device(BufWriter<File>),
+    File(OutputFile, PathBuf),
 }
 
 impl Target<'_> {
-    /// Opens `path` for writing.
-    ///
-    /// # Errors
-    /// Fails if the directory does not exist or is not writable.
+    /// Opens `path` for writing. An existing file stays as it is until [`Self::finish`].
     pub(in crate::cli::commands) fn file(path: &Path) -> anyhow::Result<Target<'static>> {
-        let context = || format!("cannot write {}", path.display());
-        // Resolve symbolic links, so that the rename replaces the target and not the link.
-        let path = &path.canonicalize().unwrap_or_else(|_| path.to_owned());
-        if path.exists() && !path.is_file() {
-            let file = File::options().write(true).open(path);
-            return Ok(Target::Device(BufWriter::new(file.with_context(context)?)));
-        }
-        let directory = match path.parent() {
-            Some(directory) if directory != Path::new("") => directory,
-            _ => Path::new("."),
-        };
-        // Check the directory first: tempfile's error would name the temporary file.
-        directory.metadata().with_context(context)?;
-        let mut builder = tempfile::Builder::new();
-        builder.prefix(".kafscope-");
-        #[cfg(unix)]
-        {
-            use std::os::unix::fs::PermissionsExt;
-            // The umask applies, as for any new file.
-            builder.permissions(std::fs::Permissions::from_mode(0o666));
-        }
-        let out = builder.tempfile_in(directory).with_context(context)?;
-        Ok(Target::File {
-            out: BufWriter::with_capacity(1 << 16, out),
-            path: path.clone(),
-        })
+        let file = OutputFile::create(path).map_err(|error| labelled(path, error))?;
+        Ok(Target::File(file, path.to_owned()))
     }
 
-    /// Flushes the output and renames a temporary file into place.
+    /// Flushes the output. A file is put in place, unless a limit has truncated the input.
     pub(in crate::cli::commands) fn finish(self) -> anyhow::Result<()> {
         match self {
             Target::Stdout(output) => Ok(output.flush()?),
-            Target::Device(mut out) => Ok(out.flush()?),
-            Target::File { out, path } => {
-                let context = || format!("cannot write {}", path.display());
-                let file = out.into_inner().map_err(io::IntoInnerError::into_error);
-                file.with_context(context)?
-                    .persist(&path)
-                    .map_err(|failed| failed.error)
-                    .with_context(context)?;
-                Ok(())
+            Target::File(file, path) => {
+                if file.is_pending() {
+                    input::ensure_complete()
+                        .with_context(|| format!("{} was not written", path.display()))?;
+                }
+                Ok(file.commit().map_err(|error| labelled(&path, error))?)
             }
         }
     }
@@ -79,16 +44,42 @@ impl Write for Target<'_> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         match self {
             Target::Stdout(output) => output.raw().write(bytes),
-            Target::File { out, .. } => out.write(bytes),
-            Target::Device(out) => out.write(bytes),
+            Target::File(file, path) => file.write(bytes).map_err(|error| labelled(path, error)),
         }
     }
 
     fn flush(&mut self) -> io::Result<()> {
         match self {
             Target::Stdout(output) => output.flush(),
-            Target::File { out, .. } => out.flush(),
-            Target::Device(out) => out.flush(),
+            Target::File(file, path) => file.flush().map_err(|error| labelled(path, error)),
         }
+    }
+}
+
+fn labelled(path: &Path, error: io::Error) -> io::Error {
+    let message = format!("cannot write {}: {error}", path.display());
+    io::Error::new(error.kind(), message)
+}
+
+/// Asks before a capture is replaced, if someone is there to answer. After `-o *.pcap`, the output
+/// is a file that was meant as an input.
+pub(super) fn confirm_replacing(path: &Path) -> anyhow::Result<()> {
+    let (stdin, mut stderr) = (io::stdin(), io::stderr());
+    // A background job would be stopped when it reads the answer.
+    let is_in_foreground = rustix::termios::tcgetpgrp(&stdin) == Ok(rustix::process::getpgrp());
+    if !(is_in_foreground && stderr.is_terminal()) {
+        return Ok(());
+    }
+    let name = path.display().to_string();
+    let shown = escape_user_input(&name);
+    write!(
+        stderr,
+        "kafscope: {shown} is a packet capture; replace it? [y/N] "
+    )?;
+    let mut answer = String::new();
+    stdin.lock().read_line(&mut answer)?;
+    match answer.trim().to_lowercase().as_str() {
+        "y" | "yes" => Ok(()),
+        _ => Err(anyhow!("{name} was not replaced")),
     }
 }

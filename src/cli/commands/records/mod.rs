@@ -22,7 +22,7 @@ use crate::{
             segment_input,
         },
     },
-    log_segment::Logs,
+    log_segment::{Logs, Recording},
     query::{RecordDefaults, RecordFilter, RecordSort},
     tree::Secrecy,
 };
@@ -77,7 +77,10 @@ fn write(
         .auxiliary
         .extend(segments.map(|file| file.path.clone()));
     match &args.parquet {
-        Some(path) => inputs.check_output(path)?,
+        Some(path) => {
+            inputs.check_output(path)?;
+            Recording::replaced_at(path, None)?;
+        }
         None => inputs.check_stdout()?,
     }
     let secrecy = match args.show_secrets {

@@ -83,17 +83,15 @@ impl Writer {
             }
             Writer::Parquet(empty, path) => {
                 let mut target = Target::file(path)?;
-                let context = || format!("cannot write {}", path.display());
-                let mut file = empty.file(&mut target).with_context(context)?;
+                let mut file = empty.file(&mut target)?;
                 let deliver = &mut |rows: &mut RecordParquet| rows.move_to(&mut file);
                 let totals = match selection.sort {
                     None => selection.stream(source, empty, deliver),
                     Some(_) => selection.collect(source).and_then(|(records, totals)| {
                         write_copies(&records, empty.clone(), deliver).map(|()| totals)
                     }),
-                };
-                let totals = totals.with_context(context)?;
-                file.finish().with_context(context)?;
+                }?;
+                file.finish()?;
                 target.finish()?;
                 Ok(totals)
             }

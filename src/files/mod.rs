@@ -1,0 +1,14 @@
+//! Reads text files, and writes output and temporary files. All layers use these, so that every
+//! text input accepts the same encodings and no output can be left half written.
+
+mod destination;
+mod output;
+mod temporary;
+mod text;
+
+pub(crate) use destination::{is_replaced, open_stream};
+pub(crate) use output::{OutputFile, write};
+pub(crate) use temporary::{in_temporary_directory, temporary_file};
+pub(crate) use text::{
+    MAX_TEXT_BYTES, TextFile, decode_text, read_limited, read_text, read_text_up_to,
+};

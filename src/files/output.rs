@@ -1,0 +1,246 @@
+//! Writes a file that appears only once it is complete.
+//!
+//! The content goes to a file without a name, so that nothing is left behind however the process
+//! ends. It is then linked into the directory and renamed over the old file.
+
+use std::{
+    fs::{File, Metadata, Permissions},
+    io::{self, BufWriter, ErrorKind, Seek, Write},
+    os::unix::fs::{MetadataExt, PermissionsExt, fchown},
+    path::{Path, PathBuf},
+};
+
+use tempfile::{Builder, TempPath};
+
+use super::destination::{Destination, directory_of};
+
+/// The mode of a new file, to which the umask applies.
+const NEW_FILE_MODE: u32 = 0o666;
+
+const GROUP_BITS: u32 = 0o070;
+
+/// Replaces the file at `path` with `content`.
+pub(crate) fn write(path: &Path, content: impl AsRef<[u8]>) -> io::Result<()> {
+    let mut file = OutputFile::create(path)?;
+    file.write_all(content.as_ref())?;
+    file.commit()
+}
+
+/// A buffered output. Dropping it without [`Self::commit`] leaves a regular file as it was.
+pub(crate) struct OutputFile {
+    out: BufWriter<File>,
+    /// `None` for a device, pipe or descriptor, which is written directly.
+    pending: Option<Pending>,
+}
+
+/// Where the content goes once it is complete.
+struct Pending {
+    path: PathBuf,
+    old: Option<Metadata>,
+    may_replace: bool,
+}
+
+impl OutputFile {
+    /// Starts a file that replaces any old one, whose mode and owner it takes.
+    pub(crate) fn create(path: &Path) -> io::Result<OutputFile> {
+        OutputFile::open(path, true)
+    }
+
+    /// Like [`Self::create`], but this or the commit fails with [`ErrorKind::AlreadyExists`] rather
+    /// than replace a file.
+    pub(crate) fn create_new(path: &Path) -> io::Result<OutputFile> {
+        OutputFile::open(path, false)
+    }
+
+    fn open(path: &Path, may_replace: bool) -> io::Result<OutputFile> {
+        let (file, pending) = match Destination::of(path)? {
+            Destination::File(path) => {
+                let old = match path.try_exists()? {
+                    false => None,
+                    true if !may_replace => return Err(ErrorKind::AlreadyExists.into()),
+                    // Renaming alone would not respect a file that is write-protected.
+                    true => Some(File::options().write(true).open(&path)?.metadata()?),
+                };
+                let directory = directory_of(&path);
+                let file = unnamed::create(directory).or_else(|_| tempfile::tempfile_in(directory));
+                let pending = Pending {
+                    path,
+                    old,
+                    may_replace,
+                };
+                (file?, Some(pending))
+            }
+            stream => (stream.open(path)?, None),
+        };
+        let out = BufWriter::with_capacity(1 << 16, file);
+        Ok(OutputFile { out, pending })
+    }
+
+    /// Whether nothing is visible before the commit.
+    pub(crate) fn is_pending(&self) -> bool {
+        self.pending.is_some()
+    }
+
+    /// Puts the file in place.
+    pub(crate) fn commit(self) -> io::Result<()> {
+        let file = self.out.into_inner()?;
+        let Some(pending) = self.pending else {
+            return Ok(());
+        };
+        let named = pending.link(&file).or_else(|_| pending.copy(&file))?;
+        match pending.may_replace {
+            true => Ok(named.persist(&pending.path)?),
+            false => Ok(named.persist_noclobber(&pending.path)?),
+        }
+    }
+}
+
+impl Write for OutputFile {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        self.out.write(bytes)
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.out.flush()
+    }
+}
+
+impl Pending {
+    fn link(&self, file: &File) -> io::Result<TempPath> {
+        self.keep_access(file)?;
+        let link = |name: &Path| unnamed::link(file, name);
+        let named = partial().make_in(directory_of(&self.path), link)?;
+        Ok(named.into_temp_path())
+    }
+
+    /// For systems and file systems on which a file cannot be given a name afterwards.
+    fn copy(&self, mut file: &File) -> io::Result<TempPath> {
+        let mode = self.old.as_ref().map_or(NEW_FILE_MODE, |_| 0o600);
+        let mut named = partial()
+            .permissions(Permissions::from_mode(mode))
+            .tempfile_in(directory_of(&self.path))?;
+        self.keep_access(named.as_file())?;
+        file.rewind()?;
+        io::copy(&mut file, named.as_file_mut())?;
+        // A network file system may report a lack of space only now.
+        named.as_file().sync_all()?;
+        Ok(named.into_temp_path())
+    }
+
+    /// Gives `file` the owner and mode of the old file, as far as that is permitted.
+    fn keep_access(&self, file: &File) -> io::Result<()> {
+        let Some(old) = &self.old else {
+            return Ok(());
+        };
+        let has_group = fchown(file, Some(old.uid()), Some(old.gid()))
+            .or_else(|_| fchown(file, None, Some(old.gid())))
+            .is_ok();
+        // What one group was allowed must not pass to another.
+        let mode = old.mode()
+            & if has_group {
+                0o777
+            } else {
+                0o777 & !GROUP_BITS
+            };
+        match file.set_permissions(Permissions::from_mode(mode)) {
+            // File systems such as FAT give all files the same mode.
+            Err(_) if file.metadata()?.mode() & 0o777 & !old.mode() == 0 => Ok(()),
+            result => result,
+        }
+    }
+}
+
+/// Names a file that is about to be renamed. It is not hidden, in case the process is killed first.
+fn partial() -> Builder<'static, 'static> {
+    let mut builder = Builder::new();
+    builder.prefix("kafscope-").suffix(".partial");
+    builder
+}
+
+/// Files that are created without a name (`O_TMPFILE`) and can get one later.
+#[cfg(target_os = "linux")]
+mod unnamed {
+    use std::{fs::File, io, os::fd::AsRawFd, path::Path};
+
+    use rustix::fs::{AtFlags, CWD, Mode, OFlags};
+
+    pub(super) fn create(directory: &Path) -> io::Result<File> {
+        let flags = OFlags::TMPFILE | OFlags::RDWR | OFlags::CLOEXEC;
+        let mode = Mode::from_raw_mode(super::NEW_FILE_MODE);
+        Ok(rustix::fs::open(directory, flags, mode)?.into())
+    }
+
+    pub(super) fn link(file: &File, name: &Path) -> io::Result<()> {
+        let source = format!("/proc/self/fd/{}", file.as_raw_fd());
+        rustix::fs::linkat(CWD, source, CWD, name, AtFlags::SYMLINK_FOLLOW).map_err(Into::into)
+    }
+}
+
+#[cfg(not(target_os = "linux"))]
+mod unnamed {
+    use std::{fs::File, io, path::Path};
+
+    pub(super) fn create(_: &Path) -> io::Result<File> {
+        Err(io::ErrorKind::Unsupported.into())
+    }
+
+    pub(super) fn link(_: &File, _: &Path) -> io::Result<()> {
+        Err(io::ErrorKind::Unsupported.into())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::{fs, os::unix::fs::symlink};
+
+    use super::*;
+
+    #[test]
+    fn only_a_commit_changes_the_directory() {
+        // The second file cannot be linked, as on a file system without `O_TMPFILE`.
+        for is_linkable in [true, false] {
+            let dir = tempfile::tempdir().unwrap();
+            let path = dir.path().join("a");
+            fs::write(&path, "old").unwrap();
+            fs::set_permissions(&path, Permissions::from_mode(0o640)).unwrap();
+            let mut file = OutputFile::create(&path).unwrap();
+            if !is_linkable {
+                let unlinked = tempfile::NamedTempFile::new_in(&dir).unwrap().into_file();
+                file.out = BufWriter::new(unlinked);
+            }
+            file.write_all(b"new").and_then(|()| file.flush()).unwrap();
+            assert_eq!(fs::read_dir(&dir).unwrap().count(), 1);
+            assert_eq!(fs::read(&path).unwrap(), b"old");
+            file.commit().unwrap();
+            assert_eq!(fs::read_dir(&dir).unwrap().count(), 1);
+            assert_eq!(fs::read(&path).unwrap(), b"new");
+            assert_eq!(path.metadata().unwrap().mode() & 0o777, 0o640);
+        }
+    }
+
+    #[test]
+    fn a_symbolic_link_stays_even_if_its_target_is_new() {
+        let dir = tempfile::tempdir().unwrap();
+        let link = dir.path().join("link");
+        symlink("target", &link).unwrap();
+        for content in ["first", "second"] {
+            write(&link, content).unwrap();
+            assert!(link.is_symlink());
+            assert_eq!(
+                fs::read_to_string(dir.path().join("target")).unwrap(),
+                content
+            );
+        }
+    }
+
+    #[test]
+    fn a_new_file_does_not_replace_one_that_appeared_meanwhile() {
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("a");
+        let file = OutputFile::create_new(&path).unwrap();
+        fs::write(&path, "other").unwrap();
+        assert_eq!(file.commit().unwrap_err().kind(), ErrorKind::AlreadyExists);
+        assert_eq!(fs::read(&path).unwrap(), b"other");
+        assert_eq!(fs::read_dir(&dir).unwrap().count(), 1);
+    }
+}
