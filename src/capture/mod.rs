@@ -181,6 +181,12 @@ impl Capture {
         Capture::from_sources(vec![source], scheduler)
     }
 
+    /// Opens a complete, uncompressed capture that no other process can change.
+    pub(crate) fn from_file(name: &str, file: &std::fs::File) -> Result<Capture, Error> {
+        let source = Source::new(Content::from_file(name.to_owned(), file)?)?;
+        Capture::from_sources(vec![source], SpoolScheduler::new(1))
+    }
+
     /// Opens in-memory inputs.
     ///
     /// # Errors

@@ -33,6 +33,7 @@ const AUTHZID: TokenField = plain(
     "authzid",
     "identity to act as; empty for the authenticated user",
 );
+const TOKEN_ID: TokenField = secret("user", "id of the delegation token");
 const FLAG: TokenField = plain(
     "channel_binding_flag",
     "n: the client does not support channel binding; y: it does, but is not using it",
@@ -84,7 +85,11 @@ fn header<S: Sink>(walker: &mut Walker<'_, S>, cursor: &mut Cursor<'_>) {
     delimiter(walker, "separator", 1, cursor);
     if let Some(name) = authzid.strip_prefix("a=") {
         delimiter(walker, "attribute", 2, cursor);
-        text(walker, AUTHZID, name.len(), cursor);
+        let field = match uses_delegation_token(cursor.rest()) {
+            true => secret(AUTHZID.name, AUTHZID.about),
+            false => AUTHZID,
+        };
+        text(walker, field, name.len(), cursor);
     }
     delimiter(walker, "separator", 1, cursor);
 }
@@ -95,6 +100,7 @@ fn attributes<S: Sink>(walker: &mut Walker<'_, S>, cursor: &mut Cursor<'_>) {
     while cursor.left() > 0 {
         let len = up_to(b',', cursor);
         let field = match cursor.rest() {
+            rest @ [b'n', b'=', ..] if uses_delegation_token(rest) => Some(TOKEN_ID),
             &[letter, b'=', ..] => attribute(letter),
             _ => None,
         };
@@ -107,6 +113,12 @@ fn attributes<S: Sink>(walker: &mut Walker<'_, S>, cursor: &mut Cursor<'_>) {
         }
         delimiter(walker, "separator", 1, cursor);
     }
+}
+
+/// Whether a SCRAM token has the extension that makes its user name a token id (KIP-48).
+fn uses_delegation_token(attributes: &[u8]) -> bool {
+    let mut attributes = attributes.split(|&byte| byte == b',');
+    attributes.any(|attribute| attribute.eq_ignore_ascii_case(b"tokenauth=true"))
 }
 
 fn attribute(letter: u8) -> Option<TokenField> {

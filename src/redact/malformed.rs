@@ -25,6 +25,10 @@ pub(super) fn untrusted_nodes(tree: &Tree, identification: Identification) -> Ve
             }
         }
     };
+    if identification == Identification::AfterDamage && !is_intact(tree) {
+        mark(tree.children(NodeId::ROOT).collect());
+        return untrusted;
+    }
     // A body that decodes without error is aligned, whatever follows it.
     let only_trailing = tree.hidden().is_empty()
         && errors
@@ -42,6 +46,16 @@ pub(super) fn untrusted_nodes(tree: &Tree, identification: Identification) -> Ve
         mark(all_but_header(tree));
     }
     untrusted
+}
+
+/// Whether a message or batch is complete and valid, which confirms where it starts and ends.
+pub(crate) fn is_intact(tree: &Tree) -> bool {
+    let mut problems = tree.problems().iter().map(|found| &found.problem);
+    !problems.any(|problem| match problem.code {
+        // A broker truncates batches in a Fetch response, which is only a note.
+        Code::PartialBatch => problem.severity > Severity::Note,
+        _ => problem.severity == Severity::Error,
+    })
 }
 
 /// The request or response header of a message.

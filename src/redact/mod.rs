@@ -12,7 +12,8 @@ mod rebuild;
 mod report;
 mod serialize;
 
-pub(crate) use policy::is_plain_text;
+pub(crate) use malformed::is_intact;
+pub(crate) use policy::is_public_text;
 pub(crate) use report::RedactionReport;
 pub(crate) use serialize::{Serialized, serialize};
 
@@ -21,12 +22,14 @@ use crate::{decode::Decoded, tree::Tree};
 /// The byte that replaces removed data.
 pub(crate) const FILLER: u8 = b'*';
 
-/// Whether a message is known to be of the API that it was decoded as.
+/// Whether a message or batch is known to be what it was decoded as.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Identification {
     Certain,
     /// The fields may be something else, so only the header is kept.
     Ambiguous,
+    /// It follows damage and may start inside a record, so nothing is kept unless it is intact.
+    AfterDamage,
 }
 
 /// A copy of `tree` without record contents, secrets and undecoded bytes.

@@ -3,7 +3,7 @@
 use crate::{
     event::{Node, Role, Section, Shape, Value},
     payload::{METRICS, Token},
-    schema::secrets::is_public_config,
+    schema::secrets::{Sensitivity, is_credential_config, is_public_config, secret_fields},
     tree::{NodeId, Tree},
     wire::Cursor,
 };
@@ -46,12 +46,9 @@ const PUBLIC_SASL_PARTS: [&str; 7] = [
     "mechanism",
 ];
 
-/// Responses whose error messages can quote the config value or token that was rejected.
-const QUOTING_RESPONSES: [&str; 3] = [
-    "AlterConfigsResponse",
-    "IncrementalAlterConfigsResponse",
-    "SaslAuthenticateResponse",
-];
+/// Errors whose messages can quote a config value or the CRC of a batch: `CORRUPT_MESSAGE`,
+/// `INVALID_CONFIG` and `POLICY_VIOLATION`.
+const QUOTING_ERRORS: [i16; 3] = [2, 40, 44];
 
 /// The action for each node, by index.
 pub(super) fn actions(tree: &Tree, untrusted: &[bool]) -> Vec<Action> {
@@ -74,10 +71,14 @@ pub(super) fn actions(tree: &Tree, untrusted: &[bool]) -> Vec<Action> {
     actions
 }
 
-/// Whether bytes are ordinary text. A string that has swallowed the fields after it is not.
-pub(crate) fn is_plain_text(bytes: &[u8]) -> bool {
+/// Whether bytes are ordinary text without credentials in a URL. A string that has swallowed the
+/// fields after it is not ordinary text.
+pub(crate) fn is_public_text(bytes: &[u8]) -> bool {
     let is_plain = |c: char| !c.is_control() && c != char::REPLACEMENT_CHARACTER || c == '\n';
-    str::from_utf8(bytes).is_ok_and(|text| text.chars().all(is_plain))
+    // The user information or the query of a URL (RFC 3986 section 3).
+    let has_credentials =
+        |text: &str| (text.split_once("://")).is_some_and(|(_, rest)| rest.contains(['@', '?']));
+    str::from_utf8(bytes).is_ok_and(|text| text.chars().all(is_plain) && !has_credentials(text))
 }
 
 /// The kind of private data in a node; `None` if it is safe.
@@ -102,7 +103,7 @@ fn private_data(tree: &Tree, id: NodeId, node: &Node) -> Option<Data> {
             let is_public = role == Role::Encoding || PUBLIC_SASL_PARTS.contains(&node.name);
             (!is_public).then_some(Data::Secret)
         }
-        (_, Value::String(text, _)) if is_plain_text(text) && is_public_string(tree, id, node) => {
+        (_, Value::String(text, _)) if is_public_text(text) && is_public_string(tree, id, node) => {
             None
         }
         _ => Some(Data::Opaque),
@@ -130,15 +131,39 @@ fn is_control_record(tree: &Tree, id: NodeId) -> bool {
 
 fn is_public_string(tree: &Tree, id: NodeId, node: &Node) -> bool {
     match node.name {
-        "Value" | "value" => tree.config_name(id).is_some_and(is_public_config),
+        "Value" | "value" => {
+            tree.config_name(id).is_some_and(is_public_config)
+                && !tree.text_or_bytes(id).is_some_and(embeds_credentials)
+        }
         // Applications store what they like with a committed offset.
         "CommittedMetadata" | "Metadata" | "metadata" => false,
-        "ErrorMessage" => {
-            let mut ancestors = tree.ancestors(id).filter_map(|id| tree.node(id));
-            !ancestors.any(|node| QUOTING_RESPONSES.contains(&node.name))
-        }
+        "ErrorMessage" | "BatchIndexErrorMessage" => !may_quote_private_data(tree, id),
         _ => true,
     }
+}
+
+/// Whether a config value has the form `user:password@host`, or assigns to a name like `password`.
+fn embeds_credentials(value: &[u8]) -> bool {
+    let before_last = |end: u8| {
+        let at = memchr::memrchr(end, value);
+        at.and_then(|at| value.get(..at)).unwrap_or_default()
+    };
+    before_last(b'@').contains(&b':') || is_credential_config(before_last(b'='))
+}
+
+/// Whether an error message has one of [`QUOTING_ERRORS`], or answers a request with secrets.
+fn may_quote_private_data(tree: &Tree, message: NodeId) -> bool {
+    let code = tree
+        .ancestors(message)
+        .find_map(|id| tree.field(id, "ErrorCode"));
+    let code = code.and_then(|code| tree.value(code));
+    let mut requests = tree.ancestors(message).filter_map(|id| {
+        let api = tree.node(id)?.name.strip_suffix("Response")?;
+        secret_fields(&format!("{api}Request"))
+    });
+    matches!(code, Some(Value::Int16(code)) if QUOTING_ERRORS.contains(&code))
+        // An envelope is judged by the message in it.
+        || requests.any(|(_, sensitivity)| sensitivity != Sensitivity::IfUndecoded)
 }
 
 /// The size of the length prefix of a node.

@@ -106,6 +106,7 @@ fn seeds(layer: &str) -> Vec<Vec<u8>> {
         "decode" => messages(&[0, 8, 16]),
         "encode" => values(),
         "hextext" => pastes(),
+        "redaction" => redactions(),
         "render" => trees(),
         _ => Vec::new(),
     };
@@ -439,6 +440,21 @@ fn pastes() -> Vec<Vec<u8>> {
         seeds.push(text.into_bytes());
     }
     seeds
+}
+
+/// Each exchange intact, with lost segments, and with edits.
+fn redactions() -> Vec<Vec<u8>> {
+    let variants: [&[u8]; 6] = [
+        &[255, 0, 0, 0],
+        &[0, 0, 0, 1],
+        &[34, 0, 0, 1],
+        &[9, 3, 0, 5],
+        &[20, 4, 0, 2, 2, 0, 3, 0xf2],
+        &[255, 0, 0, 0, 2, 0, 40, 9, 3, 0, 60, 0xf2],
+    ];
+    (0..layers::redaction::EXCHANGES.len() as u8)
+        .flat_map(|exchange| variants.map(|variant| prefixed_with(&[exchange], variant)))
+        .collect()
 }
 
 fn trees() -> Vec<Vec<u8>> {

@@ -1,11 +1,11 @@
 //! Runs `check` on recordings of staged incidents and healthy controls, most of them made by
 //! `tests/interop/incidents.py`. A file is named `CLIENT-KAFKAVERSION-KIND[-VARIANT].pcap.zst`.
 
-use std::fs;
+use std::{collections::BTreeSet, fs};
 
 use serde_json::Value;
 
-use crate::program::kafscope;
+use crate::{program::kafscope, secret_leaks::export};
 
 const DIRECTORY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/incidents");
 /// Takes the place of the kind in the name of a control.
@@ -62,6 +62,38 @@ fn every_recording_names_a_kind() {
     }
 }
 
+#[test]
+fn redaction_keeps_the_findings_of_every_recording() {
+    for name in recordings() {
+        let original = fs::read(format!("{DIRECTORY}/{name}")).unwrap();
+        let (redacted, stderr) = export(&original, "pcap", &["--redact"]);
+        assert_eq!(raised(&redacted), raised(&original), "{name}");
+        assert!(!stderr.contains("warning"), "{name}: {stderr}");
+    }
+}
+
+#[test]
+fn an_excerpt_shows_its_finding_or_says_that_it_does_not() {
+    let mut outcomes = BTreeSet::new();
+    for name in recordings()
+        .iter()
+        .filter(|name| stages(name, "consumer-lag") || stages(name, "produce-failures"))
+    {
+        let original = fs::read(format!("{DIRECTORY}/{name}")).unwrap();
+        let [_, kind, subject] = raised(&original).remove(0);
+        let filter =
+            "api == 'Produce' || api == 'Fetch' && n % 20 == 0 || api == 'Fetch' && n < 99";
+        let (excerpt, stderr) = export(&original, "pcap", &["--redact", "--filter", filter]);
+        let is_shown = raised(&excerpt)
+            .iter()
+            .any(|it| it[1] == kind && it[2] == subject);
+        let warning = format!("does not show this finding: [{kind}] {subject}");
+        assert_eq!(stderr.contains(&warning), !is_shown, "{name}: {stderr}");
+        outcomes.insert(is_shown);
+    }
+    assert_eq!(outcomes.len(), 2);
+}
+
 fn assert_first_finding(staged: &str, expected: Option<&str>) {
     let mut names = recordings();
     names.retain(|name| stages(name, staged));
@@ -89,17 +121,23 @@ fn stages(name: &str, kind: &str) -> bool {
         .is_some_and(|rest| rest.starts_with(['-', '.']))
 }
 
-/// The kinds of the warnings, errors and incident notes, in the order printed.
 fn raised_kinds(name: &str) -> Vec<String> {
-    let run = kafscope(&["check", &format!("{DIRECTORY}/{name}"), "--json"], "");
-    assert!(matches!(run.status, 0 | 1), "{name}: {}", run.stderr);
+    let findings = raised(&fs::read(format!("{DIRECTORY}/{name}")).unwrap());
+    findings.into_iter().map(|[_, kind, _]| kind).collect()
+}
+
+/// The severity, kind and subject of the warnings, errors and incident notes, in the order printed.
+pub(crate) fn raised(capture: &[u8]) -> Vec<[String; 3]> {
+    let run = kafscope(&["check", "-", "--json"], capture);
+    assert!(matches!(run.status, 0 | 1), "{}", run.stderr);
     run.stdout
         .lines()
         .filter_map(|line| {
             let line: Value = serde_json::from_str(line).unwrap();
             let severity = line.get("severity")?;
-            let kind = line["kind"].as_str().unwrap();
-            (severity != "note" || KINDS.contains(&kind)).then(|| kind.to_owned())
+            let text = |name| line[name].as_str().unwrap().to_owned();
+            (severity != "note" || KINDS.contains(&&*text("kind")))
+                .then(|| ["severity", "kind", "subject"].map(text))
         })
         .collect()
 }

@@ -2,12 +2,13 @@
 
 use std::fs;
 
-use kafscope::{records::Codec, schema::Direction};
+use kafscope::{records::Codec, render::csv_text, schema::Direction};
 use serde_json::{Value as Json, json};
 
 use crate::{
     batch_builder::{Batch, compress, message},
     capture_builder::lines,
+    incident_recordings::raised,
     payload::{encoded, hex},
     program::kafscope,
     secret_leaks::{DOCUMENT_FORMATS, MARKER, connected, export, framed, leaks},
@@ -226,4 +227,238 @@ fn unselected_messages_in_a_shared_packet_are_counted_or_removed() {
         .map(|row| row["api"].clone())
         .collect();
     assert_eq!(apis, ["ApiVersions", "ListGroups"]);
+}
+
+fn assert_removed(case: &str, capture: &[u8]) {
+    assert!(leaks(capture), "{case}: no marker");
+    for format in DOCUMENT_FORMATS.into_iter().chain(["pcap"]) {
+        let (redacted, stderr) = export(capture, format, &["--redact", "--wide"]);
+        assert!(!leaks(redacted) && !leaks(stderr), "{case} {format}");
+    }
+}
+
+#[test]
+fn the_findings_of_a_page_derive_from_redacted_data() {
+    let mut traffic = connected();
+    let mut records = batch().bytes();
+    let crc = hex(&records[17..21]);
+    records[17] ^= 1;
+    traffic.exchange(1, "app", ("Produce", 7), &produce(&records), &json!({}));
+    traffic.send(2, Direction::Request, b"GET / HTTP/1.1\r\n\r\n");
+    let token = json!({"AuthBytes": hex(b"\0user\0password")});
+    let refusal = json!({"ErrorCode": 58, "ErrorMessage": format!("invalid token {MARKER}")});
+    let mechanism = json!({"Mechanism": "PLAIN"});
+    traffic.exchange(3, "app", ("SaslHandshake", 1), &mechanism, &json!({}));
+    traffic.exchange(3, "app", ("SaslAuthenticate", 1), &token, &refusal);
+    assert_removed("findings", &traffic.file());
+
+    let page = |flags| String::from_utf8(export(&traffic.file(), "html", flags).0).unwrap();
+    let (original, redacted) = (page(&[]), page(&["--redact"]));
+    assert!(original.contains(&crc) && !redacted.contains(&crc));
+    for kept in [
+        "[checksum]",
+        "[auth-failures]",
+        "[not-kafka]",
+        "href=\"#x4\">#4<",
+    ] {
+        assert!(original.contains(kept) && redacted.contains(kept), "{kept}");
+    }
+}
+
+#[test]
+fn quoted_and_embedded_credentials_are_removed() {
+    let (none, quote) = (json!({}), format!("Invalid value {MARKER}"));
+    let config =
+        |name, value: String| json!({"Resources": [{"Configs": [{"Name": name, "Value": value}]}]});
+    let url = "sasl.oauthbearer.jwks.endpoint.url";
+    let scram = format!("n,a={MARKER},n={MARKER},r=abc,tokenauth=TRUE");
+    let corrupt = json!({"ErrorCode": 2, "ErrorMessage": quote});
+    for (api, request, response) in [
+        (
+            ("CreateTopics", 5),
+            &none,
+            &json!({"Topics": [{"ErrorCode": 42, "ErrorMessage": quote}]}),
+        ),
+        (
+            ("AlterUserScramCredentials", 0),
+            &none,
+            &json!({"Results": [{"ErrorMessage": quote}]}),
+        ),
+        (
+            ("CreatePartitions", 2),
+            &none,
+            &json!({"Results": [{"ErrorCode": 44, "ErrorMessage": quote}]}),
+        ),
+        (
+            ("Produce", 9),
+            &json!({"Acks": 1}),
+            &json!({"Responses": [{"PartitionResponses": [corrupt]}]}),
+        ),
+        (
+            ("SaslAuthenticate", 1),
+            &json!({"AuthBytes": hex(scram.as_bytes())}),
+            &none,
+        ),
+        (
+            ("AlterConfigs", 1),
+            &config(url, format!("https://me:{MARKER}@idp/")),
+            &none,
+        ),
+        (
+            ("AlterConfigs", 1),
+            &config(url, format!("https://idp/?key={MARKER}")),
+            &none,
+        ),
+        (
+            ("AlterConfigs", 1),
+            &config(url, format!("me:{MARKER}@idp")),
+            &none,
+        ),
+        (
+            ("AlterConfigs", 1),
+            &config("sasl.kerberos.kinit.cmd", format!("x --password={MARKER}")),
+            &none,
+        ),
+        (
+            ("FindCoordinator", 1),
+            &none,
+            &json!({"ErrorMessage": format!("at http://a:{MARKER}@b")}),
+        ),
+    ] {
+        let mut traffic = connected();
+        traffic.exchange(1, "app", api, request, response);
+        assert_removed(api.0, &traffic.file());
+    }
+    let mut traffic = connected();
+    traffic.exchange(
+        1,
+        "app",
+        ("AlterConfigs", 1),
+        &config(url, "https://idp/keys".into()),
+        &none,
+    );
+    assert!(
+        decoded(&export(&traffic.file(), "pcap", &["--redact"]).0).contains("https://idp/keys")
+    );
+}
+
+#[test]
+fn requests_inside_a_record_are_not_exported_as_exchanges() {
+    let topics = encoded("MetadataRequest", 1, &json!({"Topics": [{"Name": MARKER}]}));
+    let requests = (1..12).map(|id| framed(&[b"\0\x03\0\x01\0\0\0", &[id], b"\0\x03app", &topics]));
+    let requests = requests.collect::<Vec<_>>().concat();
+    let batch = Batch::new(0, 1_700_000_000_000);
+    let in_value = batch.record(0, None, Some(&requests), &[]);
+    // A header value ends where the request does, so that real requests follow without a break.
+    let in_header =
+        Batch::new(0, 1_700_000_000_000).record(0, None, None, &[("h", Some(&requests))]);
+    for batch in [in_value, in_header] {
+        let body = encoded("ProduceRequest", 7, &produce(&batch.bytes()));
+        let frame = framed(&[b"\0\0\0\x07\0\0\0\x63\0\x03app", &body]);
+        let mut traffic = connected();
+        traffic.lose(1, Direction::Request, 200);
+        traffic.send(1, Direction::Request, &frame[200..]);
+        traffic.exchange(1, "app", ("ListGroups", 0), &json!({}), &json!({}));
+        assert!(leaks(traffic.run(&["list"]).stdout));
+        assert_removed("nested", &traffic.file());
+        let (redacted, stderr) = export(&traffic.file(), "pcap", &["--redact"]);
+        assert!(stderr.contains("may lie inside a record"), "{stderr}");
+        assert_eq!(summary(&redacted).last().unwrap()["api"], "ListGroups");
+    }
+}
+
+#[test]
+fn a_wrong_batch_length_exposes_no_record_data_in_a_segment() {
+    let dir = tempfile::tempdir().unwrap();
+    let partition = dir.path().join("orders-0");
+    fs::create_dir(&partition).unwrap();
+    let path = partition.join("00000000000000000000.log");
+    let good = batch().bytes();
+    for deficit in (1..60).step_by(3) {
+        let mut damaged = good.clone();
+        damaged[8..12].copy_from_slice(&(good.len() as u32 - 12 - deficit).to_be_bytes());
+        fs::write(&path, [&good[..], &damaged, &good].concat()).unwrap();
+        for (input, format) in [
+            (&partition, "markdown"),
+            (&partition, "json"),
+            (&path, "markdown"),
+        ] {
+            let input = input.to_str().unwrap();
+            let run = kafscope(&["export", input, "--redact", "--format", format], "");
+            assert!(
+                run.stdout.contains("trace") && !leaks(&run.stdout),
+                "{deficit} {format}"
+            );
+        }
+    }
+}
+
+#[test]
+fn other_protocols_keep_only_their_signature() {
+    let mut traffic = connected();
+    let http = format!("GET /{MARKER} HTTP/1.1\r\n\r\n");
+    traffic.send(2, Direction::Request, http.as_bytes());
+    let random = MARKER.repeat(2);
+    let hello = [
+        b"\x16\x03\x01\0\x2a\x01\0\0\x26\x03\x03",
+        random.as_bytes(),
+        &[0; 4],
+    ]
+    .concat();
+    traffic.send(3, Direction::Request, &hello);
+    traffic.send(3, Direction::Response, b"\x15\x03\x03\0\x02\x02\x28");
+    let (redacted, stderr) = export(&traffic.file(), "pcap", &["--redact"]);
+    assert!(!leaks(&redacted) && !stderr.contains("warning"), "{stderr}");
+    let findings = raised(&redacted);
+    assert_eq!(findings, raised(&traffic.file()));
+    assert!(
+        findings.iter().any(|[_, kind, _]| kind == "tls"),
+        "{findings:?}"
+    );
+    assert!(
+        kafscope(&["check", "-"], &redacted)
+            .stdout
+            .contains("HTTP from")
+    );
+}
+
+#[test]
+fn an_excerpt_keeps_the_metadata_that_names_its_topics() {
+    let original = fs::read("samples/cluster.pcap.zst").unwrap();
+    let (excerpt, stderr) = export(
+        &original,
+        "pcap",
+        &["--redact", "--filter", "api == 'Produce'"],
+    );
+    assert!(stderr.contains("to name the topics"), "{stderr}");
+    let topics = |capture: &[u8]| -> Vec<Json> {
+        let rows = summary(capture)
+            .into_iter()
+            .filter(|row| row["api"] == "Produce");
+        rows.map(|row| row["topics"].clone()).collect()
+    };
+    assert_eq!(topics(&excerpt), topics(&original));
+    assert!(topics(&excerpt).contains(&json!(["orders"])));
+}
+
+#[test]
+fn names_become_neither_links_nor_formulas() {
+    for name in [
+        "https://example.invalid/login",
+        "WWW.example.invalid",
+        "see www.example.invalid",
+    ] {
+        let mut traffic = connected();
+        traffic.exchange(2, name, ("ApiVersions", 0), &json!({}), &json!({}));
+        let page = String::from_utf8(export(&traffic.file(), "markdown", &[]).0).unwrap();
+        assert!(page.contains(&format!("| `{name}` |")), "{page}");
+    }
+    for (text, cell) in [
+        ("x;=2+2;", "\"x;'=2+2;\""),
+        ("=1;@a; -1", "\"'=1;'@a;' -1\""),
+        ("x;\"=1", "\"x;'\"\"=1\""),
+        ("a;b", "\"a;b\""),
+    ] {
+        assert_eq!(csv_text(text), cell);
+    }
 }

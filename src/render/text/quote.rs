@@ -75,11 +75,22 @@ pub(in crate::render) fn markdown_block(out: &mut dyn Write, text: &str) -> fmt:
 pub fn csv_text(text: &str) -> String {
     let text = visible(text).replace('\n', "\\n");
     // Some spreadsheets also accept the full-width forms.
-    let is_formula = text.starts_with([
+    let signs = [
         '=', '+', '-', '@', '\u{ff1d}', '\u{ff0b}', '\u{ff0d}', '\u{ff20}',
-    ]);
-    let text = match is_formula {
-        true => format!("'{text}"),
+    ];
+    // Where the list separator is a semicolon, a cell starts after each one, despite the quotes.
+    let cells = text.split(';').enumerate().map(|(idx, cell)| {
+        let start = match idx {
+            0 => cell,
+            _ => cell.trim_start_matches(['"', ' ']),
+        };
+        match start.starts_with(signs) {
+            true => format!("'{cell}"),
+            false => cell.to_owned(),
+        }
+    });
+    let text = match text.contains(';') || text.starts_with(signs) {
+        true => cells.collect::<Vec<_>>().join(";"),
         false => text,
     };
     match text.contains(['"', ',', ';']) || text.starts_with(' ') || text.ends_with(' ') {

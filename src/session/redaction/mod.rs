@@ -1,7 +1,15 @@
-//! Writes a capture in which the selected messages are redacted and all other payload is omitted.
+//! Writes a capture in which the selected messages are redacted and no other payload remains.
 
+mod boundaries;
 mod capture;
+mod connection;
+mod copy;
 mod packet;
+mod segments;
+mod skeleton;
 mod stream;
+mod topic_names;
 
-pub(crate) use capture::write_redacted_capture;
+pub(crate) use boundaries::unconfirmed_exchanges;
+pub(crate) use capture::Selection;
+pub(crate) use copy::RedactedCopy;

@@ -36,6 +36,14 @@ impl StreamMap {
         }
     }
 
+    /// The map of a stream in which every byte keeps its position.
+    pub(super) fn identity() -> StreamMap {
+        StreamMap {
+            keeps_gaps: true,
+            ..StreamMap::default()
+        }
+    }
+
     /// The original position of a sequence number.
     pub(super) fn position(&mut self, seq: u32) -> i64 {
         let cursor_seq = self

@@ -3,7 +3,8 @@
 use super::decode_tree::DecodedMessage;
 use crate::{
     decode::{Framing, response, response_candidates},
-    redact::{Identification, RedactionReport, is_plain_text, redact, redact_header},
+    event::Shape,
+    redact::{Identification, RedactionReport, is_public_text, redact, redact_header},
     schema::{Catalogue, Direction},
     session::{Exchange, Kind, Session},
     tree::{Builder, NodeId, Tree},
@@ -14,7 +15,34 @@ impl Session {
     pub(crate) fn enable_redaction(&mut self) {
         self.is_redacting = true;
         self.index_mut()
-            .mask_names(|name| !is_plain_text(name.as_bytes()));
+            .mask_names(|name| !is_public_text(name.as_bytes()));
+        let malformed: Vec<Exchange> =
+            (self.index().exchanges().filter(|it| it.problems > 0)).collect();
+        for exchange in &malformed {
+            self.redact_summary(exchange, Direction::Request);
+            self.redact_summary(exchange, Direction::Response);
+        }
+    }
+
+    /// Removes from the index what was read from a header or body that redaction discards.
+    fn redact_summary(&self, exchange: &Exchange, direction: Direction) {
+        let Some(message) = self.decode_message(self.options.catalogue, exchange, direction) else {
+            return;
+        };
+        let mut index = self.index_mut();
+        let Some(row) = index.row_mut(exchange.n - 1) else {
+            return;
+        };
+        let tree = &message.tree;
+        let mut parts = tree.children(NodeId::ROOT).filter_map(|id| tree.node(id));
+        if !parts.any(|node| matches!(node.shape, Shape::Body { .. })) {
+            (row.topics, row.records) = (0, 0);
+            match direction {
+                Direction::Request if message.decoded.is_none() => row.client_id = 0,
+                Direction::Request => {}
+                Direction::Response => row.errors = 0,
+            }
+        }
     }
 
     /// Decodes and redacts one message, and adds what was removed to `report`.

@@ -1,12 +1,15 @@
 //! The ways of saving packets: their menu, their flags for `:save`, and how each is written.
 
-use std::{io, path::Path, sync::Arc};
+use std::{
+    io,
+    path::Path,
+    sync::{Arc, OnceLock},
+};
 
 use crate::{
     capture::Format,
-    session::{
-        CarriedSecrets, Excerpt, Session, WriteOptions, write_all_packets, write_redacted_capture,
-    },
+    check::{Differences, kinds, redact_capture},
+    session::{CarriedSecrets, Excerpt, Session, WriteOptions, write_all_packets},
 };
 
 /// The menu's key for saving the open message instead.
@@ -53,6 +56,8 @@ pub(super) struct CaptureContent {
     format: Format,
     /// The indexes of the exchanges; `None` for all.
     members: Option<Arc<Vec<u32>>>,
+    /// Set by the worker thread once it has written a redacted capture.
+    differences: Arc<OnceLock<Differences>>,
 }
 
 /// The keys and labels of the menu.
@@ -177,7 +182,21 @@ impl CaptureContent {
             choice,
             format,
             members,
+            differences: Arc::default(),
         })
+    }
+
+    /// What to know before sharing the file, once it has been written.
+    pub(super) fn caveat(&self) -> String {
+        match self.differences.get() {
+            Some(Differences { lost, .. }) if !lost.is_empty() => {
+                format!("but it does not show {}", kinds(lost))
+            }
+            Some(Differences { added, .. }) if !added.is_empty() => {
+                format!("but unlike the original it shows {}", kinds(added))
+            }
+            _ => self.choice.caveat().to_owned(),
+        }
     }
 
     /// Writes the packets as `export` does. The output is incomplete once `stop` returns true.
@@ -209,7 +228,10 @@ impl CaptureContent {
             None => (1..=len).collect(),
         };
         if self.choice.is_redacted {
-            return write_redacted_capture(session, &numbers, out, options).map(drop);
+            let numbers = self.members.is_some().then_some(numbers.as_slice());
+            let (copy, differences) = redact_capture(session, numbers, options)?;
+            self.differences.get_or_init(|| differences);
+            return copy.write_to(out);
         }
         let exchanges = numbers.iter().filter_map(|&n| session.index().exchange(n));
         Excerpt::with_options(session, exchanges, options).write(out, CarriedSecrets::LeaveOut)

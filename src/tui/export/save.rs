@@ -203,11 +203,11 @@ impl Saver {
 
     fn succeed(&mut self, notice: String) -> SaveOutcome {
         let content = self.last_request.as_ref().map(|request| &request.content);
-        let Some(SaveContent::Capture(CaptureContent { choice, .. })) = content else {
+        let Some(SaveContent::Capture(capture)) = content else {
             return SaveOutcome::Finished(notice);
         };
-        let notice = format!("{notice}, {}", choice.caveat());
-        if *choice != CaptureChoice::default() {
+        let notice = format!("{notice}, {}", capture.caveat());
+        if capture.choice != CaptureChoice::default() {
             return SaveOutcome::Finished(notice);
         }
         self.n_saved_packets = self.n_packets_at_start;

@@ -13,6 +13,7 @@ pub(crate) mod net;
 mod payload;
 mod pcap;
 mod records;
+pub(crate) mod redaction;
 mod render;
 mod schema;
 mod session;
@@ -23,7 +24,7 @@ mod wire;
 type Layer = (&'static str, fn(&[u8]));
 
 /// The layers that are fuzzed, in the order in which data flows through them.
-pub(crate) const LAYERS: [Layer; 13] = [
+pub(crate) const LAYERS: [Layer; 14] = [
     ("wire", wire::run),
     ("capture", capture::run),
     ("net", net::run),
@@ -36,6 +37,7 @@ pub(crate) const LAYERS: [Layer; 13] = [
     ("decode", decode::run),
     ("encode", encode::run),
     ("hextext", hextext::run),
+    ("redaction", redaction::run),
     ("render", render::run),
 ];
 

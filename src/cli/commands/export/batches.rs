@@ -46,7 +46,10 @@ pub(super) fn run(
     let selected = || {
         let end = ranges.iter().map(|range| *range.end()).max();
         let batches = logs.batches().take(end.unwrap_or(usize::MAX));
-        batches.filter(|stored| {
+        let with_previous = batches.scan(None, |previous, stored| {
+            Some((stored, previous.replace(stored)))
+        });
+        with_previous.filter(|(stored, _)| {
             let n = stored.batch.n as usize;
             ranges.is_empty() || ranges.iter().any(|range| range.contains(&n))
         })
@@ -62,7 +65,8 @@ pub(super) fn run(
     let mut written = CharCount::default();
     let mut target = args.target(output)?;
     let trees = selected().take(limit);
-    let trees = trees.map(|stored| (stored, open(args, &stored, &mut report)));
+    let trees =
+        trees.map(|(stored, previous)| (stored, open(args, &stored, previous, &mut report)));
     if let Some(mut document) = document {
         output::stream(&mut target, |out| {
             let out = &mut written.wrap(out);
@@ -102,15 +106,26 @@ pub(super) fn run(
     Ok(Outcome::Success)
 }
 
-fn open(args: &ExportArgs, stored: &StoredBatch<'_>, report: &mut RedactionReport) -> Tree {
+fn open(
+    args: &ExportArgs,
+    stored: &StoredBatch<'_>,
+    previous: Option<StoredBatch<'_>>,
+    report: &mut RedactionReport,
+) -> Tree {
     let mut tree = stored.open();
     if args.show_secrets {
         tree.set_secrecy(Secrecy::Show);
     }
-    match args.redact {
-        true => redact(&tree, Identification::Certain, report),
-        false => tree.with_payloads(),
+    if !args.redact {
+        return tree.with_payloads();
     }
+    // Only a valid batch shows where the next one starts.
+    let previous = previous.filter(|_| stored.batch.at > 0);
+    let identification = match previous.map_or(0, |it| it.validated().batch.problems) {
+        0 => Identification::Certain,
+        _ => Identification::AfterDamage,
+    };
+    redact(&tree, identification, report)
 }
 
 fn section<'t>(args: &ExportArgs, stored: &StoredBatch<'_>, tree: &'t Tree) -> MessageSection<'t> {

@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 
 use crate::{
-    check::{Extent, Options, check_with_incidents},
+    check::{Entry, Extent, Options, check_with_incidents},
     render::html::{self, Overview},
     session::{Exchange, Index, Session},
     stats::activity,
@@ -74,8 +74,18 @@ impl Contents {
     }
 }
 
-/// The findings and the activity of the exchanges with these numbers.
-pub(super) fn overview(session: &Session, index: &Index, numbers: &[usize]) -> Overview {
+pub(super) const CHECK_OPTIONS: Options = Options {
+    extent: Extent::First(Overview::LINKED_EVIDENCE),
+    slow: None,
+};
+
+/// The activity of the exchanges with these numbers, and their findings unless `entries` are given.
+pub(super) fn overview(
+    session: &Session,
+    index: &Index,
+    numbers: &[usize],
+    entries: Option<Vec<Entry>>,
+) -> Overview {
     let mut is_selected = vec![false; index.len() + 1];
     for &n in numbers {
         if let Some(slot) = is_selected.get_mut(n) {
@@ -83,13 +93,10 @@ pub(super) fn overview(session: &Session, index: &Index, numbers: &[usize]) -> O
         }
     }
     let keep = |exchange: &Exchange| is_selected.get(exchange.n as usize) == Some(&true);
-    let options = Options {
-        extent: Extent::First(Overview::LINKED_EVIDENCE),
-        slow: None,
-    };
     let exchanges = numbers.iter().filter_map(|&n| index.exchange(n));
     Overview {
-        entries: check_with_incidents(session, index, &keep, options),
+        entries: entries
+            .unwrap_or_else(|| check_with_incidents(session, index, &keep, CHECK_OPTIONS)),
         activity: activity(session, index, exchanges, Overview::MAX_INTERVALS),
     }
 }

@@ -12,6 +12,7 @@ use super::{
     target::Target,
 };
 use crate::{
+    check::{Differences, Entry, check_redacted, kinds},
     cli::{
         Outcome,
         args::{ExportArgs, ExportFormat, api_spec, exchange_numbers},
@@ -31,7 +32,7 @@ use crate::{
         exchange_facts, exchange_title, html::ListRow, message_facts, provenance, write_json,
     },
     schema::{Catalogue, Direction},
-    session::{DecodedMessage, Exchange, Index, Session},
+    session::{DecodedMessage, Exchange, Index, Session, unconfirmed_exchanges},
     tree::Secrecy,
 };
 
@@ -74,6 +75,14 @@ pub(super) fn run(
         Ok(Outcome::Failure)
     };
     if len == 0 {
+        // Failed connections are worth reporting too.
+        let is_redacted_capture = args.redact && format == ExportFormat::Pcap;
+        if is_redacted_capture
+            && ranges.is_empty()
+            && pcap::write_redacted(args, &session, &[], output)?
+        {
+            return Ok(Outcome::Success);
+        }
         output.note(&session.explain_no_exchanges());
         return write_empty(output);
     }
@@ -92,7 +101,7 @@ pub(super) fn run(
         output.report(&format!("{} was not replaced", path.display()));
         return Ok(outcome);
     }
-    let numbers = selection.numbers_among(&session, &session.index(), ranges);
+    let mut numbers = selection.numbers_among(&session, &session.index(), ranges);
     if numbers.is_empty() {
         if outcome == Outcome::Success {
             note_no_match(len, output);
@@ -100,16 +109,24 @@ pub(super) fn run(
         return write_empty(output);
     }
     // Redact only now, so that the filter sees the original data but no output does.
-    let mut report = None;
+    let (mut report, mut redacted_findings) = (None, None);
     if args.redact && format != ExportFormat::Pcap {
+        if format == ExportFormat::Html && !is_single_page(args, format, &numbers) {
+            redacted_findings = Some(check_redacted(&session, &numbers, contents::CHECK_OPTIONS)?);
+        }
+        let (unconfirmed, n_selected) = (unconfirmed_exchanges(&session, &|| false), numbers.len());
+        numbers.retain(|n| !unconfirmed.contains(n));
+        pcap::report_unconfirmed(n_selected - numbers.len(), output);
         report = Some(redaction_report(args, &session, &numbers));
         session.enable_redaction();
     }
+    let (redacted_entries, differences) = redacted_findings.unwrap_or_default();
     let selected = SelectedExchanges {
         args,
         session: &session,
         numbers,
         columns,
+        redacted_findings: args.redact.then_some((redacted_entries, &differences)),
     };
     match (format, Document::for_format(format)) {
         (_, Some(document)) => selected.document(document, format, &source_name(inputs), output)?,
@@ -124,8 +141,14 @@ pub(super) fn run(
     }
     if let Some(report) = report {
         print_redaction(&report, output);
+        pcap::report_differences(&differences, output);
     }
     Ok(outcome)
+}
+
+/// Whether a document shows just one exchange, without a list or findings.
+fn is_single_page(args: &ExportArgs, format: ExportFormat, numbers: &[usize]) -> bool {
+    numbers.len() == 1 && args.message_limit(format) > 0
 }
 
 /// Counts the data that redaction removes from the exchanges with these numbers.
@@ -153,6 +176,8 @@ struct SelectedExchanges<'a> {
     /// Exchange numbers in output order.
     numbers: Vec<usize>,
     columns: Option<Vec<Column>>,
+    /// Under `--redact`, these replace the findings of `session`.
+    redacted_findings: Option<(Vec<Entry>, &'a Differences)>,
 }
 
 impl SelectedExchanges<'_> {
@@ -217,7 +242,7 @@ impl SelectedExchanges<'_> {
     }
 
     fn document(
-        self,
+        mut self,
         mut document: Document,
         format: ExportFormat,
         name: &str,
@@ -225,12 +250,13 @@ impl SelectedExchanges<'_> {
     ) -> anyhow::Result<()> {
         let index = self.session.index();
         let n_written = self.args.message_limit(format).min(self.numbers.len());
+        let (entries, differences) = self.redacted_findings.take().unzip();
         let mut written = CharCount::default();
         let mut target = self.args.target(output)?;
         output::stream(&mut target, |out| {
             let out = &mut written.wrap(out);
             match self.numbers.as_slice() {
-                &[n] if n_written == 1 => {
+                &[n] if is_single_page(self.args, format, &self.numbers) => {
                     let Some(exchange) = index.exchange(n) else {
                         return Ok(());
                     };
@@ -249,7 +275,7 @@ impl SelectedExchanges<'_> {
                     };
                     document.open(out, &title, &self.facts(name, &index))?;
                     let overview = (format == ExportFormat::Html)
-                        .then(|| contents::overview(self.session, &index, numbers));
+                        .then(|| contents::overview(self.session, &index, numbers, entries));
                     let max_rows = match self.args.wide {
                         true => usize::MAX,
                         false => MAX_LISTED_ROWS,
@@ -265,6 +291,9 @@ impl SelectedExchanges<'_> {
                     );
                     if let Some(overview) = &overview {
                         overview.write(out, &|n| contents.anchor(n as usize))?;
+                    }
+                    for note in differences.into_iter().flat_map(difference_notes) {
+                        document.paragraph(out, &note)?;
                     }
                     self.list(&mut document, out, &index, &contents)?;
                     for exchange in contents.included.iter().filter_map(|&n| index.exchange(n)) {
@@ -382,6 +411,17 @@ impl SelectedExchanges<'_> {
         }
         Some(opened)
     }
+}
+
+/// Names only kinds, because the subject of an original finding is not redacted.
+fn difference_notes(differences: &Differences) -> impl Iterator<Item = String> {
+    [
+        (&differences.lost, "Findings lost to redaction"),
+        (&differences.added, "Findings caused by redaction"),
+    ]
+    .into_iter()
+    .filter(|(headlines, _)| !headlines.is_empty())
+    .map(|(headlines, what)| format!("{what}: {}.", kinds(headlines)))
 }
 
 fn head(opened: &DecodedMessage) -> DecodedAs<'_> {

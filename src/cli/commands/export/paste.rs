@@ -18,7 +18,7 @@ use crate::{
     },
     model::{ItemLine, Truncation, Wording},
     paste::{ItemKind, PasteItem},
-    redact::{Identification, RedactionReport, redact, redact_header},
+    redact::{Identification, RedactionReport, is_intact, redact, redact_header},
     render::{Fact, MessageSection, write_json},
 };
 
@@ -67,10 +67,14 @@ fn each_item(
         handle(item, output)?;
     } else if let Some(mut input) = PasteInput::read(&decode.input, options, decode.json, output)? {
         input.topic = segment_input::paste_topic(decode);
+        let mut follows_damage = false;
         input.visit_best(output, &mut |mut item, output| {
             outcome = Outcome::Success;
             if args.redact {
-                redact_item(&mut item, &mut report, output);
+                let is_damaged =
+                    !item.is_decoded || !is_intact(&item.tree) && !item.tree.has_gaps();
+                redact_item(&mut item, follows_damage, &mut report, output);
+                follows_damage = is_damaged;
             }
             item.tree.decode_payloads();
             handle(item, output)
@@ -82,8 +86,15 @@ fn each_item(
     Ok(outcome)
 }
 
-fn redact_item(item: &mut PasteItem, report: &mut RedactionReport, output: &mut Output) {
-    let identification = if item.is_guess {
+fn redact_item(
+    item: &mut PasteItem,
+    follows_damage: bool,
+    report: &mut RedactionReport,
+    output: &mut Output,
+) {
+    let identification = if follows_damage && !is_intact(&item.tree) {
+        Identification::AfterDamage
+    } else if item.is_guess {
         output.note(
             "the message type is a guess, so the entire body is redacted; confirm it with \
              --as, or --response --api --version",

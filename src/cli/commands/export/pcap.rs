@@ -2,13 +2,15 @@
 
 use super::print_redaction;
 use crate::{
+    check::{Differences, kinds, redact_capture},
     cli::{args::ExportArgs, support::output::Output},
+    model::escape_unquoted,
     schema::{ApiKey, Catalogue, Direction, secrets::carries_secrets},
-    session::{
-        CarriedSecrets, Excerpt, Exchange, Index, Kind, Session, WriteOptions,
-        write_redacted_capture,
-    },
+    session::{CarriedSecrets, Excerpt, Exchange, Index, Kind, Session, WriteOptions},
 };
+
+/// Findings beyond this number are only counted.
+const MAX_NAMED_FINDINGS: usize = 10;
 
 /// Writes the packets of the exchanges with these numbers.
 pub(super) fn write(
@@ -28,32 +30,74 @@ pub(super) fn write(
         ));
     }
     match args.redact {
-        true => write_redacted(args, session, numbers, output),
+        true => write_redacted(args, session, numbers, output).map(drop),
         false => write_original(args, session, numbers, output),
     }
 }
 
-fn write_redacted(
+/// Writes the exchanges with these numbers, redacted. Returns false, and writes nothing, if no
+/// packet would remain.
+pub(super) fn write_redacted(
     args: &ExportArgs,
     session: &Session,
     numbers: &[usize],
     output: &mut Output,
-) -> anyhow::Result<()> {
+) -> anyhow::Result<bool> {
+    let (copy, differences) = redact_capture(session, Some(numbers), WriteOptions::default())?;
+    let written = &copy.written;
+    if written.n_packets == 0 && numbers.is_empty() {
+        return Ok(false);
+    }
     let mut target = args.target(output)?;
-    let written = write_redacted_capture(session, numbers, &mut target, WriteOptions::default())?;
+    copy.write_to(&mut target)?;
     target.finish()?;
-    if written.omitted_packets > 0 {
+    let n_packets = session.index().n_packets();
+    if written.n_packets < n_packets {
         output.report(&format!(
-            "omitted {} of {} packets (unselected, not Kafka, or not decoded)",
-            written.omitted_packets,
-            session.index().n_packets()
+            "omitted {} of {n_packets} packets (unselected, not Kafka, or not decoded)",
+            n_packets - written.n_packets
         ));
     }
-    if written.decrypted_connections > 0 {
+    report_unconfirmed(written.n_unconfirmed, output);
+    if let n @ 1.. = written.n_naming {
+        let exchanges = exchanges(n);
+        output.report(&format!(
+            "added {n} unselected {exchanges} to name the topics"
+        ));
+    }
+    if written.n_decrypted_connections > 0 {
         output.report("decrypted TLS traffic was written as redacted plaintext, without TLS keys");
     }
     print_redaction(&written.report, output);
-    Ok(())
+    report_differences(&differences, output);
+    Ok(true)
+}
+
+/// Reports the exchanges that redaction omits because they may be record data.
+pub(super) fn report_unconfirmed(n: usize, output: &mut Output) {
+    if n > 0 {
+        output.report(&format!(
+            "omitted {n} {} that may lie inside a record, after uncaptured or malformed data",
+            exchanges(n)
+        ));
+    }
+}
+
+/// Warns about each finding that the export has lost or gained.
+pub(super) fn report_differences(differences: &Differences, output: &mut Output) {
+    for (headlines, what) in [
+        (&differences.lost, "does not show this finding"),
+        (&differences.added, "has a finding that the original lacks"),
+    ] {
+        for headline in headlines.iter().take(MAX_NAMED_FINDINGS) {
+            let headline = escape_unquoted(&headline.to_string());
+            output.report(&format!("warning: the export {what}: {headline}"));
+        }
+        if let Some(others @ [_, ..]) = headlines.get(MAX_NAMED_FINDINGS..) {
+            let (n, kinds) = (others.len(), kinds(others));
+            output.report(&format!("warning: likewise {n} more ({kinds})"));
+        }
+    }
 }
 
 fn write_original(

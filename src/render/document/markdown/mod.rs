@@ -78,6 +78,7 @@ fn title_text(title: &str) -> String {
     match title
         .chars()
         .all(|c| c.is_alphanumeric() || " .:-/()".contains(c))
+        && !may_be_linked(title)
     {
         true => title.to_owned(),
         false => markdown_code(title),
@@ -89,10 +90,16 @@ fn cell_text(cell: &str) -> String {
     match cell
         .chars()
         .all(|c| c.is_ascii_alphanumeric() || " .:/".contains(c))
+        && !may_be_linked(cell)
     {
         true => cell.to_owned(),
         false => markdown_cell(cell),
     }
+}
+
+/// Whether text may hold an extended autolink (GFM section 6.9) other than an email address.
+fn may_be_linked(text: &str) -> bool {
+    text.contains("://") || text.to_ascii_lowercase().contains("www.")
 }
 
 #[cfg(test)]
