@@ -87,7 +87,9 @@ impl<'a> IpPacket<'a> {
                 id: header.identification().into(),
             }),
         };
-        if packet.protocol == ip_number::AUTH {
+        // Fragmentation comes after authentication, so the header is part of the fragmented payload
+        // (RFC 4302 section 3.3.4).
+        if packet.protocol == ip_number::AUTH && packet.fragment.is_none() {
             let auth = IpAuthHeaderSlice::from_slice(payload).ok()?;
             packet.skip_header(auth.slice().len(), auth.next_header())?;
         }

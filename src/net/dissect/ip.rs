@@ -56,7 +56,15 @@ fn fragment(
     ip: &IpPacket<'_>,
     frame: Frame<'_>,
 ) -> Option<Segment> {
-    let protocol = header.next;
+    if parser.is_first_release && header.next == ip_number::AUTH && ip.source.is_ipv4() {
+        return None;
+    }
+    // A tunnel can follow extension headers, as with AH in tunnel mode.
+    let (tunnel_at, protocol) = (header.offset == 0 && !parser.is_first_release)
+        .then(|| ip_header::skip_extensions(header.next, ip.payload))
+        .flatten()
+        .filter(|&(_, protocol)| tunnel::may_be_tunnel(protocol))
+        .unwrap_or((0, header.next));
     let is_tcp = protocol == ip_number::TCP || ip_header::is_extension(protocol);
     if !is_tcp && !tunnel::may_be_tunnel(protocol) {
         return None;
@@ -81,7 +89,12 @@ fn fragment(
     // The inner packet looks truncated, but its remaining bytes are in the other fragments.
     let segment = Segment {
         missing: ip.missing,
-        ..tunnel::read(parser, protocol, frame, ip.payload)?
+        ..tunnel::read(
+            parser,
+            protocol,
+            frame.skip(tunnel_at),
+            ip.payload.get(tunnel_at..)?,
+        )?
     };
     let start = fragment.payload.place.offset();
     let header_len = u32::try_from(segment.payload.place.offset().checked_sub(start)?).ok()?;

@@ -245,3 +245,18 @@ fn handles_thousands_of_small_fragments() {
         }
     }
 }
+
+#[test]
+fn only_the_first_fragment_has_the_authentication_header() {
+    let payload: Vec<u8> = (0..60).collect();
+    let plain = build(tcp_v4().fin(), &payload);
+    let authenticated = |next: u8, inner: &[u8]| [&[next, 4][..], &[0; 22], inner].concat();
+    // Transport mode and tunnel mode.
+    for body in [authenticated(6, &plain[20..]), authenticated(4, &plain)] {
+        let mut whole = [&plain[..20], &body].concat();
+        whole[9] = 51;
+        assert_reassembles(101, &v4(&whole, &[72, 88]), &payload);
+        let whole = [&build(tcp_v6(), &[])[..40], &body].concat();
+        assert_reassembles(229, &v6(&whole, 51, &[72, 88]), &payload);
+    }
+}
