@@ -8,7 +8,8 @@
 //! - it is the oldest, and a response is lost;
 //! - a client that never pipelines sends another request while responses are being resynchronised.
 //!
-//! A skipped request can still be matched, because proxies may reorder responses.
+//! A skipped request can still be matched, because proxies may reorder responses. Thousands of
+//! them accumulate when responses are lost, so lookups pass over them by binary search.
 
 use std::collections::VecDeque;
 use std::ops::RangeInclusive;
@@ -97,6 +98,10 @@ const MAX_RETAINED_CAPACITY: usize = 64;
 #[derive(Debug, Default)]
 pub(in crate::kafka) struct PendingQueue {
     requests: VecDeque<PendingRequest>,
+    /// From this exchange on, the correlation ids increase.
+    ascending_from: u32,
+    /// The requests of all earlier exchanges are skipped.
+    skipped_before: u32,
     /// The client has sent a request before the previous one was answered.
     is_pipelined: bool,
     /// The client has used the same correlation id twice in a row.
@@ -121,6 +126,10 @@ impl PendingQueue {
         let order = self.order.as_deref_mut();
         pending.max_lost_before = order.map_or(0, |order| order.take_loss(at));
         self.joined_midstream |= pending.max_lost_before > 0 && last_id.is_none();
+        if (self.requests.back()).is_some_and(|last| last.correlation_id >= pending.correlation_id)
+        {
+            self.ascending_from = pending.exchange.0;
+        }
         if self.requests.back().is_some_and(PendingRequest::is_awaited) {
             if responses_in_sync {
                 if self.joined_midstream && !self.is_pipelined {
@@ -135,6 +144,7 @@ impl PendingQueue {
                 awaited
                     .take_while(|pending| pending.is_awaited())
                     .for_each(|pending| pending.skipped = true);
+                self.advance_skipped();
             }
         }
         let max_len = match self.requests.front() {
@@ -221,12 +231,8 @@ impl PendingQueue {
         correlation_id: i32,
         at: u64,
     ) -> impl DoubleEndedIterator<Item = &PendingRequest> {
-        self.requests.iter().filter(move |pending| {
-            pending.api.is_some()
-                && pending.correlation_id == correlation_id
-                && pending.earliest_response <= at
-                && !pending.one_way
-        })
+        let requests = self.with_id(correlation_id).map(|(_, pending)| pending);
+        requests.filter(move |pending| pending.earliest_response <= at && !pending.one_way)
     }
 
     /// Removes the request that matches a response with this correlation id at offset `at`.
@@ -265,6 +271,7 @@ impl PendingQueue {
                 None => {}
             }
         }
+        self.advance_skipped();
         if self.requests.is_empty() && self.requests.capacity() > MAX_RETAINED_CAPACITY {
             self.requests = VecDeque::new();
         }
@@ -278,29 +285,33 @@ impl PendingQueue {
 
     /// Marks the oldest awaited request as skipped, because its response was lost.
     pub(super) fn skip_oldest(&mut self) {
-        if let Some(first) = self
-            .requests
-            .iter_mut()
-            .find(|pending| pending.is_awaited())
-        {
+        let mut later = self.requests.range_mut(self.n_skipped()..);
+        if let Some(first) = later.find(|pending| pending.is_awaited()) {
             first.skipped = true;
         }
+        self.advance_skipped();
     }
 
     /// The oldest request that has not been skipped, or else the oldest of all.
     pub(in crate::kafka) fn oldest(&self) -> Option<PendingRequest> {
-        let awaited = self.requests.iter().find(|pending| !pending.skipped);
+        let mut later = self.requests.range(self.n_skipped()..);
+        let awaited = later.find(|pending| !pending.skipped);
         awaited.or(self.requests.front()).copied()
     }
 
     /// The range of the pending correlation ids.
     pub(in crate::kafka) fn id_range(&self) -> Option<RangeInclusive<i32>> {
-        let ids = || self.requests.iter().map(|pending| pending.correlation_id);
-        Some(ids().min()?..=ids().max()?)
+        let n_unordered = self.n_unordered();
+        let ends = [self.requests.get(n_unordered), self.requests.back()];
+        let requests = self
+            .requests
+            .range(..n_unordered)
+            .chain(ends.into_iter().flatten());
+        let ids = requests.map(|pending| pending.correlation_id);
+        Some(ids.clone().min()?..=ids.max()?)
     }
 
     fn position(&self, correlation_id: i32, at: u64) -> Option<usize> {
-        // Thousands of requests with lost responses can accumulate at the front.
         let next = self.requests.partition_point(|pending| pending.overtaken);
         if !self.reuses_ids
             && self
@@ -311,9 +322,8 @@ impl PendingQueue {
             return Some(next);
         }
         let (mut skipped, mut one_way) = (None, None);
-        for (idx, pending) in self.requests.iter().enumerate() {
-            let is_match = pending.api.is_some() && pending.correlation_id == correlation_id;
-            if !is_match || pending.earliest_response > at {
+        for (idx, pending) in self.with_id(correlation_id) {
+            if pending.earliest_response > at {
                 continue;
             }
             if pending.one_way {
@@ -326,5 +336,68 @@ impl PendingQueue {
             }
         }
         skipped.or(one_way)
+    }
+
+    /// The requests with this correlation id and their indices, oldest first.
+    fn with_id(&self, id: i32) -> impl DoubleEndedIterator<Item = (usize, &PendingRequest)> {
+        let ordered = self.requests.partition_point(|pending| {
+            pending.exchange.0 < self.ascending_from || pending.correlation_id < id
+        });
+        let unordered = self.requests.range(..self.n_unordered()).enumerate();
+        unordered
+            .chain(self.requests.get(ordered).map(|pending| (ordered, pending)))
+            .filter(move |(_, pending)| pending.api.is_some() && pending.correlation_id == id)
+    }
+
+    /// The number of requests before those whose correlation ids increase.
+    fn n_unordered(&self) -> usize {
+        (self.requests).partition_point(|pending| pending.exchange.0 < self.ascending_from)
+    }
+
+    /// A number of leading requests that are all skipped.
+    fn n_skipped(&self) -> usize {
+        (self.requests).partition_point(|pending| pending.exchange.0 < self.skipped_before)
+    }
+
+    fn advance_skipped(&mut self) {
+        let later = self.requests.range(self.n_skipped()..);
+        if let Some(last) = later.take_while(|pending| pending.skipped).last() {
+            self.skipped_before = last.exchange.0.saturating_add(1);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn lookups_agree_with_a_scan_when_ids_wrap_or_repeat() {
+        let ids = [5, 6, i32::MAX, i32::MIN, -1, 6, 6, 7, 9, 12, 3, 4, 8, 10];
+        let mut queue = PendingQueue::default();
+        for (n, correlation_id) in (0..).zip(ids.repeat(3)) {
+            let request = PendingRequest {
+                correlation_id,
+                api: Some((1, 4)),
+                ..PendingRequest::token(ExchangeId(n), false)
+            };
+            queue.push(request, 0, n > 4);
+            match n % 7 {
+                2 | 3 => queue.skip_oldest(),
+                6 => assert!(queue.take(correlation_id, 0).is_some()),
+                _ => {}
+            }
+            let all = || queue.iter().map(|pending| pending.correlation_id);
+            assert_eq!(
+                queue.id_range(),
+                Some(all().min().unwrap()..=all().max().unwrap())
+            );
+            let oldest = queue.iter().find(|pending| !pending.skipped);
+            assert_eq!(queue.oldest().as_ref(), oldest.or(queue.iter().next()));
+            for id in ids {
+                let scanned = queue.iter().filter(|pending| pending.correlation_id == id);
+                assert!(queue.candidates(id, 0).eq(scanned), "{id} after {n}");
+            }
+        }
     }
 }
