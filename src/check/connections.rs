@@ -1,6 +1,6 @@
 //! Reports non-Kafka connections to a broker's port.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 
 use super::{
     Severity,
@@ -18,6 +18,7 @@ pub(super) fn check(index: &Index, findings: &mut Findings) {
         .filter(|connection| connection.protocol.is_none() && connection.n_exchanges > 0)
         .map(|connection| (connection.server, connection.tls.is_some()))
         .collect();
+    let mut by_subject: HashMap<String, usize> = HashMap::new();
     let mut groups: Vec<ConnectionGroup> = Vec::new();
     for (connection, n) in index.connections().iter().zip(1..) {
         let Some(protocol) = connection.protocol else {
@@ -57,11 +58,13 @@ pub(super) fn check(index: &Index, findings: &mut Findings) {
             detail: format!("from {client}{}", describe_sizes(&client_size)),
             ..Occurrence::default()
         };
-        match groups.iter_mut().find(|group| group.subject == subject) {
+        let group_idx = *by_subject.entry(subject.clone()).or_insert(groups.len());
+        match groups.get_mut(group_idx) {
             Some(group) => group.add(occurrence, &client_size),
             None => groups.push(ConnectionGroup {
                 subject,
                 occurrences: vec![occurrence],
+                distinct: client_size.iter().copied().collect(),
                 sizes: client_size,
             }),
         }
@@ -100,13 +103,14 @@ struct ConnectionGroup {
     occurrences: Vec<Occurrence>,
     /// The distinct values of their first four bytes, read as a size prefix.
     sizes: Vec<i32>,
+    distinct: HashSet<i32>,
 }
 
 impl ConnectionGroup {
     fn add(&mut self, occurrence: Occurrence, sizes: &[i32]) {
         self.occurrences.push(occurrence);
         for &size in sizes {
-            if !self.sizes.contains(&size) {
+            if self.distinct.insert(size) {
                 self.sizes.push(size);
             }
         }

@@ -1,5 +1,6 @@
 //! `check`: findings, false positives and exit status.
 
+mod advice;
 mod healthy;
 mod incidents_groups;
 mod incidents_network;

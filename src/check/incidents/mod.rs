@@ -9,10 +9,12 @@ mod causes;
 mod groups;
 mod incident;
 mod kind;
+mod libraries;
 mod network;
 mod partitions;
 mod phrases;
 mod requests;
+mod settings;
 mod traffic;
 
 pub(super) use causes::Causes;

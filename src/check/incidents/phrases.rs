@@ -39,6 +39,15 @@ pub(super) fn list(names: impl IntoIterator<Item = impl ToString>) -> String {
     }
 }
 
+/// Joins the clauses that are not empty, e.g. `a, b, or c`.
+pub(super) fn alternatives(clauses: &[&str]) -> String {
+    let clauses = Vec::from_iter(clauses.iter().copied().filter(|text| !text.is_empty()));
+    match clauses.as_slice() {
+        [first @ .., last] if !first.is_empty() => format!("{}, or {last}", first.join(", ")),
+        _ => clauses.concat(),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

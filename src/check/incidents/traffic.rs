@@ -1,8 +1,15 @@
 //! The capture as detectors see it. What several of them need is computed once, on first use.
 
-use std::{collections::HashMap, net::IpAddr, sync::OnceLock};
+use std::{
+    collections::{BTreeSet, HashMap, HashSet},
+    net::IpAddr,
+    sync::OnceLock,
+};
 
-use super::incident::Scope;
+use super::{
+    incident::{Incident, Scope},
+    libraries::{self, Library},
+};
 use crate::{
     schema::{ApiKey, Direction},
     session::{Exchange, Index, Session},
@@ -16,6 +23,9 @@ pub(super) struct Traffic<'a> {
     /// Exchange numbers in time order, by API key.
     by_api: HashMap<i16, Vec<u32>>,
     groups: OnceLock<Vec<Group>>,
+    libraries: OnceLock<foldhash::HashMap<u32, Library>>,
+    /// The numbers of the exchanges with errors, in ascending order, by connection.
+    failures: OnceLock<HashMap<u32, Vec<u32>>>,
 }
 
 /// A client application, identified by its client id and address.
@@ -49,6 +59,8 @@ impl<'a> Traffic<'a> {
             index,
             by_api,
             groups: OnceLock::new(),
+            libraries: OnceLock::new(),
+            failures: OnceLock::new(),
         }
     }
 
@@ -83,19 +95,67 @@ impl<'a> Traffic<'a> {
         }
     }
 
+    /// The library that all of these connections use.
+    pub(super) fn library(&self, connections: impl IntoIterator<Item = u32>) -> Library {
+        let known =
+            (self.libraries).get_or_init(|| libraries::by_connection(self.session, self.index));
+        let of = |connection| known.get(&connection).copied().unwrap_or(Library::Unknown);
+        let common = |a, b| if a == b { a } else { Library::Unknown };
+        connections
+            .into_iter()
+            .map(of)
+            .reduce(common)
+            .unwrap_or(Library::Unknown)
+    }
+
+    /// The library that all clients in the evidence of an incident use.
+    pub(super) fn library_of(&self, incident: &Incident) -> Library {
+        self.library(incident.evidence.iter().filter_map(|seen| seen.connection))
+    }
+
+    /// The numbers of a connection's exchanges with errors, in ascending order.
+    pub(super) fn failures(&self, connection: u32) -> &[u32] {
+        let failures = self.failures.get_or_init(|| {
+            let mut failures: HashMap<u32, Vec<u32>> = HashMap::new();
+            for exchange in self.index.exchanges() {
+                if !self.index.errors(&exchange).is_empty() {
+                    failures
+                        .entry(exchange.connection)
+                        .or_default()
+                        .push(exchange.n);
+                }
+            }
+            failures
+        });
+        failures.get(&connection).map_or(&[], Vec::as_slice)
+    }
+
     /// The client ids, topics and brokers of some exchanges.
     pub(super) fn scope<'e>(&self, exchanges: impl IntoIterator<Item = &'e Exchange>) -> Scope {
+        let (mut lists, mut topics) = (HashSet::new(), BTreeSet::new());
+        let scope = self.scope_without_topics(exchanges.into_iter().inspect(|exchange| {
+            if lists.insert(exchange.topics) {
+                topics.extend(self.index.topics(exchange));
+            }
+        }));
+        Scope {
+            topics: topics.into_iter().map(str::to_owned).collect(),
+            ..scope
+        }
+    }
+
+    /// The client ids and brokers of some exchanges, for an incident that affects only some of
+    /// their topics. Its cost does not depend on how many they name.
+    pub(super) fn scope_without_topics<'e>(
+        &self,
+        exchanges: impl IntoIterator<Item = &'e Exchange>,
+    ) -> Scope {
         let mut scope = Scope::default();
-        let mut connections = std::collections::HashSet::new();
+        let mut connections = HashSet::new();
         for exchange in exchanges {
             let id = self.client(exchange).id;
             if !id.is_empty() && !scope.client_ids.contains(id) {
                 scope.client_ids.insert(id.to_owned());
-            }
-            for topic in self.index.topics(exchange) {
-                if !scope.topics.contains(topic) {
-                    scope.topics.insert(topic.to_owned());
-                }
             }
             if connections.insert(exchange.connection)
                 && let Some(connection) = self.index.connection(exchange.connection)

@@ -332,7 +332,7 @@ fn sasl_on_a_plaintext_port_is_a_mismatch() {
     net.exchange(&mut socket, ("SaslHandshake", 1), &json!({"ErrorCode": 34}));
     assert_mentions(
         &net.only("security-mismatch"),
-        "security.protocol to PLAINTEXT",
+        "use PLAINTEXT, by setting security.protocol",
     );
 }
 

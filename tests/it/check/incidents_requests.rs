@@ -35,6 +35,7 @@ fn only(traffic: &Traffic, kind: &str, text: &str) -> Json {
 struct Batch {
     partition: i32,
     n_records: usize,
+    sequence: i32,
     producer: (i64, i16),
     transactional_id: Option<&'static str>,
 }
@@ -42,13 +43,14 @@ struct Batch {
 const BATCH: Batch = Batch {
     partition: 0,
     n_records: 1,
+    sequence: 0,
     producer: (7, 0),
     transactional_id: None,
 };
 
 fn produce(traffic: &mut Traffic, batch: Batch, error: i16) {
     let records = json!([{"producer_id": batch.producer.0, "producer_epoch": batch.producer.1,
-        "base_sequence": 0, "records": vec![json!({"value": "61"}); batch.n_records]}]);
+        "base_sequence": batch.sequence, "records": vec![json!({"value": "61"}); batch.n_records]}]);
     let request = json!({"Acks": -1, "TransactionalId": batch.transactional_id, "TopicData": [
         {"Name": "orders", "PartitionData": [{"Index": batch.partition, "Records": records}]}]});
     let response = json!({"Responses": [{"Name": "orders",
@@ -115,6 +117,51 @@ fn sequence_errors_that_a_retry_resolves_are_not_failures() {
         produce(&mut traffic, BATCH, error);
     }
     assert_none(&traffic);
+}
+
+#[test]
+fn a_sequence_error_for_the_oldest_batch_is_final_unless_the_library_retries_it() {
+    let at = |sequence| Batch { sequence, ..BATCH };
+    let bumped = Batch {
+        producer: (7, 1),
+        ..BATCH
+    };
+    let next_transaction = Batch {
+        producer: (7, 1),
+        ..TRANSACTIONAL
+    };
+    let cases: [(_, &[_], _); 10] = [
+        ("librdkafka", &[(at(0), 0), (at(1), 45)], true),
+        ("librdkafka", &[(at(1), 6), (at(2), 45), (at(1), 45)], true),
+        ("librdkafka", &[(at(1), 6), (at(2), 45)], false),
+        ("librdkafka", &[(at(2), 45), (at(1), 0)], false),
+        ("sarama", &[(at(1), 45), (bumped, 0)], true),
+        ("apache-kafka-java", &[(at(1), 45)], false),
+        (
+            "apache-kafka-java",
+            &[(TRANSACTIONAL, 45), (next_transaction, 0)],
+            true,
+        ),
+        ("kgo", &[(at(1), 45)], false),
+        ("", &[(at(1), 45)], true),
+        ("", &[(at(1), 45), (bumped, 0)], false),
+    ];
+    for (nth, (software, batches, is_final)) in cases.into_iter().enumerate() {
+        let mut traffic = Traffic::new();
+        let request = json!({"ClientSoftwareName": software});
+        traffic.exchange(1, "app", ("ApiVersions", 3), &request, &json!({}));
+        for &(batch, error) in batches {
+            produce(&mut traffic, batch, error);
+        }
+        assert_eq!(
+            incidents(&traffic).len(),
+            usize::from(is_final),
+            "case {nth}"
+        );
+        if is_final {
+            only(&traffic, "produce-failures", "OUT_OF_ORDER_SEQUENCE_NUMBER");
+        }
+    }
 }
 
 #[test]
@@ -342,6 +389,15 @@ fn a_second_producer_fences_the_first_from_its_first_attempt() {
     let incident = only(&traffic, "producer-fenced", "client twin fenced client app");
     assert_eq!(incident["transactional_ids"], json!(["tx"]));
     assert_eq!(incident["symptoms"][0]["kind"], "produce-failures");
+}
+
+#[test]
+fn an_old_epoch_in_an_offset_commit_ends_the_producer() {
+    let mut traffic = Traffic::new();
+    let request = json!({"TransactionalId": "tx", "GroupId": "g", "ProducerId": 7});
+    let response = json!({"Topics": [{"Name": "orders", "Partitions": [{"ErrorCode": 47}]}]});
+    traffic.exchange(1, "app", ("TxnOffsetCommit", 3), &request, &response);
+    only(&traffic, "producer-fenced", "client app was fenced");
 }
 
 #[test]

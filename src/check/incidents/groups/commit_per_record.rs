@@ -143,9 +143,12 @@ fn incident(traffic: &Traffic<'_>, group: String, clients: &[Commits]) -> Option
             duration(span),
             count(n_records as usize, "record"),
         ),
-        advice: "commit once per batch of records or on a timer (enable.auto.commit=true); each \
-                 commit is a replicated write to __consumer_offsets"
-            .to_owned(),
+        advice: format!(
+            "commit once per batch of processed records, as each commit is a replicated write; {}",
+            traffic
+                .library(exchanges().map(|seen| seen.connection))
+                .periodic_commits(),
+        ),
         scope,
         figures: vec![
             ("commits", n_commits as i64),

@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 use crate::{
     check::{
         findings::{Occurrence, occurrence_at},
-        incidents::{incident::Scope, phrases::SECOND, traffic::Traffic},
+        incidents::{incident::Scope, libraries::Library, phrases::SECOND, traffic::Traffic},
     },
     stats::{Group, GroupEventKind, Member},
 };
@@ -43,6 +43,15 @@ pub(super) fn scope<'m>(group: &Group, members: impl IntoIterator<Item = &'m Mem
     scope
 }
 
+/// The library of those of `members` whose requests were captured.
+pub(super) fn library<'m>(
+    traffic: &Traffic<'_>,
+    members: impl IntoIterator<Item = &'m Member>,
+) -> Library {
+    let requests = members.into_iter().filter_map(|member| member.last_request);
+    traffic.library(requests.map(|(connection, _)| connection))
+}
+
 /// The group's exchanges in `period` that a rebalance made fail or left unanswered.
 pub(super) fn disrupted(
     traffic: &Traffic<'_>,
@@ -60,11 +69,12 @@ pub(super) fn disrupted(
             GroupEventKind::Failed(failure) if MEMBERSHIP_ERRORS.contains(&failure.code) => {
                 // An event stands for a run of errors, of which it names the first and the last.
                 let exchange = |n: u32| traffic.index.exchange(n as usize);
-                let connection = exchange(event.n).map(|first| first.connection);
-                let run = (event.n..failure.last).filter_map(exchange).filter(|seen| {
-                    Some(seen.connection) == connection
-                        && traffic.index.errors(seen).contains(&failure.code)
-                });
+                let failed =
+                    exchange(event.n).map_or(&[][..], |first| traffic.failures(first.connection));
+                let later = failed.iter().skip(failed.partition_point(|&n| n < event.n));
+                let run = (later.take_while(|&&n| n < failure.last))
+                    .filter_map(|&n| exchange(n))
+                    .filter(|seen| traffic.index.errors(seen).contains(&failure.code));
                 numbers.extend(run.map(|seen| seen.n).chain([failure.last]));
             }
             _ => {}

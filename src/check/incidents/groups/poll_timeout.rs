@@ -2,15 +2,16 @@
 
 use std::collections::BTreeSet;
 
-use super::evidence::{AFTERMATH, disrupted, occurrence, scope};
+use super::evidence::{AFTERMATH, disrupted, library, occurrence, scope};
 use crate::{
     check::incidents::{
         incident::Incident,
         kind::IncidentKind,
-        phrases::{MILLISECOND, count, duration, list},
+        phrases::{MILLISECOND, alternatives, count, duration, list},
+        settings::Setting,
         traffic::Traffic,
     },
-    stats::{GroupAnalysis, Member, PollTimeout, PollTimeoutSign, software},
+    stats::{GroupAnalysis, Member, PollTimeout, PollTimeoutSign},
 };
 
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
@@ -31,9 +32,10 @@ fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> Option<Incid
     let interval_ms = timeouts.iter().filter_map(|of| of.interval_ms).min();
     let absence = timeouts.iter().filter_map(|of| of.absence).max();
 
+    let library = library(traffic, members.iter().copied());
     let is_stated = timeouts.iter().any(|of| of.sign == PollTimeoutSign::Stated);
     let mut summary = format!(
-        "{} {} {}exceeded max.poll.interval.ms{} and dropped out of the group {}",
+        "{} {} {}exceeded {}{} and dropped out of the group {}",
         if clients.len() == 1 {
             "client"
         } else {
@@ -41,6 +43,9 @@ fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> Option<Incid
         },
         list(&clients),
         if is_stated { "" } else { "apparently " },
+        library
+            .name(Setting::PollInterval)
+            .unwrap_or("the poll interval"),
         interval_ms.map_or(String::new(), |ms| format!(
             " ({})",
             duration(ms.saturating_mul(MILLISECOND))
@@ -73,7 +78,11 @@ fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> Option<Incid
     let subject = format!("group {}", group.id);
     Some(Incident {
         summary,
-        advice: advice(traffic, members.first()?).to_owned(),
+        advice: alternatives(&[
+            &library.mention("lower ", Setting::MaxPollRecords),
+            &library.mention("raise ", Setting::PollInterval),
+            "move slow work off the polling thread",
+        ]),
         scope: scope(group, members),
         figures: figures
             .into_iter()
@@ -95,22 +104,5 @@ fn detail(analysis: &GroupAnalysis<'_>, timeout: &PollTimeout) -> String {
     match timeout.absence {
         Some(absence) => format!("{member} {what}; it rejoined {} later", duration(absence)),
         None => format!("{member} {what}"),
-    }
-}
-
-fn advice(traffic: &Traffic<'_>, member: &Member) -> &'static str {
-    let connection = member.last_request.map(|(connection, _)| connection);
-    let software = software(traffic.session, traffic.index, &|of| {
-        Some(of.connection) == connection
-    });
-    // Its bindings report their own names.
-    let is_librdkafka = software
-        .values()
-        .any(|of| of.name.contains("rdkafka") || of.name.starts_with("confluent-kafka"));
-    match is_librdkafka {
-        true => "raise max.poll.interval.ms, or consume fewer records per call and poll more often",
-        false => {
-            "lower max.poll.records, raise max.poll.interval.ms, or move slow work off the polling thread"
-        }
     }
 }

@@ -1,11 +1,13 @@
 //! `rebalance-loop`: a group keeps rebalancing without becoming stable.
 
-use super::evidence::{AFTERMATH, disrupted, occurrence, scope};
+use super::evidence::{AFTERMATH, disrupted, library, occurrence, scope};
 use crate::{
     check::incidents::{
         incident::Incident,
         kind::IncidentKind,
-        phrases::{MILLISECOND, count, duration},
+        libraries::Library,
+        phrases::{MILLISECOND, alternatives, count, duration},
+        settings::Setting,
         traffic::Traffic,
     },
     stats::{GroupAnalysis, GroupKind, Rebalance, Trigger},
@@ -52,7 +54,7 @@ fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> Option<Incid
     let subject = format!("group {}", group.id);
     Some(Incident {
         summary,
-        advice: advice(&rebalances, group.kind).to_owned(),
+        advice: advice(&rebalances, group.kind, library(traffic, &group.members)),
         scope: scope(group, &group.members),
         figures: vec![
             ("rebalances", rebalances.len() as i64),
@@ -65,41 +67,74 @@ fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> Option<Incid
 }
 
 /// The advice for the most frequent kind of trigger. A fault outranks the joins that follow it.
-fn advice(rebalances: &[Rebalance], kind: Option<GroupKind>) -> &'static str {
-    let remedies = || rebalances.iter().filter_map(|of| remedy(&of.trigger, kind));
+fn advice(rebalances: &[Rebalance], kind: Option<GroupKind>, library: Library) -> String {
     let mut counts = std::collections::BTreeMap::new();
-    remedies().for_each(|remedy| *counts.entry(remedy).or_insert(0_usize) += 1);
+    for remedy in rebalances
+        .iter()
+        .filter_map(|of| remedy(&of.trigger, kind, library))
+    {
+        *counts.entry(remedy).or_insert(0_usize) += 1;
+    }
     let most_frequent = counts.into_iter().max_by_key(|&(_, n)| n);
-    most_frequent.map_or(RESTARTS, |(remedy, _)| remedy)
+    most_frequent.map_or_else(|| restarts(kind, library), |(remedy, _)| remedy)
 }
 
-const RESTARTS: &str = "find out why the consumer restarts, and keep one consumer open instead of \
-    creating it anew; with group.instance.id, a quick restart causes no rebalance";
+fn restarts(kind: Option<GroupKind>, library: Library) -> String {
+    let lead = "; a quick restart causes no rebalance with ";
+    "find out why the consumer restarts, and keep one consumer open instead of creating it anew"
+        .to_owned()
+        + &static_membership(lead, kind, library)
+}
 
-fn remedy(trigger: &Trigger, kind: Option<GroupKind>) -> Option<&'static str> {
+/// Mentions the instance id only to the kinds of group that are known to have static members.
+fn static_membership(lead: &str, kind: Option<GroupKind>, library: Library) -> String {
+    match kind {
+        Some(GroupKind::Classic | GroupKind::Consumer) => {
+            library.mention(lead, Setting::InstanceId)
+        }
+        _ => String::new(),
+    }
+}
+
+fn remedy(trigger: &Trigger, kind: Option<GroupKind>, library: Library) -> Option<String> {
     Some(match trigger {
         Trigger::Joined | Trigger::Restarted | Trigger::SecondRound => return None,
-        Trigger::Left { .. } | Trigger::Dropped => RESTARTS,
-        Trigger::PollTimeout => "raise max.poll.interval.ms, or do less work between polls",
-        Trigger::SessionExpired if kind == Some(GroupKind::Classic) => {
-            "look for crashes, long pauses or network faults in the consumer, or raise \
-             session.timeout.ms"
-        }
-        Trigger::SessionExpired => {
-            "look for crashes, long pauses or network faults in the consumer, or raise the \
-             broker's group.consumer.session.timeout.ms"
-        }
+        Trigger::Left { .. } | Trigger::Dropped => restarts(kind, library),
+        Trigger::PollTimeout => alternatives(&[
+            &library.mention("raise ", Setting::PollInterval),
+            "do less work between polls",
+        ]),
+        Trigger::SessionExpired => alternatives(&[
+            "look for crashes, long pauses or network faults in the consumer",
+            &match kind {
+                Some(GroupKind::Classic) => library.mention("raise ", Setting::SessionTimeout),
+                Some(GroupKind::Consumer) => {
+                    "raise the broker's group.consumer.session.timeout.ms".to_owned()
+                }
+                Some(GroupKind::Share) => {
+                    "raise the broker's group.share.session.timeout.ms".to_owned()
+                }
+                Some(GroupKind::Streams) => {
+                    "raise the broker's group.streams.session.timeout.ms".to_owned()
+                }
+                None => "raise the session timeout".to_owned(),
+            },
+        ]),
         Trigger::Rejected { .. } => {
             "look in the coordinator's log for why it drops members or starts generations without \
-             them, and check that each group.instance.id is unique"
+             them"
+                .to_owned()
+                + &static_membership(", and check that no two members share ", kind, library)
         }
         Trigger::SubscriptionChanged | Trigger::MetadataChanged => {
             "subscribe once rather than repeatedly, and narrow any pattern that matches \
              short-lived topics"
+                .to_owned()
         }
         Trigger::Requested { .. } | Trigger::Unknown => {
             "look in the coordinator's log for the reason of each rebalance, and in the \
-             application for calls to subscribe() or enforceRebalance()"
+             application for calls that subscribe or force one"
+                .to_owned()
         }
     })
 }

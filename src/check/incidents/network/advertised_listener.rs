@@ -107,8 +107,7 @@ impl<'c> Unreached<'c> {
     /// Rules out a broker that died, and host names that the `n_reached` addresses with the same
     /// port can account for.
     fn is_misconfigured(&self, cluster: &Cluster, n_reached: usize) -> bool {
-        let later = cluster.views_from(self.view.time);
-        let has_left = |at: &&Listener| later.iter().any(|view| view.omits(at.node));
+        let has_left = |at: &&Listener| cluster.omits_from(self.view.time, at.node);
         let is_resolved = self.listeners.iter().all(|at| at.address.is_some());
         // The connection that carried the Metadata may have gone to a bootstrap address.
         let may_be_unreached = is_resolved || n_reached <= self.listeners.len();

@@ -144,10 +144,9 @@ fn is_proven(outage: &Outage<'_>, failover: &Failover<'_>, cluster: &Cluster) ->
     }
     let is_interrupted = !outage.interrupted.is_empty();
     let is_fenced = || {
-        let later = cluster.views_from(outage.start);
         outage
             .node
-            .is_some_and(|node| later.iter().any(|view| view.omits(node)))
+            .is_some_and(|node| cluster.omits_from(outage.start, node))
     };
     n_failed >= MIN_FAILED_ATTEMPTS
         || is_interrupted && (n_failed > 0 || outage.attempts.len() >= MIN_UNSERVED_ATTEMPTS)

@@ -1,7 +1,7 @@
 //! What Metadata responses say about the brokers' addresses and the partition leaders over time.
 
 use std::{
-    cell::OnceCell,
+    cell::{OnceCell, RefCell},
     collections::HashMap,
     net::{IpAddr, Ipv4Addr},
 };
@@ -46,10 +46,12 @@ pub(super) struct Cluster {
     pub(super) moves: Vec<LeaderMove>,
     /// The latest leader and its epoch.
     leaders: HashMap<Partition, (Node, i64)>,
+    /// The time of the last view that omits each node, found on first use.
+    last_omissions: RefCell<HashMap<Node, Option<i64>>>,
 }
 
 /// A broker: the number of its cluster within the capture, and its node id.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Node {
     cluster: usize,
     pub(super) id: i64,
@@ -166,6 +168,17 @@ impl Cluster {
     pub(super) fn views_from(&self, time: i64) -> &[View] {
         let first = self.views.partition_point(|view| view.time < time);
         self.views.get(first..).unwrap_or_default()
+    }
+
+    /// Whether any view from `time` on omits `node`.
+    pub(super) fn omits_from(&self, time: i64, node: Node) -> bool {
+        let last = || Some(self.views.iter().rfind(|view| view.omits(node))?.time);
+        *self
+            .last_omissions
+            .borrow_mut()
+            .entry(node)
+            .or_insert_with(last)
+            >= Some(time)
     }
 
     /// The partitions that `node` leads according to the last Metadata about them.

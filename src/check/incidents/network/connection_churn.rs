@@ -7,6 +7,7 @@ use crate::check::incidents::{
     incident::Incident,
     kind::IncidentKind,
     phrases::{MILLISECOND, SECOND, count, duration},
+    settings::Setting,
     traffic::{ClientKey, Traffic},
 };
 
@@ -103,9 +104,11 @@ fn incident(traffic: &Traffic<'_>, client: ClientKey<'_>, links: &[&Link<'_>]) -
             count(n_requests, "request"),
             duration(median),
         ),
-        advice: "create one producer, consumer or admin client and reuse it; if it is already \
-                 reused, raise connections.max.idle.ms"
-            .to_owned(),
+        advice: format!(
+            "create one producer, consumer or admin client and reuse it{}",
+            (traffic.library(links.iter().map(|link| link.n)))
+                .mention("; if it is already reused, raise ", Setting::IdleTimeout),
+        ),
         scope: scope_of(traffic, links),
         figures: vec![
             ("connections", links.len() as i64),

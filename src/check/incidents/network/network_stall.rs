@@ -10,6 +10,7 @@ use crate::{
             incident::Incident,
             kind::IncidentKind,
             phrases::{MILLISECOND, SECOND, count, duration, list},
+            settings::Setting,
             traffic::Traffic,
         },
     },
@@ -149,6 +150,7 @@ fn incident(
         true => ("request", "client", "broker"),
         false => ("response", "broker", "client"),
     };
+    let library = traffic.library(links.iter().map(|link| link.n));
     let (what, detail, advice) = match cause {
         StallCause::Retransmission => (
             format!(
@@ -158,7 +160,8 @@ fn incident(
             ),
             "waiting for a retransmission",
             "find where packets are dropped between client and broker: interface error counters, \
-             a saturated link, a firewall or an MTU mismatch",
+             a saturated link, a firewall or an MTU mismatch"
+                .to_owned(),
         ),
         StallCause::ZeroWindow => (
             format!(
@@ -170,12 +173,13 @@ fn incident(
             match is_request {
                 true => {
                     "check the broker for pauses and busy network threads (num.network.threads, \
-                         queued.max.requests), or raise socket.receive.buffer.bytes"
+                         queued.max.requests), or raise its socket.receive.buffer.bytes"
+                        .to_owned()
                 }
-                false => {
-                    "check the client for pauses and long gaps between polls, or raise \
-                          receive.buffer.bytes (librdkafka: socket.receive.buffer.bytes)"
-                }
+                false => format!(
+                    "check the client for pauses and long gaps between polls{}",
+                    library.mention(", or raise ", Setting::ReceiveBuffer),
+                ),
             },
         ),
         StallCause::DelayedAck => (
@@ -187,14 +191,13 @@ fn incident(
             ),
             "waiting for a delayed ACK",
             match is_request {
-                true => {
-                    "set TCP_NODELAY in the client (librdkafka: socket.nagle.disable=true), or \
-                         send each request in one write"
-                }
-                false => {
-                    "set TCP_NODELAY in the broker or its proxy, or send the size prefix and \
+                true => format!(
+                    "set TCP_NODELAY in the client{}, or send each request in one write",
+                    library.mention(" with ", Setting::NoDelay),
+                ),
+                false => "set TCP_NODELAY in the broker or its proxy, or send the size prefix and \
                           the response in one write"
-                }
+                    .to_owned(),
             },
         ),
     };
@@ -227,7 +230,7 @@ fn incident(
             duration(total),
             count(links.len(), "connection")
         ),
-        advice: advice.to_owned(),
+        advice,
         scope,
         figures: vec![
             ("stalls", n as i64),

@@ -46,6 +46,7 @@ pub(super) fn find<'c>(
         let mut port = Port {
             server,
             open: Vec::new(),
+            last_heard: None,
             was_up: false,
         };
         let is_broker = is_broker(links);
@@ -59,6 +60,7 @@ pub(super) fn find<'c>(
                     of_ports.extend(port.outage(attempts, Some(link.tcp.start), cluster));
                 }
                 port.was_up = is_broker;
+                port.last_heard = port.last_heard.max(link.last_heard());
                 port.open.push(link);
             }
         }
@@ -112,6 +114,8 @@ struct Port<'c> {
     server: Endpoint,
     /// The served connections that no outage has ended.
     open: Vec<&'c Link<'c>>,
+    /// When it last sent data on any of them.
+    last_heard: Option<i64>,
     /// It has served a connection as a broker.
     was_up: bool,
 }
@@ -124,7 +128,7 @@ impl<'c> Port<'c> {
         recovered: Option<i64>,
         cluster: &LazyCluster<'_, '_>,
     ) -> Option<Outage<'c>> {
-        let last_heard = self.open.iter().filter_map(|link| link.last_heard()).max();
+        let last_heard = self.last_heard;
         let last_accepted = self.open.last().map(|link| link.tcp.start);
         // A broker that goes on serving other connections has closed these for another reason.
         attempts.retain(|link| link.has_failed() || Some(link.tcp.start) >= last_heard);
@@ -137,6 +141,7 @@ impl<'c> Port<'c> {
         let (open, ended): (Vec<_>, Vec<_>) =
             open.partition(|link| link.last_heard() > Some(noticed));
         self.open = open;
+        self.last_heard = last_heard.filter(|&time| time > noticed);
         let silent_since = last_heard.map_or(noticed, |time| time.min(noticed));
         // Sockets close one after another while the process still answers on others.
         let earliest = (silent_since - RECONNECT_BACKOFF).max(noticed - 2 * REQUEST_TIMEOUT);
@@ -157,11 +162,13 @@ impl<'c> Port<'c> {
         let node = identify(self.server, start, cluster);
         // Without an earlier connection, only Metadata shows that this is a broker that was up.
         let is_confirmed = |node: Node| {
-            let (earlier, later) = (&cluster.views, cluster.views_from(start));
             let last_attempt = attempts.last().map_or(start, |link| link.tcp.start);
-            let mut earlier = earlier.iter().take_while(|view| view.time < last_attempt);
+            let mut earlier = cluster
+                .views
+                .iter()
+                .take_while(|view| view.time < last_attempt);
             earlier.any(|view| !view.listeners_at(self.server).is_empty())
-                && (recovered.is_some() || later.iter().any(|view| view.omits(node)))
+                && (recovered.is_some() || cluster.omits_from(start, node))
         };
         (self.was_up || node.is_some_and(is_confirmed)).then(|| Outage {
             node,

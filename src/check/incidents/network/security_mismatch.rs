@@ -10,6 +10,7 @@ use crate::{
             incident::Incident,
             kind::IncidentKind,
             phrases::{count, list},
+            settings::Setting,
             traffic::Traffic,
         },
     },
@@ -245,8 +246,8 @@ fn incident(traffic: &Traffic<'_>, mismatch: Mismatch, rejections: &[Rejection<'
             "no SASL on a SASL port",
             "rejected at the first request that needs authentication",
             match is_encrypted {
-                true => "SASL_SSL, with sasl.mechanism and credentials",
-                false => "SASL_PLAINTEXT, with sasl.mechanism and credentials",
+                true => "SASL_SSL, with a mechanism and credentials",
+                false => "SASL_PLAINTEXT, with a mechanism and credentials",
             },
         ),
         Mismatch::UnexpectedSasl => (
@@ -278,8 +279,10 @@ fn incident(traffic: &Traffic<'_>, mismatch: Mismatch, rejections: &[Rejection<'
             list(&clients)
         ),
         advice: format!(
-            "set the client's security.protocol to {protocol}, or use the port of a listener that \
-             has the client's protocol"
+            "make the client use {protocol}{}, or use the port of a listener that has the client's \
+             protocol",
+            (traffic.library(links.iter().map(|link| link.n)))
+                .mention(", by setting ", Setting::Security),
         ),
         scope,
         figures: vec![("connections", links.len() as i64)],

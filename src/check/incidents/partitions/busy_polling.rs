@@ -1,12 +1,13 @@
 //! `busy-polling`: a consumer does not let the broker wait for records, so it fetches in a loop.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::{bursts, reads::Reads};
 use crate::check::incidents::{
     incident::Incident,
     kind::IncidentKind,
     phrases::duration,
+    settings::Setting,
     traffic::{ClientKey, Traffic},
 };
 
@@ -24,6 +25,19 @@ pub(super) fn detect(traffic: &Traffic<'_>, reads: &Reads<'_>) -> Vec<Incident> 
             clients.entry(settings).or_default().extend(bursts);
         }
     }
+    if clients.is_empty() {
+        return Vec::new();
+    }
+    // The requests of an idle fetch session name no topics.
+    let mut polled: BTreeMap<ClientKey<'_>, BTreeSet<&str>> = BTreeMap::new();
+    for (connection, partition) in reads.fetched.keys() {
+        if let Some(fetcher) = reads.fetchers.get(connection) {
+            polled
+                .entry(fetcher.client)
+                .or_default()
+                .insert(reads.reader.topic(*partition));
+        }
+    }
     let mut incidents = Vec::new();
     for ((client, max_wait_ms, min_bytes), bursts) in clients {
         let what = (IncidentKind::BusyPolling, client);
@@ -31,15 +45,22 @@ pub(super) fn detect(traffic: &Traffic<'_>, reads: &Reads<'_>) -> Vec<Incident> 
         let Some((mut incident, load)) = started else {
             continue;
         };
+        let library = traffic.library_of(&incident);
+        let wait = library.mention(" with ", Setting::FetchMaxWait);
         let (cause, advice) = match min_bytes {
             0 => (
                 "it asks for a minimum of 0 bytes".to_owned(),
-                "set fetch.min.bytes to at least 1, and fetch.max.wait.ms to its default of 500",
+                format!(
+                    "ask for at least 1 byte{}, and let the broker wait 500 ms{wait}",
+                    library.mention(" with ", Setting::FetchMinBytes),
+                ),
             ),
             _ => (
                 format!("it lets the broker wait only {max_wait_ms} ms"),
-                "raise fetch.max.wait.ms (librdkafka: fetch.wait.max.ms) to its default of 500; \
-                 the broker still responds as soon as fetch.min.bytes are available",
+                format!(
+                    "let the broker wait 500 ms{wait}; it still responds as soon as the requested \
+                     minimum of bytes is available"
+                ),
             ),
         };
         incident.summary = format!(
@@ -48,16 +69,14 @@ pub(super) fn detect(traffic: &Traffic<'_>, reads: &Reads<'_>) -> Vec<Incident> 
             duration(load.duration),
             load.per_second,
         );
-        incident.advice = advice.to_owned();
+        incident.advice = advice;
         incident.figures.push(("max_wait_ms", max_wait_ms));
         incident.figures.push(("min_bytes", min_bytes));
-        // The requests of an idle fetch session name no topics.
-        let polled = reads.fetched.keys().filter(|(connection, _)| {
-            let fetcher = reads.fetchers.get(connection);
-            fetcher.is_some_and(|fetcher| fetcher.client == client)
-        });
-        let topics = polled.map(|&(_, partition)| reads.reader.topic(partition).to_owned());
-        incident.scope.topics.extend(topics);
+        let topics = polled.get(&client).into_iter().flatten();
+        incident
+            .scope
+            .topics
+            .extend(topics.map(|&topic| topic.to_owned()));
         incidents.push(incident);
     }
     incidents

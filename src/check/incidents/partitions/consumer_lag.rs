@@ -224,7 +224,7 @@ fn incident(
         produced += (read + (peak.lag - first.lag) as f64) / seconds;
     }
     let (consumed, produced) = (consumed.round() as i64, produced.round() as i64);
-    let mut scope = traffic.scope(&exchanges);
+    let mut scope = traffic.scope_without_topics(&exchanges);
     let topics = affected.iter().map(|&seen| reads.reader.topic(seen));
     scope.topics = topics.map(str::to_owned).collect();
     let subject = match consumer {
@@ -244,7 +244,8 @@ fn incident(
             duration(delay),
         ),
         advice: "process records faster or add consumers, up to one per partition; beyond that, \
-                 add partitions"
+                 add partitions, which remaps keys and makes consumers that start at the latest offset \
+                 skip the first records there"
             .to_owned(),
         scope,
         figures: vec![

@@ -15,6 +15,7 @@ use crate::{
             incident::Incident,
             kind::IncidentKind,
             phrases::{MILLISECOND, SECOND, duration, list},
+            settings::Setting,
             traffic::Traffic,
         },
     },
@@ -31,6 +32,10 @@ const ABANDONED_TIMEOUT: i64 = 10 * SECOND;
 /// committed transactions took.
 const UNUSUAL_FACTOR: i64 = 5;
 
+/// The tool's `abort` writes a marker to one partition and bypasses the coordinator (KIP-664).
+const ABORT_CAUTION: &str = "abort a single partition only if find-hanging lists it, since a live \
+    transaction would lose those records and commit the rest";
+
 /// A period in which the last stable offset of a partition did not move.
 struct Stall<'r> {
     replica: Replica,
@@ -42,7 +47,7 @@ struct Stall<'r> {
 }
 
 /// What the capture shows of the producer of the first unstable batch.
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct Owner {
     producer_id: Option<i64>,
     transactional_id: Option<String>,
@@ -53,9 +58,10 @@ struct Owner {
 
 pub(super) fn detect(traffic: &Traffic<'_>, reads: &Reads<'_>) -> Vec<Incident> {
     let timelines = OnceCell::new();
+    let mut owners = Owners::default();
     let mut by_subject: BTreeMap<String, Vec<Stall<'_>>> = BTreeMap::new();
     for (&replica, log) in &reads.logs {
-        for mut stall in stalls(traffic, replica, log) {
+        for mut stall in stalls(traffic, &mut owners, replica, log) {
             let timeline = stall.owner.transactional_id.as_deref().and_then(|id| {
                 let timelines: &HashMap<_, _> = timelines.get_or_init(|| {
                     let all = stats::transactions(traffic.session, traffic.index, &|_| true);
@@ -80,7 +86,12 @@ pub(super) fn detect(traffic: &Traffic<'_>, reads: &Reads<'_>) -> Vec<Incident> 
 }
 
 /// The stalls of a log that are long enough to examine.
-fn stalls<'r>(traffic: &Traffic<'_>, replica: Replica, log: &'r Log) -> Vec<Stall<'r>> {
+fn stalls<'r>(
+    traffic: &Traffic<'_>,
+    owners: &mut Owners,
+    replica: Replica,
+    log: &'r Log,
+) -> Vec<Stall<'r>> {
     let is_same = |a: &Watermarks, b: &Watermarks| a.stable == b.stable && a.stable < a.high;
     let newest = log.watermarks.last().map(|seen| seen.stable);
     let stalls = log.watermarks.chunk_by(is_same).filter_map(|watermarks| {
@@ -97,32 +108,66 @@ fn stalls<'r>(traffic: &Traffic<'_>, replica: Replica, log: &'r Log) -> Vec<Stal
             first,
             last,
             is_resolved,
-            owner: owner(traffic, replica, log, first).unwrap_or_default(),
+            owner: owners
+                .find(traffic, replica, log, first)
+                .unwrap_or_default(),
         })
     });
     stalls.collect()
 }
 
-/// Finds the batch at the last stable offset in the request that produced it, or else in the
-/// response that first reported it.
-fn owner(traffic: &Traffic<'_>, replica: Replica, log: &Log, first: Watermarks) -> Option<Owner> {
-    let append = log.appends.iter().find(|seen| seen.offset == first.stable);
-    let Some(append) = append else {
-        let response = traffic.response(&traffic.index.exchange(first.n as usize)?)?;
-        let partitions = response
-            .rows("Responses")
-            .flat_map(|topic| topic.rows("Partitions"));
-        let batch = partitions
-            .filter(|row| row.int("PartitionIndex") == Some(replica.1.index.into()))
-            .filter(|row| row.int("LastStableOffset") == Some(first.stable))
-            .flat_map(batches)
-            .find(|batch| batch.int("base_offset") == Some(first.stable))?;
-        return Some(Owner {
-            producer_id: batch.int("producer_id").filter(|&id| id >= 0),
+/// The producers of batches by exchange number. Thousands of stalls can share an exchange, which is
+/// decoded once.
+#[derive(Default)]
+struct Owners {
+    produced: HashMap<u32, Option<Owner>>,
+    fetched: HashMap<u32, HashMap<(i64, i64), i64>>,
+}
+
+impl Owners {
+    /// Finds the batch at the last stable offset in the request that produced it, or else in the
+    /// response that first reported it.
+    fn find(
+        &mut self,
+        traffic: &Traffic<'_>,
+        replica: Replica,
+        log: &Log,
+        first: Watermarks,
+    ) -> Option<Owner> {
+        if let Some(append) = log.appends.iter().find(|seen| seen.offset == first.stable) {
+            let owner = self.produced.entry(append.n);
+            return owner.or_insert_with(|| producer(traffic, append.n)).clone();
+        }
+        let ids = self.fetched.entry(first.n);
+        let ids = ids.or_insert_with(|| unstable_producers(traffic, first.n));
+        let id = ids.get(&(replica.1.index.into(), first.stable));
+        Some(Owner {
+            producer_id: id.copied().filter(|&id| id >= 0),
             ..Owner::default()
-        });
-    };
-    let produce = traffic.index.exchange(append.n as usize)?;
+        })
+    }
+}
+
+/// The producer ids of the batches at the last stable offsets in the Fetch response of exchange `n`,
+/// by partition index and offset.
+fn unstable_producers(traffic: &Traffic<'_>, n: u32) -> HashMap<(i64, i64), i64> {
+    let exchange = traffic.index.exchange(n as usize);
+    let response = exchange.and_then(|exchange| traffic.response(&exchange));
+    let topics = response
+        .iter()
+        .flat_map(|response| response.rows("Responses"));
+    let partitions = topics.flat_map(|topic| topic.rows("Partitions"));
+    let ids = partitions.filter_map(|row| {
+        let (index, stable) = row.int("PartitionIndex").zip(row.int("LastStableOffset"))?;
+        let batch = batches(row).find(|batch| batch.int("base_offset") == Some(stable))?;
+        Some(((index, stable), batch.int("producer_id")?))
+    });
+    ids.collect()
+}
+
+/// The sender of the Produce request of exchange `n`.
+fn producer(traffic: &Traffic<'_>, n: u32) -> Option<Owner> {
+    let produce = traffic.index.exchange(n as usize)?;
     let request = traffic.request(&produce)?;
     let partitions = request
         .rows("TopicData")
@@ -261,21 +306,23 @@ fn incident(
         figures.push(("transaction_timeout_ms", ms));
     }
     let advice = match (longest.is_resolved, &owner.transactional_id) {
-        (true, _) => {
-            "the transaction has ended since; lower transaction.timeout.ms so that the \
-                      coordinator aborts the next one sooner"
-        }
-        (false, Some(_)) => {
-            "restart the producer with the same transactional.id, which aborts the \
-                             transaction, or use kafka-transactions.sh abort; lower \
-                             transaction.timeout.ms"
-        }
-        (false, None) => {
-            "find the transaction with kafka-transactions.sh describe-producers or \
-                          find-hanging, then restart its producer or abort it"
-        }
+        (true, _) => format!(
+            "the transaction has ended since; the coordinator aborts the next one sooner with a \
+             lower timeout{}, which must still exceed the longest normal transaction",
+            (traffic.library(owner.produce.map(|produce| produce.connection)))
+                .mention(" in ", Setting::TransactionTimeout),
+        ),
+        (false, Some(_)) => format!(
+            "wait for the transaction to time out, or discard its records sooner: restart the \
+             producer with the same transactional id, or use kafka-transactions.sh \
+             forceTerminateTransaction (Kafka 4.1); {ABORT_CAUTION}"
+        ),
+        (false, None) => format!(
+            "find the producer with kafka-transactions.sh describe-producers, then wait for its \
+             timeout or restart it, which discards the transaction's records; {ABORT_CAUTION}"
+        ),
     };
-    let mut scope = traffic.scope(&exchanges);
+    let mut scope = traffic.scope_without_topics(&exchanges);
     let topics = partitions.iter().map(|&seen| reads.reader.topic(seen));
     scope.topics = topics.map(str::to_owned).collect();
     let brokers = stalls.iter().map(|stall| stall.replica.0);
@@ -285,7 +332,7 @@ fn incident(
         .extend(owner.transactional_id.clone());
     Some(Incident {
         summary,
-        advice: advice.to_owned(),
+        advice,
         scope,
         figures,
         ..Incident::new(IncidentKind::HangingTransaction, subject, evidence)

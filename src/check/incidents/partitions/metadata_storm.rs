@@ -4,7 +4,7 @@ use foldhash::HashSet;
 
 use super::bursts;
 use crate::check::incidents::{
-    incident::Incident, kind::IncidentKind, phrases::duration, traffic::Traffic,
+    incident::Incident, kind::IncidentKind, phrases::duration, settings::Setting, traffic::Traffic,
 };
 
 /// Clients refresh every 5 minutes (`metadata.max.age.ms`), and their retries slow down to one per
@@ -50,11 +50,11 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
             duration(load.duration),
             load.per_second,
         );
-        incident.advice =
-            "cache the result instead of listing or describing topics in a loop, and \
-                           check metadata.max.age.ms (librdkafka: \
-                           topic.metadata.refresh.interval.ms), which defaults to 5 minutes"
-                .to_owned();
+        incident.advice = format!(
+            "cache the result instead of listing or describing topics in a loop{}",
+            (traffic.library_of(&incident))
+                .mention(", and check for a low ", Setting::MetadataMaxAge),
+        );
         if is_for_all_topics {
             // The topics of the cluster say nothing about whom the storm affects.
             incident.scope.topics.clear();

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 use uuid::Uuid;
 
 use crate::{
@@ -54,6 +54,8 @@ pub(super) struct Reader<'a> {
     names: Vec<Box<str>>,
     by_name: HashMap<Box<[u8]>, usize>,
     by_id: HashMap<Uuid, usize>,
+    /// The topics that are known only by their id.
+    unnamed: HashSet<usize>,
     body: Body,
     topic: Option<usize>,
     depth: usize,
@@ -71,6 +73,7 @@ impl<'a> Reader<'a> {
             names: Vec::new(),
             by_name: HashMap::default(),
             by_id: HashMap::default(),
+            unnamed: HashSet::default(),
             body: Body::default(),
             topic: None,
             depth: 0,
@@ -107,8 +110,7 @@ impl<'a> Reader<'a> {
 
     /// Whether the topic is known only by its id.
     pub(super) fn is_unnamed(&self, topic: usize) -> bool {
-        let mut ids = self.by_id.iter();
-        ids.any(|(&id, &number)| number == topic && self.cluster.topic(id).is_none())
+        self.unnamed.contains(&topic)
     }
 
     /// Gives the topic `unnamed` the name of the topic `named`, whose number is no longer used.
@@ -138,6 +140,9 @@ impl<'a> Reader<'a> {
         let name = name.unwrap_or_else(|| explain::base64(id));
         let number = self.number_of_name(name.as_bytes());
         self.by_id.insert(id, number);
+        if self.cluster.topic(id).is_none() {
+            self.unnamed.insert(number);
+        }
         number
     }
 

@@ -210,7 +210,8 @@ fn incident(
     }
     let first = episodes.first()?;
     let partitions: BTreeSet<_> = episodes.iter().map(|episode| episode.partition).collect();
-    let mut scope = traffic.scope(episodes.iter().flat_map(|episode| &episode.stale));
+    let mut scope =
+        traffic.scope_without_topics(episodes.iter().flat_map(|episode| &episode.stale));
     let topics = partitions.iter().map(|&partition| reader.topic(partition));
     scope.topics = topics.map(str::to_owned).collect();
     let summary = format!(
@@ -230,9 +231,9 @@ fn incident(
     let rejected = episodes.iter().flat_map(|episode| &episode.rejected);
     Some(Incident {
         summary,
-        advice: "restart or upgrade the client, which does not apply leader changes; if it \
-                 connects through a proxy or load balancer, check that each broker's advertised \
-                 address leads to that broker"
+        advice: "restart or upgrade the client, which does not apply leader changes (a producer \
+                 loses the records that it still buffers); if it connects through a proxy or load \
+                 balancer, check that each broker's advertised address leads to that broker"
             .to_owned(),
         scope,
         figures: vec![

@@ -5,6 +5,7 @@ use crate::check::incidents::{
     incident::Incident,
     kind::IncidentKind,
     phrases::{count, duration},
+    settings::Setting,
     traffic::Traffic,
 };
 
@@ -48,9 +49,14 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
             duration(load.duration),
             load.per_second,
         );
-        incident.advice = "do not flush or wait for the result after each record, and raise \
-                           linger.ms (to 20-100) so that records share a batch"
-            .to_owned();
+        incident.advice = format!(
+            "send several records before waiting for their results{}; still check every result and \
+             flush before exiting, or records are lost unnoticed",
+            (traffic.library_of(&incident)).mention(
+                ", and let batches fill for 20-100 ms with ",
+                Setting::Linger
+            ),
+        );
         incident.figures.push(("records", records as i64));
         incident.figures.push(("request_bytes", mean_bytes as i64));
         incidents.push(incident);

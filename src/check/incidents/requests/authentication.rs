@@ -4,13 +4,14 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use super::{
     codes::{SASL_AUTHENTICATION_FAILED, UNSUPPORTED_SASL_MECHANISM},
-    libraries::{Libraries, Library},
     outcomes::Target,
     streaks::{Failure, Streak, incident, persist, streaks},
     wording::{api_name, clients, quoted, times},
 };
 use crate::{
-    check::incidents::{incident::Incident, kind::IncidentKind, phrases::list, traffic::Traffic},
+    check::incidents::{
+        incident::Incident, kind::IncidentKind, phrases::list, settings::Setting, traffic::Traffic,
+    },
     session::{Exchange, Kind, Status},
 };
 
@@ -53,14 +54,11 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
             .or_default()
             .push(streak);
     }
-    let libraries = Libraries::default();
     let failing = by_client
         .into_iter()
         .filter(|((_, code), streaks)| is_reported(*code, streaks));
     failing
-        .map(|((client, code), streaks)| {
-            report(traffic, &libraries, &handshakes, client, code, &streaks)
-        })
+        .map(|((client, code), streaks)| report(traffic, &handshakes, client, code, &streaks))
         .collect()
 }
 
@@ -136,7 +134,6 @@ fn is_reported(code: i16, streaks: &[Streak<'_>]) -> bool {
 
 fn report(
     traffic: &Traffic<'_>,
-    libraries: &Libraries,
     handshakes: &HashMap<u32, Exchange>,
     client: String,
     code: i16,
@@ -160,6 +157,7 @@ fn report(
     };
     let n_failed = incident.evidence.len();
     let (attempts, brokers) = (times(n_failed), list(&incident.scope.brokers));
+    let library = traffic.library_of(&incident);
     if code == UNSUPPORTED_SASL_MECHANISM {
         let response = handshake.and_then(|handshake| traffic.response(handshake));
         let enabled = list(
@@ -171,9 +169,11 @@ fn report(
         if !enabled.is_empty() {
             incident.summary += &format!("; the listener offers {enabled}");
         }
-        incident.advice = "set sasl.mechanism to one that the listener offers, or add it to the \
-                           broker's sasl.enabled.mechanisms"
-            .to_owned();
+        incident.advice = format!(
+            "choose a mechanism that the listener offers{}, or add this one to the broker's \
+             sasl.enabled.mechanisms",
+            library.mention(" in ", Setting::SaslMechanism),
+        );
     } else {
         let is_raw = handshake.is_some_and(|handshake| matches!(handshake.api, Some((_, 0))));
         let message = match is_raw {
@@ -182,16 +182,14 @@ fn report(
         };
         incident.summary =
             format!("{mechanism} authentication failed {attempts} at {brokers}{message}");
-        let library = handshake.and_then(|handshake| libraries.of(traffic, handshake));
-        let settings = match library == Some(Library::Librdkafka) {
-            true if mechanism.contains("OAUTHBEARER") => "the sasl.oauthbearer settings",
-            true if mechanism.contains("GSSAPI") => "the sasl.kerberos settings",
-            true => "sasl.username and sasl.password",
-            false => "sasl.jaas.config",
+        let credentials = match mechanism.as_str() {
+            "SASL OAUTHBEARER" => Setting::OauthToken,
+            "SASL GSSAPI" => Setting::Kerberos,
+            _ => Setting::Password,
         };
         incident.advice = format!(
-            "correct the credentials in {settings}, and check that the broker has them for this \
-             mechanism"
+            "correct the credentials{}, and check that the broker has them for this mechanism",
+            library.mention(" in ", credentials),
         );
     }
     incident.figures = vec![

@@ -58,6 +58,7 @@ fn report(traffic: &Traffic<'_>, client: String, code: i16, streaks: &[Streak<'_
     let mut incident = incident(traffic, IncidentKind::AuthFailures, client, streaks);
     let mut apis = BTreeSet::new();
     let mut names = BTreeSet::new();
+    let mut decoded = BTreeSet::new();
     for streak in streaks {
         let Some(exchange) = streak
             .failures
@@ -73,6 +74,8 @@ fn report(traffic: &Traffic<'_>, client: String, code: i16, streaks: &[Streak<'_
                 names.extend(traffic.index.topics(&exchange).map(str::to_owned));
             }
             (TOPIC_AUTHORIZATION_FAILED, true) => _ = names.insert(streak.target.name.clone()),
+            // Thousands of partitions can share one request.
+            _ if !decoded.insert(exchange.n) => {}
             _ => names.extend(traffic.request(&exchange).and_then(|request| {
                 let id = request.text("TransactionalId");
                 match id.filter(|_| code == TRANSACTIONAL_ID_AUTHORIZATION_FAILED) {

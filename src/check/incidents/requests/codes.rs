@@ -5,6 +5,7 @@ pub(super) const OFFSET_OUT_OF_RANGE: i16 = 1;
 pub(super) const UNKNOWN_TOPIC_OR_PARTITION: i16 = 3;
 pub(super) const MESSAGE_TOO_LARGE: i16 = 10;
 pub(super) const INVALID_TOPIC_EXCEPTION: i16 = 17;
+pub(super) const INVALID_REQUIRED_ACKS: i16 = 21;
 pub(super) const TOPIC_AUTHORIZATION_FAILED: i16 = 29;
 pub(super) const GROUP_AUTHORIZATION_FAILED: i16 = 30;
 pub(super) const CLUSTER_AUTHORIZATION_FAILED: i16 = 31;

@@ -3,7 +3,6 @@
 mod authentication;
 mod authorization;
 mod codes;
-mod libraries;
 mod offset_out_of_range;
 mod outcomes;
 mod produce_failures;

@@ -12,7 +12,7 @@ use super::{
     wording::{clients, times},
 };
 use crate::check::incidents::{
-    incident::Incident, kind::IncidentKind, phrases::count, traffic::Traffic,
+    incident::Incident, kind::IncidentKind, phrases::count, settings::Setting, traffic::Traffic,
 };
 
 /// The offset that was rejected and the one that was accepted next, where the capture has them.
@@ -123,19 +123,24 @@ fn report(
     );
     let advice = match (skipped, rewound) {
         (0, 0) => {
-            "seek to a valid offset, reset the group (kafka-consumer-groups.sh --reset-offsets), \
-             or set auto.offset.reset to earliest or latest"
+            "seek to a valid offset or reset the group (kafka-consumer-groups.sh --reset-offsets), \
+             which skips any unread records before that offset"
         }
         (_, 0) => {
-            "raise retention.ms or retention.bytes, or consume sooner, so that records are not \
-             deleted unread; auto.offset.reset=earliest skips the fewest"
+            "raise the topic's retention.ms or retention.bytes, or consume sooner, so that records \
+             are not deleted unread"
         }
         _ => {
             "check for a wrong seek or commit, a recreated topic, or a log truncated by an \
-             unclean leader election; auto.offset.reset decides where the consumer resumes"
+             unclean leader election"
         }
     };
-    incident.advice = advice.to_owned();
+    incident.advice = format!(
+        "{advice}; a reset to the earliest offset{} skips the fewest records, but can repeat some",
+        traffic
+            .library_of(&incident)
+            .mention(" with ", Setting::ResetToEarliest),
+    );
     incident.figures = vec![
         ("failed_requests", n_failed as i64),
         ("partitions", partitions.len() as i64),

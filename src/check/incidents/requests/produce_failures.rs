@@ -4,28 +4,33 @@ use std::collections::BTreeMap;
 
 use super::{
     codes::*,
-    libraries::{Libraries, Library},
     outcomes::Target,
     recent_requests::RecentRequests,
     streaks::{Failure, Streak, incident, longest, streaks},
-    wording::{clients, general_advice, named, quoted},
+    wording::{clients, epoch_advice, general_advice, named, quoted},
 };
 use crate::{
     check::incidents::{
         incident::Incident,
         kind::IncidentKind,
+        libraries::Library,
         phrases::{MILLISECOND, duration},
+        settings::Setting,
         traffic::Traffic,
     },
     explain::ErrorCode,
 };
 
-/// Errors that producers recover from although Kafka does not class them all as retriable.
+/// Errors that producers can recover from although Kafka does not class them all as retriable.
 const RECOVERABLE: [i16; 3] = [
     OUT_OF_ORDER_SEQUENCE_NUMBER,
     UNKNOWN_PRODUCER_ID,
     CONCURRENT_TRANSACTIONS,
 ];
+
+/// The sequence errors of a streak that are examined: two rounds of the five batches that can be in
+/// flight. Longer streaks are judged by their duration.
+const MAX_SEQUENCE_ERRORS: usize = 10;
 
 /// Why a streak is reported.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -40,7 +45,6 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let is_failure = |code| !matches!(code, NONE | DUPLICATE_SEQUENCE_NUMBER);
     let mut producers = Producers {
         traffic,
-        libraries: Libraries::default(),
         requests: RecentRequests::default(),
     };
     let mut by_code: BTreeMap<i16, (Verdict, Vec<Streak<'_>>)> = BTreeMap::new();
@@ -66,6 +70,9 @@ fn judge(producers: &mut Producers<'_, '_>, streak: &Streak<'_>) -> Option<(i16,
     if let Some(failure) = streak.failures.iter().find(is_final) {
         return Some((failure.code, Verdict::Final));
     }
+    if producers.has_final_sequence_error(streak) {
+        return Some((OUT_OF_ORDER_SEQUENCE_NUMBER, Verdict::Final));
+    }
     if !streak.persists_if(false) || !streak.persists_if(producers.is_retry_accepted(streak)) {
         return None;
     }
@@ -82,7 +89,6 @@ fn judge(producers: &mut Producers<'_, '_>, streak: &Streak<'_>) -> Option<(i16,
 /// Looks up what producers sent.
 struct Producers<'t, 'a> {
     traffic: &'t Traffic<'a>,
-    libraries: Libraries,
     requests: RecentRequests,
 }
 
@@ -91,11 +97,50 @@ impl Producers<'_, '_> {
     /// producer does; librdkafka fails them.
     fn will_split(&mut self, target: &Target, failure: &Failure) -> bool {
         failure.exchange(self.traffic).is_some_and(|exchange| {
-            let library = self.libraries.of(self.traffic, &exchange);
-            library.is_none_or(|library| library == Library::Java)
-                && (self.batch_field(exchange.n, target, "records_count"))
-                    .map_or(exchange.records != 1, |n_records| n_records > 1)
+            matches!(
+                self.traffic.library([exchange.connection]),
+                Library::Java | Library::Unknown
+            ) && (self.batch_field(exchange.n, target, "records_count"))
+                .map_or(exchange.records != 1, |n_records| n_records > 1)
         })
+    }
+
+    /// Whether the producer gave up a batch that was out of sequence. One behind a failed batch
+    /// shares its fate. Only Java and franz-go, outside transactions, retry the oldest unacknowledged
+    /// one, with a new epoch.
+    fn has_final_sequence_error(&mut self, streak: &Streak<'_>) -> bool {
+        let (traffic, target) = (self.traffic, &streak.target);
+        let errors =
+            (streak.failures.iter()).filter(|failure| failure.code == OUT_OF_ORDER_SEQUENCE_NUMBER);
+        let oldest = errors.take(MAX_SEQUENCE_ERRORS).find(|failure| {
+            let mut sequence = |n| self.batch_field(n, target, "base_sequence");
+            let first = streak.failures.first().and_then(|first| sequence(first.n));
+            first.is_some() && sequence(failure.n) == first
+        });
+        let Some(rejected) = oldest.and_then(|failure| failure.exchange(traffic)) else {
+            return false;
+        };
+        let request = self.requests.get(traffic, rejected.n);
+        let is_transactional = request.is_some_and(|request| {
+            request
+                .fields
+                .text("TransactionalId")
+                .is_some_and(|id| !id.is_empty())
+        });
+        let mut resumes_with_same = |name| {
+            streak.recovery.is_some_and(|recovery| {
+                let mut field = |n| self.batch_field(n, target, name);
+                field(rejected.n)
+                    .zip(field(recovery.n))
+                    .is_none_or(|(before, after)| before == after)
+            })
+        };
+        match (traffic.library([rejected.connection]), is_transactional) {
+            (Library::Java | Library::FranzGo, false) => false,
+            (Library::Other | Library::Unknown, false) => !resumes_with_same("producer_id"),
+            // If the epoch lives on, the batch was behind one whose failure was not captured.
+            _ => !(resumes_with_same("producer_id") && resumes_with_same("producer_epoch")),
+        }
     }
 
     /// Whether the streak ended with a batch of the same producer, not one of a successor.
@@ -152,17 +197,25 @@ fn report(
         ("requests", n_requests as i64),
         ("duration_ms", lasted / MILLISECOND),
     ];
+    let library = traffic.library_of(&incident);
     incident.advice = match code {
-        MESSAGE_TOO_LARGE => "raise max.message.bytes on the topic, or keep records and \
-                              batch.size below it"
+        MESSAGE_TOO_LARGE => format!(
+            "raise max.message.bytes on the topic, or keep records and batches below it{}",
+            library.mention(" with ", Setting::BatchSize),
+        ),
+        INVALID_REQUIRED_ACKS => "require acknowledgement by all in-sync replicas; fewer can lose \
+                                  records when a leader fails"
             .to_owned(),
+        OUT_OF_ORDER_SEQUENCE_NUMBER => {
+            "look in the broker's log for a truncation or an unclean leader election, which loses \
+             acknowledged records; restart the producer and send the failed records again"
+                .to_owned()
+        }
         UNKNOWN_TOPIC_OR_PARTITION | UNKNOWN_TOPIC_ID => {
             "check that the topic and partition exist; if Metadata lists them, check the leader's log"
                 .to_owned()
         }
-        INVALID_PRODUCER_EPOCH => "end transactions within transaction.timeout.ms or raise it, \
-                                   and give each producer its own transactional.id"
-            .to_owned(),
+        INVALID_PRODUCER_EPOCH | PRODUCER_FENCED => epoch_advice(library),
         _ => general_advice(code),
     };
     incident

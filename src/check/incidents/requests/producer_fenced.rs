@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use super::{
     codes::{CONCURRENT_TRANSACTIONS, INVALID_PRODUCER_EPOCH, PRODUCER_FENCED},
-    wording::{api_name, clients},
+    wording::{api_name, clients, epoch_advice},
 };
 use crate::{
     check::{
@@ -178,8 +178,7 @@ impl History {
         let recovered = rejection
             .producer
             .and_then(|producer| self.recoveries.get(&producer));
-        (rejection.code == PRODUCER_FENCED
-            || !matches!(api_name(&rejection.exchange), "Produce" | "TxnOffsetCommit"))
+        (rejection.code == PRODUCER_FENCED || api_name(&rejection.exchange) != "Produce")
             && recovered.is_none_or(|&time| time < rejection.exchange.time())
     }
 }
@@ -239,8 +238,7 @@ fn report(traffic: &Traffic<'_>, id: String, history: History) -> Option<Inciden
                 "{victims} was fenced and {failed}; either its transaction timed out or a producer \
                  outside the capture took over the id"
             ),
-            "end transactions within transaction.timeout.ms or raise it, and give each producer \
-             its own transactional.id",
+            epoch_advice(traffic.library(exchanges.iter().map(|seen| seen.connection))),
         ),
         n => (
             match n {
@@ -252,8 +250,9 @@ fn report(traffic: &Traffic<'_>, id: String, history: History) -> Option<Inciden
                     "producers that share the id fenced each other {n} times; {failed} for {victims}"
                 ),
             },
-            "give each running producer its own transactional.id, and stop the old instance \
-             before its replacement starts",
+            "give each running producer its own transactional id, and stop the old instance \
+             before its replacement starts"
+                .to_owned(),
         ),
     };
     let mut scope = traffic.scope(exchanges);
@@ -261,7 +260,7 @@ fn report(traffic: &Traffic<'_>, id: String, history: History) -> Option<Inciden
     scope.transactional_ids.insert(id);
     Some(Incident {
         summary,
-        advice: advice.to_owned(),
+        advice,
         scope,
         figures: vec![
             ("failed_requests", history.rejections.len() as i64),

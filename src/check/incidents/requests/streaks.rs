@@ -218,8 +218,7 @@ pub(super) fn incident(
         });
         exchanges.push(exchange);
     }
-    let mut scope = traffic.scope(&exchanges);
-    scope.topics.clear();
+    let mut scope = traffic.scope_without_topics(&exchanges);
     // A raw SASL token has no client id.
     let ids = streaks
         .iter()

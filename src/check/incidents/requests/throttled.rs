@@ -10,6 +10,7 @@ use crate::{
             incident::Incident,
             kind::IncidentKind,
             phrases::{MILLISECOND, SECOND, count, duration, list},
+            settings::Setting,
             traffic::{ClientKey, Traffic},
         },
     },
@@ -83,11 +84,17 @@ fn report(
     let period = until.saturating_sub(throttles.first()?.start);
     let longest = throttles.iter().map(|throttle| throttle.nanos).max()?;
     let (&main_api, _) = by_api.iter().max_by_key(|(_, total)| **total)?;
+    let library = traffic.library(
+        throttles
+            .iter()
+            .map(|throttle| throttle.exchange.connection),
+    );
     // Any response can be throttled for request time, but only these for bytes or mutations.
     let advice = match main_api {
-        "Produce" => {
-            "raise the producer_byte_rate quota (or request_percentage) of this user or client id with kafka-configs.sh, or send less, for example with compression.type"
-        }
+        "Produce" => &format!(
+            "raise the producer_byte_rate quota (or request_percentage) of this user or client id with kafka-configs.sh, or send less{}",
+            library.mention(", for example with ", Setting::Compression),
+        ),
         "Fetch" | "ShareFetch" => {
             "raise the consumer_byte_rate quota (or request_percentage) of this user or client id with kafka-configs.sh, or fetch less"
         }

@@ -13,6 +13,7 @@ use crate::{
         incident::Incident,
         kind::IncidentKind,
         phrases::{MILLISECOND, count, duration},
+        settings::Setting,
         traffic::Traffic,
     },
     explain::ErrorCode,
@@ -103,6 +104,13 @@ fn report(
         duration(lasted),
     );
     let end = incident.period().map(|(_, end)| end);
+    let create = format!(
+        "correct the topic name, or create the topic; brokers create it on demand only with \
+         auto.create.topics.enable, and if the client allows it{}",
+        traffic
+            .library_of(&incident)
+            .mention(" with ", Setting::AutoCreateTopics),
+    );
     let (remark, advice) = if deleted.contains_key(topic) {
         (
             "; it was deleted during the capture",
@@ -119,11 +127,7 @@ fn report(
             "create the topic before its clients start",
         )
     } else {
-        (
-            "",
-            "correct the topic name, or create the topic; brokers create it on demand only with \
-             auto.create.topics.enable, and for consumers with allow.auto.create.topics",
-        )
+        ("", create.as_str())
     };
     incident.summary += remark;
     incident.advice = match code {

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::{
-    check::incidents::{phrases::list, traffic::ClientKey},
+    check::incidents::{libraries::Library, phrases::list, settings::Setting, traffic::ClientKey},
     explain::ErrorCode,
     schema::ApiKey,
     session::Exchange,
@@ -50,6 +50,14 @@ pub(super) fn general_advice(code: i16) -> String {
     let mut chars = sentence.trim_end_matches('.').chars();
     let first = chars.next().map(|first| first.to_ascii_lowercase());
     first.into_iter().chain(chars).collect()
+}
+
+/// The advice for a producer whose epoch was rejected for an unknown reason.
+pub(super) fn epoch_advice(library: Library) -> String {
+    format!(
+        "end transactions within their timeout{}, and give each producer its own transactional id",
+        library.mention(" or raise ", Setting::TransactionTimeout),
+    )
 }
 
 /// Quotes a broker's error message for the end of a summary, shortened if it is long.
