@@ -1,8 +1,9 @@
 //! Measures how the time and peak memory of `list` and `show` grow with captures from 10 MB to 10
 //! GB. A minimal packet walk is the control for the machine's own scaling.
+//! It first times captures with very many topics, clients or lost segments at two sizes.
 //!
-//! Run `cargo bench --bench scaling [-- MEGABYTES]`, giving the largest size. Captures are written
-//! to `target/bench`; those over 1 GB are deleted afterwards.
+//! Run `cargo bench --bench scaling [-- MEGABYTES]`, giving the largest size, or `-- shapes` for only
+//! the first part. Captures are written to `target/bench`; those over 1 GB are deleted afterwards.
 
 #![allow(
     clippy::expect_used,
@@ -28,7 +29,7 @@ use std::{
 };
 
 use command::{kafscope, least_and_median, measure, time};
-use traffic::Workload;
+use traffic::{Workload, shapes::SHAPES};
 
 /// Sizes in megabytes.
 const SIZES: [u64; 4] = [10, 100, 1_000, 10_000];
@@ -52,6 +53,10 @@ const MAX_CACHED_MEGABYTES: u64 = 1_000;
 
 fn main() {
     if walk::is_walker() {
+        return;
+    }
+    compare_shapes();
+    if std::env::args().any(|argument| argument == "shapes") {
         return;
     }
     let largest = std::env::args()
@@ -88,6 +93,28 @@ fn main() {
                 fs::remove_file(file).unwrap();
             }
         }
+    }
+}
+
+/// Prints the time of each shape at one and ten times its size. A linear cost has a ratio of about
+/// 10, and a quadratic one of about 100.
+fn compare_shapes() {
+    println!(
+        "{:<18} {:<7} {:>7} {:>9} {:>9} {:>6}",
+        "shape", "command", "n", "n ms", "10n ms", "ratio"
+    );
+    for shape in SHAPES {
+        let files = [shape.n, 10 * shape.n].map(|n| shape.file(n));
+        let round = |_| {
+            files
+                .each_ref()
+                .map(|file| time(&kafscope(), &[shape.command, file]))
+        };
+        let rounds: Vec<_> = (0..ROUNDS).map(round).collect();
+        let [small, large] =
+            [0, 1].map(|idx| least_and_median(rounds.iter().map(|round| round[idx]))[1]);
+        let (name, command, n, ratio) = (shape.name, shape.command, shape.n, large / small);
+        println!("{name:<18} {command:<7} {n:>7} {small:>9.1} {large:>9.1} {ratio:>6.1}");
     }
 }
 

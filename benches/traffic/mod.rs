@@ -1,5 +1,8 @@
 //! Generates deterministic synthetic Kafka captures of a given size.
 
+#[allow(dead_code, reason = "only the scaling benchmark uses it")]
+pub mod shapes;
+
 use std::{
     collections::{HashMap, hash_map::Entry},
     fs::{self, File},
@@ -106,9 +109,19 @@ impl Exchange {
     }
 
     fn request(&self, id: i32) -> Vec<u8> {
+        self.request_from("consumer-orders-1", id)
+    }
+
+    fn request_from(&self, client: &str, id: i32) -> Vec<u8> {
         let catalogue = Catalogue::current();
-        let client = Some("consumer-orders-1");
-        request_frame(catalogue, self.api, self.version, id, client, &self.request)
+        request_frame(
+            catalogue,
+            self.api,
+            self.version,
+            id,
+            Some(client),
+            &self.request,
+        )
     }
 
     fn response(&self, id: i32) -> Vec<u8> {
@@ -181,7 +194,8 @@ fn value(seed: usize, len: usize) -> String {
 struct Capture {
     out: BufWriter<File>,
     written: u64,
-    packets: u64,
+    /// Microseconds since the first packet.
+    elapsed: u64,
     /// Next sequence number of client and server, by connection.
     next: HashMap<usize, [u32; 2]>,
 }
@@ -196,7 +210,7 @@ impl Capture {
         Capture {
             out,
             written: 24,
-            packets: 0,
+            elapsed: 0,
             next: HashMap::new(),
         }
     }
@@ -259,7 +273,7 @@ impl Capture {
             .tcp(from_port, to_port, seq, 65_535);
         let mut packet = Vec::with_capacity(payload.len() + 64);
         flags(builder).write(&mut packet, payload).unwrap();
-        let micros = 1_793_000_000_000_000 + 20 * self.packets;
+        let micros = 1_793_000_000_000_000 + self.elapsed;
         for word in [
             (micros / 1_000_000) as u32,
             (micros % 1_000_000) as u32,
@@ -270,6 +284,6 @@ impl Capture {
         }
         self.out.write_all(&packet).unwrap();
         self.written += 16 + packet.len() as u64;
-        self.packets += 1;
+        self.elapsed += 20;
     }
 }
