@@ -180,6 +180,11 @@ impl RecordColumn {
             Source::Readable(bytes, _) if is_opaque => bytes.value(row),
             Source::Readable(bytes, fields) => match fields.value(row) {
                 RecordValue::Null => bytes.value(row),
+                // Nothing else in the row tells one type of metadata record from another.
+                RecordValue::Json(json) if *fields == F::ValueFields => match row.metadata_type() {
+                    Some(name) => RecordValue::Text(format!("{name} {json}").into()),
+                    None => RecordValue::Json(json),
+                },
                 fields => fields,
             },
             Source::Path(field, steps) => match field.value(row) {

@@ -1,5 +1,5 @@
-//! Finds the batches that were retried or whose transactions were aborted, from batch headers,
-//! transaction markers and EndTxn requests.
+//! Collects what other exchanges say about a batch: that it is a retry, that its transaction was
+//! aborted, or the offset at which its fetch session asked for it.
 //!
 //! A batch is marked only on evidence: one whose transaction ends outside the input is not.
 
@@ -8,10 +8,13 @@ use std::{collections::VecDeque, ops::ControlFlow, sync::Arc};
 use foldhash::{HashMap, HashSet};
 
 use super::{
+    coordinator::{Moment, RequestGaps},
+    fetch_sessions::{FIRST_SESSION_VERSION, FetchSessions, SessionKey},
     outline::Outline,
     record::{Flow, Mark, Outcome, Provenance, Record},
     scan::Scan,
     sink::BatchMarks,
+    transactions::{Abort, End, Produced, Transactions, Writer},
     visitor::{BatchStart, Visitor},
 };
 use crate::{
@@ -39,11 +42,15 @@ type Partition = (Option<Arc<str>>, Option<i32>);
 pub(crate) struct History {
     /// The exchange number and position of each batch that was sent before.
     retries: HashSet<(u32, usize)>,
-    /// The partition, producer id and base offset of each aborted batch.
-    aborted: HashSet<(Partition, i64, i64)>,
     recent: HashMap<(Partition, Sender), VecDeque<Attempt>>,
-    /// The acknowledged batches of each producer id and epoch since its last EndTxn.
-    produced: HashMap<(i64, i16), Vec<(Partition, i64)>>,
+    transactions: Transactions,
+    request_gaps: RequestGaps,
+    fetch_sessions: FetchSessions,
+    /// The fetch offset of each batch that starts before it, if only the session gives it. The key
+    /// is that of `retries`.
+    fetch_offsets: HashMap<(u32, usize), i64>,
+    /// The fetch session of the exchange being added.
+    fetch_session: Option<SessionKey>,
     /// Each connection's reading of a partition, while it has open transactions.
     readers: HashMap<(Partition, Option<u32>), Reader>,
     /// When the response of the exchange being added arrived.
@@ -70,8 +77,15 @@ struct Attempt {
 #[derive(Debug, Default)]
 struct Reader {
     next_offset: i64,
-    /// For each producer id, the base offsets of its batches since its last marker.
-    open: HashMap<i64, Vec<i64>>,
+    /// The transaction of each producer id since its last marker.
+    open: HashMap<i64, OpenTransaction>,
+}
+
+#[derive(Debug, Default)]
+struct OpenTransaction {
+    base_offsets: Vec<i64>,
+    /// The offset of a marker whose type could not be read yet.
+    marker: Option<i64>,
 }
 
 impl History {
@@ -86,6 +100,12 @@ impl History {
 
     /// Adds the next exchange.
     pub(crate) fn add_exchange(&mut self, session: &Session, index: &Index, exchange: &Exchange) {
+        self.fetch_session = match exchange.api {
+            Some((key, FIRST_SESSION_VERSION..)) if ApiKey(key) == ApiKey::FETCH => {
+                self.fetch_sessions.add(session, exchange)
+            }
+            _ => None,
+        };
         match exchange.api {
             Some((key, _)) if ApiKey(key) == ApiKey::END_TXN => {
                 self.end_txn(session, index, exchange)
@@ -116,12 +136,14 @@ impl History {
         let Some(producer) = request.producer_id.zip(request.producer_epoch) else {
             return;
         };
-        let batches = self.produced.remove(&producer).unwrap_or_default();
-        if request.is_committed == Some(false) {
-            for (partition, offset) in batches {
-                self.aborted.insert((partition, producer.0, offset));
-            }
-        }
+        let end = match request.is_committed {
+            Some(false) => End::Abort {
+                complete_since: self.request_gaps.complete_since(index, exchange),
+            },
+            _ => End::Commit,
+        };
+        self.transactions
+            .add_end(producer, Moment::of(exchange), end);
     }
 
     fn add_produced(&mut self, start: &BatchStart<'_>) {
@@ -151,9 +173,27 @@ impl History {
         if let Some((batch, offset)) = producer.zip(start.base_offset)
             && overview.attributes.is_transactional()
         {
-            let key = (batch.producer_id, batch.producer_epoch);
-            let batches = self.produced.entry(key).or_default();
-            batches.push((partition(provenance), offset));
+            let produced = Produced {
+                sent: Moment {
+                    time: provenance.time.unwrap_or_default(),
+                    exchange: provenance.exchange.unwrap_or_default(),
+                },
+                epoch: batch.producer_epoch,
+                next_offset: offset.saturating_add(batch.records_count.max(1).into()),
+            };
+            let writer = writer(provenance, batch.producer_id);
+            self.transactions.add_produced(writer, offset, produced);
+        }
+    }
+
+    /// Keeps the fetch offset of a batch whose request omits the partition.
+    fn add_session_offset(&mut self, start: &BatchStart<'_>) {
+        if start.fetch_offset.is_none()
+            && let Some((key, n)) = self.fetch_session.zip(start.provenance.exchange)
+            && let Some(offset) = self.fetch_sessions.offset(key, start.provenance)
+            && start.base_offset < Some(offset)
+        {
+            self.fetch_offsets.insert((n, start.at), offset);
         }
     }
 
@@ -178,14 +218,23 @@ impl History {
             reader.open.clear();
         }
         reader.next_offset = overview.last_offset.saturating_add(1);
-        if start.marks.has(Mark::Aborted) {
-            let aborted = (partition(start.provenance), batch.producer_id, base_offset);
-            self.aborted.insert(aborted);
-        } else if is_transactional && !start.marks.has(Mark::Control) {
-            let open = reader.open.entry(batch.producer_id).or_default();
-            open.push(base_offset);
+        if !is_transactional {
+            return false;
         }
-        is_transactional && start.marks.has(Mark::Control)
+        let is_marker = start.marks.has(Mark::Control);
+        let open = reader.open.entry(batch.producer_id).or_default();
+        // A marker that the fetch size limit cut off is fetched again; any other has ended them.
+        if open.marker.is_some_and(|offset| offset != base_offset) {
+            open.base_offsets.clear();
+        }
+        open.marker = is_marker.then_some(base_offset);
+        if start.marks.has(Mark::Aborted) {
+            let writer = writer(start.provenance, batch.producer_id);
+            self.transactions.add_aborted(writer, base_offset);
+        } else if !is_marker {
+            open.base_offsets.push(base_offset);
+        }
+        is_marker
     }
 }
 
@@ -229,12 +278,17 @@ fn partition(provenance: &Provenance) -> Partition {
     (provenance.topic.clone(), provenance.partition)
 }
 
+fn writer(provenance: &Provenance, producer_id: i64) -> Writer {
+    (provenance.topic.clone(), provenance.partition, producer_id)
+}
+
 impl Visitor for History {
     fn batch(&mut self, start: &BatchStart<'_>) -> bool {
         if start.provenance.direction == Flow::Produced {
             self.add_produced(start);
             return false;
         }
+        self.add_session_offset(start);
         self.add_read(start)
     }
 
@@ -245,13 +299,21 @@ impl Visitor for History {
             && let Some(reader) = self.readers.get_mut(&key)
             && let Some((producer, end)) = marker.producer.zip(marker.offset)
         {
-            let mut batches = reader.open.remove(&producer.id).unwrap_or_default();
-            if marker.key.and_then(ControlType::of_key) == Some(ControlType(0)) {
-                // A consumer that seeks backwards has also read batches after this marker.
-                batches.retain(|&offset| offset < end);
-                for offset in batches {
-                    self.aborted.insert((key.0.clone(), producer.id, offset));
+            let open = reader.open.remove(&producer.id).unwrap_or_default();
+            // A consumer that seeks backwards has also read batches after this marker.
+            let offsets = open.base_offsets.into_iter().filter(|&offset| offset < end);
+            let writer = writer(marker.provenance, producer.id);
+            match marker.key.and_then(ControlType::of_key) {
+                Some(ControlType(0)) => {
+                    for offset in offsets {
+                        self.transactions.add_aborted(writer.clone(), offset);
+                    }
                 }
+                Some(ControlType(1)) if marker.provenance.direction == Flow::Fetched => {
+                    let first = offsets.min().unwrap_or(end);
+                    self.transactions.add_commit_marker(&writer, first, end);
+                }
+                _ => {}
             }
             if reader.open.is_empty() {
                 self.readers.remove(&key);
@@ -263,17 +325,21 @@ impl Visitor for History {
 
 impl BatchMarks for History {
     fn add_marks(&self, start: &mut BatchStart<'_>) {
-        if let Some(n) = start.provenance.exchange
-            && self.retries.contains(&(n, start.at))
-        {
-            start.marks.add_if(Mark::Retry, true);
+        if let Some(n) = start.provenance.exchange {
+            let key = (n, start.at);
+            start.marks.add_if(Mark::Retry, self.retries.contains(&key));
+            let session_offset = || self.fetch_offsets.get(&key).copied();
+            start.fetch_offset = start.fetch_offset.or_else(session_offset);
         }
         if start.overview.attributes.is_transactional()
             && let Some((batch, offset)) = start.overview.batch.zip(start.base_offset)
         {
-            let key = (partition(start.provenance), batch.producer_id, offset);
-            let is_aborted = self.aborted.contains(&key);
-            start.marks.add_if(Mark::Aborted, is_aborted);
+            let writer = writer(start.provenance, batch.producer_id);
+            match self.transactions.abort(writer, offset) {
+                Some(Abort::Certain) => start.marks.add_if(Mark::Aborted, true),
+                Some(Abort::Possible(n)) => start.possible_abort = Some(n),
+                None => {}
+            }
         }
     }
 }

@@ -2,19 +2,22 @@
 //! each with what its exchange says about it.
 //!
 //! No tree is built, and keys and values borrow from the message. What depends on other exchanges
-//! (retries and aborted transactions) is collected first in a [`History`], so that exchanges can
+//! (retries, aborts and fetch sessions) is collected first in a [`History`], so that exchanges can
 //! then be visited in any order and on any thread.
 //!
 //! Invariant: a record that cannot be read is reported as a [`Loss`]. The only exception is the
 //! partial batch that may end a Fetch response, which the client discards and fetches again.
 
 mod context;
+mod coordinator;
+mod fetch_sessions;
 mod history;
 mod outline;
 mod record;
 mod scan;
 mod secrets;
 mod sink;
+mod transactions;
 mod visitor;
 
 pub(crate) use history::History;

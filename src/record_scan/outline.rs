@@ -20,6 +20,8 @@ pub(super) struct Outline<'c> {
     pub(super) producer_id: Option<i64>,
     pub(super) producer_epoch: Option<i16>,
     pub(super) is_committed: Option<bool>,
+    pub(super) session_id: Option<i32>,
+    pub(super) session_epoch: Option<i32>,
     first_offset: i64,
     last_offset: i64,
 }
@@ -52,6 +54,8 @@ impl<'c> Outline<'c> {
             producer_id: None,
             producer_epoch: None,
             is_committed: None,
+            session_id: None,
+            session_epoch: None,
             first_offset: 0,
             last_offset: 0,
         }
@@ -140,6 +144,10 @@ impl Sink for Outline<'_> {
             }),
             (_, Value::Int32(id)) if node.name == "ReplicaId" => {
                 self.replica_id = (id >= 0).then_some(id);
+            }
+            (_, Value::Int32(id)) if node.name == "SessionId" => self.session_id = Some(id),
+            (_, Value::Int32(epoch)) if node.name == "SessionEpoch" => {
+                self.session_epoch = Some(epoch);
             }
             (_, Value::Int64(id)) if node.name == "ProducerId" => self.producer_id = Some(id),
             (_, Value::Int16(epoch)) if node.name == "ProducerEpoch" => {

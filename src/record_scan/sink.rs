@@ -33,6 +33,7 @@ struct Entry {
     depth: u32,
     overview: Option<Overview>,
     base_offset: Option<i64>,
+    fetch_offset: Option<i64>,
     marks: Marks,
     is_wanted: bool,
     /// Whether the broker cut it off at the fetch size limit.
@@ -186,7 +187,9 @@ impl<'a, 'v> RecordSink<'a, 'v> {
                 None => overview.base_offset,
             },
             outcome: self.partition.outcome,
+            fetch_offset: self.partition.peer.fetch_offset,
             marks: Marks::default(),
+            possible_abort: None,
         };
         let is_control = overview.batch.is_some() && overview.attributes.is_control();
         start.marks.add_if(Mark::Control, is_control);
@@ -208,6 +211,13 @@ impl<'a, 'v> RecordSink<'a, 'v> {
         self.entry.is_wanted = self.visitor.batch(&start);
         self.entry.overview = Some(overview);
         (self.entry.base_offset, self.entry.marks) = (start.base_offset, start.marks);
+        self.entry.fetch_offset = start.fetch_offset;
+        if let Some(n) = start.possible_abort {
+            self.report(format!(
+                "a batch is not marked as aborted, but may be: the capture may lack an EndTxn \
+                 request between it and the abort in exchange {n}"
+            ));
+        }
         self.entry.is_wanted
     }
 
@@ -262,7 +272,7 @@ impl<'a, 'v> RecordSink<'a, 'v> {
         let delivery_count = offset.and_then(|offset| partition.peer.delivery_count(offset));
         let is_skipped = match partition.is_shared {
             true => delivery_count.is_none(),
-            false => offset.is_some() && offset < partition.peer.fetch_offset,
+            false => offset.is_some() && offset < entry.fetch_offset,
         };
         let mut marks = entry.marks;
         let masked = value

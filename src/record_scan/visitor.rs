@@ -36,7 +36,11 @@ pub(crate) struct BatchStart<'a> {
     /// The first offset in the log; for a produced batch, the one that the broker assigned.
     pub(super) base_offset: Option<i64>,
     pub(super) outcome: Option<Outcome>,
+    /// The offset that the consumer asked for.
+    pub(super) fetch_offset: Option<i64>,
     pub(super) marks: Marks,
+    /// The exchange that may have aborted its transaction, if that is uncertain.
+    pub(super) possible_abort: Option<u32>,
 }
 
 /// Records that could not be read, or may be wrong.

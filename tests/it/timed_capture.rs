@@ -82,6 +82,13 @@ impl Traffic {
         [first.to_vec(), rest.to_vec()]
     }
 
+    /// Sends what `send` adds, but leaves its packets out of the capture.
+    pub(crate) fn uncaptured(&mut self, send: impl FnOnce(&mut Traffic)) {
+        let len = self.file.len();
+        send(self);
+        self.file.truncate(len);
+    }
+
     fn packet(
         &mut self,
         from: usize,

@@ -40,6 +40,19 @@ impl<'a> RecordRow<'a> {
         self.topic() != Topic::Ordinary
     }
 
+    /// The type of a record of the cluster or remote log metadata, such as `TopicRecord`.
+    pub(crate) fn metadata_type(&self) -> Option<&'static str> {
+        let is_metadata = matches!(
+            self.topic(),
+            Topic::ClusterMetadata | Topic::RemoteLogMetadata
+        );
+        let (name, _) = is_metadata
+            .then(|| self.decoded(Payload::Value))??
+            .as_ref()
+            .ok()?;
+        Some(name)
+    }
+
     /// The key or value; `None` if it is null.
     pub(crate) fn bytes(&self, payload: Payload) -> Option<&'a [u8]> {
         match payload {

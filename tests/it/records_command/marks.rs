@@ -170,3 +170,132 @@ fn an_abort_marks_every_row_of_the_record() {
         }
     }
 }
+
+fn end_txn(traffic: &mut Traffic, version: i16, is_commit: bool) {
+    let request = json!({"ProducerId": 1, "Committed": is_commit});
+    traffic.exchange(26, version, &request, &json!({}), 1);
+}
+
+/// Produces one transactional record, which the broker appends at `offset`.
+fn produce_at(traffic: &mut Traffic, offset: i64) {
+    let records = in_transaction(1, offset);
+    produce(traffic, &records, json!({"BaseOffset": offset}));
+}
+
+fn aborted_offsets(traffic: &Traffic) -> (String, String) {
+    let file = traffic.file();
+    let args = ["--filter=aborted", "--raw", "--columns=offset"];
+    let run = super::run(file.path().to_str().unwrap(), &args);
+    (run.stdout, run.stderr)
+}
+
+#[test]
+fn an_abort_does_not_reach_back_past_a_gap() {
+    let mut traffic = Traffic::new();
+    produce_at(&mut traffic, 0);
+    traffic.uncaptured(|traffic| end_txn(traffic, 3, true));
+    produce_at(&mut traffic, 2);
+    end_txn(&mut traffic, 3, false);
+    let (offsets, notes) = aborted_offsets(&traffic);
+    assert_eq!(offsets, "2\n");
+    let doubt = "exchange 1, orders-0: a batch is not marked as aborted, but may be";
+    assert!(notes.contains(doubt), "{notes}");
+
+    // The marker removes the doubt.
+    fetch(&mut traffic, -1, 1, &marker(1, 1, true), json!({}));
+    let (offsets, notes) = aborted_offsets(&traffic);
+    assert_eq!(offsets, "2\n");
+    assert!(!notes.contains(doubt), "{notes}");
+}
+
+#[test]
+fn a_gap_does_not_matter_if_each_transaction_has_its_own_epoch() {
+    let mut traffic = Traffic::new();
+    produce_at(&mut traffic, 0);
+    traffic.uncaptured(|traffic| produce_at(traffic, 1));
+    end_txn(&mut traffic, 5, false);
+    assert_eq!(aborted_offsets(&traffic).0, "0\n");
+}
+
+#[test]
+fn a_commit_marker_ends_a_transaction_wherever_it_is_fetched() {
+    let committed = [in_transaction(1, 0), marker(1, 3, true)];
+    let filler = batch(1, &["a", "b"]).bytes();
+    let with_batch = [&committed[0][..], &filler, &committed[1]].concat();
+    for (offset, records) in [(0, &with_batch), (3, &committed[1])] {
+        for fetch_step in 0..4 {
+            let mut traffic = Traffic::new();
+            for step in 0..4 {
+                if step == fetch_step {
+                    fetch(&mut traffic, -1, offset, records, json!({}));
+                }
+                match step {
+                    0 => produce_at(&mut traffic, 0),
+                    1 => produce_at(&mut traffic, 4),
+                    2 => end_txn(&mut traffic, 3, false),
+                    _ => {}
+                }
+            }
+            assert_eq!(aborted_offsets(&traffic).0, "4\n", "{offset} {fetch_step}");
+        }
+    }
+}
+
+#[test]
+fn a_marker_that_cannot_be_read_still_ends_a_transaction() {
+    let commit = marker(1, 1, true);
+    let mut traffic = Traffic::new();
+    let cut = [&in_transaction(1, 0), &commit[..62]].concat();
+    fetch(&mut traffic, -1, 0, &cut, json!({}));
+    let later = [in_transaction(1, 2), marker(1, 3, false)].concat();
+    fetch(&mut traffic, -1, 2, &later, json!({}));
+    assert_eq!(aborted_offsets(&traffic).0, "2\n");
+}
+
+#[test]
+fn a_fetch_session_keeps_the_offsets_that_its_requests_omit() {
+    let exchange = |traffic: &mut Traffic, (id, epoch), offset: Option<i64>, records: &[u8]| {
+        let topic = |offset| json!({"Topic": "orders", "Partitions": [{"FetchOffset": offset}]});
+        let topics = Vec::from_iter(offset.map(topic));
+        let request = json!({"SessionId": id, "SessionEpoch": epoch, "Topics": topics});
+        let topic = json!({"Topic": "orders", "Partitions": [{"Records": hex(records)}]});
+        let response = json!({"SessionId": 7, "Responses": [topic]});
+        traffic.exchange(1, 12, &request, &response, 1);
+    };
+    let records = batch(100, &["a", "b", "c"]).bytes();
+    for (steps, expected) in [
+        (&[((0, 0), Some(102))][..], [true, true, false]),
+        (&[((0, 0), Some(102)), ((7, 1), None)], [true, true, false]),
+        (
+            &[((0, 0), Some(102)), ((7, 1), Some(101))],
+            [true, false, false],
+        ),
+        // The capture starts after the session.
+        (&[((7, 40), Some(101))], [true, false, false]),
+        // The missing request may have had another offset.
+        (&[((0, 0), Some(102)), ((7, 2), None)], [false; 3]),
+        (&[((8, 1), Some(102))], [false; 3]),
+    ] {
+        let (mut traffic, mut next_epoch) = (Traffic::new(), 0);
+        for &(session, offset) in steps {
+            exchange(&mut traffic, session, offset, &[]);
+            next_epoch = session.1 + 1;
+        }
+        exchange(&mut traffic, (7, next_epoch), None, &records);
+        let expected = json!(expected.map(|is_skipped| [is_skipped]));
+        assert_eq!(captured_cells(&traffic, "skipped"), expected, "{steps:?}");
+    }
+}
+
+#[test]
+fn the_table_names_the_type_of_a_metadata_record() {
+    let remove_topic = [&[1, 9, 0][..], &[7; 16], &[0]].concat();
+    let batch = Batch::new(0, TIME).record(0, None, Some(&remove_topic), &[]);
+    let batch = batch.record(0, None, Some(&[1, 20, 0, 0]), &[]);
+    let (_root, dir) = partition("__cluster_metadata-0", &batch.bytes());
+    let table = super::run(&dir, &[]).stdout;
+    assert!(table.contains("RemoveTopicRecord {\"TopicId\":"), "{table}");
+    assert!(table.contains("NoOpRecord {}"), "{table}");
+    let types = json!([["RemoveTopicRecord"], ["NoOpRecord"]]);
+    assert_eq!(cells(&dir, "value_type", &[]), types);
+}
