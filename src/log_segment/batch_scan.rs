@@ -1,4 +1,4 @@
-//! Scans a corrupt segment for the next batch with a valid CRC.
+//! Scans a corrupt segment or unrecognised bytes for the next batch with a valid CRC.
 
 use std::ops::Range;
 
@@ -81,6 +81,24 @@ impl BatchScanner {
     pub(super) fn budget(&self) -> usize {
         self.budget
     }
+}
+
+/// The runs of consecutive valid batches anywhere in `bytes`.
+pub(crate) fn find_batches(bytes: &[u8]) -> Vec<Range<usize>> {
+    let mut scanner = BatchScanner::default();
+    let mut runs = Vec::new();
+    let mut start = 0;
+    while start < bytes.len().min(MAX_SCAN_BYTES) {
+        let mut end = start;
+        while let Some(len) = scanner.valid_batch_len(bytes, end) {
+            end += len;
+        }
+        if end > start {
+            runs.push(start..end);
+        }
+        start = end.max(start + 1);
+    }
+    runs
 }
 
 /// Whether `bytes` can follow a batch: another batch, possibly truncated, zeros, or nothing.

@@ -72,6 +72,15 @@ pub(crate) fn is_snapshot_name(path: &Path) -> bool {
         .is_some_and(|name| name.ends_with(".checkpoint") || name.contains(".checkpoint."))
 }
 
+/// Whether a file is named like a segment of Redpanda: `OFFSET-TERM-v1.log`. In object storage, the
+/// name has further numbers.
+pub(crate) fn is_redpanda_name(path: &Path) -> bool {
+    let parts = uncompressed_name(path).and_then(|name| name.split_once("-v1.log"));
+    parts.is_some_and(|(numbers, _)| {
+        numbers.contains('-') && numbers.split('-').all(|n| n.parse::<u64>().is_ok())
+    })
+}
+
 /// The file name without the extension of a compression format.
 fn uncompressed_name(path: &Path) -> Option<&str> {
     let name = path.file_name()?.to_str()?;

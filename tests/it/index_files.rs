@@ -281,3 +281,36 @@ fn opens_in_the_tui() {
     terminal.send(":q\r");
     assert!(terminal.end().success());
 }
+
+#[test]
+fn the_name_of_a_remote_index_gives_its_base_offset() {
+    let entry = [0, 0, 0, 44, 0, 0, 16, 0];
+    for name in [
+        "91000_q3Vx8hK2TkmH0c1bYw9ZrA.index",
+        "91000_-3Vx8hK2_kmH0c1bYw9Zr_.index.deleted",
+    ] {
+        let run = run("list @", name, &entry);
+        assert!(run.stdout.contains("91044"), "{}{}", run.stdout, run.stderr);
+    }
+    assert!(
+        !run("list @", "91000_copy.index", &entry)
+            .stdout
+            .contains("91044")
+    );
+}
+
+#[test]
+fn a_redpanda_segment_is_named_in_the_error() {
+    let header = [
+        0x5c, 0x11, 0x3a, 0x9e, 0x59, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 2,
+    ];
+    for name in ["0-1-v1.log", "120-180-4096-3-v1.log.3"] {
+        for line in ["@", "list @", "records @", "decode @", "check @"] {
+            let run = run(line, name, &header);
+            assert!(run.stderr.contains("Redpanda"), "{line}: {}", run.stderr);
+            assert_eq!(run.status, 2, "{line}");
+        }
+    }
+    let text = b"0000000a 0012 0000 00000001 ffff";
+    assert_eq!(run("decode @", "2026-01-v1.log", text).status, 0);
+}

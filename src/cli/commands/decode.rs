@@ -23,6 +23,7 @@ use crate::{
 
 pub(super) fn run(args: &DecodeArgs, output: &mut Output) -> anyhow::Result<Outcome> {
     let options = paste_options(args)?;
+    segment_input::reject_redpanda(&args.input)?;
     let mut totals = ItemTotals::default();
     if let Some(item) = index_input::item(args)? {
         print_item(args, &item, true, output)?;

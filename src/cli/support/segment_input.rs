@@ -14,8 +14,8 @@ use crate::{
     capture::{self, InputFiles, MappedFile, SNIFF_LEN, may_be_capture},
     cli::args::{DecodeArgs, ExchangeOptions, TopicArg, applies_phrase},
     log_segment::{
-        DirName, Logs, Segment, SegmentFile, is_snapshot_name, segment_base_offset,
-        topic_partition_of,
+        DirName, Logs, Segment, SegmentFile, is_redpanda_name, is_snapshot_name,
+        segment_base_offset, topic_partition_of,
     },
     model::escape_str,
 };
@@ -114,6 +114,22 @@ pub(in crate::cli) fn reject_topic(topic: &TopicArg) -> anyhow::Result<()> {
     }
 }
 
+/// Fails if `path` is a segment of Redpanda, whose batches have a header of their own.
+pub(in crate::cli) fn reject_redpanda(path: &Path) -> anyhow::Result<()> {
+    let is_binary = || {
+        let start = MappedFile::read_prefix(path, SNIFF_LEN);
+        start.is_ok_and(|start| start.is_empty() || start.contains(&0) && !may_be_capture(&start))
+    };
+    if is_redpanda_name(path) && path.is_file() && is_binary() && open(path)?.is_none() {
+        return Err(anyhow!(
+            "{} is named like a Redpanda log segment, whose format is not Kafka's and is not \
+             supported; capture a consumer of the topic instead",
+            path.display()
+        ));
+    }
+    Ok(())
+}
+
 /// The topic of the batches in a paste: from `--topic`, or else from the path of a segment.
 pub(in crate::cli) fn paste_topic(args: &DecodeArgs) -> Option<String> {
     let path = &args.input;
@@ -145,7 +161,14 @@ impl Found {
         if path.is_dir() {
             let entries = entries(path);
             let is_log = self.add_segments(path, &entries)?;
-            return Ok(is_log || self.add_log_dir(path, &entries, topic)?);
+            if is_log || self.add_log_dir(path, &entries, topic)? {
+                return Ok(true);
+            }
+            let has_redpanda_name = entries.iter().any(|path| is_redpanda_name(path));
+            if has_redpanda_name && !entries.iter().any(|path| is_capture(path)) {
+                entries.iter().try_for_each(|path| reject_redpanda(path))?;
+            }
+            return Ok(false);
         }
         if !path.exists() {
             let matches = path.to_str().and_then(|text| glob::glob(text).ok());
@@ -154,7 +177,7 @@ impl Found {
             return Ok(is_log || self.add_log_dir(path, &matches, topic)?);
         }
         let Some(content) = open(path)? else {
-            return Ok(false);
+            return reject_redpanda(path).map(|()| false);
         };
         let path = path.to_owned();
         self.files.push(SegmentFile { path, content });

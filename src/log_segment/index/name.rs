@@ -35,11 +35,23 @@ impl IndexName {
         // A copy may have text around the offset, as in `orders-0_00000000000000005000 (1)`.
         let digits = stem
             .split(|c: char| !c.is_ascii_digit())
-            .find(|digits| digits.len() == OFFSET_DIGITS || digits.len() == stem.len());
+            .find(|digits| digits.len() == OFFSET_DIGITS || digits.len() == stem.len())
+            .or_else(|| remote_base_offset(stem));
         Some(IndexName {
             kind,
             base_offset: digits.and_then(|digits| digits.parse().ok()),
             is_compressed,
         })
     }
+}
+
+/// The digits before the segment id in the name of an index in tiered storage's cache, such as
+/// `91000_q3Vx8hK2TkmH0c1bYw9ZrA`.
+fn remote_base_offset(stem: &str) -> Option<&str> {
+    /// The length of a UUID in Kafka's base64 form.
+    const ID_LEN: usize = 22;
+    let (digits, rest) = stem.split_once('_')?;
+    let is_base64 = |byte: &u8| byte.is_ascii_alphanumeric() || b"-_".contains(byte);
+    let is_id = rest.bytes().take_while(is_base64).count() == ID_LEN;
+    (is_id && digits.bytes().all(|byte| byte.is_ascii_digit())).then_some(digits)
 }
