@@ -38,7 +38,10 @@ pub use outcome::{
 
 use dump::{od_chars, od_words};
 use findings::Findings;
-use lex::scan::{self, ScanMode};
+use lex::{
+    endpoint::Endpoints,
+    scan::{self, ScanMode},
+};
 use literal::{assembler, erlang, escaped_string, list, quoted_hex};
 use normalise::NormalisedText;
 use plain::{base64, fields, log_frames};
@@ -123,6 +126,8 @@ fn parse_text(text: NormalisedText, depth: usize) -> ParseOutcome {
     {
         return rank::decide(&text, found, Vec::new());
     }
+    // A log prefix that was blanked out may end between a host and its port.
+    let endpoints = Endpoints::of(text.bytes());
     for mode in [
         ScanMode::Strict,
         ScanMode::CommentsAsText,
@@ -134,7 +139,7 @@ fn parse_text(text: NormalisedText, depth: usize) -> ParseOutcome {
         display_escapes::find(&scan, &raw, &mut found);
         list::find(&scan, &mut found);
         quoted_hex::find(&scan, &mut found);
-        plain::find(&scan, &mut found);
+        plain::find(&scan, &endpoints, &mut found);
         fields::find(&scan, &mut found);
         if mode == ScanMode::Strict {
             base64::find(&code, &mut found);
@@ -144,7 +149,7 @@ fn parse_text(text: NormalisedText, depth: usize) -> ParseOutcome {
         }
     }
     log_frames::find(&code, &mut found);
-    let numbers = log_numbers::find(&text, &raw);
+    let numbers = log_numbers::find(&text, &raw, &endpoints);
     rank::decide(&text, found, numbers)
 }
 

@@ -1,6 +1,6 @@
 //! Names from release 0.1.0 that have since been moved or renamed.
 
-use super::rank::is_size_prefixed;
+use super::raw_evidence::is_size_prefixed;
 use crate::{
     annotate::decode_message,
     decode::{DecodeAs, log, split_messages},

@@ -17,6 +17,9 @@ pub(super) const CONVINCING: f32 = 24.0;
 /// The score from which a reading is worth naming as an alternative.
 pub(super) const POSSIBLE: f32 = 10.0;
 
+/// The evidence that tells a layout from the many others that fit the same numbers.
+pub(super) const READABLE_STRINGS: &str = "readable strings";
+
 /// Small numbers occur in all binary data. Beyond these totals they add only logarithmically.
 const MAX_NUMBER_BITS_EXACT: f32 = 40.0;
 const MAX_NUMBER_BITS_INEXACT: f32 = 12.0;
@@ -136,7 +139,7 @@ impl<'a> Evidence<'a> {
             false => 1.0,
         };
         let bits = weight * string_bits(text, prefix);
-        self.score.add(bits, "readable strings");
+        self.score.add(bits, READABLE_STRINGS);
     }
 
     fn number(&mut self, node: &Node, number: i64, len: usize) {
@@ -151,10 +154,7 @@ impl<'a> Evidence<'a> {
             Role::Port if (1024..1 << 16).contains(&number) => self.score.add(10.0, "a port"),
             _ if TIMESTAMPS.contains(&number) => self.score.add(16.0, "a plausible timestamp"),
             _ if number == -1 => self.number_bits += len.min(4) as f32,
-            _ => {
-                let n_significant = 8 - number.leading_zeros() as usize / 8;
-                self.number_bits += 2.0 * len.saturating_sub(n_significant).min(3) as f32;
-            }
+            _ => self.number_bits += small_number_bits(number, len),
         }
     }
 
@@ -169,6 +169,12 @@ impl<'a> Evidence<'a> {
             self.score.bits -= 6.0;
         }
     }
+}
+
+/// The evidence in the leading zeros of a number of `len` bytes.
+pub(super) fn small_number_bits(number: i64, len: usize) -> f32 {
+    let n_significant = 8 - number.leading_zeros() as usize / 8;
+    2.0 * len.saturating_sub(n_significant).min(3) as f32
 }
 
 /// The evidence in a length prefix followed by `text`.

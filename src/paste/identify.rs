@@ -4,8 +4,10 @@
 //! the framing and the surrounding paste, minus the cost of choosing among many layouts.
 
 use super::{
-    evidence::{CONVINCING, Evidence, Score},
-    raw_evidence::{SIGNATURE, add_request_header, avro_string_bits, int16, token_score},
+    evidence::{CONVINCING, Evidence, READABLE_STRINGS, Score, small_number_bits},
+    raw_evidence::{
+        SIGNATURE, add_request_header, avro_string_bits, int16, is_size_prefixed, token_score,
+    },
     reading::Reading,
     signatures,
 };
@@ -30,6 +32,9 @@ const MIN_PARTIAL_BYTES: usize = 12;
 
 /// Bytes that are decompressed to see what a block contains.
 const MAX_PROBE_BYTES: usize = 1 << 20;
+
+/// By how much a reading that is truncated or malformed must beat one that explains every byte.
+const EXACT_MARGIN: f32 = 16.0;
 
 /// What the rest of the paste says about the bytes.
 #[derive(Clone, Copy, Debug)]
@@ -90,6 +95,7 @@ pub(super) fn rank_readings(
         ranking.contents();
     }
     ranking.request();
+    ranking.prefer_exact();
     // The sort is stable, so ties keep responses before bodies and the newest version first.
     let mut found = ranking.found;
     found.sort_by(|a, b| b.score.bits.total_cmp(&a.score.bits));
@@ -249,6 +255,11 @@ impl Ranking<'_> {
                 score.add(12.0, "an error code of this API");
             }
         }
+        if (framing, matched.coverage) == (Framing::Bare, Coverage::Exact) {
+            // Otherwise a body would win by counting the same bytes as its throttle time.
+            let id = int32(content, 0).filter(|&id| id > 0).unwrap_or(-1);
+            score.add(small_number_bits(id.into(), 4), "plausible numbers");
+        }
         self.add_framing(&mut score, framing);
         self.add_label(&mut score, Some(Direction::Response), api.name());
         let reading = Reading::Response {
@@ -340,6 +351,8 @@ impl Ranking<'_> {
         let diagnosed = CONVINCING + if is_sized_key { 20.0 } else { 4.0 };
         let others = self.found.iter().map(|other| other.score.bits);
         if others.fold(score.bits, f32::max) < diagnosed
+            // Nothing needs a mistake to explain it if a better reading has none.
+            && self.best_exact().is_none_or(|exact| exact < score.bits)
             && self.surroundings.may_search
             // Runs of zeros are a Produce request with almost any mistake.
             && !content.starts_with(&[0; 4])
@@ -352,6 +365,35 @@ impl Ranking<'_> {
             }
         }
         self.push(Reading::Request(framing), score);
+    }
+
+    /// Ranks a convincing exact reading above the inexact ones that are not much better.
+    fn prefer_exact(&mut self) {
+        let Some(exact) = self.best_exact().filter(|&bits| bits >= CONVINCING) else {
+            return;
+        };
+        // The paste says that the bytes are incomplete, or their size says that they are a frame.
+        if self.surroundings.ends_at_gap || is_size_prefixed(self.bytes) {
+            return;
+        }
+        for Scored { score, .. } in &mut self.found {
+            if score.coverage != Coverage::Exact && score.bits < exact + EXACT_MARGIN {
+                score.bits = score.bits.min(exact - 1.0);
+            }
+        }
+    }
+
+    /// The best score of a layout that explains every byte. Without text, many do so by chance.
+    fn best_exact(&self) -> Option<f32> {
+        let exact = self.found.iter().filter(|Scored { reading, score }| {
+            let is_sized = reading
+                .message()
+                .is_some_and(|(_, framing)| framing != Framing::Bare);
+            score.coverage == Coverage::Exact
+                && score.reasons.contains(&READABLE_STRINGS)
+                && (!is_sized || is_size_prefixed(self.bytes))
+        });
+        exact.map(|found| found.score.bits).reduce(f32::max)
     }
 
     /// The score of the values that `decode` finds from `start`.

@@ -5,7 +5,9 @@ use super::{
     evidence::POSSIBLE,
     identify::{Scored, Surroundings, rank_readings},
     item::{ItemKind, PasteItem, PasteNote, PasteVisitor, SourceMap},
+    raw_evidence::SIGNATURE,
     reading::Reading,
+    salvage::salvage_batches,
     standalone::{COMPRESSED_BLOCK, REGISTRY_VALUE, opaque},
     structure::{decode_content, decode_records},
     verdict::{Verdict, paired_response, winner},
@@ -13,8 +15,8 @@ use super::{
 use crate::{
     annotate::{add_diagnosis, decode_message, decode_plan},
     decode::{
-        DecodeAs, Framing, Identification, IdentifiedMessage, PasteCorrelator, Subject, sasl_token,
-        split_messages,
+        Coverage, DecodeAs, Framing, Identification, IdentifiedMessage, PasteCorrelator, Subject,
+        sasl_token, split_messages,
     },
     event::{self, Code, Problem, Role, Severity},
     hextext::Part,
@@ -32,6 +34,7 @@ const MAX_SEARCHED_FOR_SECRETS: usize = 8;
 
 /// Labels of undecoded items. They appear as `name` in the JSON output.
 const EMPTY_FRAME: &str = "empty frame";
+const AROUND_BATCHES: &str = "bytes outside a batch";
 const UNRECOGNISED: &str = "not recognised as Kafka";
 
 /// Decodes the messages of a paste in order, matching responses to earlier requests.
@@ -118,7 +121,22 @@ impl MessageDecoder {
                 Some(reading) => self.item(reading, bytes, source),
                 None => self.unrecognised(UNRECOGNISED, &ranking, bytes, source),
             };
-            message = reading.and_then(as_message).unwrap_or(message);
+            if winner(&ranking).is_none_or(|best| is_outweighed_by_checksum(best, &item)) {
+                let secret_at = self.first_secret(&ranking, bytes, source);
+                let around = |bytes: &[u8], at| {
+                    let secret_at =
+                        secret_at.map(|secret| secret.saturating_sub(at).min(bytes.len()));
+                    undecoded(AROUND_BATCHES, bytes, secret_at, &source.skip(at))
+                };
+                if salvage_batches(bytes, source, around, visitor)? {
+                    if let Some(hint) = verdict.closest_hint() {
+                        visitor.note(PasteNote::hint(source, hint));
+                    }
+                    self.previous_request = None;
+                    return Ok(());
+                }
+            }
+            message = reading.and_then(Reading::message).unwrap_or(message);
             if matches!(reading, Some(Reading::Compressed(_))) {
                 verdict.recognised = item.is_decoded;
             } else if !verdict.recognised {
@@ -230,7 +248,7 @@ impl MessageDecoder {
         PasteItem::new(tree, ItemKind::Message(header), source.clone())
     }
 
-    /// Displays `bytes`, masked from the first that the request or a close reading would mask.
+    /// Displays `bytes`, masked from the first that may be a secret.
     fn unrecognised(
         &self,
         label: &'static str,
@@ -238,6 +256,16 @@ impl MessageDecoder {
         bytes: &[u8],
         source: &SourceMap,
     ) -> PasteItem {
+        undecoded(
+            label,
+            bytes,
+            self.first_secret(ranking, bytes, source),
+            source,
+        )
+    }
+
+    /// The offset of the first byte that the request or a close reading would mask.
+    fn first_secret(&self, ranking: &[Scored], bytes: &[u8], source: &SourceMap) -> Option<usize> {
         let closest = ranking.iter().enumerate().filter(|(rank, scored)| {
             matches!(scored.reading, Reading::Request(_))
                 || *rank < MAX_SEARCHED_FOR_SECRETS && scored.score.bits >= POSSIBLE
@@ -247,7 +275,7 @@ impl MessageDecoder {
             let first = item.tree.hidden().first().copied();
             first.filter(|span| span.buffer == BufferId::FRAME)
         });
-        undecoded(label, bytes, offsets.map(|span| span.at).min(), source)
+        offsets.map(|span| span.at).min()
     }
 
     fn diagnose(&mut self, (claim, framing): Message, bytes: &[u8], tree: &mut Tree) {
@@ -268,19 +296,6 @@ impl MessageDecoder {
 /// The type and framing of a request or response.
 type Message = (DecodeAs, Framing<'static>);
 
-fn as_message(reading: Reading) -> Option<Message> {
-    match reading {
-        Reading::Request(framing) => Some((DecodeAs::Requests, framing)),
-        Reading::Response {
-            api,
-            version,
-            framing,
-            ..
-        } => Some((DecodeAs::Responses { api, version }, framing)),
-        _ => None,
-    }
-}
-
 /// Whether `item` is valid in a layout that its header or its request names, so that no other
 /// reading could outscore it. The zeros that name Produce are not enough without a size prefix.
 fn is_certain(frame: &IdentifiedMessage, item: &PasteItem) -> bool {
@@ -292,6 +307,32 @@ fn is_certain(frame: &IdentifiedMessage, item: &PasteItem) -> bool {
         _ => false,
     };
     is_named && !item.tree.has_errors()
+}
+
+/// Whether `best`, decoded as `item`, is weaker evidence than a valid batch that it fails to reach.
+fn is_outweighed_by_checksum(best: &Scored, item: &PasteItem) -> bool {
+    let tree = &item.tree;
+    let is_verified = |id| {
+        tree.node(id)
+            .is_some_and(|node| matches!(node.role, Role::Checksum { computed: Some(_) }))
+    };
+    let is_produce = item
+        .header()
+        .is_some_and(|header| header.api == ApiKey::PRODUCE && header.version > 0);
+    let is_weak = match best.reading {
+        // Records are expected after this header, and a diagnosis says more about them.
+        Reading::Request(framing) if is_produce && framing != Framing::Bare => false,
+        Reading::Request(_)
+        | Reading::Response {
+            is_paired: true, ..
+        } => best.score.bits < SIGNATURE,
+        Reading::Response { .. } | Reading::Structure(..) | Reading::Records => {
+            best.score.coverage != Coverage::Exact
+        }
+        Reading::RegistryValue { .. } => true,
+        _ => false,
+    };
+    is_weak && !tree.nodes().any(is_verified)
 }
 
 fn undecoded(

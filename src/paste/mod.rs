@@ -25,6 +25,7 @@ mod prepare;
 mod rank;
 mod raw_evidence;
 mod reading;
+mod salvage;
 mod signatures;
 mod standalone;
 mod stated_request;

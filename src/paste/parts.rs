@@ -6,6 +6,7 @@ use super::{
     item::{PasteItem, PasteNote, PasteVisitor, SourceMap},
     messages::MessageDecoder,
     options::{DecodeMode, PasteOptions},
+    salvage::salvage_batches,
     stated_request::decode_stated_requests,
     structure::{decode_content, decode_records, decode_structure},
 };
@@ -67,7 +68,8 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
         Ok(())
     }
 
-    /// Emits the bytes between a gap and the next message boundary as an undecoded item.
+    /// Emits the bytes between a gap and the next message boundary undecoded, apart from valid
+    /// record batches.
     fn report_skipped(&mut self, skipped: Part, is_message_tail: bool) -> Result<(), V::Error> {
         let reason = match is_message_tail {
             true => "they belong to the message that the gap interrupts",
@@ -75,12 +77,16 @@ impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
         };
         let len = skipped.bytes.len();
         let source = SourceMap::new(skipped.places);
+        let undecoded =
+            |bytes: &[u8], at| PasteItem::undecoded(AFTER_GAP, bytes.to_vec(), source.skip(at));
+        if salvage_batches(&skipped.bytes, &source, undecoded, &mut self.visitor)? {
+            return Ok(());
+        }
         self.visitor.note(PasteNote::source(
             source.first().unwrap_or_default(),
             format!("the {len} bytes after the gap are not decoded: {reason}"),
         ));
-        let item = PasteItem::undecoded(AFTER_GAP, skipped.bytes, source);
-        self.visitor.item(item)
+        self.visitor.item(undecoded(&skipped.bytes, 0))
     }
 
     /// Decodes contiguous bytes.

@@ -9,6 +9,7 @@ use super::{
     item::{NoteKind, PasteItem, PasteNote, PasteVisitor, SourceMap},
     options::{DecodeMode, PasteOptions},
     parts::PartDecoder,
+    raw_evidence::is_size_prefixed,
     stated_request::decode_stated_requests,
 };
 use crate::{
@@ -226,13 +227,6 @@ pub fn measure_fit(
         worst = worst.max(WorstItem::of(catalogue, parts).fit);
     }
     (worst, first_error.filter(|_| worst != Fit::Sound))
-}
-
-/// Whether the first four bytes hold the length of the rest.
-pub(super) fn is_size_prefixed(bytes: &[u8]) -> bool {
-    bytes
-        .split_first_chunk()
-        .is_some_and(|(size, rest)| usize::try_from(i32::from_be_bytes(*size)) == Ok(rest.len()))
 }
 
 /// Decodes `bytes` in `mode` and returns the first error.

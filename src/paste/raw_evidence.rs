@@ -101,6 +101,13 @@ pub(super) fn avro_string_bits(data: &[u8]) -> f32 {
     strings.filter(|&bits| bits > 0.0).take(2).sum()
 }
 
+/// Whether the first four bytes hold the length of the rest.
+pub(super) fn is_size_prefixed(bytes: &[u8]) -> bool {
+    bytes
+        .split_first_chunk()
+        .is_some_and(|(size, rest)| usize::try_from(i32::from_be_bytes(*size)) == Ok(rest.len()))
+}
+
 pub(super) fn int16(bytes: &[u8], at: usize) -> Option<i16> {
     Some(i16::from_be_bytes(*bytes.get(at..)?.first_chunk()?))
 }

@@ -2,7 +2,7 @@
 
 use super::standalone::{COMPRESSED_BLOCK, REGISTRY_VALUE};
 use crate::{
-    decode::{CONTROL_KEY, Framing, StructurePrefix, version_list},
+    decode::{CONTROL_KEY, DecodeAs, Framing, StructurePrefix, version_list},
     records::Codec,
     schema::{ApiKey, Kind, Plan},
 };
@@ -40,6 +40,20 @@ impl Reading {
         match self {
             Reading::Response { version, .. } => Some(version),
             Reading::Structure(plan, _) => Some(plan.version),
+            _ => None,
+        }
+    }
+
+    /// The type and framing, if it is a request or response.
+    pub(super) fn message(self) -> Option<(DecodeAs, Framing<'static>)> {
+        match self {
+            Reading::Request(framing) => Some((DecodeAs::Requests, framing)),
+            Reading::Response {
+                api,
+                version,
+                framing,
+                ..
+            } => Some((DecodeAs::Responses { api, version }, framing)),
             _ => None,
         }
     }

@@ -157,6 +157,16 @@ impl Verdict {
         [hint].into_iter().chain(self.strings_hint()).collect()
     }
 
+    /// Names the best readings of bytes of which only a part was decoded.
+    pub(super) fn closest_hint(&self) -> Option<String> {
+        let closest = match &self.chosen {
+            Some(chosen) => chosen.what.clone() + &flags(chosen),
+            None if self.alternatives.is_empty() => return None,
+            None => self.alternative_list(),
+        };
+        Some(format!("as a whole, the bytes come closest to {closest}"))
+    }
+
     fn unrecognised_hints(&self, tree: &Tree) -> Vec<String> {
         let bytes = public_bytes(tree);
         let mut hint = "not recognised as Kafka: no message or structure is convincing".to_owned();

@@ -2,7 +2,7 @@
 
 use kafscope::{
     DecodeOptions, decode_bytes,
-    encode::{body, example, example_frame, response_frame},
+    encode::{body, example, example_frame, request_frame, response_frame},
     records::Codec,
     schema::{ApiKey, Catalogue, Direction, Plan},
 };
@@ -436,5 +436,135 @@ fn the_named_flags_select_the_same_reading() {
             kafscope(&["decode"], bytes).stdout,
             "{args:?}"
         );
+    }
+}
+
+#[test]
+fn an_exact_match_outranks_a_truncated_request() {
+    for topic in [
+        "log",
+        "jobs",
+        "tolls",
+        "glaze-orders",
+        "eu.payments.settled",
+    ] {
+        let name = [&[0, topic.len() as u8], topic.as_bytes()].concat();
+        for n in 0..4 {
+            let partitions = unhex("00000001 00000000 ffffffff");
+            let found = first(&[&[0, n, 0, 0, 0, 1], &name[..], &partitions].concat());
+            assert_eq!(found["name"], "ConsumerProtocolAssignment", "{found}");
+        }
+        for id in [6, 9, 23, 200] {
+            let partitions = unhex("00000001 00000000 0000");
+            let found = first(&[&[0, 0, 0, id, 0, 0, 0, 1], &name[..], &partitions].concat());
+            assert_eq!(found["kind"], "response", "{found}");
+            assert_eq!(found["problems"], json!([]), "{found}");
+        }
+    }
+}
+
+#[test]
+fn finds_valid_batches_wherever_a_paste_starts() {
+    let catalogue = Catalogue::current();
+    let records = [batch(), batch()].concat();
+    let hex: String = records.iter().map(|byte| format!("{byte:02x}")).collect();
+    let topic = json!({"Name": "gate.events", "PartitionData": [{"Records": hex}]});
+    let value = json!({"Acks": -1, "TimeoutMs": 30_000, "TopicData": [topic]});
+    for version in [7, 9] {
+        let plan = catalogue.api_plan(ApiKey(0), Direction::Request, version);
+        let bytes = body(plan.unwrap(), &value).unwrap();
+        let frame = request_frame(catalogue, ApiKey(0), version, 5, Some("writer"), &bytes);
+        for start in 1..frame.len() - records.len() + 4 {
+            let paste = decode_bytes(&frame[start..], &DecodeOptions::new()).unwrap();
+            let items = Json::from_iter(paste.messages.iter().map(|item| item.to_json()));
+            assert!(
+                items.to_string().contains("63656c61646f6e"),
+                "{start}: {items}"
+            );
+        }
+    }
+}
+
+#[test]
+fn bytes_around_a_batch_are_shown_undecoded() {
+    let bytes = [b"\x93\x01\xfe", &batch()[..], b"\x8f\x02", &unhex(MESSAGE)].concat();
+    let run = kafscope(&["decode", "--json", "--fail-on", "error"], &bytes);
+    let kind = |line| serde_json::from_str::<Json>(line).unwrap()["kind"] == "records";
+    let is_records: Vec<bool> = run.stdout.lines().map(kind).collect();
+    assert_eq!(
+        (is_records, run.status),
+        (vec![false, true, false, true], 1)
+    );
+
+    let mut corrupt = [b"\x93\x01\xfe", &batch()[..]].concat();
+    corrupt[3 + 17] ^= 1;
+    assert_eq!(first(&corrupt)["name"], UNRECOGNISED);
+
+    let hex: String = batch().iter().map(|byte| format!("{byte:02x} ")).collect();
+    let run = kafscope(&["decode"], format!("00 00 01 00 00 00 00 09 ... 07 {hex}"));
+    assert!(run.stdout.contains("\"celadon\""), "{}", run.stdout);
+}
+
+#[test]
+fn a_port_in_a_log_line_is_not_data() {
+    let endpoints = [
+        "<host>:9092/2",
+        "kafka:9092",
+        "k1:19092/1001",
+        "ssl://kafka-0.example.test:9093/bootstrap",
+        "kafka/10.0.0.12:9092",
+        "10.20.30.40:80",
+        "10.20.30.40.9092",
+        "10.20.30.40:51234->10.20.30.41:9092",
+        "[::1]:9092",
+        "[2001:db8::12]:9092",
+        "::1:9092",
+        "/0:0:0:0:0:0:0:1:9092",
+        "fe80::1%eth0:9092",
+        "***:9092",
+        ":9092",
+        "port 9092",
+        "port=9092",
+        "Port: 443",
+        "\"remote_port\":\"9092\"",
+        "ports 9092, 9093",
+        "localhost 9092",
+        "('kafka', 9092)",
+    ];
+    // The last byte is missing, so no size prefix shows where the data starts.
+    let cut = "00 00 00 0c 00 12 00 00 00 00 00 01 00 00 00";
+    for endpoint in endpoints {
+        let log = format!("WARN {endpoint}: failed\nWARN {endpoint}: expected 1718773108 bytes\n");
+        let run = kafscope(&["decode"], &log);
+        assert!(
+            run.stdout.contains("66 72 65 74"),
+            "{log}{}{}",
+            run.stdout,
+            run.stderr
+        );
+        let run = kafscope(&["decode"], format!("invalid size from {endpoint}\n"));
+        assert_eq!(run.stdout, "", "{endpoint}");
+        for log in [
+            format!("send {endpoint} {cut}"),
+            format!("send {endpoint}: {}", cut.replace(' ', "")),
+            format!("{cut} {endpoint}"),
+        ] {
+            let stdout = kafscope(&["decode"], &log).stdout;
+            let rows = stdout.lines().filter(|line| line.starts_with("00"));
+            let rows: Vec<&str> = rows.map(|row| row[6..53].trim()).collect();
+            assert_eq!(rows, [cut], "{log}");
+        }
+    }
+}
+
+#[test]
+fn decimal_digits_after_a_colon_can_be_data() {
+    let expected = kafscope(&["decode"], "0000 000e 0012 0000 1234 5678 0004 6162 6364").stdout;
+    for paste in [
+        "0000:000e:0012:0000:1234:5678:0004:6162:6364",
+        "00:00:00:0e:00:12:00:00:12:34:56:78:00:04:61:62:63:64",
+        "size:0000000e\nkey:0012\nversion:0000\nid:12345678\nlen:0004\nstart:6162\nrest:6364",
+    ] {
+        assert_eq!(kafscope(&["decode"], paste).stdout, expected, "{paste}");
     }
 }

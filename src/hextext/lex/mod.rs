@@ -3,6 +3,7 @@
 pub(super) mod bytes;
 pub(super) mod element_index;
 pub(super) mod ellipsis;
+pub(super) mod endpoint;
 pub(super) mod gdb_repeats;
 pub(super) mod hex;
 pub(super) mod number;

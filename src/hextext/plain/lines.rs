@@ -9,6 +9,7 @@ use super::runs::{Run, RunParser};
 use crate::hextext::findings::RawError;
 use crate::hextext::lex::bytes::{hex_value, line_end, slice};
 use crate::hextext::lex::ellipsis;
+use crate::hextext::lex::endpoint::Endpoints;
 use crate::hextext::lex::hex::{self, Cell};
 
 /// All lines of a text.
@@ -118,7 +119,7 @@ impl Direction {
 
 impl HexLines {
     /// Reads all lines.
-    pub(super) fn of(code: &[u8]) -> HexLines {
+    pub(super) fn of(code: &[u8], endpoints: &Endpoints) -> HexLines {
         let mut lines = HexLines {
             cells: Vec::new(),
             lines: Vec::new(),
@@ -133,7 +134,7 @@ impl HexLines {
         let mut at = 0;
         while at < code.len() {
             let end = line_end(code, at);
-            lines.line(code, at, end);
+            lines.line(code, endpoints, at, end);
             at = end + 1;
         }
         lines.strip_sign_extension(code);
@@ -221,7 +222,7 @@ impl HexLines {
         entries.map(bare).collect()
     }
 
-    fn line(&mut self, code: &[u8], start: usize, end: usize) {
+    fn line(&mut self, code: &[u8], endpoints: &Endpoints, start: usize, end: usize) {
         let text = slice(code, start..end);
         if let Some(direction) = Direction::of(text) {
             // A change of direction starts a new message.
@@ -243,7 +244,7 @@ impl HexLines {
             suspect,
             n_name_numbers,
             ..
-        } = RunParser::read(code, start..end, &mut self.cells);
+        } = RunParser::read(code, endpoints, start..end, &mut self.cells);
         if self.error.is_none()
             && let Some((at, confidence)) = suspect
             && hex_digits >= 8

@@ -17,6 +17,7 @@ use self::lines::{Entry, HexLines, Line};
 use super::findings::{Findings, RawCandidate, RawError, RawPart};
 use super::outcome::Family;
 use crate::hextext::lex::bytes::{hex_value, slice};
+use crate::hextext::lex::endpoint::Endpoints;
 use crate::hextext::lex::hex::{self, Cell};
 use crate::hextext::lex::scan::Scan;
 
@@ -27,11 +28,11 @@ const NAMED_NULS: &[u8] = b" nul nul";
 const MAX_WARNINGS: usize = 3;
 
 /// Finds plain hex.
-pub(super) fn find(scan: &Scan, found: &mut Findings) {
+pub(super) fn find(scan: &Scan, endpoints: &Endpoints, found: &mut Findings) {
     if let Some(at) = memchr::memmem::find(&scan.code, NAMED_NULS) {
         return found.errors.push(named_characters_error(at + 1));
     }
-    let lines = HexLines::of(&scan.code);
+    let lines = HexLines::of(&scan.code, endpoints);
     let only_hex = [
         lines.words,
         lines.labelled,
@@ -277,6 +278,8 @@ struct DigitStats {
     zeros: bool,
     not_bits: bool,
     uuid: bool,
+    /// Whether any part has more than one group.
+    has_row: bool,
 }
 
 impl DigitStats {
@@ -297,6 +300,7 @@ impl DigitStats {
                 && digits.iter().all(|digit| matches!(digit, b'0' | b'1'));
         }
         self.not_bits |= !all_bits;
+        self.has_row |= cells.len() > 1;
         let owned: Vec<Cell> = cells.iter().take(6).map(|cell| (*cell).clone()).collect();
         self.uuid |= self.cells == 5 && hex::is_uuid(&owned);
     }
@@ -313,7 +317,8 @@ impl DigitStats {
             // `0 18 116` is decimal. Without a three-digit group it may still be hex.
             return if self.longest <= 2 { 35 } else { 0 };
         }
-        if !hexlike && self.cells == 1 && self.longest > 2 {
+        // Decimal numbers that stand alone are ports, ids and counts.
+        if !hexlike && !self.has_row && self.longest > 2 {
             return if only_hex && self.digits.is_multiple_of(2) {
                 30
             } else {

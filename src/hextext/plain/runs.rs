@@ -5,8 +5,9 @@ use std::ops::Range;
 
 use super::non_data::{self, LineContext};
 use crate::hextext::dump::ascii_column::{self, ColumnMatch};
-use crate::hextext::lex::bytes::{byte, hex_value, slice};
+use crate::hextext::lex::bytes::{byte, hex_pair, slice};
 use crate::hextext::lex::ellipsis;
+use crate::hextext::lex::endpoint::Endpoints;
 use crate::hextext::lex::hex::{self, Cell};
 use crate::hextext::lex::timestamp;
 
@@ -64,7 +65,12 @@ pub(super) struct RunParser<'a> {
 
 impl<'a> RunParser<'a> {
     /// Reads a line; its cells are appended to `cells`.
-    pub(super) fn read(code: &'a [u8], line: Range<usize>, cells: &'a mut Vec<Cell>) -> Self {
+    pub(super) fn read(
+        code: &'a [u8],
+        endpoints: &Endpoints,
+        line: Range<usize>,
+        cells: &'a mut Vec<Cell>,
+    ) -> Self {
         let start = line.start;
         let mut parser = RunParser {
             code,
@@ -82,11 +88,11 @@ impl<'a> RunParser<'a> {
             alphanumerics: 0,
             suspect: None,
         };
-        parser.line();
+        parser.line(endpoints);
         parser
     }
 
-    fn line(&mut self) {
+    fn line(&mut self, endpoints: &Endpoints) {
         let mut at = timestamp::skip(self.code, self.line.start, self.line.end);
         self.words += usize::from(at > self.line.start);
         while at < self.line.end {
@@ -97,6 +103,11 @@ impl<'a> RunParser<'a> {
             }
             let here = byte(self.code, at);
             at = if let Some(end) = self.context().stamp(at) {
+                self.words += 1;
+                self.last_end = end;
+                end
+            } else if let Some(end) = endpoints.end(at) {
+                self.close(at, true);
                 self.words += 1;
                 self.last_end = end;
                 end
@@ -164,7 +175,10 @@ impl<'a> RunParser<'a> {
         let pairs: Option<Vec<u8>> = cells
             .iter()
             .map(|cell| match cell {
-                Cell::Digits(range) => pair(slice(self.code, range.clone())),
+                Cell::Digits(range) => slice(self.code, range.clone())
+                    .try_into()
+                    .ok()
+                    .map(hex_pair),
                 _ => None,
             })
             .collect();
@@ -324,6 +338,7 @@ impl<'a> RunParser<'a> {
     fn not_hex(&mut self, at: usize, end: usize) {
         self.word_end = Some(end);
         let word = slice(self.code, at..end);
+        let has_digits = word.iter().any(u8::is_ascii_digit);
         let bad = word
             .iter()
             .position(|b| !b.is_ascii_hexdigit())
@@ -338,11 +353,10 @@ impl<'a> RunParser<'a> {
         // `00 0g 00`: between cells of the same length, this is a corrupt cell.
         let alike = self.open.is_some() && self.width_before() == Some(word.len());
         let gap = slice(self.code, self.last_end..at).len() == 1;
-        self.bad_cell = (alike && gap && (word.len() <= 2 || has_digits(word))).then_some(at + bad);
+        self.bad_cell = (alike && gap && (word.len() <= 2 || has_digits)).then_some(at + bad);
         // `xx 00 12`: a pair that was masked or mistyped at the start of a line of pairs.
         let first = self.words == 0 && self.hex_digits == 0 && self.open.is_none();
-        let masked =
-            matches!(word, b"xx" | b"XX") || (word.len() == 2 && bad == 1 && has_digits(word));
+        let masked = matches!(word, b"xx" | b"XX") || (word.len() == 2 && bad == 1 && has_digits);
         let pair = slice(self.code, end + 1..end + 4);
         let pairs = matches!(pair, [a, b, b' '] if a.is_ascii_hexdigit() && b.is_ascii_hexdigit());
         if first && masked && pairs {
@@ -480,16 +494,4 @@ impl<'a> RunParser<'a> {
             None => end,
         }
     }
-}
-
-/// Decodes exactly two hex digits.
-fn pair(digits: &[u8]) -> Option<u8> {
-    match digits {
-        [high, low] => Some(hex_value(*high) << 4 | hex_value(*low)),
-        _ => None,
-    }
-}
-
-fn has_digits(word: &[u8]) -> bool {
-    word.iter().any(u8::is_ascii_digit)
 }

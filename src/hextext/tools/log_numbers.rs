@@ -4,6 +4,7 @@
 //! limit. Converting it back to wire bytes lets `size = 1195725856` be recognised as `GET `.
 
 use crate::hextext::lex::bytes::{byte, slice, word_end};
+use crate::hextext::lex::endpoint::Endpoints;
 use crate::hextext::lex::scan::Scan;
 use crate::hextext::normalise::NormalisedText;
 use crate::hextext::outcome::{LogNumber, NumberRole};
@@ -14,7 +15,7 @@ const CONTEXT_WORDS: usize = 4;
 const MAX_NUMBERS: usize = 64;
 
 /// Finds labelled numbers. The result is empty if they are all limits.
-pub(crate) fn find(text: &NormalisedText, scan: &Scan) -> Vec<LogNumber> {
+pub(crate) fn find(text: &NormalisedText, scan: &Scan, endpoints: &Endpoints) -> Vec<LogNumber> {
     let code = &scan.code;
     let mut numbers = Vec::new();
     let mut locator = text.locator();
@@ -44,7 +45,9 @@ pub(crate) fn find(text: &NormalisedText, scan: &Scan) -> Vec<LogNumber> {
             }
             continue;
         }
-        if let Some(number) = number(code, &range, &words) {
+        if endpoints.end(range.start).is_none()
+            && let Some(number) = number(code, &range, &words)
+        {
             let (value, role, bytes, start) = number;
             let label = words.first().map_or(start, |word| word.start);
             numbers.push(LogNumber {
