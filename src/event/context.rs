@@ -37,6 +37,20 @@ pub enum Topic {
     RemoteLogMetadata,
 }
 
+impl Topic {
+    /// The internal topic with this name, or else [`Topic::Ordinary`].
+    pub(crate) fn named(name: &[u8]) -> Topic {
+        match name {
+            b"__consumer_offsets" => Topic::ConsumerOffsets,
+            b"__transaction_state" => Topic::TransactionState,
+            b"__share_group_state" => Topic::ShareGroupState,
+            b"__cluster_metadata" => Topic::ClusterMetadata,
+            b"__remote_log_metadata" => Topic::RemoteLogMetadata,
+            _ => Topic::Ordinary,
+        }
+    }
+}
+
 /// The protocol type of a group.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum GroupType {

@@ -45,14 +45,7 @@ pub fn update_context_from_int8(tells: ContextField, number: i8, context: &mut C
 
 /// Maps a topic name to an internal topic, or to [`Topic::Ordinary`].
 pub fn topic(name: &[u8]) -> Topic {
-    match name {
-        b"__consumer_offsets" => Topic::ConsumerOffsets,
-        b"__transaction_state" => Topic::TransactionState,
-        b"__share_group_state" => Topic::ShareGroupState,
-        b"__cluster_metadata" => Topic::ClusterMetadata,
-        b"__remote_log_metadata" => Topic::RemoteLogMetadata,
-        _ => Topic::Ordinary,
-    }
+    Topic::named(name)
 }
 
 fn group(name: &[u8]) -> GroupType {

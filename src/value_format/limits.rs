@@ -14,11 +14,27 @@ pub(super) fn max_fields(len: usize) -> usize {
 /// Once the object tree of a message has this many payload fields, later keys and values stay bytes.
 pub(crate) const MAX_FIELDS_PER_MESSAGE: usize = 500_000;
 
+/// Maximum size of a key or value after Glue's compression is undone.
+pub(super) const MAX_INFLATED_BYTES: usize = 16 << 20;
+
+/// Once the keys and values of a message have decompressed to this size, later ones stay bytes.
+pub(crate) const MAX_INFLATED_PER_MESSAGE: usize = 128 << 20;
+
 /// Maximum size of a decimal's unscaled value; converting it to digits takes quadratic time.
 pub(super) const MAX_DECIMAL_BYTES: usize = 512;
 
 /// Default time limit for one request to the registry.
 pub(super) const REGISTRY_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The pauses before a request that failed with a transient status is repeated.
+pub(super) const RETRY_DELAYS: [Duration; 3] = [
+    Duration::from_millis(250),
+    Duration::from_millis(500),
+    Duration::from_secs(1),
+];
+
+/// Consecutive requests that fail despite their retries before the registry is no longer queried.
+pub(super) const MAX_FAILED_RETRIES: u32 = 3;
 
 /// Maximum size of a registry response.
 pub(super) const MAX_RESPONSE_BYTES: u64 = 16 << 20;

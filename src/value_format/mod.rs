@@ -1,28 +1,32 @@
 //! Decodes the keys and values that applications write: Avro, Protobuf and JSON.
 //!
-//! `select` chooses a format from the configured [`Sources`] and the Schema Registry framing. That
+//! `select` chooses a framing and a format from the configured [`Sources`] and the bytes. That
 //! format's walker returns [`Field`]s with byte ranges, from which both the object tree and the JSON
 //! value are derived. Schemas are compiled once and live as long as the process.
 
 mod avro;
+mod comments;
+mod cost;
 mod error;
 mod field;
 mod framing;
 mod json;
 mod limits;
 mod protobuf;
+mod reading;
 mod registry;
 mod schema;
 mod schema_file;
 mod select;
 
 pub(crate) use field::{Content, Field, Slot};
-pub(crate) use framing::{Framing, SchemaId};
-pub(crate) use limits::MAX_FIELDS_PER_MESSAGE;
+pub(crate) use framing::{Framing, FramingKind, SchemaId};
+pub(crate) use limits::{MAX_FIELDS_PER_MESSAGE, MAX_INFLATED_PER_MESSAGE};
 pub(crate) use protobuf::is_plausible as is_plausible_protobuf;
+pub(crate) use reading::Decoded;
 pub(crate) use registry::{Registry, RegistryOptions};
 pub(crate) use schema::Format;
-pub(crate) use select::{Decoded, Sources, decode_framed};
+pub(crate) use select::{Arguments, Sources};
 
 use crate::records::Payload;
 
@@ -36,12 +40,11 @@ pub(crate) fn decode<'h>(
     bytes: &[u8],
     headers: impl IntoIterator<Item = Header<'h>>,
 ) -> Option<Decoded> {
-    let name: &[u8] = match payload {
-        Payload::Key => b"__key_schema_id",
-        Payload::Value => b"__value_schema_id",
-    };
-    // Deserialisers use the last header of a name.
-    let header = headers.into_iter().filter(|(key, _)| *key == name).last();
-    let header = header.and_then(|(_, value)| value);
-    Sources::current().decode(topic, payload, bytes, header)
+    Sources::current().decode(select::Subject {
+        topic,
+        payload,
+        bytes,
+        in_header: Framing::of_headers(payload, headers),
+        framing: None,
+    })
 }

@@ -4,9 +4,11 @@ use serde_json::Value as Json;
 
 use super::{
     avro::{self, AvroSchema},
+    comments::without_comments,
     field::Field,
+    framing::{Framing, FramingKind, SchemaId},
     json,
-    protobuf::{self, Message, ProtoSchema},
+    protobuf::{self, Message, ProtoSchema, Selector},
 };
 use crate::wire::Cursor;
 
@@ -29,14 +31,15 @@ impl Format {
 
     /// The format that a schema describes, judging by its text.
     pub(super) fn of_schema(text: &str) -> Format {
+        let text = without_comments(text);
         if !text.trim_start().starts_with(['{', '[', '"']) {
             return Format::Protobuf;
         }
-        let json: Json = serde_json::from_str(text).unwrap_or_default();
+        let json: Json = serde_json::from_str(&text).unwrap_or_default();
         let keywords = ["$schema", "$ref", "properties", "oneOf", "anyOf", "allOf"];
         let is_json_schema = match json.get("type").and_then(Json::as_str) {
             Some("object") => true,
-            Some("record" | "enum" | "fixed") => false,
+            Some("record" | "error" | "enum" | "fixed") => false,
             _ => keywords.iter().any(|name| json.get(name).is_some()),
         };
         match is_json_schema {
@@ -66,14 +69,27 @@ impl Schema {
         }
     }
 
-    /// Walks the entire window. `indexes` select the type of a Protobuf message.
-    pub(super) fn walk(self, indexes: &[usize], data: Cursor<'_>) -> Result<Field, String> {
+    /// Walks the entire window. `selector` names the type of a Protobuf message.
+    pub(super) fn walk(
+        self,
+        framing: Option<Framing<'_>>,
+        selector: &Selector,
+        data: Cursor<'_>,
+    ) -> Result<Field, String> {
+        if let Some(found @ SchemaId::Fingerprint(_)) = framing.map(|framing| framing.id) {
+            let Schema::Avro(schema) = self else {
+                return Err("the single-object encoding needs an Avro schema".to_owned());
+            };
+            let expected = SchemaId::Fingerprint(schema.fingerprint);
+            if found != expected {
+                return Err(format!("the fingerprint is {found}, expected {expected}"));
+            }
+        }
+        let is_confluent = framing.is_some_and(|framing| framing.kind == FramingKind::Confluent);
         let walked = match self {
-            Schema::Avro(schema) => avro::walk(schema, data),
+            Schema::Avro(schema) => avro::walk(schema, is_confluent, data),
             Schema::Protobuf(schema, message) => {
-                let message = message.or_else(|| schema.by_indexes(indexes));
-                let message = message
-                    .ok_or_else(|| format!("the schema has no message at indexes {indexes:?}"))?;
+                let message = message.map_or_else(|| schema.select(selector), Ok)?;
                 protobuf::walk(Some((schema, message)), data)
             }
             Schema::ProtobufWire => protobuf::walk(None, data),

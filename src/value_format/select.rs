@@ -1,91 +1,75 @@
-//! Chooses the schema of a key or value: from the registry, from a file, or by the look of the data.
+//! Chooses the framing and schema of a key or value: from the registry, from a file, or by the look
+//! of the data. The choice depends only on the record and the user's flags.
 
 use std::{path::PathBuf, sync::OnceLock};
 
 use super::{
-    field::{Content, Field},
-    framing::{Framing, SchemaId, message_indexes},
-    json,
+    framing::{Framing, FramingKind, SchemaId},
+    reading::{Decoded, Reading},
     registry::Registry,
-    schema::{Format, Schema},
+    schema::{Format, retain},
     schema_file::SchemaFile,
 };
-use crate::{
-    records::Payload,
-    wire::{BufferId, Cursor},
-};
+use crate::{event::Topic, records::Payload};
 
 /// The schemas that the user has supplied.
 #[derive(Default)]
 pub(crate) struct Sources {
-    keys: Vec<SchemaFile>,
-    values: Vec<SchemaFile>,
+    keys: Rules,
+    values: Rules,
     registry: Option<Registry>,
 }
 
-/// The outcome of decoding a key or value.
-#[derive(Debug)]
-pub(crate) struct Decoded {
-    /// `None` if the schema is missing.
-    pub format: Option<Format>,
-    pub schema_id: Option<SchemaId>,
-    /// The length of the magic byte and schema id; 0 if the id is in a header or there is none.
-    pub id_len: usize,
-    /// The offset of the data. Any Protobuf message indexes lie between the id and this.
-    pub data_at: usize,
-    /// The name of the schema's file, if it came from one.
-    pub file: Option<&'static str>,
-    /// Whether only the look of the bytes suggests the format or, on failure, the framing.
-    pub is_guess: bool,
-    /// The fields, or the reason why there are none.
-    pub data: Result<Field, String>,
+/// The arguments for keys, or those for values.
+#[derive(Clone, Copy)]
+pub(crate) struct Arguments<'a> {
+    /// Each is `[TOPIC=]FILE[:MESSAGE]`.
+    pub schemas: &'a [String],
+    /// Each is `[TOPIC=]FRAMING`.
+    pub framings: &'a [String],
 }
 
-impl Decoded {
-    /// Says where the format and schema came from, as in `Order, schema 17 from the header`.
-    pub(crate) fn describe(&self) -> String {
-        let ty = self
-            .data
-            .as_ref()
-            .ok()
-            .and_then(|field| match field.content {
-                Content::Message(..) => Some(field.ty),
-                _ if self.format == Some(Format::Avro) => Some(field.ty),
-                _ => None,
-            });
-        let mut parts = Vec::new();
-        parts.extend(self.is_guess.then(|| "the format is a guess".to_owned()));
-        parts.extend(ty.map(str::to_owned));
-        parts.extend(self.file.map(str::to_owned));
-        parts.extend(self.schema_id.map(|id| match self.id_len {
-            0 => format!("schema {id} from the header"),
-            _ => format!("schema {id}"),
-        }));
-        parts.join(", ")
-    }
+/// What the user has said about keys, or about values.
+#[derive(Default)]
+struct Rules {
+    files: Vec<SchemaFile>,
+    /// With the topic, or `None` for all others.
+    framings: Vec<(Option<String>, Option<FramingKind>)>,
+}
+
+/// A key or value with its context.
+#[derive(Clone, Copy)]
+pub(super) struct Subject<'a> {
+    pub topic: Option<&'a str>,
+    pub payload: Payload,
+    pub bytes: &'a [u8],
+    pub in_header: Option<Framing<'a>>,
+    /// The framing, unless the user states one.
+    pub framing: Option<FramingKind>,
 }
 
 static INSTALLED: OnceLock<Sources> = OnceLock::new();
 
 impl Sources {
-    /// Loads schema files, each given as `[TOPIC=]FILE[:MESSAGE]`.
     pub(crate) fn load(
-        keys: &[String],
-        values: &[String],
+        keys: Arguments<'_>,
+        values: Arguments<'_>,
         registry: Option<Registry>,
     ) -> Result<Sources, String> {
-        let all: Vec<&str> = keys.iter().chain(values).map(String::as_str).collect();
-        let load = |arguments: &[String]| -> Result<Vec<_>, String> {
-            let files = arguments
-                .iter()
-                .map(|argument| SchemaFile::load(argument, &all));
-            files.collect()
-        };
+        let all = keys.schemas.iter().chain(values.schemas);
+        let all: Vec<&str> = all.map(String::as_str).collect();
         Ok(Sources {
-            keys: load(keys)?,
-            values: load(values)?,
+            keys: Rules::load(keys, &all)?,
+            values: Rules::load(values, &all)?,
             registry,
         })
+    }
+
+    /// Sources with one schema for values, which last as long as the process.
+    pub(crate) fn of_text(schema: &str) -> Result<&'static Sources, String> {
+        let mut sources = Sources::default();
+        sources.values.files.push(SchemaFile::of_text(schema)?);
+        Ok(retain(sources))
     }
 
     /// Makes these the sources of the process. Has no effect once anything has been decoded.
@@ -93,93 +77,101 @@ impl Sources {
         let _ = INSTALLED.set(self);
     }
 
-    /// The schema files, which are inputs that no output may overwrite.
+    /// The schema files and their imports, which are inputs that no output may overwrite.
     pub(crate) fn paths(&self) -> impl Iterator<Item = PathBuf> {
-        let files = self.keys.iter().chain(&self.values);
-        files
-            .map(|file| file.path.clone())
-            .filter(|path| path.is_file())
+        let files = self.keys.files.iter().chain(&self.values.files);
+        let paths = files.flat_map(|file| &file.paths);
+        paths.filter(|path| path.is_file()).cloned()
     }
 
     pub(crate) fn current() -> &'static Sources {
         INSTALLED.get_or_init(Sources::default)
     }
 
-    /// `header` is the value of the record's schema id header.
-    pub(super) fn decode(
-        &'static self,
-        topic: Option<&str>,
-        payload: Payload,
-        bytes: &[u8],
-        header: Option<&[u8]>,
-    ) -> Option<Decoded> {
-        let all = match payload {
-            Payload::Key => &self.keys,
-            Payload::Value => &self.values,
+    pub(crate) fn has_registry(&self) -> bool {
+        self.registry.is_some()
+    }
+
+    /// Decodes a key or value that is outside a record, so that the rules of any topic may apply.
+    /// With `is_framed`, a prefix is not taken for data.
+    pub(crate) fn decode_standalone(&'static self, bytes: &[u8], is_framed: bool) -> Decoded {
+        let prefix = Framing::of_prefix(bytes);
+        let subject = |payload, topic| Subject {
+            topic,
+            payload,
+            bytes,
+            in_header: None,
+            framing: prefix.filter(|_| is_framed).map(|prefix| prefix.kind),
         };
-        let scope = topic.filter(|_| all.iter().any(|file| file.topic.as_deref() == topic));
-        let files = all.iter().filter(|file| file.topic.as_deref() == scope);
-        let is_internal = scope.is_none() && topic.is_some_and(|topic| topic.starts_with("__"));
-        if is_internal || files.clone().any(|file| file.schema.is_none()) {
+        let mut subjects = Vec::new();
+        for payload in [Payload::Value, Payload::Key] {
+            let topics = self.rules(payload).topics();
+            subjects.extend(topics.into_iter().map(|topic| subject(payload, topic)));
+        }
+        if subjects.is_empty() {
+            subjects.push(subject(Payload::Value, None));
+        }
+        let outcomes = subjects.into_iter().filter_map(|one| self.decode(one));
+        first_match(outcomes).unwrap_or_else(|| {
+            let reading = Reading::new(bytes, prefix.filter(|_| is_framed), false);
+            reading.missing_schema(Payload::Value)
+        })
+    }
+
+    /// Returns `None` if the key or value has no known format.
+    pub(super) fn decode(&'static self, subject: Subject<'_>) -> Option<Decoded> {
+        let topic = subject.topic;
+        let rules = self.rules(subject.payload);
+        let has_own = |topic: &&str| {
+            let mut files = rules.files.iter();
+            files.any(|file| file.topic.as_deref() == Some(*topic))
+        };
+        let scope = topic.filter(has_own);
+        let files = rules.files.iter();
+        let files = files.filter(|file| file.topic.as_deref() == scope);
+        let is_internal = Topic::named(topic.unwrap_or_default().as_bytes()) != Topic::Ordinary;
+        if is_internal && scope.is_none() || files.clone().any(|file| file.schema.is_none()) {
             return None;
         }
-        let bare = Input {
-            bytes: Cursor::new(bytes, BufferId::FRAME),
-            framing: None,
-            is_in_header: false,
+        let (framed, bare) = match readings(subject, rules.framing(topic).or(subject.framing)) {
+            Ok(readings) => readings,
+            Err(why) => return Some(Decoded::refused(why)),
         };
-        let in_header = header.and_then(Framing::parse);
-        let input = Input {
-            framing: in_header.or_else(|| Framing::parse(bytes)),
-            is_in_header: in_header.is_some(),
-            ..bare
+        let from_files = |reading: &Reading<'_>| {
+            let decode =
+                |file: &'static SchemaFile| Some(reading.decode(file.schema?, Some(&file.name)));
+            first_match(files.clone().filter_map(decode))
         };
-        // The first failure is reported, because it is that of the most authoritative schema.
-        let mut failure = None;
-        let mut is_success = |decoded: Decoded| match decoded.data {
-            Ok(_) => Some(decoded),
-            Err(_) => {
-                failure.get_or_insert(decoded);
-                None
+
+        let registered = framed.as_ref().and_then(|framed| self.look_up(framed));
+        let is_registered = registered.is_some();
+        let has_writer_schema = registered.as_ref().is_some_and(|found| found.has_schema);
+        let with_prefix = match registered {
+            // Only a schema for this very topic competes with the registry's.
+            Some(found) if found.data.is_ok() && !found.is_guess && scope.is_none() => {
+                return Some(found);
             }
+            Some(found) if has_writer_schema && !found.is_guess => Some(found),
+            Some(found) if found.data.is_ok() => {
+                let own = framed.as_ref().and_then(from_files);
+                first_match(own.into_iter().chain([found]))
+            }
+            found => first_match(
+                found
+                    .into_iter()
+                    .chain(framed.as_ref().and_then(from_files)),
+            ),
         };
-        let mut has_writer_schema = false;
-        if let (Some(registry), Some(framing)) = (&self.registry, input.framing) {
-            let decoded = match registry.schema(framing.id) {
-                Ok(schema) => input.decode(schema, None),
-                Err(why) => input.failure(why),
-            };
-            has_writer_schema = decoded.format.is_some();
-            let is_guess = decoded.data.is_err() && input.may_be_unframed();
-            if let Some(decoded) = is_success(Decoded {
-                is_guess,
-                ..decoded
-            }) {
-                return Some(decoded);
-            }
-        }
-        // Data without a prefix can start like one. The likelier reading is tried first.
-        let readings = match input.framing {
-            Some(_) if input.is_in_header => [Some(input), None],
-            Some(framing) if framing.id.is_plausible() => [Some(input), Some(bare)],
-            Some(_) => [Some(bare), Some(input)],
-            None => [Some(bare), None],
+        let found = match (with_prefix, bare.as_ref().and_then(from_files)) {
+            (Some(framed), Some(bare)) => Some(likelier(framed, bare, is_registered)),
+            (framed, bare) => framed.or(bare),
         };
-        for reading in readings.into_iter().flatten() {
-            if has_writer_schema && reading.framing.is_some() {
-                continue;
-            }
-            for file in files.clone() {
-                if let Some(decoded) = is_success(reading.decode(file.schema?, Some(&file.name))) {
-                    return Some(decoded);
-                }
-            }
-        }
         // A schema for all topics meets other formats; one for this topic should have matched.
-        if has_writer_schema || scope.is_some() {
-            return failure;
+        let is_match = found.as_ref().is_some_and(|found| found.data.is_ok());
+        if is_match || has_writer_schema || scope.is_some() {
+            return found;
         }
-        match (input.guess(payload), failure) {
+        match (framed.or(bare)?.guess(subject.payload), found) {
             (Some(guess), None) => Some(guess),
             (Some(guess), Some(_)) if guess.data.is_ok() && guess.format == Some(Format::Json) => {
                 Some(guess)
@@ -191,129 +183,132 @@ impl Sources {
             (_, failure) => failure,
         }
     }
-}
 
-/// A key or value, and the framing with which it is read.
-#[derive(Clone, Copy)]
-struct Input<'a> {
-    bytes: Cursor<'a>,
-    framing: Option<Framing<'a>>,
-    is_in_header: bool,
-}
-
-impl<'a> Input<'a> {
-    /// The bytes after any schema id.
-    fn after_id(&self) -> Cursor<'a> {
-        let prefix = self.framing.filter(|_| !self.is_in_header);
-        prefix.map_or(self.bytes, |prefix| prefix.rest)
+    fn rules(&self, payload: Payload) -> &Rules {
+        match payload {
+            Payload::Key => &self.keys,
+            Payload::Value => &self.values,
+        }
     }
 
-    /// Whether the prefix could well be a coincidence, as it is in many 64-bit integers.
-    fn may_be_unframed(&self) -> bool {
-        let is_plausible = self
-            .framing
-            .is_some_and(|framing| framing.id.is_plausible());
-        !self.is_in_header && (!is_plausible || self.bytes.left() == size_of::<i64>())
-    }
-
-    fn decode(&self, schema: Schema, file: Option<&'static str>) -> Decoded {
-        let (format, mut data) = (schema.format(), self.after_id());
-        let indexes = match self.framing.filter(|_| format == Format::Protobuf) {
-            Some(_) if !self.is_in_header => message_indexes(&mut data),
-            Some(mut header) if header.rest.left() > 0 => message_indexes(&mut header.rest),
-            _ => Ok(vec![0]),
-        };
-        let data_at = indexes.as_ref().map_or(self.after_id().at(), |_| data.at());
-        let indexes = indexes.map_err(|error| error.to_string());
-        let walked = indexes.and_then(|indexes| schema.walk(&indexes, data));
-        let explain = |why: String| match (schema, file, self.framing) {
-            (Schema::Json | Schema::ProtobufWire, ..) | (_, None, None) => {
-                format!("invalid {}: {why}", format.name())
+    /// Decodes with the registry's schema; `None` if no registry can have it.
+    fn look_up(&self, reading: &Reading<'_>) -> Option<Decoded> {
+        let registry = self.registry.as_ref()?;
+        let (id, may_be_other) = match reading.framing?.id {
+            id @ (SchemaId::Number(_) | SchemaId::Guid(_)) => (id, false),
+            // Apicurio's compatible API takes a global id only in its legacy id mode.
+            SchemaId::Long(id) if reading.is_stated || registry.is_apicurio() => {
+                (SchemaId::Number(id), true)
             }
-            (_, Some(file), _) => format!("does not match {file}: {why}"),
-            (_, None, Some(framing)) => format!("does not match schema {}: {why}", framing.id),
+            _ => return None,
         };
-        Decoded {
-            format: Some(format),
-            data_at,
-            file: file.filter(|_| matches!(schema, Schema::Avro(_) | Schema::Protobuf(..))),
-            data: walked.map_err(explain),
-            ..self.failure(String::new())
-        }
-    }
-
-    fn failure(&self, why: String) -> Decoded {
-        Decoded {
-            format: None,
-            schema_id: self.framing.map(|framing| framing.id),
-            id_len: self.after_id().at(),
-            data_at: self.after_id().at(),
-            file: None,
-            is_guess: false,
-            data: Err(why),
-        }
-    }
-
-    /// Decodes what needs no schema: JSON objects and arrays, and framed Protobuf.
-    fn guess(&self, payload: Payload) -> Option<Decoded> {
-        let data = self.after_id().rest();
-        if json::starts_container(data) {
-            let decoded = self.decode(Schema::Json, None);
-            // Text such as `[INFO] started` is not damaged JSON.
-            let is_guess = decoded.data.is_err();
-            if !is_guess || data.starts_with(b"{\"") {
-                return Some(Decoded {
-                    is_guess,
-                    ..decoded
-                });
-            }
-        }
-        let framing = self.framing?;
-        if self.may_be_unframed() && matches!(framing.id, SchemaId::Number(_)) {
-            return None;
-        }
-        let is_protobuf = match self.is_in_header {
-            // Only Protobuf has anything after the id.
-            true => framing.rest.left() > 0,
-            false => framing.as_protobuf().is_some(),
+        let decoded = match registry.schema(id) {
+            Ok(schema) => reading.decode(schema, None),
+            Err(why) => reading.failure(why),
         };
-        let is_guess = !self.is_in_header;
-        if is_protobuf {
-            return Some(Decoded {
-                is_guess,
-                ..self.decode(Schema::ProtobufWire, None)
-            });
-        }
-        let why = missing_schema(framing.id, payload);
-        (!self.may_be_unframed()).then(|| Decoded {
+        let is_guess = match decoded.data {
+            Ok(_) => may_be_other,
+            Err(_) => reading.may_be_unframed() || may_be_other && decoded.has_schema,
+        };
+        Some(Decoded {
             is_guess,
-            ..self.failure(why)
+            ..decoded
         })
     }
 }
 
-/// The outcome for `bytes` that are declared to be framed; `None` if they are not.
-pub(crate) fn decode_framed(bytes: &[u8]) -> Option<Decoded> {
-    let framing = Framing::parse(bytes)?;
-    let sources = Sources::current();
-    let payload = match sources.values.is_empty() && !sources.keys.is_empty() {
-        true => Payload::Key,
-        false => Payload::Value,
-    };
-    let decoded = sources.decode(None, payload, bytes, None);
-    let input = Input {
-        bytes: Cursor::new(bytes, BufferId::FRAME),
-        framing: Some(framing),
-        is_in_header: false,
-    };
-    let framed = decoded.filter(|decoded| decoded.id_len > 0);
-    Some(framed.unwrap_or_else(|| input.failure(missing_schema(framing.id, payload))))
+impl Rules {
+    fn load(arguments: Arguments<'_>, all_schemas: &[&str]) -> Result<Rules, String> {
+        let framing = |argument: &String| {
+            let split = argument.split_once('=');
+            let name = split.map_or(argument.as_str(), |(_, name)| name);
+            match FramingKind::NAMES.iter().find(|(known, _)| *known == name) {
+                Some(&(_, kind)) => Ok((split.map(|(topic, _)| topic.to_owned()), kind)),
+                None => {
+                    let names = FramingKind::NAMES.map(|(name, _)| name).join(", ");
+                    Err(format!(
+                        "unknown framing '{name}', expected one of: {names}"
+                    ))
+                }
+            }
+        };
+        let files = arguments.schemas.iter();
+        let files = files.map(|argument| SchemaFile::load(argument, all_schemas));
+        let framings = arguments.framings.iter().map(framing);
+        Ok(Rules {
+            files: files.collect::<Result<_, _>>()?,
+            framings: framings.collect::<Result<_, _>>()?,
+        })
+    }
+
+    /// The last framing stated for `topic`, or else for all topics.
+    fn framing(&self, topic: Option<&str>) -> Option<FramingKind> {
+        let stated = |topic| {
+            let mut framings = self.framings.iter();
+            framings.rfind(|(own, _)| own.as_deref() == topic)
+        };
+        stated(topic).or_else(|| stated(None))?.1
+    }
+
+    /// The topics that have a rule; `None` stands for all others.
+    fn topics(&self) -> Vec<Option<&str>> {
+        let of_files = self.files.iter().map(|file| &file.topic);
+        let all = of_files.chain(self.framings.iter().map(|(topic, _)| topic));
+        let mut topics: Vec<_> = all.map(Option::as_deref).collect();
+        topics.sort_unstable();
+        topics.dedup();
+        topics
+    }
 }
 
-fn missing_schema(id: SchemaId, payload: Payload) -> String {
-    let flag = match payload {
-        Payload::Key => "--key-schema",
-        Payload::Value => "--value-schema",
+/// The possible readings with and without framing.
+fn readings(
+    subject: Subject<'_>,
+    stated: Option<FramingKind>,
+) -> Result<(Option<Reading<'_>>, Option<Reading<'_>>), String> {
+    let reading = |framing, is_stated| Some(Reading::new(subject.bytes, framing, is_stated));
+    let (in_header, prefix) = (subject.in_header, Framing::of_prefix(subject.bytes));
+    Ok(match stated {
+        None if in_header.is_some() => (reading(in_header, true), None),
+        None => (
+            prefix.and_then(|_| reading(prefix, false)),
+            reading(None, false),
+        ),
+        Some(FramingKind::None) => (None, reading(None, true)),
+        Some(kind) => {
+            let mut found = in_header.into_iter().chain(prefix);
+            match found.find_map(|framing| framing.as_kind(kind)) {
+                None => return Err(format!("expected {}", kind.describe())),
+                framing => (reading(framing, true), None),
+            }
+        }
+    })
+}
+
+/// The first success, or else the first failure, which is that of the most authoritative schema.
+fn first_match(outcomes: impl Iterator<Item = Decoded>) -> Option<Decoded> {
+    let mut failure = None;
+    for decoded in outcomes {
+        if decoded.data.is_ok() {
+            return Some(decoded);
+        }
+        failure.get_or_insert(decoded);
+    }
+    failure
+}
+
+/// Chooses between the outcomes with and without a prefix, because data can start like one.
+fn likelier(framed: Decoded, bare: Decoded, is_registered: bool) -> Decoded {
+    let (is_framed, is_ambiguous) = match (&framed.data, &bare.data, framed.schema_id) {
+        (Ok(_), Err(_), _) | (Ok(_), _, Some(SchemaId::Fingerprint(_))) => (true, false),
+        (Ok(_), Ok(_), _) => (framed.cost() <= bare.cost(), true),
+        (Err(_), Ok(_), _) => (false, false),
+        (Err(_), Err(_), id) => (
+            is_registered || id.is_some_and(SchemaId::is_plausible),
+            false,
+        ),
     };
-    format!("schema {id} needs --schema-registry or {flag}")
+    let mut chosen = if is_framed { framed } else { bare };
+    chosen.is_guess |= is_ambiguous;
+    chosen
 }

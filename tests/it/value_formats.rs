@@ -1,8 +1,12 @@
 //! Avro, Protobuf and JSON keys and values. The fixtures come from Confluent's Python serializers
 //! (`tests/interop/value_fixtures.py`).
 
+#[path = "value_formats/framings.rs"]
+mod framings;
 #[path = "value_formats/registry.rs"]
 mod registry;
+#[path = "value_formats/schemas.rs"]
+mod schemas;
 
 use serde_json::{Value as Json, json};
 
@@ -118,12 +122,18 @@ fn protobuf_order() -> Json {
     })
 }
 
-/// Decodes `value` with a schema file that has this name and text, and returns its entry.
-fn with_schema(name: &str, schema: &str, value: &[u8]) -> Json {
+/// Writes a schema to a temporary directory, and returns that and the file's path.
+fn schema_file(name: &str, text: &str) -> (tempfile::TempDir, String) {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join(name);
-    std::fs::write(&path, schema).unwrap();
-    let flags = ["--value-schema", path.to_str().unwrap()];
+    std::fs::write(&path, text).unwrap();
+    (dir, path.to_str().unwrap().to_owned())
+}
+
+/// Decodes `value` with a schema file that has this name and text, and returns its entry.
+fn with_schema(name: &str, schema: &str, value: &[u8]) -> Json {
+    let (_dir, path) = schema_file(name, schema);
+    let flags = ["--value-schema", &path];
     decoded(&batch_with(value), &flags)["embedded"][0].take()
 }
 

@@ -13,6 +13,15 @@ pub(in crate::cli) struct ValueSchemaArgs {
     #[arg(long, global = true, value_name = "[TOPIC=]FILE[:MESSAGE]")]
     pub key_schema: Vec<String>,
 
+    /// How values name their schema: auto, none, confluent, apicurio, glue or single-object; may
+    /// be given several times [default: auto]
+    #[arg(long, global = true, value_name = "[TOPIC=]FRAMING")]
+    pub value_framing: Vec<String>,
+
+    /// Like --value-framing, for record keys
+    #[arg(long, global = true, value_name = "[TOPIC=]FRAMING")]
+    pub key_framing: Vec<String>,
+
     /// Fetch the schemas of keys and values from this Schema Registry. Credentials go in the URL or
     /// in KAFSCOPE_SCHEMA_REGISTRY_AUTH, as USER:PASSWORD
     #[arg(long, global = true, value_name = "URL")]

@@ -11,7 +11,7 @@ use anyhow::anyhow;
 use super::output::Output;
 use crate::{
     cli::args::{Args, ColorWhen},
-    value_format::{Registry, RegistryOptions, Sources},
+    value_format::{Arguments, Registry, RegistryOptions, Sources},
 };
 
 const AUTH_VARIABLE: &str = "KAFSCOPE_SCHEMA_REGISTRY_AUTH";
@@ -33,7 +33,15 @@ pub(in crate::cli) fn install(args: &Args) -> anyhow::Result<()> {
     };
     let url = flags.schema_registry.as_deref();
     let registry = url.map(|url| registry(url, warn)).transpose()?;
-    let sources = Sources::load(&flags.key_schema, &flags.value_schema, registry);
+    let keys = Arguments {
+        schemas: &flags.key_schema,
+        framings: &flags.key_framing,
+    };
+    let values = Arguments {
+        schemas: &flags.value_schema,
+        framings: &flags.value_framing,
+    };
+    let sources = Sources::load(keys, values, registry);
     sources.map_err(|why| anyhow!(why))?.install();
     Ok(())
 }

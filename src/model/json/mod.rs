@@ -276,7 +276,12 @@ impl Serialize for Embedded<'_> {
         match tree.payload_value(id) {
             Some(payload) => {
                 match payload.schema_id {
-                    Some(SchemaId::Number(id)) => entry.serialize_entry("schema_id", &id)?,
+                    Some(SchemaId::Number(id) | SchemaId::Long(id)) => {
+                        entry.serialize_entry("schema_id", &id)?;
+                    }
+                    Some(id @ SchemaId::Fingerprint(_)) => {
+                        entry.serialize_entry("schema_fingerprint", &id.to_string())?;
+                    }
                     Some(guid) => entry.serialize_entry("schema_guid", &guid.to_string())?,
                     None => {}
                 }

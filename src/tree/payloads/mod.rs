@@ -7,13 +7,17 @@ mod splicer;
 
 use serde_json::Value as Json;
 
-use super::{Entry, NodeId, Stored, Tree};
+use super::{Builder, Entry, NodeId, Stored, Tree};
 use crate::{
-    event::{Role, Section, Value},
+    event::{Prefix, Role, Section, Shape, Value, Walker},
     records::Payload,
-    value_format::{self, Decoded, Field, Header, MAX_FIELDS_PER_MESSAGE, SchemaId},
+    value_format::{
+        self, Decoded, Field, Header, MAX_FIELDS_PER_MESSAGE, MAX_INFLATED_PER_MESSAGE, SchemaId,
+        Sources,
+    },
+    wire::{BufferId, Cursor},
 };
-use splicer::Splicer;
+use splicer::{Splicer, node};
 
 /// The state and results of [`Tree::decode_payloads`].
 #[derive(Clone, Debug, Default)]
@@ -64,10 +68,31 @@ impl Tree {
         self
     }
 
-    /// Replaces the last node, a leaf with Schema Registry framing, with its framing and `data`.
-    pub(crate) fn decode_framed_leaf(&mut self, decoded: Decoded) {
-        let found = self.nodes().next_back().map(|id| (id, decoded));
-        self.splice(found.into_iter().collect(), Splicer::standalone_payload);
+    /// The tree of a key or value outside a record: its framing, and then `data`.
+    pub(crate) fn of_value(name: &'static str, bytes: &[u8], decoded: Decoded) -> Tree {
+        let (ty, len) = ("bytes", bytes.len());
+        let root = node(name, Shape::Content { ty, len }, Role::Plain, "");
+        let data = node("data", Shape::Leaf { ty }, Role::Payload, "");
+        let (mut tree, _) = Builder::build(bytes.to_vec(), |bytes, sink| {
+            let mut cursor = Cursor::new(bytes, BufferId::FRAME);
+            Walker::new(sink).compound(&root, &mut cursor, |walker, cursor| {
+                cursor.finish();
+                walker.value(&data, Value::Bytes(bytes, Prefix::None), cursor.since(0));
+                Ok(())
+            })
+        });
+        let found = tree.nodes().next_back().map(|id| (id, decoded));
+        tree.splice(found.into_iter().collect(), Splicer::standalone_payload);
+        tree
+    }
+
+    /// For fuzzing: compiles a schema, which is never freed, into a decoder of values.
+    #[doc(hidden)]
+    pub fn value_decoder(schema: &str) -> Option<impl Fn(&[u8]) -> Tree + use<>> {
+        let sources = Sources::of_text(schema).ok()?;
+        Some(move |bytes: &[u8]| {
+            Tree::of_value("value", bytes, sources.decode_standalone(bytes, false))
+        })
     }
 
     /// Names the topic of a log segment's records, which selects their schemas.
@@ -107,7 +132,7 @@ impl Tree {
         found: Vec<(NodeId, Decoded)>,
         expand: fn(&mut Splicer, Entry, Decoded, &[u8]),
     ) {
-        let mut splicer = Splicer::default();
+        let mut splicer = Splicer::new(self.buffers.len());
         let mut found = found.into_iter().peekable();
         // The new index of each old node, and of the end.
         let mut moved: Vec<u32> = Vec::with_capacity(self.len() + 1);
@@ -142,6 +167,7 @@ impl Tree {
                 [buffer.nodes.start, buffer.nodes.end].map(|old| new_id(&moved, old as usize).0);
             buffer.nodes = start..end;
         }
+        self.buffers.append(&mut splicer.buffers);
         self.entries = splicer.entries;
         self.payloads.details = splicer.details;
         self.payloads.values = splicer.values;
@@ -157,7 +183,7 @@ fn lookup<T>(sorted: &[(NodeId, T)], id: NodeId) -> Option<&T> {
 /// Decodes the keys and values of data records, in wire order.
 fn find(tree: &Tree) -> Vec<(NodeId, Decoded)> {
     let mut found = Vec::new();
-    let mut n_fields = 0;
+    let (mut n_fields, mut n_inflated, mut n_buffers) = (0, 0, tree.buffers.len());
     let mut topic = tree.payloads.topic.as_deref();
     for (id, Entry { node, .. }) in tree.nodes().zip(&tree.entries) {
         match (node.role, tree.value(id)) {
@@ -170,6 +196,13 @@ fn find(tree: &Tree) -> Vec<(NodeId, Decoded)> {
                 let Some((record, payload)) = data_record(tree, id) else {
                     continue;
                 };
+                if n_inflated > MAX_INFLATED_PER_MESSAGE || n_buffers > u16::MAX.into() {
+                    let why = "the message exceeds the limit on decompressed data";
+                    let mut refused = Decoded::refused(why.to_owned());
+                    refused.is_guess = true;
+                    found.push((id, refused));
+                    continue;
+                }
                 let Some(mut decoded) =
                     value_format::decode(topic, payload, bytes, headers(tree, record))
                 else {
@@ -181,6 +214,9 @@ fn find(tree: &Tree) -> Vec<(NodeId, Decoded)> {
                     decoded.data = Err(why);
                 }
                 n_fields += decoded.data.as_ref().map_or(0, Field::n_fields);
+                if let Some(inflated) = &decoded.inflated {
+                    (n_inflated, n_buffers) = (n_inflated + inflated.len(), n_buffers + 1);
+                }
                 found.push((id, decoded));
             }
             _ => {}

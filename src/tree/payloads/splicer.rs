@@ -1,11 +1,11 @@
 //! Converts the fields of a key or value to tree nodes whose leaves cover all its bytes.
 
-use std::{borrow::Cow, ops::Range};
+use std::{borrow::Cow, ops::Range, sync::Arc};
 
 use super::{Detail, PayloadValue};
 use crate::{
     event::{Meaning, Node, Prefix, Role, Section, Shape, Value},
-    tree::{Entry, NodeId, Stored},
+    tree::{Buffer, Entry, NodeId, Stored},
     value_format::{Content, Decoded, Field, Format, SchemaId, Slot},
     wire::{BufferId, Span},
 };
@@ -16,12 +16,22 @@ pub(super) struct Splicer {
     pub entries: Vec<Entry>,
     pub details: Vec<(NodeId, Detail)>,
     pub values: Vec<(NodeId, PayloadValue)>,
+    /// The decompressed keys and values, which follow the tree's `n_old_buffers`.
+    pub buffers: Vec<Buffer>,
+    n_old_buffers: usize,
     /// The buffer and offset of the current key or value, to which field ranges are relative.
     origin: (BufferId, usize),
     format: Option<Format>,
 }
 
 impl Splicer {
+    pub(super) fn new(n_old_buffers: usize) -> Splicer {
+        Splicer {
+            n_old_buffers,
+            ..Splicer::default()
+        }
+    }
+
     pub(super) fn record_payload(&mut self, leaf: Entry, decoded: Decoded, bytes: &[u8]) {
         if let (true, Err(why)) = (decoded.is_guess, &decoded.data) {
             self.push(leaf, remark(&format!("not decoded: {why}")));
@@ -53,8 +63,12 @@ impl Splicer {
     pub(super) fn standalone_payload(&mut self, leaf: Entry, decoded: Decoded, bytes: &[u8]) {
         self.origin = (leaf.span.buffer, leaf.span.at);
         self.framing(leaf.parent, &decoded, bytes);
-        let len = bytes.len() - decoded.data_at;
-        let span = self.span(decoded.data_at..bytes.len());
+        let from = match decoded.inflated {
+            Some(_) => decoded.id_len,
+            None => decoded.data_at,
+        };
+        let len = bytes.len() - from;
+        let span = self.span(from..bytes.len());
         let data = Entry {
             span,
             stored: Stored::Bytes(Prefix::None, len as u32),
@@ -89,63 +103,70 @@ impl Splicer {
         )
     }
 
+    /// Adds the uncompressed bytes before the data.
     fn framing(&mut self, parent: NodeId, decoded: &Decoded, bytes: &[u8]) {
-        let mut add = |name, ty, about, stored, range| {
+        let mut at = 0;
+        let mut add = |name, ty, about, stored, len| {
             let node = node(name, Shape::Leaf { ty }, Role::Plain, about);
-            self.push(self.entry(parent, node, stored, range), Detail::default());
+            let entry = self.entry(parent, node, stored, at..at + len);
+            self.push(entry, Detail::default());
+            at += len;
         };
-        if let Some(id) = decoded.schema_id.filter(|_| decoded.id_len > 0) {
-            let (name, ty, value, about) = match id {
-                SchemaId::Number(id) => (
-                    "schema_id",
-                    "uint32",
-                    Value::Uint32(id),
-                    "GET /schemas/ids/ID on the registry returns the schema",
-                ),
-                SchemaId::Guid(id) => (
-                    "schema_guid",
-                    "uuid",
-                    Value::Uuid(id),
-                    "GET /schemas/guids/GUID on the registry returns the schema",
-                ),
-            };
-            let magic = Value::Int8(bytes.first().map_or(0, |byte| byte.cast_signed()));
-            let framing = "Schema Registry framing: 0 before an id, 1 before a GUID";
-            add("magic", "int8", framing, Stored::Inline(magic), 0..1);
-            add(name, ty, about, Stored::Inline(value), 1..decoded.id_len);
+        let int8 = |at: usize| {
+            let byte = bytes.get(at).map_or(0, |byte| byte.cast_signed());
+            Stored::Inline(Value::Int8(byte))
+        };
+        let uuid = |id| Stored::Inline(Value::Uuid(id));
+        let framing = decoded.framing.describe();
+        match decoded.schema_id.filter(|_| decoded.id_len > 0) {
+            None => {}
+            Some(SchemaId::Number(id)) => {
+                let about = "GET /schemas/ids/ID on the registry returns the schema";
+                let id = Stored::Inline(Value::Uint32(id));
+                add("magic", "int8", framing, int8(0), 1);
+                add("schema_id", "uint32", about, id, 4);
+            }
+            Some(SchemaId::Guid(id)) => {
+                let about = "GET /schemas/guids/GUID on the registry returns the schema";
+                add("magic", "int8", framing, int8(0), 1);
+                add("schema_guid", "uuid", about, uuid(id), 16);
+            }
+            Some(SchemaId::Long(id)) => {
+                let id = Stored::Inline(Value::Int64(id.into()));
+                add("magic", "int8", framing, int8(0), 1);
+                add("schema_id", "int64", "global id or content id", id, 8);
+            }
+            Some(SchemaId::Version(id)) => {
+                let about = "Glue's GetSchemaVersion returns the schema";
+                add("magic", "int8", framing, int8(0), 1);
+                add("compression", "int8", "0 for none, 5 for zlib", int8(1), 1);
+                add("schema_version_id", "uuid", about, uuid(id), 16);
+            }
+            Some(SchemaId::Fingerprint(_)) => {
+                let about = "CRC-64-AVRO of the schema's canonical form, little-endian";
+                add("magic", "bytes", framing, raw(2), 2);
+                add("schema_fingerprint", "bytes", about, raw(8), 8);
+            }
         }
-        let range = decoded.id_len..decoded.data_at;
+        if decoded.inflated.is_none() {
+            self.message_type(parent, decoded.id_len..decoded.data_at);
+        }
+    }
+
+    fn message_type(&mut self, parent: NodeId, range: Range<usize>) {
         if !range.is_empty() {
-            let about = "path of the message type within the Protobuf schema";
-            add("message_indexes", "bytes", about, raw(range.len()), range);
+            let about = "selects the message type within the Protobuf schema";
+            let node = node("message_indexes", BYTES, Role::Plain, about);
+            let entry = self.entry(parent, node, raw(range.len()), range);
+            self.push(entry, Detail::default());
         }
     }
 
     /// Adds the data after any framing to `parent`, and closes it.
     fn data(&mut self, parent: NodeId, decoded: Decoded, bytes: &[u8]) {
-        match &decoded.data {
-            Ok(
-                field @ Field {
-                    content: Content::Object(fields) | Content::Message(_, fields),
-                    ..
-                },
-            ) => {
-                self.children(parent, field, fields);
-            }
-            Ok(field) => self.field(parent, Some("data"), field),
-            Err(why) => {
-                let node = node(
-                    "undecoded",
-                    Shape::Leaf { ty: "bytes" },
-                    Role::Undecoded,
-                    "",
-                );
-                let range = decoded.data_at..bytes.len();
-                self.push(
-                    self.entry(parent, node, raw(range.len()), range),
-                    remark(why),
-                );
-            }
+        match &decoded.inflated {
+            Some(inflated) => self.compressed(parent, &decoded, bytes.len(), inflated),
+            None => self.fields(parent, &decoded, bytes.len()),
         }
         self.close(parent, self.next_id());
         let value = PayloadValue {
@@ -154,6 +175,65 @@ impl Splicer {
             json: decoded.data.map(Field::into_json),
         };
         self.values.push((parent, value));
+    }
+
+    /// Adds the compressed bytes, which stop at `end`, and their content in a new buffer.
+    fn compressed(
+        &mut self,
+        parent: NodeId,
+        decoded: &Decoded,
+        end: usize,
+        inflated: &Arc<Vec<u8>>,
+    ) {
+        let (range, len) = (decoded.id_len..end, end - decoded.id_len);
+        let source = self.span(range.clone());
+        let content = node(
+            "content",
+            Shape::Content { ty: "zlib", len },
+            Role::Compressed,
+            "",
+        );
+        let content = self.entry(parent, content, Stored::Compound, range.clone());
+        let content = self.push(content, Detail::default());
+        let about = "the compressed bytes as sent on the wire";
+        let leaf = node("compressed", BYTES, Role::Encoding, about);
+        self.push(
+            self.entry(content, leaf, raw(len), range),
+            Detail::default(),
+        );
+
+        let buffer = u16::try_from(self.n_old_buffers + self.buffers.len());
+        self.origin = (BufferId(buffer.unwrap_or(u16::MAX)), 0);
+        let (ty, present) = ("decompressed", true);
+        let inner = node(ty, Shape::Struct { ty, present }, Role::Plain, "");
+        let inner = self.entry(content, inner, Stored::Compound, 0..inflated.len());
+        let inner = self.push(inner, Detail::default());
+        self.message_type(inner, 0..decoded.data_at);
+        self.fields(inner, decoded, inflated.len());
+        self.close(inner, self.next_id());
+        self.close(content, self.next_id());
+        self.buffers.push(Buffer {
+            nodes: inner.0..self.next_id().0,
+            ..Buffer::new(Arc::clone(inflated), Some(source))
+        });
+    }
+
+    /// Adds the fields, or else the bytes up to `end` with the reason.
+    fn fields(&mut self, parent: NodeId, decoded: &Decoded, end: usize) {
+        match &decoded.data {
+            Ok(field) => match &field.content {
+                Content::Object(fields) | Content::Message(_, fields) => {
+                    self.children(parent, field, fields);
+                }
+                _ => self.field(parent, Some("data"), field),
+            },
+            Err(why) => {
+                let node = node("undecoded", BYTES, Role::Undecoded, "");
+                let range = decoded.data_at..end;
+                let entry = self.entry(parent, node, raw(range.len()), range);
+                self.push(entry, remark(why));
+            }
+        }
     }
 
     fn field(&mut self, parent: NodeId, name: Option<&'static str>, field: &Field) {
@@ -290,10 +370,12 @@ impl Splicer {
     }
 }
 
+const BYTES: Shape = Shape::Leaf { ty: "bytes" };
+
 const MAX_NAME_CHARS: usize = 64;
 const MAX_REMARK_CHARS: usize = 400;
 
-fn node(name: &'static str, shape: Shape, role: Role, about: &'static str) -> Node {
+pub(super) fn node(name: &'static str, shape: Shape, role: Role, about: &'static str) -> Node {
     Node {
         name,
         index: None,

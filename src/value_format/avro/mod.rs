@@ -1,6 +1,8 @@
 //! Avro's binary encoding.
 
 mod decimal;
+mod fingerprint;
+mod parser;
 mod plan;
 mod walker;
 

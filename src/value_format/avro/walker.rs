@@ -16,13 +16,19 @@ use crate::{
     wire::Cursor,
 };
 
-/// Walks the entire window as one datum.
+/// Walks the entire window as one datum. With `has_raw_bytes`, a datum of type `bytes` has no
+/// length, as Confluent's serialisers write it.
 pub(in crate::value_format) fn walk(
     schema: &'static AvroSchema,
+    has_raw_bytes: bool,
     mut cursor: Cursor<'_>,
 ) -> Result<Field, WalkError> {
-    let budget = Budget::new(&cursor);
-    let field = AvroWalker { schema, budget }.datum(schema.root(), 0, &mut cursor)?;
+    let mut walker = AvroWalker {
+        schema,
+        budget: Budget::new(&cursor),
+        is_raw: has_raw_bytes && schema.get(schema.root).is_some_and(|ty| ty.base == "bytes"),
+    };
+    let field = walker.datum(schema.root, 0, &mut cursor)?;
     match cursor.left() {
         0 => Ok(field),
         left => Err(WalkError::new(cursor.at(), n_trailing_bytes(left))),
@@ -32,6 +38,8 @@ pub(in crate::value_format) fn walk(
 struct AvroWalker {
     schema: &'static AvroSchema,
     budget: Budget,
+    /// Whether the whole datum is bytes without a length.
+    is_raw: bool,
 }
 
 impl AvroWalker {
@@ -47,8 +55,9 @@ impl AvroWalker {
         let undefined = || WalkError::new(from, "type is not defined");
         let ty = schema.get(idx).ok_or_else(undefined)?;
         let mut name = ty.name.as_str();
+        let raw = self.is_raw.then_some(cursor.left());
         let content = match &ty.kind {
-            Kind::Undefined => return Err(undefined()),
+            Kind::Undefined | Kind::Reference(_) => return Err(undefined()),
             Kind::Null => Content::Null,
             Kind::Boolean => match read(cursor, name, Cursor::u8)? {
                 byte @ (0 | 1) => Content::Bool(byte == 1),
@@ -62,18 +71,20 @@ impl AvroWalker {
             Kind::Float => Content::float(f32::from_le_bytes(read(cursor, name, Cursor::array)?)),
             Kind::Double => Content::Float(f64::from_le_bytes(read(cursor, name, Cursor::array)?)),
             Kind::String => Content::Text(string(cursor)?),
-            &Kind::Bytes { size } => Content::Bytes(sized(cursor, name, size)?.rest().to_vec()),
+            &Kind::Bytes { size } => {
+                Content::Bytes(sized(cursor, name, size.or(raw))?.rest().to_vec())
+            }
             &Kind::Decimal { size, scale } => {
                 let scale = i64::try_from(scale).unwrap_or(i64::MAX);
-                decimal(sized(cursor, name, size)?, scale)?
+                decimal(sized(cursor, name, size.or(raw))?, scale)?
             }
             Kind::BigDecimal => {
-                let mut parts = sized(cursor, name, None)?;
+                let mut parts = sized(cursor, name, raw)?;
                 let unscaled = sized(&mut parts, name, None)?;
                 decimal(unscaled, read(&mut parts, "scale", Cursor::varlong)?)?
             }
             &Kind::Uuid { size } => {
-                let bytes = sized(cursor, name, size)?.rest();
+                let bytes = sized(cursor, name, size.or(raw))?.rest();
                 match Uuid::from_slice(bytes) {
                     Ok(uuid) => Content::Text(uuid.to_string()),
                     Err(_) => Content::Bytes(bytes.to_vec()),

@@ -1,11 +1,11 @@
 //! Compiles a `.proto` file into a table of messages that refer to each other by index.
 
-use std::collections::HashMap;
+use std::{cell::RefCell, collections::HashMap, path::PathBuf, rc::Rc};
 
 use prost_reflect::{FieldDescriptor, Kind, MessageDescriptor};
 use serde_json::{Map, Value as Json};
 
-use super::imports::Imports;
+use super::imports::{ImportLog, Imports, Resolver};
 
 #[derive(Debug)]
 pub(in crate::value_format) struct ProtoSchema {
@@ -13,6 +13,27 @@ pub(in crate::value_format) struct ProtoSchema {
     messages: Vec<Message>,
     /// The file's own top-level messages, in order.
     top_level: Vec<usize>,
+    /// Those and their nested messages, sorted by full name.
+    sorted: Vec<usize>,
+    /// The imported files that were read.
+    pub(in crate::value_format) imported: Vec<PathBuf>,
+}
+
+/// How a framing names a message type.
+#[derive(Debug)]
+pub(in crate::value_format) enum Selector {
+    /// Confluent's path of positions among top-level and nested messages.
+    Indexes(Vec<usize>),
+    /// Glue's position among all the file's messages, sorted by full name.
+    Sorted(usize),
+    /// Apicurio's simple name.
+    Name(String),
+}
+
+impl Selector {
+    pub(in crate::value_format) fn first() -> Selector {
+        Selector::Indexes(vec![0])
+    }
 }
 
 #[derive(Debug)]
@@ -73,20 +94,67 @@ pub(super) enum Type {
 type Indices<'a> = HashMap<&'a str, usize>;
 
 impl ProtoSchema {
-    /// Compiles the file that `imports` knows as `name`.
-    pub(in crate::value_format) fn compile(name: &str, imports: Imports) -> Result<Self, String> {
-        let mut compiler = protox::Compiler::with_file_resolver(imports);
-        // Only the debug format has the line and column.
-        compiler.open_file(name).map_err(|e| format!("{e:?}"))?;
+    /// Compiles `text`, which is the file `name`.
+    pub(in crate::value_format) fn compile(
+        name: &str,
+        text: &str,
+        imports: Imports,
+    ) -> Result<Self, String> {
+        let log = Rc::new(RefCell::new(ImportLog::default()));
+        let mut compiler = protox::Compiler::with_file_resolver(Resolver {
+            root: (name.to_owned(), text.to_owned()),
+            imports,
+            log: Rc::clone(&log),
+        });
+        let error = compiler.open_file(name).err();
+        let ImportLog { paths, missing } = log.take();
+        if let Some(error) = error {
+            let why = match error.file() {
+                // Only the debug format has the line and column.
+                Some(_) => format!("{error:?}"),
+                None => error.to_string(),
+            };
+            return Err(match missing.is_empty() {
+                true => why,
+                false => format!("{why} (imports not found: {})", missing.join(", ")),
+            });
+        }
         let pool = compiler.descriptor_pool();
         let all: Vec<MessageDescriptor> = pool.all_messages().collect();
         let indices: Indices<'_> = all.iter().map(|m| m.full_name()).zip(0..).collect();
-        let file = pool.get_file_by_name(name);
+        // A schema that is only a public import stands for that file.
+        let files = std::iter::successors(pool.get_file_by_name(name), |file| {
+            let is_empty = file.messages().len() == 0;
+            file.public_dependencies().next().filter(|_| is_empty)
+        });
+        let file = files.last();
         let own = file.iter().flat_map(|file| file.messages());
+        let is_own = |message: &&MessageDescriptor| Some(message.parent_file()) == file;
+        let mut sorted: Vec<_> = all.iter().filter(is_own).collect();
+        sorted.sort_by(|a, b| a.full_name().cmp(b.full_name()));
         Ok(ProtoSchema {
             top_level: own.map(|message| index(&indices, &message)).collect(),
+            sorted: sorted.iter().map(|m| index(&indices, m)).collect(),
             messages: all.iter().map(|m| message(&indices, m)).collect(),
+            imported: paths,
         })
+    }
+
+    pub(in crate::value_format) fn select(&self, selector: &Selector) -> Result<&Message, String> {
+        match selector {
+            Selector::Indexes(indexes) => self
+                .by_indexes(indexes)
+                .ok_or_else(|| format!("the schema has no message at indexes {indexes:?}")),
+            Selector::Sorted(nth) => {
+                let message = self.sorted.get(*nth).and_then(|&idx| self.get(idx));
+                message.ok_or_else(|| format!("the schema has no message at index {nth}"))
+            }
+            Selector::Name(name) => {
+                let mut own = self.top_level.iter().filter_map(|&idx| self.get(idx));
+                let found = own.find(|message| message.name == *name);
+                found.map_or_else(|| self.by_name(name), Ok)
+            }
+        }
     }
 
     /// The message with this full name, or with this unambiguous simple name.
@@ -113,7 +181,7 @@ impl ProtoSchema {
     }
 
     /// The message at a path of message indexes.
-    pub(in crate::value_format) fn by_indexes(&self, indexes: &[usize]) -> Option<&Message> {
+    fn by_indexes(&self, indexes: &[usize]) -> Option<&Message> {
         let mut found = None;
         let mut level = &self.top_level;
         for &nth in indexes {
@@ -217,7 +285,7 @@ fn field_type(indices: &Indices<'_>, kind: Kind) -> (String, Type) {
         Kind::Message(message) => (message.name(), Type::Message(index(indices, message))),
         Kind::Enum(enumeration) => {
             let mut names = HashMap::new();
-            for value in enumeration.values() {
+            for value in &enumeration.enum_descriptor_proto().value {
                 // Later names of a number are aliases.
                 let name = value.name().to_owned();
                 names.entry(value.number()).or_insert(name);

@@ -44,8 +44,8 @@ impl Fetcher {
 
     pub(super) fn fetch(&mut self, id: SchemaId) -> Result<Schema, Failure> {
         let root: Registered = self.client.get(&match id {
-            SchemaId::Number(id) => format!("/schemas/ids/{id}"),
             SchemaId::Guid(guid) => format!("/schemas/guids/{guid}"),
+            id => format!("/schemas/ids/{id}"),
         })?;
         let format = match root.schema_type.as_deref() {
             Some("AVRO") => Format::Avro,
@@ -61,13 +61,13 @@ impl Fetcher {
                 let mut texts: Vec<&str> = references.values().map(String::as_str).collect();
                 texts.sort_unstable();
                 texts.dedup();
-                AvroSchema::compile(&root.schema, &texts).map(|schema| Schema::Avro(retain(schema)))
+                AvroSchema::compile(&root.schema, &texts, None)
+                    .map(|schema| Schema::Avro(retain(schema)))
             }
             Format::Protobuf => {
-                let mut texts = self.references(&root)?;
+                let imports = Imports::Texts(self.references(&root)?);
                 let name = format!("schema-{id}.proto");
-                texts.insert(name.clone(), root.schema);
-                let schema = ProtoSchema::compile(&name, Imports::Texts(texts));
+                let schema = ProtoSchema::compile(&name, &root.schema, imports);
                 schema.map(|schema| Schema::Protobuf(retain(schema), None))
             }
             Format::Json => Ok(Schema::Json),

@@ -1,12 +1,12 @@
 //! HTTP requests to a registry. No message contains the credentials.
 
-use std::{net::IpAddr, sync::Arc, time::Duration};
+use std::{net::IpAddr, sync::Arc, thread, time::Duration};
 
 use base64::{Engine, engine::general_purpose::STANDARD};
 use serde::de::DeserializeOwned;
 use ureq::{
-    Agent,
-    http::Uri,
+    Agent, Body,
+    http::{Response, Uri},
     tls::{RootCerts, TlsConfig},
 };
 
@@ -18,6 +18,8 @@ pub(super) struct Client {
     base_url: String,
     authorization: Option<String>,
     timeout: Duration,
+    /// The latest requests that have all failed despite their retries.
+    n_failed_retries: u32,
 }
 
 pub(super) enum Failure {
@@ -78,6 +80,7 @@ impl Client {
             base_url,
             authorization: credentials.map(|bytes| format!("Basic {}", STANDARD.encode(bytes))),
             timeout,
+            n_failed_retries: 0,
         })
     }
 
@@ -85,12 +88,21 @@ impl Client {
         &self.base_url
     }
 
-    pub(super) fn get<T: DeserializeOwned>(&self, path: &str) -> Result<T, Failure> {
-        let mut request = self.agent.get(format!("{}{path}", self.base_url));
-        if let Some(authorization) = &self.authorization {
-            request = request.header("Authorization", authorization.as_str());
+    pub(super) fn get<T: DeserializeOwned>(&mut self, path: &str) -> Result<T, Failure> {
+        let mut response = self.send(path)?;
+        for delay in limits::RETRY_DELAYS {
+            if !is_transient(&response) {
+                break;
+            }
+            let asked = retry_after(&response).unwrap_or_default();
+            thread::sleep(asked.min(self.timeout).max(delay));
+            response = self.send(path)?;
         }
-        let mut response = request.call().map_err(|error| self.failure(error))?;
+        self.n_failed_retries = match is_transient(&response) {
+            true => self.n_failed_retries + 1,
+            false => 0,
+        };
+        let is_down = self.n_failed_retries >= limits::MAX_FAILED_RETRIES;
         let status = response.status();
         let body = response.body_mut().with_config();
         let body = body.limit(limits::MAX_RESPONSE_BYTES).read_to_vec();
@@ -98,9 +110,18 @@ impl Client {
             200 => serde_json::from_slice(&body.map_err(|error| self.failure(error))?)
                 .map_err(|_| Failure::Request("the response is not a schema".to_owned())),
             404 => Err(Failure::NotFound),
-            300..=399 | 401 | 407 | 502..=504 => Err(Failure::Registry(format!("HTTP {status}"))),
+            300..=399 | 401 | 407 => Err(Failure::Registry(format!("HTTP {status}"))),
+            _ if is_down => Err(Failure::Registry(format!("HTTP {status}"))),
             _ => Err(Failure::Request(format!("HTTP {status}"))),
         }
+    }
+
+    fn send(&self, path: &str) -> Result<Response<Body>, Failure> {
+        let mut request = self.agent.get(format!("{}{path}", self.base_url));
+        if let Some(authorization) = &self.authorization {
+            request = request.header("Authorization", authorization.as_str());
+        }
+        request.call().map_err(|error| self.failure(error))
     }
 
     fn failure(&self, error: ureq::Error) -> Failure {
@@ -113,6 +134,16 @@ impl Client {
             error => Failure::Registry(error.to_string()),
         }
     }
+}
+
+/// Whether the status is one that Confluent's clients retry.
+fn is_transient(response: &Response<Body>) -> bool {
+    matches!(response.status().as_u16(), 408 | 429 | 500 | 502..=504)
+}
+
+fn retry_after(response: &Response<Body>) -> Option<Duration> {
+    let seconds = response.headers().get("Retry-After")?.to_str().ok()?;
+    seconds.parse().ok().map(Duration::from_secs)
 }
 
 fn is_loopback(host: &str) -> bool {

@@ -1,4 +1,4 @@
-//! Looks up schemas in a Schema Registry. Each id is requested at most once, and a registry that
+//! Looks up schemas in a Schema Registry. Each id is looked up at most once, and a registry that
 //! cannot be used is not asked again.
 
 mod fetch;
@@ -45,6 +45,11 @@ impl Registry {
             outage: OnceLock::new(),
             warn: options.warn,
         })
+    }
+
+    /// Whether the URL is that of Apicurio's compatible API.
+    pub(super) fn is_apicurio(&self) -> bool {
+        self.url.contains("/ccompat")
     }
 
     pub(super) fn schema(&self, id: SchemaId) -> Result<Schema, String> {

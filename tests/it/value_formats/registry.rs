@@ -11,7 +11,7 @@ use std::{
 
 use serde_json::{Value as Json, json};
 
-use super::{avro_order, batch_of, embedded, fixtures, produce, protobuf_order};
+use super::{avro_order, batch_of, batch_with, embedded, fixtures, produce, protobuf_order, value};
 use crate::{capture_builder::lines, program::Run};
 
 /// `kiln:p@ss/word` in Base64.
@@ -26,7 +26,8 @@ struct Registry {
 }
 
 impl Registry {
-    /// Serves the fixtures after `edit`. A request for a path whose response is null hangs.
+    /// Serves the fixtures after `edit`. A request for a path whose response is null hangs. A
+    /// response may have `failures`, the statuses of the first requests.
     fn start(edit: impl FnOnce(&mut HashMap<String, Json>)) -> Registry {
         let mut routes = HashMap::new();
         for schema in fixtures()["registry"].as_array().unwrap() {
@@ -56,7 +57,11 @@ impl Registry {
                         hanging.push(stream);
                         continue;
                     }
-                    Some(body) => (200, body.clone()),
+                    Some(body) => {
+                        let log = log.lock().unwrap();
+                        let nth = log.iter().filter(|earlier| *earlier == path).count() - 1;
+                        (body["failures"][nth].as_u64().unwrap_or(200), body.clone())
+                    }
                     None => (404, json!({"error_code": 40403})),
                 };
                 let body = body.to_string();
@@ -177,6 +182,51 @@ fn a_missing_schema_is_requested_once_and_does_not_affect_others() {
     assert_eq!(
         registry.requests()[..2],
         ["/schemas/ids/2", "/schemas/ids/4"]
+    );
+}
+
+#[test]
+fn transient_failures_are_retried() {
+    let registry = Registry::start(|routes| {
+        routes.get_mut("/schemas/ids/2").unwrap()["failures"] = json!([503, 503, 503, 503]);
+        routes.get_mut("/schemas/ids/4").unwrap()["failures"] = json!([429, 500]);
+    });
+    let (line, warnings) = show(&["avro", "protobuf"], &registry.flag(""), &[AUTH]);
+    assert!(warnings.contains("schema 2: HTTP 503"), "{warnings}");
+    assert_eq!(line["embedded"][1]["value"], protobuf_order());
+}
+
+/// The `embedded` entry of a record with this value.
+fn look_up(registry: &Registry, value: &[u8]) -> Json {
+    let flag = registry.flag("kiln:p%40ss/word@");
+    super::decoded(&batch_with(value), &[&flag])["embedded"][0].take()
+}
+
+#[test]
+fn message_indexes_count_what_the_registered_text_declares() {
+    let siblings = "message Paid { int64 paid = 1; } message Refunded { int64 refunded = 1; }";
+    let entry = "message TagsEntry { option map_entry = true; string key = 1; string value = 2; }
+                 repeated TagsEntry tags = 1;";
+    for (tags, expected) in [
+        ("map<string, string> tags = 1;", json!({"refunded": 5})),
+        (entry, json!({"paid": 5})),
+    ] {
+        let text = format!("syntax = 'proto3'; message Event {{ {tags} {siblings} }}");
+        let registry = Registry::start(|routes| {
+            routes.insert("/schemas/ids/9".to_owned(), json!({"schema": text}));
+        });
+        let entry = look_up(&registry, b"\0\0\0\0\x09\x04\0\x02\x08\x05");
+        assert_eq!(entry["value"], expected, "{entry}");
+    }
+}
+
+#[test]
+fn apicurios_long_id_may_name_another_schema() {
+    let framed = [&[0; 4][..], &value("avro")].concat();
+    let entry = look_up(&Registry::start(|_| {}), &framed);
+    assert_eq!(
+        (&entry["value"], &entry["guess"]),
+        (&avro_order(), &json!(true))
     );
 }
 
