@@ -81,8 +81,7 @@ fn an_excerpt_shows_its_finding_or_says_that_it_does_not() {
     {
         let original = fs::read(format!("{DIRECTORY}/{name}")).unwrap();
         let [_, kind, subject] = raised(&original).remove(0);
-        let filter =
-            "api == 'Produce' || api == 'Fetch' && n % 20 == 0 || api == 'Fetch' && n < 99";
+        let filter = "api == 'Produce' || api == 'OffsetCommit'";
         let (excerpt, stderr) = export(&original, "pcap", &["--redact", "--filter", filter]);
         let is_shown = raised(&excerpt)
             .iter()

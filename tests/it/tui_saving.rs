@@ -64,6 +64,26 @@ fn a_redacted_excerpt_takes_three_keys_that_the_screen_offers() {
 }
 
 #[test]
+fn an_excerpt_that_loses_its_finding_says_so() {
+    let recording = "tests/data/incidents/librdkafka-3.9.2-consumer-lag.pcap.zst";
+    let mut terminal = in_home(&format!("kafscope $SAMPLES/../{recording}"));
+    terminal.wait_for("consumer-lag");
+    terminal.send("3");
+    terminal.wait_for("findings: ");
+    terminal.send("\r");
+    terminal.wait_for("Esc findings");
+    terminal.send("wr\r");
+    terminal.wait_for("but it does not show consumer-lag");
+    terminal.send("wRall\r");
+    terminal.wait_for("without record data");
+    let all = terminal.home().join("all.pcap");
+    let findings = kafscope(&["check", all.to_str().unwrap()], "").stdout;
+    assert!(findings.contains("[consumer-lag]"), "{findings}");
+    terminal.send("q");
+    assert!(terminal.end().success());
+}
+
+#[test]
 fn the_save_command_and_the_message_prompt_write_captures() {
     let mut terminal = in_home("cp $SAMPLES/topics.pcap in.pcap; kafscope in.pcap 7");
     let home = terminal.home().to_owned();
