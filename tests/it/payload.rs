@@ -351,7 +351,7 @@ const TOKENS: &[(&[u8], &str, &str, &str)] = &[
     (
         b"n,a=bob,n=alice,r=abc,tokenauth=true",
         "SaslScramClientFirst",
-        "",
+        "alice",
         "tokenauth=true",
     ),
     (
