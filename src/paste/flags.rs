@@ -3,7 +3,7 @@
 
 use super::{
     options::DecodeMode,
-    standalone::{COMPRESSED_BLOCK, REGISTRY_VALUE},
+    standalone::{COMPRESSED_BLOCK, RECORD_VALUE, REGISTRY_VALUE},
     structure_spec::{self, FlagError},
 };
 use crate::{
@@ -13,9 +13,10 @@ use crate::{
 };
 
 /// `--as` names for the contents of bytes fields and records, which have no definition.
-const CONTENT_NAMES: [&str; 6] = [
+const CONTENT_NAMES: [&str; 7] = [
     COMPRESSED_BLOCK,
     REGISTRY_VALUE,
+    RECORD_VALUE,
     "SaslToken",
     "MetadataRecord",
     "RemoteLogMetadataRecord",

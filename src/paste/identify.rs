@@ -10,6 +10,7 @@ use super::{
     },
     reading::Reading,
     signatures,
+    standalone::{RECORD_VALUE, value_reading},
 };
 use crate::{
     capture::Format,
@@ -188,6 +189,10 @@ impl Ranking<'_> {
     }
 
     fn registry_value(&mut self) {
+        if let Some((id, score)) = value_reading(self.bytes) {
+            let registry = id.map(|schema_id| Reading::RegistryValue { schema_id });
+            return self.push(registry.unwrap_or(Reading::Content(RECORD_VALUE)), score);
+        }
         let Some(framing) = value_format::Framing::parse(self.bytes) else {
             return;
         };

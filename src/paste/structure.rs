@@ -4,7 +4,10 @@ use super::{
     error::PasteError,
     item::{ItemKind, PasteItem, SourceMap},
     signatures,
-    standalone::{COMPRESSED_BLOCK, REGISTRY_VALUE, compressed_block, registry_value},
+    standalone::{
+        COMPRESSED_BLOCK, RECORD_VALUE, REGISTRY_VALUE, compressed_block, record_value,
+        registry_value,
+    },
 };
 use crate::{
     annotate::{add_diagnosis, decode_plan},
@@ -71,6 +74,7 @@ pub(super) fn decode_content(name: &'static str, bytes: Vec<u8>, source: SourceM
             Some(compressed_block(codec, &bytes))
         }
         REGISTRY_VALUE => registry_value(&bytes),
+        RECORD_VALUE => Some(record_value(&bytes)),
         _ => None,
     };
     if let Some(tree) = tree {

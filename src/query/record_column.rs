@@ -180,6 +180,9 @@ impl RecordColumn {
             Source::Readable(bytes, _) if is_opaque => bytes.value(row),
             Source::Readable(bytes, fields) => match fields.value(row) {
                 RecordValue::Null => bytes.value(row),
+                RecordValue::Json(json) if is_guess(*bytes, row) => {
+                    RecordValue::Text(format!("(guess) {json}").into())
+                }
                 // Nothing else in the row tells one type of metadata record from another.
                 RecordValue::Json(json) if *fields == F::ValueFields => match row.metadata_type() {
                     Some(name) => RecordValue::Text(format!("{name} {json}").into()),
@@ -255,6 +258,16 @@ impl ListColumn for RecordColumn {
     fn is_time(&self) -> bool {
         self.ty() == RecordType::Time
     }
+}
+
+/// Whether the format or framing of the key or value `bytes` is a guess.
+fn is_guess(bytes: F, row: &RecordRow<'_>) -> bool {
+    let guess = if bytes == F::Key {
+        F::KeyGuess
+    } else {
+        F::ValueGuess
+    };
+    matches!(guess.value(row), RecordValue::Bool(true))
 }
 
 /// Splits `.a[0].b` into `a`, `0` and `b`.

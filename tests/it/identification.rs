@@ -510,7 +510,7 @@ fn a_port_in_a_log_line_is_not_data() {
     let endpoints = [
         "<host>:9092/2",
         "kafka:9092",
-        "k1:19092/1001",
+        "b1:19092/1001",
         "ssl://kafka-0.example.test:9093/bootstrap",
         "kafka/10.0.0.12:9092",
         "10.20.30.40:80",
@@ -531,8 +531,8 @@ fn a_port_in_a_log_line_is_not_data() {
         "localhost 9092",
         "('kafka', 9092)",
     ];
-    // The last byte is missing, so no size prefix shows where the data starts.
-    let cut = "00 00 00 0c 00 12 00 00 00 00 00 01 00 00 00";
+    // The frame is truncated, so its size prefix does not show where the data starts.
+    let cut = "00 00 00 20 00 12 00 00 00 00 00 01 00 00 00";
     for endpoint in endpoints {
         let log = format!("WARN {endpoint}: failed\nWARN {endpoint}: expected 1718773108 bytes\n");
         let run = kafscope(&["decode"], &log);

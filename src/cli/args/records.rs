@@ -56,8 +56,8 @@ pub(in crate::cli) struct RecordsArgs {
     /// Result: outcome, error, delivery_count, marks, and each mark: retry, replica, aborted,
     /// control, skipped, corrupt, masked.
     ///
-    /// Decoded: key_type, key_fields, key_error, value_type, value_fields, value_error, and paths
-    /// such as value.customer.name, value.items[0] or header.trace-id.
+    /// Decoded: key_type, key_fields, key_error, value_type, value_fields, value_error, key_guess,
+    /// value_guess, and paths such as value.customer.name, value.items[0] or header.trace-id.
     #[arg(long, value_name = "LIST", allow_hyphen_values = true)]
     pub columns: Option<String>,
 

@@ -167,6 +167,8 @@ fields! {
     ValueType "value_type" Text, Sometimes, Decoded: type_name(row, Value);
     ValueFields "value_fields" Json, Sometimes, Decoded: row.fields(Value).map_or(V::Null, V::Json);
     ValueError "value_error" Text, Sometimes, Decoded: decode_error(row, Value);
+    KeyGuess "key_guess" Bool, Sometimes, Decoded: V::Bool(row.is_guess(Key));
+    ValueGuess "value_guess" Bool, Sometimes, Decoded: V::Bool(row.is_guess(Value));
     KeySize "key_size" Int, Asked, Record: size(record.key);
     ValueSize "value_size" Int, Asked, Record: size(record.value);
     KeyHex "key_hex" Text, Asked, Record: text(record.key.map(|key| hex(key).to_string()));
@@ -219,7 +221,7 @@ fn size<'a>(bytes: Option<&[u8]>) -> RecordValue<'a> {
 
 fn type_name<'a>(row: &'a RecordRow<'a>, payload: Payload) -> RecordValue<'a> {
     let decoded = row.decoded(payload).and_then(|found| found.as_ref().ok());
-    text(decoded.map(|(name, _)| *name))
+    text(decoded.map(|found| found.ty))
 }
 
 fn decode_error<'a>(row: &'a RecordRow<'a>, payload: Payload) -> RecordValue<'a> {

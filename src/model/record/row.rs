@@ -23,8 +23,17 @@ pub(crate) struct RecordRow<'a> {
     value: OnceLock<Option<Box<Decoded>>>,
 }
 
-/// The type name and fields of a key or value, or why it does not match its format.
-pub(super) type Decoded = Result<(&'static str, Json), String>;
+/// A decoded key or value.
+#[derive(Debug)]
+pub(super) struct Value {
+    pub ty: &'static str,
+    pub fields: Json,
+    /// Whether the format or the framing is a guess.
+    pub is_guess: bool,
+}
+
+/// A key or value, or why it does not match its format.
+pub(super) type Decoded = Result<Value, String>;
 
 impl<'a> RecordRow<'a> {
     pub(crate) fn new(record: &'a Record<'a>) -> RecordRow<'a> {
@@ -46,11 +55,11 @@ impl<'a> RecordRow<'a> {
             self.topic(),
             Topic::ClusterMetadata | Topic::RemoteLogMetadata
         );
-        let (name, _) = is_metadata
+        let found = is_metadata
             .then(|| self.decoded(Payload::Value))??
             .as_ref()
             .ok()?;
-        Some(name)
+        Some(found.ty)
     }
 
     /// The key or value; `None` if it is null.
@@ -63,8 +72,12 @@ impl<'a> RecordRow<'a> {
 
     /// The fields of the key or value, if it has a known format and matches it.
     pub(crate) fn fields(&self, payload: Payload) -> Option<&Json> {
-        let (_, fields) = self.decoded(payload)?.as_ref().ok()?;
-        Some(fields)
+        Some(&self.decoded(payload)?.as_ref().ok()?.fields)
+    }
+
+    /// Whether the fields of the key or value rest on a guess of its format or framing.
+    pub(crate) fn is_guess(&self, payload: Payload) -> bool {
+        matches!(self.decoded(payload), Some(Ok(found)) if found.is_guess)
     }
 
     /// `None` if the key or value is null or has no known format.
@@ -98,7 +111,11 @@ impl<'a> RecordRow<'a> {
             (Topic::Ordinary, _) => {
                 let topic = record.provenance.topic.as_deref();
                 let decoded = value_format::decode(topic, payload, bytes, record.headers.iter())?;
-                return Some(decoded.data.map(|field| (field.ty, field.into_json())));
+                return Some(decoded.data.map(|field| Value {
+                    ty: field.ty,
+                    fields: field.into_json(),
+                    is_guess: decoded.is_guess,
+                }));
             }
             (topic, Payload::Key) => payload::key(topic, bytes),
             (topic, Payload::Value) => payload::value(topic, record.key, bytes),
@@ -116,6 +133,10 @@ impl<'a> RecordRow<'a> {
             tree.set_secrecy(Secrecy::Show);
         }
         let fields = json_message(&tree, &DecodedAs::Structure(found.plan)).remove("value")?;
-        Some(Ok((found.plan.name, fields)))
+        Some(Ok(Value {
+            ty: found.plan.name,
+            fields,
+            is_guess: false,
+        }))
     }
 }
