@@ -144,6 +144,11 @@ fn parse_text(text: NormalisedText, depth: usize) -> ParseOutcome {
         if mode == ScanMode::Strict {
             base64::find(&code, &mut found);
         }
+        // A quoted port has the syntax of quoted hex.
+        found.candidates.retain(|candidate| {
+            let mut offsets = candidate.parts.iter().flat_map(|part| &part.offsets);
+            candidate.len() == 0 || offsets.any(|&at| endpoints.end(at).is_none())
+        });
         if found.confidence() >= PLAUSIBLE {
             break;
         }
