@@ -25,6 +25,9 @@
 //! The modules below the crate root are the program's layers (see `docs/ARCHITECTURE.md`). They are
 //! hidden from this documentation, and stay public for code written against release 0.1.0.
 
+#[cfg(feature = "fuzzing")]
+#[doc(hidden)]
+pub use api::fuzzing;
 pub use api::{
     DecodeOptions, Error, ErrorKind, Exchange, Field, Filter, Message, OpenOptions, Paste, Problem,
     Severity, Trace, Value, decode_bytes, decode_text,

@@ -3,6 +3,8 @@
 mod decode;
 mod error;
 mod field;
+#[cfg(feature = "fuzzing")]
+pub mod fuzzing;
 mod message;
 mod trace;
 

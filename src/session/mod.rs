@@ -38,6 +38,8 @@ pub use index::{
 };
 pub(crate) use packet_scan::{WriteOptions, write_all_packets};
 pub(crate) use position::Position;
+#[cfg(feature = "fuzzing")]
+pub(crate) use redaction::write_redacted_capture;
 pub(crate) use redaction::{RedactedCopy, Selection, unconfirmed_exchanges};
 pub use retrieve::{DecodedMessage, Origin, ReassembledMessage};
 pub(crate) use retrieve::{Entity, Projection};

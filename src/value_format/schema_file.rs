@@ -1,7 +1,6 @@
 //! Loads the schemas that `--key-schema` and `--value-schema` name.
 
 use std::{
-    collections::HashMap,
     fs,
     path::{Path, PathBuf},
 };
@@ -54,11 +53,14 @@ impl SchemaFile {
     }
 
     /// A schema for all topics that is not in a file.
+    #[cfg(feature = "fuzzing")]
     pub(super) fn of_text(text: &str) -> Result<SchemaFile, String> {
         let name = "schema".to_owned();
         let schema = match Format::of_schema(text) {
             Format::Avro => Schema::Avro(retain(AvroSchema::compile(text, &[], None)?)),
-            Format::Protobuf => compile_proto(&name, text, Imports::Texts(HashMap::new()), None)?,
+            Format::Protobuf => {
+                compile_proto(&name, text, Imports::Texts(Default::default()), None)?
+            }
             Format::Json => Schema::Json,
         };
         Ok(SchemaFile {

@@ -106,6 +106,8 @@ fn seeds(layer: &str) -> Vec<Vec<u8>> {
         "decode" => messages(&[0, 8, 16]),
         "encode" => values(),
         "hextext" => pastes(),
+        "value_format" => framed_values(),
+        "filter" => filters(),
         "redaction" => redactions(),
         "render" => trees(),
         _ => Vec::new(),
@@ -471,4 +473,63 @@ fn trees() -> Vec<Vec<u8>> {
         seeds.push(prefixed_with(&[kind | 0x30], &message[1..]));
     }
     seeds
+}
+
+/// A schema of each format with a matching value, in every framing.
+fn framed_values() -> Vec<Vec<u8>> {
+    let avro = r#"/* c */ {"type":"record","name":"a.R","fields":[{"name":"s","type":"string"},
+        {"name":"f","type":"float"},{"name":"u","type":["null","R"]},
+        {"name":"m","type":{"type":"map","values":{"type":"array","items":
+            {"type":"enum","name":"E","symbols":["A"]}}}},
+        {"name":"d","type":{"type":"fixed","name":"F","size":1,"logicalType":"decimal","precision":2}},
+        {"name":"t","type":{"type":"long","logicalType":"timestamp-millis"}}]}"#;
+    let proto = "syntax = 'proto2'; import 'google/type/date.proto'; message M {
+        optional string s = 1 [(o) = 1]; repeated sint32 n = 2; map<string, M> m = 3;
+        oneof o { google.type.Date d = 4; E e = 5; } enum E { A = 0; } optional group G = 6 {} }";
+    let samples: [(&str, &[u8]); 4] = [
+        (avro, b"\x02a\0\0\x80\x3f\0\x02\x02k\x02\0\0\0\x07\x02"),
+        (r#""int""#, b"\x54"),
+        (
+            proto,
+            b"\x0a\x01a\x12\x02\x01\x02\x1a\x03\x0a\x01k\x22\0\x33\x34\x3a\x02\x08\x01",
+        ),
+        (r#"{"type":"object"}"#, br#"{"a":[1,-2.5e3,null,"\n"]}"#),
+    ];
+    let id = [0x47; 16];
+    let mut seeds = Vec::new();
+    for (schema, data) in samples {
+        let (index, name): (&[u8], &[u8]) = match schema == proto {
+            true => (b"\0", b"\x03\x0a\x01M"),
+            false => (b"", b""),
+        };
+        let mut zlib = flate2::write::ZlibEncoder::new(Vec::new(), flate2::Compression::fast());
+        std::io::Write::write_all(&mut zlib, &[index, data].concat()).unwrap();
+        let values = [
+            data.to_vec(),
+            [&b"\0\0\0\0\x01"[..], index, data].concat(),
+            [&b"\x01"[..], &id, index, data].concat(),
+            [&b"\0\0\0\0\0\0\0\0\x01"[..], name, data].concat(),
+            [&b"\x03\0"[..], &id, index, data].concat(),
+            [&b"\x03\x05"[..], &id, &zlib.finish().unwrap()].concat(),
+            // The fingerprint is that of `"int"`.
+            [&b"\xc3\x01\x8f\x5c\x39\x3f\x1a\xd5\x75\x72"[..], data].concat(),
+        ];
+        seeds.extend(values.map(|value| [schema.as_bytes(), &[0xff], &value].concat()));
+    }
+    seeds
+}
+
+/// The code spans and quoted arguments in the manual of filters.
+fn filters() -> Vec<Vec<u8>> {
+    let pages = [
+        include_str!("../../docs/FILTER.md"),
+        include_str!("../../docs/RECORDS.md"),
+    ];
+    let lines = pages.into_iter().flat_map(str::lines);
+    let spans =
+        lines.flat_map(|line| ['`', '\''].map(|quote| line.split(quote).skip(1).step_by(2)));
+    spans
+        .flatten()
+        .map(|span| span.replace("\\|", "|").into_bytes())
+        .collect()
 }

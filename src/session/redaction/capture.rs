@@ -60,17 +60,8 @@ impl Selection {
     }
 }
 
-impl Session {
-    /// Writes all exchanges as a redacted capture.
-    ///
-    /// # Errors
-    /// `out` or a temporary file cannot be written.
-    pub fn write_redacted(&self, out: impl Write) -> io::Result<()> {
-        write_redacted_capture(self, &Selection::all(self), out, WriteOptions::default()).map(drop)
-    }
-}
-
-pub(super) fn write_redacted_capture(
+/// Writes the selected exchanges and connections as a redacted capture.
+pub(crate) fn write_redacted_capture(
     session: &Session,
     selection: &Selection,
     out: impl Write,

@@ -13,7 +13,6 @@ use crate::{
     records::Payload,
     value_format::{
         self, Decoded, Field, Header, MAX_FIELDS_PER_MESSAGE, MAX_INFLATED_PER_MESSAGE, SchemaId,
-        Sources,
     },
     wire::{BufferId, Cursor},
 };
@@ -84,15 +83,6 @@ impl Tree {
         let found = tree.nodes().next_back().map(|id| (id, decoded));
         tree.splice(found.into_iter().collect(), Splicer::standalone_payload);
         tree
-    }
-
-    /// For fuzzing: compiles a schema, which is never freed, into a decoder of values.
-    #[doc(hidden)]
-    pub fn value_decoder(schema: &str) -> Option<impl Fn(&[u8]) -> Tree + use<>> {
-        let sources = Sources::of_text(schema).ok()?;
-        Some(move |bytes: &[u8]| {
-            Tree::of_value("value", bytes, sources.decode_standalone(bytes, false))
-        })
     }
 
     /// Names the topic of a log segment's records, which selects their schemas.

@@ -6,6 +6,7 @@
 mod capture;
 mod decode;
 mod encode;
+mod filter;
 mod flow;
 mod hextext;
 mod kafka;
@@ -18,13 +19,14 @@ mod render;
 mod schema;
 mod session;
 mod tls;
+mod value_format;
 mod wire;
 
 /// A layer's name and fuzz function.
 type Layer = (&'static str, fn(&[u8]));
 
 /// The layers that are fuzzed, in the order in which data flows through them.
-pub(crate) const LAYERS: [Layer; 14] = [
+pub(crate) const LAYERS: [Layer; 16] = [
     ("wire", wire::run),
     ("capture", capture::run),
     ("net", net::run),
@@ -33,11 +35,13 @@ pub(crate) const LAYERS: [Layer; 14] = [
     ("schema", schema::run),
     ("kafka", kafka::run),
     ("records", records::run),
+    ("value_format", value_format::run),
     ("payload", payload::run),
     ("decode", decode::run),
     ("encode", encode::run),
     ("hextext", hextext::run),
     ("redaction", redaction::run),
+    ("filter", filter::run),
     ("render", render::run),
 ];
 

@@ -11,6 +11,7 @@ use kafscope::{
     capture::Capture,
     encode::{self, request_frame, response_frame},
     event::{Code, Role, Section, Severity},
+    fuzzing::redacted_capture,
     records::{Codec, Polynomial, compress},
     schema::{ApiKey, Catalogue, Direction},
     session::{Options, SchemaSummariser, Session},
@@ -57,8 +58,7 @@ pub(super) fn run(data: &[u8]) {
         u16::from_be_bytes(lost),
     ));
 
-    let mut redacted = Vec::new();
-    original.write_redacted(&mut redacted).unwrap();
+    let redacted = redacted_capture(&original).unwrap();
     let has_marker = |tree: &Tree| tree.buffers().iter().any(|it| has_needle(&it.bytes));
     if has_needle(&redacted) || trees(&index(redacted)).iter().any(has_marker) {
         // The parameters of a TLS handshake are public too.

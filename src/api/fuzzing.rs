@@ -1,0 +1,43 @@
+//! Entry points into private layers for `tests/fuzz`. They exist only with the `fuzzing` feature,
+//! which the tests enable, and are not part of the API.
+
+use std::{io, ops::ControlFlow};
+
+use crate::{
+    query::{QueryError, RecordFilter},
+    record_scan::{History, Record, Scanner},
+    session::{Selection, Session, WriteOptions, write_redacted_capture},
+    tree::{Secrecy, Tree},
+    value_format::Sources,
+};
+
+/// Compiles a schema, which is never freed, into a decoder of values in any framing.
+pub fn value_decoder(schema: &str) -> Option<impl Fn(&[u8]) -> Tree + use<>> {
+    let sources = Sources::of_text(schema).ok()?;
+    Some(|bytes: &[u8]| Tree::of_value("value", bytes, sources.decode_standalone(bytes, false)))
+}
+
+/// All of a capture, redacted.
+pub fn redacted_capture(session: &Session) -> io::Result<Vec<u8>> {
+    let (selection, mut out) = (Selection::all(session), Vec::new());
+    write_redacted_capture(session, &selection, &mut out, WriteOptions::default())?;
+    Ok(out)
+}
+
+/// For each record of a capture, whether it matches `filter`.
+pub fn record_matches(session: &Session, filter: &str) -> Result<Vec<bool>, QueryError> {
+    let (filter, index) = (RecordFilter::parse(filter)?, session.index());
+    let scanner = Scanner {
+        history: &History::default(),
+        secrecy: Secrecy::Hide,
+    };
+    let mut matches = Vec::new();
+    let mut visit = |record: &Record<'_>| {
+        matches.push(filter.matches(record));
+        ControlFlow::Continue(())
+    };
+    for exchange in index.exchanges() {
+        let _ = scanner.exchange(session, &index, &exchange, &mut visit);
+    }
+    Ok(matches)
+}
