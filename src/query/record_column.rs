@@ -42,6 +42,8 @@ enum Source {
 pub(crate) struct RecordDefaults {
     /// Whether they are for a table, which has room for only a few.
     pub(crate) is_table: bool,
+    /// Whether they are for CSV or Parquet, whose readers rely on the released columns.
+    pub(crate) has_fixed_columns: bool,
     /// Whether the records come from log segments.
     pub(crate) is_stored: bool,
     /// Whether the user has supplied schemas, and so expects decoded keys and values.
@@ -74,8 +76,11 @@ impl RecordDefaults {
         let fields: Vec<F> = match (self.is_table, self.is_stored) {
             (false, _) => {
                 let all = F::ALL.iter().copied();
-                all.filter(|field| field.presence() != Presence::Asked)
-                    .collect()
+                let is_omitted = |field: &F| {
+                    field.presence() == Presence::Asked
+                        || self.has_fixed_columns && matches!(field, F::KeyGuess | F::ValueGuess)
+                };
+                all.filter(|field| !is_omitted(field)).collect()
             }
             (true, true) => STORED_COLUMNS.to_vec(),
             (true, false) => CAPTURED_COLUMNS.to_vec(),

@@ -1,7 +1,13 @@
 //! Chooses the framing and schema of a key or value: from the registry, from a file, or by the look
 //! of the data. The choice depends only on the record and the user's flags.
 
-use std::{path::PathBuf, sync::OnceLock};
+use std::{
+    path::PathBuf,
+    sync::{
+        OnceLock,
+        atomic::{AtomicBool, Ordering},
+    },
+};
 
 use super::{
     framing::{Framing, FramingKind, SchemaId},
@@ -18,6 +24,8 @@ pub(crate) struct Sources {
     keys: Rules,
     values: Rules,
     registry: Option<Registry>,
+    /// Whether a key or value has matched its schema both with and without framing.
+    has_met_ambiguity: AtomicBool,
 }
 
 /// The arguments for keys, or those for values.
@@ -62,6 +70,7 @@ impl Sources {
             keys: Rules::load(keys, &all)?,
             values: Rules::load(values, &all)?,
             registry,
+            ..Sources::default()
         })
     }
 
@@ -87,6 +96,14 @@ impl Sources {
 
     pub(crate) fn current() -> &'static Sources {
         INSTALLED.get_or_init(Sources::default)
+    }
+
+    /// A warning if a framing was guessed, because not every output can mark a guess.
+    pub(crate) fn ambiguity_warning(&self) -> Option<&'static str> {
+        self.has_met_ambiguity.load(Ordering::Relaxed).then_some(
+            "some keys or values match their schema with and without framing, so the likelier \
+             reading was used; state the framing with --key-framing or --value-framing",
+        )
     }
 
     pub(crate) fn has_registry(&self) -> bool {
@@ -164,7 +181,7 @@ impl Sources {
             ),
         };
         let found = match (with_prefix, bare.as_ref().and_then(from_files)) {
-            (Some(framed), Some(bare)) => Some(likelier(framed, bare, is_registered)),
+            (Some(framed), Some(bare)) => Some(self.likelier(framed, bare, is_registered)),
             (framed, bare) => framed.or(bare),
         };
         // A schema for all topics meets other formats; one for this topic should have matched.
@@ -183,6 +200,25 @@ impl Sources {
             }
             (_, failure) => failure,
         }
+    }
+
+    /// Chooses between the outcomes with and without a prefix, because data can start like one.
+    fn likelier(&self, framed: Decoded, bare: Decoded, is_registered: bool) -> Decoded {
+        let (is_framed, is_ambiguous) = match (&framed.data, &bare.data, framed.schema_id) {
+            (Ok(_), Err(_), _) | (Ok(_), _, Some(SchemaId::Fingerprint(_))) => (true, false),
+            (Ok(_), Ok(_), _) => (framed.cost() <= bare.cost(), true),
+            (Err(_), Ok(_), _) => (false, false),
+            (Err(_), Err(_), id) => (
+                is_registered || id.is_some_and(SchemaId::is_plausible),
+                false,
+            ),
+        };
+        if is_ambiguous {
+            self.has_met_ambiguity.store(true, Ordering::Relaxed);
+        }
+        let mut chosen = if is_framed { framed } else { bare };
+        chosen.is_guess |= is_ambiguous;
+        chosen
     }
 
     fn rules(&self, payload: Payload) -> &Rules {
@@ -296,20 +332,4 @@ fn first_match(outcomes: impl Iterator<Item = Decoded>) -> Option<Decoded> {
         failure.get_or_insert(decoded);
     }
     failure
-}
-
-/// Chooses between the outcomes with and without a prefix, because data can start like one.
-fn likelier(framed: Decoded, bare: Decoded, is_registered: bool) -> Decoded {
-    let (is_framed, is_ambiguous) = match (&framed.data, &bare.data, framed.schema_id) {
-        (Ok(_), Err(_), _) | (Ok(_), _, Some(SchemaId::Fingerprint(_))) => (true, false),
-        (Ok(_), Ok(_), _) => (framed.cost() <= bare.cost(), true),
-        (Err(_), Ok(_), _) => (false, false),
-        (Err(_), Err(_), id) => (
-            is_registered || id.is_some_and(SchemaId::is_plausible),
-            false,
-        ),
-    };
-    let mut chosen = if is_framed { framed } else { bare };
-    chosen.is_guess |= is_ambiguous;
-    chosen
 }

@@ -1,4 +1,4 @@
-//! Installs the schemas of keys and values, and prints the registry's warnings.
+//! Installs the schemas of keys and values, and prints the warnings from decoding with them.
 
 use std::{
     env,
@@ -50,6 +50,9 @@ pub(in crate::cli) fn report_deferred_warnings(output: &mut Output) {
     let mut deferred = DEFERRED.lock().unwrap_or_else(PoisonError::into_inner);
     for warning in deferred.drain(..) {
         output.report(&warning);
+    }
+    if let Some(warning) = Sources::current().ambiguity_warning() {
+        output.report(warning);
     }
 }
 

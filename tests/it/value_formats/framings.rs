@@ -153,6 +153,12 @@ fn an_ambiguous_value_gets_the_likelier_reading_as_a_guess() {
     let line = decoded(&batch_with(&values[0]), &["--value-schema", &schema]);
     assert_eq!(line["embedded"][0]["guess"], true);
 
+    // CSV keeps its released columns, so the guess shows on standard error.
+    let traffic = produce(&["orders"], &batch_of_values(&values).bytes());
+    let csv = traffic.run(&["records", "--csv", "--value-schema", &schema]);
+    assert!(csv.stdout.lines().next().unwrap().ends_with(",value_error"));
+    assert!(csv.stderr.contains("with and without framing"));
+
     // With exactly two NULs, this also has the syntax of a PLAIN token.
     let line = paste(&values[2], &["--value-schema", &schema]);
     assert_eq!(line["embedded"][0]["value"]["note"], "first");

@@ -89,6 +89,7 @@ fn write(
     };
     let defaults = RecordDefaults {
         is_table: !(args.json || args.csv || args.raw || args.parquet.is_some()),
+        has_fixed_columns: args.csv || args.parquet.is_some(),
         is_stored: logs.is_some(),
         has_schemas,
     };
