@@ -35,8 +35,8 @@ impl Deadlines {
         exchange: &Exchange,
     ) -> Option<i64> {
         let queue = self.0.entry(exchange.connection).or_default();
-        let api = exchange.api.and_then(|(key, _)| ApiKey(key).name());
-        if api == Some("JoinGroup") {
+        let api = exchange.api_key();
+        if api == ApiKey::JOIN_GROUP {
             queue.join = Some(*exchange);
         }
         if let Some(response) = exchange.response {
@@ -46,15 +46,18 @@ impl Deadlines {
         let request = exchange.request.filter(|_| is_unanswered(exchange))?;
         let outline = |exchange: &Exchange| Outline::of_request(session, exchange);
         let wait_ms = match api {
-            Some("Fetch" | "ShareFetch") => outline(exchange).int("MaxWaitMs"),
-            Some("JoinGroup" | "SyncGroup") => queue.join.as_ref().map(outline).and_then(|join| {
-                // Version 0 has only the session timeout, which serves as both.
-                join.int("RebalanceTimeoutMs")
-                    .or(join.int("SessionTimeoutMs"))
-            }),
+            ApiKey::FETCH | ApiKey::SHARE_FETCH => outline(exchange).int("MaxWaitMs"),
+            ApiKey::JOIN_GROUP | ApiKey::SYNC_GROUP => {
+                queue.join.as_ref().map(outline).and_then(|join| {
+                    // Version 0 has only the session timeout, which serves as both.
+                    join.int("RebalanceTimeoutMs")
+                        .or(join.int("SessionTimeoutMs"))
+                })
+            }
             // These have a timeout too, but waiting for it means that the partition is stalled.
-            Some("Produce" | "ListOffsets") | None => None,
-            Some(_) => outline(exchange).int("TimeoutMs"),
+            ApiKey::PRODUCE | ApiKey::LIST_OFFSETS => None,
+            _ if api.name().is_none() => None,
+            _ => outline(exchange).int("TimeoutMs"),
         };
         queue.busy_until = after(
             queue.busy_until.max(request.last_time),

@@ -6,7 +6,7 @@ use std::fmt;
 
 use crate::{
     event::{Descend, Node, Problem, Role, Shape, Sink, Value},
-    schema::{Catalogue, Direction},
+    schema::Direction,
     session::{Exchange, Session},
     wire::{BufferId, Span},
 };
@@ -26,12 +26,7 @@ enum Field {
 impl Outline {
     pub(super) fn of_request(session: &Session, exchange: &Exchange) -> Outline {
         let mut outline = Outline::default();
-        session.decode_into(
-            Catalogue::current(),
-            exchange,
-            Direction::Request,
-            &mut outline,
-        );
+        session.decode_dyn(exchange, Direction::Request, &mut outline);
         outline
     }
 

@@ -30,10 +30,13 @@ enum Removal {
 
 impl Removal {
     fn of((key, version): (i16, i16)) -> Option<Removal> {
-        match (ApiKey(key).name()?, version) {
-            ("JoinGroup", 0 | 1) => Some(Removal::Restored),
+        match (ApiKey(key), version) {
+            (ApiKey::JOIN_GROUP, 0 | 1) => Some(Removal::Restored),
             (
-                "ShareGroupHeartbeat" | "ShareGroupDescribe" | "ShareFetch" | "ShareAcknowledge",
+                ApiKey::SHARE_GROUP_HEARTBEAT
+                | ApiKey::SHARE_GROUP_DESCRIBE
+                | ApiKey::SHARE_FETCH
+                | ApiKey::SHARE_ACKNOWLEDGE,
                 0,
             ) => Some(Removal::EarlyAccess),
             _ => is_removed((key, version)).then_some(Removal::Obsolete),

@@ -6,13 +6,14 @@
 use std::collections::HashSet;
 
 use super::{outline::Outline, problems::PathProblem};
+use crate::schema::error_codes::*;
 use crate::{
     event::Code,
     session::{Connection, Exchange, Index, Session},
 };
 
-/// CORRUPT_MESSAGE, UNSUPPORTED_VERSION, INVALID_REQUEST.
-const REJECTIONS: [i16; 3] = [2, 35, 42];
+/// What a broker answers to a request that it cannot parse.
+const REJECTIONS: [i16; 3] = [CORRUPT_MESSAGE, UNSUPPORTED_VERSION, INVALID_REQUEST];
 
 /// API key and version, path and message.
 type Deviation = (Option<(i16, i16)>, String, String);

@@ -59,7 +59,7 @@ pub fn response_candidates(
     let mut found: Vec<Candidate> = fitting(catalogue, content).collect();
     // The sort is stable, so ties keep the newest version first.
     found.sort_by_key(|candidate| {
-        let position = COMMON_APIS.iter().position(|&key| key == candidate.api.0);
+        let position = COMMON_APIS.iter().position(|&key| key == candidate.api);
         let rank = position.unwrap_or(COMMON_APIS.len());
         let penalty = candidate.implausibility + candidate.unusual;
         (penalty, Reverse(candidate.text), rank)
@@ -112,7 +112,20 @@ fn fitting(catalogue: &'static Catalogue, content: &[u8]) -> impl Iterator<Item 
 
 /// The APIs most common on client connections, used to break ties. Small responses come first: six
 /// zero bytes are more likely a Heartbeat than an empty Fetch or an inter-broker response.
-pub(crate) const COMMON_APIS: [i16; 12] = [12, 14, 13, 8, 9, 11, 10, 2, 22, 3, 0, 1];
+pub(crate) const COMMON_APIS: [ApiKey; 12] = [
+    ApiKey::HEARTBEAT,
+    ApiKey::SYNC_GROUP,
+    ApiKey::LEAVE_GROUP,
+    ApiKey::OFFSET_COMMIT,
+    ApiKey::OFFSET_FETCH,
+    ApiKey::JOIN_GROUP,
+    ApiKey::FIND_COORDINATOR,
+    ApiKey::LIST_OFFSETS,
+    ApiKey::INIT_PRODUCER_ID,
+    ApiKey::METADATA,
+    ApiKey::PRODUCE,
+    ApiKey::FETCH,
+];
 
 /// The bonus, in bytes of text, for error 35 (UNSUPPORTED_VERSION) in ApiVersions version 0, which
 /// is how a broker always rejects an unknown version (KIP-511).

@@ -9,6 +9,7 @@ mod context;
 mod meaning;
 mod node;
 mod problem;
+mod sinks;
 mod value;
 mod walker;
 
@@ -17,6 +18,7 @@ pub use context::{Assignor, Context, GroupType, Topic};
 pub use meaning::{Attributes, Meaning, Names};
 pub use node::{Node, Role, Section, Shape};
 pub use problem::{Code, FieldRef, Problem, Severity};
+pub(crate) use sinks::{DynSink, FieldSink, OnField, ProblemSink, Scope};
 pub use value::{Prefix, Value};
 pub use walker::{Stop, Walker, n_bytes};
 pub(crate) use walker::{n_trailing_bytes, only_n_remain};

@@ -68,6 +68,12 @@ impl Cluster {
         self.topics.get(&id).map(AsRef::as_ref)
     }
 
+    /// The name of a topic, or if that is unknown, its id as Kafka's tools print it.
+    pub(crate) fn topic_or_id(&self, id: Uuid) -> String {
+        self.topic(id)
+            .map_or_else(|| super::base64(id), str::to_owned)
+    }
+
     /// The addresses of a node, in the order observed.
     pub fn addresses(&self, node: i32) -> &[Address] {
         self.nodes.get(&node).map(Vec::as_slice).unwrap_or_default()

@@ -223,6 +223,15 @@ mod tests {
     }
 
     #[test]
+    fn constants_agree_with_the_table() {
+        use crate::schema::error_codes::{NAMED_CODES, PLAUSIBLE_CODES};
+        for &(code, name) in NAMED_CODES {
+            assert_eq!(ErrorCode(code).name(), Some(name));
+        }
+        assert!(ErrorCode::all().all(|code| PLAUSIBLE_CODES.contains(&code.0)));
+    }
+
+    #[test]
     fn meaning_and_advice_are_short_sentences() {
         for info in ERRORS {
             for sentence in [info.meaning, info.advice] {

@@ -30,7 +30,7 @@ pub(crate) fn write(path: &Path, content: impl AsRef<[u8]>) -> io::Result<()> {
 pub(crate) struct OutputFile {
     out: BufWriter<File>,
     /// `None` for a device, pipe or descriptor, which is written directly.
-    pending: Option<Pending>,
+    pending: Option<Box<Pending>>,
 }
 
 /// Where the content goes once it is complete.
@@ -68,7 +68,7 @@ impl OutputFile {
                     old,
                     may_replace,
                 };
-                (file?, Some(pending))
+                (file?, Some(Box::new(pending)))
             }
             stream => (stream.open(path)?, None),
         };

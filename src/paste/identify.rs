@@ -12,6 +12,7 @@ use super::{
     signatures,
     standalone::{RECORD_VALUE, value_reading},
 };
+use crate::event::DynSink;
 use crate::{
     capture::Format,
     decode::{
@@ -166,7 +167,7 @@ impl Ranking<'_> {
             return;
         }
         let mut evidence = Evidence::new(bytes, bytes.len(), None);
-        log(bytes, &mut evidence);
+        log(bytes, &mut DynSink(&mut evidence));
         let coverage = evidence.reported;
         let mut score = evidence.finish(coverage);
         let offset = bytes.first_chunk().copied().map(i64::from_be_bytes);
@@ -318,7 +319,7 @@ impl Ranking<'_> {
             };
             let mut evidence = Evidence::new(self.bytes, self.bytes.len(), None);
             let format = ContentFormat::Structure(found);
-            content(name, format, self.bytes, &mut evidence);
+            content(name, format, self.bytes, &mut DynSink(&mut evidence));
             let mut score = evidence.finish(Coverage::Exact);
             score.add(bits, "a known record type");
             self.push(Reading::Content(name), score);
@@ -407,13 +408,16 @@ impl Ranking<'_> {
         start: usize,
         matched: LayoutMatch,
         api: Option<ApiKey>,
-        decode: impl FnOnce(&[u8], &mut Evidence<'_>),
+        decode: impl FnOnce(&[u8], &mut DynSink<'_>),
     ) -> Score {
         let content = self.bytes.get(start..).unwrap_or_default();
         let mut evidence = Evidence::new(content, matched.end, api);
         match matched.coverage {
-            Coverage::Exact => decode(content, &mut evidence),
-            _ => decode(self.padded.get(start..).unwrap_or_default(), &mut evidence),
+            Coverage::Exact => decode(content, &mut DynSink(&mut evidence)),
+            _ => decode(
+                self.padded.get(start..).unwrap_or_default(),
+                &mut DynSink(&mut evidence),
+            ),
         }
         let mut score = evidence.finish(matched.coverage);
         score.bits -= matched.penalty as f32;
@@ -426,7 +430,7 @@ impl Ranking<'_> {
     /// The cost of a layout that nothing in the bytes names. Many layouts match the start of any
     /// input, and rare APIs lose ties.
     fn guess_cost(&self, matched: LayoutMatch, api: Option<ApiKey>) -> f32 {
-        let rank = |api: ApiKey| COMMON_APIS.iter().position(|&key| key == api.0);
+        let rank = |api: ApiKey| COMMON_APIS.iter().position(|&key| key == api);
         let rarity = match api.map(rank) {
             Some(Some(rank)) => rank as f32 / 64.0,
             Some(None) if api != Some(ApiKey::API_VERSIONS) => 2.0,

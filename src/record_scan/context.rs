@@ -2,11 +2,13 @@
 
 use std::sync::Arc;
 
-use super::{
-    outline::{Outline, PartitionOutline},
-    record::{Outcome, Provenance},
+use super::record::{Outcome, Provenance};
+use crate::{
+    event::Topic,
+    log_segment::Batch,
+    payload,
+    session::{PartitionReader, PartitionRow},
 };
-use crate::{event::Topic, log_segment::Batch, payload};
 
 /// What is being decoded.
 #[allow(clippy::large_enum_variant, reason = "one value on the stack")]
@@ -21,10 +23,10 @@ pub(super) struct Message<'a> {
     pub(super) n: u32,
     pub(super) provenance: &'a dyn Fn() -> Provenance,
     /// Reads the outcomes, fetch offsets or acquired ranges.
-    pub(super) read_peer: &'a dyn Fn() -> Outline<'a>,
-    pub(super) peer: Option<Outline<'a>>,
+    pub(super) read_peer: &'a dyn Fn() -> PartitionReader<'a>,
+    pub(super) peer: Option<PartitionReader<'a>>,
     /// The message itself, as far as it has been read.
-    pub(super) outline: Outline<'a>,
+    pub(super) own: PartitionReader<'a>,
     /// The outcome of produced records that the response does not mention.
     pub(super) default_outcome: Option<Outcome>,
     /// Whether it is a ShareFetch response.
@@ -36,7 +38,7 @@ pub(super) struct Message<'a> {
 pub(super) struct Partition {
     pub(super) provenance: Option<Arc<Provenance>>,
     pub(super) topic: Topic,
-    pub(super) peer: PartitionOutline,
+    pub(super) peer: PartitionRow,
     pub(super) outcome: Option<Outcome>,
     pub(super) is_shared: bool,
     /// The offset of the next produced record.
@@ -45,17 +47,42 @@ pub(super) struct Partition {
     pub(super) aborted: Vec<(i64, i64)>,
 }
 
+impl Partition {
+    /// The delivery count of `offset`, if a share consumer acquired it.
+    pub(super) fn delivery_count(&self, offset: i64) -> Option<i16> {
+        let acquired = &self.peer.acquired;
+        let n_started = acquired.partition_point(|range| range.0 <= offset);
+        let &(_, last, count) = acquired.get(n_started.checked_sub(1)?)?;
+        (offset <= last).then_some(count)
+    }
+}
+
 impl Message<'_> {
     /// The context of the partition that the message named last.
     pub(super) fn latest_partition(&mut self) -> Partition {
-        let own = self.outline.partitions.pop().unwrap_or_default();
-        let outline = self.peer.get_or_insert_with(self.read_peer);
-        let peer = outline.find(&own).cloned().unwrap_or_default();
+        let own = self.own.body.rows.pop();
+        let topic = own
+            .as_ref()
+            .and_then(|own| self.own.topic_name(own.partition));
+        let own = own.unwrap_or_default();
+        let reader = self.peer.get_or_insert_with(|| {
+            let mut reader = (self.read_peer)();
+            reader.body.rows.sort_by_key(|row| row.partition);
+            reader
+        });
+        let rows = &reader.body.rows;
+        let wanted = reader.partition(topic.map(AsRef::as_ref), own.partition.index);
+        let found = wanted.and_then(|it| rows.binary_search_by_key(&it, |row| row.partition).ok());
+        let mut peer = found
+            .and_then(|idx| rows.get(idx))
+            .cloned()
+            .unwrap_or_default();
+        peer.acquired.sort_unstable();
         let provenance = Provenance {
-            replica_id: outline.replica_id,
-            transactional_id: self.outline.transactional_id.clone(),
-            topic: own.topic,
-            partition: Some(own.partition),
+            replica_id: reader.body.replica_id,
+            transactional_id: self.own.body.transactional_id.clone(),
+            topic: topic.cloned(),
+            partition: Some(own.partition.index),
             ..(self.provenance)()
         };
         let outcome = self.default_outcome.map(|default| match peer.error {

@@ -9,9 +9,6 @@ use crate::{
     session::{Connection, Exchange, Index, NameId, Status},
 };
 
-/// The request that starts a transaction, unless each transaction has its own epoch.
-const ADD_PARTITIONS_TO_TXN: i16 = 24;
-
 /// The EndTxn version from which every transaction has its own epoch (KIP-890).
 const FIRST_EPOCH_BUMP_VERSION: i16 = 5;
 
@@ -105,7 +102,8 @@ impl RequestGaps {
         if is_lossy {
             self.lossy_clients.insert(client);
         }
-        if api == Some(ADD_PARTITIONS_TO_TXN) {
+        // It starts a transaction, unless each transaction has its own epoch.
+        if exchange.api_key() == ApiKey::ADD_PARTITIONS_TO_TXN {
             self.first_transactions.entry(client).or_insert(now);
         }
     }

@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use foldhash::HashMap;
 
-use super::{outline::Outline, record::Provenance};
+use super::record::Provenance;
 use crate::{
-    schema::{Catalogue, Direction},
-    session::{Endpoint, Exchange, Session},
+    schema::Direction,
+    session::{Endpoint, Exchange, PartitionReader, PartitionRules, Session},
 };
 
 /// The first Fetch version with sessions.
@@ -29,19 +29,16 @@ impl FetchSessions {
     /// Applies the request of a Fetch exchange, and returns its session if it has one.
     pub(super) fn add(&mut self, session: &Session, exchange: &Exchange) -> Option<SessionKey> {
         let message = exchange.request?;
-        let cluster = session.cluster();
-        let read = |direction| {
-            let mut outline = Outline::new(Some(&cluster));
-            session.decode_into(Catalogue::current(), exchange, direction, &mut outline);
-            outline
-        };
-        let request = read(Direction::Request);
+        let new_reader = || PartitionReader::new(session, PartitionRules::default());
+        let mut reader = new_reader();
+        let request = reader.read(exchange, Direction::Request);
         let (broker, epoch) = (message.destination, request.session_epoch?);
         let mut id = request.session_id;
         if epoch <= 0 {
             // A full request closes its session. With epoch 0, the response names a new one.
             self.0.remove(&(broker, id?));
-            id = (epoch == 0).then(|| read(Direction::Response).session_id)?;
+            id = (epoch == 0)
+                .then(|| new_reader().read(exchange, Direction::Response).session_id)?;
         }
         let key = (broker, id.filter(|&id| id != 0)?);
         let state = self.0.entry(key).or_default();
@@ -50,10 +47,10 @@ impl FetchSessions {
             state.offsets.clear();
         }
         state.next_epoch = epoch.checked_add(1).unwrap_or(1);
-        let offsets = request
-            .partitions
-            .into_iter()
-            .filter_map(|found| Some(((found.topic, Some(found.partition)), found.fetch_offset?)));
+        let offsets = reader.body.rows.iter().filter_map(|row| {
+            let topic = reader.topic_name(row.partition).cloned();
+            Some(((topic, Some(row.partition.index)), row.fetch_offset?))
+        });
         state.offsets.extend(offsets);
         Some(key)
     }

@@ -10,17 +10,17 @@ use foldhash::{HashMap, HashSet};
 use super::{
     coordinator::{Moment, RequestGaps},
     fetch_sessions::{FIRST_SESSION_VERSION, FetchSessions, SessionKey},
-    outline::Outline,
     record::{Flow, Mark, Outcome, Provenance, Record},
     scan::Scan,
     sink::BatchMarks,
     transactions::{Abort, End, Produced, Transactions, Writer},
     visitor::{BatchStart, Visitor},
 };
+use crate::event::{Node, Scope, Value};
 use crate::{
     log_segment::Batch,
     records::{ControlType, Overview},
-    schema::{ApiKey, Catalogue, Direction},
+    schema::{ApiKey, Direction},
     session::{Exchange, Index, Session},
     tree::Secrecy,
 };
@@ -130,13 +130,18 @@ impl History {
         if !index.errors(exchange).is_empty() {
             return;
         }
-        let mut request = Outline::new(None);
-        let catalogue = Catalogue::current();
-        session.decode_into(catalogue, exchange, Direction::Request, &mut request);
-        let Some(producer) = request.producer_id.zip(request.producer_epoch) else {
+        let (mut id, mut epoch, mut is_committed) = (None, None, None);
+        let mut read = |node: &Node, value: Value<'_>, _| match (node.name, value) {
+            ("ProducerId", Value::Int64(int)) => id = Some(int),
+            ("ProducerEpoch", Value::Int16(int)) => epoch = Some(int),
+            ("Committed", Value::Bool(flag)) => is_committed = Some(flag),
+            _ => {}
+        };
+        session.visit_fields(exchange, Direction::Request, Scope::SCALARS, &mut read);
+        let Some(producer) = id.zip(epoch) else {
             return;
         };
-        let end = match request.is_committed {
+        let end = match is_committed {
             Some(false) => End::Abort {
                 complete_since: self.request_gaps.complete_since(index, exchange),
             },

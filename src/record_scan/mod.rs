@@ -12,7 +12,6 @@ mod context;
 mod coordinator;
 mod fetch_sessions;
 mod history;
-mod outline;
 mod record;
 mod scan;
 mod secrets;

@@ -5,7 +5,6 @@ use std::{ops::ControlFlow, sync::Arc};
 
 use super::{
     context::{Input, Message},
-    outline::Outline,
     record::{Flow, Outcome, Provenance},
     sink::{BatchMarks, RecordSink},
     visitor::{Loss, Visitor},
@@ -15,7 +14,7 @@ use crate::{
     event::n_bytes,
     log_segment::Batch,
     schema::{ApiKey, Catalogue, Direction},
-    session::{Entity, Exchange, Index, Kind, Session, Status},
+    session::{Entity, Exchange, Index, Kind, PartitionReader, PartitionRules, Session, Status},
     tree::Secrecy,
 };
 
@@ -53,22 +52,22 @@ impl Scan<'_> {
             }
             return ControlFlow::Continue(());
         };
-        let (catalogue, cluster) = (Catalogue::current(), session.cluster());
+        let catalogue = Catalogue::current();
         let frame = session.frame(message);
         let (bytes, gaps, framing) = (&*frame.bytes, frame.missing.as_slice(), frame.framing());
         let read_peer = || {
-            let mut outline = Outline::new(Some(&cluster));
+            let mut reader = PartitionReader::new(session, PartitionRules::default());
             if api == ApiKey::SHARE_FETCH {
                 // The acquired ranges follow the records.
-                decode::response(catalogue, framing, bytes, api, version, &mut outline);
+                decode::response(catalogue, framing, bytes, api, version, &mut reader);
             } else {
                 let peer = match direction {
                     Direction::Request => Direction::Response,
                     Direction::Response => Direction::Request,
                 };
-                session.decode_into(catalogue, exchange, peer, &mut outline);
+                reader.read(exchange, peer);
             }
-            outline.sorted()
+            reader
         };
         let connection = index.connection(exchange.connection);
         let group = match api {
@@ -92,7 +91,7 @@ impl Scan<'_> {
             provenance: &provenance,
             read_peer: &read_peer,
             peer: None,
-            outline: Outline::new(Some(&cluster)),
+            own: PartitionReader::new(session, PartitionRules::default()),
             default_outcome: (flow == Flow::Produced).then_some(match exchange.answered {
                 true => Outcome::Unknown,
                 false => Outcome::Unacknowledged,

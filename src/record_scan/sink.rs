@@ -269,7 +269,7 @@ impl<'a, 'v> RecordSink<'a, 'v> {
             Some(_) => entry.base_offset.map(|base| base.wrapping_add(delta)),
             None => pending.offset,
         };
-        let delivery_count = offset.and_then(|offset| partition.peer.delivery_count(offset));
+        let delivery_count = offset.and_then(|offset| partition.delivery_count(offset));
         let is_skipped = match partition.is_shared {
             true => delivery_count.is_none(),
             false => offset.is_some() && offset < entry.fetch_offset,
@@ -348,7 +348,7 @@ impl<'a, 'v> RecordSink<'a, 'v> {
             }
             _ => {
                 if let Input::Message(message) = &mut self.input {
-                    message.outline.value(node, value, span);
+                    message.own.value(node, value, span);
                 }
             }
         }

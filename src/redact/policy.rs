@@ -1,5 +1,6 @@
 //! Decides which fields of a message are safe to publish.
 
+use crate::schema::error_codes::*;
 use crate::{
     event::{Node, Role, Section, Shape, Value},
     payload::{METRICS, Token},
@@ -46,9 +47,8 @@ const PUBLIC_SASL_PARTS: [&str; 7] = [
     "mechanism",
 ];
 
-/// Errors whose messages can quote a config value or the CRC of a batch: `CORRUPT_MESSAGE`,
-/// `INVALID_CONFIG` and `POLICY_VIOLATION`.
-const QUOTING_ERRORS: [i16; 3] = [2, 40, 44];
+/// Errors whose messages can quote a config value or the CRC of a batch.
+const QUOTING_ERRORS: [i16; 3] = [CORRUPT_MESSAGE, INVALID_CONFIG, POLICY_VIOLATION];
 
 /// The action for each node, by index.
 pub(super) fn actions(tree: &Tree, untrusted: &[bool]) -> Vec<Action> {

@@ -9,6 +9,7 @@ mod catalogue;
 mod compat;
 mod definition;
 mod embedded;
+pub(crate) mod error_codes;
 mod load;
 mod narrow;
 mod nearest;

@@ -42,7 +42,9 @@ pub(crate) use position::Position;
 pub(crate) use redaction::write_redacted_capture;
 pub(crate) use redaction::{RedactedCopy, Selection, unconfirmed_exchanges};
 pub use retrieve::{DecodedMessage, Origin, ReassembledMessage};
-pub(crate) use retrieve::{Entity, Projection};
+pub(crate) use retrieve::{
+    Entity, Partition, PartitionReader, PartitionRow, PartitionRules, Projection,
+};
 pub use summary::{Facts, NoSummary, SchemaSummariser, Summariser};
 pub use tls::{KeyLogError, KeyLogFile};
 pub(crate) use topic_ids::{read_topic_ids, unresolved_note};

@@ -7,7 +7,7 @@ use uuid::Uuid;
 
 use crate::{
     event::{Descend, Node, Problem, Role, Shape, Sink, Value},
-    schema::{Catalogue, Direction},
+    schema::Direction,
     session::{Exchange, Session},
     wire::{BufferId, Span},
 };
@@ -19,7 +19,7 @@ pub(crate) fn fields(
     direction: Direction,
 ) -> Option<Fields> {
     let mut collector = FieldCollector::default();
-    session.decode_into(Catalogue::current(), exchange, direction, &mut collector)?;
+    session.decode_dyn(exchange, direction, &mut collector)?;
     Some(collector.root)
 }
 

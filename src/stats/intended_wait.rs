@@ -2,14 +2,10 @@
 //! health.
 
 use crate::{
-    event::{Descend, Node, Problem, Shape, Sink, Value},
-    schema::{ApiKey, Catalogue, Direction},
+    event::{Node, Scope, Value},
+    schema::{ApiKey, Direction},
     session::{Exchange, Session},
-    wire::{BufferId, Span},
 };
-
-const JOIN_GROUP: ApiKey = ApiKey(11);
-const SHARE_FETCH: ApiKey = ApiKey(78);
 
 const NANOS_PER_MS: i64 = 1_000_000;
 
@@ -37,8 +33,8 @@ pub(crate) fn is_intended_wait(session: &Session, exchange: &Exchange) -> bool {
     };
     latency >= MIN_WAIT_NANOS
         && match ApiKey(key) {
-            JOIN_GROUP | ApiKey::SYNC_GROUP => true,
-            ApiKey::FETCH | SHARE_FETCH => is_long_poll(session, exchange, latency),
+            ApiKey::JOIN_GROUP | ApiKey::SYNC_GROUP => true,
+            ApiKey::FETCH | ApiKey::SHARE_FETCH => is_long_poll(session, exchange, latency),
             _ => false,
         }
 }
@@ -46,44 +42,15 @@ pub(crate) fn is_intended_wait(session: &Session, exchange: &Exchange) -> bool {
 /// `MinBytes` of 0 does not rule out a wait: KRaft replicas send it, and the leader holds their
 /// fetches.
 fn is_long_poll(session: &Session, exchange: &Exchange, latency: i64) -> bool {
-    let mut poll = PollLimits::default();
-    session.decode_into(
-        Catalogue::current(),
-        exchange,
-        Direction::Request,
-        &mut poll,
-    );
+    // The capture may have cut the fields off.
+    let (mut max_wait_ms, mut min_bytes) = (DEFAULT_MAX_WAIT_MS, 0);
+    let mut read = |node: &Node, value: Value<'_>, _| match (value, node.name) {
+        (Value::Int32(ms), "MaxWaitMs") => max_wait_ms = ms.into(),
+        (Value::Int32(bytes), "MinBytes") => min_bytes = i64::from(bytes),
+        _ => {}
+    };
+    session.visit_fields(exchange, Direction::Request, Scope::SCALARS, &mut read);
     let size = exchange.response.map_or(0, |message| message.size.into());
-    let is_backlog = exchange.records > 0 && poll.min_bytes + BACKLOG_BYTES <= size;
-    // The capture may have cut the field off.
-    let max_wait_ms = poll.max_wait_ms.unwrap_or(DEFAULT_MAX_WAIT_MS);
+    let is_backlog = exchange.records > 0 && min_bytes + BACKLOG_BYTES <= size;
     max_wait_ms > 0 && latency <= max_wait_ms * NANOS_PER_MS + MAX_OVERRUN_NANOS && !is_backlog
-}
-
-/// The sink that reads how long, and for how much data, a fetch asks to wait.
-#[derive(Default)]
-struct PollLimits {
-    max_wait_ms: Option<i64>,
-    min_bytes: i64,
-}
-
-impl Sink for PollLimits {
-    fn enter(&mut self, node: &Node, _: BufferId, _: usize) -> Descend {
-        match node.shape {
-            Shape::Frame | Shape::Header { .. } | Shape::Array { .. } => Descend::Skip,
-            _ => Descend::Into,
-        }
-    }
-
-    fn value(&mut self, node: &Node, value: Value<'_>, _: Span) {
-        match (value, node.name) {
-            (Value::Int32(ms), "MaxWaitMs") => self.max_wait_ms = Some(ms.into()),
-            (Value::Int32(bytes), "MinBytes") => self.min_bytes = bytes.into(),
-            _ => {}
-        }
-    }
-
-    fn leave(&mut self, _: usize) {}
-
-    fn problem(&mut self, _: Problem) {}
 }

@@ -40,9 +40,7 @@ pub use groups::{
     Assigned, AssignmentTarget, Coordinator, Epoch, Event, Group, GroupEventKind, GroupKind,
     Member, Task, groups,
 };
-pub(crate) use groups::{
-    GroupAnalysis, PollTimeout, PollTimeoutSign, REBALANCE_IN_PROGRESS, Rebalance, Trigger,
-};
+pub(crate) use groups::{GroupAnalysis, PollTimeout, PollTimeoutSign, Rebalance, Trigger};
 pub(crate) use intended_wait::is_intended_wait;
 pub use latency::{Latencies, MAX_EXACT_LATENCIES, Quantiles};
 pub(crate) use partitions::partition_exchanges;

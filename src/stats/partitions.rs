@@ -2,41 +2,36 @@
 
 use std::collections::HashMap;
 
-use uuid::Uuid;
-
 use super::{ExchangeFilter, attribution::Part};
 use crate::{
-    event::{Descend, Node, Problem, Role, Shape, Sink, Value},
-    explain::{self, Cluster},
-    schema::{ApiKey, Catalogue, Direction},
-    session::{Exchange, Index, Session},
-    wire::{BufferId, Span},
+    schema::{ApiKey, Direction},
+    session::{Exchange, Index, PartitionReader, PartitionRules, Session},
 };
 
 /// Keys of the APIs that operate on the partitions they name. APIs that only describe partitions
 /// are excluded: a Metadata response can list every partition.
-const PARTITION_APIS: &[i16] = &[
-    0,  // Produce
-    1,  // Fetch
-    2,  // ListOffsets
-    8,  // OffsetCommit
-    9,  // OffsetFetch
-    21, // DeleteRecords
-    23, // OffsetForLeaderEpoch
-    24, // AddPartitionsToTxn
-    27, // WriteTxnMarkers
-    28, // TxnOffsetCommit
-    47, // OffsetDelete
-    56, // AlterPartition
-    59, // FetchSnapshot
-    61, // DescribeProducers
-    78, // ShareFetch
-    79, // ShareAcknowledge
+const PARTITION_APIS: &[ApiKey] = &[
+    ApiKey::PRODUCE,
+    ApiKey::FETCH,
+    ApiKey::LIST_OFFSETS,
+    ApiKey::OFFSET_COMMIT,
+    ApiKey::OFFSET_FETCH,
+    ApiKey::DELETE_RECORDS,
+    ApiKey::OFFSET_FOR_LEADER_EPOCH,
+    ApiKey::ADD_PARTITIONS_TO_TXN,
+    ApiKey::WRITE_TXN_MARKERS,
+    ApiKey::TXN_OFFSET_COMMIT,
+    ApiKey::OFFSET_DELETE,
+    ApiKey::ALTER_PARTITION,
+    ApiKey::FETCH_SNAPSHOT,
+    ApiKey::DESCRIBE_PRODUCERS,
+    ApiKey::SHARE_FETCH,
+    ApiKey::SHARE_ACKNOWLEDGE,
 ];
 
 /// Whether the API's exchanges count towards the partitions they name.
 pub(super) fn names_partitions(api: ApiKey) -> bool {
-    PARTITION_APIS.contains(&api.0)
+    PARTITION_APIS.contains(&api)
 }
 
 /// A topic name and partition index.
@@ -68,14 +63,11 @@ pub(crate) fn partition_exchanges(
     index: &Index,
     keep: ExchangeFilter<'_>,
 ) -> HashMap<Partition, Vec<u32>> {
-    let cluster = session.cluster();
+    let mut counter = PartitionCounter::new(session);
     let mut numbers: HashMap<Partition, Vec<u32>> = HashMap::new();
     for exchange in index.exchanges().filter(|exchange| keep(exchange)) {
-        if exchange
-            .api
-            .is_some_and(|(key, _)| names_partitions(ApiKey(key)))
-        {
-            for partition in count_by_partition(session, &cluster, &exchange).into_keys() {
+        if names_partitions(exchange.api_key()) {
+            for partition in counter.count(&exchange).into_keys() {
                 numbers.entry(partition).or_default().push(exchange.n);
             }
         }
@@ -83,124 +75,35 @@ pub(crate) fn partition_exchanges(
     numbers
 }
 
-/// Collects the counts for each partition in the request and the response.
-pub(super) fn count_by_partition(
-    session: &Session,
-    cluster: &Cluster,
-    exchange: &Exchange,
-) -> HashMap<Partition, PartitionCounts> {
-    let mut sink = PartitionCounter {
-        cluster,
-        topic: None,
-        current: None,
-        depth: 0,
-        by_partition: HashMap::new(),
-    };
-    for direction in [Direction::Request, Direction::Response] {
-        sink.topic = None;
-        sink.current = None;
-        sink.depth = 0;
-        session.decode_into(Catalogue::current(), exchange, direction, &mut sink);
-    }
-    sink.by_partition
-}
-
-/// A sink that attributes each partition to the most recent topic, and records and errors to the
-/// most recent partition in the enclosing struct.
-struct PartitionCounter<'c> {
-    cluster: &'c Cluster,
-    topic: Option<Box<str>>,
-    /// The current partition and its nesting depth.
-    current: Option<(Partition, usize)>,
-    depth: usize,
-    by_partition: HashMap<Partition, PartitionCounts>,
-}
+/// Counts everything that can be read, including partitions that are only named.
+pub(super) struct PartitionCounter<'s>(PartitionReader<'s>);
 
 impl PartitionCounter<'_> {
-    fn counts(&mut self) -> Option<&mut PartitionCounts> {
-        let (partition, _) = self.current.as_ref()?;
-        self.by_partition.get_mut(partition)
+    pub(super) fn new(session: &Session) -> PartitionCounter<'_> {
+        let rules = PartitionRules {
+            stops_at_damage: false,
+            has_bare_indexes: true,
+            counts_records: true,
+        };
+        PartitionCounter(PartitionReader::new(session, rules))
     }
-}
 
-/// Returns the topic's name or, if the capture does not contain it, the id in Kafka's base64 form.
-pub(super) fn topic_name(cluster: &Cluster, id: Uuid) -> Box<str> {
-    match cluster.topic(id) {
-        Some(name) => name.into(),
-        None => explain::base64(id).into(),
-    }
-}
-
-impl Sink for PartitionCounter<'_> {
-    fn enter(&mut self, node: &Node, _: BufferId, _: usize) -> Descend {
-        self.depth += 1;
-        match (node.role, node.shape) {
-            (Role::Records, Shape::Content { len, .. }) => {
-                if let Some(counts) = self.counts() {
-                    counts.record_bytes += len as u64;
-                }
-                Descend::Into
+    /// The counts for each partition in the request and the response.
+    pub(super) fn count(&mut self, exchange: &Exchange) -> HashMap<Partition, PartitionCounts> {
+        let mut by_partition: HashMap<Partition, PartitionCounts> = HashMap::new();
+        for direction in [Direction::Request, Direction::Response] {
+            self.0.read(exchange, direction);
+            for row in &self.0.body.rows {
+                let Some(topic) = self.0.topic_name(row.partition) else {
+                    continue;
+                };
+                let partition = (Box::from(&**topic), row.partition.index);
+                let counts = by_partition.entry(partition).or_default();
+                counts.records += row.n_records;
+                counts.record_bytes += row.record_bytes;
+                counts.has_error |= row.has_error();
             }
-            (Role::Batch, _) => Descend::Into,
-            // A compressed message set counts as one record, to avoid decompressing it.
-            (Role::Message, _) => {
-                if let Some(counts) = self.counts() {
-                    counts.records += 1;
-                }
-                Descend::Skip
-            }
-            (_, Shape::Array { of: "Record", .. }) => Descend::Skip,
-            (_, Shape::Frame | Shape::Header { .. } | Shape::Content { .. }) => Descend::Skip,
-            _ => Descend::Into,
         }
+        by_partition
     }
-
-    fn value(&mut self, node: &Node, value: Value<'_>, _: Span) {
-        match (node.role, value) {
-            (Role::TopicName, Value::String(name, _)) => {
-                self.topic = Some(String::from_utf8_lossy(name).into());
-                self.current = None;
-            }
-            (Role::TopicId, Value::Uuid(id)) if !id.is_nil() => {
-                self.topic = Some(topic_name(self.cluster, id));
-                self.current = None;
-            }
-            (Role::Partition, Value::Int32(partition)) => {
-                if let Some(topic) = &self.topic {
-                    let partition = (topic.clone(), partition);
-                    self.by_partition.entry(partition.clone()).or_default();
-                    self.current = Some((partition, self.depth));
-                }
-            }
-            (Role::ErrorCode, Value::Int16(code)) if code != 0 => {
-                if let Some(counts) = self.counts() {
-                    counts.has_error = true;
-                }
-            }
-            (Role::RecordsCount, Value::Int32(count)) => {
-                if let Some(counts) = self.counts() {
-                    counts.records += u64::try_from(count).unwrap_or(0);
-                }
-            }
-            _ => {}
-        }
-    }
-
-    fn leave(&mut self, _: usize) {
-        self.depth = self.depth.saturating_sub(1);
-        if self
-            .current
-            .as_ref()
-            .is_some_and(|&(_, depth)| depth > self.depth)
-        {
-            self.current = None;
-        }
-    }
-
-    // Embedded structures do not refer to this exchange's partitions.
-    fn wants_content(&self) -> bool {
-        false
-    }
-
-    fn problem(&mut self, _: Problem) {}
 }

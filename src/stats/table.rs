@@ -9,7 +9,7 @@ use super::{
     By, ExchangeFilter, Software, Sort, Tally,
     attribution::{Attribution, Part},
     is_intended_wait,
-    partitions::{Partition, count_by_partition, names_partitions},
+    partitions::{Partition, PartitionCounter, names_partitions},
     software,
     tally::{Records, has_error},
     time_buckets::Buckets,
@@ -267,7 +267,7 @@ impl TableBuilder<'_> {
     /// An exchange counts towards each of its topics. The messages are decoded only if the index
     /// cannot determine which topic has the records and errors, or which records failed.
     fn topic(&self, attributions: &mut Attributions) -> Vec<Row> {
-        let cluster = self.session.cluster();
+        let mut counter = PartitionCounter::new(self.session);
         let mut by_key: HashMap<&str, AttributedRow> = HashMap::new();
         for exchange in self.exchanges() {
             let topics: Vec<&str> = self.index.topics(&exchange).collect();
@@ -285,7 +285,7 @@ impl TableBuilder<'_> {
             };
             let mut parts: HashMap<Box<str>, Part> = HashMap::new();
             if needs_decoding {
-                for ((topic, _), counts) in count_by_partition(self.session, &cluster, &exchange) {
+                for ((topic, _), counts) in counter.count(&exchange) {
                     counts.add_to(parts.entry(topic).or_default());
                 }
             }
@@ -308,7 +308,7 @@ impl TableBuilder<'_> {
     }
 
     fn partition(&self, attributions: &mut Attributions) -> Vec<Row> {
-        let cluster = self.session.cluster();
+        let mut counter = PartitionCounter::new(self.session);
         let mut by_key: HashMap<Partition, AttributedRow> = HashMap::new();
         for exchange in self.exchanges() {
             let Some((key, _)) = exchange.api else {
@@ -317,7 +317,7 @@ impl TableBuilder<'_> {
             if !names_partitions(ApiKey(key)) {
                 continue;
             }
-            let partitions = count_by_partition(self.session, &cluster, &exchange);
+            let partitions = counter.count(&exchange);
             let n_rows = partitions.len();
             for (partition, counts) in partitions {
                 let mut part = Part::default();

@@ -5,10 +5,9 @@
 
 use super::{ExchangeFilter, fields::fields};
 use crate::{
-    event::{Code, Descend, Node, Problem, Severity, Sink, Value},
+    event::{Code, Problem, ProblemSink, Scope, Severity},
     schema::{ApiKey, Catalogue, Direction},
     session::{Exchange, Index, Kind, Message, Session},
-    wire::{BufferId, Span},
 };
 
 /// Returns the exchange with any unusable response removed; `None` if the request is unusable.
@@ -36,14 +35,18 @@ fn is_usable(session: &Session, exchange: &Exchange, direction: Direction) -> bo
     {
         return true;
     }
-    let api = exchange.api.and_then(|(key, _)| ApiKey(key).name());
-    let last_needed = match (api.unwrap_or_default(), direction) {
-        ("Produce" | "Fetch", _) => return true,
-        ("JoinGroup", Direction::Request) => "ProtocolType",
-        ("JoinGroup", Direction::Response) | ("SyncGroup", Direction::Request) => "MemberId",
-        ("OffsetCommit", Direction::Request) => "Topics",
-        ("EndTxn", Direction::Request) => "Committed",
-        ("EndTxn" | "AddOffsetsToTxn" | "Heartbeat", Direction::Response) => "ErrorCode",
+    let api = exchange.api_key();
+    let last_needed = match (api, direction) {
+        (ApiKey::PRODUCE | ApiKey::FETCH, _) => return true,
+        (ApiKey::JOIN_GROUP, Direction::Request) => "ProtocolType",
+        (ApiKey::JOIN_GROUP, Direction::Response) | (ApiKey::SYNC_GROUP, Direction::Request) => {
+            "MemberId"
+        }
+        (ApiKey::OFFSET_COMMIT, Direction::Request) => "Topics",
+        (ApiKey::END_TXN, Direction::Request) => "Committed",
+        (ApiKey::END_TXN | ApiKey::ADD_OFFSETS_TO_TXN | ApiKey::HEARTBEAT, Direction::Response) => {
+            "ErrorCode"
+        }
         _ => return false,
     };
     fields(session, exchange, direction).is_some_and(|fields| fields.has(last_needed))
@@ -51,35 +54,23 @@ fn is_usable(session: &Session, exchange: &Exchange, direction: Direction) -> bo
 
 /// Whether a message is so malformed that decoding stops before its last field.
 fn stops_early(session: &Session, exchange: &Exchange, direction: Direction) -> bool {
-    let mut stopped = Stopped(false);
-    if exchange.problems > 0 {
-        session.decode_into(Catalogue::current(), exchange, direction, &mut stopped);
-    }
-    stopped.0
-}
-
-struct Stopped(bool);
-
-impl Sink for Stopped {
-    fn enter(&mut self, _: &Node, _: BufferId, _: usize) -> Descend {
-        Descend::Into
-    }
-
-    fn value(&mut self, _: &Node, _: Value<'_>, _: Span) {}
-
-    fn leave(&mut self, _: usize) {}
-
-    fn wants_content(&self) -> bool {
-        false
-    }
-
-    fn problem(&mut self, problem: Problem) {
-        self.0 |= problem.severity == Severity::Error
+    let mut stops = false;
+    let mut note = |problem: Problem| {
+        use Code::{ImpossibleCount, LongVarint, NegativeLength, Short};
+        stops |= problem.severity == Severity::Error
             && matches!(
                 problem.code,
-                Code::Short | Code::LongVarint | Code::NegativeLength | Code::ImpossibleCount
+                Short | LongVarint | NegativeLength | ImpossibleCount
             );
+    };
+    if exchange.problems > 0 {
+        session.decode_dyn(
+            exchange,
+            direction,
+            &mut ProblemSink(Scope::OUTER, &mut note),
+        );
     }
+    stops
 }
 
 /// Describes how many exchanges the timelines omit because of missing bytes or an unknown version.

@@ -64,11 +64,9 @@ impl<'a> Traffic<'a> {
         }
     }
 
-    /// The exchanges of the API with this name, in time order. Nothing is decoded.
-    pub(super) fn of_api(&self, name: &str) -> impl Iterator<Item = Exchange> + use<'_, 'a> {
-        let mut apis = self.by_api.iter();
-        let api = apis.find(|(key, _)| ApiKey(**key).name() == Some(name));
-        let numbers = api.into_iter().flat_map(|(_, numbers)| numbers);
+    /// The exchanges of an API, in time order. Nothing is decoded.
+    pub(super) fn of_api(&self, api: ApiKey) -> impl Iterator<Item = Exchange> + use<'_, 'a> {
+        let numbers = self.by_api.get(&api.0).into_iter().flatten();
         numbers.filter_map(|&n| self.index.exchange(n as usize))
     }
 

@@ -43,8 +43,6 @@ const DEFAULT_TABLES: [StatsBy; 5] = [
 
 const DEFAULT_BUCKETS: usize = 20;
 
-const WRITE_TXN_MARKERS: ApiKey = ApiKey(27);
-
 /// A table that `--by` selects.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Section {
@@ -135,7 +133,7 @@ fn selected_transactions(scope: Scope<'_>) -> Transactions {
     let selected = scope.selected(Entity::TransactionalId);
     let may_have_markers = |exchange: &Exchange| match exchange.api.map(|(key, _)| ApiKey(key)) {
         Some(ApiKey::FETCH) => exchange.records > 0,
-        api => api == Some(WRITE_TXN_MARKERS),
+        api => api == Some(ApiKey::WRITE_TXN_MARKERS),
     };
     let keep = |exchange: &Exchange| {
         (scope.keep)(exchange) || may_have_markers(exchange) && selected.would_match(exchange)

@@ -6,10 +6,10 @@ use crate::{
         DecodeAs, Framing, request, response, structure_from,
         trial::{trace::EmbeddedContent, wording},
     },
-    event::{Code, Descend, Node, Problem, Severity, Sink, Value},
+    event::{Code, DynSink, Problem, ProblemSink, Scope, Severity},
     records::{looks_like_records, why_not_records},
     schema::{ApiKey, FieldContent, TypePlan},
-    wire::{BufferId, Span},
+    wire::Span,
 };
 
 /// Maximum cost of a repair in group metadata, which may use an unknown protocol.
@@ -61,26 +61,23 @@ impl Case<'_> {
 
     /// The spans at which the decoder reports errors or undecodable content.
     fn problem_spans(&self) -> Vec<Span> {
-        let mut problem_spans = ProblemSpans::default();
+        let mut spans = Vec::new();
+        let mut collect = |problem: Problem| {
+            if problem.severity == Severity::Error || problem.code == Code::Embedded {
+                spans.push(problem.span);
+            }
+        };
+        let sink = &mut DynSink(&mut ProblemSink(Scope::ALL, &mut collect));
         match self.subject {
             Subject::Message(DecodeAs::Requests, framing) => {
-                request(self.catalogue, framing, self.bytes, &mut problem_spans);
+                request(self.catalogue, framing, self.bytes, sink);
             }
             Subject::Message(DecodeAs::Responses { api, version }, framing) => {
-                response(
-                    self.catalogue,
-                    framing,
-                    self.bytes,
-                    api,
-                    version,
-                    &mut problem_spans,
-                );
+                response(self.catalogue, framing, self.bytes, api, version, sink);
             }
-            Subject::Structure(plan) => {
-                structure_from(plan, self.start, self.bytes, &mut problem_spans);
-            }
+            Subject::Structure(plan) => structure_from(plan, self.start, self.bytes, sink),
         }
-        problem_spans.0
+        spans
     }
 
     fn diagnose_content(&self, content: EmbeddedContent, budget: &mut Budget) -> Vec<Repair> {
@@ -142,26 +139,6 @@ impl Case<'_> {
             .into_iter()
             .map(|repair| repair.shifted(VERSION_LEN))
             .collect()
-    }
-}
-
-/// A sink that collects the spans of errors and of undecodable content.
-#[derive(Default)]
-struct ProblemSpans(Vec<Span>);
-
-impl Sink for ProblemSpans {
-    fn enter(&mut self, _: &Node, _: BufferId, _: usize) -> Descend {
-        Descend::Into
-    }
-
-    fn value(&mut self, _: &Node, _: Value<'_>, _: Span) {}
-
-    fn leave(&mut self, _: usize) {}
-
-    fn problem(&mut self, problem: Problem) {
-        if problem.severity == Severity::Error || problem.code == Code::Embedded {
-            self.0.push(problem.span);
-        }
     }
 }
 

@@ -9,9 +9,9 @@ use crate::{
         framing::{fits_exactly, request_body, size, strip_size_prefix},
         limits, request, response,
     },
-    event::{Descend, Node, Problem, Role, Sink, Value},
+    event::{DynSink, FieldSink, Node, Role, Scope, Value},
     schema::Catalogue,
-    wire::{BufferId, Span},
+    wire::Span,
 };
 
 /// The position and framing of one message in the input.
@@ -99,46 +99,28 @@ fn likelier_framing(
         return Framing::Bare;
     }
     let unread = |framing| {
-        let mut unread = UndecodedCounter::default();
+        let mut n_bytes = 0;
+        let mut count = |node: &Node, _: Value<'_>, span: Span| {
+            n_bytes += if node.role == Role::Undecoded {
+                span.len
+            } else {
+                0
+            };
+        };
+        let sink = &mut DynSink(&mut FieldSink(Scope::OUTER, &mut count));
         match decode_as {
-            DecodeAs::Requests => request(catalogue, framing, bytes, &mut unread),
+            DecodeAs::Requests => request(catalogue, framing, bytes, sink),
             DecodeAs::Responses { api, version } => {
-                response(catalogue, framing, bytes, api, version, &mut unread)
+                response(catalogue, framing, bytes, api, version, sink)
             }
         };
-        unread.bytes
+        n_bytes
     };
     if unread(Framing::Bare) < unread(Framing::Sized) {
         Framing::Bare
     } else {
         Framing::Sized
     }
-}
-
-/// A sink that counts undecoded bytes.
-#[derive(Debug, Default)]
-struct UndecodedCounter {
-    bytes: usize,
-}
-
-impl Sink for UndecodedCounter {
-    fn enter(&mut self, _: &Node, _: BufferId, _: usize) -> Descend {
-        Descend::Into
-    }
-
-    fn value(&mut self, node: &Node, _: Value<'_>, span: Span) {
-        if node.role == Role::Undecoded {
-            self.bytes += span.len;
-        }
-    }
-
-    fn leave(&mut self, _: usize) {}
-
-    fn wants_content(&self) -> bool {
-        false
-    }
-
-    fn problem(&mut self, _: Problem) {}
 }
 
 fn single_frame(bytes: &[u8], framing: Framing<'static>) -> FrameRange {

@@ -25,8 +25,8 @@ pub use structure::{structure, structure_from};
 use super::{DecodeAs, Framing, framing::fits_exactly};
 use crate::{
     event::{
-        Code, Descend, FieldRef, Meaning, Node, Problem, Role, Section, Severity, Shape, Sink,
-        Stop, Value, Walker,
+        Code, DynSink, FieldRef, FieldSink, Meaning, Node, Role, Scope, Section, Severity, Shape,
+        Sink, Stop, Value, Walker,
     },
     schema::{
         ApiKey, Catalogue, Direction, Plan, fallback_version, request_header_version,
@@ -137,38 +137,20 @@ pub fn wrapped_request(
     framing: Framing<'_>,
     bytes: &[u8],
 ) -> Option<(i16, i16)> {
-    let mut headers = Headers::default();
-    request(catalogue, framing, bytes, &mut headers);
-    match headers.found.as_slice() {
-        [_, wrapped, ..] => Some(*wrapped),
-        _ => None,
-    }
-}
-
-/// A sink that collects the API key and version of the outer and the wrapped header.
-#[derive(Default)]
-struct Headers {
-    found: Vec<(i16, i16)>,
-    key: Option<i16>,
-}
-
-impl Sink for Headers {
-    fn enter(&mut self, _: &Node, _: BufferId, _: usize) -> Descend {
-        Descend::Into
-    }
-
-    fn value(&mut self, node: &Node, value: Value<'_>, _: Span) {
-        // The version follows the key.
-        match (self.key.take(), node.role, value) {
-            (Some(key), _, Value::Int16(version)) => self.found.push((key, version)),
-            (_, Role::ApiKey, Value::Int16(key)) if self.found.len() < 2 => self.key = Some(key),
-            _ => {}
-        }
-    }
-
-    fn leave(&mut self, _: usize) {}
-
-    fn problem(&mut self, _: Problem) {}
+    let (mut headers, mut key) = (Vec::new(), None);
+    // The version follows the key.
+    let mut read = |node: &Node, value: Value<'_>, _| match (key.take(), node.role, value) {
+        (Some(key), _, Value::Int16(version)) => headers.push((key, version)),
+        (_, Role::ApiKey, Value::Int16(found)) if headers.len() < 2 => key = Some(found),
+        _ => {}
+    };
+    request(
+        catalogue,
+        framing,
+        bytes,
+        &mut DynSink(&mut FieldSink(Scope::ALL, &mut read)),
+    );
+    headers.get(1).copied()
 }
 
 fn decode_response<S: Sink>(

@@ -3,6 +3,7 @@
 
 use uuid::Uuid;
 
+use crate::schema::error_codes::PLAUSIBLE_CODES;
 use crate::{
     event::{Meaning, Names, Node, Role, Section},
     schema::{ApiKey, FieldContent},
@@ -17,9 +18,6 @@ const UNUSUAL: u32 = 4;
 /// Score of a value that is legitimate but rare.
 const RARE: u32 = 2;
 
-/// Plausible error codes, allowing for future ones.
-const ERRORS: std::ops::RangeInclusive<i64> = -1..=199;
-
 /// The highest error code that a Kafka release defines.
 const NEWEST_ERROR: i64 = 136;
 
@@ -33,7 +31,7 @@ const MAX_THROTTLE_MS: i64 = 3_600_000;
 /// Scores an integer of `size` bytes for implausibility.
 pub(super) fn number(node: &Node, size: usize, value: i64) -> u32 {
     match node.role {
-        Role::ErrorCode => return unless(ERRORS.contains(&value), IMPLAUSIBLE),
+        Role::ErrorCode => return unless(PLAUSIBLE_CODES.contains(&(value as i16)), IMPLAUSIBLE),
         Role::ApiKey => {
             let key = i16::try_from(value).map(ApiKey);
             return unless(key.is_ok_and(|key| key.name().is_some()), IMPLAUSIBLE);

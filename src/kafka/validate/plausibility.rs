@@ -4,16 +4,12 @@
 //! small integers and padding. Such bytes fit some definition exactly every few kilobytes. Readable
 //! names and correctly placed record batches distinguish a real message.
 
-use std::ops::RangeInclusive;
-
 use uuid::Uuid;
 
 use crate::kafka::RequestHeader;
+use crate::schema::error_codes::PLAUSIBLE_CODES;
 use crate::schema::{ApiKey, Catalogue, Direction, Plan, Surveyor};
 use crate::wire::{BufferId, Cursor, Pieces};
-
-/// Kafka's error codes are consecutive from -1. The upper bound allows for future ones.
-const ERROR_CODES: RangeInclusive<i16> = -1..=160;
 
 /// Shortest string that is unlikely to arise from arbitrary integers.
 pub(in crate::kafka) const MIN_NAME_LEN: usize = 3;
@@ -183,7 +179,7 @@ impl Surveyor for Plausibility {
     }
 
     fn error(&mut self, code: i16) {
-        self.has_implausible_value |= !ERROR_CODES.contains(&code);
+        self.has_implausible_value |= !PLAUSIBLE_CODES.contains(&code);
     }
 
     fn records(&mut self, bytes: &[u8]) {

@@ -4,6 +4,7 @@ use crc_fast::{CrcAlgorithm, checksum};
 
 use super::schema_fit::{any_version_fits, is_unsupported_version};
 use crate::kafka::limits;
+use crate::schema::error_codes::*;
 use crate::schema::{ApiKey, Catalogue, Direction};
 use crate::wire::{BufferId, Cursor};
 
@@ -73,7 +74,16 @@ pub(in crate::kafka) fn contains_valid_batch(frame: &[u8]) -> bool {
 }
 
 /// Error codes that brokers return for a Heartbeat.
-const HEARTBEAT_ERRORS: [i16; 8] = [14, 15, 16, 22, 25, 27, 30, 82];
+const HEARTBEAT_ERRORS: [i16; 8] = [
+    COORDINATOR_LOAD_IN_PROGRESS,
+    COORDINATOR_NOT_AVAILABLE,
+    NOT_COORDINATOR,
+    ILLEGAL_GENERATION,
+    UNKNOWN_MEMBER_ID,
+    REBALANCE_IN_PROGRESS,
+    GROUP_AUTHORIZATION_FAILED,
+    FENCED_INSTANCE_ID,
+];
 
 /// The error code, if `frame` looks like an unthrottled Heartbeat response. Heartbeats are the only
 /// status-only responses that occur in thousands, and they are not throttled.

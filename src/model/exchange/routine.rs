@@ -2,36 +2,35 @@
 
 use super::errors::error_text;
 use crate::{
-    event::{Descend, Node, Problem, Shape, Sink, Value},
-    schema::{ApiKey, Catalogue, Direction},
+    event::{Scope, Value},
+    schema::{ApiKey, Direction},
     session::{Exchange, Index, Session},
-    wire::{BufferId, Span},
 };
 
 /// The heartbeats that also join, leave and carry assignments.
-const GROUP_HEARTBEATS: [&str; 3] = [
-    "ConsumerGroupHeartbeat",
-    "ShareGroupHeartbeat",
-    "StreamsGroupHeartbeat",
+const GROUP_HEARTBEATS: [ApiKey; 3] = [
+    ApiKey::CONSUMER_GROUP_HEARTBEAT,
+    ApiKey::SHARE_GROUP_HEARTBEAT,
+    ApiKey::STREAMS_GROUP_HEARTBEAT,
 ];
 
 /// The APIs that only brokers and controllers send. Envelope is absent because it carries the
 /// request of a client.
-const CONTROLLER_APIS: [&str; 14] = [
-    "AllocateProducerIds",
-    "AlterPartition",
-    "AssignReplicasToDirs",
-    "BeginQuorumEpoch",
-    "BrokerHeartbeat",
-    "BrokerRegistration",
-    "ControllerRegistration",
-    "EndQuorumEpoch",
-    "FetchSnapshot",
-    "LeaderAndIsr",
-    "StopReplica",
-    "UpdateMetadata",
-    "UpdateRaftVoter",
-    "Vote",
+const CONTROLLER_APIS: [ApiKey; 14] = [
+    ApiKey::ALLOCATE_PRODUCER_IDS,
+    ApiKey::ALTER_PARTITION,
+    ApiKey::ASSIGN_REPLICAS_TO_DIRS,
+    ApiKey::BEGIN_QUORUM_EPOCH,
+    ApiKey::BROKER_HEARTBEAT,
+    ApiKey::BROKER_REGISTRATION,
+    ApiKey::CONTROLLER_REGISTRATION,
+    ApiKey::END_QUORUM_EPOCH,
+    ApiKey::FETCH_SNAPSHOT,
+    ApiKey::LEADER_AND_ISR,
+    ApiKey::STOP_REPLICA,
+    ApiKey::UPDATE_METADATA,
+    ApiKey::UPDATE_RAFT_VOTER,
+    ApiKey::VOTE,
 ];
 
 /// Whether `exchange` is a heartbeat that changes nothing, an empty fetch, replication or
@@ -59,71 +58,37 @@ pub(crate) fn is_routine(
         ApiKey::HEARTBEAT => is_healthy(),
         ApiKey::FETCH => is_healthy() && (exchange.records == 0 || is_follower()),
         ApiKey::SHARE_FETCH => exchange.records == 0 && is_healthy(),
-        api => match api.name() {
-            Some(name) if GROUP_HEARTBEATS.contains(&name) => {
-                is_healthy() && !changes_membership(session, exchange)
-            }
-            Some(name) => CONTROLLER_APIS.contains(&name) && is_healthy(),
-            None => false,
-        },
+        api if GROUP_HEARTBEATS.contains(&api) => {
+            is_healthy() && !changes_membership(session, exchange)
+        }
+        api => CONTROLLER_APIS.contains(&api) && is_healthy(),
     }
 }
 
 /// Whether a Fetch comes from a replica rather than a consumer.
 pub(crate) fn is_follower_fetch(session: &Session, exchange: &Exchange) -> bool {
-    let mut probe = Probe {
-        test: |name, value| matches!((name, value), ("ReplicaId", Value::Int32(0..))),
-        enters_arrays: false,
-        is_found: false,
-    };
-    session.decode_into(
-        Catalogue::current(),
+    let mut is_follower = false;
+    session.visit_fields(
         exchange,
         Direction::Request,
-        &mut probe,
+        Scope::SCALARS,
+        &mut |node, value, _| {
+            is_follower |= matches!((node.name, value), ("ReplicaId", Value::Int32(0..)));
+        },
     );
-    probe.is_found
+    is_follower
 }
 
 /// Whether a group heartbeat joins, leaves, or names assigned partitions or tasks.
 fn changes_membership(session: &Session, exchange: &Exchange) -> bool {
-    let mut probe = Probe {
-        test: |name, value| {
-            matches!(
-                (name, value),
-                ("MemberEpoch", Value::Int32(..=0)) | ("TopicId" | "SubtopologyId", _)
-            )
-        },
-        enters_arrays: true,
-        is_found: false,
-    };
+    let mut changes = false;
     for direction in [Direction::Request, Direction::Response] {
-        session.decode_into(Catalogue::current(), exchange, direction, &mut probe);
+        session.visit_fields(exchange, direction, Scope::BODY, &mut |node, value, _| {
+            changes |= matches!(
+                (node.name, value),
+                ("MemberEpoch", Value::Int32(..=0)) | ("TopicId" | "SubtopologyId", _)
+            );
+        });
     }
-    probe.is_found
-}
-
-/// The sink that looks for a body field that passes a test of its name and value.
-struct Probe {
-    test: fn(&str, Value<'_>) -> bool,
-    enters_arrays: bool,
-    is_found: bool,
-}
-
-impl Sink for Probe {
-    fn enter(&mut self, node: &Node, _: BufferId, _: usize) -> Descend {
-        match node.shape {
-            Shape::Frame | Shape::Header { .. } => Descend::Skip,
-            Shape::Array { .. } if !self.enters_arrays => Descend::Skip,
-            _ => Descend::Into,
-        }
-    }
-
-    fn value(&mut self, node: &Node, value: Value<'_>, _: Span) {
-        self.is_found |= (self.test)(node.name, value);
-    }
-
-    fn leave(&mut self, _: usize) {}
-
-    fn problem(&mut self, _: Problem) {}
+    changes
 }

@@ -5,6 +5,7 @@ use super::extent::Extent;
 use super::names::{ListId, NameId};
 use crate::capture::FileOffset;
 use crate::flow::Endpoint;
+use crate::schema::ApiKey;
 use crate::schema::Direction;
 
 /// The type of the messages in an exchange.
@@ -116,6 +117,11 @@ impl Status {
 }
 
 impl Exchange {
+    /// Its API, or [`ApiKey::UNKNOWN`] if it has none.
+    pub(crate) fn api_key(&self) -> ApiKey {
+        self.api.map_or(ApiKey::UNKNOWN, |(key, _)| ApiKey(key))
+    }
+
     /// The message of one direction.
     pub fn message(&self, direction: Direction) -> Option<&Message> {
         match direction {

@@ -44,9 +44,7 @@ pub(super) fn naming_exchanges(
     }
     unnamed.retain(|id, _| !named.contains(id));
 
-    let is_metadata = |exchange: &Exchange| {
-        (exchange.api).is_some_and(|(key, _)| ApiKey(key).name() == Some("Metadata"))
-    };
+    let is_metadata = |exchange: &Exchange| exchange.api_key() == ApiKey::METADATA;
     let others = exchanges().filter(|it| !is_metadata(it) && seen.insert((it.api, it.topics)));
     let mut wanted: HashSet<&str> = unnamed.values().copied().collect();
     let mut found = Vec::new();

@@ -4,7 +4,7 @@
 use crate::session::{Direction, Exchange, Kind, Session};
 use crate::{
     decode::{Decoded, request, response},
-    event::Sink,
+    event::{DynSink, FieldSink, OnField, Scope, Sink},
     schema::{ApiKey, Catalogue},
 };
 
@@ -27,5 +27,31 @@ impl Session {
             Direction::Request => request(catalogue, framing, bytes, sink),
             Direction::Response => response(catalogue, framing, bytes, ApiKey(api), version, sink),
         })
+    }
+
+    /// Like [`Self::decode_into`], for a sink that is not worth its own copy of the decoder.
+    pub(crate) fn decode_dyn(
+        &self,
+        exchange: &Exchange,
+        direction: Direction,
+        sink: &mut dyn Sink,
+    ) -> Option<Decoded> {
+        self.decode_into(
+            Catalogue::current(),
+            exchange,
+            direction,
+            &mut DynSink(sink),
+        )
+    }
+
+    /// Passes the leaves in `scope` of one direction of an exchange to `on_field`.
+    pub(crate) fn visit_fields(
+        &self,
+        exchange: &Exchange,
+        direction: Direction,
+        scope: Scope,
+        on_field: OnField<'_>,
+    ) {
+        self.decode_dyn(exchange, direction, &mut FieldSink(scope, on_field));
     }
 }

@@ -10,8 +10,6 @@ use crate::{
     wire::{BufferId, Span},
 };
 
-const FIND_COORDINATOR: ApiKey = ApiKey(10);
-
 /// The `KeyType` values of FindCoordinator.
 const GROUP_KEY: i8 = 0;
 const TRANSACTION_KEY: i8 = 1;
@@ -52,7 +50,7 @@ impl Entity {
         let Some((key, version)) = exchange.api else {
             return false;
         };
-        if ApiKey(key) == FIND_COORDINATOR {
+        if ApiKey(key) == ApiKey::FIND_COORDINATOR {
             return direction == Direction::Request;
         }
         let plan = Catalogue::current().api_plan(ApiKey(key), direction, version);
@@ -118,13 +116,13 @@ impl Session {
         let (key, version) = exchange.api.unwrap_or_default();
         let mut sink = IdCollector {
             entity,
-            has_coordinator_keys: ApiKey(key) == FIND_COORDINATOR,
+            has_coordinator_keys: ApiKey(key) == ApiKey::FIND_COORDINATOR,
             // Version 0 has no key type, and only finds groups.
             key_type: (version == 0).then_some(GROUP_KEY),
             resource_type: None,
             ids: Vec::new(),
         };
-        self.decode_into(Catalogue::current(), exchange, direction, &mut sink);
+        self.decode_dyn(exchange, direction, &mut sink);
         let mut ids = sink.ids;
         if sink.has_coordinator_keys {
             let id = |key: &String| Some(entity.in_coordinator_key(key, sink.key_type?)?.into());

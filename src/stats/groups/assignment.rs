@@ -1,9 +1,6 @@
 //! Reads partition assignments from the responses of each group protocol.
 
-use crate::{
-    explain::Cluster,
-    stats::{fields::Fields, partitions::topic_name},
-};
+use crate::{explain::Cluster, stats::fields::Fields};
 
 /// The partitions of one topic or subtopology that are assigned to a member.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -54,8 +51,8 @@ pub(super) fn consumer_protocol(fields: &Fields) -> Option<Vec<Assigned>> {
 pub(super) fn topic_partitions(fields: &Fields, cluster: &Cluster) -> Option<Vec<Assigned>> {
     let assignment = fields.inner("Assignment")?;
     let topics = assignment.rows("TopicPartitions").map(|row| {
-        let name = topic_name(cluster, row.id("TopicId").unwrap_or_default());
-        assigned(AssignmentTarget::Topic(name), row)
+        let name = cluster.topic_or_id(row.id("TopicId").unwrap_or_default());
+        assigned(AssignmentTarget::Topic(name.into()), row)
     });
     Some(topics.collect())
 }

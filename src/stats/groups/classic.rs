@@ -5,14 +5,12 @@ use super::{
     Group, GroupEventKind, GroupKind, JoinRequest, Member, assignment::consumer_protocol,
     builder::GroupsBuilder,
 };
+use crate::schema::error_codes::MEMBER_ID_REQUIRED;
 use crate::{
     schema::Direction,
     session::Exchange,
     stats::fields::{Fields, fields},
 };
-
-/// Not a failure: the coordinator assigns a member id and the member rejoins with it (KIP-394).
-const MEMBER_ID_REQUIRED: i16 = 79;
 
 /// The FindCoordinator `KeyType` for a group coordinator.
 const GROUP_COORDINATOR: i64 = 0;

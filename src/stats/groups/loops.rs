@@ -8,8 +8,9 @@ use std::{collections::HashSet, ops::Range};
 use super::{
     Group, GroupKind,
     rebalance::{Rebalance, Trigger},
-    triggers::{ILLEGAL_GENERATION, STABLE_PERIOD},
+    triggers::STABLE_PERIOD,
 };
+use crate::schema::error_codes::ILLEGAL_GENERATION;
 
 /// Restarts of one member in succession. A deployment and its rollback account for two.
 const MIN_RESTARTS: usize = 3;

@@ -30,9 +30,6 @@ pub use assignment::{Assigned, AssignmentTarget, Task};
 pub(crate) use poll_timeouts::{PollTimeout, PollTimeoutSign};
 pub(crate) use rebalance::{Rebalance, Trigger};
 
-/// Not a failure: the coordinator asks a member of a classic group to rejoin.
-pub(crate) const REBALANCE_IN_PROGRESS: i16 = 27;
-
 /// The group protocol, as determined from the members' requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum GroupKind {
@@ -271,25 +268,22 @@ pub fn groups(session: &Session, index: &Index, keep: ExchangeFilter<'_>) -> Vec
     let mut builder = builder::GroupsBuilder::new(session, index);
     let kept = index.exchanges_by_time().filter(|exchange| keep(exchange));
     for exchange in kept.filter_map(|exchange| usable_exchange(session, &exchange)) {
-        let Some((key, _)) = exchange.api else {
-            continue;
-        };
-        match ApiKey(key).name().unwrap_or_default() {
-            "Fetch" => builder.fetch_pauses.fetch(index, &exchange),
-            "OffsetCommit" => classic::offset_commit(&mut builder, &exchange),
-            "OffsetFetch" => classic::offset_fetch(&mut builder, &exchange),
-            "FindCoordinator" => classic::find_coordinator(&mut builder, &exchange),
-            "JoinGroup" => classic::join(&mut builder, &exchange),
-            "SyncGroup" => classic::sync(&mut builder, &exchange),
-            "Heartbeat" => classic::heartbeat(&mut builder, &exchange),
-            "LeaveGroup" => classic::leave(&mut builder, &exchange),
-            "ConsumerGroupHeartbeat" => {
+        match exchange.api_key() {
+            ApiKey::FETCH => builder.fetch_pauses.fetch(index, &exchange),
+            ApiKey::OFFSET_COMMIT => classic::offset_commit(&mut builder, &exchange),
+            ApiKey::OFFSET_FETCH => classic::offset_fetch(&mut builder, &exchange),
+            ApiKey::FIND_COORDINATOR => classic::find_coordinator(&mut builder, &exchange),
+            ApiKey::JOIN_GROUP => classic::join(&mut builder, &exchange),
+            ApiKey::SYNC_GROUP => classic::sync(&mut builder, &exchange),
+            ApiKey::HEARTBEAT => classic::heartbeat(&mut builder, &exchange),
+            ApiKey::LEAVE_GROUP => classic::leave(&mut builder, &exchange),
+            ApiKey::CONSUMER_GROUP_HEARTBEAT => {
                 heartbeats::heartbeat(&mut builder, &exchange, GroupKind::Consumer);
             }
-            "ShareGroupHeartbeat" => {
+            ApiKey::SHARE_GROUP_HEARTBEAT => {
                 heartbeats::heartbeat(&mut builder, &exchange, GroupKind::Share);
             }
-            "StreamsGroupHeartbeat" => {
+            ApiKey::STREAMS_GROUP_HEARTBEAT => {
                 heartbeats::heartbeat(&mut builder, &exchange, GroupKind::Streams);
             }
             _ => {}

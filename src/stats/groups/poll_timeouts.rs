@@ -7,7 +7,8 @@
 
 use std::collections::{HashMap, HashSet};
 
-use super::{Event, Group, GroupEventKind, GroupKind, JoinRequest, Member, REBALANCE_IN_PROGRESS};
+use super::{Event, Group, GroupEventKind, GroupKind, JoinRequest, Member};
+use crate::schema::error_codes::REBALANCE_IN_PROGRESS;
 
 const MILLISECOND: i64 = 1_000_000;
 

@@ -3,16 +3,15 @@
 use std::collections::{HashMap, HashSet};
 
 use super::{
-    Epoch, Event, Group, GroupEventKind, GroupKind, JoinRequest, Member, REBALANCE_IN_PROGRESS,
+    Epoch, Event, Group, GroupEventKind, GroupKind, JoinRequest, Member,
     expiry::DEFAULT_SESSION_TIMEOUT_MS,
     poll_timeouts::PollTimeout,
     rebalance::{Rebalance, Trigger},
 };
+use crate::schema::error_codes::*;
 
-pub(super) const ILLEGAL_GENERATION: i16 = 22;
-
-/// Errors that end a membership: UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID and FENCED_MEMBER_EPOCH.
-const EVICTIONS: [i16; 3] = [25, 82, 110];
+/// Errors that end a membership.
+const EVICTIONS: [i16; 3] = [UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, FENCED_MEMBER_EPOCH];
 
 /// A group or a membership that lasts this long is stable: twice the default
 /// `max.poll.interval.ms`.

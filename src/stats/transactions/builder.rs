@@ -8,15 +8,14 @@ use std::{
 use super::{
     Event, Outcome, Producer, Transaction, TransactionEventKind, Transactional, Transactions,
 };
+use crate::schema::error_codes::INVALID_PRODUCER_EPOCH;
+use crate::schema::error_codes::PRODUCER_FENCED;
 use crate::{
     explain::Cluster,
     schema::ApiKey,
     session::{Exchange, Index, Session},
-    stats::{Failure, fields::Fields, partitions::topic_name},
+    stats::{Failure, fields::Fields},
 };
-
-const INVALID_PRODUCER_EPOCH: i16 = 47;
-const PRODUCER_FENCED: i16 = 90;
 
 /// A producer id and its epoch.
 pub(super) type ProducerIdAndEpoch = (i64, i64);
@@ -85,17 +84,17 @@ impl<'s> TransactionsBuilder<'s> {
         if let (Some(entry), Some(client)) = (self.result.ids.get_mut(at), exchange.client_id) {
             entry.clients.insert(index.name(client).into());
         }
-        let api = exchange.api.and_then(|(key, _)| ApiKey(key).name());
+        let api = exchange.api_key();
         // These do not use the producer's coordinator connection: Produce and TxnOffsetCommit go to
         // other brokers, and AddPartitionsToTxn v4+ is sent by brokers.
         let bypasses_coordinator = match (api, exchange.api) {
-            (Some("AddPartitionsToTxn"), Some((_, version))) => version >= 4,
-            _ => matches!(api, Some("Produce" | "TxnOffsetCommit")),
+            (ApiKey::ADD_PARTITIONS_TO_TXN, Some((_, version))) => version >= 4,
+            _ => matches!(api, ApiKey::PRODUCE | ApiKey::TXN_OFFSET_COMMIT),
         };
         if let Some(entry) = self.result.ids.get_mut(at) {
             match (api, exchange.api) {
-                (Some("EndTxn"), Some((_, version))) => entry.bumps_epoch = version >= 5,
-                (Some("Produce"), Some((_, version))) => entry.bumps_epoch = version >= 12,
+                (ApiKey::END_TXN, Some((_, version))) => entry.bumps_epoch = version >= 5,
+                (ApiKey::PRODUCE, Some((_, version))) => entry.bumps_epoch = version >= 12,
                 _ => {}
             }
             if !bypasses_coordinator {
@@ -181,7 +180,7 @@ impl<'s> TransactionsBuilder<'s> {
         let text = row.text(name).filter(|text| !text.is_empty());
         match (text, row.id("TopicId")) {
             (Some(text), _) => text.into(),
-            (None, Some(id)) => topic_name(&self.cluster, id),
+            (None, Some(id)) => self.cluster.topic_or_id(id).into(),
             (None, None) => "".into(),
         }
     }
@@ -293,13 +292,11 @@ impl<'s> TransactionsBuilder<'s> {
 /// Whether an error is fatal to the producer. A transaction timeout also bumps the epoch: Produce
 /// then fails with INVALID_PRODUCER_EPOCH, and the producer may abort and continue.
 fn is_fencing(exchange: &Exchange, code: i16) -> bool {
-    let api = exchange
-        .api
-        .map(|(key, version)| (ApiKey(key).name(), version));
+    let api = exchange.api.map(|(key, version)| (ApiKey(key), version));
     match api {
-        Some((Some("Produce"), _)) => code == PRODUCER_FENCED,
+        Some((ApiKey::PRODUCE, _)) => code == PRODUCER_FENCED,
         // Sent by a broker, which passes either error on as INVALID_PRODUCER_EPOCH.
-        Some((Some("AddPartitionsToTxn"), 4..)) => false,
+        Some((ApiKey::ADD_PARTITIONS_TO_TXN, 4..)) => false,
         _ => matches!(code, INVALID_PRODUCER_EPOCH | PRODUCER_FENCED),
     }
 }

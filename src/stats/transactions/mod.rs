@@ -205,25 +205,25 @@ pub fn transactions(session: &Session, index: &Index, keep: ExchangeFilter<'_>) 
     let mut builder = builder::TransactionsBuilder::new(session, index);
     let mut gaps = gaps::GapDetector::default();
     for exchange in index.exchanges_by_time() {
-        let api = exchange.api.and_then(|(key, _)| ApiKey(key).name());
+        let api = exchange.api_key();
         let usable = usable_exchange(session, &exchange);
         if gaps.may_hide_end(&exchange)
-            || usable.is_none() && matches!(api, Some("EndTxn" | "InitProducerId"))
+            || usable.is_none() && matches!(api, ApiKey::END_TXN | ApiKey::INIT_PRODUCER_ID)
         {
             builder.abandon_open_on(exchange.connection);
         }
         let Some(exchange) = usable.filter(|_| keep(&exchange)) else {
             continue;
         };
-        match api.unwrap_or_default() {
-            "Produce" => produce::produce(&mut builder, &exchange),
-            "InitProducerId" => requests::init_producer_id(&mut builder, &exchange),
-            "AddPartitionsToTxn" => requests::add_partitions(&mut builder, &exchange),
-            "AddOffsetsToTxn" => requests::add_offsets(&mut builder, &exchange),
-            "TxnOffsetCommit" => requests::offset_commit(&mut builder, &exchange),
-            "EndTxn" => requests::end_txn(&mut builder, &exchange),
-            "WriteTxnMarkers" => markers::write_txn_markers(&mut builder, &exchange),
-            "Fetch" if exchange.records > 0 => markers::fetch(&mut builder, &exchange),
+        match api {
+            ApiKey::PRODUCE => produce::produce(&mut builder, &exchange),
+            ApiKey::INIT_PRODUCER_ID => requests::init_producer_id(&mut builder, &exchange),
+            ApiKey::ADD_PARTITIONS_TO_TXN => requests::add_partitions(&mut builder, &exchange),
+            ApiKey::ADD_OFFSETS_TO_TXN => requests::add_offsets(&mut builder, &exchange),
+            ApiKey::TXN_OFFSET_COMMIT => requests::offset_commit(&mut builder, &exchange),
+            ApiKey::END_TXN => requests::end_txn(&mut builder, &exchange),
+            ApiKey::WRITE_TXN_MARKERS => markers::write_txn_markers(&mut builder, &exchange),
+            ApiKey::FETCH if exchange.records > 0 => markers::fetch(&mut builder, &exchange),
             _ => {}
         }
     }

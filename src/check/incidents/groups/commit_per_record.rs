@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, HashMap};
 
 use uuid::Uuid;
 
+use crate::schema::ApiKey;
 use crate::{
     check::{
         findings::occurrence_at,
@@ -45,7 +46,7 @@ struct Commits {
 
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let mut by_client: BTreeMap<ClientKey<'_>, Vec<Exchange>> = BTreeMap::new();
-    for exchange in traffic.of_api("OffsetCommit") {
+    for exchange in traffic.of_api(ApiKey::OFFSET_COMMIT) {
         if traffic.index.errors(&exchange).is_empty() {
             by_client
                 .entry(traffic.client(&exchange))

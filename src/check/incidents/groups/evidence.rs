@@ -2,6 +2,7 @@
 
 use std::ops::RangeInclusive;
 
+use crate::schema::error_codes::*;
 use crate::{
     check::{
         findings::{Occurrence, occurrence_at},
@@ -13,9 +14,16 @@ use crate::{
 /// Members learn of a rebalance with their next heartbeat, by default within 5 s.
 pub(super) const AFTERMATH: i64 = 5 * SECOND;
 
-/// The errors that rebalances cause: ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID, REBALANCE_IN_PROGRESS,
-/// MEMBER_ID_REQUIRED, FENCED_INSTANCE_ID, FENCED_MEMBER_EPOCH and STALE_MEMBER_EPOCH.
-const MEMBERSHIP_ERRORS: [i16; 7] = [22, 25, 27, 79, 82, 110, 113];
+/// The errors that rebalances cause.
+const MEMBERSHIP_ERRORS: [i16; 7] = [
+    ILLEGAL_GENERATION,
+    UNKNOWN_MEMBER_ID,
+    REBALANCE_IN_PROGRESS,
+    MEMBER_ID_REQUIRED,
+    FENCED_INSTANCE_ID,
+    FENCED_MEMBER_EPOCH,
+    STALE_MEMBER_EPOCH,
+];
 
 pub(super) fn occurrence(traffic: &Traffic<'_>, n: u32, detail: String) -> Option<Occurrence> {
     let exchange = traffic.index.exchange(n as usize)?;

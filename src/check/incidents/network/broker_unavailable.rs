@@ -7,6 +7,7 @@ use super::{
     connections::{Connections, Link, canonical, outcome, scope_of},
     outages::{self, Outage, RECONNECT_BACKOFF, REQUEST_TIMEOUT, unanswered},
 };
+use crate::schema::ApiKey;
 use crate::{
     check::{
         findings::{Occurrence, occurrence_at},
@@ -210,8 +211,8 @@ fn has_handed_over(
 /// Whether the broker asked the controller for a controlled shutdown.
 fn has_requested_shutdown(traffic: &Traffic<'_>, outage: &Outage<'_>) -> bool {
     let requests = traffic
-        .of_api("BrokerHeartbeat")
-        .chain(traffic.of_api("ControlledShutdown"));
+        .of_api(ApiKey::BROKER_HEARTBEAT)
+        .chain(traffic.of_api(ApiKey::CONTROLLED_SHUTDOWN));
     let period = outage.start - REQUEST_TIMEOUT..=outage.start;
     requests
         .filter(|exchange| period.contains(&exchange.time()))

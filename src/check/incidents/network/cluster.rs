@@ -7,6 +7,7 @@ use std::{
 };
 
 use super::connections::canonical;
+use crate::schema::ApiKey;
 use crate::{
     check::{
         findings::{Occurrence, occurrence_at},
@@ -91,7 +92,7 @@ impl Cluster {
     fn of(traffic: &Traffic<'_>) -> Cluster {
         let mut sampled: HashMap<u32, (u32, i64)> = HashMap::new();
         let mut responses = Vec::new();
-        for exchange in traffic.of_api("Metadata") {
+        for exchange in traffic.of_api(ApiKey::METADATA) {
             let Some(response) = exchange.response else {
                 continue;
             };

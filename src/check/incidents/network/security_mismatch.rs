@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::connections::{Connections, Link, scope_of};
+use crate::schema::error_codes::ILLEGAL_SASL_STATE;
 use crate::{
     check::{
         findings::Occurrence,
@@ -27,9 +28,6 @@ const MAX_WELL_KNOWN_PORT: u16 = 1023;
 /// The content types of TLS records, which precede the major version 3 (RFC 8446 section 5.1).
 const TLS_ALERT: u8 = 21;
 const TLS_HANDSHAKE: u8 = 22;
-
-/// What a listener without SASL returns to SaslHandshake.
-const ILLEGAL_SASL_STATE: i16 = 34;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Mismatch {
@@ -213,7 +211,7 @@ fn is_supported(
         .last()
     else {
         // Some clients skip ApiVersions, and start with Metadata.
-        return listener.serves_sasl || ApiKey(key).name() == Some("Metadata");
+        return listener.serves_sasl || ApiKey(key) == ApiKey::METADATA;
     };
     traffic.response(&handshake).is_some_and(|response| {
         response.rows("ApiKeys").any(|api| {

@@ -10,7 +10,6 @@ use foldhash::HashMap;
 
 use super::{
     lag_samples::{Ends, Sample},
-    reader::Partition,
     reads::{Position, Reads},
 };
 use crate::check::{
@@ -22,6 +21,7 @@ use crate::check::{
         traffic::{ClientKey, Traffic},
     },
 };
+use crate::session::Partition;
 
 /// The default `auto.commit.interval.ms`: the next record must have waited at least this long.
 const MIN_DELAY: i64 = 5 * SECOND;

@@ -4,11 +4,9 @@ use std::collections::BTreeMap;
 
 use foldhash::HashMap;
 
-use super::{
-    reader::Partition,
-    reads::{Fetcher, Log, Position, Reads, Replica},
-};
+use super::reads::{Fetcher, Log, Position, Reads, Replica};
 use crate::check::incidents::{phrases::SECOND, traffic::ClientKey};
+use crate::session::Partition;
 
 /// A position compared with the end of the log at that time.
 #[derive(Clone, Copy)]

@@ -6,17 +6,22 @@ use super::bursts;
 use crate::check::incidents::{
     incident::Incident, kind::IncidentKind, phrases::duration, settings::Setting, traffic::Traffic,
 };
+use crate::schema::ApiKey;
+use crate::schema::error_codes::*;
 
 /// Clients refresh every 5 minutes (`metadata.max.age.ms`), and their retries slow down to one per
 /// second (`retry.backoff.max.ms`) or, in Sarama, stay at four.
 const REQUESTS_PER_SECOND: usize = 5;
-/// The errors after which a client is expected to ask again: UNKNOWN_TOPIC_OR_PARTITION,
-/// LEADER_NOT_AVAILABLE and UNKNOWN_TOPIC_ID.
-const RETRIABLE: [i16; 3] = [3, 5, 100];
+/// The errors after which a client is expected to ask again.
+const RETRIABLE: [i16; 3] = [
+    UNKNOWN_TOPIC_OR_PARTITION,
+    LEADER_NOT_AVAILABLE,
+    UNKNOWN_TOPIC_ID,
+];
 
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let mut asked = HashSet::default();
-    let repeated = traffic.of_api("Metadata").filter(|exchange| {
+    let repeated = traffic.of_api(ApiKey::METADATA).filter(|exchange| {
         let errors = traffic.index.errors(exchange);
         exchange.response.is_some_and(|got| got.is_fully_captured())
             && !errors.iter().any(|code| RETRIABLE.contains(code))

@@ -6,12 +6,19 @@ mod consumer_lag;
 mod hanging_transaction;
 mod lag_samples;
 mod metadata_storm;
-mod reader;
 mod reads;
 mod stale_leader;
 mod tiny_batches;
 
 use super::{Detector, incident::Incident, traffic::Traffic};
+use crate::session::PartitionRules;
+
+/// No incident rests on what follows a gap or an error in a message.
+const RULES: PartitionRules = PartitionRules {
+    stops_at_damage: true,
+    has_bare_indexes: false,
+    counts_records: false,
+};
 
 pub(super) const DETECTORS: &[Detector] = &[
     stale_leader::detect,

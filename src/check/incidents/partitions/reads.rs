@@ -10,10 +10,9 @@ use std::{
 
 use foldhash::HashMap;
 
-use super::{
-    bursts::Request,
-    reader::{Partition, Reader},
-};
+use super::{RULES, bursts::Request};
+use crate::schema::ApiKey;
+use crate::session::{Partition, PartitionReader};
 use crate::{
     check::incidents::traffic::{ClientKey, Traffic},
     schema::Direction,
@@ -25,7 +24,7 @@ pub(super) type Replica = ((IpAddr, u16), Partition);
 
 /// What the capture shows of consumers and the logs that they read.
 pub(super) struct Reads<'a> {
-    pub(super) reader: Reader<'a>,
+    pub(super) reader: PartitionReader<'a>,
     pub(super) logs: HashMap<Replica, Log>,
     /// The settings of each connection that fetches.
     pub(super) fetchers: HashMap<u32, Fetcher<'a>>,
@@ -76,13 +75,13 @@ pub(super) struct Fetcher<'a> {
 impl<'a> Reads<'a> {
     pub(super) fn collect(traffic: &Traffic<'a>) -> Reads<'a> {
         let mut reads = Reads {
-            reader: Reader::new(traffic.session),
+            reader: PartitionReader::new(traffic.session, RULES),
             logs: HashMap::default(),
             fetchers: HashMap::default(),
             fetched: HashMap::default(),
             committed: BTreeMap::new(),
         };
-        for exchange in traffic.of_api("Fetch") {
+        for exchange in traffic.of_api(ApiKey::FETCH) {
             // An idle fetch session names no topics, which saves decoding it.
             let has_topics = traffic.index.topics(&exchange).next().is_some();
             if has_topics || !reads.fetchers.contains_key(&exchange.connection) {
@@ -101,14 +100,14 @@ impl<'a> Reads<'a> {
         if reads.logs.is_empty() {
             return reads;
         }
-        let commits = traffic.of_api("OffsetCommit");
-        for exchange in commits.chain(traffic.of_api("TxnOffsetCommit")) {
+        let commits = traffic.of_api(ApiKey::OFFSET_COMMIT);
+        for exchange in commits.chain(traffic.of_api(ApiKey::TXN_OFFSET_COMMIT)) {
             if is_accepted(traffic, &exchange) {
                 reads.commit_request(&exchange);
             }
         }
         reads.link_topic_ids(traffic);
-        for exchange in traffic.of_api("Produce") {
+        for exchange in traffic.of_api(ApiKey::PRODUCE) {
             reads.produce_response(&exchange);
         }
         // Exchanges are ordered by their requests, but a long poll is answered much later.
@@ -137,14 +136,16 @@ impl<'a> Reads<'a> {
         fetcher.or_insert_with(|| Fetcher {
             client: traffic.client(exchange),
             broker: (request.destination.addr, request.destination.port),
-            is_replica: body.is_replica,
+            is_replica: body.replica_id.is_some(),
             is_read_committed: body.is_read_committed,
             max_wait_ms,
             min_bytes,
             empty: Vec::new(),
         });
-        for row in body.rows.iter().filter(|_| !body.is_replica) {
-            let Some(offset) = row.offset else { continue };
+        for row in body.rows.iter().filter(|_| body.replica_id.is_none()) {
+            let Some(offset) = row.fetch_offset else {
+                continue;
+            };
             let positions = self.fetched.entry((exchange.connection, row.partition));
             let positions = positions.or_default();
             if positions.last().is_none_or(|last| last.offset != offset) {
@@ -161,7 +162,7 @@ impl<'a> Reads<'a> {
         };
         let broker = (response.source.addr, response.source.port);
         let body = self.reader.read(exchange, Direction::Response);
-        for row in body.rows.iter().filter(|row| row.error == 0) {
+        for row in body.rows.iter().filter(|row| !row.has_error()) {
             let Some(high) = row.high_watermark else {
                 continue;
             };
@@ -186,8 +187,8 @@ impl<'a> Reads<'a> {
         };
         let broker = (response.source.addr, response.source.port);
         let body = self.reader.read(exchange, Direction::Response);
-        for row in body.rows.iter().filter(|row| row.error == 0) {
-            if let Some(offset) = row.offset
+        for row in body.rows.iter().filter(|row| !row.has_error()) {
+            if let Some(offset) = row.base_offset
                 && let Some(log) = self.logs.get_mut(&(broker, row.partition))
             {
                 let (n, time) = (exchange.n, response.time);
@@ -249,7 +250,7 @@ impl<'a> Reads<'a> {
         let body = self.reader.read(exchange, Direction::Request);
         let partitions = self.committed.entry(body.group.clone()).or_default();
         for row in &body.rows {
-            if let Some(offset) = row.offset {
+            if let Some(offset) = row.committed_offset {
                 let (n, time) = (exchange.n, exchange.time());
                 let positions = partitions.entry(row.partition).or_default();
                 positions.push(Position { n, time, offset });

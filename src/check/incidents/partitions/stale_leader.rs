@@ -4,7 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use foldhash::HashMap;
 
-use super::reader::{Partition, Reader, Row};
+use super::RULES;
+use crate::schema::ApiKey;
+use crate::schema::error_codes::*;
+use crate::session::{Partition, PartitionReader, PartitionRow};
 use crate::{
     check::{
         findings::{Occurrence, occurrence_at},
@@ -19,8 +22,8 @@ use crate::{
     session::Exchange,
 };
 
-/// NOT_LEADER_OR_FOLLOWER and FENCED_LEADER_EPOCH.
-const REJECTIONS: [i16; 2] = [6, 74];
+/// What a broker answers if it does not lead the partition.
+const REJECTIONS: [i16; 2] = [NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH];
 /// The default `retry.backoff.ms`: requests sent sooner may have been queued already.
 const GRACE: i64 = 100 * MILLISECOND;
 /// One or two late requests can race with the update of the client's metadata.
@@ -55,7 +58,7 @@ struct Episode {
 }
 
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
-    let mut reader = Reader::new(traffic.session);
+    let mut reader = PartitionReader::new(traffic.session, RULES);
     let mut by_client: BTreeMap<ClientKey<'_>, Vec<Episode>> = BTreeMap::new();
     for ((client, partition), history) in histories(traffic, &mut reader) {
         let episodes = episodes(traffic, partition, history);
@@ -69,20 +72,26 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
 /// The histories of the partitions for which a client was rejected often enough.
 fn histories<'a>(
     traffic: &Traffic<'a>,
-    reader: &mut Reader<'_>,
+    reader: &mut PartitionReader<'_>,
 ) -> HashMap<(ClientKey<'a>, Partition), History> {
     let mut histories: HashMap<_, History> = HashMap::default();
-    let apis = ["Produce", "Fetch", "ListOffsets"].into_iter();
+    let apis = [ApiKey::PRODUCE, ApiKey::FETCH, ApiKey::LIST_OFFSETS].into_iter();
     for exchange in apis.flat_map(|api| traffic.of_api(api)) {
         let errors = traffic.index.errors(&exchange);
         if !errors.iter().any(|code| REJECTIONS.contains(code))
-            || reader.read(&exchange, Direction::Request).is_replica
+            || reader
+                .read(&exchange, Direction::Request)
+                .replica_id
+                .is_some()
         {
             continue;
         }
         let client = traffic.client(&exchange);
         let rows = &reader.read(&exchange, Direction::Response).rows;
-        for row in rows.iter().filter(|row| REJECTIONS.contains(&row.error)) {
+        for row in rows
+            .iter()
+            .filter(|row| row.error.is_some_and(|code| REJECTIONS.contains(&code)))
+        {
             let history = histories.entry((client, row.partition)).or_default();
             history.rejected.push(exchange);
             let hint = Notice::of(&exchange, row, true);
@@ -93,7 +102,7 @@ fn histories<'a>(
     }
     histories.retain(|_, history| history.rejected.len() > MIN_REQUESTS);
     let clients: BTreeSet<_> = histories.keys().map(|&(client, _)| client).collect();
-    for exchange in traffic.of_api("Metadata") {
+    for exchange in traffic.of_api(ApiKey::METADATA) {
         let client = traffic.client(&exchange);
         if !clients.contains(&client) {
             continue;
@@ -108,7 +117,7 @@ fn histories<'a>(
 }
 
 impl Notice {
-    fn of(exchange: &Exchange, row: &Row, is_hint: bool) -> Option<Notice> {
+    fn of(exchange: &Exchange, row: &PartitionRow, is_hint: bool) -> Option<Notice> {
         Some(Notice {
             n: exchange.n,
             time: exchange.response?.last_time,
@@ -190,7 +199,7 @@ fn changes(mut notices: Vec<Notice>) -> Vec<Notice> {
 
 fn incident(
     traffic: &Traffic<'_>,
-    reader: &Reader<'_>,
+    reader: &PartitionReader<'_>,
     client: ClientKey<'_>,
     mut episodes: Vec<Episode>,
 ) -> Option<Incident> {

@@ -8,6 +8,7 @@ use crate::check::incidents::{
     settings::Setting,
     traffic::Traffic,
 };
+use crate::schema::ApiKey;
 
 /// Above this rate, a `linger.ms` of 100 would put at least three records into each request.
 const REQUESTS_PER_SECOND: usize = 25;
@@ -17,7 +18,7 @@ const BATCHED_RECORDS: u64 = 2;
 const MAX_REQUEST_BYTES: u64 = 16_384 / 2;
 
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
-    let produces = traffic.of_api("Produce").filter(|exchange| {
+    let produces = traffic.of_api(ApiKey::PRODUCE).filter(|exchange| {
         exchange.records > 0
             && exchange
                 .request

@@ -3,11 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use super::{
-    codes::{SASL_AUTHENTICATION_FAILED, UNSUPPORTED_SASL_MECHANISM},
     outcomes::Target,
     streaks::{Failure, Streak, incident, persist, streaks},
-    wording::{api_name, clients, quoted, times},
+    wording::{clients, quoted, times},
 };
+use crate::schema::ApiKey;
+use crate::schema::error_codes::{SASL_AUTHENTICATION_FAILED, UNSUPPORTED_SASL_MECHANISM};
 use crate::{
     check::incidents::{
         incident::Incident, kind::IncidentKind, phrases::list, settings::Setting, traffic::Traffic,
@@ -21,8 +22,8 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let mut last_steps: HashMap<u32, Exchange> = HashMap::new();
     let mut handshakes: HashMap<u32, Exchange> = HashMap::new();
     for step in traffic
-        .of_api("SaslHandshake")
-        .chain(traffic.of_api("SaslAuthenticate"))
+        .of_api(ApiKey::SASL_HANDSHAKE)
+        .chain(traffic.of_api(ApiKey::SASL_AUTHENTICATE))
     {
         handshakes.entry(step.connection).or_insert(step);
         let last = last_steps.entry(step.connection).or_insert(step);
@@ -32,8 +33,9 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     }
     let mut last_steps: Vec<Exchange> = last_steps.into_values().collect();
     // An accepted handshake of version 1 is only the start of a login.
-    let is_start =
-        |step: &Exchange| api_name(step) == "SaslHandshake" && matches!(step.api, Some((_, 1..)));
+    let is_start = |step: &Exchange| {
+        step.api_key() == ApiKey::SASL_HANDSHAKE && matches!(step.api, Some((_, 1..)))
+    };
     last_steps.retain(|step| !is_start(step) || !traffic.index.errors(step).is_empty());
     last_steps.sort_by_key(|step| (step.time(), step.n));
     let rejected_tokens = take_rejected_tokens(traffic, &mut last_steps);
@@ -70,7 +72,7 @@ fn take_rejected_tokens<'a>(
 ) -> Vec<Streak<'a>> {
     if !last_steps
         .iter()
-        .any(|step| api_name(step) == "SaslHandshake")
+        .any(|step| step.api_key() == ApiKey::SASL_HANDSHAKE)
     {
         return Vec::new();
     }

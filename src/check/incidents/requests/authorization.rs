@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
-    codes::*,
     outcomes::Layout,
     streaks::{Streak, incident, streaks},
     wording::{api_name, clients, named},
 };
+use crate::schema::error_codes::*;
 use crate::{
     check::incidents::{
         incident::Incident,
@@ -35,9 +35,9 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         let mut codes = traffic.index.errors(exchange).iter();
         codes.any(|&code| is_denial(code))
     });
-    let apis: BTreeSet<&str> = denied.map(|exchange| api_name(&exchange)).collect();
+    let apis = BTreeMap::from_iter(denied.map(|it| (api_name(&it), it.api_key())));
     let mut by_client: BTreeMap<(String, i16), Vec<Streak<'_>>> = BTreeMap::new();
-    for api in apis {
+    for api in apis.into_values() {
         for streak in streaks(traffic, traffic.of_api(api), is_denial) {
             if streak.recovery.is_none() || streak.persists() {
                 let code = streak.failures.last().map_or(NONE, |last| last.code);

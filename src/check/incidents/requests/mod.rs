@@ -2,7 +2,6 @@
 
 mod authentication;
 mod authorization;
-mod codes;
 mod offset_out_of_range;
 mod outcomes;
 mod produce_failures;

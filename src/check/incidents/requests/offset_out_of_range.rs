@@ -6,7 +6,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
-    codes::OFFSET_OUT_OF_RANGE,
     recent_requests::{RecentRequests, Request},
     streaks::{Streak, incident, streaks},
     wording::{clients, times},
@@ -14,6 +13,8 @@ use super::{
 use crate::check::incidents::{
     incident::Incident, kind::IncidentKind, phrases::count, settings::Setting, traffic::Traffic,
 };
+use crate::schema::ApiKey;
+use crate::schema::error_codes::OFFSET_OUT_OF_RANGE;
 
 /// The offset that was rejected and the one that was accepted next, where the capture has them.
 #[derive(Clone, Copy)]
@@ -26,7 +27,7 @@ struct Positions {
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let mut by_topic: BTreeMap<String, (Vec<Streak<'_>>, Vec<Positions>)> = BTreeMap::new();
     let mut requests = RecentRequests::default();
-    for streak in streaks(traffic, traffic.of_api("Fetch"), |code| {
+    for streak in streaks(traffic, traffic.of_api(ApiKey::FETCH), |code| {
         code == OFFSET_OUT_OF_RANGE
     }) {
         if let Some(positions) = judge(traffic, &mut requests, &streak) {

@@ -1,11 +1,9 @@
 //! Reads the result for each topic, partition or other resource from an exchange.
 
-use super::{codes::NONE, wording::api_name};
+use crate::schema::ApiKey;
+use crate::schema::error_codes::NONE;
 use crate::{
-    check::incidents::traffic::Traffic,
-    explain::{Cluster, base64},
-    session::Exchange,
-    stats::Fields,
+    check::incidents::traffic::Traffic, explain::Cluster, session::Exchange, stats::Fields,
 };
 
 /// What a request addresses.
@@ -47,9 +45,9 @@ impl Layout {
 
     /// The layout of a Produce or Fetch request.
     pub(super) fn of_request(exchange: &Exchange) -> Option<Layout> {
-        Some(match api_name(exchange) {
-            "Produce" => Layout::new("TopicData", "Name", Some(("PartitionData", "Index"))),
-            "Fetch" => Layout::new("Topics", "Topic", Some(("Partitions", "Partition"))),
+        Some(match exchange.api_key() {
+            ApiKey::PRODUCE => Layout::new("TopicData", "Name", Some(("PartitionData", "Index"))),
+            ApiKey::FETCH => Layout::new("Topics", "Topic", Some(("Partitions", "Partition"))),
             _ => return None,
         })
     }
@@ -57,14 +55,16 @@ impl Layout {
     /// The layout of a response with a result per topic or partition.
     pub(super) fn of_response(exchange: &Exchange) -> Option<Layout> {
         let partitions = Some(("Partitions", "PartitionIndex"));
-        Some(match api_name(exchange) {
-            "Produce" => Layout::new("Responses", "Name", Some(("PartitionResponses", "Index"))),
-            "Fetch" | "ShareFetch" => Layout::new("Responses", "Topic", partitions),
-            "ListOffsets" => Layout::new("Topics", "Name", partitions),
-            "Metadata" | "CreateTopics" | "DescribeTopicPartitions" => {
+        Some(match exchange.api_key() {
+            ApiKey::PRODUCE => {
+                Layout::new("Responses", "Name", Some(("PartitionResponses", "Index")))
+            }
+            ApiKey::FETCH | ApiKey::SHARE_FETCH => Layout::new("Responses", "Topic", partitions),
+            ApiKey::LIST_OFFSETS => Layout::new("Topics", "Name", partitions),
+            ApiKey::METADATA | ApiKey::CREATE_TOPICS | ApiKey::DESCRIBE_TOPIC_PARTITIONS => {
                 Layout::new("Topics", "Name", None)
             }
-            "DeleteTopics" => Layout::new("Responses", "Name", None),
+            ApiKey::DELETE_TOPICS => Layout::new("Responses", "Name", None),
             _ => return None,
         })
     }
@@ -80,7 +80,7 @@ impl Layout {
             let name = topic.text(self.name).filter(|name| !name.is_empty());
             let name = match (name, topic.id("TopicId")) {
                 (Some(name), _) => name.to_owned(),
-                (None, Some(id)) => cluster.topic(id).map_or_else(|| base64(id), str::to_owned),
+                (None, Some(id)) => cluster.topic_or_id(id),
                 (None, None) => continue,
             };
             let target = |partition| Target {

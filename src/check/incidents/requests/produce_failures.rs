@@ -3,12 +3,13 @@
 use std::collections::BTreeMap;
 
 use super::{
-    codes::*,
     outcomes::Target,
     recent_requests::RecentRequests,
     streaks::{Failure, Streak, incident, longest, streaks},
     wording::{clients, epoch_advice, general_advice, named, quoted},
 };
+use crate::schema::ApiKey;
+use crate::schema::error_codes::*;
 use crate::{
     check::incidents::{
         incident::Incident,
@@ -48,7 +49,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         requests: RecentRequests::default(),
     };
     let mut by_code: BTreeMap<i16, (Verdict, Vec<Streak<'_>>)> = BTreeMap::new();
-    for streak in streaks(traffic, traffic.of_api("Produce"), is_failure) {
+    for streak in streaks(traffic, traffic.of_api(ApiKey::PRODUCE), is_failure) {
         if let Some((code, verdict)) = judge(&mut producers, &streak) {
             let (worst, streaks) = by_code.entry(code).or_insert((verdict, Vec::new()));
             *worst = verdict.min(*worst);
@@ -180,7 +181,10 @@ fn report(
     let mut incident = incident(traffic, IncidentKind::ProduceFailures, subject, &streaks);
     incident.scope.topics = topics().map(str::to_owned).collect();
     incident.explained_exchanges = other_errors;
-    let (n_failed, n_requests) = (incident.evidence.len(), traffic.of_api("Produce").count());
+    let (n_failed, n_requests) = (
+        incident.evidence.len(),
+        traffic.of_api(ApiKey::PRODUCE).count(),
+    );
     let consequence = match verdict {
         Verdict::Final => "the error is final".to_owned(),
         Verdict::Persistent => format!("retries failed for {}", duration(lasted)),

@@ -5,9 +5,10 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use super::{
-    codes::{CONCURRENT_TRANSACTIONS, INVALID_PRODUCER_EPOCH, PRODUCER_FENCED},
-    wording::{api_name, clients, epoch_advice},
+use super::wording::{clients, epoch_advice};
+use crate::schema::ApiKey;
+use crate::schema::error_codes::{
+    CONCURRENT_TRANSACTIONS, INVALID_PRODUCER_EPOCH, PRODUCER_FENCED,
 };
 use crate::{
     check::{
@@ -19,13 +20,13 @@ use crate::{
     stats::Fields,
 };
 
-const APIS: [&str; 6] = [
-    "Produce",
-    "InitProducerId",
-    "AddPartitionsToTxn",
-    "AddOffsetsToTxn",
-    "TxnOffsetCommit",
-    "EndTxn",
+const APIS: [ApiKey; 6] = [
+    ApiKey::PRODUCE,
+    ApiKey::INIT_PRODUCER_ID,
+    ApiKey::ADD_PARTITIONS_TO_TXN,
+    ApiKey::ADD_OFFSETS_TO_TXN,
+    ApiKey::TXN_OFFSET_COMMIT,
+    ApiKey::END_TXN,
 ];
 
 /// A producer id and epoch.
@@ -128,8 +129,8 @@ fn producer(message: &Fields) -> Option<Producer> {
 fn add_starts_and_recoveries(traffic: &Traffic<'_>, histories: &mut BTreeMap<String, History>) {
     let mut first_attempts: HashMap<u32, i64> = HashMap::new();
     for exchange in traffic
-        .of_api("InitProducerId")
-        .chain(traffic.of_api("EndTxn"))
+        .of_api(ApiKey::INIT_PRODUCER_ID)
+        .chain(traffic.of_api(ApiKey::END_TXN))
     {
         let Some(request) = exchange.response.and_then(|_| traffic.request(&exchange)) else {
             continue;
@@ -178,7 +179,7 @@ impl History {
         let recovered = rejection
             .producer
             .and_then(|producer| self.recoveries.get(&producer));
-        (rejection.code == PRODUCER_FENCED || api_name(&rejection.exchange) != "Produce")
+        (rejection.code == PRODUCER_FENCED || rejection.exchange.api_key() != ApiKey::PRODUCE)
             && recovered.is_none_or(|&time| time < rejection.exchange.time())
     }
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::wording::api_name;
+use crate::schema::ApiKey;
 use crate::{
     check::{
         findings::{Occurrence, occurrence_at},
@@ -65,7 +66,7 @@ fn report(
     throttles.sort_by_key(|throttle| throttle.start);
     // Delays on parallel connections and pipelined requests overlap, and count once.
     let (mut delay, mut until) = (0_i64, i64::MIN);
-    let mut by_api: BTreeMap<&str, i64> = BTreeMap::new();
+    let mut by_api: BTreeMap<(&str, ApiKey), i64> = BTreeMap::new();
     for Throttle {
         exchange,
         start,
@@ -75,7 +76,9 @@ fn report(
         let end = start.saturating_add(*nanos).max(until);
         delay = delay.saturating_add(end - until.max(*start));
         until = end;
-        let total = by_api.entry(api_name(exchange)).or_default();
+        let total = by_api
+            .entry((api_name(exchange), exchange.api_key()))
+            .or_default();
         *total = total.saturating_add(*nanos);
     }
     if delay < MIN_DELAY {
@@ -83,7 +86,7 @@ fn report(
     }
     let period = until.saturating_sub(throttles.first()?.start);
     let longest = throttles.iter().map(|throttle| throttle.nanos).max()?;
-    let (&main_api, _) = by_api.iter().max_by_key(|(_, total)| **total)?;
+    let (&(_, main_api), _) = by_api.iter().max_by_key(|(_, total)| **total)?;
     let library = traffic.library(
         throttles
             .iter()
@@ -91,14 +94,14 @@ fn report(
     );
     // Any response can be throttled for request time, but only these for bytes or mutations.
     let advice = match main_api {
-        "Produce" => &format!(
+        ApiKey::PRODUCE => &format!(
             "raise the producer_byte_rate quota (or request_percentage) of this user or client id with kafka-configs.sh, or send less{}",
             library.mention(", for example with ", Setting::Compression),
         ),
-        "Fetch" | "ShareFetch" => {
+        ApiKey::FETCH | ApiKey::SHARE_FETCH => {
             "raise the consumer_byte_rate quota (or request_percentage) of this user or client id with kafka-configs.sh, or fetch less"
         }
-        "CreateTopics" | "CreatePartitions" | "DeleteTopics" => {
+        ApiKey::CREATE_TOPICS | ApiKey::CREATE_PARTITIONS | ApiKey::DELETE_TOPICS => {
             "raise the controller_mutation_rate quota of this user or client id with kafka-configs.sh, or create and delete partitions more slowly"
         }
         _ => {
@@ -115,7 +118,7 @@ fn report(
             duration(delay),
             duration(period),
             count(throttles.len(), "response"),
-            list(by_api.keys()),
+            list(by_api.keys().map(|(name, _)| name)),
             duration(longest),
         ),
         advice: advice.to_owned(),

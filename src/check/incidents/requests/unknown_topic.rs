@@ -3,10 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use super::{
-    codes::{INVALID_TOPIC_EXCEPTION, UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION},
     recent_requests::RecentRequests,
     streaks::{Streak, incident, longest, streaks},
     wording::{clients, general_advice, named},
+};
+use crate::schema::ApiKey;
+use crate::schema::error_codes::{
+    INVALID_TOPIC_EXCEPTION, UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION,
 };
 use crate::{
     check::incidents::{
@@ -20,7 +23,12 @@ use crate::{
 };
 
 /// The APIs that clients retry by themselves. Rejected Produce requests are `produce-failures`.
-const APIS: [&str; 4] = ["Metadata", "ListOffsets", "Fetch", "ShareFetch"];
+const APIS: [ApiKey; 4] = [
+    ApiKey::METADATA,
+    ApiKey::LIST_OFFSETS,
+    ApiKey::FETCH,
+    ApiKey::SHARE_FETCH,
+];
 
 /// Reports one incident per topic.
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
@@ -40,8 +48,16 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     if candidates.is_empty() {
         return Vec::new();
     }
-    let existing = last_accepted(traffic, &["Metadata", "CreateTopics", "Produce", "Fetch"]);
-    let deleted = last_accepted(traffic, &["DeleteTopics"]);
+    let existing = last_accepted(
+        traffic,
+        &[
+            ApiKey::METADATA,
+            ApiKey::CREATE_TOPICS,
+            ApiKey::PRODUCE,
+            ApiKey::FETCH,
+        ],
+    );
+    let deleted = last_accepted(traffic, &[ApiKey::DELETE_TOPICS]);
     let mut by_topic: BTreeMap<String, Vec<Streak<'_>>> = BTreeMap::new();
     for streak in candidates {
         let topic = streak.target.name.as_str();
@@ -59,9 +75,9 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
 }
 
 /// When each topic was last part of an exchange of these APIs without any error.
-fn last_accepted<'a>(traffic: &Traffic<'a>, apis: &[&str]) -> HashMap<&'a str, i64> {
+fn last_accepted<'a>(traffic: &Traffic<'a>, apis: &[ApiKey]) -> HashMap<&'a str, i64> {
     let mut times: HashMap<&str, i64> = HashMap::new();
-    for exchange in apis.iter().flat_map(|api| traffic.of_api(api)) {
+    for exchange in apis.iter().flat_map(|&api| traffic.of_api(api)) {
         if let Some(response) = exchange.response
             && traffic.index.errors(&exchange).is_empty()
         {

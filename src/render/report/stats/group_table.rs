@@ -10,9 +10,10 @@ use super::{
     groups::{TimelineStyle, timeline_text},
     text_table::{Align, LineWidth, TextTable},
 };
+use crate::schema::error_codes::REBALANCE_IN_PROGRESS;
 use crate::{
     model::{Truncation, escape_str},
-    stats::{Group, GroupAnalysis, GroupEventKind, GroupKind, REBALANCE_IN_PROGRESS, Trigger},
+    stats::{Group, GroupAnalysis, GroupEventKind, GroupKind, Trigger},
 };
 
 /// The width of the table when the output is not a terminal.

@@ -3,7 +3,7 @@
 use super::{Facts, add_if_new};
 use crate::{
     decode::metadata_log,
-    event::{Descend, Node, Problem, Sink, Value},
+    event::{Descend, DynSink, Node, Problem, Sink, Value},
     explain::{Cluster, FactCollector},
     wire::{BufferId, Span},
 };
@@ -22,7 +22,7 @@ pub(super) fn read(batches: &[u8], cluster: &Cluster, facts: &mut Facts) {
         cluster,
         listener: FactCollector::default(),
     };
-    metadata_log(batches, &mut sink);
+    metadata_log(batches, &mut DynSink(&mut sink));
 }
 
 struct MetadataLogSink<'d> {

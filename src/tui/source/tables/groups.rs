@@ -5,14 +5,15 @@ use super::{
     cells::{self, count, details, error_details, list, number, number_column, text, text_column},
     model::{Detail, ExchangeSet, RowTarget, TableCell, TableData, TableId, TableRow, Tone},
 };
+use crate::schema::error_codes::REBALANCE_IN_PROGRESS;
 use crate::{
     model::escape_str,
     query::text_literal,
     render::wording::{self, counted},
     session::Entity,
     stats::{
-        self, Epoch, Event, GroupAnalysis, GroupEventKind, GroupKind, REBALANCE_IN_PROGRESS,
-        Rebalance, Trigger, timeline_caveat,
+        self, Epoch, Event, GroupAnalysis, GroupEventKind, GroupKind, Rebalance, Trigger,
+        timeline_caveat,
     },
 };
 

@@ -7,6 +7,7 @@ use super::{
     cells::{self, count, details, error_details, list, number, number_column, text, text_column},
     model::{Detail, ExchangeSet, RowTarget, TableCell, TableData, TableId, TableRow, Tone},
 };
+use crate::schema::error_codes::CONCURRENT_TRANSACTIONS;
 use crate::{
     model::escape_str,
     render::wording::{self, counted},
@@ -16,9 +17,6 @@ use crate::{
         TransactionEventKind, Transactional, Transactions, timeline_caveat,
     },
 };
-
-/// Not a failure: the previous transaction is still completing, and clients retry.
-const CONCURRENT_TRANSACTIONS: i16 = 51;
 
 /// All transactions and idempotent producers, those with faults first.
 pub(super) fn transactions(input: TableInput<'_>) -> TableData {

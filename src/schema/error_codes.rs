@@ -1,0 +1,62 @@
+//! The error codes that the program interprets, by their names in Kafka's `Errors` enum.
+
+use std::ops::RangeInclusive;
+
+/// Kafka's codes are consecutive from -1. The upper bound allows for future ones. Framing depends on
+/// it, so a change can renumber exchanges.
+pub(crate) const PLAUSIBLE_CODES: RangeInclusive<i16> = -1..=160;
+
+macro_rules! codes {
+    ($($(#[$doc:meta])* $code:literal $name:ident)*) => {
+        $($(#[$doc])* pub(crate) const $name: i16 = $code;)*
+
+        #[cfg(test)]
+        pub(crate) const NAMED_CODES: &[(i16, &str)] = &[$(($code, stringify!($name))),*];
+    };
+}
+
+codes! {
+    0 NONE
+    1 OFFSET_OUT_OF_RANGE
+    2 CORRUPT_MESSAGE
+    3 UNKNOWN_TOPIC_OR_PARTITION
+    5 LEADER_NOT_AVAILABLE
+    6 NOT_LEADER_OR_FOLLOWER
+    10 MESSAGE_TOO_LARGE
+    14 COORDINATOR_LOAD_IN_PROGRESS
+    15 COORDINATOR_NOT_AVAILABLE
+    16 NOT_COORDINATOR
+    17 INVALID_TOPIC_EXCEPTION
+    21 INVALID_REQUIRED_ACKS
+    22 ILLEGAL_GENERATION
+    25 UNKNOWN_MEMBER_ID
+    /// Not a failure: the coordinator asks a member of a classic group to rejoin.
+    27 REBALANCE_IN_PROGRESS
+    29 TOPIC_AUTHORIZATION_FAILED
+    30 GROUP_AUTHORIZATION_FAILED
+    31 CLUSTER_AUTHORIZATION_FAILED
+    33 UNSUPPORTED_SASL_MECHANISM
+    /// What a listener without SASL returns to SaslHandshake.
+    34 ILLEGAL_SASL_STATE
+    35 UNSUPPORTED_VERSION
+    40 INVALID_CONFIG
+    42 INVALID_REQUEST
+    44 POLICY_VIOLATION
+    45 OUT_OF_ORDER_SEQUENCE_NUMBER
+    46 DUPLICATE_SEQUENCE_NUMBER
+    47 INVALID_PRODUCER_EPOCH
+    /// Not a failure: the previous transaction is still completing, and clients retry.
+    51 CONCURRENT_TRANSACTIONS
+    53 TRANSACTIONAL_ID_AUTHORIZATION_FAILED
+    58 SASL_AUTHENTICATION_FAILED
+    59 UNKNOWN_PRODUCER_ID
+    65 DELEGATION_TOKEN_AUTHORIZATION_FAILED
+    74 FENCED_LEADER_EPOCH
+    /// Not a failure: the coordinator assigns a member id and the member rejoins with it (KIP-394).
+    79 MEMBER_ID_REQUIRED
+    82 FENCED_INSTANCE_ID
+    90 PRODUCER_FENCED
+    100 UNKNOWN_TOPIC_ID
+    110 FENCED_MEMBER_EPOCH
+    113 STALE_MEMBER_EPOCH
+}
