@@ -10,6 +10,7 @@ mod meaning;
 mod node;
 mod problem;
 mod sinks;
+mod units;
 mod value;
 mod walker;
 
@@ -19,9 +20,12 @@ pub use meaning::{Attributes, Meaning, Names};
 pub use node::{Node, Role, Section, Shape};
 pub use problem::{Code, FieldRef, Problem, Severity};
 pub(crate) use sinks::{DynSink, FieldSink, OnField, ProblemSink, Scope};
+pub use units::n_bytes;
+pub(crate) use units::{
+    DAY, HOUR, MICROSECOND, MILLISECOND, MINUTE, SECOND, counted, n_trailing_bytes, only_n_remain,
+};
 pub use value::{Prefix, Value};
-pub use walker::{Stop, Walker, n_bytes};
-pub(crate) use walker::{n_trailing_bytes, only_n_remain};
+pub use walker::{Stop, Walker};
 
 use std::sync::Arc;
 

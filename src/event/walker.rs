@@ -7,7 +7,7 @@ use uuid::Uuid;
 
 use super::{
     Code, Context, Descend, FieldRef, Meaning, Node, Prefix, Problem, Role, Section, Severity,
-    Shape, Sink, Value,
+    Shape, Sink, Value, n_bytes, only_n_remain,
 };
 use crate::wire::{BufferId, Cursor, Fault, Span};
 
@@ -414,30 +414,5 @@ impl<'s, S: Sink> Walker<'s, S> {
             Value::Bytes(rest, Prefix::None),
             cursor.since(from),
         );
-    }
-}
-
-/// Formats a byte count with its unit.
-pub fn n_bytes(n: u64) -> String {
-    match n {
-        1 => "1 byte".to_owned(),
-        n => format!("{n} bytes"),
-    }
-}
-
-/// Formats the number of remaining bytes as a clause, as in "needs 4 bytes, but only 2 remain".
-pub(crate) fn only_n_remain(n: usize) -> String {
-    match n {
-        0 => "none remain".to_owned(),
-        1 => "only 1 remains".to_owned(),
-        n => format!("only {n} remain"),
-    }
-}
-
-/// Formats a count of trailing bytes with its unit.
-pub(crate) fn n_trailing_bytes(n: usize) -> String {
-    match n {
-        1 => "1 trailing byte".to_owned(),
-        n => format!("{n} trailing bytes"),
     }
 }

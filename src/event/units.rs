@@ -1,0 +1,54 @@
+//! Time units, and counts formatted with their nouns.
+
+use std::fmt::Display;
+
+// Times and durations are `i64` nanoseconds.
+pub(crate) const MICROSECOND: i64 = 1_000;
+pub(crate) const MILLISECOND: i64 = 1_000 * MICROSECOND;
+pub(crate) const SECOND: i64 = 1_000 * MILLISECOND;
+pub(crate) const MINUTE: i64 = 60 * SECOND;
+pub(crate) const HOUR: i64 = 60 * MINUTE;
+pub(crate) const DAY: i64 = 24 * HOUR;
+
+/// Formats an integer with its noun, which must have a regular plural: "1 exchange", "2 batches",
+/// "2 entries".
+pub(crate) fn counted(n: impl Display, noun: &str) -> String {
+    let n = n.to_string();
+    match noun.strip_suffix('y') {
+        _ if n == "1" => format!("1 {noun}"),
+        Some(stem) if !stem.ends_with(['a', 'e', 'o', 'u']) => format!("{n} {stem}ies"),
+        _ if noun.ends_with("ch") => format!("{n} {noun}es"),
+        _ => format!("{n} {noun}s"),
+    }
+}
+
+/// Formats a byte count with its unit.
+pub fn n_bytes(n: u64) -> String {
+    counted(n, "byte")
+}
+
+/// Formats a count of trailing bytes with its unit.
+pub(crate) fn n_trailing_bytes(n: usize) -> String {
+    counted(n, "trailing byte")
+}
+
+/// Formats the number of remaining bytes as a clause, as in "needs 4 bytes, but only 2 remain".
+pub(crate) fn only_n_remain(n: usize) -> String {
+    match n {
+        0 => "none remain".to_owned(),
+        1 => "only 1 remains".to_owned(),
+        n => format!("only {n} remain"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn nouns_are_plural_unless_the_count_is_one() {
+        assert_eq!(counted(1, "entry"), "1 entry");
+        let plurals = ["exchange", "batch", "entry", "key"].map(|noun| counted(0, noun));
+        assert_eq!(plurals, ["0 exchanges", "0 batches", "0 entries", "0 keys"]);
+    }
+}
