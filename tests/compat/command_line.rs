@@ -6,7 +6,7 @@ use serde_json::Value;
 
 /// JSON members that hold prose, which may be reworded.
 const PROSE: &[&str] = &[
-    "about", "advice", "facts", "guess", "meaning", "message", "text",
+    "about", "advice", "evidence", "facts", "guess", "meaning", "message", "reason", "text",
 ];
 
 fn kafscope<'a>(args: impl IntoIterator<Item = &'a str>) -> Output {
@@ -27,7 +27,11 @@ fn accepts(command: &str, flag: &str, value: Option<&str>) -> bool {
 fn released_commands_and_flags_are_accepted() {
     assert!(!accepts("list", "--no-such-flag", None));
     assert!(!accepts("show", "--only", Some("no-such-value")));
-    for line in include_str!("fixtures/flags.txt").lines() {
+    let flags = concat!(
+        include_str!("fixtures/flags.txt"),
+        include_str!("fixtures/cb30822/flags.txt")
+    );
+    for line in flags.lines() {
         let (command, flags) = line.split_once(':').unwrap();
         assert!(accepts(command, "--color", Some("never")), "{command}");
         for flag in flags.split_whitespace() {
@@ -63,7 +67,11 @@ fn assert_covers(released: &Value, current: &Value, path: &str) {
 
 #[test]
 fn released_output_is_unchanged_apart_from_prose() {
-    let transcript = concat!("\n", include_str!("fixtures/output.txt"));
+    let transcript = concat!(
+        "\n",
+        include_str!("fixtures/output.txt"),
+        include_str!("fixtures/cb30822/output.txt")
+    );
     for case in transcript.split("\n$ ").skip(1) {
         let [command, status, released @ ..] = &case.lines().collect::<Vec<_>>()[..] else {
             panic!("incomplete case: {case}");

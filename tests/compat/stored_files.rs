@@ -1,4 +1,4 @@
-//! Files that release 0.1.0 read or wrote still load completely.
+//! Files that a release read or wrote still load completely.
 
 use std::{fs, path::Path};
 
@@ -36,14 +36,16 @@ fn config_with_every_setting_and_action_loads() {
 
 #[test]
 fn history_survives_loading_and_saving() {
-    let released = Path::new(FIXTURES).join("history.json");
-    let directory = tempfile::tempdir().unwrap();
-    let saved = directory.path().join("history.json");
-    Memory::read(&released).write(&saved).unwrap();
-    let json = |path| serde_json::from_slice::<Value>(&fs::read(path).unwrap()).unwrap();
-    let saved = json(&saved);
-    for (name, value) in json(&released).as_object().unwrap() {
-        assert_eq!(&saved[name], value, "{name}");
+    for name in ["history.json", "cb30822/history.json"] {
+        let released = Path::new(FIXTURES).join(name);
+        let directory = tempfile::tempdir().unwrap();
+        let saved = directory.path().join("history.json");
+        Memory::read(&released).write(&saved).unwrap();
+        let json = |path| serde_json::from_slice::<Value>(&fs::read(path).unwrap()).unwrap();
+        let saved = json(&saved);
+        for (name, value) in json(&released).as_object().unwrap() {
+            assert_eq!(&saved[name], value, "{name}");
+        }
     }
 }
 
@@ -53,4 +55,15 @@ fn bookmarks_are_found_beside_their_capture() {
     let bookmarks = Bookmarks::read(&file).unwrap();
     assert_eq!(bookmarks.all().collect::<Vec<_>>(), [6]);
     assert_eq!(bookmarks.note(6), Some("topic exists"));
+}
+
+#[test]
+fn version_2_bookmarks_survive_loading_and_saving() {
+    let released = Path::new(FIXTURES).join("cb30822/topics.pcap.bookmarks");
+    let bookmarks = Bookmarks::read(&released).unwrap();
+    assert_eq!(bookmarks.all().collect::<Vec<_>>(), [6, 8]);
+    assert_eq!(bookmarks.note(8), Some("größe \"quoted\""));
+    let saved = tempfile::NamedTempFile::new().unwrap();
+    bookmarks.write(saved.path()).unwrap();
+    assert_eq!(fs::read(&saved).unwrap(), fs::read(released).unwrap());
 }

@@ -90,6 +90,20 @@ fn released_bookmarks_keep_their_exchanges() {
 }
 
 #[test]
+fn released_positions_still_find_their_exchanges() {
+    let released = include_str!("../compat/fixtures/cb30822/topics.pcap.bookmarks");
+    let files = Files::new(&format!("{}{STRAY}", released.replace("\"n\":", "\"n\":1")));
+    fs::copy("samples/topics.pcap", files.0.path().join("a.pcap")).unwrap();
+    let saved = files.resave(STRAY_NOTICE, "new");
+    for line in released.lines() {
+        assert!(
+            saved.contains(&serde_json::from_str(line).unwrap()),
+            "{line}"
+        );
+    }
+}
+
+#[test]
 fn opening_a_capture_does_not_rewrite_its_bookmarks() {
     let text = format!("{RELEASED}{STRAY}");
     let files = Files::new(&text);
