@@ -328,3 +328,64 @@ impl PartitionRow {
         self.error.is_some_and(|code| code != 0)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value as Json, json};
+
+    use super::*;
+    use crate::{
+        decode::{Framing, request},
+        encode::{self, request_frame},
+        schema::ApiKey,
+        session::{Capture, Options},
+    };
+
+    fn frame(api: ApiKey, version: i16, values: &Json) -> Vec<u8> {
+        let catalogue = Catalogue::current();
+        let plan = catalogue.api_plan(api, Direction::Request, version);
+        let body = encode::body(plan.unwrap(), values).unwrap();
+        request_frame(catalogue, api, version, 1, None, &body)
+    }
+
+    /// The label and number of records of each row.
+    fn rows(frame: &[u8], rules: PartitionRules) -> Vec<String> {
+        let file = include_bytes!(concat!(env!("CARGO_MANIFEST_DIR"), "/samples/topics.pcap"));
+        let capture = Capture::from_bytes(vec![file.to_vec()]).unwrap();
+        let session = Session::new(capture, Options::default());
+        let mut reader = PartitionReader::new(&session, rules);
+        request(Catalogue::current(), Framing::Sized, frame, &mut reader);
+        let text =
+            |row: &PartitionRow| format!("{}:{}", reader.label(row.partition), row.n_records);
+        reader.body.rows.iter().map(text).collect()
+    }
+
+    #[test]
+    fn forgotten_partitions_are_rows_only_with_bare_indexes() {
+        let values = json!({
+            "Topics": [{"Topic": "a", "Partitions": [{"Partition": 1}]}],
+            "ForgottenTopicsData": [{"Topic": "b", "Partitions": [2]}],
+        });
+        let fetch = frame(ApiKey::FETCH, 11, &values);
+        let mut rules = PartitionRules::default();
+        assert_eq!(rows(&fetch, rules), ["a-1:0"]);
+        rules.has_bare_indexes = true;
+        assert_eq!(rows(&fetch, rules), ["a-1:0", "b-2:0"]);
+    }
+
+    #[test]
+    fn records_are_counted_and_damage_ends_a_message_only_on_request() {
+        let batches = json!([{"records": [{"value": "ee"}, {"value": "ff"}]}]);
+        let partitions = [0, 1].map(|index| json!({"Index": index, "Records": batches}));
+        let values = json!({"TopicData": [{"Name": "a", "PartitionData": partitions}]});
+        let mut produce = frame(ApiKey::PRODUCE, 7, &values);
+        // The CRC of the first batch no longer matches.
+        *produce.iter_mut().find(|byte| **byte == 0xee).unwrap() = 0;
+        let mut rules = PartitionRules::default();
+        assert_eq!(rows(&produce, rules), ["a-0:0", "a-1:0"]);
+        rules.counts_records = true;
+        assert_eq!(rows(&produce, rules), ["a-0:2", "a-1:2"]);
+        rules.stops_at_damage = true;
+        assert_eq!(rows(&produce, rules).len(), 1);
+    }
+}
