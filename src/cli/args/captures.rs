@@ -5,8 +5,8 @@ use std::{ffi::OsString, path::PathBuf};
 use clap::{ValueEnum, builder::RangedU64ValueParser};
 
 use super::{
-    auxiliary::AuxiliaryArgs, codec::DecodePart, exchange_options::ExchangeOptions,
-    fail_on::FailOn, filter::FilterArg, topic::TopicArg,
+    codec::DecodePart, exchange_options::ExchangeOptions, fail_on::FailOn, filter::FilterArg,
+    input::InputArgs, rows::RowArgs,
 };
 
 #[derive(Debug, Default, clap::Args)]
@@ -20,15 +20,8 @@ pub(in crate::cli) struct ListArgs {
     #[arg(value_name = "INPUT", required_unless_present = "interface")]
     pub inputs: Vec<PathBuf>,
 
-    /// Only consider servers on this port; may be given several times
-    #[arg(long, value_name = "PORT")]
-    pub port: Vec<u16>,
-
     #[command(flatten)]
-    pub auxiliary: AuxiliaryArgs,
-
-    #[command(flatten)]
-    pub topic: TopicArg,
+    pub input: InputArgs,
 
     /// Keep reading files as they grow, and pick up new files in a directory or pattern, until
     /// interrupted
@@ -65,14 +58,8 @@ pub(in crate::cli) struct ListArgs {
     #[arg(long, value_name = "LIST", allow_hyphen_values = true)]
     pub columns: Option<String>,
 
-    /// Sort the rows by a column; use -COLUMN or COLUMN:desc for descending order. For a pipe,
-    /// nothing is printed until it ends
-    #[arg(long, value_name = "COLUMN", allow_hyphen_values = true)]
-    pub sort: Option<String>,
-
-    /// Print at most N rows, after filtering and sorting
-    #[arg(long, value_name = "N", value_parser = parse_limit, allow_negative_numbers = true)]
-    pub limit: Option<usize>,
+    #[command(flatten)]
+    pub rows: RowArgs,
 
     /// Do not truncate text to the terminal width
     #[arg(long)]
@@ -88,15 +75,8 @@ pub(in crate::cli) struct StatsArgs {
     #[arg(value_name = "INPUT", required = true)]
     pub inputs: Vec<PathBuf>,
 
-    /// Only consider servers on this port; may be given several times
-    #[arg(long, value_name = "PORT")]
-    pub port: Vec<u16>,
-
     #[command(flatten)]
-    pub auxiliary: AuxiliaryArgs,
-
-    #[command(flatten)]
-    pub topic: TopicArg,
+    pub input: InputArgs,
 
     #[command(flatten)]
     pub filter: FilterArg,
@@ -191,15 +171,8 @@ pub(in crate::cli) struct CheckArgs {
     #[arg(value_name = "INPUT", required = true)]
     pub inputs: Vec<PathBuf>,
 
-    /// Only consider servers on this port; may be given several times
-    #[arg(long, value_name = "PORT")]
-    pub port: Vec<u16>,
-
     #[command(flatten)]
-    pub auxiliary: AuxiliaryArgs,
-
-    #[command(flatten)]
-    pub topic: TopicArg,
+    pub input: InputArgs,
 
     #[command(flatten)]
     pub filter: FilterArg,
@@ -225,11 +198,6 @@ pub(in crate::cli) struct CheckArgs {
     pub json: bool,
 }
 
-pub(super) fn parse_limit(text: &str) -> Result<usize, String> {
-    let expected = || "expected a maximum number of rows, 0 or more".to_owned();
-    text.parse().map_err(|_| expected())
-}
-
 fn parse_milliseconds(text: &str) -> Result<f64, String> {
     match text.parse() {
         Ok(ms) if ms >= 0.0 => Ok(ms),
@@ -250,15 +218,8 @@ pub(in crate::cli) struct ShowArgs {
     #[command(flatten)]
     pub filter: FilterArg,
 
-    /// Only consider servers on this port; may be given several times
-    #[arg(long, value_name = "PORT")]
-    pub port: Vec<u16>,
-
     #[command(flatten)]
-    pub auxiliary: AuxiliaryArgs,
-
-    #[command(flatten)]
-    pub topic: TopicArg,
+    pub input: InputArgs,
 
     /// Only the request
     #[arg(long, conflicts_with = "response")]

@@ -100,7 +100,7 @@ mod tests {
         };
         let given = ["--port", "--filter", "--limit"];
         assert_eq!(list.exchange_options.given(&[]), given);
-        assert_eq!(list.limit, Some(3));
+        assert_eq!(list.rows.limit, Some(3));
         let line = "kafscope stats a.log --by api --groups";
         assert!(Args::try_parse_from(line.split(' ')).is_err());
     }

@@ -5,8 +5,8 @@ use std::{ffi::OsString, path::PathBuf, str::FromStr};
 use clap::ValueEnum;
 
 use super::{
-    api_spec::parse_version, auxiliary::AuxiliaryArgs, captures::parse_limit,
-    exchange_options::ExchangeOptions, filter::FilterArg, topic::TopicArg,
+    api_spec::parse_version, exchange_options::ExchangeOptions, filter::FilterArg,
+    input::InputArgs, rows::RowArgs,
 };
 
 #[derive(Debug, clap::Args)]
@@ -38,28 +38,16 @@ pub(in crate::cli) struct ExportArgs {
     #[arg(long, value_name = "LIST", allow_hyphen_values = true)]
     pub columns: Option<String>,
 
-    /// Sort the exchanges by a column; use -COLUMN or COLUMN:desc for descending order
-    #[arg(long, value_name = "COLUMN", allow_hyphen_values = true)]
-    pub sort: Option<String>,
-
-    /// Export at most N exchanges, after filtering and sorting
-    #[arg(long, value_name = "N", value_parser = parse_limit, allow_negative_numbers = true)]
-    pub limit: Option<usize>,
+    #[command(flatten)]
+    pub rows: RowArgs,
 
     /// Include the messages of at most N exchanges; the exchange list is not affected [default: 200
     /// for HTML, 20 for Markdown and SVG]
     #[arg(long, value_name = "N|all")]
     pub messages: Option<MessageLimit>,
 
-    /// Only consider servers on this port; may be given several times
-    #[arg(long, value_name = "PORT")]
-    pub port: Vec<u16>,
-
     #[command(flatten)]
-    pub auxiliary: AuxiliaryArgs,
-
-    #[command(flatten)]
-    pub topic: TopicArg,
+    pub input: InputArgs,
 
     /// Only requests; decodes hex text and raw bytes as requests
     #[arg(long, conflicts_with_all = ["response", "structure"])]

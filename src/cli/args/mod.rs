@@ -13,9 +13,11 @@ mod export;
 mod fail_on;
 mod filter;
 pub(super) mod hex_argument;
+mod input;
 mod live;
 mod records;
 mod reference;
+mod rows;
 mod topic;
 pub(super) mod usage_error;
 mod value_schemas;
@@ -25,19 +27,20 @@ use std::path::{Path, PathBuf};
 use clap::{CommandFactory, Parser, Subcommand, ValueEnum};
 use clap_complete::Shell;
 
-pub(super) use auxiliary::AuxiliaryArgs;
 pub(super) use captures::{CheckArgs, ListArgs, ShowArgs, StatsArgs, StatsBy, StatsSort};
 pub(super) use codec::{DecodeArgs, EncodeArgs};
 pub(super) use exchange_options::{ExchangeOptions, applies_phrase};
 pub(super) use export::{ExportArgs, ExportFormat};
 pub(super) use fail_on::FailOn;
 pub(super) use filter::FilterArg;
+pub(super) use input::InputArgs;
 pub(super) use live::LiveArgs;
 pub(super) use records::RecordsArgs;
 pub(super) use reference::{
     ApisArgs, DiffArgs, DiffPart, ErrorArgs, ExampleArgs, ExamplePart, LayoutArgs, LayoutPart,
     SchemaArgs, SiteArgs,
 };
+pub(super) use rows::RowArgs;
 pub(super) use topic::TopicArg;
 
 /// The definition of the command line, with examples in its help.
@@ -58,15 +61,8 @@ pub(super) struct Args {
     #[arg(value_name = "INPUT")]
     pub inputs: Vec<PathBuf>,
 
-    /// Only consider servers on this port; may be given several times
-    #[arg(long, value_name = "PORT")]
-    pub port: Vec<u16>,
-
     #[command(flatten)]
-    pub auxiliary: AuxiliaryArgs,
-
-    #[command(flatten)]
-    pub topic: TopicArg,
+    pub input: InputArgs,
 
     /// Keep reading files as they grow, and pick up new files in a directory or pattern
     #[arg(long)]
@@ -125,13 +121,13 @@ impl Args {
         self.command.as_ref()?;
         if !self.inputs.is_empty() {
             Some("an input")
-        } else if !self.port.is_empty() {
+        } else if !self.input.port.is_empty() {
             Some("--port")
-        } else if self.auxiliary.keylog.is_some() {
+        } else if self.input.auxiliary.keylog.is_some() {
             Some("--keylog")
-        } else if !self.auxiliary.topic_ids.is_empty() {
+        } else if !self.input.auxiliary.topic_ids.is_empty() {
             Some("--topic-ids")
-        } else if self.topic.name.is_some() {
+        } else if self.input.topic.name.is_some() {
             Some("--topic")
         } else if self.filter.filter.is_some() {
             Some("--filter")

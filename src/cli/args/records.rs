@@ -2,10 +2,7 @@
 
 use std::path::PathBuf;
 
-use super::{
-    auxiliary::AuxiliaryArgs, captures::parse_limit, exchange_options::ExchangeOptions,
-    topic::TopicArg,
-};
+use super::{exchange_options::ExchangeOptions, input::InputArgs, rows::RowArgs};
 
 #[derive(Debug, clap::Args)]
 #[command(group = clap::ArgGroup::new("format").args(["json", "csv", "raw", "parquet"]))]
@@ -18,15 +15,8 @@ pub(in crate::cli) struct RecordsArgs {
     #[arg(value_name = "INPUT", required_unless_present = "interface")]
     pub inputs: Vec<PathBuf>,
 
-    /// Only consider servers on this port; may be given several times
-    #[arg(long, value_name = "PORT")]
-    pub port: Vec<u16>,
-
     #[command(flatten)]
-    pub auxiliary: AuxiliaryArgs,
-
-    #[command(flatten)]
-    pub topic: TopicArg,
+    pub input: InputArgs,
 
     /// Keep reading captures as they grow, and pick up new files in a directory or pattern, until
     /// interrupted
@@ -61,14 +51,8 @@ pub(in crate::cli) struct RecordsArgs {
     #[arg(long, value_name = "LIST", allow_hyphen_values = true)]
     pub columns: Option<String>,
 
-    /// Sort the rows by a column; use -COLUMN or COLUMN:desc for descending order. For a pipe,
-    /// nothing is printed until it ends
-    #[arg(long, value_name = "COLUMN", allow_hyphen_values = true)]
-    pub sort: Option<String>,
-
-    /// Print at most N rows, after filtering and sorting
-    #[arg(long, value_name = "N", value_parser = parse_limit, allow_negative_numbers = true)]
-    pub limit: Option<usize>,
+    #[command(flatten)]
+    pub rows: RowArgs,
 
     /// Print one JSON object per record
     #[arg(long)]

@@ -71,17 +71,18 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
             |path: &PathBuf| index_input::recognise(path).is_some() || paste_input::is_paste(path);
         !output.is_terminal()
             || inputs.iter().any(is_other)
-                && matches!(segment_input::open_logs(inputs, &args.topic), Ok(None))
+                && matches!(
+                    segment_input::open_logs(inputs, &args.input.topic),
+                    Ok(None)
+                )
     };
     if !numbers.is_empty() && is_printed(&inputs, output) {
         return print_exchanges(args, output);
     }
     let list = ListArgs {
         inputs: inputs.clone(),
-        port: args.port.clone(),
+        input: args.input.clone(),
         follow: args.follow,
-        auxiliary: args.auxiliary.clone(),
-        topic: args.topic.clone(),
         live: args.live.clone(),
         filter: FilterArg {
             filter: args.filter.filter.clone(),
@@ -109,7 +110,7 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
         };
         return browse(&EmptySource, &setup, &launch(args, &inputs, &[]));
     }
-    if let Some(logs) = segment_input::open_logs(&inputs, &args.topic)? {
+    if let Some(logs) = segment_input::open_logs(&inputs, &args.input.topic)? {
         if has_filter {
             segment_input::reject_options(&logs, &["--filter".to_owned()])?;
         }
@@ -130,14 +131,14 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
         && paste_input::is_paste(input)
     {
         // Standard input cannot be read again if `decode` has to take over.
-        let can_browse = input.as_os_str() != "-" && args.topic.name.is_none();
+        let can_browse = input.as_os_str() != "-" && args.input.topic.name.is_none();
         let messages = match output.is_terminal() && can_browse {
             true => messages_in(Catalogue::current(), &paste_input::content(input)?),
             false => None,
         };
         let Some(pasted) = messages else {
             let decode = DecodeArgs {
-                topic: args.topic.clone(),
+                topic: args.input.topic.clone(),
                 ..DecodeArgs::for_input(input)
             };
             return decode::run(&decode, output);
@@ -149,16 +150,16 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
         };
         return browse(&EmptySource, &setup, &launch(args, &inputs, &[]));
     }
-    segment_input::reject_topic(&args.topic)?;
+    segment_input::reject_topic(&args.input.topic)?;
     if !output.is_terminal() {
         return list::run(&list, output);
     }
     parse_filter(&args.filter, output)?;
     live_input::scope(&args.live, output, |live, output| {
         let until = ReadUntil::from_follow_flag(args.follow);
-        let session = match live.open(&args.port, &args.auxiliary)? {
+        let session = match live.open(&args.input)? {
             Some(session) => session,
-            None => indexing::open(&inputs, &args.port, &args.auxiliary, until)?,
+            None => indexing::open(&inputs, &args.input, until)?,
         };
         let launch = Launch {
             is_volatile: session.capture().is_live() && is_volatile(args, &inputs),
@@ -201,15 +202,16 @@ fn print_exchanges(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> 
     let Some(Command::Show(mut show)) = Args::try_parse_from(words)?.command else {
         return Err(anyhow!("expected the arguments of show"));
     };
-    show.port.clone_from(&args.port);
-    show.auxiliary = args.auxiliary.clone();
-    show.topic = args.topic.clone();
+    show.input = args.input.clone();
     show::run(&show, output)
 }
 
 /// The first screen: one number opens that exchange, and several become part of the filter.
 fn launch(args: &Args, inputs: &[PathBuf], numbers: &Numbers) -> Launch {
-    let mut input_files = args.auxiliary.input_files(inputs, args.schemas.as_deref());
+    let mut input_files = args
+        .input
+        .auxiliary
+        .input_files(inputs, args.schemas.as_deref());
     input_files.auxiliary.extend(args.live.write.clone());
     let filter = args.filter.filter.clone().unwrap_or_default();
     let (filter, exchange) = match numbers {

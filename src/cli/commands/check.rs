@@ -34,11 +34,13 @@ pub(super) fn run(args: &CheckArgs, output: &mut Output) -> anyhow::Result<Outco
         return print_file_findings(args, findings, &entries, output);
     }
     let options = &args.exchange_options;
-    if let Some(logs) = segment_input::detect(&args.inputs, &args.topic, options, &[], output)? {
+    if let Some(logs) =
+        segment_input::detect(&args.inputs, &args.input.topic, options, &[], output)?
+    {
         return run_on_logs(args, &logs, output);
     }
     let filter = parse_filter(&args.filter, output)?;
-    let session = indexing::index_quietly(&args.inputs, &args.port, &args.auxiliary, output)?;
+    let session = indexing::index_quietly(&args.inputs, &args.input, output)?;
     capture_notes::print_skipped(&session, output);
     if filter.as_ref().is_some_and(Filter::uses_topics) {
         capture_notes::print_unresolved(&session.index(), output);

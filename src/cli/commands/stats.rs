@@ -74,7 +74,8 @@ pub(super) fn run(args: &StatsArgs, output: &mut Output) -> anyhow::Result<Outco
         ));
     }
     let options = &args.exchange_options;
-    if let Some(logs) = segment_input::detect(&args.inputs, &args.topic, options, &["by"], output)?
+    if let Some(logs) =
+        segment_input::detect(&args.inputs, &args.input.topic, options, &["by"], output)?
     {
         let mut by = args.by.iter().flatten();
         if by.any(|by| *by != StatsBy::Codec) {
@@ -87,7 +88,7 @@ pub(super) fn run(args: &StatsArgs, output: &mut Output) -> anyhow::Result<Outco
     }
     let by = sections(args.by.as_deref().unwrap_or(&DEFAULT_TABLES))?;
     let filter = parse_filter(&args.filter, output)?;
-    let session = indexing::index(&args.inputs, &args.port, &args.auxiliary, output)?;
+    let session = indexing::index(&args.inputs, &args.input, output)?;
     warn_unresolved(filter.as_ref(), &session, output);
     let index = session.index();
     if index.is_empty() {

@@ -4,7 +4,7 @@ use anyhow::Context;
 
 use super::output::Output;
 use crate::{
-    cli::args::FilterArg,
+    cli::args::{FilterArg, RowArgs},
     query::{Filter, Selection, Sort},
     session::Session,
 };
@@ -55,14 +55,13 @@ pub(in crate::cli) fn warn_unresolved(
 /// Parses `--filter`, `--sort` and `--limit`.
 pub(in crate::cli) fn selection(
     filter: &FilterArg,
-    sort: Option<&str>,
-    limit: Option<usize>,
+    rows: &RowArgs,
     output: &mut Output,
 ) -> anyhow::Result<Selection> {
-    let sort = sort.map(Sort::parse).transpose();
+    let sort = rows.sort.as_deref().map(Sort::parse).transpose();
     Ok(Selection {
         filter: parse_filter(filter, output)?,
         sort: sort.context("--sort")?,
-        limit,
+        limit: rows.limit,
     })
 }

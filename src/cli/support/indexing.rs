@@ -14,7 +14,7 @@ use super::{
     capture_notes, dump_input, interrupt::Interrupt, output::Output, progress::IndexProgress,
 };
 use crate::{
-    cli::args::AuxiliaryArgs,
+    cli::args::InputArgs,
     query::Filter,
     session::{Capture, Exchange, Finder, Index, KeyLogFile, Options, Session, read_topic_ids},
 };
@@ -52,8 +52,7 @@ impl ReadUntil {
 /// Opens files, directories and patterns without indexing them.
 pub(in crate::cli) fn open(
     paths: &[PathBuf],
-    ports: &[u16],
-    auxiliary: &AuxiliaryArgs,
+    args: &InputArgs,
     until: ReadUntil,
 ) -> anyhow::Result<Session> {
     if paths.iter().filter(|path| *path == Path::new("-")).count() > 1 {
@@ -61,8 +60,8 @@ pub(in crate::cli) fn open(
             "standard input is given more than once but can only be read once"
         ));
     }
-    auxiliary.input_files(paths, None).check_stdout()?;
-    new_session(ports, auxiliary, || {
+    args.auxiliary.input_files(paths, None).check_stdout()?;
+    new_session(args, || {
         let finder = Finder::new(paths);
         Ok(match until {
             ReadUntil::End => Capture::open(finder.find()?)?,
@@ -74,15 +73,14 @@ pub(in crate::cli) fn open(
 /// Like [`open`], but also accepts a text dump, and prints how it was converted.
 pub(in crate::cli) fn open_capture_or_dump(
     paths: &[PathBuf],
-    ports: &[u16],
-    auxiliary: &AuxiliaryArgs,
+    args: &InputArgs,
     until: ReadUntil,
     output: &mut Output,
 ) -> anyhow::Result<Session> {
     if let ([path], ReadUntil::End) = (paths, until)
         && let Some(capture) = dump_input::open(path, output)?
     {
-        return new_session(ports, auxiliary, || Ok(capture));
+        return new_session(args, || Ok(capture));
     }
     let is_dump = |path: &&PathBuf| path.is_file() && dump_input::may_be_dump(path);
     if let Some(path) = paths.iter().find(is_dump) {
@@ -92,26 +90,26 @@ pub(in crate::cli) fn open_capture_or_dump(
             path.display()
         ));
     }
-    open(paths, ports, auxiliary, until)
+    open(paths, args, until)
 }
 
 /// Reads the auxiliary files first, since opening a pipe waits for its first bytes.
 pub(super) fn new_session(
-    ports: &[u16],
-    auxiliary: &AuxiliaryArgs,
+    args: &InputArgs,
     open_capture: impl FnOnce() -> anyhow::Result<Capture>,
 ) -> anyhow::Result<Session> {
-    let tls_keys = auxiliary
+    let tls_keys = args
+        .auxiliary
         .keylog
         .as_deref()
         .map(KeyLogFile::open)
         .transpose();
     let options = Options {
-        ports: ports.to_vec(),
+        ports: args.port.clone(),
         keylog: tls_keys.context("--keylog")?,
         ..Options::default()
     };
-    let cluster = read_topic_ids(&auxiliary.topic_ids).context("--topic-ids")?;
+    let cluster = read_topic_ids(&args.auxiliary.topic_ids).context("--topic-ids")?;
     Ok(Session::new(open_capture()?, options).with_cluster(cluster))
 }
 
@@ -119,11 +117,10 @@ pub(super) fn new_session(
 /// a pipe, an interrupt counts as the end of input.
 pub(in crate::cli) fn index(
     paths: &[PathBuf],
-    ports: &[u16],
-    auxiliary: &AuxiliaryArgs,
+    args: &InputArgs,
     output: &mut Output,
 ) -> anyhow::Result<Session> {
-    let session = index_quietly(paths, ports, auxiliary, output)?;
+    let session = index_quietly(paths, args, output)?;
     capture_notes::print(&session, output);
     Ok(session)
 }
@@ -131,11 +128,10 @@ pub(in crate::cli) fn index(
 /// Like [`index`], for commands that report capture problems themselves.
 pub(in crate::cli) fn index_quietly(
     paths: &[PathBuf],
-    ports: &[u16],
-    auxiliary: &AuxiliaryArgs,
+    args: &InputArgs,
     output: &mut Output,
 ) -> anyhow::Result<Session> {
-    let session = open_capture_or_dump(paths, ports, auxiliary, ReadUntil::End, output)?;
+    let session = open_capture_or_dump(paths, args, ReadUntil::End, output)?;
     match session.capture().is_live() {
         true => run_in_background(&session, |done| wait_for_end(&session, done))?,
         false => run_to_end(&session),
@@ -147,12 +143,11 @@ pub(in crate::cli) fn index_quietly(
 /// completely.
 pub(in crate::cli) fn index_up_to(
     paths: &[PathBuf],
-    ports: &[u16],
-    auxiliary: &AuxiliaryArgs,
+    args: &InputArgs,
     numbers: &[RangeInclusive<usize>],
     output: &mut Output,
 ) -> anyhow::Result<Session> {
-    let session = open_capture_or_dump(paths, ports, auxiliary, ReadUntil::End, output)?;
+    let session = open_capture_or_dump(paths, args, ReadUntil::End, output)?;
     if !run_if_small(&session) {
         run_up_to(&session, numbers);
     }

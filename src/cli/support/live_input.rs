@@ -12,7 +12,7 @@ use anyhow::anyhow;
 use super::{indexing, output::Output};
 use crate::{
     capture::{Capture, LiveCapture, LiveMonitor},
-    cli::args::{AuxiliaryArgs, ColorWhen, LiveArgs},
+    cli::args::{ColorWhen, InputArgs, LiveArgs},
     session::Session,
 };
 
@@ -65,11 +65,7 @@ pub(in crate::cli) fn scope<T>(
 
 impl LiveInput<'_> {
     /// Starts capturing, if `--interface` is given.
-    pub(in crate::cli) fn open(
-        &mut self,
-        ports: &[u16],
-        auxiliary: &AuxiliaryArgs,
-    ) -> anyhow::Result<Option<Session>> {
+    pub(in crate::cli) fn open(&mut self, args: &InputArgs) -> anyhow::Result<Option<Session>> {
         let Some(interface) = &self.args.interface else {
             return Ok(None);
         };
@@ -78,12 +74,12 @@ impl LiveInput<'_> {
             return Err(anyhow!("--write needs a file, not standard output"));
         }
         let open = || {
-            let (capture, packets) = LiveCapture::start(interface, ports, copy)?;
+            let (capture, packets) = LiveCapture::start(interface, &args.port, copy)?;
             self.capture = Some(capture);
             let name = format!("interface {interface}");
             Ok(Capture::from_pipe(name, packets)?)
         };
-        indexing::new_session(ports, auxiliary, open).map(Some)
+        indexing::new_session(args, open).map(Some)
     }
 
     pub(in crate::cli) fn monitor(&self) -> Option<LiveMonitor> {

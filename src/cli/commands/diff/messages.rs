@@ -15,7 +15,7 @@ use serde_json::json;
 use crate::{
     cli::{
         Outcome,
-        args::{DiffArgs, api_spec},
+        args::{DiffArgs, InputArgs, api_spec},
         support::{
             indexing, input,
             output::Output,
@@ -308,7 +308,11 @@ fn directions(args: &DiffArgs) -> &'static [Direction] {
 }
 
 fn open(args: &DiffArgs, path: &Path, output: &mut Output) -> anyhow::Result<Session> {
-    indexing::index(&[path.to_owned()], &[], &args.auxiliary, output)
+    let input = InputArgs {
+        auxiliary: args.auxiliary.clone(),
+        ..InputArgs::default()
+    };
+    indexing::index(&[path.to_owned()], &input, output)
 }
 
 /// Pairs the exchanges of two captures.

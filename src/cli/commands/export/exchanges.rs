@@ -50,7 +50,7 @@ pub(super) fn run(
     format: ExportFormat,
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
-    let selection = selection(&args.filter, args.sort.as_deref(), args.limit, output)?;
+    let selection = selection(&args.filter, &args.rows, output)?;
     let list = args.columns.as_deref();
     // Parquet has its own default columns.
     let (table, columns) = match format {
@@ -59,7 +59,7 @@ pub(super) fn run(
     };
     // Index everything: later messages may resolve the topic ids of earlier ones, and a pcap
     // excerpt searches the entire capture.
-    let mut session = indexing::index(inputs, &args.port, &args.auxiliary, output)?;
+    let mut session = indexing::index(inputs, &args.input, output)?;
     warn_unresolved(selection.filter.as_ref(), &session, output);
     let len = session.index().len();
     let write_empty = |output: &mut Output| {
@@ -341,7 +341,13 @@ impl SelectedExchanges<'_> {
             .as_ref()
             .filter(|_| !self.args.redact);
         facts.extend(filter.map(|filter| Fact::new("Filter", filter)));
-        facts.extend(self.args.sort.as_ref().map(|sort| Fact::new("Order", sort)));
+        facts.extend(
+            self.args
+                .rows
+                .sort
+                .as_ref()
+                .map(|sort| Fact::new("Order", sort)),
+        );
         facts
     }
 

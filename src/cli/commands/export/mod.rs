@@ -37,8 +37,8 @@ pub(super) fn run(
 ) -> anyhow::Result<Outcome> {
     let (inputs, ranges) =
         exchange_numbers::split(&args.inputs_and_numbers, NumberPolicy::Optional)?;
-    let logs = segment_input::open_logs(&inputs, &args.topic)?;
-    let mut input_files = args.auxiliary.input_files(&inputs, schemas);
+    let logs = segment_input::open_logs(&inputs, &args.input.topic)?;
+    let mut input_files = args.input.auxiliary.input_files(&inputs, schemas);
     input_files
         .auxiliary
         .extend(logs.iter().flat_map(Logs::paths));
@@ -107,7 +107,7 @@ pub(super) fn run(
                      captures"
                 ));
             }
-            segment_input::reject_topic(&args.topic)?;
+            segment_input::reject_topic(&args.input.topic)?;
             exchanges::run(args, &inputs, &ranges, format, output)
         }
     }

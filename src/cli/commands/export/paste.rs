@@ -35,7 +35,7 @@ pub(super) fn run(
         api: args.api.clone(),
         version: args.version,
         structure: args.structure.clone(),
-        topic: args.topic.clone(),
+        topic: args.input.topic.clone(),
         show_secrets: args.show_secrets,
         json: format == ExportFormat::Json,
         ..DecodeArgs::default()

@@ -35,21 +35,22 @@ fn list(
     input: &mut LiveInput<'_>,
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
-    let selection = selection(&args.filter, args.sort.as_deref(), args.limit, output)?;
+    let selection = selection(&args.filter, &args.rows, output)?;
     let mut rows = RowWriter::new(args, &selection, output)?;
     if let Some((path, file)) = index_input::detect(&args.inputs, &args.exchange_options)? {
         return index_file::list(args, path, &file, output);
     }
     let options = &args.exchange_options;
-    if let Some(logs) = segment_input::detect(&args.inputs, &args.topic, options, &[], output)? {
+    if let Some(logs) =
+        segment_input::detect(&args.inputs, &args.input.topic, options, &[], output)?
+    {
         return segment::list(args, &logs, output);
     }
-    let session = match input.open(&args.port, &args.auxiliary)? {
+    let session = match input.open(&args.input)? {
         Some(session) => session,
         None => indexing::open_capture_or_dump(
             &args.inputs,
-            &args.port,
-            &args.auxiliary,
+            &args.input,
             ReadUntil::from_follow_flag(args.follow),
             output,
         )?,

@@ -62,16 +62,16 @@ fn write(
         output.note(&format!("--filter: {warning}"));
         output.underline(warning);
     }
-    let sort = args.sort.as_deref().map(RecordSort::parse).transpose();
+    let sort = args.rows.sort.as_deref().map(RecordSort::parse).transpose();
     let sort = sort.context("--sort")?;
     let selection = Selection {
         filter: filter.as_ref(),
         omits_control: args.raw,
         sort: sort.as_ref(),
-        limit: args.limit.unwrap_or(usize::MAX),
+        limit: args.rows.limit.unwrap_or(usize::MAX),
     };
-    let logs = segment_input::open_logs(&args.inputs, &args.topic)?;
-    let mut inputs = args.auxiliary.input_files(&args.inputs, definitions);
+    let logs = segment_input::open_logs(&args.inputs, &args.input.topic)?;
+    let mut inputs = args.input.auxiliary.input_files(&args.inputs, definitions);
     let segments = logs.iter().flat_map(Logs::files);
     inputs
         .auxiliary
@@ -106,7 +106,7 @@ fn write(
     };
     writer.finish(output)?;
     totals.report_losses(output);
-    if totals.n_rows > 0 || args.limit == Some(0) {
+    if totals.n_rows > 0 || args.rows.limit == Some(0) {
         return Ok(Outcome::Success);
     }
     output.report(&match totals.n_seen {
@@ -126,21 +126,15 @@ fn write_capture(
     writer: &mut Writer,
     output: &mut Output,
 ) -> anyhow::Result<(Totals, String)> {
-    if let Some(topic) = &args.topic.name {
+    if let Some(topic) = &args.input.topic.name {
         return Err(anyhow!(
             "--topic applies only to log segments; for a capture, use --filter 'topic == \"{topic}\"'"
         ));
     }
     let until = ReadUntil::from_follow_flag(args.follow);
-    let session = match input.open(&args.port, &args.auxiliary)? {
+    let session = match input.open(&args.input)? {
         Some(session) => session,
-        None => indexing::open_capture_or_dump(
-            &args.inputs,
-            &args.port,
-            &args.auxiliary,
-            until,
-            output,
-        )?,
+        None => indexing::open_capture_or_dump(&args.inputs, &args.input, until, output)?,
     };
     // The file of `--write` exists only now.
     if let (Some(packets), Some(parquet)) = (&args.live.write, &args.parquet) {
@@ -156,7 +150,7 @@ fn write_capture(
         printed = indexing::run_in_background(&session, |done| match done.wait(LIVE_THRESHOLD) {
             true => Ok(None),
             // The last row to arrive may sort first, and a Parquet file is unreadable until it ends.
-            false if args.sort.is_some() || args.parquet.is_some() => {
+            false if args.rows.sort.is_some() || args.parquet.is_some() => {
                 indexing::wait_for_end(&session, done).map(|()| None)
             }
             false => {

@@ -31,10 +31,10 @@ pub(super) fn run(args: &ShowArgs, output: &mut Output) -> anyhow::Result<Outcom
     }
     let (inputs, numbers) = args.split()?;
     let options = &args.exchange_options;
-    if let Some(logs) = segment_input::detect(&inputs, &args.topic, options, &[], output)? {
+    if let Some(logs) = segment_input::detect(&inputs, &args.input.topic, options, &[], output)? {
         return segment::show(args, &logs, &numbers, output);
     }
-    let session = indexing::index_up_to(&inputs, &args.port, &args.auxiliary, &numbers, output)?;
+    let session = indexing::index_up_to(&inputs, &args.input, &numbers, output)?;
     let len = session.index().len();
     if len == 0 {
         output.note(&session.explain_no_exchanges());
