@@ -71,7 +71,8 @@ pub(in crate::cli) struct StatsArgs {
     #[command(flatten)]
     pub exchange_options: ExchangeOptions,
 
-    /// Captures in chronological order, or log segments or their directories; - for standard input
+    /// Captures (files, directories or patterns), merged by time; log segments or their
+    /// directories; or - for standard input
     #[arg(value_name = "INPUT", required = true)]
     pub inputs: Vec<PathBuf>,
 
@@ -167,7 +168,8 @@ pub(in crate::cli) struct CheckArgs {
     #[command(flatten)]
     pub exchange_options: ExchangeOptions,
 
-    /// Captures in chronological order, or log segments or their directories; - for standard input
+    /// Captures (files, directories or patterns), merged by time; log segments or their
+    /// directories; one index file; or - for standard input
     #[arg(value_name = "INPUT", required = true)]
     pub inputs: Vec<PathBuf>,
 
