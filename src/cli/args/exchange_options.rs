@@ -27,26 +27,46 @@ const OPTIONS: [&str; 17] = [
 /// The exchange-specific options on the command line. This must be the first field of an arguments
 /// struct, because clap removes each value from the matches as it fills the other fields.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(in crate::cli) struct ExchangeOptions(Vec<&'static str>);
-
-impl ExchangeOptions {
-    /// The given options as flags, except those in `allowed`.
-    pub(in crate::cli) fn given(&self, allowed: &[&str]) -> Vec<String> {
-        let names = self.0.iter().filter(|name| !allowed.contains(name));
-        names.map(|name| format!("--{name}")).collect()
-    }
+pub(in crate::cli) struct ExchangeOptions {
+    ids: Vec<&'static str>,
+    /// Whether exchange numbers count as one of the options.
+    pub has_numbers: bool,
 }
 
-/// Formats arguments as the start of an error message: `--by applies`, `--port and --limit apply`.
-/// Returns `None` if there are none.
-pub(in crate::cli) fn applies_phrase(given: &[String]) -> Option<String> {
-    Some(match given {
-        [] => return None,
-        [only] if only.starts_with("--") => format!("{only} applies"),
-        // The only argument that is not a flag is "exchange numbers".
-        [only] => format!("{only} apply"),
-        [others @ .., last] => format!("{} and {last} apply", others.join(", ")),
-    })
+impl ExchangeOptions {
+    /// The options that `records` applies to log segments too.
+    pub(in crate::cli) const ROWS: [&str; 4] = ["filter", "columns", "sort", "limit"];
+
+    pub(in crate::cli) fn new(ids: impl IntoIterator<Item = &'static str>) -> ExchangeOptions {
+        ExchangeOptions {
+            ids: ids.into_iter().collect(),
+            has_numbers: false,
+        }
+    }
+
+    pub(in crate::cli) fn without(&self, allowed: &[&str]) -> ExchangeOptions {
+        let mut others = self.clone();
+        others.ids.retain(|id| !allowed.contains(id));
+        others
+    }
+
+    pub(in crate::cli) fn is_empty(&self) -> bool {
+        self.ids.is_empty() && !self.has_numbers
+    }
+
+    /// The start of an error message: `--by applies`, `--port and --limit apply`. Returns `None` if
+    /// there are no options.
+    pub(in crate::cli) fn applies_phrase(&self) -> Option<String> {
+        let numbers = self.has_numbers.then(|| "exchange numbers".to_owned());
+        let flags = self.ids.iter().map(|id| format!("--{id}"));
+        let names: Vec<String> = numbers.into_iter().chain(flags).collect();
+        Some(match names.as_slice() {
+            [] => return None,
+            [only] if self.has_numbers => format!("{only} apply"),
+            [only] => format!("{only} applies"),
+            [others @ .., last] => format!("{} and {last} apply", others.join(", ")),
+        })
+    }
 }
 
 impl FromArgMatches for ExchangeOptions {
@@ -56,9 +76,7 @@ impl FromArgMatches for ExchangeOptions {
             known.any(|id| id == *name)
                 && matches.value_source(name) == Some(ValueSource::CommandLine)
         };
-        Ok(ExchangeOptions(
-            OPTIONS.into_iter().filter(is_given).collect(),
-        ))
+        Ok(ExchangeOptions::new(OPTIONS.into_iter().filter(is_given)))
     }
 
     fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {
@@ -98,8 +116,7 @@ mod tests {
         let Some(args::Command::List(list)) = Args::parse_from(line.split(' ')).command else {
             panic!("expected the list command");
         };
-        let given = ["--port", "--filter", "--limit"];
-        assert_eq!(list.exchange_options.given(&[]), given);
+        assert_eq!(list.exchange_options.ids, ["port", "filter", "limit"]);
         assert_eq!(list.rows.limit, Some(3));
         let line = "kafscope stats a.log --by api --groups";
         assert!(Args::try_parse_from(line.split(' ')).is_err());

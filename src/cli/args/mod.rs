@@ -29,7 +29,7 @@ use clap_complete::Shell;
 
 pub(super) use captures::{CheckArgs, ListArgs, ShowArgs, StatsArgs, StatsBy, StatsSort};
 pub(super) use codec::{DecodeArgs, EncodeArgs};
-pub(super) use exchange_options::{ExchangeOptions, applies_phrase};
+pub(super) use exchange_options::ExchangeOptions;
 pub(super) use export::{ExportArgs, ExportFormat};
 pub(super) use fail_on::FailOn;
 pub(super) use filter::FilterArg;

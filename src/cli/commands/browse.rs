@@ -20,7 +20,7 @@ use crate::{
     cli::{
         Outcome,
         args::{
-            Args, Command, DecodeArgs, FilterArg, ListArgs,
+            Args, Command, DecodeArgs, ExchangeOptions, FilterArg, ListArgs,
             exchange_numbers::{self, NumberPolicy},
         },
         support::{
@@ -112,7 +112,7 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
     }
     if let Some(logs) = segment_input::open_logs(&inputs, &args.input.topic)? {
         if has_filter {
-            segment_input::reject_options(&logs, &["--filter".to_owned()])?;
+            segment_input::reject_options(&logs, &ExchangeOptions::new(["filter"]))?;
         }
         if args.follow {
             output

@@ -7,7 +7,7 @@ use anyhow::anyhow;
 use super::input;
 use crate::{
     capture::{Format, MappedFile, SNIFF_LEN},
-    cli::args::{DecodeArgs, ExchangeOptions, applies_phrase},
+    cli::args::{DecodeArgs, ExchangeOptions},
     log_segment::index::{IndexFile, IndexName, to_tree},
     paste::PasteItem,
 };
@@ -30,7 +30,7 @@ pub(in crate::cli) fn detect<'p>(
             "{subject} and cannot be combined with other inputs"
         ));
     }
-    if let Some(phrase) = applies_phrase(&options.given(&[])) {
+    if let Some(phrase) = options.applies_phrase() {
         return Err(anyhow!("{subject}; {phrase} only to captures"));
     }
     Ok(Some((path.as_path(), open(path, name)?)))

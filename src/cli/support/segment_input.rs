@@ -12,7 +12,7 @@ use anyhow::{Context, anyhow};
 use super::{input, output::Output};
 use crate::{
     capture::{self, InputFiles, MappedFile, SNIFF_LEN, may_be_capture},
-    cli::args::{DecodeArgs, ExchangeOptions, TopicArg, applies_phrase},
+    cli::args::{DecodeArgs, ExchangeOptions, TopicArg},
     log_segment::{
         DirName, Logs, Segment, SegmentFile, is_redpanda_name, is_snapshot_name,
         segment_base_offset, topic_partition_of,
@@ -35,23 +35,21 @@ pub(in crate::cli) fn detect(
     let Some(logs) = open_logs(paths, topic)? else {
         return reject_topic(topic).map(|()| None);
     };
-    reject_options(&logs, &options.given(allowed))?;
+    reject_options(&logs, &options.without(allowed))?;
     logs.notes.iter().for_each(|note| output.note(note));
     Ok(Some(logs))
 }
 
-/// Fails if any of the `given` flags, which apply only to captures, is present.
-pub(in crate::cli) fn reject_options(logs: &Logs, given: &[String]) -> anyhow::Result<()> {
-    let Some(phrase) = applies_phrase(given) else {
+/// Fails if any of `options`, which apply only to captures, is given.
+pub(in crate::cli) fn reject_options(logs: &Logs, options: &ExchangeOptions) -> anyhow::Result<()> {
+    let Some(phrase) = options.applies_phrase() else {
         return Ok(());
     };
     let what = match Path::new(&logs.name).is_file() {
         true => " is a log segment",
         false => ": the input is log segments",
     };
-    let is_row_option =
-        |flag: &String| ["--filter", "--columns", "--sort", "--limit"].contains(&flag.as_str());
-    let hint = match given.iter().all(is_row_option) {
+    let hint = match options.without(&ExchangeOptions::ROWS).is_empty() {
         true => ", and to `kafscope records` on segments",
         false => "",
     };

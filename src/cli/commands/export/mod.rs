@@ -19,7 +19,7 @@ use crate::{
     cli::{
         Outcome,
         args::{
-            ExportArgs, ExportFormat, applies_phrase,
+            ExportArgs, ExportFormat,
             exchange_numbers::{self, NumberPolicy},
         },
         support::{dump_input, index_input, input, output::Output, paste_input, segment_input},
@@ -66,7 +66,6 @@ pub(super) fn run(
     // An entire uncompressed file is exported like any paste, as one tree.
     let is_one_file = matches!(inputs.as_slice(), [path] if input::is_not_capture(path));
     if let Some(logs) = logs.filter(|_| !is_one_file || !ranges.is_empty()) {
-        let given = args.exchange_options.given(&[]);
         let flags = [
             ("--as", args.structure.is_some()),
             ("--api", args.api.is_some()),
@@ -77,14 +76,12 @@ pub(super) fn run(
                 "{flag} applies only to one file of hex text or raw bytes"
             ));
         }
-        segment_input::reject_options(&logs, &given)?;
+        segment_input::reject_options(&logs, &args.exchange_options)?;
         logs.notes.iter().for_each(|note| output.note(note));
         return batches::run(args, &logs, &ranges, format, output);
     }
-    let mut given = args.exchange_options.given(&["request", "response"]);
-    if !ranges.is_empty() {
-        given.insert(0, "exchange numbers".to_owned());
-    }
+    let mut given = args.exchange_options.without(&["request", "response"]);
+    given.has_numbers = !ranges.is_empty();
     // A dump is exported like any paste, unless the options call for its exchanges.
     let needs_exchanges = !given.is_empty() || binary.is_some() || format == ExportFormat::Csv;
     match inputs.as_slice() {
@@ -92,7 +89,7 @@ pub(super) fn run(
             if (paste_input::is_paste(path) || index_input::recognise(path).is_some())
                 && !(needs_exchanges && dump_input::may_be_dump(path)) =>
         {
-            if let Some(phrase) = applies_phrase(&given) {
+            if let Some(phrase) = given.applies_phrase() {
                 return Err(anyhow!(
                     "{} is not a packet capture; {phrase} only to captures",
                     paste_input::name(path)

@@ -13,7 +13,7 @@ use crate::{
     capture::InputFiles,
     cli::{
         Outcome,
-        args::RecordsArgs,
+        args::{ExchangeOptions, RecordsArgs},
         support::{
             capture_notes,
             indexing::{self, ReadUntil},
@@ -96,8 +96,8 @@ fn write(
     let mut writer = Writer::new(args, defaults, output)?;
     let (totals, why_empty) = match &logs {
         Some(logs) => {
-            let allowed = ["filter", "columns", "sort", "limit"];
-            segment_input::reject_options(logs, &args.exchange_options.given(&allowed))?;
+            let options = args.exchange_options.without(&ExchangeOptions::ROWS);
+            segment_input::reject_options(logs, &options)?;
             logs.notes.iter().for_each(|note| output.note(note));
             let totals = writer.write_all(&LogSource::new(logs, secrecy), selection, output)?;
             (totals, format!("no records in {}", logs.name))
