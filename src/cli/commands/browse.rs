@@ -27,6 +27,7 @@ use crate::{
             filter::parse_filter,
             index_input,
             indexing::{self, ReadUntil},
+            input_kind::Input,
             live_input,
             output::Output,
             paste_input, segment_input, sigbus,
@@ -89,40 +90,44 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
         },
         ..ListArgs::default()
     };
-    if let Some((input, file)) = index_input::detect(&inputs, &list.exchange_options)? {
-        if has_filter {
-            return Err(anyhow!(
-                "{} is an index file; --filter applies only to captures",
-                input.display()
-            ));
+    match Input::detect(&inputs, &args.input, &list.exchange_options)? {
+        Input::Index(input, file) => {
+            if has_filter {
+                return Err(anyhow!(
+                    "{} is an index file; --filter applies only to captures",
+                    input.display()
+                ));
+            }
+            if !output.is_terminal() {
+                return decode::run(&DecodeArgs::for_input(input), output);
+            }
+            let tree = to_tree(&file, None);
+            let setup = Setup {
+                pasted: vec![DecodedMessage::from_annotated(Annotated {
+                    tree,
+                    decoded: None,
+                })],
+                file: Some(escape_str(&input.display().to_string())),
+                ..setup(output)
+            };
+            return browse(&EmptySource, &setup, &launch(args, &inputs, &[]));
         }
-        if !output.is_terminal() {
-            return decode::run(&DecodeArgs::for_input(input), output);
+        Input::Logs(logs) => {
+            if has_filter {
+                segment_input::reject_options(&logs, &ExchangeOptions::new(["filter"]))?;
+            }
+            if args.follow {
+                output.note(
+                    "--follow applies only to captures; segments are read to their current end",
+                );
+            }
+            if output.is_terminal() {
+                return browse_logs(args, &logs, &numbers, output);
+            }
+            logs.notes.iter().for_each(|note| output.note(note));
+            return segment::list(&list, &logs, output);
         }
-        let tree = to_tree(&file, None);
-        let setup = Setup {
-            pasted: vec![DecodedMessage::from_annotated(Annotated {
-                tree,
-                decoded: None,
-            })],
-            file: Some(escape_str(&input.display().to_string())),
-            ..setup(output)
-        };
-        return browse(&EmptySource, &setup, &launch(args, &inputs, &[]));
-    }
-    if let Some(logs) = segment_input::open_logs(&inputs, &args.input.topic)? {
-        if has_filter {
-            segment_input::reject_options(&logs, &ExchangeOptions::new(["filter"]))?;
-        }
-        if args.follow {
-            output
-                .note("--follow applies only to captures; segments are read to their current end");
-        }
-        if output.is_terminal() {
-            return browse_logs(args, &logs, &numbers, output);
-        }
-        logs.notes.iter().for_each(|note| output.note(note));
-        return segment::list(&list, &logs, output);
+        Input::Traffic => {}
     }
     if has_filter && is_printed(&inputs, output) {
         return list::run(&list, output);

@@ -10,9 +10,10 @@ use crate::{
         support::{
             capture_notes,
             filter::{parse_filter, warn_unresolved},
-            index_input, indexing,
+            indexing,
+            input_kind::Input,
             output::Output,
-            screen, segment_input,
+            screen,
         },
     },
     log_segment::Logs,
@@ -25,20 +26,22 @@ use crate::{
 const MAX_LISTED_EXCHANGES: usize = 5;
 
 pub(super) fn run(args: &CheckArgs, output: &mut Output) -> anyhow::Result<Outcome> {
-    if let Some((_, file)) = index_input::detect(&args.inputs, &args.exchange_options)? {
-        let findings = check_index_file(&file, extent(args));
-        let entries = match file.n_entries() {
-            1 => "1 entry".to_owned(),
-            n => format!("{n} entries"),
-        };
-        return print_file_findings(args, findings, &entries, output);
-    }
     let options = &args.exchange_options;
-    if let Some(logs) =
-        segment_input::detect(&args.inputs, &args.input.topic, options, &[], output)?
-    {
-        return run_on_logs(args, &logs, output);
+    match Input::resolve(&args.inputs, &args.input, options, &[], output)? {
+        Input::Index(_, file) => {
+            let findings = check_index_file(&file, extent(args));
+            let entries = match file.n_entries() {
+                1 => "1 entry".to_owned(),
+                n => format!("{n} entries"),
+            };
+            print_file_findings(args, findings, &entries, output)
+        }
+        Input::Logs(logs) => run_on_logs(args, &logs, output),
+        Input::Traffic => run_on_capture(args, output),
     }
+}
+
+fn run_on_capture(args: &CheckArgs, output: &mut Output) -> anyhow::Result<Outcome> {
     let filter = parse_filter(&args.filter, output)?;
     let session = indexing::index_quietly(&args.inputs, &args.input, output)?;
     capture_notes::print_skipped(&session, output);

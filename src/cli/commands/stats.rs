@@ -11,9 +11,10 @@ use crate::{
         support::{
             entity_selection::EntitySelection,
             filter::{note_no_match, parse_filter, warn_unresolved},
-            index_input, indexing,
+            indexing,
+            input_kind::Input,
             output::Output,
-            screen, segment_input,
+            screen,
         },
     },
     query::{Filter, Matches},
@@ -66,26 +67,22 @@ impl<'a> Scope<'a> {
 }
 
 pub(super) fn run(args: &StatsArgs, output: &mut Output) -> anyhow::Result<Outcome> {
-    if let Some((path, file)) = index_input::detect(&args.inputs, &args.exchange_options)? {
-        return Err(anyhow!(
+    let options = &args.exchange_options;
+    match Input::resolve(&args.inputs, &args.input, options, &["by"], output)? {
+        Input::Index(path, file) => Err(anyhow!(
             "{} is {}, which has no statistics; use list, show or check",
             path.display(),
             file.layout().description
-        ));
+        )),
+        Input::Logs(logs) if args.by.iter().flatten().any(|by| *by != StatsBy::Codec) => Err(
+            anyhow!("{}: a log segment only supports --by codec", logs.name),
+        ),
+        Input::Logs(logs) => segment::stats(args, &logs, output),
+        Input::Traffic => run_on_capture(args, output),
     }
-    let options = &args.exchange_options;
-    if let Some(logs) =
-        segment_input::detect(&args.inputs, &args.input.topic, options, &["by"], output)?
-    {
-        let mut by = args.by.iter().flatten();
-        if by.any(|by| *by != StatsBy::Codec) {
-            return Err(anyhow!(
-                "{}: a log segment only supports --by codec",
-                logs.name
-            ));
-        }
-        return segment::stats(args, &logs, output);
-    }
+}
+
+fn run_on_capture(args: &StatsArgs, output: &mut Output) -> anyhow::Result<Outcome> {
     let by = sections(args.by.as_deref().unwrap_or(&DEFAULT_TABLES))?;
     let filter = parse_filter(&args.filter, output)?;
     let session = indexing::index(&args.inputs, &args.input, output)?;

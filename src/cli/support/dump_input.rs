@@ -1,10 +1,6 @@
 //! Opens a text dump of traffic, such as `tcpdump -X` or strace output, as a capture.
 
-use std::{
-    fs::File,
-    io::{self, BufRead, Read},
-    path::Path,
-};
+use std::path::Path;
 
 use super::{input, output::Output};
 use crate::{
@@ -52,19 +48,7 @@ pub(in crate::cli) fn may_be_dump(path: &Path) -> bool {
 
 /// Whether a file or standard input starts with text. Does not consume the input.
 fn is_text(path: &Path) -> bool {
-    let mut start = Vec::new();
-    let read = if path == Path::new("-") {
-        let mut stdin = io::stdin().lock();
-        let buffer = stdin.fill_buf();
-        buffer.map(|buffer| start.extend(buffer.iter().take(SNIFF_BYTES)))
-    } else if path.is_file() {
-        let file = File::open(path).map(|file| file.take(SNIFF_BYTES as u64));
-        file.and_then(|mut file| file.read_to_end(&mut start).map(|_| ()))
-    } else {
-        return false;
-    };
-    read.is_ok()
-        && start.len() >= MIN_SNIFFED_BYTES
-        && !may_be_capture(&start)
-        && hextext::is_text(&start)
+    let mut start = input::peek(path, SNIFF_BYTES as u64).unwrap_or_default();
+    start.truncate(SNIFF_BYTES);
+    start.len() >= MIN_SNIFFED_BYTES && !may_be_capture(&start) && hextext::is_text(&start)
 }

@@ -14,7 +14,7 @@ use crate::{
 
 /// Opens the input if it is a single index file. Fails if one is among several inputs, or if any of
 /// `options` is given.
-pub(in crate::cli) fn detect<'p>(
+pub(super) fn detect<'p>(
     paths: &'p [PathBuf],
     options: &ExchangeOptions,
 ) -> anyhow::Result<Option<(&'p Path, IndexFile)>> {

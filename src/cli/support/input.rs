@@ -20,18 +20,21 @@ const MAX_INPUT_BYTES: u64 = 128 << 20;
 /// Whether the input starts with bytes that no capture starts with. Does not consume the input. A
 /// named pipe cannot be peeked at, so it is assumed to be a capture.
 pub(in crate::cli) fn is_not_capture(path: &Path) -> bool {
-    let mut start = Vec::new();
-    let read = if path == Path::new("-") {
+    peek(path, SNIFF_LEN).is_some_and(|start| !start.is_empty() && !may_be_capture(&start))
+}
+
+/// Up to `len` leading bytes of a regular file, or all that are buffered for standard input.
+pub(super) fn peek(path: &Path, len: u64) -> Option<Vec<u8>> {
+    if path == Path::new("-") {
         // The bytes stay in the buffer shared by all readers of standard input.
-        let mut stdin = io::stdin().lock();
-        stdin.fill_buf().map(|buffer| start.extend(buffer))
-    } else if path.is_file() {
-        let file = File::open(path);
-        file.and_then(|file| file.take(SNIFF_LEN).read_to_end(&mut start).map(|_| ()))
-    } else {
-        return false;
-    };
-    read.is_ok() && !start.is_empty() && !may_be_capture(&start)
+        return io::stdin().lock().fill_buf().ok().map(<[u8]>::to_vec);
+    }
+    if !path.is_file() {
+        return None;
+    }
+    let (file, mut start) = (File::open(path).ok()?, Vec::new());
+    file.take(len).read_to_end(&mut start).ok()?;
+    Some(start)
 }
 
 /// Whether a file is compressed.

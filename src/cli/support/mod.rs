@@ -7,6 +7,7 @@ pub(super) mod filter;
 pub(super) mod index_input;
 pub(super) mod indexing;
 pub(super) mod input;
+pub(super) mod input_kind;
 pub(super) mod interrupt;
 pub(super) mod live_input;
 pub(super) mod output;

@@ -23,21 +23,15 @@ use crate::{
 /// Offset of the magic byte, which is the same in every batch format.
 const MAGIC_OFFSET: usize = 16;
 
-/// Like [`open_logs`], and prints their notes. Fails if `topic` is given for captures, or if one of
-/// `options` that is not in `allowed` is given for logs.
-pub(in crate::cli) fn detect(
-    paths: &[PathBuf],
-    topic: &TopicArg,
+/// Prints the notes about `logs`, unless [`reject_options`] fails.
+pub(in crate::cli) fn accept(
+    logs: &Logs,
     options: &ExchangeOptions,
-    allowed: &[&str],
     output: &mut Output,
-) -> anyhow::Result<Option<Logs>> {
-    let Some(logs) = open_logs(paths, topic)? else {
-        return reject_topic(topic).map(|()| None);
-    };
-    reject_options(&logs, &options.without(allowed))?;
+) -> anyhow::Result<()> {
+    reject_options(logs, options)?;
     logs.notes.iter().for_each(|note| output.note(note));
-    Ok(Some(logs))
+    Ok(())
 }
 
 /// Fails if any of `options`, which apply only to captures, is given.

@@ -76,8 +76,7 @@ pub(super) fn run(
                 "{flag} applies only to one file of hex text or raw bytes"
             ));
         }
-        segment_input::reject_options(&logs, &args.exchange_options)?;
-        logs.notes.iter().for_each(|note| output.note(note));
+        segment_input::accept(&logs, &args.exchange_options, output)?;
         return batches::run(args, &logs, &ranges, format, output);
     }
     let mut given = args.exchange_options.without(&["request", "response"]);

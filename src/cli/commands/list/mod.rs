@@ -12,11 +12,10 @@ use crate::cli::{
     support::{
         capture_notes,
         filter::{note_no_match, selection, warn_unresolved},
-        index_input,
         indexing::{self, ReadUntil},
+        input_kind::Input,
         live_input::{self, LiveInput},
         output::Output,
-        segment_input,
     },
 };
 use rows::RowWriter;
@@ -37,14 +36,11 @@ fn list(
 ) -> anyhow::Result<Outcome> {
     let selection = selection(&args.filter, &args.rows, output)?;
     let mut rows = RowWriter::new(args, &selection, output)?;
-    if let Some((path, file)) = index_input::detect(&args.inputs, &args.exchange_options)? {
-        return index_file::list(args, path, &file, output);
-    }
     let options = &args.exchange_options;
-    if let Some(logs) =
-        segment_input::detect(&args.inputs, &args.input.topic, options, &[], output)?
-    {
-        return segment::list(args, &logs, output);
+    match Input::resolve(&args.inputs, &args.input, options, &[], output)? {
+        Input::Index(path, file) => return index_file::list(args, path, &file, output),
+        Input::Logs(logs) => return segment::list(args, &logs, output),
+        Input::Traffic => {}
     }
     let session = match input.open(&args.input)? {
         Some(session) => session,

@@ -97,8 +97,7 @@ fn write(
     let (totals, why_empty) = match &logs {
         Some(logs) => {
             let options = args.exchange_options.without(&ExchangeOptions::ROWS);
-            segment_input::reject_options(logs, &options)?;
-            logs.notes.iter().for_each(|note| output.note(note));
+            segment_input::accept(logs, &options, output)?;
             let totals = writer.write_all(&LogSource::new(logs, secrecy), selection, output)?;
             (totals, format!("no records in {}", logs.name))
         }

@@ -17,22 +17,20 @@ use crate::cli::{
     support::{
         filter::{note_no_match, parse_filter, warn_unresolved},
         index_input, indexing,
+        input_kind::Input,
         output::Output,
-        screen, segment_input,
+        screen,
     },
 };
 
 pub(super) fn run(args: &ShowArgs, output: &mut Output) -> anyhow::Result<Outcome> {
     let filter = parse_filter(&args.filter, output)?;
-    let (inputs, numbers) =
-        exchange_numbers::split(&args.inputs_and_numbers, NumberPolicy::Optional)?;
-    if let Some((path, file)) = index_input::detect(&inputs, &args.exchange_options)? {
-        return index_file::show(args, path, &file, &numbers, output);
-    }
     let (inputs, numbers) = args.split()?;
     let options = &args.exchange_options;
-    if let Some(logs) = segment_input::detect(&inputs, &args.input.topic, options, &[], output)? {
-        return segment::show(args, &logs, &numbers, output);
+    match Input::resolve(&inputs, &args.input, options, &[], output)? {
+        Input::Index(path, file) => return index_file::show(args, path, &file, &numbers, output),
+        Input::Logs(logs) => return segment::show(args, &logs, &numbers, output),
+        Input::Traffic => {}
     }
     let session = indexing::index_up_to(&inputs, &args.input, &numbers, output)?;
     let len = session.index().len();
@@ -66,8 +64,16 @@ pub(super) fn run(args: &ShowArgs, output: &mut Output) -> anyhow::Result<Outcom
 
 impl ShowArgs {
     /// Splits the arguments into inputs and exchange numbers. With a filter and no numbers, all
-    /// exchanges are selected.
+    /// exchanges are selected. An index file needs no numbers.
     fn split(&self) -> anyhow::Result<(Vec<PathBuf>, Vec<RangeInclusive<usize>>)> {
+        let (inputs, ranges) =
+            exchange_numbers::split(&self.inputs_and_numbers, NumberPolicy::Optional)?;
+        if inputs
+            .iter()
+            .any(|path| index_input::recognise(path).is_some())
+        {
+            return Ok((inputs, ranges));
+        }
         let has_filter = self.filter.filter.is_some();
         let needed = match has_filter {
             true => NumberPolicy::Optional,
