@@ -16,6 +16,7 @@ use crate::{
             screen,
         },
     },
+    event::counted,
     log_segment::Logs,
     query::{Filter, Matches},
     render::{entries_summary, entries_text, entry_json, fitted_width, reflowed},
@@ -30,10 +31,7 @@ pub(super) fn run(args: &CheckArgs, output: &mut Output) -> anyhow::Result<Outco
     match Input::resolve(&args.inputs, &args.input, options, &[], output)? {
         Input::Index(_, file) => {
             let findings = check_index_file(&file, extent(args));
-            let entries = match file.n_entries() {
-                1 => "1 entry".to_owned(),
-                n => format!("{n} entries"),
-            };
+            let entries = counted(file.n_entries(), "entry");
             print_file_findings(args, findings, &entries, output)
         }
         Input::Logs(logs) => run_on_logs(args, &logs, output),
@@ -67,13 +65,13 @@ fn run_on_capture(args: &CheckArgs, output: &mut Output) -> anyhow::Result<Outco
             .count();
         let others = match n_silent {
             0 => String::new(),
-            n => format!("; {} without exchanges", pluralise(n, "connection")),
+            n => format!("; {} without exchanges", counted(n, "connection")),
         };
         let total = format!(
             "{} in {} on {}{others}",
             summary(&entries),
-            pluralise(index.len(), "exchange"),
-            pluralise(connections.len() - n_silent, "connection")
+            counted(index.len(), "exchange"),
+            counted(connections.len() - n_silent, "connection")
         );
         let cut = screen::truncation(args.wide);
         output.stream(|out| reflowed(out, cut, |out| writeln!(out, "{total}")))?;
@@ -88,10 +86,7 @@ fn run_on_capture(args: &CheckArgs, output: &mut Output) -> anyhow::Result<Outco
 
 fn run_on_logs(args: &CheckArgs, logs: &Logs, output: &mut Output) -> anyhow::Result<Outcome> {
     let (findings, n_batches) = check_logs(logs, extent(args), &mut |_| true);
-    let mut batches = match n_batches {
-        1 => "1 batch".to_owned(),
-        n => format!("{n} batches"),
-    };
+    let mut batches = counted(n_batches, "batch");
     if logs.has_several_files() {
         batches += &format!(" of {} files", logs.files().count());
     }
@@ -143,13 +138,5 @@ fn summary(entries: &[Entry]) -> String {
     match entries_summary(entries) {
         text if text.is_empty() => "nothing found".to_owned(),
         text => text,
-    }
-}
-
-/// Formats a count with its noun in the singular or plural.
-fn pluralise(n: usize, noun: &str) -> String {
-    match n {
-        1 => format!("1 {noun}"),
-        n => format!("{n} {noun}s"),
     }
 }

@@ -13,6 +13,7 @@ use super::{input, output::Output};
 use crate::{
     capture::{self, InputFiles, MappedFile, SNIFF_LEN, may_be_capture},
     cli::args::{DecodeArgs, ExchangeOptions, TopicArg},
+    event::counted,
     log_segment::{
         DirName, Logs, Segment, SegmentFile, is_redpanda_name, is_snapshot_name,
         segment_base_offset, topic_partition_of,
@@ -201,10 +202,9 @@ impl Found {
             .count();
         if n_skipped > 0 {
             self.notes.push(format!(
-                "{}: skipped {n_skipped} .checkpoint, .deleted, .swap or .cleaned {}; give the path \
-                 of one to read it",
+                "{}: skipped {}; give the path of one to read it",
                 dir.display(),
-                if n_skipped == 1 { "file" } else { "files" }
+                counted(n_skipped, ".checkpoint, .deleted, .swap or .cleaned file")
             ));
         }
         Ok(true)

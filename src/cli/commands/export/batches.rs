@@ -14,6 +14,7 @@ use crate::{
             segment_input,
         },
     },
+    event::counted,
     log_segment::{Logs, StoredBatch},
     model::{DecodedAs, JsonLine},
     redact::{Identification, RedactionReport, redact},
@@ -70,10 +71,7 @@ pub(super) fn run(
     if let Some(mut document) = document {
         output::stream(&mut target, |out| {
             let out = &mut written.wrap(out);
-            let title = match n_selected {
-                1 => "1 batch".to_owned(),
-                n => format!("{n} batches"),
-            };
+            let title = counted(n_selected, "batch");
             document.open(out, &title, &[Fact::new("From", &source)])?;
             for (stored, tree) in trees {
                 document.message(out, &section(args, &stored, &tree), 2)?;

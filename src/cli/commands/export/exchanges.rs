@@ -23,6 +23,7 @@ use crate::{
             parallel::write_in_order,
         },
     },
+    event::counted,
     files,
     model::{DecodedAs, JsonLine},
     query::{Column, columns},
@@ -269,10 +270,7 @@ impl SelectedExchanges<'_> {
                     self.messages(&mut document, out, &exchange, 2)?;
                 }
                 numbers => {
-                    let title = match numbers.len() {
-                        1 => "1 exchange".to_owned(),
-                        len => format!("{len} exchanges"),
-                    };
+                    let title = counted(numbers.len(), "exchange");
                     document.open(out, &title, &self.facts(name, &index))?;
                     let overview = (format == ExportFormat::Html)
                         .then(|| contents::overview(self.session, &index, numbers, entries));

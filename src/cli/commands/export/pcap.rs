@@ -4,6 +4,7 @@ use super::print_redaction;
 use crate::{
     check::{Differences, kinds, redact_capture},
     cli::{args::ExportArgs, support::output::Output},
+    event::counted,
     model::escape_unquoted,
     schema::{ApiKey, Catalogue, Direction, secrets::carries_secrets},
     session::{CarriedSecrets, Excerpt, Exchange, Index, Kind, Session, WriteOptions},
@@ -60,10 +61,8 @@ pub(super) fn write_redacted(
     }
     report_unconfirmed(written.n_unconfirmed, output);
     if let n @ 1.. = written.n_naming {
-        let exchanges = exchanges(n);
-        output.report(&format!(
-            "added {n} unselected {exchanges} to name the topics"
-        ));
+        let exchanges = counted(n, "unselected exchange");
+        output.report(&format!("added {exchanges} to name the topics"));
     }
     if written.n_decrypted_connections > 0 {
         output.report("decrypted TLS traffic was written as redacted plaintext, without TLS keys");
@@ -77,8 +76,8 @@ pub(super) fn write_redacted(
 pub(super) fn report_unconfirmed(n: usize, output: &mut Output) {
     if n > 0 {
         output.report(&format!(
-            "omitted {n} {} that may lie inside a record, after uncaptured or malformed data",
-            exchanges(n)
+            "omitted {} that may lie inside a record, after uncaptured or malformed data",
+            counted(n, "exchange")
         ));
     }
 }
@@ -122,10 +121,9 @@ fn write_original(
     let unselected = excerpt.unselected(&index, &selected);
     if !unselected.is_empty() {
         output.report(&format!(
-            "warning: the capture also contains data of {} unselected {} ({} with records), \
+            "warning: the capture also contains data of {} ({} with records), \
              because packets are copied in full; --redact writes only the selected ones",
-            unselected.len(),
-            exchanges(unselected.len()),
+            counted(unselected.len(), "unselected exchange"),
             unselected
                 .iter()
                 .filter(|exchange| exchange.records > 0)
@@ -141,18 +139,14 @@ fn write_original(
         .count();
     if exposed > 0 {
         output.report(&format!(
-            "warning: the capture contains credentials in {exposed} {}; --redact removes them",
-            exchanges(exposed)
+            "warning: the capture contains credentials in {}; --redact removes them",
+            counted(exposed, "exchange")
         ));
     }
     if excerpt.needs_secrets() {
         output.note("TLS secrets were omitted; use --show-secrets to embed them in the capture");
     }
     Ok(())
-}
-
-fn exchanges(count: usize) -> &'static str {
-    if count == 1 { "exchange" } else { "exchanges" }
 }
 
 /// Whether the packets of an exchange contain an unencrypted secret.
