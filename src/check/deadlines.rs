@@ -7,12 +7,11 @@ use std::collections::HashMap;
 
 use super::outline::Outline;
 use crate::{
+    event::MILLISECOND,
     schema::ApiKey,
     session::{Exchange, Index, Session},
     stats::is_unanswered,
 };
-
-const NANOS_PER_MS: i64 = 1_000_000;
 
 /// The request queue of each connection.
 #[derive(Default)]
@@ -68,5 +67,5 @@ impl Deadlines {
 }
 
 fn after(time: i64, ms: i64) -> i64 {
-    time.saturating_add(ms.max(0).saturating_mul(NANOS_PER_MS))
+    time.saturating_add(ms.max(0).saturating_mul(MILLISECOND))
 }

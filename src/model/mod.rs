@@ -30,4 +30,6 @@ pub use node_text::{NodeText, Truncation, Wording, node_text, range};
 pub(crate) use node_text::{full_meaning, length_note};
 pub(crate) use record::{RecordField, RecordRow, RecordType, RecordValue};
 pub use time::date;
-pub(crate) use time::{NANOS_PER_DAY, timestamp};
+pub(crate) use time::timestamp;
+
+pub(crate) use crate::event::DAY as NANOS_PER_DAY;

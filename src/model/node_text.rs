@@ -8,7 +8,7 @@ use super::{
     hex::push_hex,
 };
 use crate::{
-    event::{Node, Prefix, Role, Shape, Value},
+    event::{Node, Prefix, Role, Shape, Value, counted},
     explain::{self, ClusterLookup},
     payload::guess,
     tree::{NodeId, Tree},
@@ -138,10 +138,6 @@ fn ty(node: &Node) -> Cow<'static, str> {
 }
 
 fn compound_value(node: &Node) -> Option<String> {
-    let plural = |count: u32, one: &str, many: &str| match count {
-        1 => format!("1 {one}"),
-        count => format!("{count} {many}"),
-    };
     Some(match node.shape {
         Shape::Array { len: None, .. } | Shape::Struct { present: false, .. } => {
             match explain::null_meaning(node) {
@@ -151,13 +147,10 @@ fn compound_value(node: &Node) -> Option<String> {
         }
         Shape::Array {
             len: Some(count), ..
-        } => plural(count, "element", "elements"),
+        } => counted(count, "element"),
         Shape::Struct { present: true, .. } => "struct".to_owned(),
-        Shape::TaggedFields { count } => plural(count, "field", "fields"),
-        Shape::Content { len, .. } => match len {
-            1 => "1 byte".to_owned(),
-            len => format!("{len} bytes"),
-        },
+        Shape::TaggedFields { count } => counted(count, "field"),
+        Shape::Content { len, .. } => counted(len, "byte"),
         _ => return None,
     })
 }
@@ -273,12 +266,9 @@ fn bytes(bytes: &[u8], prefix: Prefix, truncation: Truncation) -> String {
         text.push_str("...");
     }
     match prefix {
-        Prefix::None => match bytes.len() {
-            1 => text.push_str(" (1 byte)"),
-            len => {
-                let _ = write!(text, " ({len} bytes)");
-            }
-        },
+        Prefix::None => {
+            let _ = write!(text, " ({})", counted(bytes.len(), "byte"));
+        }
         _ => text.push_str(&length_note(prefix, Some(bytes.len()))),
     }
     text

@@ -2,8 +2,6 @@
 
 use jiff::Timestamp;
 
-pub(crate) const NANOS_PER_DAY: i64 = 86_400_000_000_000;
-
 /// The UTC date of a capture time, e.g. `2026-11-01`.
 pub fn date(nanos: i64) -> String {
     timestamp(nanos).strftime("%F").to_string()

@@ -4,7 +4,8 @@
 use std::{cmp::Reverse, collections::HashMap};
 
 use crate::{
-    model::{DecidedBy, ExchangeField as F, ExchangeFields, FieldValue, NANOS_PER_DAY, error_text},
+    event::DAY,
+    model::{DecidedBy, ExchangeField as F, ExchangeFields, FieldValue, error_text},
     query::filter::text_literal,
     session::{Entity, Exchange, Index, Session},
 };
@@ -125,7 +126,7 @@ fn group_key(exchange: &Exchange, by: DecidedBy) -> Option<i64> {
         DecidedBy::ClientId => i64::try_from(exchange.client_id?.idx()).ok()?,
         DecidedBy::Topics => i64::try_from(exchange.topics.idx()).ok()?,
         DecidedBy::Errors => i64::try_from(exchange.errors.idx()).ok()?,
-        DecidedBy::Day => exchange.time().div_euclid(NANOS_PER_DAY),
+        DecidedBy::Day => exchange.time().div_euclid(DAY),
         DecidedBy::Exchange => return None,
     })
 }

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use super::policy::{Action, Data};
-use crate::tree::Tree;
+use crate::{event::counted, tree::Tree};
 
 /// Totals over the redacted messages. Displays as a comma-separated list.
 #[derive(Clone, Debug, Default)]
@@ -47,7 +47,7 @@ impl fmt::Display for RedactionReport {
             (self.opaque_fields, "application-defined field"),
             (self.undecoded_bytes, "undecoded byte"),
         ];
-        let counts = counts.map(|(n, noun)| format!("{n} {noun}{}", if n == 1 { "" } else { "s" }));
+        let counts = counts.map(|(n, noun)| counted(n, noun));
         f.write_str(&counts.join(", "))
     }
 }

@@ -2,19 +2,17 @@
 //! health.
 
 use crate::{
-    event::{Node, Scope, Value},
+    event::{MILLISECOND, Node, Scope, Value},
     schema::{ApiKey, Direction},
     session::{Exchange, Session},
 };
 
-const NANOS_PER_MS: i64 = 1_000_000;
-
 /// A shorter wait is indistinguishable from the time that it takes to serve a request.
-const MIN_WAIT_NANOS: i64 = 5 * NANOS_PER_MS;
+const MIN_WAIT_NANOS: i64 = 5 * MILLISECOND;
 
 /// Allowance for the round trip and the broker's timer. A fetch that overruns `MaxWaitMs` by more
 /// was slow.
-const MAX_OVERRUN_NANOS: i64 = 250 * NANOS_PER_MS;
+const MAX_OVERRUN_NANOS: i64 = 250 * MILLISECOND;
 
 /// Half the default `max.partition.fetch.bytes`. A response that exceeds `MinBytes` by this much
 /// comes from a backlog, so the broker had no reason to wait.
@@ -52,5 +50,5 @@ fn is_long_poll(session: &Session, exchange: &Exchange, latency: i64) -> bool {
     session.visit_fields(exchange, Direction::Request, Scope::SCALARS, &mut read);
     let size = exchange.response.map_or(0, |message| message.size.into());
     let is_backlog = exchange.records > 0 && min_bytes + BACKLOG_BYTES <= size;
-    max_wait_ms > 0 && latency <= max_wait_ms * NANOS_PER_MS + MAX_OVERRUN_NANOS && !is_backlog
+    max_wait_ms > 0 && latency <= max_wait_ms * MILLISECOND + MAX_OVERRUN_NANOS && !is_backlog
 }

@@ -1,51 +1,46 @@
 //! Divides the time span of a capture into buckets of a round width.
 
+use crate::event::{DAY, HOUR, MICROSECOND, MILLISECOND, MINUTE, SECOND};
+
 /// Round bucket widths in nanoseconds, from one microsecond to one day.
-const WIDTHS: &[i64] = &{
-    const US: i64 = 1_000;
-    const MS: i64 = 1_000 * US;
-    const S: i64 = 1_000 * MS;
-    const MIN: i64 = 60 * S;
-    const HOUR: i64 = 60 * MIN;
-    [
-        US,
-        2 * US,
-        5 * US,
-        10 * US,
-        20 * US,
-        50 * US,
-        100 * US,
-        200 * US,
-        500 * US,
-        MS,
-        2 * MS,
-        5 * MS,
-        10 * MS,
-        20 * MS,
-        50 * MS,
-        100 * MS,
-        200 * MS,
-        500 * MS,
-        S,
-        2 * S,
-        5 * S,
-        10 * S,
-        20 * S,
-        30 * S,
-        MIN,
-        2 * MIN,
-        5 * MIN,
-        10 * MIN,
-        20 * MIN,
-        30 * MIN,
-        HOUR,
-        2 * HOUR,
-        3 * HOUR,
-        6 * HOUR,
-        12 * HOUR,
-        24 * HOUR,
-    ]
-};
+const WIDTHS: &[i64] = &[
+    MICROSECOND,
+    2 * MICROSECOND,
+    5 * MICROSECOND,
+    10 * MICROSECOND,
+    20 * MICROSECOND,
+    50 * MICROSECOND,
+    100 * MICROSECOND,
+    200 * MICROSECOND,
+    500 * MICROSECOND,
+    MILLISECOND,
+    2 * MILLISECOND,
+    5 * MILLISECOND,
+    10 * MILLISECOND,
+    20 * MILLISECOND,
+    50 * MILLISECOND,
+    100 * MILLISECOND,
+    200 * MILLISECOND,
+    500 * MILLISECOND,
+    SECOND,
+    2 * SECOND,
+    5 * SECOND,
+    10 * SECOND,
+    20 * SECOND,
+    30 * SECOND,
+    MINUTE,
+    2 * MINUTE,
+    5 * MINUTE,
+    10 * MINUTE,
+    20 * MINUTE,
+    30 * MINUTE,
+    HOUR,
+    2 * HOUR,
+    3 * HOUR,
+    6 * HOUR,
+    12 * HOUR,
+    DAY,
+];
 
 /// Equal-width time buckets, aligned to multiples of the width.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -5,6 +5,8 @@ use std::{borrow::Cow, ops::Range};
 use jiff::Timestamp;
 use serde_json::{Map, Value as Json};
 
+use crate::event::DAY;
+
 /// A decoded field. Its children lie within its range, in order and without overlap; any bytes
 /// between them are encoding overhead.
 #[derive(Debug)]
@@ -69,7 +71,6 @@ pub(crate) enum TimeUnit {
 impl TimeUnit {
     /// Formats `count` units as in ISO 8601; `None` if it is out of range.
     pub(crate) fn format(self, count: i64) -> Option<String> {
-        const DAY: i64 = 86_400_000_000_000;
         let unit = match self {
             TimeUnit::Days => DAY,
             TimeUnit::SinceMidnight(unit) | TimeUnit::SinceEpoch(unit) | TimeUnit::Local(unit) => {

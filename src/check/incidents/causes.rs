@@ -7,8 +7,11 @@ use std::{
 
 use foldhash::HashMap;
 
-use super::{incident::Incident, kind::IncidentKind, phrases::SECOND};
-use crate::{check::findings::Occurrence, event::Severity};
+use super::{incident::Incident, kind::IncidentKind};
+use crate::{
+    check::findings::Occurrence,
+    event::{SECOND, Severity},
+};
 
 /// How far outside the period of its cause a symptom may lie: the clients' longest default
 /// backoff between retries (`reconnect.backoff.max.ms`, `retry.backoff.max.ms`).

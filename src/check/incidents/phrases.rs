@@ -1,25 +1,13 @@
-//! Time units, and the wording of counts, durations and lists in incident summaries.
+//! The wording of durations and lists in incident summaries.
 
-/// A millisecond in nanoseconds.
-pub(super) const MILLISECOND: i64 = 1_000_000;
-/// A second in nanoseconds.
-pub(super) const SECOND: i64 = 1_000 * MILLISECOND;
-
-/// A count with its noun, e.g. `1 request` or `2 batches`.
-pub(super) fn count(n: usize, noun: &str) -> String {
-    match n {
-        1 => format!("1 {noun}"),
-        _ if noun.ends_with("ch") => format!("{n} {noun}es"),
-        _ => format!("{n} {noun}s"),
-    }
-}
+use crate::event::{MILLISECOND, MINUTE, SECOND};
 
 /// A duration in nanoseconds, e.g. `40 ms`, `7.2 s` or `15 min`.
 pub(super) fn duration(nanos: i64) -> String {
     let (amount, unit) = match nanos {
         ..SECOND => (nanos as f64 / MILLISECOND as f64, "ms"),
         _ if nanos < 120 * SECOND => (nanos as f64 / SECOND as f64, "s"),
-        _ => (nanos as f64 / (60 * SECOND) as f64, "min"),
+        _ => (nanos as f64 / MINUTE as f64, "min"),
     };
     let digits = usize::from(amount < 10.0);
     let amount = format!("{amount:.digits$}");

@@ -12,7 +12,7 @@ use crate::{
         limits, split_messages,
         trial::{Ending, Fitness, Interpretation, Outcome},
     },
-    event::n_bytes,
+    event::{counted, n_bytes},
     schema::{ApiKey, Definition, Direction, Kind, Plan},
     wire::{BufferId, Span},
 };
@@ -376,10 +376,7 @@ impl Case<'_> {
                 .iter()
                 .all(|FrameRange { range, framing }| *framing == Framing::Sized && range.len() > 8);
             if is_message {
-                let more = match frames.len() {
-                    1 => "1 more message".to_owned(),
-                    n => format!("{n} more messages"),
-                };
+                let more = counted(frames.len(), "more message");
                 return Some(repair(format!(
                     "the message ends at 0x{end:04x} and is followed by {more} ({tail_len})"
                 )));

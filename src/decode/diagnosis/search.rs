@@ -15,7 +15,7 @@ use crate::{
             walk::AppliedMistake,
         },
     },
-    event::Section,
+    event::{Section, counted},
     schema::{FieldPlan, TypePlan},
     wire::{BufferId, Span},
 };
@@ -386,12 +386,8 @@ impl Attempt {
                 Some(pattern) if texts.iter().any(|text| text == pattern.text) => {}
                 Some(pattern) => texts.push(pattern.text.to_owned()),
                 None if applied.n_occurrences > 1 => {
-                    let more = applied.n_occurrences - 1;
-                    let places = if more == 1 { "place" } else { "places" };
-                    texts.push(format!(
-                        "{}, and likewise in {more} more {places}",
-                        applied.text
-                    ));
+                    let places = counted(applied.n_occurrences - 1, "more place");
+                    texts.push(format!("{}, and likewise in {places}", applied.text));
                 }
                 None => texts.push(applied.text.clone()),
             }

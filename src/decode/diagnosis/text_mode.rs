@@ -4,6 +4,7 @@
 use super::{Case, Repair, Subject};
 use crate::{
     decode::Framing,
+    event::counted,
     wire::{BufferId, Span},
 };
 
@@ -57,10 +58,7 @@ impl Case<'_> {
             None => return None,
         };
         let first = damage.offsets.first().copied()?;
-        let n_occurrences = match damage.offsets.len() {
-            1 => "1 place".to_owned(),
-            n => format!("{n} places"),
-        };
+        let n_occurrences = counted(damage.offsets.len(), "place");
         Some(Repair {
             span: Span::new(BufferId::FRAME, first, first + damage.len),
             message: format!("{} (in {n_occurrences})", damage.text),

@@ -2,7 +2,7 @@
 
 use super::mistake::Mistake;
 use crate::{
-    event::{Section, n_bytes},
+    event::{Section, counted, n_bytes},
     schema::{FieldPlan, StructPlan, TypePlan},
 };
 
@@ -245,8 +245,7 @@ fn amount(plan: &FieldPlan, n: i64) -> String {
     };
     match n {
         -1 => "null".to_owned(),
-        1 => format!("1 {noun}"),
-        _ => format!("{n} {noun}s"),
+        _ => counted(n, noun),
     }
 }
 

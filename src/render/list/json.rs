@@ -8,10 +8,8 @@ use super::{
     cells::push_joined,
 };
 use crate::{
-    model::{
-        ExchangeField as F, ExchangeFields, FieldValue, NANOS_PER_DAY, Presence, date,
-        exchange_problems,
-    },
+    event::DAY,
+    model::{ExchangeField as F, ExchangeFields, FieldValue, Presence, date, exchange_problems},
     query::{Bodies, Column, ColumnSource},
     render::text::{
         push_integer, push_json, push_json_millis, push_name, push_string, push_time_of_day,
@@ -228,7 +226,7 @@ impl ValueWriter {
 
     /// Appends a time such as `"2026-11-01T10:00:00.000250Z"`, truncated to microseconds.
     pub(super) fn push_time(&mut self, out: &mut Vec<u8>, nanos: i64) {
-        let day = nanos.div_euclid(NANOS_PER_DAY);
+        let day = nanos.div_euclid(DAY);
         self.day.take_if(|(cached, _)| *cached != day);
         let (_, text) = self.day.get_or_insert_with(|| (day, date(nanos)));
         out.push(b'"');

@@ -6,6 +6,7 @@ use serde_json::{Value as Json, json};
 
 use crate::{
     check::{ClientUsage, Extent, Finding, Occurrence, RemovedVersions, Severity},
+    event::counted,
     model::{escape_str, escape_unquoted, timestamp},
     render::text::{Palette, time_of_day},
 };
@@ -133,10 +134,7 @@ pub(super) fn severity_counts(severities: impl Iterator<Item = Severity> + Clone
     let texts: Vec<String> = counts
         .into_iter()
         .filter(|&(n, _)| n > 0)
-        .map(|(n, name)| match n {
-            1 => format!("1 {name}"),
-            n => format!("{n} {name}s"),
-        })
+        .map(|(n, name)| counted(n, name))
         .collect();
     texts.join(", ")
 }

@@ -1,7 +1,7 @@
 //! Formats times of day and latencies.
 
 use super::{number::padded_digits, width::push_spaces};
-use crate::model::NANOS_PER_DAY;
+use crate::event::DAY;
 
 /// The UTC time of day of nanoseconds since the Unix epoch, e.g. `10:00:00.000250`.
 pub fn time_of_day(nanos: i64) -> String {
@@ -20,7 +20,7 @@ pub fn latency_text(nanos: i64) -> String {
 /// Appends [`time_of_day`].
 #[inline(always)]
 pub(in crate::render) fn push_time_of_day(out: &mut Vec<u8>, nanos: i64) {
-    let micros = nanos.rem_euclid(NANOS_PER_DAY).unsigned_abs() / 1_000;
+    let micros = nanos.rem_euclid(DAY).unsigned_abs() / 1_000;
     let seconds = micros / 1_000_000;
     let [h1, h2] = padded_digits(seconds / 3_600);
     let [m1, m2] = padded_digits(seconds / 60 % 60);
@@ -74,7 +74,7 @@ mod tests {
             (999_999_999, "00:00:00.999999"),
             (1_000_000_000, "00:00:01.000000"),
             (-1, "23:59:59.999999"),
-            (NANOS_PER_DAY + 36_000_000_250_000, "10:00:00.000250"),
+            (DAY + 36_000_000_250_000, "10:00:00.000250"),
             (i64::MAX, "23:47:16.854775"),
             (i64::MIN, "00:12:43.145224"),
         ] {

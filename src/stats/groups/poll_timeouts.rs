@@ -8,9 +8,7 @@
 use std::collections::{HashMap, HashSet};
 
 use super::{Event, Group, GroupEventKind, GroupKind, JoinRequest, Member};
-use crate::schema::error_codes::REBALANCE_IN_PROGRESS;
-
-const MILLISECOND: i64 = 1_000_000;
+use crate::{event::MILLISECOND, schema::error_codes::REBALANCE_IN_PROGRESS};
 
 /// The default `auto.commit.interval.ms`: how long after the last poll its offsets can be committed
 /// in the background.

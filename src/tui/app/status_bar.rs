@@ -5,7 +5,7 @@ use unicode_width::UnicodeWidthStr;
 
 use super::{App, hints};
 use crate::{
-    event::{Code, Problem, Role, Severity, Value},
+    event::{Code, Problem, Role, Severity, Value, counted},
     explain::ErrorCode,
     model::{Truncation, Wording, escape_str, escape_unquoted, node_text},
     render::{latency_text, provenance},
@@ -242,13 +242,11 @@ pub(super) fn draw_hints(app: &App, area: Rect, buffer: &mut Buffer) {
         .filter(|_| app.summary_area().is_none());
     match traffic.map_or(0, |traffic| traffic.n_errors) {
         0 => {}
-        1 => append("1 error".to_owned()),
-        n => append(format!("{n} errors")),
+        n => append(counted(n, "error")),
     }
     match status.n_notes {
         0 => {}
-        1 => append("1 note (N)".to_owned()),
-        n => append(format!("{n} notes (N)")),
+        n => append(format!("{} (N)", counted(n, "note"))),
     }
     let available = usize::from(area.width);
     let start = available.saturating_sub(state.width());

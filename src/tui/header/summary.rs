@@ -9,7 +9,7 @@ use unicode_width::UnicodeWidthStr;
 
 use super::sparkline;
 use crate::{
-    event::Severity,
+    event::{Severity, counted},
     render::latency_text,
     tui::{
         keys::Action,
@@ -185,7 +185,7 @@ impl Summary<'_> {
             return Some(Item::text("no findings".to_owned(), style));
         };
         if !is_wide {
-            let text = counted(counts.map(|(_, n)| n).sum(), "finding");
+            let text = counted(counts.map(|(_, n)| n).sum::<usize>(), "finding");
             return Some(Item::text(text, ui.theme.severity(worst)).with_key(ui, action));
         }
         let mut item = Item::text("findings".to_owned(), Style::new());
@@ -229,8 +229,4 @@ impl Summary<'_> {
             seconds => format!(" {} h ", seconds / 3_600),
         }
     }
-}
-
-fn counted(n: usize, noun: &str) -> String {
-    format!("{n} {noun}{}", if n == 1 { "" } else { "s" })
 }

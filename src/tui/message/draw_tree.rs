@@ -9,7 +9,7 @@ use super::{
 };
 use crate::{
     annotate::Interpretation,
-    event::Severity,
+    event::{Severity, counted},
     model::{Truncation, Wording, node_text},
     tree::NodeId,
     tui::{
@@ -82,10 +82,8 @@ pub(super) fn draw(ui: DrawContext<'_>, pane: &TreePane<'_>, area: Rect, buffer:
         text.push_str(", reinterpreted");
     }
     let key = ui.keymap.name_of(Action::NextProblem);
-    match errors {
-        0 => {}
-        1 => text.push_str(&format!(", 1 error ({key})")),
-        errors => text.push_str(&format!(", {errors} errors ({key})")),
+    if errors > 0 {
+        text.push_str(&format!(", {} ({key})", counted(errors, "error")));
     }
     let area = draw_title(ui.theme, focused, &text, area, buffer);
     let marks = ScrollMarks::for_tree(message);

@@ -6,6 +6,7 @@ use std::fmt::LowerExp;
 use uuid::Uuid;
 
 use crate::{
+    event::counted,
     explain,
     model::escape,
     wire::{BufferId, Cursor},
@@ -96,10 +97,7 @@ fn varint<T: ToString>(
 ) -> Option<String> {
     let mut cursor = Cursor::new(bytes, BufferId::FRAME);
     let value = read(&mut cursor)?.to_string();
-    Some(match cursor.at() {
-        1 => format!("{value} (1 byte)"),
-        n => format!("{value} ({n} bytes)"),
-    })
+    Some(format!("{value} ({})", counted(cursor.at(), "byte")))
 }
 
 /// The length of a compact string or array, which is stored plus one.

@@ -19,7 +19,7 @@ use super::{
     task::{TaskLane, TaskReply},
     widgets::DrawContext,
 };
-use crate::{model::escape_user_input, tree::Secrecy};
+use crate::{event::counted, model::escape_user_input, tree::Secrecy};
 use list::{Anchor, RecordList};
 use search::RecordSearch;
 
@@ -396,8 +396,10 @@ fn title(list: &RecordList, n_exchanges: usize) -> String {
     }
     match list.n_damaged {
         0 => {}
-        1 => title.push_str(", 1 message with unreadable records"),
-        n => title.push_str(&format!(", {n} messages with unreadable records")),
+        n => title.push_str(&format!(
+            ", {} with unreadable records",
+            counted(n, "message")
+        )),
     }
     if list.anchor == Anchor::Newest {
         title.push_str(", following");

@@ -25,6 +25,7 @@ use super::{
 use crate::{
     annotate::{Annotated, Interpretation},
     decode::topic_log,
+    event::{DAY, MILLISECOND},
     log_segment::{BatchIndex, Logs, StoredBatch},
     model::escape_str,
     query::QueryError,
@@ -34,8 +35,6 @@ use crate::{
     tree::{Builder, Tree},
     wire::Span,
 };
-
-const MILLIS_PER_DAY: i64 = 86_400_000;
 
 /// The batches of logs, which one thread indexes while others read them.
 #[derive(Debug)]
@@ -211,7 +210,7 @@ impl Exchanges for SegmentSource<'_> {
             }),
             Target::TimeOfDay(nanos) => self.first_in_partition(&origin, stop, |header| {
                 let latest = header.max_timestamp.filter(|&ms| ms >= 0);
-                latest.is_some_and(|ms| ms % MILLIS_PER_DAY >= nanos / 1_000_000)
+                latest.is_some_and(|ms| ms % (DAY / MILLISECOND) >= nanos / MILLISECOND)
             }),
             _ => None,
         };

@@ -16,6 +16,7 @@ use super::{
 };
 use crate::{
     annotate::Interpretation,
+    event::DAY,
     model::escape_str,
     query::{Column, Filter, ObservedValues, QueryError, Selection, Sort, SortKeys, ValueCounter},
     render::{ColumnCells, ExchangeRow, cut_to_width},
@@ -40,8 +41,6 @@ const DECODING_QUERY_BATCH: usize = 256;
 
 /// Maximum cell width. No column is wider, and a list of records can reach a megabyte.
 const MAX_CELL_WIDTH: usize = 500;
-
-const NANOS_PER_DAY: i64 = 86_400_000_000_000;
 
 fn direction(side: Side) -> Direction {
     match side {
@@ -108,7 +107,7 @@ impl<'s> SessionSource<'s> {
                 index.topics(exchange).any(|topic| topics.contains(&topic))
             }
             Target::CorrelationId => origin.correlation_id == exchange.correlation_id,
-            Target::TimeOfDay(wanted) => exchange.time().rem_euclid(NANOS_PER_DAY) >= wanted,
+            Target::TimeOfDay(wanted) => exchange.time().rem_euclid(DAY) >= wanted,
             Target::Packet(_) => return None,
         };
         same.then_some(side)

@@ -6,7 +6,10 @@ use std::collections::HashSet;
 use serde_json::Value as Json;
 
 use super::plan::{AvroSchema, Kind, Type};
-use crate::value_format::{comments::without_comments, field::TimeUnit};
+use crate::{
+    event::{MICROSECOND, MILLISECOND},
+    value_format::{comments::without_comments, field::TimeUnit},
+};
 
 #[derive(Default)]
 pub(super) struct Parser {
@@ -136,8 +139,6 @@ fn symbols(json: &Json) -> Result<Kind, String> {
 /// The name and kind of a valid logical type. The specification says to ignore an invalid one.
 fn logical<'j>(json: &'j Json, base: &Kind) -> Option<(&'j str, Kind)> {
     use TimeUnit::{Days, Local, SinceEpoch, SinceMidnight};
-    const MILLI: i64 = 1_000_000;
-    const MICRO: i64 = 1000;
     let name = json.get("logicalType")?.as_str()?;
     let kind = match (name, base) {
         ("decimal", &Kind::Bytes { size }) => {
@@ -152,13 +153,13 @@ fn logical<'j>(json: &'j Json, base: &Kind) -> Option<(&'j str, Kind)> {
         }
         ("duration", Kind::Bytes { size: Some(12) }) => Kind::Duration,
         ("date", Kind::Int) => Kind::Time(Days),
-        ("time-millis", Kind::Int) => Kind::Time(SinceMidnight(MILLI)),
-        ("time-micros", Kind::Long) => Kind::Time(SinceMidnight(MICRO)),
-        ("timestamp-millis", Kind::Long) => Kind::Time(SinceEpoch(MILLI)),
-        ("timestamp-micros", Kind::Long) => Kind::Time(SinceEpoch(MICRO)),
+        ("time-millis", Kind::Int) => Kind::Time(SinceMidnight(MILLISECOND)),
+        ("time-micros", Kind::Long) => Kind::Time(SinceMidnight(MICROSECOND)),
+        ("timestamp-millis", Kind::Long) => Kind::Time(SinceEpoch(MILLISECOND)),
+        ("timestamp-micros", Kind::Long) => Kind::Time(SinceEpoch(MICROSECOND)),
         ("timestamp-nanos", Kind::Long) => Kind::Time(SinceEpoch(1)),
-        ("local-timestamp-millis", Kind::Long) => Kind::Time(Local(MILLI)),
-        ("local-timestamp-micros", Kind::Long) => Kind::Time(Local(MICRO)),
+        ("local-timestamp-millis", Kind::Long) => Kind::Time(Local(MILLISECOND)),
+        ("local-timestamp-micros", Kind::Long) => Kind::Time(Local(MICROSECOND)),
         ("local-timestamp-nanos", Kind::Long) => Kind::Time(Local(1)),
         _ => return None,
     };

@@ -4,19 +4,22 @@ use std::collections::{BTreeMap, HashMap};
 
 use uuid::Uuid;
 
-use crate::schema::ApiKey;
 use crate::{
     check::{
         findings::occurrence_at,
         incidents::{
             incident::Incident,
             kind::IncidentKind,
-            phrases::{MILLISECOND, count, duration},
+            phrases::duration,
             traffic::{ClientKey, Traffic},
         },
     },
     session::Exchange,
     stats::Fields,
+};
+use crate::{
+    event::{MILLISECOND, counted},
+    schema::ApiKey,
 };
 
 /// Fewer commits are cheap, however they are spaced.
@@ -131,7 +134,7 @@ fn incident(traffic: &Traffic<'_>, group: String, clients: &[Commits]) -> Option
     let span = times().max()? - times().min()?;
     let who = match clients.len() {
         1 => traffic.client(exchanges().next()?).to_string(),
-        n => count(n, "client"),
+        n => counted(n, "client"),
     };
     let subject = format!("group {group}");
     let mut scope = traffic.scope(exchanges());
@@ -140,9 +143,9 @@ fn incident(traffic: &Traffic<'_>, group: String, clients: &[Commits]) -> Option
     Some(Incident {
         summary: format!(
             "{who} sent {} in {} to advance by {}",
-            count(n_commits, "offset commit"),
+            counted(n_commits, "offset commit"),
             duration(span),
-            count(n_records as usize, "record"),
+            counted(n_records as usize, "record"),
         ),
         advice: format!(
             "commit once per batch of processed records, as each commit is a replicated write; {}",

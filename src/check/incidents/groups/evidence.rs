@@ -2,14 +2,14 @@
 
 use std::ops::RangeInclusive;
 
-use crate::schema::error_codes::*;
 use crate::{
     check::{
         findings::{Occurrence, occurrence_at},
-        incidents::{incident::Scope, libraries::Library, phrases::SECOND, traffic::Traffic},
+        incidents::{incident::Scope, libraries::Library, traffic::Traffic},
     },
     stats::{Group, GroupEventKind, Member},
 };
+use crate::{event::SECOND, schema::error_codes::*};
 
 /// Members learn of a rebalance with their next heartbeat, by default within 5 s.
 pub(super) const AFTERMATH: i64 = 5 * SECOND;

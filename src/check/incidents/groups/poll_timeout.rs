@@ -7,10 +7,11 @@ use crate::{
     check::incidents::{
         incident::Incident,
         kind::IncidentKind,
-        phrases::{MILLISECOND, alternatives, count, duration, list},
+        phrases::{alternatives, duration, list},
         settings::Setting,
         traffic::Traffic,
     },
+    event::{MILLISECOND, counted},
     stats::{GroupAnalysis, Member, PollTimeout, PollTimeoutSign},
 };
 
@@ -50,7 +51,7 @@ fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> Option<Incid
             " ({})",
             duration(ms.saturating_mul(MILLISECOND))
         )),
-        count(timeouts.len(), "time"),
+        counted(timeouts.len(), "time"),
     );
     if let Some(absence) = absence {
         summary += &format!(", rejoining up to {} later", duration(absence));

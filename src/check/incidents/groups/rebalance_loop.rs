@@ -6,10 +6,11 @@ use crate::{
         incident::Incident,
         kind::IncidentKind,
         libraries::Library,
-        phrases::{MILLISECOND, alternatives, count, duration},
+        phrases::{alternatives, duration},
         settings::Setting,
         traffic::Traffic,
     },
+    event::{MILLISECOND, counted},
     stats::{GroupAnalysis, GroupKind, Rebalance, Trigger},
 };
 
@@ -34,18 +35,18 @@ fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> Option<Incid
     let causes = analysis.count_causes(&rebalances);
     let named = causes.iter().take(MAX_NAMED_CAUSES);
     let named: Vec<String> = named
-        .map(|(cause, n)| format!("{cause} ({})", count(*n, "time")))
+        .map(|(cause, n)| format!("{cause} ({})", counted(*n, "time")))
         .collect();
     let mut summary = format!(
         "{} in {}",
-        count(rebalances.len(), "rebalance"),
+        counted(rebalances.len(), "rebalance"),
         duration(span)
     );
     let n_unowned = analysis.n_unowned();
     if n_unowned > 0 {
         summary += &format!(
             ", leaving {} without an owner",
-            count(n_unowned, "partition")
+            counted(n_unowned, "partition")
         );
     }
     summary += &format!(": {}", named.join(", "));

@@ -13,9 +13,10 @@ use crate::{
     check::incidents::{
         incident::Incident,
         kind::IncidentKind,
-        phrases::{MILLISECOND, SECOND, count, duration, list},
+        phrases::{duration, list},
         traffic::Traffic,
     },
+    event::{MILLISECOND, SECOND, counted},
     session::{Endpoint, Handshake},
 };
 
@@ -153,7 +154,7 @@ fn incident(traffic: &Traffic<'_>, group: &[Unreached<'_>]) -> Incident {
             "Metadata sends {} to {}, which it never reaches: {} {} in {}",
             list(&clients),
             list(&advertised),
-            count(attempts.len(), "connection attempt"),
+            counted(attempts.len(), "connection attempt"),
             outcome(&attempts),
             duration(elapsed),
         ),

@@ -7,19 +7,22 @@ use super::{
     connections::{Connections, Link, canonical, outcome, scope_of},
     outages::{self, Outage, RECONNECT_BACKOFF, REQUEST_TIMEOUT, unanswered},
 };
-use crate::schema::ApiKey;
 use crate::{
     check::{
         findings::{Occurrence, occurrence_at},
         incidents::{
             incident::Incident,
             kind::IncidentKind,
-            phrases::{MILLISECOND, count, duration, list},
+            phrases::{duration, list},
             traffic::Traffic,
         },
     },
     explain::ErrorCode,
     session::{Close, Exchange},
+};
+use crate::{
+    event::{MILLISECOND, counted},
+    schema::ApiKey,
 };
 
 /// Refusals or timeouts needed if no connection was interrupted; one can be a full listen queue.
@@ -276,10 +279,10 @@ fn incident(traffic: &Traffic<'_>, outage: &Outage<'_>, failover: &Failover<'_>)
     ];
     let mut symptoms = Vec::new();
     if n_interrupted > 0 {
-        symptoms.push(format!("{} lost", count(n_interrupted, "connection")));
+        symptoms.push(format!("{} lost", counted(n_interrupted, "connection")));
     }
     if n_attempts > 0 {
-        let attempts = count(n_attempts, "connection attempt");
+        let attempts = counted(n_attempts, "connection attempt");
         symptoms.push(format!("{attempts} {}", outcome(&outage.attempts)));
     }
     let mut summary = format!("went out of service: {}", list(symptoms));
@@ -294,7 +297,7 @@ fn incident(traffic: &Traffic<'_>, outage: &Outage<'_>, failover: &Failover<'_>)
     if let Some(last) = failover.moves().max_by_key(|moved| moved.time) {
         let (elapsed, (_, topic, index)) = (last.time - outage.start, &last.partition);
         let partitions = match n_moved == n_stranded {
-            true => count(n_moved, "partition"),
+            true => counted(n_moved, "partition"),
             false => format!("{n_moved} of {n_stranded} partitions"),
         };
         summary += &format!(
@@ -314,7 +317,7 @@ fn incident(traffic: &Traffic<'_>, outage: &Outage<'_>, failover: &Failover<'_>)
     } else if n_stranded > 0 {
         summary += &format!(
             "; no new leader was seen for {}",
-            count(n_stranded, "partition")
+            counted(n_stranded, "partition")
         );
     }
     match outage.recovered.map(|time| time - outage.start) {

@@ -7,15 +7,15 @@ use std::{
 };
 
 use super::connections::canonical;
-use crate::schema::ApiKey;
 use crate::{
     check::{
         findings::{Occurrence, occurrence_at},
-        incidents::{phrases::SECOND, traffic::Traffic},
+        incidents::traffic::Traffic,
     },
     session::{Endpoint, Exchange},
     stats::Fields,
 };
+use crate::{event::SECOND, schema::ApiKey};
 
 /// Responses of equal size on one connection are decoded only this often, which bounds the cost of
 /// a metadata storm. A broker that leaves or joins changes the size.

@@ -3,12 +3,15 @@
 use std::collections::BTreeMap;
 
 use super::connections::{Connections, Link, scope_of};
-use crate::check::incidents::{
-    incident::Incident,
-    kind::IncidentKind,
-    phrases::{MILLISECOND, SECOND, count, duration},
-    settings::Setting,
-    traffic::{ClientKey, Traffic},
+use crate::{
+    check::incidents::{
+        incident::Incident,
+        kind::IncidentKind,
+        phrases::duration,
+        settings::Setting,
+        traffic::{ClientKey, Traffic},
+    },
+    event::{MILLISECOND, SECOND, counted},
 };
 
 /// Clients keep even an unused connection for 9 minutes (`connections.max.idle.ms`), and give up on
@@ -85,7 +88,7 @@ fn incident(traffic: &Traffic<'_>, client: ClientKey<'_>, links: &[&Link<'_>]) -
     let elapsed = end.zip(start).map_or(0, |(end, start)| end - start);
     let n_requests: usize = links.iter().map(|link| link.exchange_numbers.len()).sum();
     let evidence = links.iter().map(|link| {
-        let requests = count(link.exchange_numbers.len(), "request");
+        let requests = counted(link.exchange_numbers.len(), "request");
         let detail = format!(
             "closed after {requests} in {}",
             duration(lifetime(link).unwrap_or_default())
@@ -99,9 +102,9 @@ fn incident(traffic: &Traffic<'_>, client: ClientKey<'_>, links: &[&Link<'_>]) -
     Incident {
         summary: format!(
             "opened and closed {} in {} for {}; the median connection lasted {}",
-            count(links.len(), "connection"),
+            counted(links.len(), "connection"),
             duration(elapsed),
-            count(n_requests, "request"),
+            counted(n_requests, "request"),
             duration(median),
         ),
         advice: format!(

@@ -9,11 +9,12 @@ use crate::{
         incidents::{
             incident::Incident,
             kind::IncidentKind,
-            phrases::{MILLISECOND, SECOND, count, duration, list},
+            phrases::{duration, list},
             settings::Setting,
             traffic::Traffic,
         },
     },
+    event::{MILLISECOND, SECOND, counted},
     session::{Exchange, MAX_STALLS, Stall, StallCause},
 };
 
@@ -155,7 +156,7 @@ fn incident(
         StallCause::Retransmission => (
             format!(
                 "{} delayed data by up to {}",
-                count(n, "TCP retransmission timeout"),
+                counted(n, "TCP retransmission timeout"),
                 duration(longest)
             ),
             "waiting for a retransmission",
@@ -167,7 +168,7 @@ fn incident(
             format!(
                 "the {receiver} stopped reading for up to {} ({})",
                 duration(longest),
-                count(n, "TCP zero window")
+                counted(n, "TCP zero window")
             ),
             "with the receive window closed",
             match is_request {
@@ -186,7 +187,7 @@ fn incident(
             format!(
                 "{} stalled for about {} after the first bytes, as the {sender} held back the rest \
                  (Nagle's algorithm) until the {receiver}'s delayed ACK",
-                count(n, message),
+                counted(n, message),
                 duration(mean)
             ),
             "waiting for a delayed ACK",
@@ -228,7 +229,7 @@ fn incident(
         summary: format!(
             "{what}; {at_least}{} lost on {}",
             duration(total),
-            count(links.len(), "connection")
+            counted(links.len(), "connection")
         ),
         advice,
         scope,

@@ -7,7 +7,7 @@ use super::{
     connections::{Connections, Link, is_broker},
 };
 use crate::{
-    check::incidents::phrases::SECOND,
+    event::SECOND,
     session::{Endpoint, Exchange, Status},
 };
 

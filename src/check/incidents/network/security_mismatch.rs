@@ -3,21 +3,18 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::connections::{Connections, Link, scope_of};
-use crate::schema::error_codes::ILLEGAL_SASL_STATE;
 use crate::{
     check::{
         findings::Occurrence,
         incidents::{
-            incident::Incident,
-            kind::IncidentKind,
-            phrases::{count, list},
-            settings::Setting,
+            incident::Incident, kind::IncidentKind, phrases::list, settings::Setting,
             traffic::Traffic,
         },
     },
     schema::ApiKey,
     session::{Exchange, Protocol},
 };
+use crate::{event::counted, schema::error_codes::ILLEGAL_SASL_STATE};
 
 /// A close has many causes, so it must repeat unless other connections show the port's protocol.
 const MIN_CLOSES: usize = 2;
@@ -273,7 +270,7 @@ fn incident(traffic: &Traffic<'_>, mismatch: Mismatch, rejections: &[Rejection<'
     Incident {
         summary: format!(
             "{fault}: {} from {} {effect}",
-            count(links.len(), "connection"),
+            counted(links.len(), "connection"),
             list(&clients)
         ),
         advice: format!(

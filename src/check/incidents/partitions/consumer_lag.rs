@@ -12,16 +12,19 @@ use super::{
     lag_samples::{Ends, Sample},
     reads::{Position, Reads},
 };
-use crate::check::{
-    findings::{Occurrence, occurrence_at},
-    incidents::{
-        incident::Incident,
-        kind::IncidentKind,
-        phrases::{MILLISECOND, SECOND, duration, list},
-        traffic::{ClientKey, Traffic},
-    },
-};
 use crate::session::Partition;
+use crate::{
+    check::{
+        findings::{Occurrence, occurrence_at},
+        incidents::{
+            incident::Incident,
+            kind::IncidentKind,
+            phrases::{duration, list},
+            traffic::{ClientKey, Traffic},
+        },
+    },
+    event::{MILLISECOND, SECOND},
+};
 
 /// The default `auto.commit.interval.ms`: the next record must have waited at least this long.
 const MIN_DELAY: i64 = 5 * SECOND;

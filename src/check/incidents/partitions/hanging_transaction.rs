@@ -14,11 +14,12 @@ use crate::{
         incidents::{
             incident::Incident,
             kind::IncidentKind,
-            phrases::{MILLISECOND, SECOND, duration, list},
+            phrases::{duration, list},
             settings::Setting,
             traffic::Traffic,
         },
     },
+    event::{MILLISECOND, SECOND},
     session::Exchange,
     stats::{self, Fields, Outcome, Transaction, Transactional},
 };

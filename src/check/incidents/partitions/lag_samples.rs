@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use foldhash::HashMap;
 
 use super::reads::{Fetcher, Log, Position, Reads, Replica};
-use crate::check::incidents::{phrases::SECOND, traffic::ClientKey};
 use crate::session::Partition;
+use crate::{check::incidents::traffic::ClientKey, event::SECOND};
 
 /// A position compared with the end of the log at that time.
 #[derive(Clone, Copy)]

@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use foldhash::HashMap;
 
 use super::RULES;
-use crate::schema::ApiKey;
 use crate::schema::error_codes::*;
 use crate::session::{Partition, PartitionReader, PartitionRow};
 use crate::{
@@ -14,12 +13,16 @@ use crate::{
         incidents::{
             incident::Incident,
             kind::IncidentKind,
-            phrases::{MILLISECOND, count, duration, list},
+            phrases::{duration, list},
             traffic::{ClientKey, Traffic},
         },
     },
     schema::Direction,
     session::Exchange,
+};
+use crate::{
+    event::{MILLISECOND, counted},
+    schema::ApiKey,
 };
 
 /// What a broker answers if it does not lead the partition.
@@ -226,7 +229,7 @@ fn incident(
     let summary = format!(
         "sent {} for {} to the former leader at {}, up to {} after {} named the new one (exchange \
          {})",
-        count(stale.len(), "request"),
+        counted(stale.len(), "request"),
         list(partitions.iter().map(|&partition| reader.label(partition))),
         list(&scope.brokers),
         duration(longest),

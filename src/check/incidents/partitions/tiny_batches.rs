@@ -1,14 +1,14 @@
 //! `tiny-batches`: a producer sends about one small record per request, at a high rate.
 
 use super::bursts::{self, Request};
-use crate::check::incidents::{
-    incident::Incident,
-    kind::IncidentKind,
-    phrases::{count, duration},
-    settings::Setting,
-    traffic::Traffic,
-};
 use crate::schema::ApiKey;
+use crate::{
+    check::incidents::{
+        incident::Incident, kind::IncidentKind, phrases::duration, settings::Setting,
+        traffic::Traffic,
+    },
+    event::counted,
+};
 
 /// Above this rate, a `linger.ms` of 100 would put at least three records into each request.
 const REQUESTS_PER_SECOND: usize = 25;
@@ -38,7 +38,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
         });
         let what = (IncidentKind::TinyBatches, client);
         let Some((mut incident, load)) = bursts::incident(traffic, what, bursts, |exchange| {
-            count(exchange.records as usize, "record")
+            counted(exchange.records as usize, "record")
         }) else {
             continue;
         };

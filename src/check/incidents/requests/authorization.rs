@@ -7,16 +7,11 @@ use super::{
     streaks::{Streak, incident, streaks},
     wording::{api_name, clients, named},
 };
-use crate::schema::error_codes::*;
 use crate::{
-    check::incidents::{
-        incident::Incident,
-        kind::IncidentKind,
-        phrases::{count, list},
-        traffic::Traffic,
-    },
+    check::incidents::{incident::Incident, kind::IncidentKind, phrases::list, traffic::Traffic},
     explain::ErrorCode,
 };
+use crate::{event::counted, schema::error_codes::*};
 
 fn is_denial(code: i16) -> bool {
     matches!(
@@ -106,7 +101,7 @@ fn report(traffic: &Traffic<'_>, client: String, code: i16, streaks: &[Streak<'_
     let n_failed = incident.evidence.len();
     incident.summary = format!(
         "denied access to {resource} in {} ({}) with {}",
-        count(n_failed, "request"),
+        counted(n_failed, "request"),
         list(apis),
         ErrorCode(code),
     );

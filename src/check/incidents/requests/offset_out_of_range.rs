@@ -10,11 +10,14 @@ use super::{
     streaks::{Streak, incident, streaks},
     wording::{clients, times},
 };
-use crate::check::incidents::{
-    incident::Incident, kind::IncidentKind, phrases::count, settings::Setting, traffic::Traffic,
-};
 use crate::schema::ApiKey;
 use crate::schema::error_codes::OFFSET_OUT_OF_RANGE;
+use crate::{
+    check::incidents::{
+        incident::Incident, kind::IncidentKind, settings::Setting, traffic::Traffic,
+    },
+    event::counted,
+};
 
 /// The offset that was rejected and the one that was accepted next, where the capture has them.
 #[derive(Clone, Copy)]
@@ -101,9 +104,9 @@ fn report(
         place = format!("offset {offset} of partition {partition}");
     }
     if partitions.len() > 1 {
-        place += &format!(" and {}", count(partitions.len() - 1, "other partition"));
+        place += &format!(" and {}", counted(partitions.len() - 1, "other partition"));
     }
-    let offsets = |n: i64| count(usize::try_from(n).unwrap_or(usize::MAX), "offset");
+    let offsets = |n: i64| counted(usize::try_from(n).unwrap_or(usize::MAX), "offset");
     let consequence = match (skipped, rewound) {
         (0, 0) if streaks.iter().any(|streak| streak.recovery.is_none()) => {
             "no later fetch succeeded".to_owned()

@@ -8,19 +8,15 @@ use super::{
     streaks::{Failure, Streak, incident, longest, streaks},
     wording::{clients, epoch_advice, general_advice, named, quoted},
 };
-use crate::schema::ApiKey;
 use crate::schema::error_codes::*;
 use crate::{
     check::incidents::{
-        incident::Incident,
-        kind::IncidentKind,
-        libraries::Library,
-        phrases::{MILLISECOND, duration},
-        settings::Setting,
-        traffic::Traffic,
+        incident::Incident, kind::IncidentKind, libraries::Library, phrases::duration,
+        settings::Setting, traffic::Traffic,
     },
     explain::ErrorCode,
 };
+use crate::{event::MILLISECOND, schema::ApiKey};
 
 /// Errors that producers can recover from although Kafka does not class them all as retriable.
 const RECOVERABLE: [i16; 3] = [

@@ -6,19 +6,19 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use super::wording::{clients, epoch_advice};
-use crate::schema::ApiKey;
 use crate::schema::error_codes::{
     CONCURRENT_TRANSACTIONS, INVALID_PRODUCER_EPOCH, PRODUCER_FENCED,
 };
 use crate::{
     check::{
         findings::{Occurrence, occurrence_at},
-        incidents::{incident::Incident, kind::IncidentKind, phrases::count, traffic::Traffic},
+        incidents::{incident::Incident, kind::IncidentKind, traffic::Traffic},
     },
     explain::ErrorCode,
     session::Exchange,
     stats::Fields,
 };
+use crate::{event::counted, schema::ApiKey};
 
 const APIS: [ApiKey; 6] = [
     ApiKey::PRODUCE,
@@ -232,7 +232,7 @@ fn report(traffic: &Traffic<'_>, id: String, history: History) -> Option<Inciden
         .map(|start| traffic.client(&start.exchange))
         .collect();
     let (victims, takers) = (clients(victims), clients(takers));
-    let failed = format!("{} failed", count(history.rejections.len(), "request"));
+    let failed = format!("{} failed", counted(history.rejections.len(), "request"));
     let (summary, advice) = match rivals.len() {
         0 => (
             format!(

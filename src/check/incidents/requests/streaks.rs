@@ -12,10 +12,10 @@ use crate::{
         incidents::{
             incident::Incident,
             kind::IncidentKind,
-            phrases::{MILLISECOND, SECOND},
             traffic::{ClientKey, Traffic},
         },
     },
+    event::{MILLISECOND, SECOND},
     explain::ErrorCode,
     session::Exchange,
 };

@@ -3,19 +3,22 @@
 use std::collections::BTreeMap;
 
 use super::wording::api_name;
-use crate::schema::ApiKey;
 use crate::{
     check::{
         findings::{Occurrence, occurrence_at},
         incidents::{
             incident::Incident,
             kind::IncidentKind,
-            phrases::{MILLISECOND, SECOND, count, duration, list},
+            phrases::{duration, list},
             settings::Setting,
             traffic::{ClientKey, Traffic},
         },
     },
     session::Exchange,
+};
+use crate::{
+    event::{MILLISECOND, SECOND, counted},
+    schema::ApiKey,
 };
 
 /// The least total delay to report: one quota sample (`quota.window.size.seconds`). Less is a
@@ -117,7 +120,7 @@ fn report(
             "a quota held it back for {} of {}, in {} to {}; the longest delay was {}",
             duration(delay),
             duration(period),
-            count(throttles.len(), "response"),
+            counted(throttles.len(), "response"),
             list(by_api.keys().map(|(name, _)| name)),
             duration(longest),
         ),

@@ -7,19 +7,19 @@ use super::{
     streaks::{Streak, incident, longest, streaks},
     wording::{clients, general_advice, named},
 };
-use crate::schema::ApiKey;
 use crate::schema::error_codes::{
     INVALID_TOPIC_EXCEPTION, UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION,
 };
 use crate::{
     check::incidents::{
-        incident::Incident,
-        kind::IncidentKind,
-        phrases::{MILLISECOND, count, duration},
-        settings::Setting,
+        incident::Incident, kind::IncidentKind, phrases::duration, settings::Setting,
         traffic::Traffic,
     },
     explain::ErrorCode,
+};
+use crate::{
+    event::{MILLISECOND, counted},
+    schema::ApiKey,
 };
 
 /// The APIs that clients retry by themselves. Rejected Produce requests are `produce-failures`.
@@ -116,7 +116,7 @@ fn report(
             .map_or("the topic".to_owned(), |partitions| {
                 named("partition", partitions.iter().map(String::as_str))
             }),
-        count(n_failed, "request"),
+        counted(n_failed, "request"),
         duration(lasted),
     );
     let end = incident.period().map(|(_, end)| end);

@@ -2,10 +2,9 @@
 
 use std::fmt::{self, Write};
 
-use super::{counted, date, time_of_day};
+use super::{date, time_of_day};
 use crate::{
-    event::Severity,
-    model::NANOS_PER_DAY,
+    event::{DAY, Severity, counted},
     render::text::Palette,
     stats::{Key, Table},
 };
@@ -82,7 +81,7 @@ pub(super) fn title(table: &Table) -> String {
 /// Formats a bucket width in the largest unit that divides it.
 fn bucket_width(nanos: i64) -> String {
     const UNITS: [(i64, &str); 6] = [
-        (NANOS_PER_DAY, "d"),
+        (DAY, "d"),
         (3_600_000_000_000, "h"),
         (60_000_000_000, "min"),
         (1_000_000_000, "s"),
@@ -107,7 +106,7 @@ fn labels(table: &Table) -> Vec<String> {
             _ => None,
         })
         .collect();
-    let day = |time: Option<&i64>| time.map(|time| time.div_euclid(NANOS_PER_DAY));
+    let day = |time: Option<&i64>| time.map(|time| time.div_euclid(DAY));
     let is_one_day = day(starts.first()) == day(starts.last());
     // HH:MM:SS.mmmuuu
     let len = match table.width {

@@ -5,11 +5,12 @@ use std::fmt::{self, Write};
 use serde_json::{Value as Json, json};
 
 use super::{
-    Glyphs, RowLimit, bytes, counted,
+    Glyphs, RowLimit, bytes,
     text_table::{Align, TextTable},
 };
 use crate::{
-    model::escape_str, render::text::Palette, session::DecryptionFailure, stats::Encrypted,
+    event::counted, model::escape_str, render::text::Palette, session::DecryptionFailure,
+    stats::Encrypted,
 };
 
 /// Writes a table of the connections, if there are any.
@@ -67,7 +68,7 @@ pub fn encrypted_text(
         .count()
     {
         0 => Ok(()),
-        n => writeln!(out, "  {}: {refusal}", counted(n as u64, "connection")),
+        n => writeln!(out, "  {}: {refusal}", counted(n, "connection")),
     }
 }
 

@@ -5,8 +5,12 @@ use std::{
     ops::Range,
 };
 
-use super::counted;
-use crate::{event::Severity, model::escape_str, render::text::Palette, stats::GroupAnalysis};
+use crate::{
+    event::{Severity, counted},
+    model::escape_str,
+    render::text::Palette,
+    stats::GroupAnalysis,
+};
 
 /// Rebalances shown in full at the start of a folded loop. Its last one is also shown.
 const N_UNFOLDED: usize = 2;
@@ -44,8 +48,8 @@ pub(super) fn write_fold(
     writeln!(
         out,
         "  {warning}rebalance loop: {} folded (--all shows their {}){warning:#}",
-        counted(rebalances.len() as u64, "rebalance"),
-        counted(fold.events.len() as u64, "event"),
+        counted(rebalances.len(), "rebalance"),
+        counted(fold.events.len(), "event"),
     )?;
     let causes = analysis.count_causes(rebalances);
     for (cause, n) in causes.iter().take(MAX_CAUSES) {

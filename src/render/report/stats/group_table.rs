@@ -6,13 +6,14 @@ use std::{
 };
 
 use super::{
-    count, counted,
+    count,
     groups::{TimelineStyle, timeline_text},
     text_table::{Align, LineWidth, TextTable},
 };
-use crate::schema::error_codes::REBALANCE_IN_PROGRESS;
 use crate::{
+    event::counted,
     model::{Truncation, escape_str},
+    schema::error_codes::REBALANCE_IN_PROGRESS,
     stats::{Group, GroupAnalysis, GroupEventKind, GroupKind, Trigger},
 };
 
@@ -53,11 +54,7 @@ pub(crate) fn groups_text(
         ]);
     }
     let bold = style.palette.title();
-    writeln!(
-        out,
-        "{bold}{}{bold:#}",
-        counted(groups.len() as u64, "group")
-    )?;
+    writeln!(out, "{bold}{}{bold:#}", counted(groups.len(), "group"))?;
     table.write(out, style.palette)?;
     for (_, analysis) in &rows {
         writeln!(out)?;
@@ -114,7 +111,7 @@ impl Trouble {
         ];
         let counts = counts.into_iter().filter(|(n, _)| *n > 0);
         let mut parts = Vec::from_iter(self.has_loop.then(|| "loop".to_owned()));
-        parts.extend(counts.map(|(n, noun)| counted(n as u64, noun)));
+        parts.extend(counts.map(|(n, noun)| counted(n, noun)));
         parts.join(", ")
     }
 }

@@ -2,8 +2,9 @@
 
 use std::fmt::{self, Write};
 
-use super::{bytes, counted, date_time, duration, latency, text_table::LineWidth};
+use super::{bytes, date_time, duration, latency, text_table::LineWidth};
 use crate::{
+    event::counted,
     render::text::{latency_text, wrap},
     schema::ApiKey,
     stats::{Latencies, MAX_EXACT_LATENCIES, Stalls, Stats},
@@ -86,7 +87,7 @@ fn summary(stats: &Stats) -> String {
     let mut text = format!(
         "{} on {}",
         counted(total.exchanges, "exchange"),
-        counted(stats.n_connections as u64, "connection")
+        counted(stats.n_connections, "connection")
     );
     if let Some((first, last)) = stats.span {
         let _ = write!(

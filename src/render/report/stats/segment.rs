@@ -5,12 +5,13 @@ use std::fmt::{self, Write};
 use serde_json::{Value as Json, json};
 
 use super::{
-    bytes, count, counted, date_time, duration,
+    bytes, count, date_time, duration,
     headline::with_unit,
     rfc3339,
     text_table::{Align, TextTable},
 };
 use crate::{
+    event::counted,
     log_segment::Partition,
     model::escape_str,
     records::Attributes,
@@ -113,10 +114,7 @@ pub(crate) fn codecs(stats: &SegmentStats) -> String {
 
 /// The one-line summary of counts.
 fn summary(stats: &SegmentStats) -> String {
-    let batches = match stats.batches {
-        1 => "1 batch".to_owned(),
-        n => format!("{n} batches"),
-    };
+    let batches = counted(stats.batches, "batch");
     let mut parts = vec![
         format!("{batches} of {}", counted(stats.bytes, "byte")),
         counted(stats.records, "record"),
@@ -137,7 +135,7 @@ fn summary(stats: &SegmentStats) -> String {
         }
     }
     if !stats.producers.is_empty() {
-        parts.push(counted(stats.producers.len() as u64, "idempotent producer"));
+        parts.push(counted(stats.producers.len(), "idempotent producer"));
     }
     parts.join(", ")
 }

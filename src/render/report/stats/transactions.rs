@@ -5,9 +5,9 @@ use std::{
     fmt::{self, Write},
 };
 
-use super::{Glyphs, RowLimit, counted, duration, failure::failure, groups::ranges, time_of_day};
+use super::{Glyphs, RowLimit, duration, failure::failure, groups::ranges, time_of_day};
 use crate::{
-    event::Severity,
+    event::{Severity, counted},
     explain::ErrorCode,
     model::escape_str,
     render::text::Palette,
@@ -64,7 +64,7 @@ fn timeline(
             duration(timeout.saturating_mul(1_000_000))
         ));
     }
-    parts.push(counted(id.transactions.len() as u64, "transaction"));
+    parts.push(counted(id.transactions.len(), "transaction"));
     writeln!(
         out,
         "{bold}transactional id {}{bold:#}: {}",
@@ -117,13 +117,6 @@ pub(crate) fn clients(ids: &BTreeSet<Box<str>>) -> Option<String> {
     (!ids.is_empty()).then(|| format!("client {}", ids.join(", ")))
 }
 
-fn batches(n: u64) -> String {
-    match n {
-        1 => "1 batch".to_owned(),
-        n => format!("{n} batches"),
-    }
-}
-
 fn write_omitted(out: &mut impl Write, glyphs: Glyphs, more: usize) -> fmt::Result {
     match more {
         0 => Ok(()),
@@ -155,7 +148,7 @@ pub(crate) fn transaction_details(transaction: &Transaction) -> String {
             text,
             ", {} in {}",
             counted(transaction.records, "record"),
-            batches(transaction.batches)
+            counted(transaction.batches, "batch")
         );
     }
     if !transaction.partitions.is_empty() {
@@ -303,7 +296,7 @@ fn sequences(
             sequence.first,
             sequence.last,
             counted(sequence.records, "record"),
-            batches(sequence.batches)
+            counted(sequence.batches, "batch")
         )?;
     }
     write_omitted(out, glyphs, producer.sequences.len() - shown)?;

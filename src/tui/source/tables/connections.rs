@@ -8,8 +8,9 @@ use super::{
     model::{RowTarget, TableCell, TableData, TableRow, Tone},
 };
 use crate::{
+    event::counted,
     model::escape_str,
-    render::wording::{self, counted},
+    render::wording,
     session::{Close, Connection, Handshake, Index, NameId, Timeline},
     stats::is_unanswered,
 };
@@ -41,7 +42,7 @@ pub(super) fn connections(input: TableInput<'_>) -> TableData {
     let rows = Vec::from_iter(shown.map(|((n, it), traffic)| row(index, n, it, traffic)));
     let has_failed =
         |it: &&Timeline| matches!(it.handshake, Handshake::Refused | Handshake::TimedOut);
-    let mut title = counted(rows.len() as u64, "connection");
+    let mut title = counted(rows.len(), "connection");
     if let n @ 1.. = index.timelines().iter().filter(has_failed).count() {
         title.push_str(&format!(", {n} failed to connect"));
     }

@@ -5,11 +5,12 @@ use super::{
     cells::{self, count, details, error_details, list, number, number_column, text, text_column},
     model::{Detail, ExchangeSet, RowTarget, TableCell, TableData, TableId, TableRow, Tone},
 };
-use crate::schema::error_codes::REBALANCE_IN_PROGRESS;
 use crate::{
+    event::counted,
     model::escape_str,
     query::text_literal,
-    render::wording::{self, counted},
+    render::wording,
+    schema::error_codes::REBALANCE_IN_PROGRESS,
     session::Entity,
     stats::{
         self, Epoch, Event, GroupAnalysis, GroupEventKind, GroupKind, Rebalance, Trigger,
@@ -58,7 +59,7 @@ pub(super) fn groups(input: TableInput<'_>) -> TableData {
         }
     });
     TableData {
-        title: counted(groups.len() as u64, "group"),
+        title: counted(groups.len(), "group"),
         columns: vec![
             text_column("group", 20, 0),
             text_column("kind", 8, 5),
@@ -99,7 +100,7 @@ pub(super) fn rebalances(input: TableInput<'_>, id: &str) -> TableData {
             term => (term, term),
         };
         TableData {
-            title: format!("{}{start_up}", counted(n_rebalances as u64, "rebalance")),
+            title: format!("{}{start_up}", counted(n_rebalances, "rebalance")),
             columns: vec![
                 number_column(term, short_term, 1),
                 text_column("time", 12, 5),
@@ -125,7 +126,7 @@ pub(super) fn events(input: TableInput<'_>, id: &str) -> TableData {
         let all = ExchangeSet::of_numbers(format!("group {}", escape_str(id)), numbers);
         let rows = events.iter().enumerate();
         TableData {
-            title: counted(events.len() as u64, "event"),
+            title: counted(events.len(), "event"),
             columns: vec![
                 text_column("time", 12, 2),
                 number_column("exchange", "n", 3),

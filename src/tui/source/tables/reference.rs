@@ -5,8 +5,8 @@ use super::{
     model::{RowTarget, TableData, TableRow, Tone},
 };
 use crate::{
+    event::counted,
     explain::{ErrorCode, api_facts},
-    render::wording::counted,
     schema::{ApiKey, Catalogue, Direction},
     tui::source::view::View,
 };
@@ -14,7 +14,7 @@ use crate::{
 pub(super) fn apis() -> TableData {
     let rows: Vec<TableRow> = ApiKey::all().filter_map(api_row).collect();
     TableData {
-        title: counted(rows.len() as u64, "API"),
+        title: counted(rows.len(), "API"),
         columns: vec![
             number_column("key", "key", 1),
             text_column("API", 28, 0),
@@ -54,7 +54,7 @@ fn api_row(api: ApiKey) -> Option<TableRow> {
 pub(super) fn errors() -> TableData {
     let rows: Vec<TableRow> = ErrorCode::all().map(error_row).collect();
     TableData {
-        title: counted(rows.len() as u64, "error code"),
+        title: counted(rows.len(), "error code"),
         columns: vec![
             number_column("code", "code", 1),
             text_column("name", 34, 0),

@@ -7,9 +7,10 @@ use super::{
     model::{Detail, ExchangeSet, RowTarget, TableCell, TableData, TableRow},
 };
 use crate::{
+    event::counted,
     log_segment::{BatchIndex, Partition},
     model::escape_str,
-    render::wording::{self, counted},
+    render::wording,
     stats::{SegmentStats, partition_stats},
 };
 
@@ -33,7 +34,7 @@ pub(crate) fn segment_statistics(index: &BatchIndex<'_>, stop: &dyn Fn() -> bool
     TableData {
         title: format!(
             "statistics of {}: {} in {}",
-            counted(rows.len() as u64, "partition"),
+            counted(rows.len(), "partition"),
             counted(n_records, "record"),
             wording::with_unit(n_bytes)
         ),

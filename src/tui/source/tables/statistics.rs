@@ -10,9 +10,10 @@ use super::{
     },
 };
 use crate::{
+    event::counted,
     model::escape_str,
     query::text_literal,
-    render::wording::{self, counted},
+    render::wording,
     session::Entity,
     stats::{
         Attribution, By, Key, Quantiles, Row, Sort, Stats, Tally, encrypted, entity_table,
@@ -184,7 +185,7 @@ fn finish(
 
 /// The totals that the title has no room for.
 fn totals(stats: &Stats) -> String {
-    let mut text = counted(stats.n_connections as u64, "connection");
+    let mut text = counted(stats.n_connections, "connection");
     if let Some((first, last)) = stats.span {
         text.push_str(&format!(
             " in {}",

@@ -7,10 +7,11 @@ use super::{
     cells::{self, count, details, error_details, list, number, number_column, text, text_column},
     model::{Detail, ExchangeSet, RowTarget, TableCell, TableData, TableId, TableRow, Tone},
 };
-use crate::schema::error_codes::CONCURRENT_TRANSACTIONS;
 use crate::{
+    event::counted,
     model::escape_str,
-    render::wording::{self, counted},
+    render::wording,
+    schema::error_codes::CONCURRENT_TRANSACTIONS,
     session::Entity,
     stats::{
         self, Fault, FaultKind, Outcome, Producer, Transaction, TransactionEvent,
@@ -44,7 +45,7 @@ pub(super) fn transactions(input: TableInput<'_>) -> TableData {
     TableData {
         title: format!(
             "{}, {}",
-            counted(n_transactions.sum(), "transaction"),
+            counted(n_transactions.sum::<u64>(), "transaction"),
             counted(n_idempotent, "idempotent producer")
         ),
         columns: vec![
@@ -321,7 +322,7 @@ fn event_table(input: TableInput<'_>, entries: &[Entry<'_>], all: &ExchangeSet) 
         }
     });
     TableData {
-        title: format!("{}: {}", all.label, counted(entries.len() as u64, "event")),
+        title: format!("{}: {}", all.label, counted(entries.len(), "event")),
         columns: vec![
             text_column("time", 12, 1),
             number_column("exchange", "n", 2),
