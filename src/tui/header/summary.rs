@@ -10,12 +10,12 @@ use unicode_width::UnicodeWidthStr;
 use super::sparkline;
 use crate::{
     event::{Severity, counted},
-    render::latency_text,
+    render::{cut_to_width, latency_text},
     tui::{
         keys::Action,
         source::{tables::findings::FindingsSummary, traffic::Traffic},
         tab::Tab,
-        widgets::{DrawContext, text_at, truncate},
+        widgets::{DrawContext, text_at},
     },
 };
 
@@ -93,7 +93,7 @@ impl Summary<'_> {
         let mut x = 1;
         for item in &items {
             for (text, style) in &item.spans {
-                let text = truncate(text, usize::from(area.width.saturating_sub(x)));
+                let text = cut_to_width(text, usize::from(area.width.saturating_sub(x)));
                 x = text_at(buffer, area, x, 0, &text, *style);
             }
             x = x.saturating_add(GAP as u16);
@@ -205,12 +205,12 @@ impl Summary<'_> {
         if !self.has_findings_tab || width < MIN_WORST_WIDTH || worst.severity == Severity::Note {
             return None;
         }
-        let kind = truncate(worst.kind, width).into_owned();
+        let kind = cut_to_width(worst.kind, width);
         let rest = width.saturating_sub(kind.width());
         let mut item = Item::text(kind, ui.theme.severity(worst.severity));
         if rest >= MIN_WORST_WIDTH.min(worst.subject.width() + 1) {
             let subject = format!(" {}", worst.subject);
-            let subject = truncate(&subject, rest).into_owned();
+            let subject = cut_to_width(&subject, rest);
             item.spans.push((subject, Style::new()));
         }
         item.action = Some(Action::Tab(Tab::Findings));

@@ -12,13 +12,13 @@ use unicode_width::UnicodeWidthStr;
 use super::{Bookmarks, ExchangeList, SLOWEST_FIRST, columns::ColumnLayout};
 use crate::{
     model::{ExchangeField, escape_unquoted},
-    render::latency_text,
+    render::{cut_to_width, latency_text},
     tui::{
         Pane, Row,
         widgets::{
             DrawContext, draw_title, draw_wrapped,
             scrollbar::{self, Mark},
-            text_at, title_text, truncate, truncate_start,
+            text_at, title_text, truncate_start,
         },
     },
 };
@@ -241,7 +241,7 @@ fn to_u16(x: usize) -> u16 {
 
 /// Pads or truncates `text` to exactly `width` cells.
 fn aligned(text: &str, width: usize, right: bool) -> String {
-    let text = truncate(text, width);
+    let text = cut_to_width(text, width);
     let pad = " ".repeat(width.saturating_sub(text.width()));
     if right {
         format!("{pad}{text}")

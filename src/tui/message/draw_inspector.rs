@@ -8,7 +8,10 @@ use ratatui::{
 };
 
 use super::{inspector::inspect, open_message::OpenMessage};
-use crate::tui::widgets::{DrawContext, text_at, truncate};
+use crate::{
+    render::cut_to_width,
+    tui::widgets::{DrawContext, text_at},
+};
 
 /// Number of bytes inspected, which is enough for any type.
 const MAX_BYTES: usize = 64;
@@ -44,7 +47,14 @@ pub(super) fn draw(ui: DrawContext<'_>, message: &OpenMessage, area: Rect, buffe
             false => 21,
         };
         let bold = Style::new().add_modifier(Modifier::BOLD);
-        text_at(buffer, area, 11, y, &truncate(&entry.value, width), bold);
+        text_at(
+            buffer,
+            area,
+            11,
+            y,
+            &cut_to_width(&entry.value, width),
+            bold,
+        );
         text_at(buffer, area, 33, y, &entry.swapped, Style::new());
     }
 }

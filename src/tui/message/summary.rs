@@ -8,8 +8,8 @@ use crate::{
     event::{Attributes, Meaning, Node, Role, Shape, Value},
     explain::{self, ErrorCode},
     model::{escape, hex},
+    render::cut_to_width,
     tree::{NodeId, Tree},
-    tui::widgets::truncate,
     wire::Span,
 };
 
@@ -250,7 +250,7 @@ impl<'a> Summariser<'a> {
             _ if !may_nest => return None,
             Shape::Array { len, .. } => match self.elements(id) {
                 labels if labels.is_empty() => format!("({})", len?),
-                labels => format!("[{}]", truncate(&labels.join(", "), MAX_VALUE_WIDTH)),
+                labels => format!("[{}]", cut_to_width(&labels.join(", "), MAX_VALUE_WIDTH)),
             },
             Shape::Content { ty, len } if node.role == Role::Compressed => {
                 format!("({ty}, {len} bytes)")
@@ -258,7 +258,7 @@ impl<'a> Summariser<'a> {
             Shape::Content { .. } if node.role == Role::Payload => {
                 self.payload_text(id, node).unwrap_or_else(|| {
                     let fields = self.nested_fields(id).join(" ");
-                    format!("{{{}}}", truncate(&fields, MAX_VALUE_WIDTH))
+                    format!("{{{}}}", cut_to_width(&fields, MAX_VALUE_WIDTH))
                 })
             }
             Shape::Content { len, .. } => format!("({len} bytes)"),
@@ -279,7 +279,10 @@ impl<'a> Summariser<'a> {
         };
         let bytes = self.tree.masked(start);
         let text = text_start(&bytes)?;
-        Some(truncate(&escape(text).replace("\\\"", "\""), MAX_VALUE_WIDTH).into_owned())
+        Some(cut_to_width(
+            &escape(text).replace("\\\"", "\""),
+            MAX_VALUE_WIDTH,
+        ))
     }
 
     /// The value of a leaf, without quotes; `None` if it is null or the nil UUID.
@@ -413,5 +416,5 @@ fn text_start(bytes: &[u8]) -> Option<&[u8]> {
 
 fn short_text(text: &[u8]) -> String {
     let start = text.get(..4 * MAX_VALUE_WIDTH).unwrap_or(text);
-    truncate(&escape(start), MAX_VALUE_WIDTH).into_owned()
+    cut_to_width(&escape(start), MAX_VALUE_WIDTH)
 }

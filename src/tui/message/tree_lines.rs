@@ -10,11 +10,9 @@ use super::{open_message::OpenMessage, value_cell::ValueCell};
 use crate::{
     event::Shape,
     model::{NodeText, Truncation, Wording, node_text},
+    render::cut_to_width,
     tree::NodeId,
-    tui::{
-        Theme,
-        widgets::{scrolled_line::Segment, truncate},
-    },
+    tui::{Theme, widgets::scrolled_line::Segment},
 };
 
 /// Cells between two columns.
@@ -177,7 +175,7 @@ impl Row {
                 }
                 _ => 0,
             };
-            let cut = |text: &str| truncate(text, width).into_owned();
+            let cut = |text: &str| cut_to_width(text, width);
             let (text, style) = match column {
                 TreeColumn::Name if message.leaves.is_error(self.id) => {
                     (cut(&self.label), theme.error())

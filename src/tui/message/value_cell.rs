@@ -6,8 +6,8 @@ use super::{open_message::OpenMessage, summary::Summariser};
 use crate::{
     event::{Shape, Value},
     model::{escape, length_note},
+    render::cut_to_width,
     tree::NodeId,
-    tui::widgets::truncate,
 };
 
 /// The most that one value takes from the other columns.
@@ -46,7 +46,7 @@ impl ValueCell {
     pub(super) fn text(&self, width: usize) -> String {
         let fitting = self.forms.iter().rfind(|form| form.width() <= width);
         let form = fitting.or(self.forms.first());
-        truncate(form.map_or("", String::as_str), width).into_owned()
+        cut_to_width(form.map_or("", String::as_str), width)
     }
 
     /// The width of the longest form.

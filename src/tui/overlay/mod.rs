@@ -16,9 +16,9 @@ use super::{
     export::COPY_MENU,
     keys::Action,
     message::OpenMessage,
-    widgets::{DrawContext, text_at, truncate},
+    widgets::{DrawContext, text_at},
 };
-use crate::model::escape_unquoted;
+use crate::{model::escape_unquoted, render::cut_to_width};
 
 /// Minimum width of the help and of field details, if the screen allows.
 const MIN_WIDTH: u16 = 100;
@@ -232,7 +232,7 @@ impl Overlay {
             .width
             .saturating_sub(u16::try_from(mark.len()).unwrap_or(u16::MAX));
         text_at(buffer, area, start, 0, &mark, ui.theme.title(true));
-        let text = truncate(text, usize::from(start.saturating_sub(1)));
+        let text = cut_to_width(text, usize::from(start.saturating_sub(1)));
         text_at(buffer, area, 1, 0, &text, ui.theme.title(true));
         for (row, (line, style)) in lines.iter().skip(self.scroll).take(shown).enumerate() {
             let row = u16::try_from(row + 1).unwrap_or(u16::MAX);
@@ -241,7 +241,7 @@ impl Overlay {
                 area,
                 1,
                 row,
-                &truncate(line, usize::from(area.width).saturating_sub(2)),
+                &cut_to_width(line, usize::from(area.width).saturating_sub(2)),
                 *style,
             );
         }

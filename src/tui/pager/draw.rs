@@ -3,9 +3,12 @@
 use ratatui::{buffer::Buffer, layout::Rect, style::Style};
 
 use super::{HEADER_ROWS, Pager};
-use crate::tui::{
-    View,
-    widgets::{DrawContext, ansi, text_at, truncate},
+use crate::{
+    render::cut_to_width,
+    tui::{
+        View,
+        widgets::{DrawContext, ansi, text_at},
+    },
 };
 
 /// Width of the margin that holds the link marker.
@@ -79,7 +82,7 @@ pub(crate) fn draw_pager(
         area,
         1,
         0,
-        &truncate(&title, available),
+        &cut_to_width(&title, available),
         ui.theme.title(true),
     );
     let start = usize::from(area.width).saturating_sub(hint.chars().count() + 1);

@@ -8,6 +8,7 @@ use crate::{
     decode::Decoded,
     event::Severity,
     model::{Truncation, Wording, escape_str, escape_unquoted, node_text},
+    render::cut_to_width,
     tree::{NodeId, Tree},
     tui::{
         DecodedMessage, Pane,
@@ -16,7 +17,7 @@ use crate::{
         widgets::{
             DrawContext, draw_title,
             scrollbar::{self, Mark},
-            text_at, title_text, truncate,
+            text_at, title_text,
         },
     },
 };
@@ -72,7 +73,7 @@ impl PasteListWidget<'_> {
             let x = draw_cells(buffer, area, row, (&cells, &widths), Style::new());
             let available = usize::from(area.width.saturating_sub(x));
             let status = self.status_text(nth);
-            let problem = truncate(&status, available);
+            let problem = cut_to_width(&status, available);
             let problems = listed.get(nth).map_or(&[][..], |it| it.tree.problems());
             let style = match self.state(nth) {
                 (_, None) => ui.theme.notice(),
@@ -172,7 +173,7 @@ fn draw_cells(
 ) -> u16 {
     let mut x = 0;
     for ((cell, &width), right) in cells.iter().zip(widths).zip(RIGHT_ALIGNED) {
-        let text = truncate(cell, width);
+        let text = cut_to_width(cell, width);
         let pad = " ".repeat(width.saturating_sub(text.width()));
         let text = match right {
             true => format!("{pad}{text}  "),

@@ -11,8 +11,8 @@ use unicode_width::UnicodeWidthStr;
 use super::editor::Prompt;
 use crate::{
     model::escape_unquoted,
-    render::wrap,
-    tui::widgets::{DrawContext, text_at, truncate},
+    render::{cut_to_width, wrap},
+    tui::widgets::{DrawContext, text_at},
 };
 
 /// Maximum number of completions shown.
@@ -35,7 +35,7 @@ pub(crate) fn draw_prompt(ui: DrawContext<'_>, prompt: &Prompt, buffer: &mut Buf
         false => ui.theme.error(),
     };
     for (row, line) in (0..height.saturating_sub(1)).zip(&lines_above) {
-        let line = truncate(line, usize::from(area.width));
+        let line = cut_to_width(line, usize::from(area.width));
         text_at(buffer, area, 0, row, &line, style);
     }
     let row = height.saturating_sub(1);
@@ -58,7 +58,7 @@ pub(crate) fn draw_prompt(ui: DrawContext<'_>, prompt: &Prompt, buffer: &mut Buf
     let x = text_at(buffer, area, x, row, rest.as_str(), Style::new());
     if before.is_empty() && after.is_empty() {
         let available = usize::from(area.width.saturating_sub(x + 1));
-        let usage = truncate(prompt.kind.usage(), available);
+        let usage = cut_to_width(prompt.kind.usage(), available);
         text_at(buffer, area, x + 1, row, &usage, ui.theme.dim());
     }
 }

@@ -12,6 +12,7 @@ use ratatui::{buffer::Buffer, layout::Rect, style::Style};
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use super::{Pane, Theme, keys::Keymap, layout::ScreenLayout};
+use crate::render::cut_to_width;
 
 /// A file name in a title is never truncated to fewer cells than this.
 const MIN_NAME_WIDTH: usize = 12;
@@ -65,7 +66,7 @@ pub(crate) fn draw_title(
     buffer: &mut Buffer,
 ) -> Rect {
     let marker = if focused { "▌" } else { " " };
-    let text = truncate(text, usize::from(area.width.saturating_sub(1)));
+    let text = cut_to_width(text, usize::from(area.width.saturating_sub(1)));
     let line = format!("{marker}{text}");
     buffer.set_style(
         Rect {
@@ -118,7 +119,7 @@ pub(crate) fn draw_wrapped(buffer: &mut Buffer, area: Rect, parts: &[(&str, Styl
                     area,
                     x.min(last),
                     y,
-                    &truncate(word, available),
+                    &cut_to_width(word, available),
                     *style,
                 );
                 return;
@@ -129,25 +130,7 @@ pub(crate) fn draw_wrapped(buffer: &mut Buffer, area: Rect, parts: &[(&str, Styl
     }
 }
 
-/// Truncates `text` to `width` cells, ending in an ellipsis.
-pub(crate) fn truncate(text: &str, width: usize) -> Cow<'_, str> {
-    if text.width() <= width {
-        return text.into();
-    }
-    let mut short = String::new();
-    let mut used = 0;
-    for c in text.chars() {
-        used += c.width().unwrap_or(0);
-        if used >= width {
-            break;
-        }
-        short.push(c);
-    }
-    short.push('…');
-    short.into()
-}
-
-/// Truncates the start of `text` instead, which suits paths.
+/// Truncates the start of `text` to fit `width` cells, which suits paths.
 pub(crate) fn truncate_start(text: &str, width: usize) -> Cow<'_, str> {
     if text.width() <= width {
         return text.into();
@@ -193,7 +176,6 @@ mod tests {
         };
         assert_eq!(title(80), "/a/long/way/to/x.pcap: exchange 1 of 9");
         assert_eq!(title(34), "…g/way/to/x.pcap: exchange 1 of 9");
-        assert_eq!(truncate("Topics[0].Name", 8), "Topics[…");
         assert_eq!(truncate_start("Topics[0].Name", 8), "…0].Name");
         assert_eq!(truncate_start("Name", 4), "Name");
         assert_eq!(truncate_start("日本語", 4), "…語");

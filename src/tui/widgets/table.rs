@@ -13,8 +13,11 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use super::{DrawContext, draw_title, draw_wrapped, scroll_to_show, scrollbar, text_at, truncate};
-use crate::tui::{Theme, keys::Action};
+use super::{DrawContext, draw_title, draw_wrapped, scroll_to_show, scrollbar, text_at};
+use crate::{
+    render::cut_to_width,
+    tui::{Theme, keys::Action},
+};
 
 pub(crate) use crate::tui::source::tables::model::{Sizing, TableColumn, Tone};
 
@@ -327,7 +330,7 @@ fn draw_line<'a>(
     let mut x = 0;
     for slot in slots {
         let (text, style) = content(slot);
-        let text = truncate(&text, slot.width);
+        let text = cut_to_width(&text, slot.width);
         let indent = match slot.column.sizing {
             Sizing::Number => slot.width.saturating_sub(text.width()),
             Sizing::Text { .. } => 0,
