@@ -2,7 +2,8 @@
 //!
 //! The colour query (OSC 11) is followed by a device attributes query (DA1), which every terminal
 //! answers, so one that ignores the first causes no delay. The replies are read byte by byte, so
-//! that keys typed after them reach the event loop.
+//! that keys typed after them reach the event loop. This is why terminal-colorsaurus is not used:
+//! it reads the reply itself, and can swallow keys typed at start-up.
 
 use std::{
     env,
