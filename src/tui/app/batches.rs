@@ -57,8 +57,7 @@ impl App {
             _ => Command::Filter(line.to_owned()),
         };
         let effect = match command {
-            // The tree and the grid give byte offsets in hexadecimal.
-            Command::Offset(offset) if !line.contains("0x") && !self.pastes.is_shown() => {
+            Command::Offset(offset) if !self.pastes.is_shown() => {
                 self.seek(Target::Packet(offset as u64), Step::Forward)
             }
             Command::Sort(sort) if !self.shows_table() => {

@@ -2,7 +2,7 @@
 
 use ratatui::crossterm::event::KeyEvent;
 
-use super::App;
+use super::{App, Notice};
 use crate::{
     model::ExchangeField,
     query::{conjunction, text_literal},
@@ -270,10 +270,15 @@ impl App {
                 } else {
                     -COLUMN_STEP
                 };
-                self.notice = self.list.widen_column(by, self.areas().exchanges);
+                self.notice = self
+                    .list
+                    .widen_column(by, self.areas().exchanges)
+                    .map(Notice::Text);
                 self.list.save_widths(self.history.edit());
             }
-            Action::FitColumn => self.notice = self.list.fit_column(self.history.edit()),
+            Action::FitColumn => {
+                self.notice = self.list.fit_column(self.history.edit()).map(Notice::Text)
+            }
             Action::FieldAsColumn => {
                 let (Ok(notice) | Err(notice)) = self.toggle_field_column("");
                 self.notify(notice);
@@ -321,13 +326,18 @@ impl App {
             (Action::Redo, _) => return self.step_edits(OpenMessage::redo, "nothing to redo"),
             (Action::Meanings, _) => self.panes.tree_options.show_descriptions ^= true,
             (Action::Secrets, _) => {
-                self.notice = Some(self.panes.toggle_secrets().to_owned());
+                let notice = self.panes.toggle_secrets();
+                self.notify(notice);
                 self.records.invalidate();
             }
             (Action::ScrollLeft, _) => self.scroll_horizontally(self.layout.focus, -1),
             (Action::ScrollRight, _) => self.scroll_horizontally(self.layout.focus, 1),
             (Action::Edit, _) => {
-                self.notice = self.panes.start_editing().map(str::to_owned);
+                self.notice = self
+                    .panes
+                    .start_editing()
+                    .map(str::to_owned)
+                    .map(Notice::Text);
                 if self.panes.is_editing() {
                     self.layout.focus = Pane::Grid;
                 }

@@ -47,6 +47,21 @@ use mouse::MouseState;
 
 pub use screen::draw;
 
+/// A message in the status line.
+#[derive(Debug)]
+enum Notice {
+    Text(String),
+    /// Says why the list is empty, and is withdrawn when an exchange matches.
+    EmptyList(String),
+}
+
+impl Notice {
+    fn text(&self) -> &str {
+        let (Notice::Text(text) | Notice::EmptyList(text)) = self;
+        text
+    }
+}
+
 /// The complete state of the TUI.
 #[derive(Debug)]
 pub struct App {
@@ -58,7 +73,7 @@ pub struct App {
     /// Number of topic ids that could not be resolved to a name.
     n_unresolved_topic_ids: usize,
     /// Shown in the status line until the next key press.
-    notice: Option<String>,
+    notice: Option<Notice>,
     /// The first key of a two-key sequence.
     pending_key: Option<char>,
     mouse: MouseState,
@@ -173,7 +188,7 @@ impl App {
 
     /// Shows `notice` in the status line until the next key press.
     pub fn notify(&mut self, notice: impl Into<String>) {
-        self.notice = Some(notice.into());
+        self.notice = Some(Notice::Text(notice.into()));
     }
 
     /// Labels the first `n_messages` pasted messages as coming from `file`.

@@ -5,7 +5,7 @@ use ratatui::{
     layout::{Position, Rect},
 };
 
-use super::App;
+use super::{App, Notice};
 use crate::tui::{
     Effect, Pane,
     keys::Action,
@@ -94,7 +94,7 @@ impl App {
                     DragHandle::Divider(divider) => self.layout.drag(&areas, divider, at),
                     DragHandle::Column(idx) => {
                         let notice = self.list.drag_column(idx, at.x, areas.exchanges);
-                        self.notice = notice.or(self.notice.take());
+                        self.notice = notice.map(Notice::Text).or(self.notice.take());
                     }
                 }
                 return true;
@@ -199,7 +199,7 @@ impl App {
         if let Some(DragHandle::Column(idx)) = self.mouse.dragging {
             self.list.columns.cursor = idx;
             if is_double {
-                self.notice = self.list.fit_column(self.history.edit());
+                self.notice = self.list.fit_column(self.history.edit()).map(Notice::Text);
             }
             return Effect::None;
         }

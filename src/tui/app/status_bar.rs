@@ -40,7 +40,7 @@ pub(super) fn draw(app: &App, area: Rect, buffer: &mut Buffer) {
         parts.push((text, app.theme.notice()));
     }
     if let Some(notice) = &app.notice {
-        let text = escape_unquoted(notice);
+        let text = escape_unquoted(notice.text());
         parts.push((text, app.theme.notice()));
     }
     if let Some((name, n_bytes)) = app.saver.progress() {
@@ -113,7 +113,7 @@ pub(super) fn draw(app: &App, area: Rect, buffer: &mut Buffer) {
 /// the next key press.
 pub(super) fn overflows_into_hints(app: &App, area: Rect) -> bool {
     let notice = app.notice.as_ref();
-    area.height == 1 && notice.is_some_and(|notice| notice.width() > usize::from(area.width))
+    area.height == 1 && notice.is_some_and(|notice| notice.text().width() > usize::from(area.width))
 }
 
 fn field(app: &App, message: &OpenMessage, parts: &mut Vec<(String, Style)>) {

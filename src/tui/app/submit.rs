@@ -2,7 +2,7 @@
 
 use ratatui::crossterm::event::{KeyCode, KeyEvent};
 
-use super::App;
+use super::{App, Notice};
 use crate::{
     query::{Column, Filter, QueryError, RecordFilter, Sort},
     tui::{
@@ -173,7 +173,11 @@ impl App {
             Command::Records(filter) => {
                 if let Some(filter) = filter.as_deref().filter(|filter| !filter.is_empty()) {
                     let filter = RecordFilter::parse(filter)?;
-                    self.notice = filter.warnings().first().map(ToString::to_string);
+                    self.notice = filter
+                        .warnings()
+                        .first()
+                        .map(ToString::to_string)
+                        .map(Notice::Text);
                 }
                 self.show_records(filter);
                 Effect::None
@@ -188,7 +192,7 @@ impl App {
             Command::Go(idx) => self.go_to_number(idx)?,
             Command::Time(nanos) => self.seek(Target::TimeOfDay(nanos), Step::Forward),
             Command::Packet(number) => self.seek(Target::Packet(number), Step::Forward),
-            Command::Offset(at) => self.go_to_offset(at)?,
+            Command::Offset(at) | Command::ByteOffset(at) => self.go_to_offset(at)?,
             Command::Path(path) => self.go_to_path(&path)?,
             Command::Show(view) => self.open_view(view),
             Command::Pasted => self.show_pasted(),
@@ -215,7 +219,8 @@ impl App {
                 Effect::None
             }
             Command::Field(path) => {
-                self.notice = Some(self.toggle_field_column(&path)?);
+                let notice = self.toggle_field_column(&path)?;
+                self.notify(notice);
                 Effect::None
             }
             Command::Follow => {
@@ -242,7 +247,7 @@ impl App {
         if !query.sort.is_empty() {
             Sort::parse(&query.sort)?;
         }
-        self.notice = warning;
+        self.notice = warning.map(Notice::Text);
         Ok(self.set_query(query))
     }
 

@@ -2,7 +2,7 @@
 
 use ratatui::crossterm::event::KeyEventKind;
 
-use super::{App, navigation::redecode};
+use super::{App, Notice, navigation::redecode};
 use crate::{
     query::Filter,
     tui::{
@@ -172,7 +172,7 @@ impl App {
             self.panes.clear();
         } else if self.list.len() > 0 {
             // Later exchanges have matched.
-            self.notice.take_if(|it| it.starts_with("no exchanges "));
+            self.notice.take_if(|it| matches!(it, Notice::EmptyList(_)));
         }
         if is_empty && !is_outdated && self.status.len > 0 {
             let notice = match self.list.hides_routine() {
@@ -180,10 +180,11 @@ impl App {
                 false => "no exchanges match the filter; F shows all",
             };
             let filter = Filter::parse(&query.filter).ok();
-            match filter.and_then(|filter| self.filter_warning(&filter)) {
-                Some(warning) => self.notify(format!("{notice}; {warning}")),
-                None => self.notify(notice),
-            }
+            let text = match filter.and_then(|filter| self.filter_warning(&filter)) {
+                Some(warning) => format!("{notice}; {warning}"),
+                None => notice.to_owned(),
+            };
+            self.notice = Some(Notice::EmptyList(text));
         }
         self.search.update_list_marks(&self.list);
         let resumed = is_outdated.then(|| self.list.set_total(self.status.len));
@@ -209,7 +210,8 @@ impl App {
     fn on_hit(&mut self, hit: Option<Hit>) {
         self.notice = self
             .search
-            .finish(hit.as_ref(), &self.list, self.status.len);
+            .finish(hit.as_ref(), &self.list, self.status.len)
+            .map(Notice::Text);
         let Some(hit) = hit else {
             return;
         };

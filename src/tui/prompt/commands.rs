@@ -15,8 +15,10 @@ pub(crate) enum Command {
     Time(i64),
     /// Selects the message in a packet.
     Packet(u64),
-    /// Moves the cursor to a byte offset.
+    /// Moves the cursor to a byte offset or, in a list of batches, selects a record offset.
     Offset(usize),
+    /// Moves the cursor to a byte offset, given in hexadecimal as in the tree and the grid.
+    ByteOffset(usize),
     /// Moves the cursor to a field.
     Path(String),
     Filter(String),
@@ -170,7 +172,10 @@ pub(crate) const COMMANDS: &[CommandSpec] = &[
         "offset",
         "N",
         "go to a byte offset, such as 18 or 0x12",
-        |text| parse_offset(text).map(Command::Offset),
+        |text| match text.starts_with("0x") {
+            true => parse_offset(text).map(Command::ByteOffset),
+            false => parse_offset(text).map(Command::Offset),
+        },
     ),
     entry(
         "packet",
@@ -380,7 +385,7 @@ mod tests {
         );
         assert_eq!(parse_command("q"), Ok(Command::Quit));
         assert_eq!(parse_command("q!"), Ok(Command::ForceQuit));
-        assert_eq!(parse_command("offset 0x1f"), Ok(Command::Offset(31)));
+        assert_eq!(parse_command("offset 0x1f"), Ok(Command::ByteOffset(31)));
         assert_eq!(
             parse_command("time 00:01:02.5"),
             Ok(Command::Time(62_500_000_000))

@@ -3,7 +3,7 @@
 use super::{
     reference_views::reference_view,
     tables::{build, text},
-    view::{TextLine, View, ViewText},
+    view::{Link, TextLine, View, ViewText},
 };
 use crate::{
     check::{Extent, Options, check},
@@ -50,12 +50,18 @@ pub(crate) fn capture_view(
     });
     found.retain(|it| it.kind == *kind && it.subject == *subject && it.detail == *detail);
     let Some(finding) = found.first() else {
-        return ViewText::new("problems", "this finding no longer occurs");
+        return ViewText::plain("problems", "this finding no longer occurs");
     };
     let mut text = String::new();
     // Writing to a `String` cannot fail.
     let _ = findings_text(&mut text, &found, Palette::Ansi, Extent::All);
-    ViewText::new(format!("{}: all {}", kind.name(), finding.count), &text)
+    let mut page = ViewText::plain(format!("{}: all {}", kind.name(), finding.count), &text);
+    let occurrences = found.iter().flat_map(|finding| &finding.occurrences);
+    for (line, seen) in page.lines.iter_mut().zip(occurrences) {
+        let idx = seen.n.and_then(|n| n.checked_sub(1));
+        line.link = idx.map(|idx| Link::Exchange(idx as usize));
+    }
+    page
 }
 
 fn notes(session: &Session) -> ViewText {
@@ -67,10 +73,10 @@ fn notes(session: &Session) -> ViewText {
         .chain(unresolved_note(&index))
         .chain(notes)
         .take(MAX_NOTES)
-        .map(|note| TextLine::of(&escape_str(&note)))
+        .map(|note| TextLine::plain(escape_str(&note)))
         .collect();
     if lines.is_empty() {
-        lines.push(TextLine::of("no problems with the capture"));
+        lines.push(TextLine::plain("no problems with the capture"));
     }
     ViewText {
         title: "capture notes".to_owned(),

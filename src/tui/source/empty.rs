@@ -47,7 +47,7 @@ impl Exchanges for EmptySource {
         _: &mut dyn FnMut(usize),
     ) -> ViewText {
         reference_view(view, width)
-            .unwrap_or_else(|| ViewText::new("no capture", "no capture is open"))
+            .unwrap_or_else(|| ViewText::plain("no capture", "no capture is open"))
     }
 
     fn pasted(&self, text: &str) -> Result<Vec<DecodedMessage>, String> {

@@ -32,14 +32,14 @@ pub(crate) fn reference_view(view: &View, width: usize) -> Option<ViewText> {
                 Truncation::Short,
                 Palette::Ansi,
             );
-            let mut page = ViewText::new(format!("{api} v{version}"), &wrap_prose(&text, width));
+            let mut page = ViewText::plain(format!("{api} v{version}"), &wrap_prose(&text, width));
             page.lines.splice(0..0, adjacent_versions(api, version));
             page
         }
         View::Diff(api, from, to) => {
             let mut text = String::new();
             let _ = VersionDiff::of_api(api, from, to).text(&mut text, None, Palette::Ansi);
-            ViewText::new(format!("{api} v{from} -> v{to}"), &text)
+            ViewText::plain(format!("{api} v{from} -> v{to}"), &text)
         }
         View::Error(code) => error(ErrorCode(code), width),
         _ => return None,
@@ -115,10 +115,11 @@ fn error(code: ErrorCode, width: usize) -> ViewText {
     for note in version_notes(code) {
         part("In some versions", &note.to_string());
     }
-    let mut text = ViewText::new(format!("error {}: {code}", code.0), &text);
+    let mut text = ViewText::plain(format!("error {}: {code}", code.0), &text);
     let apis: Vec<ApiKey> = code.apis().collect();
     if !apis.is_empty() {
-        text.lines.push(TextLine::of("\x1b[1mReturned by\x1b[0m"));
+        text.lines
+            .push(TextLine::plain("\x1b[1mReturned by\x1b[0m"));
     }
     for api in apis {
         let newest = Catalogue::current()

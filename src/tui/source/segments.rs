@@ -291,12 +291,12 @@ impl Exchanges for SegmentSource<'_> {
         reference_view(view, width).unwrap_or_else(|| match text::table_of(view) {
             Some(id) => text::to_text(&build::of_logs(&self.index, &id, stop, progress).data),
             None if *view != View::Notes => {
-                ViewText::new("no capture", "this view applies only to captures")
+                ViewText::plain("no capture", "this view applies only to captures")
             }
-            None if logs.notes.is_empty() => ViewText::new("notes", "no notes"),
+            None if logs.notes.is_empty() => ViewText::plain("notes", "no notes"),
             None => {
                 let notes: Vec<String> = logs.notes.iter().map(|note| escape_str(note)).collect();
-                ViewText::new("notes", &notes.join("\n"))
+                ViewText::plain("notes", &notes.join("\n"))
             }
         })
     }

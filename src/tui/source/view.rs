@@ -80,6 +80,14 @@ impl ViewText {
             lines: text.lines().map(TextLine::of).collect(),
         }
     }
+
+    /// Splits `text` into lines without links.
+    pub(crate) fn plain(title: impl Into<String>, text: &str) -> ViewText {
+        ViewText {
+            title: title.into(),
+            lines: text.lines().map(TextLine::plain).collect(),
+        }
+    }
 }
 
 impl TextLine {
@@ -88,6 +96,14 @@ impl TextLine {
         TextLine {
             link: mentioned_exchange(text).map(Link::Exchange),
             text: text.to_owned(),
+        }
+    }
+
+    /// A line without a link.
+    pub(crate) fn plain(text: impl Into<String>) -> TextLine {
+        TextLine {
+            text: text.into(),
+            link: None,
         }
     }
 

@@ -95,9 +95,10 @@ pub(super) fn rebalances(input: TableInput<'_>, id: &str) -> TableData {
             matches!(it.trigger, Joined | Left { .. } | SecondRound | Unknown)
         };
         let notable = analysis.rebalances.iter().position(|it| !is_routine(it));
-        let (term, short_term) = match wording::epoch_term(group) {
-            "generation" => ("generation", "gen"),
-            term => (term, term),
+        let term = wording::epoch_term(group);
+        let short_term = match group.kind {
+            Some(GroupKind::Classic) | None => "gen",
+            Some(_) => term,
         };
         TableData {
             title: format!("{}{start_up}", counted(n_rebalances, "rebalance")),
