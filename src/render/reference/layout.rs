@@ -40,25 +40,42 @@ pub fn layout(
     truncation: Truncation,
     palette: Palette,
 ) -> fmt::Result {
-    let catalogue = Catalogue::current();
-    let tree = |direction| {
-        let plan = catalogue.api_plan(api, direction, version)?;
-        Some((direction, smallest_tree(Some(direction), plan)?))
-    };
-    let page = Page {
-        catalogue,
-        api,
-        version,
-        trees: directions.iter().copied().filter_map(tree).collect(),
-    };
     let mut text = String::new();
-    write_page(&mut text, &page, truncation, palette)?;
+    Prose::new(truncation, palette)
+        .layout(&mut text, api, version, directions, truncation, palette)?;
     reflowed(out, truncation, |out| out.write_str(&text))
+}
+
+impl Prose {
+    /// Like [`layout`], but `truncation` applies only to the grids and trees.
+    pub(crate) fn layout(
+        self,
+        out: &mut String,
+        api: ApiKey,
+        version: i16,
+        directions: &[Direction],
+        truncation: Truncation,
+        palette: Palette,
+    ) -> fmt::Result {
+        let catalogue = Catalogue::current();
+        let tree = |direction| {
+            let plan = catalogue.api_plan(api, direction, version)?;
+            Some((direction, smallest_tree(Some(direction), plan)?))
+        };
+        let page = Page {
+            catalogue,
+            api,
+            version,
+            trees: directions.iter().copied().filter_map(tree).collect(),
+        };
+        write_page(out, &page, self, truncation, palette)
+    }
 }
 
 fn write_page(
     out: &mut String,
     page: &Page,
+    prose: Prose,
     truncation: Truncation,
     palette: Palette,
 ) -> fmt::Result {
@@ -70,7 +87,7 @@ fn write_page(
         return Ok(());
     };
     writeln!(out, "{title}{}{title:#}\n", page.api)?;
-    let (prose, len) = (Prose::new(truncation, palette), out.len());
+    let len = out.len();
     prose.purpose(out, page.api)?;
     if out.len() > len {
         writeln!(out)?;

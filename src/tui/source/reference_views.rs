@@ -12,7 +12,7 @@ use super::{
 use crate::{
     explain::{ErrorCode, version_notes},
     model::Truncation,
-    render::{Palette, VersionDiff, layout, wrap},
+    render::{Palette, Prose, VersionDiff, wrap},
     schema::{ApiKey, Catalogue, Direction},
 };
 
@@ -23,8 +23,9 @@ pub(crate) fn reference_view(view: &View, width: usize) -> Option<ViewText> {
         View::Layout(api, version) => {
             let mut text = String::new();
             let both = [Direction::Request, Direction::Response];
+            let fitted = Truncation::Fit(width.saturating_sub(4).max(20));
             // Writing to a `String` cannot fail.
-            let _ = layout(
+            let _ = Prose::new(fitted, Palette::Ansi).layout(
                 &mut text,
                 api,
                 version,
@@ -32,7 +33,7 @@ pub(crate) fn reference_view(view: &View, width: usize) -> Option<ViewText> {
                 Truncation::Short,
                 Palette::Ansi,
             );
-            let mut page = ViewText::plain(format!("{api} v{version}"), &wrap_prose(&text, width));
+            let mut page = ViewText::plain(format!("{api} v{version}"), &text);
             page.lines.splice(0..0, adjacent_versions(api, version));
             page
         }
@@ -44,27 +45,6 @@ pub(crate) fn reference_view(view: &View, width: usize) -> Option<ViewText> {
         View::Error(code) => error(ErrorCode(code), width),
         _ => return None,
     })
-}
-
-/// Word-wraps prose lines, leaving tables and diagrams untouched.
-fn wrap_prose(text: &str, width: usize) -> String {
-    let mut out = String::new();
-    for line in text.lines() {
-        let is_prose = line.len() > width && line.contains(". ") && !line.contains("+--");
-        match is_prose {
-            true => wrap(line, width.saturating_sub(4).max(20))
-                .iter()
-                .for_each(|line| {
-                    out.push_str(line);
-                    out.push('\n');
-                }),
-            false => {
-                out.push_str(line);
-                out.push('\n');
-            }
-        }
-    }
-    out
 }
 
 /// Links to the adjacent versions of an API and to their diffs.
