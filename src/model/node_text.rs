@@ -60,6 +60,8 @@ const MAX_FITTED_MEANING_CHARS: usize = 160;
 const MAX_VALUE_CHARS: usize = 64;
 const MAX_HEX_BYTES: usize = 16;
 
+const COMPACT_SIZE_NOTE: &str = " (compact, len+1)";
+
 /// The display text of node `id`, or `None` if it does not exist.
 pub fn node_text(
     tree: &Tree,
@@ -175,18 +177,10 @@ fn leaf_value(
             return format!("{} bytes", bytes.len());
         }
         Value::Bytes(bytes, prefix) => return self::bytes(bytes, prefix, truncation),
-        Value::Bool(value) => value.to_string(),
-        Value::Uuid(value) => value.to_string(),
-        Value::Float64(value) => value.to_string(),
-        Value::Int8(value) => value.to_string(),
-        Value::Int16(value) => value.to_string(),
-        Value::Int32(value) | Value::Varint(value) => value.to_string(),
-        Value::Int64(value) | Value::Varlong(value) => value.to_string(),
-        Value::Uint16(value) => value.to_string(),
-        Value::Uint32(value) | Value::Uvarint(value) => value.to_string(),
+        scalar => scalar_text(scalar).unwrap_or_default(),
     };
     match (node.role, value) {
-        (Role::Size { .. }, Value::Uvarint(_)) => format!("{plain} (compact, len+1)"),
+        (Role::Size { .. }, Value::Uvarint(_)) => format!("{plain}{COMPACT_SIZE_NOTE}"),
         (Role::Checksum { computed }, Value::Uint32(stored)) => checksum(stored, computed),
         (Role::Length { .. }, Value::Uvarint(0)) => "0 (compact, null)".to_owned(),
         (Role::Length { .. }, Value::Uvarint(_)) => format!("{plain} (compact, n+1)"),
@@ -208,6 +202,22 @@ fn leaf_value(
             None => plain,
         },
     }
+}
+
+/// A boolean, number or UUID without any annotation.
+pub(crate) fn scalar_text(value: Value<'_>) -> Option<String> {
+    Some(match value {
+        Value::Null(_) | Value::String(..) | Value::Bytes(..) => return None,
+        Value::Bool(value) => value.to_string(),
+        Value::Uuid(value) => value.to_string(),
+        Value::Float64(value) => value.to_string(),
+        Value::Int8(value) => value.to_string(),
+        Value::Int16(value) => value.to_string(),
+        Value::Int32(value) | Value::Varint(value) => value.to_string(),
+        Value::Int64(value) | Value::Varlong(value) => value.to_string(),
+        Value::Uint16(value) => value.to_string(),
+        Value::Uint32(value) | Value::Uvarint(value) => value.to_string(),
+    })
 }
 
 /// A checksum with the result of verifying it.
@@ -247,7 +257,7 @@ fn complete_characters(text: &[u8]) -> &[u8] {
 }
 
 fn bytes(bytes: &[u8], prefix: Prefix, truncation: Truncation) -> String {
-    if prefix != Prefix::None && is_text(bytes) {
+    if is_quoted(Value::Bytes(bytes, prefix)) {
         return string(bytes, prefix, truncation);
     }
     let limit = match truncation {
@@ -274,6 +284,15 @@ fn bytes(bytes: &[u8], prefix: Prefix, truncation: Truncation) -> String {
     text
 }
 
+/// Whether a value is shown as text in quotes.
+pub(crate) fn is_quoted(value: Value<'_>) -> bool {
+    match value {
+        Value::String(..) => true,
+        Value::Bytes(bytes, prefix) => prefix != Prefix::None && is_text(bytes),
+        _ => false,
+    }
+}
+
 /// Whether bytes are best shown as text: valid UTF-8 without control characters.
 fn is_text(bytes: &[u8]) -> bool {
     let bytes = match bytes.get(..MAX_WIDE_VALUE_BYTES) {
@@ -282,6 +301,25 @@ fn is_text(bytes: &[u8]) -> bool {
     };
     !bytes.is_empty()
         && std::str::from_utf8(bytes).is_ok_and(|text| !text.chars().any(char::is_control))
+}
+
+/// The size in bytes of the note on a length prefix that ends the value of node `id`, or else 0.
+pub(crate) fn length_note_len(tree: &Tree, id: NodeId) -> usize {
+    let Some((node, value)) = tree.node(id).zip(tree.value(id)) else {
+        return 0;
+    };
+    match (node.role, value) {
+        _ if tree.is_hidden(id) => 0,
+        (Role::NotCaptured, _) => 0,
+        (Role::Size { .. }, Value::Uvarint(_)) => COMPACT_SIZE_NOTE.len(),
+        (_, Value::Null(prefix)) if explain::null_meaning(node).is_none() => {
+            length_note(prefix, None).len()
+        }
+        (_, Value::String(bytes, prefix) | Value::Bytes(bytes, prefix)) => {
+            length_note(prefix, Some(bytes.len())).len()
+        }
+        _ => 0,
+    }
 }
 
 /// Describes the length prefix, e.g. ` (compact, len+1=7)`.

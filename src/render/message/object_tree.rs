@@ -6,7 +6,7 @@ use unicode_width::UnicodeWidthStr;
 
 use super::tree_columns::{GAP, TreeRow, Widths};
 use crate::{
-    model::{Truncation, Wording, node_text},
+    model::{Truncation, Wording, length_note_len, node_text},
     render::text::{Palette, fitted_width},
     tree::{NodeId, Tree},
 };
@@ -75,6 +75,10 @@ impl<W: fmt::Write> TreeWriter<'_, '_, W> {
         let row = TreeRow {
             branch: last.map_or(String::new(), |_| format!("{trunk}+-- ")),
             columns,
+            length_note_len: match self.truncation {
+                Truncation::Fit(_) => length_note_len(self.tree, id),
+                Truncation::Short | Truncation::Wide => 0,
+            },
             id,
         };
         match self.widths {

@@ -34,6 +34,8 @@ pub(super) struct TreeRow {
     /// The tree-drawing prefix, in ASCII.
     pub(super) branch: String,
     pub(super) columns: NodeText,
+    /// The bytes at the end of the value, such as ` (int16 len=7)`, that are dropped first.
+    pub(super) length_note_len: usize,
     pub(super) id: NodeId,
 }
 
@@ -121,7 +123,11 @@ impl Widths {
             _ => "".into(),
         };
         match self.overflows() {
-            true => cells.squeeze(limit.saturating_sub(self.range + 2 * GAP), self.name),
+            true => cells.squeeze(
+                limit.saturating_sub(self.range + 2 * GAP),
+                self.name,
+                row.length_note_len,
+            ),
             false => cells.value.0 = cut_to_width(&cells.value.0, self.value),
         }
         cells
@@ -131,7 +137,7 @@ impl Widths {
 impl Cells<'_> {
     /// Fits the branch, name and value into `room` columns. The value starts at `aligned` unless it
     /// needs the space before that.
-    fn squeeze(&mut self, room: usize, aligned: usize) {
+    fn squeeze(&mut self, room: usize, aligned: usize, length_note_len: usize) {
         // The same limit for every row, so that a deeper row never starts further left.
         let for_branch = room
             .saturating_sub(MIN_VALUE_WIDTH + MIN_NAME_WIDTH)
@@ -142,7 +148,10 @@ impl Cells<'_> {
         let name = cut_to_width(&self.name.0, for_name.saturating_sub(self.branch.len()));
         let aligned = aligned.min(room.saturating_sub(MIN_VALUE_WIDTH));
         let used = self.branch.len() + name.width();
-        let value = without_length(&self.value.0, room - aligned);
+        let value = &mut self.value.0;
+        if value.width() > room - aligned {
+            value.truncate(value.len().saturating_sub(length_note_len));
+        }
         let value = cut_to_width(value, room.saturating_sub(used));
         let start = aligned.min(room.saturating_sub(value.width()));
         let start = start.max(used);
@@ -164,14 +173,5 @@ fn value_text(row: &TreeRow, has_type_column: bool) -> String {
         Some(value) => format!("= {value}"),
         None if has_type_column => String::new(),
         None => row.columns.ty.to_string(),
-    }
-}
-
-/// Drops the note on a length prefix, such as `(int16 len=7)`, from a value wider than `width`.
-fn without_length(value: &str, width: usize) -> &str {
-    let is_length = |note: &str| note.contains(" len") && note.ends_with(')');
-    match value.rsplit_once(" (") {
-        Some((bare, note)) if value.width() > width && is_length(note) => bare,
-        _ => value,
     }
 }

@@ -3,7 +3,7 @@
 use super::open_message::OpenMessage;
 use crate::{
     event::{Role, Shape, Value},
-    model::{Truncation, Wording, is_hidden, node_text},
+    model::{escape, is_hidden, scalar_text},
     query::{Column, text_literal},
     schema::Direction,
     tree::{NodeId, Tree},
@@ -113,24 +113,16 @@ fn equality(tree: &Tree, id: NodeId, variable: &str) -> Option<String> {
     {
         return None;
     }
-    let bytes = match (tree.value(id), tree.node(id)?) {
-        (Some(Value::Bytes(bytes, _)), _) => Some(bytes),
-        (None, node)
-            if node.role == Role::Payload && matches!(node.shape, Shape::Content { .. }) =>
-        {
-            Some(tree.content(id))
+    let node = tree.node(id)?;
+    let literal = match (tree.value(id), node.role, node.shape) {
+        (Some(Value::Bytes(bytes, _)), ..) => return Some(bytes_condition(variable, bytes)),
+        (None, Role::Payload, Shape::Content { .. }) => {
+            return Some(bytes_condition(variable, tree.content(id)));
         }
-        (None, _) => return None,
-        (Some(_), _) => None,
-    };
-    if let Some(bytes) = bytes {
-        return Some(bytes_condition(variable, bytes));
-    }
-    // Strip the annotation that the tree shows after a value, such as a string's length.
-    let value = node_text(tree, id, Wording::Counted, Truncation::Wide)?.value?;
-    let literal = match value.starts_with('"') {
-        true => value.get(..value.rfind("\" (").map_or(value.len(), |at| at + 1))?,
-        false => value.split(' ').next()?,
+        (Some(Value::String(text, _)), ..) => format!("\"{}\"", escape(text)),
+        (Some(Value::Null(_)), ..) => "null".to_owned(),
+        (Some(Value::Uint32(crc)), Role::Checksum { .. }, _) => format!("0x{crc:08x}"),
+        (value, ..) => scalar_text(value?)?,
     };
     Some(format!("{variable} == {literal}"))
 }

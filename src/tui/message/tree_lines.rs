@@ -116,9 +116,13 @@ impl Row {
             let node = tree.node(id);
             node.is_some_and(|it| matches!(it.shape, Shape::Struct { ty, .. } if ty == it.name))
         };
+        let is_array = matches!(
+            tree.node(id)?.shape,
+            Shape::Array { .. } | Shape::TaggedFields { .. }
+        );
         if is_struct(id) {
             text.ty = "struct".into();
-        } else if text.ty.starts_with("[]") && tree.children(id).take(2).any(is_struct) {
+        } else if is_array && tree.children(id).take(2).any(is_struct) {
             text.ty = "[]struct".into();
         }
         let marker = match (message.has_children(id), message.is_unfolded(id)) {

@@ -5,7 +5,7 @@ use unicode_width::UnicodeWidthStr;
 use super::{open_message::OpenMessage, summary::Summariser};
 use crate::{
     event::{Shape, Value},
-    model::{escape, length_note},
+    model::{escape, is_quoted, length_note},
     render::cut_to_width,
     tree::NodeId,
 };
@@ -62,10 +62,10 @@ impl ValueCell {
     fn of_leaf(message: &OpenMessage, id: NodeId, printed: &str) -> ValueCell {
         let tree = &message.tree;
         let forms = match tree.value(id).filter(|_| !tree.is_hidden(id)) {
-            Some(Value::String(bytes, prefix) | Value::Bytes(bytes, prefix)) => {
+            Some(value @ (Value::String(bytes, prefix) | Value::Bytes(bytes, prefix))) => {
                 let note = length_note(prefix, Some(bytes.len()));
                 // `printed` has only the start of a long text.
-                let bare = match (printed.starts_with('"'), bytes.get(..MAX_TEXT_BYTES)) {
+                let bare = match (is_quoted(value), bytes.get(..MAX_TEXT_BYTES)) {
                     (true, Some(start)) if start.len() < bytes.len() => {
                         format!("\"{}…\"", escape(whole_characters(start)))
                     }
