@@ -11,6 +11,7 @@ use super::{
     findings::{Extent, Finding, Kind, Occurrence},
     incidents::Causes,
 };
+use crate::{explain::ErrorCode, schema::Direction};
 
 /// How close to a malformed request, in nanoseconds, an unmatched message counts as its symptom.
 const SYMPTOM_WINDOW: i64 = 1_000_000_000;
@@ -29,6 +30,14 @@ pub(super) struct Findings {
     first_defects: HashMap<u32, usize>,
     /// The finding that accounts for the lost framing of a connection.
     lost_framing: HashMap<u32, usize>,
+    by_subject: HashMap<String, About>,
+}
+
+/// What the subject of a finding names. The released [`Finding`] has it only as text.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct About {
+    pub(crate) direction: Option<Direction>,
+    pub(crate) error_code: Option<ErrorCode>,
 }
 
 /// Identifies a finding: severity, kind, subject, and the detail if one subject can have several.
@@ -53,6 +62,7 @@ impl Findings {
             bad_requests: BTreeMap::new(),
             first_defects: HashMap::new(),
             lost_framing: HashMap::new(),
+            by_subject: HashMap::new(),
         }
     }
 
@@ -199,6 +209,22 @@ impl Findings {
         at
     }
 
+    /// Records that `subject` names a message in `direction`, and perhaps an error code in it.
+    pub(super) fn describe(
+        &mut self,
+        subject: &str,
+        direction: Direction,
+        error_code: Option<ErrorCode>,
+    ) {
+        if !self.by_subject.contains_key(subject) {
+            let about = About {
+                direction: Some(direction),
+                error_code,
+            };
+            self.by_subject.insert(subject.to_owned(), about);
+        }
+    }
+
     /// Attaches the versions and clients to a removed-version finding.
     pub(super) fn set_removed(&mut self, key: FindingKey, removed: RemovedVersions) {
         let at = self.by_key.get(&(key, None));
@@ -222,8 +248,12 @@ impl Findings {
     }
 
     /// Returns the findings with their causes, in the order that [`Cause::Finding`] refers to.
-    pub(super) fn finish_with_causes(self) -> Vec<(Finding, Option<Cause>)> {
-        self.findings
+    pub(super) fn finish_with_causes(self) -> Vec<(Finding, About, Option<Cause>)> {
+        let findings = self.findings.into_iter().map(|(finding, cause)| {
+            let about = self.by_subject.get(&finding.subject).copied();
+            (finding, about.unwrap_or_default(), cause)
+        });
+        findings.collect()
     }
 }
 

@@ -69,6 +69,7 @@ pub(super) fn check(
             let code = ErrorCode(code);
             let subject = format!("{}: {code}", api(&exchange));
             let kind = Kind::ErrorResponse;
+            findings.describe(&subject, Direction::Response, Some(code));
             findings.add(
                 Severity::Note,
                 kind,

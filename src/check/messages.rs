@@ -50,6 +50,7 @@ pub(super) fn check(
                     true => message_name(&exchange, direction),
                     false => format!("{} at {}", message_name(&exchange, direction), problem.path),
                 };
+                findings.describe(&subject, direction, None);
                 let is_new = !findings.has(severity, kind, &subject);
                 let occurrence = Occurrence {
                     detail: format!("[{}] {}", problem.code, problem.message),
@@ -106,6 +107,7 @@ pub(super) fn check_completeness(index: &Index, keep: ExchangeFilter<'_>, findin
                     None => "the message was only partly captured",
                 };
                 let kind = Kind::Incomplete;
+                findings.describe(&subject, direction, None);
                 findings.add_with_cause(Severity::Note, kind, subject, occurrence, cause);
             }
         }

@@ -4,7 +4,7 @@ use std::{cmp::Reverse, collections::BTreeMap};
 
 use super::{
     Severity,
-    collector::{Cause, by_impact},
+    collector::{About, Cause, by_impact},
     findings::{Finding, Occurrence},
     incidents::Incident,
 };
@@ -13,6 +13,8 @@ use super::{
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Entry {
     pub(crate) root: Root,
+    /// What the subject of a finding about a capture names.
+    pub(crate) about: About,
     /// The error responses, unanswered requests and so on that follow from it.
     pub(crate) findings: Vec<Finding>,
 }
@@ -28,6 +30,7 @@ impl From<Finding> for Entry {
     fn from(finding: Finding) -> Entry {
         Entry {
             root: Root::Finding(finding),
+            about: About::default(),
             findings: Vec::new(),
         }
     }
@@ -82,31 +85,33 @@ impl Entry {
 /// Puts each finding under its cause. Within a severity, incidents come first.
 pub(super) fn merge(
     incidents: Vec<Incident>,
-    findings: Vec<(Finding, Option<Cause>)>,
+    findings: Vec<(Finding, About, Option<Cause>)>,
 ) -> Vec<Entry> {
     let mut entries: Vec<Entry> = (incidents.into_iter())
         .map(|incident| Entry {
             root: Root::Incident(Box::new(incident)),
+            about: About::default(),
             findings: Vec::new(),
         })
         .collect();
-    let mut roots: BTreeMap<usize, (Finding, Vec<Finding>)> = BTreeMap::new();
-    for (at, (finding, cause)) in findings.into_iter().enumerate() {
+    let mut roots: BTreeMap<usize, (Finding, About, Vec<Finding>)> = BTreeMap::new();
+    for (at, (finding, about, cause)) in findings.into_iter().enumerate() {
         let symptoms = cause.and_then(|cause| match cause {
             Cause::Incident(at) => entries.get_mut(at).map(|entry| &mut entry.findings),
-            Cause::Finding(at) => roots.get_mut(&at).map(|(_, symptoms)| symptoms),
+            Cause::Finding(at) => roots.get_mut(&at).map(|(.., symptoms)| symptoms),
         });
         match symptoms {
             Some(symptoms) => symptoms.push(finding),
             None => {
-                roots.insert(at, (finding, Vec::new()));
+                roots.insert(at, (finding, about, Vec::new()));
             }
         }
     }
     let mut roots: Vec<_> = roots.into_values().collect();
-    roots.sort_by(|(a, _), (b, _)| by_impact(a, b));
-    entries.extend(roots.into_iter().map(|(finding, findings)| Entry {
+    roots.sort_by(|(a, ..), (b, ..)| by_impact(a, b));
+    entries.extend(roots.into_iter().map(|(finding, about, findings)| Entry {
         root: Root::Finding(finding),
+        about,
         findings,
     }));
     for entry in &mut entries {

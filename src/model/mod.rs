@@ -3,6 +3,7 @@
 //!
 //! Both `query` and `render` build on this layer, so a filter sees exactly what `--json` prints.
 
+mod detail_label;
 mod error_notes;
 mod escape;
 mod exchange;
@@ -14,6 +15,7 @@ mod node_text;
 mod record;
 mod time;
 
+pub(crate) use detail_label::DetailLabel;
 pub use error_notes::{ErrorNote, error_notes};
 pub use escape::{escape, escape_str, escape_unquoted, escape_user_input};
 pub(crate) use escape::{is_hidden, is_plain};

@@ -9,7 +9,7 @@ use super::findings::{
 };
 use crate::{
     check::{Entry, Extent, Incident, Kind, Root, Scope, Severity},
-    model::{escape_str, escape_unquoted, timestamp},
+    model::{DetailLabel, escape_str, escape_unquoted, timestamp},
     render::text::{Palette, time_of_day, wrap},
 };
 
@@ -39,7 +39,8 @@ pub(crate) fn entries_text(
             }
         }
         let dim = palette.dim();
-        for (name, text) in entry_details(entry) {
+        for (label, text) in entry_details(entry) {
+            let name = label.name();
             let label = format!("  {dim}{:<9}{dim:#} ", format!("{name}:"));
             paragraph(out, &label, 12, &text, width)?;
         }
@@ -83,7 +84,7 @@ fn headline(incident: &Incident) -> String {
 }
 
 /// The labelled, escaped lines under an entry's headline.
-pub(crate) fn entry_details(entry: &Entry) -> Vec<(&'static str, String)> {
+pub(crate) fn entry_details(entry: &Entry) -> Vec<(DetailLabel, String)> {
     let findings = entry.findings.iter().map(|finding| {
         let (kind, subject) = (finding.kind.name(), escape_str(&finding.subject));
         let all = finding.occurrences.as_slice();
@@ -96,26 +97,29 @@ pub(crate) fn entry_details(entry: &Entry) -> Vec<(&'static str, String)> {
                 escape_unquoted(&finding.detail)
             ),
         };
-        ("symptom", text)
+        (DetailLabel::Symptom, text)
     });
     let Root::Incident(incident) = &entry.root else {
         return findings.collect();
     };
     let mut details = Vec::new();
     details.extend(incident.period().map(|(start, end)| match start == end {
-        true => ("when", time_of_day(start)),
+        true => (DetailLabel::When, time_of_day(start)),
         false => (
-            "when",
+            DetailLabel::When,
             format!("{} to {}", time_of_day(start), time_of_day(end)),
         ),
     }));
-    details.push(("evidence", evidence_text(incident)));
+    details.push((DetailLabel::Evidence, evidence_text(incident)));
     for symptom in &incident.symptoms {
         let text = format!("[{}] {}", symptom.kind.name(), headline(symptom));
-        details.push(("symptom", text));
+        details.push((DetailLabel::Symptom, text));
     }
     details.extend(findings);
-    details.push(("fix", escape_unquoted(&incident.advice).to_string()));
+    details.push((
+        DetailLabel::Fix,
+        escape_unquoted(&incident.advice).to_string(),
+    ));
     details
 }
 

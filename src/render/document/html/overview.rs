@@ -5,7 +5,7 @@ use std::fmt::{self, Write};
 use super::severity_class;
 use crate::{
     check::{Entry, Root, Severity},
-    model::{escape_str, escape_unquoted},
+    model::{DetailLabel, escape_str, escape_unquoted},
     render::{
         report::{entries_summary, entry_details},
         text::{Markup, latency_text, time_of_day},
@@ -117,8 +117,9 @@ fn finding_list(out: &mut dyn Write, entries: &[&Entry], anchor: Anchor<'_>) -> 
             }
             write!(out, "</dd>")?;
         }
-        for (name, text) in entry_details(entry) {
-            if name != "evidence" || evidence.is_empty() {
+        for (label, text) in entry_details(entry) {
+            if label != DetailLabel::Evidence || evidence.is_empty() {
+                let name = label.name();
                 write!(out, "<dt>{name}</dt><dd>{}</dd>", Markup(&text))?;
             }
         }

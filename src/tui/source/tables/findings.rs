@@ -9,8 +9,9 @@ use super::model::{
 use crate::{
     check::{Entry, Kind, Root, Severity},
     explain::ErrorCode,
-    model::{escape_str, escape_unquoted},
+    model::{DetailLabel, escape_str, escape_unquoted},
     render::{entries_summary, entry_details, time_of_day},
+    schema::Direction,
     session::Index,
     tui::source::{exchanges::Side, view::View},
 };
@@ -131,18 +132,16 @@ fn details(entry: &Entry) -> Vec<Detail> {
     let headline = format!("{}: {}", escape_str(subject), escape_unquoted(summary));
     let mut lines = entry_details(entry);
     if let Root::Finding(finding) = &entry.root {
-        let code = (subject.rsplit(' ').next())
-            .filter(|_| finding.kind == Kind::ErrorResponse)
-            .and_then(ErrorCode::parse);
+        let code = entry.about.error_code;
         lines.extend(
             code.and_then(ErrorCode::advice)
-                .map(|it| ("fix", it.into())),
+                .map(|it| (DetailLabel::Fix, it.into())),
         );
         lines.extend(period(entry).map(|(start, end)| match start == end {
-            true => ("when", time_of_day(start)),
+            true => (DetailLabel::When, time_of_day(start)),
             false => {
                 let (start, end) = (time_of_day(start), time_of_day(end));
-                ("when", format!("{start} to {end}"))
+                (DetailLabel::When, format!("{start} to {end}"))
             }
         }));
         let described = finding.occurrences.iter().filter(|seen| {
@@ -156,12 +155,15 @@ fn details(entry: &Entry) -> Vec<Detail> {
                 (.., Some(n)) => format!("connection {n}: "),
                 _ => String::new(),
             };
-            ("evidence", place + &escape_unquoted(&seen.detail))
+            (
+                DetailLabel::Evidence,
+                place + &escape_unquoted(&seen.detail),
+            )
         }));
     }
-    lines.sort_by_key(|&(label, _)| (label != "fix", label != "when", label == "evidence"));
+    lines.sort_by_key(|&(label, _)| label);
     let lines = lines.into_iter();
-    let lines = lines.map(|(label, text)| Detail::new(label, text));
+    let lines = lines.map(|(label, text)| Detail::new(label.name(), text));
     [Detail::new("", headline)]
         .into_iter()
         .chain(lines)
@@ -224,10 +226,8 @@ impl Evidence<'_> {
             return has_error.then_some(Side::Response);
         };
         let is_response = self.index.is_some()
-            && (matches!(
-                finding.kind,
-                Kind::ErrorResponse | Kind::UnexpectedResponse | Kind::Slow
-            ) || finding.subject.to_lowercase().contains("response"));
+            && (matches!(finding.kind, Kind::UnexpectedResponse | Kind::Slow)
+                || entry.about.direction == Some(Direction::Response));
         Some(match is_response {
             true => Side::Response,
             false => Side::Request,
