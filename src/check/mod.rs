@@ -33,7 +33,6 @@ pub(crate) use index_file::check_index_file;
 pub(crate) use redacted::{Differences, check_redacted, kinds, redact_capture};
 pub(crate) use report::{Entry, Root};
 pub(crate) use segment::check_logs;
-pub use segment::check_segment;
 
 pub use crate::event::Severity;
 

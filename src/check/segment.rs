@@ -10,25 +10,11 @@ use super::{
 };
 use crate::{
     event::n_bytes,
-    log_segment::{Batch, Ending, Logs, Segment, StoredBatch},
-    session::MappedFile,
+    log_segment::{Batch, Ending, Logs, StoredBatch},
 };
 
-/// Checks a log segment. Returns the findings, most severe first, and the number of batches.
-pub fn check_segment(file: &MappedFile, extent: Extent) -> (Vec<Finding>, u64) {
-    let mut findings = Findings::new(extent);
-    let mut segment = Segment::new(file);
-    let mut order = OffsetOrder::default();
-    while let Some(batch) = segment.next_unvalidated() {
-        order.add_batch(&batch, &mut findings);
-        check_batch(&batch, |sink| batch.decode_into(file, sink), &mut findings);
-    }
-    order.finish(&mut findings);
-    (findings.finish(), segment.n())
-}
-
-/// Like [`check_segment`], for all segments of each partition. `proceed` receives the number of
-/// each batch and ends the check by returning false.
+/// Checks all segments of each partition. Returns the findings, most severe first, and the number
+/// of batches. `proceed` receives the number of each batch and ends the check by returning false.
 pub(crate) fn check_logs(
     logs: &Logs,
     extent: Extent,
@@ -106,7 +92,7 @@ impl Offsets {
 /// Checks that offsets increase from batch to batch. A corrupt offset is identified from its
 /// neighbours, and later batches are not compared with it.
 #[derive(Debug, Default)]
-struct OffsetOrder {
+pub(super) struct OffsetOrder {
     /// The last trusted offset.
     trusted: Option<i64>,
     /// A batch that skips offsets; the next batch shows whether that is a gap or corruption.
@@ -116,7 +102,7 @@ struct OffsetOrder {
 }
 
 impl OffsetOrder {
-    fn add_batch(&mut self, batch: &Batch, findings: &mut Findings) {
+    pub(super) fn add_batch(&mut self, batch: &Batch, findings: &mut Findings) {
         match Offsets::of(batch).filter(|_| batch.is_batch()) {
             Some(offsets) => self.add(offsets, findings),
             None => self.skip(),
@@ -180,7 +166,7 @@ impl OffsetOrder {
     }
 
     /// Reports a gap that is still pending at the end of the segment.
-    fn finish(mut self, findings: &mut Findings) {
+    pub(super) fn finish(mut self, findings: &mut Findings) {
         if let Some(jump) = self.jump.take() {
             self.report_gap(jump, findings);
         }
@@ -203,7 +189,11 @@ fn report_out_of_order(batch: &Batch, detail: String, findings: &mut Findings) {
 }
 
 /// Reports the problems in a batch and its records.
-fn check_batch(batch: &Batch, decode: impl FnOnce(&mut ProblemCollector), findings: &mut Findings) {
+pub(super) fn check_batch(
+    batch: &Batch,
+    decode: impl FnOnce(&mut ProblemCollector),
+    findings: &mut Findings,
+) {
     if let Some(ending) = batch.ending {
         report_bad_ending(batch, ending, findings);
         return;

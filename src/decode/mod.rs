@@ -15,10 +15,7 @@ mod trial;
 
 pub use crate::payload::StructurePrefix;
 pub(crate) use candidates::{COMMON_APIS, Coverage, LayoutMatch, structure_plans, version_list};
-pub use candidates::{
-    CONTROL_KEY, Candidate, StructureCandidate, VERSIONED, only_response, response_candidates,
-    structure_candidates,
-};
+pub use candidates::{CONTROL_KEY, Candidate, VERSIONED, only_response, response_candidates};
 pub use compat::*;
 pub(crate) use diagnosis::{Premises, diagnose_fully};
 pub use diagnosis::{Repair, Subject, diagnose, repair_notes};

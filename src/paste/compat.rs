@@ -1,10 +1,11 @@
 //! Names from release 0.1.0 that have since been moved or renamed.
 
-use super::raw_evidence::is_size_prefixed;
+use super::{PasteError, prepare::capture_format, raw_evidence::is_size_prefixed};
 use crate::{
     annotate::decode_message,
     decode::{DecodeAs, log, split_messages},
     event::Severity,
+    hextext::Part,
     log_segment::Segment,
     payload::Token,
     records::looks_like_records,
@@ -15,7 +16,7 @@ use crate::{
 pub use super::{
     PacketPayloads as Unpacked, extract_payloads as unpack,
     gaps::{remaining_after_gap as owed, split_at as split, split_at_gaps as pieces},
-    prepare::{capture_dump_message as capture_in, prepare},
+    prepare::prepare,
     rank::{
         first_error as tree_problem, first_message_error as message_problem, measure_fit as fit,
     },
@@ -23,6 +24,11 @@ pub use super::{
 
 /// A broker's default maximum request size, which also bounds a record batch.
 const MAX_BATCH_BYTES: i32 = 100 << 20;
+
+/// An error message if `parts` are a dump of a capture file rather than of messages.
+pub fn capture_in(parts: &[Part]) -> Option<String> {
+    capture_format(parts).map(|format| PasteError::CaptureDump { format }.to_string())
+}
 
 /// Whether `bytes` consist entirely of valid requests.
 pub fn is_request(catalogue: &'static Catalogue, bytes: &[u8]) -> bool {

@@ -1,9 +1,6 @@
 //! Prepares parsed parts for decoding, so that each starts at a possible message boundary.
 
-use super::{
-    error::PasteError,
-    packets::{PacketPayloads, extract_payloads},
-};
+use super::packets::{PacketPayloads, extract_payloads};
 use crate::{
     capture::Format,
     hextext::{LineColumn, ParseWarning, Part},
@@ -17,11 +14,6 @@ pub(super) fn capture_format(parts: &[Part]) -> Option<&'static str> {
     let bytes = &parts.first()?.bytes;
     let format = Format::detect(bytes).filter(|_| bytes.len() >= MIN_CAPTURE_BYTES)?;
     Some(format.name())
-}
-
-/// An error message if `parts` are a dump of a capture file rather than of messages.
-pub fn capture_dump_message(parts: &[Part]) -> Option<String> {
-    capture_format(parts).map(|format| PasteError::CaptureDump { format }.to_string())
 }
 
 /// Strips packet headers and joins size prefixes to their frames. Returns a note if the parts were

@@ -1,4 +1,9 @@
-//! Names from release 0.1.0 that have since been moved or renamed.
+//! Renamed items of release 0.1.0, and public functions that the crate no longer calls.
+
+use std::fmt::{self, Write};
+
+use super::{Palette, Prose};
+use crate::{model::Truncation, schema::ApiKey};
 
 pub use super::{
     CellCache as Kept, Glyphs as Marks, LineWidth as Room, MessageSection as Sheet,
@@ -42,4 +47,19 @@ impl super::ColumnTable {
     pub fn left_out(&self) -> &[String] {
         self.omitted_columns()
     }
+}
+
+/// Writes the purpose of an API, its callers and the releases that added or removed it.
+pub fn api_purpose(out: &mut impl Write, api: ApiKey, palette: Palette) -> fmt::Result {
+    Prose::new(Truncation::Short, palette).purpose(out, api)
+}
+
+/// Writes the names of the errors that the API is known to return, in alphabetical order.
+pub fn related_errors(out: &mut impl Write, api: ApiKey, palette: Palette) -> fmt::Result {
+    Prose::new(Truncation::Short, palette).errors(out, api)
+}
+
+/// Writes what each version changed.
+pub fn version_history(out: &mut impl Write, api: ApiKey, palette: Palette) -> fmt::Result {
+    Prose::new(Truncation::Short, palette).history(out, api)
 }

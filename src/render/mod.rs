@@ -29,10 +29,9 @@ pub use message::{
 };
 pub(crate) use reference::{Nesting, Prose, wire_text};
 pub use reference::{
-    PlanPair, VersionDiff, VersionDiffPart, WireDiagram, WireField, WireGroup, api_purpose,
-    definition_text, framed_tree, layout, layout_facts, layout_intro, notations, related_errors,
-    schema_notation, schema_text, smallest_frame, smallest_tree, value_notation, version_fact,
-    version_history, wire,
+    PlanPair, VersionDiff, VersionDiffPart, WireDiagram, WireField, WireGroup, definition_text,
+    framed_tree, layout, layout_facts, layout_intro, notations, schema_notation, schema_text,
+    smallest_frame, smallest_tree, value_notation, version_fact, wire,
 };
 pub use report::{
     Glyphs, LineWidth, RowLimit, StatsLine, changes_text, differences_text, encoding_changes,

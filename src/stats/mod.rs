@@ -45,7 +45,7 @@ pub(crate) use intended_wait::is_intended_wait;
 pub use latency::{Latencies, MAX_EXACT_LATENCIES, Quantiles};
 pub(crate) use partitions::partition_exchanges;
 pub(crate) use segment::partition_stats;
-pub use segment::{CodecShare, SegmentStats, segment_stats};
+pub use segment::{CodecShare, SegmentStats};
 pub use software::{Software, software};
 pub(crate) use stalls::Stalls;
 pub(crate) use table::{Attributions, report};

@@ -45,13 +45,6 @@ pub struct CodecShare {
     pub bytes: u64,
 }
 
-/// Computes the statistics of a log segment.
-pub fn segment_stats(file: &MappedFile) -> SegmentStats {
-    let mut stats = SegmentStats::default();
-    stats.add_file(file);
-    stats
-}
-
 /// Computes the statistics of all segments of a partition.
 pub(crate) fn partition_stats(partition: &Partition) -> SegmentStats {
     let mut stats = SegmentStats::default();
@@ -62,7 +55,7 @@ pub(crate) fn partition_stats(partition: &Partition) -> SegmentStats {
 }
 
 impl SegmentStats {
-    fn add_file(&mut self, file: &MappedFile) {
+    pub(super) fn add_file(&mut self, file: &MappedFile) {
         let mut segment = Segment::new(file);
         for batch in segment.by_ref() {
             if !batch.is_batch() {

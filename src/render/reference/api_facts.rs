@@ -12,21 +12,6 @@ use crate::{
 /// The widest line of wrapped prose.
 const LINE_WIDTH: usize = 96;
 
-/// Writes the purpose of an API, its callers and the releases that added or removed it.
-pub fn api_purpose(out: &mut impl Write, api: ApiKey, palette: Palette) -> fmt::Result {
-    Prose::new(Truncation::Short, palette).purpose(out, api)
-}
-
-/// Writes the names of the errors that the API is known to return, in alphabetical order.
-pub fn related_errors(out: &mut impl Write, api: ApiKey, palette: Palette) -> fmt::Result {
-    Prose::new(Truncation::Short, palette).errors(out, api)
-}
-
-/// Writes what each version changed.
-pub fn version_history(out: &mut impl Write, api: ApiKey, palette: Palette) -> fmt::Result {
-    Prose::new(Truncation::Short, palette).history(out, api)
-}
-
 /// Describes a version's change, followed by the source of that information.
 pub fn version_fact(fact: &VersionFact) -> String {
     let source = fact.source();
@@ -52,7 +37,7 @@ impl Prose {
         }
     }
 
-    /// See [`api_purpose`].
+    /// Writes the purpose of an API, its callers and the releases that added or removed it.
     pub(crate) fn purpose(self, out: &mut impl Write, api: ApiKey) -> fmt::Result {
         let Some(facts) = api_facts(api) else {
             return Ok(());
@@ -87,7 +72,7 @@ impl Prose {
         Ok(())
     }
 
-    /// See [`related_errors`].
+    /// Writes the names of the errors that the API is known to return, in alphabetical order.
     pub(crate) fn errors(self, out: &mut impl Write, api: ApiKey) -> fmt::Result {
         let mut names: Vec<&str> = errors_of(api).filter_map(ErrorCode::name).collect();
         if names.is_empty() {
@@ -99,7 +84,7 @@ impl Prose {
         self.line(out, &names.join(" · "))
     }
 
-    /// See [`version_history`].
+    /// Writes what each version changed.
     pub(crate) fn history(self, out: &mut impl Write, api: ApiKey) -> fmt::Result {
         let Some(facts) = api_facts(api) else {
             return Ok(());

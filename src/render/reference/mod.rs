@@ -11,7 +11,7 @@ mod wire_diagram;
 mod wire_text;
 
 pub(crate) use api_facts::Prose;
-pub use api_facts::{api_purpose, related_errors, version_fact, version_history};
+pub use api_facts::version_fact;
 pub use definition_text::definition_text;
 pub use layout::{layout, layout_facts, layout_intro, schema_text};
 pub use notation::{notations, schema_notation, value_notation};

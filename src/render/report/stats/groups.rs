@@ -36,25 +36,7 @@ pub(crate) struct TimelineStyle {
     pub(crate) folds_loops: bool,
 }
 
-/// Writes a group's summary, its members and up to `row_limit` events.
-pub fn group_text(
-    out: &mut impl Write,
-    group: &Group,
-    palette: Palette,
-    glyphs: Glyphs,
-    row_limit: RowLimit,
-    truncation: Truncation,
-) -> fmt::Result {
-    let style = TimelineStyle {
-        palette,
-        glyphs,
-        row_limit,
-        truncation,
-        folds_loops: false,
-    };
-    timeline_text(out, &GroupAnalysis::of(group), style)
-}
-
+/// Writes a group's summary, its members and its events.
 pub(super) fn timeline_text(
     out: &mut impl Write,
     analysis: &GroupAnalysis<'_>,

@@ -1,6 +1,7 @@
 //! Statistics as text and JSON: tables, the rate chart, and group and transaction timelines.
 
 mod chart;
+mod compat;
 mod encrypted;
 mod failure;
 mod group_loops;
@@ -17,17 +18,17 @@ mod transactions_json;
 pub(crate) mod wording;
 
 pub use chart::Glyphs;
+pub use compat::*;
 pub use encrypted::{encrypted_json, encrypted_text};
 pub(crate) use group_table::groups_text;
 pub(crate) use groups::TimelineStyle;
-pub use groups::group_text;
 pub use groups_json::group_json;
 pub(crate) use headline::{stalls_text, total_text};
 pub(crate) use json::{entity_table_json, table_json};
 pub use json::{row_json, total_json};
 pub(crate) use segment::partitions_text;
 pub use segment::{segment_json, segment_text};
-pub use tables::{RowLimit, StatsLine, stats_lines, stats_text};
+pub use tables::RowLimit;
 pub(crate) use tables::{entity_table_text, table_text};
 pub use text_table::LineWidth;
 pub use transactions::transactions_text;
