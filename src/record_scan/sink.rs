@@ -13,13 +13,10 @@ use super::{
 };
 use crate::{
     event::{Code, Descend, Node, Problem, Role, Section, Severity, Shape, Sink, Value, n_bytes},
-    records::{ControlType, LOG_OVERHEAD, MAGIC_AT, Overview, TimestampType},
+    records::{BATCH_HEADER_LEN, ControlType, LOG_OVERHEAD, MAGIC_AT, Overview, TimestampType},
     tree::Secrecy,
     wire::{BufferId, Span},
 };
-
-/// The length of a batch header, which no message header exceeds.
-const BATCH_HEADER_LEN: usize = 61;
 
 /// Supplies the marks that depend on other batches.
 pub(super) trait BatchMarks {

@@ -4,15 +4,11 @@
 //! records skipped. That is all that a listing needs.
 
 use super::{
-    Attributes, Extent,
+    Extent,
     checksum::Polynomial,
-    plausible::{BATCH_HEADER_LEN, MAGIC_AT},
+    header::{ATTRIBUTES_AT, BATCH_HEADER_LEN, BatchHeader},
 };
 use crate::wire::Pieces;
-
-/// Offsets of the checksum and of the bytes that it covers.
-const CRC_AT: usize = MAGIC_AT + 1;
-const COVERED_AT: usize = CRC_AT + 4;
 
 /// Returns the record count and total length of the valid batches at the start of `bytes`.
 pub fn count_valid_batches(bytes: &[u8]) -> (u32, usize) {
@@ -39,9 +35,9 @@ pub fn count_valid_batches_in_pieces(mut pieces: Pieces<'_>) -> Option<(u32, usi
             return None;
         };
         let mut covered = pieces.take(len)?;
-        covered.take(COVERED_AT)?;
+        covered.take(ATTRIBUTES_AT)?;
         let crc = Polynomial::crc32c_of(covered.slices());
-        n_records = n_records.saturating_add(count_from_header(&header, crc)?);
+        n_records = n_records.saturating_add(count_from_header(BatchHeader(&header), crc)?);
         n_batches += 1;
     }
     Some((n_records, n_batches))
@@ -49,20 +45,18 @@ pub fn count_valid_batches_in_pieces(mut pieces: Pieces<'_>) -> Option<(u32, usi
 
 /// The record count of a batch; `None` if its header or CRC is invalid.
 fn count(batch: &[u8]) -> Option<u32> {
-    let header = batch.first_chunk::<BATCH_HEADER_LEN>()?;
-    count_from_header(header, Polynomial::Crc32c.of(batch.get(COVERED_AT..)?))
+    let header = BatchHeader::of(batch)?;
+    count_from_header(header, Polynomial::Crc32c.of(batch.get(ATTRIBUTES_AT..)?))
 }
 
 /// The record count in `header`, given the computed `crc`.
-fn count_from_header(header: &[u8; BATCH_HEADER_LEN], crc: u32) -> Option<u32> {
-    let attributes = Attributes(i16::from_be_bytes([header[21], header[22]]));
-    let is_valid = header[MAGIC_AT] == 2
+fn count_from_header(header: BatchHeader<'_>, crc: u32) -> Option<u32> {
+    let attributes = header.attributes();
+    let is_valid = header.magic() == 2
         && attributes.unknown() == 0
-        && (attributes.codec_number() == 0 || attributes.codec().is_some());
-    let stored = u32::from_be_bytes(*header.get(CRC_AT..)?.first_chunk()?);
-    let count = i32::from_be_bytes(*header.last_chunk()?);
-    if !is_valid || crc != stored {
-        return None;
-    }
-    u32::try_from(count).ok()
+        && (attributes.codec_number() == 0 || attributes.codec().is_some())
+        && header.crc() == crc;
+    u32::try_from(header.records_count())
+        .ok()
+        .filter(|_| is_valid)
 }

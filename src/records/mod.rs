@@ -10,6 +10,7 @@ mod compat;
 mod compress;
 mod count;
 mod decompress;
+mod header;
 mod limits;
 mod overview;
 mod plausible;
@@ -21,9 +22,11 @@ pub use compat::*;
 pub use compress::compress;
 pub use count::{count_valid_batches, count_valid_batches_in_pieces};
 pub use decompress::Codec;
+pub(crate) use header::{BATCH_HEADER_LEN, BatchHeader, LENGTH_AT, declared_len};
+pub use header::{LOG_OVERHEAD, MAGIC_AT};
 pub use overview::{BatchOverview, Overview};
 pub(crate) use plausible::why_not_records;
-pub use plausible::{LOG_OVERHEAD, MAGIC_AT, is_plausible_offset, looks_like_records};
+pub use plausible::{is_plausible_offset, looks_like_records};
 pub use reader::{
     ControlType, Extent, Interpreter, Opaque, Part, Payload, PayloadKind, RecordSetReader, Source,
     batch_crc_matches, compressed, decompressed, is_preallocated,

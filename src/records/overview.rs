@@ -1,9 +1,6 @@
 //! Parses only the header of a batch or message set entry, for listings.
 
-use super::{
-    Attributes, TimestampType,
-    plausible::{MAGIC_AT, min_size},
-};
+use super::{Attributes, TimestampType, header::MAGIC_AT, plausible::min_size};
 use crate::wire::{BufferId, Cursor};
 
 /// The unvalidated header fields of a batch or message.

@@ -3,18 +3,15 @@
 //! Tests and proxies put arbitrary bytes in `records` fields, yet a real batch with one corrupt
 //! field must still be shown as a batch. Two independent indicators are therefore required.
 
-use super::checksum::Polynomial;
+use super::{
+    checksum::Polynomial,
+    header::{ATTRIBUTES_AT, BATCH_HEADER_LEN, CRC_AT, LOG_OVERHEAD, MAGIC_AT},
+};
 use crate::{
     event::n_bytes,
     wire::{BufferId, Cursor},
 };
 
-/// Offset of the magic byte, the same in all formats.
-pub const MAGIC_AT: usize = 16;
-/// Length of the offset and size fields, which the size does not include.
-pub const LOG_OVERHEAD: usize = 12;
-/// Length of a batch header.
-pub(super) const BATCH_HEADER_LEN: usize = 61;
 /// Length of a message of magic 0 with a null or empty key and value.
 pub(super) const MIN_MESSAGE_V0_LEN: usize = 26;
 /// The same for magic 1, which adds a timestamp.
@@ -58,7 +55,7 @@ pub fn looks_like_records(bytes: &[u8]) -> bool {
         return true;
     }
     let has_attributes = match magic {
-        2 => matches!(bytes.get(21..23), Some(&[0, low]) if low < 0x80),
+        2 => matches!(bytes.get(ATTRIBUTES_AT..), Some(&[0, low, ..]) if low < 0x80),
         _ => matches!(bytes.get(17), Some(&low) if low < 0x10),
     };
     if min_size_field.is_some() && is_plausible_offset && (is_size || has_attributes && size > 0) {
@@ -81,7 +78,7 @@ pub(crate) fn why_not_records(bytes: &[u8]) -> String {
 /// Whether the entry's stored checksum matches all the bytes after it.
 pub(super) fn has_valid_checksum(entry: &[u8]) -> bool {
     let (polynomial, at) = match entry.get(MAGIC_AT) {
-        Some(2) => (Polynomial::Crc32c, MAGIC_AT + 1),
+        Some(2) => (Polynomial::Crc32c, CRC_AT),
         _ => (Polynomial::Crc32, LOG_OVERHEAD),
     };
     let stored = entry.get(at..).and_then(|rest| rest.split_first_chunk());

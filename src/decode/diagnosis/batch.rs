@@ -2,16 +2,9 @@
 
 use super::Repair;
 use crate::{
-    records::{Attributes, LOG_OVERHEAD, MAGIC_AT, Polynomial},
+    records::{BATCH_HEADER_LEN, BatchHeader, LENGTH_AT, LOG_OVERHEAD, MAGIC_AT, declared_len},
     wire::{BufferId, Cursor, Span},
 };
-
-// Byte offsets of the batch header fields.
-const LENGTH_AT: usize = 8;
-const CRC_AT: usize = 17;
-const CRC_INPUT_AT: usize = 21;
-const COUNT_AT: usize = 57;
-const RECORDS_AT: usize = 61;
 
 /// Cost of a batch repair. It is low because the CRC or all of the records confirm it.
 const COST: u32 = 8;
@@ -34,9 +27,7 @@ pub(super) fn diagnose(bytes: &[u8]) -> Option<Repair> {
                 cost: COST,
             });
         }
-        at += usize::try_from(batch.length)
-            .ok()?
-            .checked_add(LOG_OVERHEAD)?;
+        at += declared_len(batch.bytes)?;
     }
     None
 }
@@ -44,9 +35,7 @@ pub(super) fn diagnose(bytes: &[u8]) -> Option<Repair> {
 struct Batch<'a> {
     /// The input from the start of this batch to the end, including later batches.
     bytes: &'a [u8],
-    length: i32,
-    magic: u8,
-    crc: u32,
+    header: BatchHeader<'a>,
 }
 
 /// The offset, length and description of a mistake.
@@ -54,41 +43,29 @@ type Mistake = (usize, usize, String);
 
 impl<'a> Batch<'a> {
     fn of(bytes: &'a [u8]) -> Option<Batch<'a>> {
-        bytes.get(..RECORDS_AT)?;
-        let four = |at: usize| Some(*bytes.get(at..)?.first_chunk()?);
-        Some(Batch {
-            bytes,
-            length: i32::from_be_bytes(four(LENGTH_AT)?),
-            magic: *bytes.get(MAGIC_AT)?,
-            crc: u32::from_be_bytes(four(CRC_AT)?),
-        })
+        BatchHeader::of(bytes).map(|header| Batch { bytes, header })
     }
 
     /// The end offset according to `batch_length`, if it is in range.
     fn end(&self) -> Option<usize> {
-        let end = usize::try_from(self.length)
-            .ok()?
-            .checked_add(LOG_OVERHEAD)?;
-        (RECORDS_AT..=self.bytes.len())
-            .contains(&end)
-            .then_some(end)
+        declared_len(self.bytes).filter(|end| (BATCH_HEADER_LEN..=self.bytes.len()).contains(end))
     }
 
     /// Finds this batch's mistake. With `may_be_last`, the batch may extend to the end of the
     /// input.
     fn mistake(&self, may_be_last: bool) -> Option<Mistake> {
         let crc_matches = |end: usize| {
-            let covered = self.bytes.get(CRC_INPUT_AT..end);
-            covered.is_some_and(|covered| Polynomial::Crc32c.of(covered) == self.crc)
+            let batch = self.bytes.get(..end);
+            batch.is_some_and(|batch| self.header.crc_matches(batch))
         };
         let end = self.end();
-        if self.magic != 2 {
+        if self.header.magic() != 2 {
             let is_batch =
                 end.is_some_and(crc_matches) || may_be_last && crc_matches(self.bytes.len());
             return is_batch.then(|| {
                 let message = format!(
                     "magic is {}, expected 2: the layout and CRC are those of a record batch",
-                    self.magic
+                    self.header.magic()
                 );
                 (MAGIC_AT, 1, message)
             });
@@ -110,11 +87,11 @@ impl<'a> Batch<'a> {
             .clone()
             .find(|(layout, _)| numbered(*layout))
             .or_else(|| layouts.find(|(layout, _)| any(*layout)))?;
-        Some((RECORDS_AT, end - RECORDS_AT, (*text).to_owned()))
+        Some((BATCH_HEADER_LEN, end - BATCH_HEADER_LEN, (*text).to_owned()))
     }
 
     fn wrong_length(&self, actual: usize) -> String {
-        let length = self.length;
+        let length = self.header.batch_length();
         let counts = |more: usize| i64::from(length) == (actual + more) as i64;
         if counts(LOG_OVERHEAD) {
             return format!(
@@ -147,11 +124,9 @@ impl<'a> Batch<'a> {
     /// The offset deltas of the records in this layout, if they end exactly at `end` and match
     /// `records_count`.
     fn offset_deltas(&self, end: usize, layout: RecordLayout) -> Option<Vec<i64>> {
-        let attributes = self.bytes.get(CRC_INPUT_AT..)?.first_chunk().copied()?;
-        let count = self.bytes.get(COUNT_AT..)?.first_chunk().copied()?;
-        let is_uncompressed = Attributes(i16::from_be_bytes(attributes)).codec_number() == 0;
-        let count = i32::from_be_bytes(count);
-        let records = self.bytes.get(RECORDS_AT..end)?;
+        let is_uncompressed = self.header.attributes().codec_number() == 0;
+        let count = self.header.records_count();
+        let records = self.bytes.get(BATCH_HEADER_LEN..end)?;
         if !is_uncompressed || !(1..=records.len() as i64).contains(&count.into()) {
             return None;
         }

@@ -13,7 +13,7 @@ use crate::{
     payload::{self, ContentFormat, Structure, StructurePrefix},
     records::{
         ControlType, Interpreter, LOG_OVERHEAD, MAGIC_AT, Part, Payload, PayloadKind,
-        RecordSetReader, Source, count_valid_batches, count_valid_batches_in_pieces,
+        RecordSetReader, Source, count_valid_batches, count_valid_batches_in_pieces, declared_len,
         looks_like_records, why_not_records,
     },
     schema::{Catalogue, Direction, FieldContent, FieldPlan, Kind, Plan, record_format},
@@ -225,10 +225,7 @@ fn second_batch(bytes: &[u8]) -> Option<usize> {
     if bytes.get(MAGIC_AT) != Some(&2) {
         return None;
     }
-    let length = bytes.get(LOG_OVERHEAD - 4..)?.first_chunk().copied()?;
-    let end = usize::try_from(i32::from_be_bytes(length))
-        .ok()?
-        .checked_add(LOG_OVERHEAD)?;
+    let end = declared_len(bytes)?;
     let rest = bytes.get(end..)?;
     (rest.len() > MAGIC_AT && looks_like_records(rest)).then_some(end)
 }

@@ -7,6 +7,7 @@
 use uuid::Uuid;
 
 use crate::kafka::RequestHeader;
+use crate::records::{BATCH_HEADER_LEN, BatchHeader, LOG_OVERHEAD};
 use crate::schema::error_codes::PLAUSIBLE_CODES;
 use crate::schema::{ApiKey, Catalogue, Direction, Plan, Surveyor};
 use crate::wire::{BufferId, Cursor, Pieces};
@@ -15,7 +16,7 @@ use crate::wire::{BufferId, Cursor, Pieces};
 pub(in crate::kafka) const MIN_NAME_LEN: usize = 3;
 
 /// Bytes of a record batch between its length field and its first record (KIP-98).
-const BATCH_FIELDS_LEN: usize = 49;
+const BATCH_FIELDS_LEN: usize = BATCH_HEADER_LEN - LOG_OVERHEAD;
 
 /// Evidence collected from the field values of one body.
 #[derive(Debug, Default)]
@@ -112,23 +113,15 @@ pub(in crate::kafka) fn is_fetch_response_prefix(
 /// Whether the record batch header in `prefix` is self-consistent and fits in `len` bytes; `None`
 /// if it is incomplete.
 fn is_batch_header(prefix: &[u8], len: usize) -> Option<bool> {
-    let mut cursor = Cursor::new(prefix, BufferId::FRAME);
-    let base_offset = cursor.i64().ok()?;
-    let batch_length = cursor.u32().ok()? as usize;
-    let available = len.checked_sub(cursor.at())?;
-    let _partition_leader_epoch = cursor.i32().ok()?;
-    let magic = cursor.i8().ok()?;
-    let _crc = cursor.u32().ok()?;
-    let attributes = cursor.u16().ok()?;
-    let last_offset_delta = i64::from(cursor.i32().ok()?);
-    let _timestamps_and_producer = cursor.take(30).ok()?;
-    let n_records = i64::from(cursor.i32().ok()?);
+    let header = BatchHeader::of(prefix)?;
+    let batch_length = header.batch_length().cast_unsigned() as usize;
+    let max_records = i64::from(header.last_offset_delta()) + 1;
     Some(
-        (-1..1 << 48).contains(&base_offset)
-            && (BATCH_FIELDS_LEN..=available).contains(&batch_length)
-            && magic == 2
-            && attributes < 0x80
-            && (1..=last_offset_delta + 1).contains(&n_records),
+        (-1..1 << 48).contains(&header.base_offset())
+            && (BATCH_FIELDS_LEN..=len.checked_sub(LOG_OVERHEAD)?).contains(&batch_length)
+            && header.magic() == 2
+            && (0..0x80).contains(&header.attributes().0)
+            && (1..=max_records).contains(&header.records_count().into()),
     )
 }
 

@@ -1,9 +1,8 @@
 //! Byte patterns that identify particular messages, or that show a frame to be more than filler.
 
-use crc_fast::{CrcAlgorithm, checksum};
-
 use super::schema_fit::{any_version_fits, is_unsupported_version};
 use crate::kafka::limits;
+use crate::records::{BatchHeader, declared_len};
 use crate::schema::error_codes::*;
 use crate::schema::{ApiKey, Catalogue, Direction};
 use crate::wire::{BufferId, Cursor};
@@ -44,33 +43,15 @@ pub(in crate::kafka) fn is_all_zeros(frame: &[u8]) -> bool {
     content.iter().all(|&byte| byte == 0)
 }
 
-/// Layout of a record batch: the offsets of its length and CRC, and the length of its header.
-const BATCH_LENGTH_AT: usize = 8;
-const BATCH_CRC_AT: usize = 17;
-const BATCH_HEADER_LEN: usize = 61;
-
 /// Whether a frame contains a record batch with a valid CRC.
 pub(in crate::kafka) fn contains_valid_batch(frame: &[u8]) -> bool {
-    frame
-        .windows(BATCH_HEADER_LEN)
-        .enumerate()
-        .any(|(at, header)| {
-            let int = |from: usize| {
-                let bytes = header.get(from..)?.first_chunk::<4>()?;
-                Some(u32::from_be_bytes(*bytes))
-            };
-            // Only batches with magic 2 use this CRC.
-            let (Some(len), Some(crc), Some(2)) = (
-                int(BATCH_LENGTH_AT),
-                int(BATCH_CRC_AT),
-                header.get(BATCH_CRC_AT - 1).copied(),
-            ) else {
-                return false;
-            };
-            let end = (at + BATCH_LENGTH_AT + 4).saturating_add(len as usize);
-            let summed = frame.get(at + BATCH_CRC_AT + 4..end);
-            summed.is_some_and(|bytes| checksum(CrcAlgorithm::Crc32Iscsi, bytes) == u64::from(crc))
-        })
+    let is_valid_at = |at: usize| {
+        let rest = frame.get(at..)?;
+        // Only batches with magic 2 use this CRC.
+        let header = BatchHeader::of(rest).filter(|header| header.magic() == 2)?;
+        Some(header.crc_matches(rest.get(..declared_len(rest)?)?))
+    };
+    (0..frame.len()).any(|at| is_valid_at(at) == Some(true))
 }
 
 /// Error codes that brokers return for a Heartbeat.

@@ -7,7 +7,10 @@
 use super::Extent;
 use crate::{
     event::{Section, Sink, Walker},
-    records::plausible::{MAGIC_AT, has_valid_checksum, is_plausible_offset, looks_like_records},
+    records::{
+        header::MAGIC_AT,
+        plausible::{has_valid_checksum, is_plausible_offset, looks_like_records},
+    },
     wire::Cursor,
 };
 

@@ -20,9 +20,9 @@ use message::Wrapper;
 pub use record::{Interpreter, Opaque, Part, Payload, PayloadKind};
 
 use super::{
-    checksum::Polynomial,
+    header::{BatchHeader, LENGTH_AT, LOG_OVERHEAD, MAGIC_AT, size_field},
     limits,
-    plausible::{BATCH_HEADER_LEN, LOG_OVERHEAD, MAGIC_AT, MIN_MESSAGE_V0_LEN, min_size},
+    plausible::{MIN_MESSAGE_V0_LEN, min_size},
 };
 use crate::{
     event::{
@@ -240,7 +240,11 @@ impl<S: Sink> EntryReader<'_, S> {
         };
         let available = window.left();
         let at = window.at();
-        let size = Span::new(window.buffer(), at + 8, at + LOG_OVERHEAD.min(available));
+        let size = Span::new(
+            window.buffer(),
+            at + LENGTH_AT,
+            at + LOG_OVERHEAD.min(available),
+        );
         match extent {
             Extent::Whole(_) => true,
             Extent::Rest => {
@@ -308,24 +312,13 @@ pub fn is_preallocated(bytes: &[u8]) -> bool {
     bytes.len() >= LOG_OVERHEAD && bytes.iter().all(|&byte| byte == 0)
 }
 
-fn size_field(bytes: &[u8]) -> Option<i32> {
-    let size = bytes.get(8..)?.first_chunk()?;
-    Some(i32::from_be_bytes(*size))
-}
-
 fn magic_of(bytes: &[u8]) -> Option<i8> {
     bytes.get(MAGIC_AT).map(|&magic| magic.cast_signed())
 }
 
 /// Whether `bytes` are exactly one batch according to its CRC, regardless of its length field.
 pub fn batch_crc_matches(bytes: &[u8]) -> bool {
-    let stored = bytes
-        .get(MAGIC_AT + 1..)
-        .and_then(|rest| rest.split_first_chunk());
-    bytes.len() >= BATCH_HEADER_LEN
-        && stored.is_some_and(|(stored, covered)| {
-            Polynomial::Crc32c.of(covered) == u32::from_be_bytes(*stored)
-        })
+    BatchHeader::of(bytes).is_some_and(|header| header.crc_matches(bytes))
 }
 
 /// Decodes the fields common to all formats, and reports the unknown magic.

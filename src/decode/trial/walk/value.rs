@@ -5,12 +5,9 @@ use uuid::Uuid;
 use super::{Stop, TrialWalker};
 use crate::{
     decode::trial::{implausibility, mistake::Mistake, trace::EmbeddedContent, wording},
-    records::{LOG_OVERHEAD, MAGIC_AT, looks_like_records},
+    records::{Extent, MAGIC_AT, looks_like_records},
     schema::{FieldPlan, TypePlan},
 };
-
-/// Length of a record batch header.
-const BATCH_HEADER_LEN: usize = 61;
 
 impl TrialWalker<'_> {
     pub(super) fn number(
@@ -192,12 +189,8 @@ fn uuid_as_text(bytes: &[u8]) -> Option<usize> {
 
 /// The length of the record batch (magic 2) at the start of `bytes`, if it is complete.
 fn batch(bytes: &[u8]) -> Option<usize> {
-    if bytes.get(MAGIC_AT) != Some(&2) || !looks_like_records(bytes) {
-        return None;
+    match (bytes.get(MAGIC_AT), Extent::of(bytes)) {
+        (Some(2), Extent::Whole(len)) if looks_like_records(bytes) => Some(len),
+        _ => None,
     }
-    let length = bytes.get(LOG_OVERHEAD - 4..)?.first_chunk().copied()?;
-    let len = usize::try_from(i32::from_be_bytes(length)).ok()? + LOG_OVERHEAD;
-    (BATCH_HEADER_LEN..=bytes.len())
-        .contains(&len)
-        .then_some(len)
 }
