@@ -13,7 +13,6 @@ mod internal;
 mod limits;
 mod named;
 mod prefixed;
-mod protobuf;
 mod sasl;
 mod sasl_decode;
 mod telemetry;

@@ -3,14 +3,12 @@
 //! The schema is a table, and unknown fields stay as bytes. A value's span includes its tag and
 //! length, so that each field is one node.
 
-use super::{
-    limits,
-    protobuf::{Wire, field},
-};
+use super::limits;
 use crate::{
     event::{
         Code, FieldRef, Meaning, Node, Prefix, Role, Section, Severity, Shape, Sink, Value, Walker,
     },
+    value_format::{WireValue, next_field},
     wire::{Cursor, Span},
 };
 
@@ -37,7 +35,7 @@ enum FieldType {
 
 struct Message {
     name: &'static str,
-    fields: &'static [(u64, &'static str, FieldType)],
+    fields: &'static [(u32, &'static str, FieldType)],
 }
 
 use FieldType::{Bool, Bytes, Double, Fixed, Int, Signed, Text, Time};
@@ -194,7 +192,7 @@ const REPEATED: &[&str] = &[
 ];
 
 impl Message {
-    fn field(&self, number: u64) -> Option<(&'static str, FieldType)> {
+    fn field(&self, number: u32) -> Option<(&'static str, FieldType)> {
         let &(_, name, kind) = self.fields.iter().find(|&&(known, _, _)| known == number)?;
         Some((name, kind))
     }
@@ -208,20 +206,20 @@ pub fn is_otlp_metrics(bytes: &[u8]) -> bool {
 
 fn fits(message: &Message, depth: u32, mut cursor: Cursor<'_>) -> bool {
     while cursor.left() > 0 {
-        let Some(field) = field(&mut cursor) else {
+        let Some((number, value)) = next_field(&mut cursor) else {
             return false;
         };
-        let is_right = match (message.field(field.number), field.value) {
+        let is_right = match (message.field(number), value) {
             // Unknown fields may be newer additions, but at the top level they indicate another
             // format.
             (None, _) => depth > 0,
-            (Some((_, FieldType::Message(inner))), Wire::Bytes(content)) => {
+            (Some((_, FieldType::Message(inner))), WireValue::Len(content)) => {
                 depth >= limits::MAX_PROTOBUF_NESTING || fits(inner, depth + 1, content)
             }
-            (Some((_, Text)), Wire::Bytes(text)) => std::str::from_utf8(text.rest()).is_ok(),
+            (Some((_, Text)), WireValue::Len(text)) => std::str::from_utf8(text.rest()).is_ok(),
             (Some((_, Bytes)), _) => true,
-            (Some((_, Int | Signed | Bool)), Wire::Varint(_)) => true,
-            (Some((_, Fixed | Double | Time)), Wire::Fixed64(_)) => true,
+            (Some((_, Int | Signed | Bool)), WireValue::Varint(_)) => true,
+            (Some((_, Fixed | Double | Time)), WireValue::I64(_)) => true,
             _ => false,
         };
         if !is_right {
@@ -258,16 +256,14 @@ fn content<S: Sink>(
     while cursor.left() > 0 && *budget > 0 {
         let from = cursor.at();
         let mut ahead = *cursor;
-        let Some(found) = field(&mut ahead) else {
+        let Some((number, value)) = next_field(&mut ahead) else {
             return;
         };
         *budget -= 1;
-        let (name, kind) = message
-            .field(found.number)
-            .unwrap_or(("unknown_fields", Bytes));
+        let (name, kind) = message.field(number).unwrap_or(("unknown_fields", Bytes));
         let count = match name {
             "unknown_fields" => Some(&mut n_unknown),
-            _ if REPEATED.contains(&name) => counts.get_mut(found.number as usize % 16),
+            _ if REPEATED.contains(&name) => counts.get_mut(number as usize % 16),
             _ => None,
         };
         let index = count.map(|count| {
@@ -279,8 +275,8 @@ fn content<S: Sink>(
             ..node(name, "bytes")
         };
         let span = ahead.since(from);
-        match (kind, found.value) {
-            (FieldType::Message(inner), Wire::Bytes(mut within))
+        match (kind, value) {
+            (FieldType::Message(inner), WireValue::Len(mut within))
                 if depth < limits::MAX_PROTOBUF_NESTING =>
             {
                 let shape = Shape::Struct {
@@ -316,20 +312,18 @@ fn tag<S: Sink>(walker: &mut Walker<'_, S>, span: Span, cursor: &Cursor<'_>) {
 }
 
 /// Converts a field's value. A wire type that contradicts the table yields bytes.
-fn scalar<'a>(kind: FieldType, value: Wire<'a>, all: &'a [u8]) -> (&'static str, Value<'a>) {
+fn scalar<'a>(kind: FieldType, value: WireValue<'a>, all: &'a [u8]) -> (&'static str, Value<'a>) {
     match (kind, value) {
-        (Text, Wire::Bytes(text)) => ("string", Value::String(text.rest(), Prefix::None)),
-        (Int, Wire::Varint(number)) => ("varint", Value::Int64(number.cast_signed())),
-        (Signed, Wire::Varint(number)) => (
+        (Text, WireValue::Len(text)) => ("string", Value::String(text.rest(), Prefix::None)),
+        (Int, WireValue::Varint(number)) => ("varint", Value::Int64(number.cast_signed())),
+        (Signed, WireValue::Varint(number)) => (
             "zigzag varint",
             Value::Int64((number >> 1).cast_signed() ^ -(number & 1).cast_signed()),
         ),
-        (Bool, Wire::Varint(number)) => ("bool", Value::Bool(number != 0)),
-        (Double, Wire::Fixed64(bytes)) => ("double", Value::Float64(f64::from_le_bytes(bytes))),
-        (Fixed | Time, Wire::Fixed64(bytes)) => {
-            ("fixed64", Value::Int64(i64::from_le_bytes(bytes)))
-        }
-        (_, Wire::Bytes(content)) => ("bytes", Value::Bytes(content.rest(), Prefix::None)),
+        (Bool, WireValue::Varint(number)) => ("bool", Value::Bool(number != 0)),
+        (Double, WireValue::I64(bits)) => ("double", Value::Float64(f64::from_bits(bits))),
+        (Fixed | Time, WireValue::I64(bits)) => ("fixed64", Value::Int64(bits.cast_signed())),
+        (_, WireValue::Len(content)) => ("bytes", Value::Bytes(content.rest(), Prefix::None)),
         _ => ("bytes", Value::Bytes(all, Prefix::None)),
     }
 }

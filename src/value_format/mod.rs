@@ -22,7 +22,7 @@ mod select;
 pub(crate) use field::{Content, Field, Slot};
 pub(crate) use framing::{Framing, FramingKind, SchemaId};
 pub(crate) use limits::{MAX_FIELDS_PER_MESSAGE, MAX_INFLATED_PER_MESSAGE};
-pub(crate) use protobuf::is_plausible as is_plausible_protobuf;
+pub(crate) use protobuf::{WireValue, is_plausible as is_plausible_protobuf, next_field};
 pub(crate) use reading::Decoded;
 pub(crate) use registry::{Registry, RegistryOptions};
 pub(crate) use schema::Format;

@@ -3,9 +3,10 @@
 mod built_in;
 mod imports;
 mod plan;
+mod reader;
 mod walker;
 
 pub(super) use imports::Imports;
 pub(super) use plan::{Message, ProtoSchema, Selector};
-pub(crate) use walker::is_plausible;
+pub(crate) use reader::{WireValue, is_plausible, next_field};
 pub(super) use walker::walk;

@@ -3,13 +3,16 @@
 
 use std::collections::HashMap;
 
-use super::plan::{Cardinality, FieldPlan, Message, ProtoSchema, Type};
+use super::{
+    plan::{Cardinality, FieldPlan, Message, ProtoSchema, Type},
+    reader::{Tag, WireType, delimited, is_plausible, number, tag},
+};
 use crate::{
     value_format::{
-        error::{Budget, WalkError, read, utf8},
+        error::{Budget, WalkError, utf8},
         field::{Content, Field, Slot, TimeUnit},
     },
-    wire::{BufferId, Cursor},
+    wire::Cursor,
 };
 
 /// Walks the entire window as one message, of the given type if it is known.
@@ -23,60 +26,6 @@ pub(in crate::value_format) fn walk(
     let name = message.map_or("message", |message| message.name.as_str());
     Ok(Field::new(name, from..cursor.at(), content))
 }
-
-/// Whether `bytes` are a non-empty message with ordinary field numbers and no groups.
-pub(crate) fn is_plausible(bytes: &[u8]) -> bool {
-    const MAX_USUAL_NUMBER: u32 = 20_000;
-    let mut cursor = Cursor::new(bytes, BufferId::FRAME);
-    while cursor.left() > 0 {
-        let is_field = match tag(&mut cursor) {
-            Ok((MAX_USUAL_NUMBER.., _) | (_, WireType::Group | WireType::EndGroup)) | Err(_) => {
-                false
-            }
-            Ok((_, WireType::Len)) => delimited(&mut cursor, "len").is_ok(),
-            Ok((_, wire_type)) => number(&mut cursor, wire_type).is_ok(),
-        };
-        if !is_field {
-            return false;
-        }
-    }
-    !bytes.is_empty()
-}
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum WireType {
-    Varint,
-    I64,
-    Len,
-    Group,
-    EndGroup,
-    I32,
-}
-
-impl WireType {
-    fn of(ty: &Type) -> WireType {
-        match ty {
-            Type::Fixed32 | Type::Sfixed32 | Type::Float => WireType::I32,
-            Type::Fixed64 | Type::Sfixed64 | Type::Double => WireType::I64,
-            Type::String | Type::Bytes | Type::Message(_) => WireType::Len,
-            _ => WireType::Varint,
-        }
-    }
-
-    fn name(self) -> &'static str {
-        match self {
-            WireType::Varint => "varint",
-            WireType::I64 => "i64",
-            WireType::Len => "len",
-            WireType::Group => "sgroup",
-            WireType::EndGroup => "egroup",
-            WireType::I32 => "i32",
-        }
-    }
-}
-
-/// A field number and wire type.
-type Tag = (u32, WireType);
 
 struct ProtoWalker {
     schema: Option<&'static ProtoSchema>,
@@ -149,7 +98,7 @@ impl ProtoWalker {
         cursor: &mut Cursor<'_>,
     ) -> Result<Field, WalkError> {
         let (from, ty) = (cursor.at(), plan.type_name.as_str());
-        let expected = WireType::of(&plan.ty);
+        let expected = wire_type_of(&plan.ty);
         let mut slot = match &plan.cardinality {
             Cardinality::Single => Slot::Member,
             Cardinality::OneOf(names) => Slot::OneOf(names),
@@ -247,37 +196,14 @@ impl ProtoWalker {
     }
 }
 
-fn tag(cursor: &mut Cursor<'_>) -> Result<Tag, WalkError> {
-    let at = cursor.at();
-    let tag = read(cursor, "tag", Cursor::uvarlong)?;
-    let wire_type = match tag & 7 {
-        0 => WireType::Varint,
-        1 => WireType::I64,
-        2 => WireType::Len,
-        3 => WireType::Group,
-        4 => WireType::EndGroup,
-        5 => WireType::I32,
-        other => return Err(WalkError::new(at, format!("invalid wire type {other}"))),
-    };
-    match tag >> 3 {
-        number @ 1..0x2000_0000 => Ok((number as u32, wire_type)),
-        number => Err(WalkError::new(at, format!("invalid field number {number}"))),
+/// The wire type of an unpacked field of type `ty`.
+fn wire_type_of(ty: &Type) -> WireType {
+    match ty {
+        Type::Fixed32 | Type::Sfixed32 | Type::Float => WireType::I32,
+        Type::Fixed64 | Type::Sfixed64 | Type::Double => WireType::I64,
+        Type::String | Type::Bytes | Type::Message(_) => WireType::Len,
+        _ => WireType::Varint,
     }
-}
-
-fn delimited<'a>(cursor: &mut Cursor<'a>, ty: &str) -> Result<Cursor<'a>, WalkError> {
-    let len = read(cursor, "length", Cursor::uvarlong)?;
-    let len = usize::try_from(len).unwrap_or(usize::MAX);
-    read(cursor, ty, |cursor| cursor.window(len))
-}
-
-/// Reads the bits of a fixed-size value or varint.
-fn number(cursor: &mut Cursor<'_>, wire_type: WireType) -> Result<u64, WalkError> {
-    read(cursor, wire_type.name(), |cursor| match wire_type {
-        WireType::I32 => cursor.array().map(u32::from_le_bytes).map(u64::from),
-        WireType::I64 => cursor.array().map(u64::from_le_bytes),
-        _ => cursor.uvarlong(),
-    })
 }
 
 /// Interprets the bits of a numeric field. As in C++, 32-bit types drop any higher bits.
