@@ -5,6 +5,8 @@
 
 use std::io::{self, Write};
 
+use bytes::BufMut;
+
 use super::{LinkType, Packet};
 
 /// The properties of a set of packets that determine the output format.
@@ -77,18 +79,20 @@ impl<W: Write> CaptureWriter<W> {
         secrets: &[(u32, &[u8])],
     ) -> io::Result<CaptureWriter<W>> {
         if profile.fits_pcap() && secrets.is_empty() {
-            let (magic, unit): (u32, u32) = match profile.has_nanos {
+            let (magic, unit) = match profile.has_nanos {
                 true => (0xa1b2_3c4d, 1),
                 false => (0xa1b2_c3d4, 1_000),
             };
             let link = profile.links.first().map_or(1, |link| link.0);
-            out.write_all(&magic.to_le_bytes())?;
-            out.write_all(&2u16.to_le_bytes())?;
-            out.write_all(&4u16.to_le_bytes())?;
+            let mut header = Vec::new();
+            header.put_u32_le(magic);
+            header.put_u16_le(2);
+            header.put_u16_le(4);
             // No time zone, no accuracy.
-            out.write_all(&[0; 8])?;
-            out.write_all(&SNAP_LEN.to_le_bytes())?;
-            out.write_all(&u32::from(link).to_le_bytes())?;
+            header.put_bytes(0, 8);
+            header.put_u32_le(SNAP_LEN);
+            header.put_u32_le(link.into());
+            out.write_all(&header)?;
             return Ok(CaptureWriter {
                 out,
                 links: profile.links,
@@ -101,11 +105,11 @@ impl<W: Write> CaptureWriter<W> {
             format: Format::Pcapng,
         };
         let mut section = Vec::new();
-        section.extend(0x1a2b_3c4du32.to_le_bytes());
-        section.extend(1u16.to_le_bytes());
-        section.extend(0u16.to_le_bytes());
+        section.put_u32_le(0x1a2b_3c4d);
+        section.put_u16_le(1);
+        section.put_u16_le(0);
         // The section length is unspecified.
-        section.extend(u64::MAX.to_le_bytes());
+        section.put_u64_le(u64::MAX);
         writer.block(SECTION, &[&section])?;
         for (kind, bytes) in secrets {
             // Secrets that were read from a capture are always shorter than 4 GiB.
@@ -114,11 +118,11 @@ impl<W: Write> CaptureWriter<W> {
         }
         for link in writer.links.clone() {
             let mut interface = Vec::new();
-            interface.extend(link.0.to_le_bytes());
-            interface.extend(0u16.to_le_bytes());
-            interface.extend(SNAP_LEN.to_le_bytes());
-            interface.extend(TIME_RESOLUTION.to_le_bytes());
-            interface.extend(1u16.to_le_bytes());
+            interface.put_u16_le(link.0);
+            interface.put_u16_le(0);
+            interface.put_u32_le(SNAP_LEN);
+            interface.put_u16_le(TIME_RESOLUTION);
+            interface.put_u16_le(1);
             // Nanosecond resolution, padding, and the end of the options.
             interface.extend([9, 0, 0, 0, 0, 0, 0, 0]);
             writer.block(INTERFACE, &[&interface])?;
@@ -149,11 +153,11 @@ impl<W: Write> CaptureWriter<W> {
                 // pcapng cannot represent times before 1970.
                 let time = u64::try_from(packet.time).unwrap_or(0);
                 let mut head = Vec::with_capacity(20);
-                head.extend((interface as u32).to_le_bytes());
-                head.extend(((time >> 32) as u32).to_le_bytes());
-                head.extend((time as u32).to_le_bytes());
-                head.extend(captured.to_le_bytes());
-                head.extend(packet.original_len.to_le_bytes());
+                head.put_u32_le(interface as u32);
+                head.put_u32_le((time >> 32) as u32);
+                head.put_u32_le(time as u32);
+                head.put_u32_le(captured);
+                head.put_u32_le(packet.original_len);
                 self.block(PACKET, &[&head, packet.bytes])
             }
         }

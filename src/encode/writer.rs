@@ -1,5 +1,7 @@
 //! Writes Kafka's primitive types; the inverse of [`Cursor`](crate::wire::Cursor).
 
+use bytes::BufMut;
+
 /// An append-only byte buffer.
 #[derive(Clone, Debug, Default)]
 pub struct Writer {
@@ -14,36 +16,36 @@ impl Writer {
 
     /// Appends `bytes` unchanged.
     pub fn raw(&mut self, bytes: &[u8]) {
-        self.bytes.extend_from_slice(bytes);
+        self.bytes.put_slice(bytes);
     }
 
     /// One byte, two's complement.
     pub fn i8(&mut self, value: i8) {
-        self.raw(&value.to_be_bytes());
+        self.bytes.put_i8(value);
     }
 
     /// Two bytes, big-endian.
     pub fn i16(&mut self, value: i16) {
-        self.raw(&value.to_be_bytes());
+        self.bytes.put_i16(value);
     }
 
     /// Four bytes, big-endian.
     pub fn i32(&mut self, value: i32) {
-        self.raw(&value.to_be_bytes());
+        self.bytes.put_i32(value);
     }
 
     /// Eight bytes, big-endian.
     pub fn i64(&mut self, value: i64) {
-        self.raw(&value.to_be_bytes());
+        self.bytes.put_i64(value);
     }
 
     /// An unsigned varint: seven bits a byte, least significant first.
     pub fn uvarint(&mut self, mut value: u64) {
         while value >= 0x80 {
-            self.bytes.push(value as u8 | 0x80);
+            self.bytes.put_u8(value as u8 | 0x80);
             value >>= 7;
         }
-        self.bytes.push(value as u8);
+        self.bytes.put_u8(value as u8);
     }
 
     /// A zigzag varint of any width, as records use.

@@ -2,6 +2,7 @@
 
 use std::io::{self, Write};
 
+use bytes::BufMut;
 use flate2::{Compression, write::GzEncoder};
 use lz4_flex::frame::{BlockMode, BlockSize, FrameEncoder, FrameInfo};
 
@@ -42,7 +43,7 @@ fn xerial(content: &[u8]) -> io::Result<Vec<u8>> {
     for block in content.chunks(XERIAL_BLOCK) {
         let block = encoder.compress_vec(block).map_err(io::Error::other)?;
         let length = u32::try_from(block.len()).map_err(io::Error::other)?;
-        out.extend(length.to_be_bytes());
+        out.put_u32(length);
         out.extend(block);
     }
     Ok(out)
