@@ -33,5 +33,3 @@ pub(crate) use node_text::{full_meaning, is_quoted, length_note, length_note_len
 pub(crate) use record::{RecordField, RecordRow, RecordType, RecordValue};
 pub use time::date;
 pub(crate) use time::timestamp;
-
-pub(crate) use crate::event::DAY as NANOS_PER_DAY;

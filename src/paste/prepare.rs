@@ -1,6 +1,7 @@
 //! Prepares parsed parts for decoding, so that each starts at a possible message boundary.
 
 use super::packets::{PacketPayloads, extract_payloads};
+use crate::event::counted;
 use crate::{
     capture::Format,
     hextext::{LineColumn, ParseWarning, Part},
@@ -33,20 +34,16 @@ pub fn prepare(parts: &mut Vec<Part>) -> Option<ParseWarning> {
 }
 
 fn describe_packets(payloads: &PacketPayloads) -> String {
-    let count = |n: usize, noun: &str| match n {
-        1 => format!("1 {noun}"),
-        n => format!("{n} {noun}s"),
-    };
     let mut text = format!(
         "the input contains {}; skipped {} of packet headers",
-        count(payloads.n_packets, "packet"),
-        count(payloads.n_header_bytes, "byte"),
+        counted(payloads.n_packets, "packet"),
+        counted(payloads.n_header_bytes, "byte"),
     );
     if payloads.n_empty > 0 {
-        text += &format!("; {} carried no data", count(payloads.n_empty, "packet"));
+        text += &format!("; {} carried no data", counted(payloads.n_empty, "packet"));
     }
     if payloads.n_repeated > 0 {
-        let packets = count(payloads.n_repeated, "packet");
+        let packets = counted(payloads.n_repeated, "packet");
         text += &format!("; {packets} carried only duplicate data");
     }
     text

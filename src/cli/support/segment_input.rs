@@ -10,6 +10,7 @@ use std::{
 use anyhow::{Context, anyhow};
 
 use super::{input, output::Output};
+use crate::records::MAGIC_AT;
 use crate::{
     capture::{self, InputFiles, MappedFile, SNIFF_LEN, may_be_capture},
     cli::args::{DecodeArgs, ExchangeOptions, TopicArg},
@@ -20,9 +21,6 @@ use crate::{
     },
     model::escape_str,
 };
-
-/// Offset of the magic byte, which is the same in every batch format.
-const MAGIC_OFFSET: usize = 16;
 
 /// Prints the notes about `logs`, unless [`reject_options`] fails.
 pub(in crate::cli) fn accept(
@@ -281,7 +279,7 @@ fn open(path: &Path) -> anyhow::Result<Option<MappedFile>> {
         return Ok(None);
     }
     let is_compressed = input::is_compressed(path);
-    let may_be_batch = start.get(MAGIC_OFFSET).is_some_and(|&magic| magic <= 2);
+    let may_be_batch = start.get(MAGIC_AT).is_some_and(|&magic| magic <= 2);
     // Avoid decompressing an entire file that cannot be a segment.
     if is_compressed && !may_be_batch && !has_segment_name(path) {
         return Ok(None);

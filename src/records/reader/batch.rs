@@ -5,6 +5,7 @@ use super::{
     EntryReader, Source, compressed::CompressedField, field::FieldSpec,
     gaps::skip_incomplete_record, record::Record, timestamp::check_timestamp,
 };
+use crate::event::counted;
 use crate::{
     event::{
         Attributes as Layout, Code, FieldRef, Meaning, Names, Node, Role, Section, Severity, Shape,
@@ -344,7 +345,7 @@ impl<S: Sink> EntryReader<'_, S> {
         if i64::from(count) != i64::from(totals.found) {
             let message = format!(
                 "records_count is {count}, but the batch has {}",
-                n_records(totals.found)
+                counted(totals.found, "record")
             );
             report(Severity::Error, "records_count", span, message);
         }
@@ -428,12 +429,5 @@ fn check_attributes<S: Sink>(walker: &mut Walker<'_, S>, attributes: Attributes,
             attributes.unknown()
         );
         walker.problem(Severity::Warning, Code::Inconsistent, place, span, message);
-    }
-}
-
-fn n_records(n: u32) -> String {
-    match n {
-        1 => "1 record".to_owned(),
-        n => format!("{n} records"),
     }
 }

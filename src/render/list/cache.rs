@@ -4,8 +4,9 @@
 
 use std::ops::Range;
 
+use crate::event::DAY;
 use crate::{
-    model::{DecidedBy, ExchangeField as F, NANOS_PER_DAY, has_only_error_codes},
+    model::{DecidedBy, ExchangeField as F, has_only_error_codes},
     query::Column,
     session::{Exchange, Index, Kind, Side},
 };
@@ -133,9 +134,7 @@ pub(super) fn value_key(by: DecidedBy, index: &Index, exchange: &Exchange) -> us
         DecidedBy::ClientId => exchange.client_id.map_or(0, |id| id.idx() + 1),
         DecidedBy::Topics => exchange.topics.idx(),
         DecidedBy::Errors => exchange.errors.idx(),
-        DecidedBy::Day => {
-            usize::try_from(exchange.time().div_euclid(NANOS_PER_DAY)).unwrap_or(UNCACHED)
-        }
+        DecidedBy::Day => usize::try_from(exchange.time().div_euclid(DAY)).unwrap_or(UNCACHED),
         DecidedBy::Exchange => UNCACHED,
     }
 }

@@ -287,19 +287,19 @@ pub(super) const GLOBAL: &[Section] = &[
                 &[Char('U')],
                 Everywhere,
                 Show(ViewShortcut::Groups),
-                "consumer group timeline",
+                "groups table",
             ),
             bind(
                 &[Char('T')],
                 Everywhere,
                 Show(ViewShortcut::Transactions),
-                "transaction timeline",
+                "transactions table",
             ),
             bind(
                 &[Char('P')],
                 Everywhere,
                 Show(ViewShortcut::Problems),
-                "all problems",
+                "findings table",
             ),
             bind(
                 &[Char('A')],

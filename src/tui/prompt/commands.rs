@@ -155,7 +155,7 @@ pub(crate) const COMMANDS: &[CommandSpec] = &[
     entry("follow", "", "toggle following the newest exchange", |_| {
         Ok(Command::Follow)
     }),
-    entry("groups", "", "consumer group timeline", |_| {
+    entry("groups", "", "groups table", |_| {
         Ok(Command::Show(View::Groups))
     }),
     entry("help", "", "show keys and commands", |_| Ok(Command::Help)),

@@ -3,12 +3,13 @@
 use std::fmt::{self, Write};
 
 use super::{
-    Glyphs, counted, duration,
+    Glyphs, duration,
     failure::failure,
     group_loops::{folds, write_fold},
     tables::RowLimit,
     time_of_day,
 };
+use crate::event::counted;
 use crate::{
     event::Severity,
     model::{Truncation, escape_str},
@@ -155,10 +156,10 @@ pub(crate) fn summary(group: &Group) -> String {
         parts.push(format!("coordinator {}", coordinators.join(", ")));
     }
     if group.kind.is_some() {
-        parts.push(counted(group.members.len() as u64, "member"));
+        parts.push(counted(group.members.len(), "member"));
     }
     if !group.epochs.is_empty() {
-        parts.push(counted(group.epochs.len() as u64, epoch_term(group)));
+        parts.push(counted(group.epochs.len(), epoch_term(group)));
     }
     if group.epochs.iter().any(|epoch| epoch.took().is_some()) {
         parts.push(format!("{} rebalancing", duration(group.rebalancing())));
@@ -168,11 +169,7 @@ pub(crate) fn summary(group: &Group) -> String {
         (group.commits, "commit"),
         (group.offset_fetches, "offset fetch"),
     ] {
-        match (n, what) {
-            (0, _) => {}
-            (2.., "offset fetch") => parts.push(format!("{n} offset fetches")),
-            _ => parts.push(counted(n, what)),
-        }
+        parts.extend((n > 0).then(|| counted(n, what)));
     }
     parts.join(", ")
 }

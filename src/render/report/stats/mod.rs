@@ -69,14 +69,6 @@ fn count(n: u64) -> String {
     }
 }
 
-/// A count followed by a noun with a regular plural.
-pub(crate) fn counted(n: u64, word: &str) -> String {
-    match n {
-        1 => format!("1 {word}"),
-        n => format!("{n} {word}s"),
-    }
-}
-
 /// Formats a latency given in nanoseconds.
 pub(crate) fn latency(nanos: u64) -> String {
     latency_text(i64::try_from(nanos).unwrap_or(i64::MAX))
@@ -121,7 +113,5 @@ mod tests {
         assert_eq!(duration(1_500_000), "1.500 ms");
         assert_eq!(duration(121_000_000_000), "2 min 1 s");
         assert_eq!(duration(90_061_000_000_000), "25 h 1 min");
-        assert_eq!(counted(1, "error"), "1 error");
-        assert_eq!(counted(0, "error"), "0 errors");
     }
 }
