@@ -22,8 +22,8 @@
 //!
 //! Malformed traffic never causes an [`Error`] or a panic; it is reported as [`Problem`]s.
 //!
-//! The modules below the crate root are the program's layers (see `docs/ARCHITECTURE.md`). They are
-//! hidden from this documentation, and stay public for code written against release 0.1.0.
+//! The other modules at the crate root are the program's layers (see `docs/ARCHITECTURE.md`). They
+//! are hidden from this documentation, and stay public for code written against earlier releases.
 
 #[cfg(feature = "fuzzing")]
 #[doc(hidden)]
@@ -33,62 +33,27 @@ pub use api::{
     Severity, Trace, Value, decode_bytes, decode_text,
 };
 
-mod annotate;
+mod analysis;
 #[warn(missing_docs)]
 mod api;
 mod files;
-mod log_segment;
-mod model;
-mod paste;
-mod record_scan;
-mod redact;
-mod value_format;
+mod message;
+mod output;
+mod protocol;
+mod source;
+mod traffic;
 
-#[doc(hidden)]
-pub mod capture;
-#[doc(hidden)]
-pub mod check;
 #[doc(hidden)]
 pub mod cli;
 #[doc(hidden)]
-pub mod compare;
-#[doc(hidden)]
-pub mod decode;
-#[doc(hidden)]
-pub mod encode;
-#[doc(hidden)]
-pub mod event;
-#[doc(hidden)]
-pub mod explain;
-#[doc(hidden)]
-pub mod flow;
-#[doc(hidden)]
-pub mod hextext;
-#[doc(hidden)]
-pub mod kafka;
-#[doc(hidden)]
-pub mod net;
-#[doc(hidden)]
-pub mod payload;
-#[doc(hidden)]
-pub mod query;
-#[doc(hidden)]
-pub mod records;
-#[doc(hidden)]
-pub mod render;
-#[doc(hidden)]
-pub mod schema;
-#[doc(hidden)]
-pub mod session;
-#[doc(hidden)]
-pub mod site;
-#[doc(hidden)]
-pub mod stats;
-#[doc(hidden)]
-pub mod tls;
-#[doc(hidden)]
-pub mod tree;
-#[doc(hidden)]
 pub mod tui;
+
 #[doc(hidden)]
-pub mod wire;
+pub use self::{
+    analysis::{check, query, stats},
+    message::{compare, tree},
+    output::{render, site},
+    protocol::{decode, encode, event, explain, payload, records, schema, wire},
+    source::{hextext, session},
+    traffic::{capture, flow, kafka, net, tls},
+};

@@ -1,11 +1,9 @@
 //! Decodes hex text or raw bytes that do not come from a capture.
 
 use super::{Error, ErrorKind, Message};
-use crate::{
-    decode::DecodeAs,
-    paste::{self, DecodeMode, DecodedPaste, PasteError, PasteOptions},
-    schema::{ApiKey, Catalogue},
-};
+use crate::protocol::decode::DecodeAs;
+use crate::protocol::schema::{ApiKey, Catalogue};
+use crate::source::paste::{self, DecodeMode, DecodedPaste, PasteError, PasteOptions};
 
 /// Options for [`decode_text`] and [`decode_bytes`].
 ///

@@ -4,11 +4,9 @@ use std::{borrow::Cow, fmt, ops::Range};
 
 use uuid::Uuid;
 
-use crate::{
-    event,
-    tree::{NodeId, Tree},
-    wire::BufferId,
-};
+use crate::message::tree::{NodeId, Tree};
+use crate::protocol::event;
+use crate::protocol::wire::BufferId;
 
 /// A field of a [`Message`](crate::Message): a value, a struct or an array.
 #[derive(Clone, Copy)]

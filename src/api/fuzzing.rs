@@ -3,13 +3,11 @@
 
 use std::{io, ops::ControlFlow};
 
-use crate::{
-    query::{QueryError, RecordFilter},
-    record_scan::{History, Record, Scanner},
-    session::{Selection, Session, WriteOptions, write_redacted_capture},
-    tree::{Secrecy, Tree},
-    value_format::Sources,
-};
+use crate::analysis::query::{QueryError, RecordFilter};
+use crate::message::tree::{Secrecy, Tree};
+use crate::protocol::value_format::Sources;
+use crate::source::record_scan::{History, Record, Scanner};
+use crate::source::session::{Selection, Session, WriteOptions, write_redacted_capture};
 
 /// Compiles a schema, which is never freed, into a decoder of values in any framing.
 pub fn value_decoder(schema: &str) -> Option<impl Fn(&[u8]) -> Tree + use<>> {

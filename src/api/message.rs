@@ -3,15 +3,13 @@
 use std::{borrow::Cow, fmt, ops::Range};
 
 use super::Field;
-use crate::{
-    decode::Decoded,
-    event,
-    model::{DecodedAs, Truncation, json_message},
-    paste::ItemKind,
-    render::{self, Palette, Parts},
-    tree::{NodeProblem, Tree},
-    wire::{BufferId, Span},
-};
+use crate::analysis::model::{DecodedAs, Truncation, json_message};
+use crate::message::tree::{NodeProblem, Tree};
+use crate::output::render::{self, Palette, Parts};
+use crate::protocol::decode::Decoded;
+use crate::protocol::event;
+use crate::protocol::wire::{BufferId, Span};
+use crate::source::paste::ItemKind;
 
 /// A decoded request or response, or a standalone structure such as a record batch.
 ///

@@ -8,15 +8,13 @@ use std::{
 };
 
 use super::{Error, ErrorKind, Message};
-use crate::{
-    capture::take_limit_error,
-    explain::ErrorCode,
-    paste::ItemKind,
-    query,
-    schema::{ApiKey, Catalogue, Direction},
-    session::{self, Capture, Finder, KeyLogFile, Options, Session},
-    tree::Secrecy,
-};
+use crate::analysis::query;
+use crate::message::tree::Secrecy;
+use crate::protocol::explain::ErrorCode;
+use crate::protocol::schema::{ApiKey, Catalogue, Direction};
+use crate::source::paste::ItemKind;
+use crate::source::session::{self, Capture, Finder, KeyLogFile, Options, Session};
+use crate::traffic::capture::take_limit_error;
 
 /// Options for [`Trace::open`].
 ///

@@ -13,10 +13,8 @@ use std::{ffi::OsString, io, process::ExitCode};
 use anyhow::anyhow;
 use clap::FromArgMatches;
 
-use crate::{
-    query::QueryError,
-    schema::{Catalogue, load_release},
-};
+use crate::analysis::query::QueryError;
+use crate::protocol::schema::{Catalogue, load_release};
 use args::{Args, usage_error};
 use support::{input, output::Output, sigbus, value_schemas};
 

@@ -1,7 +1,8 @@
 //! Names from release 0.1.0 that have since been renamed.
 
 use super::{App, Bookmarks, Config, Effect, History, Pattern, View};
-use crate::{tree::Tree, wire::Span};
+use crate::message::tree::Tree;
+use crate::protocol::wire::Span;
 
 pub use super::{
     DecodedMessage as Page, EmptySource as Bare, History as Memory, MatchCount as Counted,

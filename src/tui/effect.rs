@@ -8,11 +8,9 @@ use super::{
     DecodedMessage, Hit, MatchCount, PastedHit, PastedSearch, Pattern, Query, QueryResult, Row,
     SaveRequest, SeekOrigin, Side, Status, Step, Target, View, ViewText,
 };
-use crate::{
-    annotate::Interpretation,
-    query::{ObservedValues, QueryError},
-    wire::Span,
-};
+use crate::analysis::query::{ObservedValues, QueryError};
+use crate::message::annotate::Interpretation;
+use crate::protocol::wire::Span;
 
 /// An input to [`App::update`](super::App::update): a terminal event or the result of an
 /// [`Effect`].

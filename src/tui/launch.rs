@@ -1,6 +1,6 @@
 //! The part of the TUI's initial state that the released [`Setup`](super::Setup) cannot hold.
 
-use crate::capture::{InputFiles, LiveMonitor};
+use crate::traffic::capture::{InputFiles, LiveMonitor};
 
 /// What the command line says about the input and the first screen.
 #[derive(Clone, Debug, Default)]

@@ -6,7 +6,7 @@ use super::{
     message::{MessageId, MessagePanes},
     source::MAX_MATCHES,
 };
-use crate::wire::Span;
+use crate::protocol::wire::Span;
 
 /// Maximum number of marks on the list's scrollbar, which cannot resolve more.
 const MAX_LIST_MARKS: usize = 4096;

@@ -1,6 +1,6 @@
 //! Error messages for misspelt names.
 
-use crate::schema::nearest;
+use crate::protocol::schema::nearest;
 
 /// Reports an unknown `kind` of name, suggesting the closest `known` one or else listing them all.
 pub(super) fn unknown_name<'a>(

@@ -6,7 +6,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use crate::tree::Secrecy;
+use crate::message::tree::Secrecy;
 
 use super::{
     Exchanges, Pattern, Step,

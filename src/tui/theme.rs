@@ -7,7 +7,7 @@ use ratatui::{
 };
 
 use super::suggest::unknown_name;
-use crate::event::{Section, Severity};
+use crate::protocol::event::{Section, Severity};
 
 /// A colour theme.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

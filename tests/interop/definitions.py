@@ -1,4 +1,4 @@
-"""Compares src/schema/messages with the JSON definitions in Kafka's jars.
+"""Compares src/protocol/schema/messages with the JSON definitions in Kafka's jars.
 
 Each version that the release supports is compared by its layout, so an older release passes too.
 """
@@ -41,7 +41,7 @@ def load(release: Release) -> list[Json]:
 
 
 def compare(expected: list[Json]) -> Iterator[Difference]:
-    """Yields what to change in src/schema/messages to support these definitions."""
+    """Yields what to change in src/protocol/schema/messages to support these definitions."""
     files = (REPOSITORY / "src" / "schema" / "messages").glob("*.json")
     carried = {canonical(file.stem): _parse(file.read_text()) for file in files}
     for theirs in expected:

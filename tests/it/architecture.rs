@@ -7,47 +7,52 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use imports::{Crate, ModulePath};
 
-/// The layers, lowest first, and what each may import. `*` stands for all lower layers.
-/// `docs/ARCHITECTURE.md` describes them.
+/// The top-level directories, lowest first, as in the first picture of `docs/ARCHITECTURE.md`.
+const GROUPS: &str = "files protocol message traffic source analysis output api tui cli";
+
+/// The layers, lowest first, and the layers or whole groups that each may import.
 #[rustfmt::skip]
 const LAYERS: &[(&str, &str)] = &[
     ("files", ""),
-    ("wire", ""),
-    ("event", "wire"),
-    ("capture", "files wire"),
-    ("net", "wire capture"),
-    ("flow", "wire capture net"),
-    ("tls", "wire"),
-    ("schema", "files wire event"),
-    ("kafka", "wire schema"),
-    ("records", "wire event"),
-    ("value_format", "files wire event records"),
-    ("payload", "wire event schema value_format"),
-    ("decode", "wire event schema kafka records payload"),
-    ("explain", "wire event schema"),
-    ("encode", "wire schema records"),
-    ("hextext", "wire"),
-    ("tree", "wire event schema records value_format explain"),
-    ("redact", "wire event schema records payload decode encode tree"),
-    ("compare", "wire event schema tree"),
-    ("annotate", "schema decode tree"),
-    ("log_segment", "files wire event capture records decode tree"),
-    ("paste", "*"),
-    ("session", "*"),
-    ("record_scan", "*"),
-    ("stats", "wire event schema records decode explain log_segment session"),
-    ("check", "wire event schema explain tree log_segment session stats"),
-    ("model", "*"),
-    ("query", "event schema explain tree session record_scan model"),
-    ("render", "*"),
-    ("site", "files wire event schema decode explain encode tree compare model render"),
-    ("api", "*"),
-    ("tui", "*"),
-    ("cli", "*"),
+    ("protocol/wire", ""),
+    ("protocol/event", "wire"),
+    ("protocol/schema", "files wire event"),
+    ("protocol/records", "wire event"),
+    ("protocol/value_format", "files wire event records"),
+    ("protocol/payload", "wire event schema value_format"),
+    ("protocol/decode", "wire event schema records payload"),
+    ("protocol/explain", "event schema"),
+    ("protocol/encode", "schema records"),
+    ("message/tree", "wire event schema records value_format explain"),
+    ("message/redact", "wire event schema records payload decode encode tree"),
+    ("message/compare", "wire event schema tree"),
+    ("message/annotate", "schema decode tree"),
+    ("traffic/capture", "files wire"),
+    ("traffic/net", "capture"),
+    ("traffic/flow", "wire net"),
+    ("traffic/tls", "wire"),
+    ("traffic/kafka", "wire schema records"),
+    ("source/hextext", ""),
+    ("source/log_segment", "files wire event records decode tree capture"),
+    ("source/paste", "protocol tree annotate traffic hextext log_segment"),
+    ("source/session", "files wire event schema decode explain message traffic log_segment"),
+    ("source/record_scan", "wire event schema records payload decode tree log_segment session"),
+    ("analysis/stats", "wire event schema records explain log_segment session"),
+    ("analysis/check", "wire event schema explain log_segment session stats"),
+    ("analysis/model", "protocol tree source"),
+    ("analysis/query", "event schema explain tree session record_scan model"),
+    ("output/render", "protocol tree compare source analysis"),
+    ("output/site", "files event schema decode explain encode tree compare model render"),
+    ("api", "wire event schema value_format decode explain tree capture source model query render"),
+    ("tui", "files wire event schema records decode explain tree annotate capture source analysis render"),
+    ("cli", "files protocol message capture source analysis output tui"),
 ];
 
 /// Files that are mostly one table, and so exempt from [`MAX_LINES`].
-const TABLES: &[&str] = &["src/schema/embedded.rs", "src/explain/error_table.rs"];
+const TABLES: &[&str] = &[
+    "src/protocol/schema/embedded.rs",
+    "src/protocol/explain/error_table.rs",
+];
 
 /// Maximum length of a file, excluding tests.
 const MAX_LINES: usize = 500;
@@ -72,20 +77,43 @@ fn assert_none(violations: impl IntoIterator<Item = String>) {
     assert!(violations.is_empty(), "\n{}", violations.join("\n"));
 }
 
+/// The rank and path of the layer that contains `module`. `None` for a group itself, and for a path
+/// through the re-exports at the crate root, which does not say where its file is.
+fn layer_of(module: &[String]) -> Option<(usize, Vec<&'static str>)> {
+    let paths = LAYERS
+        .iter()
+        .map(|(path, _)| Vec::from_iter(path.split('/')));
+    let contains = |path: &[&str]| module.get(..path.len()).is_some_and(|start| start == path);
+    paths.enumerate().find(|(_, path)| contains(path))
+}
+
+#[test]
+fn the_top_level_has_only_the_groups_in_their_order() {
+    let mut groups = Vec::from_iter(LAYERS.iter().flat_map(|(path, _)| path.split('/').next()));
+    groups.dedup();
+    assert_eq!(groups.join(" "), GROUPS);
+    let krate = Crate::read();
+    let is_entry = |module: &ModulePath| match module.as_slice() {
+        [] => true,
+        [name] => name == "main" || groups.contains(&name.as_str()),
+        _ => layer_of(module).is_some(),
+    };
+    let strays = krate.modules.iter().filter(|(module, _)| !is_entry(module));
+    assert_none(strays.map(|(_, source)| format!("{} is in no layer", source.file)));
+}
+
 #[test]
 fn layers_import_only_permitted_lower_layers() {
     let krate = Crate::read();
-    let rank = |layer: &str| LAYERS.iter().position(|(name, _)| *name == layer);
-    let permits = |from: &str, to: &str| match (rank(from), rank(to)) {
-        (Some(upper), Some(lower)) if lower < upper => {
-            let mut permitted = LAYERS[upper].1.split(' ');
-            permitted.any(|name| name == "*" || name == to)
+    let permits = |from, to| match (layer_of(from), layer_of(to)) {
+        (Some((upper, _)), Some((lower, path))) if lower < upper => {
+            LAYERS[upper].1.split(' ').any(|name| path.contains(&name))
         }
         (upper, lower) => upper.is_some() && upper == lower,
     };
     assert!(imports(&krate).count() > 1000);
-    let forbidden = imports(&krate).filter(|(_, from, to)| !permits(&from[0], &to[0]));
-    assert_none(forbidden.map(|(file, _, to)| format!("{file} may not import {}", to[0])));
+    let forbidden = imports(&krate).filter(|(_, from, to)| !permits(from, to));
+    assert_none(forbidden.map(|(file, _, to)| format!("{file} may not import {}", to.join("::"))));
 }
 
 #[test]
@@ -116,9 +144,12 @@ fn sibling_modules_do_not_import_each_other_cyclically() {
         let mut modules = krate.modules.keys();
         modules.any(|other| other.len() > module.len() && other.starts_with(module))
     };
+    let is_in_layer_root = |module: &ModulePath| {
+        layer_of(module).is_some_and(|(_, layer)| module.len() == layer.len() + 1)
+    };
     let checked = edges
         .keys()
-        .filter(|module| module.len() == 2 || is_directory(module));
+        .filter(|module| is_in_layer_root(module) || is_directory(module));
     assert_none(checked.filter_map(|module| shortest_cycle(&edges, module)));
 }
 

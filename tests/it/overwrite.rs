@@ -16,7 +16,7 @@ fn an_output_that_is_an_input_is_refused() {
     fs::copy("samples/topics.pcap", at("in/t.pcap")).unwrap();
     fs::copy("samples/wrong-size.txt", at("dump.md")).unwrap();
     fs::copy(
-        "src/schema/messages/HeartbeatRequest.json",
+        "src/protocol/schema/messages/HeartbeatRequest.json",
         at("site/HeartbeatRequest.json"),
     )
     .unwrap();

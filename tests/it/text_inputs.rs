@@ -35,7 +35,7 @@ fn json_for_encode() {
 
 #[test]
 fn message_definitions() {
-    let definition = include_str!("../../src/schema/messages/HeartbeatRequest.json");
+    let definition = include_str!("../../src/protocol/schema/messages/HeartbeatRequest.json");
     let renamed = definition.replace("\"GroupId\"", "\"CrewId\"");
     let line = "layout Heartbeat --schemas DIR";
     assert_reads("HeartbeatRequest.json", &renamed, line, "CrewId");

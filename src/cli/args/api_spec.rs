@@ -2,10 +2,8 @@
 
 use anyhow::anyhow;
 
-use crate::{
-    paste::flags,
-    schema::{ApiKey, Catalogue, Direction},
-};
+use crate::protocol::schema::{ApiKey, Catalogue, Direction};
+use crate::source::paste::flags;
 
 /// Resolves an API name or key.
 pub(in crate::cli) fn api(name: &str) -> anyhow::Result<ApiKey> {

@@ -2,8 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::capture::InputFiles;
-use crate::value_format::Sources;
+use crate::protocol::value_format::Sources;
+use crate::traffic::capture::InputFiles;
 
 /// Auxiliary files for a capture: TLS secrets and topic names.
 #[derive(Clone, Debug, Default, clap::Args)]

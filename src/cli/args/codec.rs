@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use clap::ValueEnum;
 
 use super::{api_spec::parse_version, fail_on::FailOn, hex_argument, topic::TopicArg};
-use crate::render::Parts;
+use crate::output::render::Parts;
 
 #[derive(Debug, Default, clap::Args)]
 pub(in crate::cli) struct DecodeArgs {

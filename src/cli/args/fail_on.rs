@@ -2,7 +2,8 @@
 
 use clap::ValueEnum;
 
-use crate::{cli::Outcome, event::Severity};
+use crate::cli::Outcome;
+use crate::protocol::event::Severity;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(in crate::cli) enum FailOn {

@@ -1,6 +1,6 @@
 //! `--topic`, shared by the commands that read log segments or pasted batches.
 
-use crate::log_segment::is_topic_name;
+use crate::source::log_segment::is_topic_name;
 
 /// The `--topic` option.
 #[derive(Clone, Debug, Default, clap::Args)]

@@ -8,7 +8,7 @@ use clap::{
     error::{ContextKind, ContextValue, ErrorKind},
 };
 
-use crate::schema::{ApiKey, nearest};
+use crate::protocol::schema::{ApiKey, nearest};
 
 /// What other tools call a command.
 const COMMAND_SYNONYMS: [(&str, &str); 9] = [

@@ -2,13 +2,11 @@
 
 use serde_json::json;
 
-use crate::{
-    cli::{Outcome, args::ApisArgs, support::output::Output},
-    explain::api_facts,
-    schema::{
-        ApiKey, Catalogue, Definition, Direction, Versions, nearest, request_header_version,
-        response_header_version,
-    },
+use crate::cli::{Outcome, args::ApisArgs, support::output::Output};
+use crate::protocol::explain::api_facts;
+use crate::protocol::schema::{
+    ApiKey, Catalogue, Definition, Direction, Versions, nearest, request_header_version,
+    response_header_version,
 };
 
 /// The API column grows beyond this for longer names.

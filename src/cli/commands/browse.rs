@@ -15,34 +15,32 @@ use anyhow::{Context, anyhow};
 use clap::Parser;
 
 use super::{decode, list, segment, show};
-use crate::{
-    annotate::Annotated,
-    cli::{
-        Outcome,
-        args::{
-            Args, Command, DecodeArgs, ExchangeOptions, FilterArg, ListArgs,
-            exchange_numbers::{self, NumberPolicy},
-        },
-        support::{
-            filter::parse_filter,
-            index_input,
-            indexing::{self, ReadUntil},
-            input_kind::Input,
-            live_input,
-            output::Output,
-            paste_input, segment_input, sigbus,
-        },
+use crate::analysis::model::escape_str;
+use crate::analysis::query::conjunction;
+use crate::cli::{
+    Outcome,
+    args::{
+        Args, Command, DecodeArgs, ExchangeOptions, FilterArg, ListArgs,
+        exchange_numbers::{self, NumberPolicy},
     },
-    log_segment::{Logs, index::to_tree},
-    model::escape_str,
-    query::conjunction,
-    render::Palette,
-    schema::Catalogue,
-    session::Session,
-    tui::{
-        self, Bookmarks, Colours, Config, DecodedMessage, EmptySource, Ended, Exchanges, History,
-        Launch, SegmentSource, SessionSource, Setup, View, messages_in,
+    support::{
+        filter::parse_filter,
+        index_input,
+        indexing::{self, ReadUntil},
+        input_kind::Input,
+        live_input,
+        output::Output,
+        paste_input, segment_input, sigbus,
     },
+};
+use crate::message::annotate::Annotated;
+use crate::output::render::Palette;
+use crate::protocol::schema::Catalogue;
+use crate::source::log_segment::{Logs, index::to_tree};
+use crate::source::session::Session;
+use crate::tui::{
+    self, Bookmarks, Colours, Config, DecodedMessage, EmptySource, Ended, Exchanges, History,
+    Launch, SegmentSource, SessionSource, Setup, View, messages_in,
 };
 
 /// A pipe that ends within this time is treated like a file.

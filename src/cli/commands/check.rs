@@ -2,26 +2,26 @@
 
 use std::fmt::Write;
 
-use crate::{
-    check::{Entry, Extent, Finding, Options, check_index_file, check_logs, check_with_incidents},
-    cli::{
-        Outcome,
-        args::CheckArgs,
-        support::{
-            capture_notes,
-            filter::{parse_filter, warn_unresolved},
-            indexing,
-            input_kind::Input,
-            output::Output,
-            screen,
-        },
-    },
-    event::counted,
-    log_segment::Logs,
-    query::{Filter, Matches},
-    render::{entries_summary, entries_text, entry_json, fitted_width, reflowed},
-    session::Exchange,
+use crate::analysis::check::{
+    Entry, Extent, Finding, Options, check_index_file, check_logs, check_with_incidents,
 };
+use crate::analysis::query::{Filter, Matches};
+use crate::cli::{
+    Outcome,
+    args::CheckArgs,
+    support::{
+        capture_notes,
+        filter::{parse_filter, warn_unresolved},
+        indexing,
+        input_kind::Input,
+        output::Output,
+        screen,
+    },
+};
+use crate::output::render::{entries_summary, entries_text, entry_json, fitted_width, reflowed};
+use crate::protocol::event::counted;
+use crate::source::log_segment::Logs;
+use crate::source::session::Exchange;
 
 /// Maximum number of exchanges listed per finding, without `--all`.
 const MAX_LISTED_EXCHANGES: usize = 5;

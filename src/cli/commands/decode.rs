@@ -4,22 +4,20 @@ use std::fmt::Write;
 
 use serde_json::{Value as Json, json};
 
-use crate::{
-    cli::{
-        Outcome,
-        args::{DecodeArgs, FailOn, decode_mode::paste_options},
-        support::{
-            index_input,
-            output::Output,
-            paste_input::{self, PasteInput},
-            screen, segment_input,
-        },
+use crate::analysis::model::{ItemLine, hex, problem_position};
+use crate::cli::{
+    Outcome,
+    args::{DecodeArgs, FailOn, decode_mode::paste_options},
+    support::{
+        index_input,
+        output::Output,
+        paste_input::{self, PasteInput},
+        screen, segment_input,
     },
-    event::Severity,
-    model::{ItemLine, hex, problem_position},
-    paste::{PasteItem, RankedInterpretation},
-    render::message,
 };
+use crate::output::render::message;
+use crate::protocol::event::Severity;
+use crate::source::paste::{PasteItem, RankedInterpretation};
 
 pub(super) fn run(args: &DecodeArgs, output: &mut Output) -> anyhow::Result<Outcome> {
     let options = paste_options(args)?;

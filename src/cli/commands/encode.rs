@@ -11,17 +11,15 @@ use std::{
 use anyhow::{Context, anyhow};
 use serde_json::{Deserializer, Value as Json};
 
-use crate::{
-    cli::{
-        Outcome,
-        args::{EncodeArgs, api_spec::api},
-        support::{input, output::Output},
-    },
-    encode::{body, records, request_frame, response_frame},
-    files::decode_text,
-    paste::structure_spec,
-    schema::{ApiKey, Catalogue, Direction, Plan, Rename},
+use crate::cli::{
+    Outcome,
+    args::{EncodeArgs, api_spec::api},
+    support::{input, output::Output},
 };
+use crate::files::decode_text;
+use crate::protocol::encode::{body, records, request_frame, response_frame};
+use crate::protocol::schema::{ApiKey, Catalogue, Direction, Plan, Rename};
+use crate::source::paste::structure_spec;
 
 /// Prints a note about the current input.
 type NotePrinter<'a> = &'a mut dyn FnMut(&str);

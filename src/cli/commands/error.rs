@@ -3,16 +3,14 @@
 use anyhow::anyhow;
 use serde_json::json;
 
-use crate::{
-    cli::{
-        Outcome,
-        args::ErrorArgs,
-        support::{output::Output, screen},
-    },
-    explain::{ErrorCode, version_notes},
-    render::{fitted_width, wrap},
-    schema::ApiKey,
+use crate::cli::{
+    Outcome,
+    args::ErrorArgs,
+    support::{output::Output, screen},
 };
+use crate::output::render::{fitted_width, wrap};
+use crate::protocol::explain::{ErrorCode, version_notes};
+use crate::protocol::schema::ApiKey;
 
 pub(super) fn run(args: &ErrorArgs, output: &mut Output) -> anyhow::Result<Outcome> {
     let code = ErrorCode::parse(&args.code);

@@ -1,18 +1,18 @@
 //! `example`: prints a plausible request and response for one version of an API.
 
-use crate::{
-    cli::{
-        Outcome,
-        args::{ExampleArgs, ExamplePart, api_spec},
-        support::{output::Output, screen},
-    },
-    encode::{example, example_frame},
-    model::{DecodedAs, JsonLine, Wording, hex},
-    render::{Parts, fitted_grid, framed_tree, legend, message, object_tree, value_notation},
-    schema::Catalogue,
-    tree::Secrecy,
-    wire::BufferId,
+use crate::analysis::model::{DecodedAs, JsonLine, Wording, hex};
+use crate::cli::{
+    Outcome,
+    args::{ExampleArgs, ExamplePart, api_spec},
+    support::{output::Output, screen},
 };
+use crate::message::tree::Secrecy;
+use crate::output::render::{
+    Parts, fitted_grid, framed_tree, legend, message, object_tree, value_notation,
+};
+use crate::protocol::encode::{example, example_frame};
+use crate::protocol::schema::Catalogue;
+use crate::protocol::wire::BufferId;
 
 pub(super) fn run(args: &ExampleArgs, output: &mut Output) -> anyhow::Result<Outcome> {
     let catalogue = Catalogue::current();

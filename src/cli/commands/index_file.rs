@@ -6,16 +6,14 @@ use std::{
     path::Path,
 };
 
-use crate::{
-    cli::{
-        Outcome,
-        args::{ListArgs, ShowArgs},
-        support::{output::Output, screen},
-    },
-    log_segment::index::{IndexFile, entry_problems, file_problems, to_tree},
-    model::{DecodedAs, JsonLine, escape_str},
-    render::{index_json, index_table, message},
+use crate::analysis::model::{DecodedAs, JsonLine, escape_str};
+use crate::cli::{
+    Outcome,
+    args::{ListArgs, ShowArgs},
+    support::{output::Output, screen},
 };
+use crate::output::render::{index_json, index_table, message};
+use crate::source::log_segment::index::{IndexFile, entry_problems, file_problems, to_tree};
 
 /// Problems in entries that `list` prints; `check` reports all of them.
 const MAX_LISTED_PROBLEMS: usize = 10;

@@ -1,18 +1,16 @@
 //! `layout`: prints the documented layout of one version of an API.
 
-use crate::{
-    cli::{
-        Outcome,
-        args::{LayoutArgs, LayoutPart, api_spec},
-        support::{output::Output, screen},
-    },
-    model::{Truncation, Wording, hex},
-    render::{
-        Nesting, Palette, Prose, WireDiagram, fitted_grid, layout, notations, object_tree,
-        reflowed, schema_text, smallest_tree, wire_text,
-    },
-    schema::{ApiKey, Catalogue, Direction},
+use crate::analysis::model::{Truncation, Wording, hex};
+use crate::cli::{
+    Outcome,
+    args::{LayoutArgs, LayoutPart, api_spec},
+    support::{output::Output, screen},
 };
+use crate::output::render::{
+    Nesting, Palette, Prose, WireDiagram, fitted_grid, layout, notations, object_tree, reflowed,
+    schema_text, smallest_tree, wire_text,
+};
+use crate::protocol::schema::{ApiKey, Catalogue, Direction};
 
 pub(super) fn run(args: &LayoutArgs, output: &mut Output) -> anyhow::Result<Outcome> {
     let (api, version) = api_spec::api_and_version(&args.api, args.version)?;

@@ -3,16 +3,14 @@
 use anyhow::anyhow;
 use serde_json::Value as Json;
 
-use crate::{
-    cli::{
-        Outcome,
-        args::{SchemaArgs, api_spec},
-        support::output::Output,
-    },
-    paste::structure_spec::is_records,
-    render::{definition_text, schema_notation, schema_text},
-    schema::{ApiKey, Catalogue, Direction, narrowed, nearest},
+use crate::cli::{
+    Outcome,
+    args::{SchemaArgs, api_spec},
+    support::output::Output,
 };
+use crate::output::render::{definition_text, schema_notation, schema_text};
+use crate::protocol::schema::{ApiKey, Catalogue, Direction, narrowed, nearest};
+use crate::source::paste::structure_spec::is_records;
 
 pub(super) fn run(args: &SchemaArgs, output: &mut Output) -> anyhow::Result<Outcome> {
     let (name, version) = api_spec::split_version(&args.name, args.version)?;

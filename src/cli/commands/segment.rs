@@ -4,18 +4,18 @@ use std::{fmt::Write, ops::RangeInclusive, path::Path};
 
 use serde_json::{Map, Value as Json};
 
-use crate::{
-    cli::{
-        Outcome,
-        args::{ListArgs, ShowArgs, StatsArgs},
-        support::{output::Output, screen, segment_input},
-    },
-    log_segment::{Logs, Partition, Segment, StoredBatch},
-    model::{DecodedAs, JsonLine, escape_str, json_problems},
-    render::{batch_head, batch_json, batch_row, message, partitions_text, segment_json},
-    stats::partition_stats,
-    tree::Secrecy,
+use crate::analysis::model::{DecodedAs, JsonLine, escape_str, json_problems};
+use crate::analysis::stats::partition_stats;
+use crate::cli::{
+    Outcome,
+    args::{ListArgs, ShowArgs, StatsArgs},
+    support::{output::Output, screen, segment_input},
 };
+use crate::message::tree::Secrecy;
+use crate::output::render::{
+    batch_head, batch_json, batch_row, message, partitions_text, segment_json,
+};
+use crate::source::log_segment::{Logs, Partition, Segment, StoredBatch};
 
 /// Prints one line per batch and, if there are several files, the name of each before its batches.
 pub(super) fn list(args: &ListArgs, logs: &Logs, output: &mut Output) -> anyhow::Result<Outcome> {

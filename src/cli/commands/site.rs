@@ -2,12 +2,10 @@
 
 use std::{fs, path::Path, time::Instant};
 
-use crate::{
-    capture::InputFiles,
-    cli::{Outcome, args::SiteArgs, support::output::Output},
-    model::escape_str,
-    site::write_site,
-};
+use crate::analysis::model::escape_str;
+use crate::cli::{Outcome, args::SiteArgs, support::output::Output};
+use crate::output::site::write_site;
+use crate::traffic::capture::InputFiles;
 
 pub(super) fn run(
     args: &SiteArgs,

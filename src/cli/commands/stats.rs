@@ -4,32 +4,30 @@ use anyhow::anyhow;
 use clap::ValueEnum;
 
 use super::segment;
-use crate::{
-    cli::{
-        Outcome,
-        args::{StatsArgs, StatsBy, StatsSort},
-        support::{
-            entity_selection::EntitySelection,
-            filter::{note_no_match, parse_filter, warn_unresolved},
-            indexing,
-            input_kind::Input,
-            output::Output,
-            screen,
-        },
-    },
-    query::{Filter, Matches},
-    render::{
-        LineWidth, RowLimit, TimelineStyle, encrypted_json, encrypted_text, entity_table_json,
-        entity_table_text, group_json, groups_text, table_json, table_text, total_json, total_text,
-        transactions_json, transactions_text,
-    },
-    schema::ApiKey,
-    session::{Entity, Exchange, Index, Session},
-    stats::{
-        By, Encrypted, ExchangeFilter, Group, Sort, Transactions, encrypted, entity_table, groups,
-        report, timeline_caveat, transactions,
+use crate::analysis::query::{Filter, Matches};
+use crate::analysis::stats::{
+    By, Encrypted, ExchangeFilter, Group, Sort, Transactions, encrypted, entity_table, groups,
+    report, timeline_caveat, transactions,
+};
+use crate::cli::{
+    Outcome,
+    args::{StatsArgs, StatsBy, StatsSort},
+    support::{
+        entity_selection::EntitySelection,
+        filter::{note_no_match, parse_filter, warn_unresolved},
+        indexing,
+        input_kind::Input,
+        output::Output,
+        screen,
     },
 };
+use crate::output::render::{
+    LineWidth, RowLimit, TimelineStyle, encrypted_json, encrypted_text, entity_table_json,
+    entity_table_text, group_json, groups_text, table_json, table_text, total_json, total_text,
+    transactions_json, transactions_text,
+};
+use crate::protocol::schema::ApiKey;
+use crate::source::session::{Entity, Exchange, Index, Session};
 
 /// Keeps the default tables within a screen or two.
 const DEFAULT_ROWS: usize = 15;

@@ -3,7 +3,7 @@
 use std::{collections::HashMap, mem};
 
 use super::output::Output;
-use crate::session::{Index, Note, Session, unresolved_note};
+use crate::source::session::{Index, Note, Session, unresolved_note};
 
 /// Maximum number of notes printed; the rest are only counted.
 const MAX_PRINTED: usize = 10;
@@ -80,7 +80,7 @@ fn group_by_kind(notes: &[Note]) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::session::{GapCause, Subject};
+    use crate::source::session::{GapCause, Subject};
 
     #[test]
     fn collapses_many_notes_of_one_kind() {

@@ -3,11 +3,9 @@
 use std::path::Path;
 
 use super::{input, output::Output};
-use crate::{
-    capture::{Capture, Error, may_be_capture},
-    hextext,
-    paste::DumpCapture,
-};
+use crate::source::hextext;
+use crate::source::paste::DumpCapture;
+use crate::traffic::capture::{Capture, Error, may_be_capture};
 
 /// Number of leading bytes that must be text. It covers the header of a tar archive.
 const SNIFF_BYTES: usize = 512;

@@ -3,11 +3,9 @@
 
 use std::collections::BTreeSet;
 
-use crate::{
-    query::Filter,
-    session::{Entity, Exchange, Index, Session},
-    stats::ExchangeFilter,
-};
+use crate::analysis::query::Filter;
+use crate::analysis::stats::ExchangeFilter;
+use crate::source::session::{Entity, Exchange, Index, Session};
 
 /// The ids for which a filter is true in at least one exchange.
 pub(in crate::cli) struct EntitySelection<'a> {

@@ -3,11 +3,9 @@
 use anyhow::Context;
 
 use super::output::Output;
-use crate::{
-    cli::args::{FilterArg, RowArgs},
-    query::{Filter, Selection, Sort},
-    session::Session,
-};
+use crate::analysis::query::{Filter, Selection, Sort};
+use crate::cli::args::{FilterArg, RowArgs};
+use crate::source::session::Session;
 
 /// Parses and type-checks `--filter`, printing any warnings.
 pub(in crate::cli) fn parse_filter(

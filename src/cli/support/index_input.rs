@@ -5,12 +5,10 @@ use std::path::{Path, PathBuf};
 use anyhow::anyhow;
 
 use super::input;
-use crate::{
-    capture::{Format, MappedFile, SNIFF_LEN},
-    cli::args::{DecodeArgs, ExchangeOptions},
-    log_segment::index::{IndexFile, IndexName, to_tree},
-    paste::PasteItem,
-};
+use crate::cli::args::{DecodeArgs, ExchangeOptions};
+use crate::source::log_segment::index::{IndexFile, IndexName, to_tree};
+use crate::source::paste::PasteItem;
+use crate::traffic::capture::{Format, MappedFile, SNIFF_LEN};
 
 /// Opens the input if it is a single index file. Fails if one is among several inputs, or if any of
 /// `options` is given.

@@ -13,10 +13,10 @@ use anyhow::{Context, anyhow};
 use super::{
     capture_notes, dump_input, interrupt::Interrupt, output::Output, progress::IndexProgress,
 };
-use crate::{
-    cli::args::InputArgs,
-    query::Filter,
-    session::{Capture, Exchange, Finder, Index, KeyLogFile, Options, Session, read_topic_ids},
+use crate::analysis::query::Filter;
+use crate::cli::args::InputArgs;
+use crate::source::session::{
+    Capture, Exchange, Finder, Index, KeyLogFile, Options, Session, read_topic_ids,
 };
 
 /// How often the progress bar is updated and signals are checked.

@@ -8,9 +8,9 @@ use std::{
 
 use anyhow::{Context, anyhow};
 
-use crate::{
-    capture::{Codec, InputFiles, MappedFile, SNIFF_LEN, may_be_capture, take_limit_error},
-    files::read_limited,
+use crate::files::read_limited;
+use crate::traffic::capture::{
+    Codec, InputFiles, MappedFile, SNIFF_LEN, may_be_capture, take_limit_error,
 };
 
 /// Maximum size of an input read into memory. It exceeds a broker's default maximum request size,

@@ -4,10 +4,8 @@
 use std::path::{Path, PathBuf};
 
 use super::{index_input, output::Output, segment_input};
-use crate::{
-    cli::args::{ExchangeOptions, InputArgs},
-    log_segment::{Logs, index::IndexFile},
-};
+use crate::cli::args::{ExchangeOptions, InputArgs};
+use crate::source::log_segment::{Logs, index::IndexFile};
 
 /// The inputs of a command.
 pub(in crate::cli) enum Input<'p> {

@@ -14,7 +14,7 @@ use signal_hook::{
     flag,
 };
 
-use crate::session::Session;
+use crate::source::session::Session;
 
 /// How long to keep reading after a signal. The process writing to the pipe is interrupted too, and
 /// may still have to flush its buffers.

@@ -10,11 +10,9 @@ use std::{
 use anyhow::anyhow;
 
 use super::{indexing, output::Output};
-use crate::{
-    capture::{Capture, LiveCapture, LiveMonitor},
-    cli::args::{ColorWhen, InputArgs, LiveArgs},
-    session::Session,
-};
+use crate::cli::args::{ColorWhen, InputArgs, LiveArgs};
+use crate::source::session::Session;
+use crate::traffic::capture::{Capture, LiveCapture, LiveMonitor};
 
 /// The least time between two warnings about dropped packets.
 const WARNING_INTERVAL: Duration = Duration::from_secs(2);

@@ -7,12 +7,10 @@ use std::{
 
 use serde::Serialize;
 
-use crate::{
-    cli::args::ColorWhen,
-    model::escape_user_input,
-    query::QueryError,
-    render::{Palette, write_json},
-};
+use crate::analysis::model::escape_user_input;
+use crate::analysis::query::QueryError;
+use crate::cli::args::ColorWhen;
+use crate::output::render::{Palette, write_json};
 
 /// Buffered standard output for results, and standard error for notes and errors.
 pub(in crate::cli) struct Output {

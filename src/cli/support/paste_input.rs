@@ -6,15 +6,13 @@ use std::path::Path;
 use serde_json::{Value as Json, json};
 
 use super::{input, output::Output};
-use crate::{
-    cli::args::hex_argument,
-    model::{escape_str, hex},
-    paste::{
-        ExplainedNumber, NoteKind, Paste, PasteError, PasteItem, PasteNote, PasteOptions,
-        PasteVisitor, RankedInterpretation,
-    },
-    render::ascii,
-    schema::Catalogue,
+use crate::analysis::model::{escape_str, hex};
+use crate::cli::args::hex_argument;
+use crate::output::render::ascii;
+use crate::protocol::schema::Catalogue;
+use crate::source::paste::{
+    ExplainedNumber, NoteKind, Paste, PasteError, PasteItem, PasteNote, PasteOptions, PasteVisitor,
+    RankedInterpretation,
 };
 
 /// A callback that receives each decoded item.

@@ -7,7 +7,7 @@ use std::{
 
 use indicatif::{ProgressBar, ProgressStyle};
 
-use crate::session::Session;
+use crate::source::session::Session;
 
 /// No bar is shown if indexing finishes within this time.
 const SHOW_AFTER: Duration = Duration::from_millis(200);

@@ -7,10 +7,8 @@ use std::{
 
 use ratatui::crossterm::terminal;
 
-use crate::{
-    model::Truncation,
-    render::{Glyphs, LineWidth},
-};
+use crate::analysis::model::Truncation;
+use crate::output::render::{Glyphs, LineWidth};
 
 /// The width assumed if the terminal size is unknown.
 const DEFAULT_WIDTH: usize = 100;

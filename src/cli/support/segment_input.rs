@@ -10,17 +10,15 @@ use std::{
 use anyhow::{Context, anyhow};
 
 use super::{input, output::Output};
-use crate::records::MAGIC_AT;
-use crate::{
-    capture::{self, InputFiles, MappedFile, SNIFF_LEN, may_be_capture},
-    cli::args::{DecodeArgs, ExchangeOptions, TopicArg},
-    event::counted,
-    log_segment::{
-        DirName, Logs, Segment, SegmentFile, is_redpanda_name, is_snapshot_name,
-        segment_base_offset, topic_partition_of,
-    },
-    model::escape_str,
+use crate::analysis::model::escape_str;
+use crate::cli::args::{DecodeArgs, ExchangeOptions, TopicArg};
+use crate::protocol::event::counted;
+use crate::protocol::records::MAGIC_AT;
+use crate::source::log_segment::{
+    DirName, Logs, Segment, SegmentFile, is_redpanda_name, is_snapshot_name, segment_base_offset,
+    topic_partition_of,
 };
+use crate::traffic::capture::{self, InputFiles, MappedFile, SNIFF_LEN, may_be_capture};
 
 /// Prints the notes about `logs`, unless [`reject_options`] fails.
 pub(in crate::cli) fn accept(

@@ -9,10 +9,8 @@ use std::{
 use anyhow::anyhow;
 
 use super::output::Output;
-use crate::{
-    cli::args::{Args, ColorWhen},
-    value_format::{Arguments, Registry, RegistryOptions, Sources},
-};
+use crate::cli::args::{Args, ColorWhen};
+use crate::protocol::value_format::{Arguments, Registry, RegistryOptions, Sources};
 
 const AUTH_VARIABLE: &str = "KAFSCOPE_SCHEMA_REGISTRY_AUTH";
 const TIMEOUT_VARIABLE: &str = "KAFSCOPE_SCHEMA_REGISTRY_TIMEOUT";

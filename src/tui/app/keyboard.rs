@@ -3,21 +3,19 @@
 use ratatui::crossterm::event::KeyEvent;
 
 use super::{App, Notice};
-use crate::{
-    model::ExchangeField,
-    query::{conjunction, text_literal},
-    tui::{
-        Effect, Pane, Step, Target, View,
-        export::copy,
-        keys::Action,
-        layout::MIN_PAIR_WIDTH,
-        list::SLOWEST_FIRST,
-        message::{OpenMessage, describe_interpretation, field_filter},
-        overlay::{Overlay, OverlayEvent},
-        prompt::PromptKind,
-        tab::Tab,
-        widgets::DrawContext,
-    },
+use crate::analysis::model::ExchangeField;
+use crate::analysis::query::{conjunction, text_literal};
+use crate::tui::{
+    Effect, Pane, Step, Target, View,
+    export::copy,
+    keys::Action,
+    layout::MIN_PAIR_WIDTH,
+    list::SLOWEST_FIRST,
+    message::{OpenMessage, describe_interpretation, field_filter},
+    overlay::{Overlay, OverlayEvent},
+    prompt::PromptKind,
+    tab::Tab,
+    widgets::DrawContext,
 };
 
 /// Cells by which one key press resizes a list column.

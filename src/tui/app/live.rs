@@ -1,11 +1,9 @@
 //! Applies the command line's filter and exchange, and keeps the state of a live capture.
 
 use super::App;
-use crate::{
-    capture::LiveStatus,
-    model::escape_unquoted,
-    tui::{Effect, Launch, Pane, Side},
-};
+use crate::analysis::model::escape_unquoted;
+use crate::traffic::capture::LiveStatus;
+use crate::tui::{Effect, Launch, Pane, Side};
 
 /// The state that comes from a [`Launch`].
 #[derive(Debug, Default)]

@@ -41,7 +41,7 @@ use super::{
     tables::Tables,
     widgets::DrawContext,
 };
-use crate::tree::Tree;
+use crate::message::tree::Tree;
 use live::LiveState;
 use mouse::MouseState;
 

@@ -3,14 +3,12 @@
 use std::sync::Arc;
 
 use super::App;
-use crate::{
-    query::conjunction,
-    tui::{
-        Effect, Link, Pane, Query, Row, SeekOrigin, Side, Step, Target, View, Work,
-        list::JumpLocation,
-        message::{MessageId, OpenMessage},
-        pager::Pager,
-    },
+use crate::analysis::query::conjunction;
+use crate::tui::{
+    Effect, Link, Pane, Query, Row, SeekOrigin, Side, Step, Target, View, Work,
+    list::JumpLocation,
+    message::{MessageId, OpenMessage},
+    pager::Pager,
 };
 
 // Exchanges.

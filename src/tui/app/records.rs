@@ -2,15 +2,13 @@
 //! message panes.
 
 use super::App;
-use crate::{
-    query::conjunction,
-    tui::{
-        Effect, Pane, Task, TaskOutput, View,
-        keys::Action,
-        prompt::PromptKind,
-        source::records::{RecordId, RecordLocation},
-        task::TaskReply,
-    },
+use crate::analysis::query::conjunction;
+use crate::tui::{
+    Effect, Pane, Task, TaskOutput, View,
+    keys::Action,
+    prompt::PromptKind,
+    source::records::{RecordId, RecordLocation},
+    task::TaskReply,
 };
 
 impl App {

@@ -4,18 +4,16 @@ use ratatui::{buffer::Buffer, layout::Rect, style::Style};
 use unicode_width::UnicodeWidthStr;
 
 use super::{App, hints};
-use crate::{
-    event::{Code, Problem, Role, Severity, Value, counted},
-    explain::ErrorCode,
-    model::{Truncation, Wording, escape_str, escape_unquoted, node_text},
-    render::{latency_text, provenance},
-    tree::{NodeId, NodeProblem},
-    tui::{
-        Pane,
-        message::OpenMessage,
-        source::records::RecordRow,
-        widgets::{draw_wrapped, text_at},
-    },
+use crate::analysis::model::{Truncation, Wording, escape_str, escape_unquoted, node_text};
+use crate::message::tree::{NodeId, NodeProblem};
+use crate::output::render::{latency_text, provenance};
+use crate::protocol::event::{Code, Problem, Role, Severity, Value, counted};
+use crate::protocol::explain::ErrorCode;
+use crate::tui::{
+    Pane,
+    message::OpenMessage,
+    source::records::RecordRow,
+    widgets::{draw_wrapped, text_at},
 };
 
 /// Maximum number of raw bytes shown for the selected field.

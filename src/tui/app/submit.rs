@@ -3,15 +3,13 @@
 use ratatui::crossterm::event::{KeyCode, KeyEvent};
 
 use super::{App, Notice};
-use crate::{
-    query::{Column, Filter, QueryError, RecordFilter, Sort},
-    tui::{
-        Effect, Pane, Pattern, Query, Step, Target,
-        keys::Action,
-        message::field_column,
-        overlay::Overlay,
-        prompt::{Command, Prompt, PromptEvent, PromptKind, parse_command},
-    },
+use crate::analysis::query::{Column, Filter, QueryError, RecordFilter, Sort};
+use crate::tui::{
+    Effect, Pane, Pattern, Query, Step, Target,
+    keys::Action,
+    message::field_column,
+    overlay::Overlay,
+    prompt::{Command, Prompt, PromptEvent, PromptKind, parse_command},
 };
 
 const NO_MESSAGE: &str = "no message is open";

@@ -4,21 +4,19 @@
 use ratatui::layout::Position;
 
 use super::App;
-use crate::{
-    query::conjunction,
-    tui::{
-        Effect, Pane, Task, View,
-        keys::Action,
-        prompt::PromptKind,
-        source::tables::{
-            findings::FindingsSummary,
-            model::{RowTarget, TableId},
-            text::table_of,
-        },
-        tab::Tab,
-        tables::{Excursion, InputVersion},
-        widgets::DrawContext,
+use crate::analysis::query::conjunction;
+use crate::tui::{
+    Effect, Pane, Task, View,
+    keys::Action,
+    prompt::PromptKind,
+    source::tables::{
+        findings::FindingsSummary,
+        model::{RowTarget, TableId},
+        text::table_of,
     },
+    tab::Tab,
+    tables::{Excursion, InputVersion},
+    widgets::DrawContext,
 };
 
 /// From this progress, the indexer is waiting for a followed file to grow.

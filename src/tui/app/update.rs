@@ -3,12 +3,10 @@
 use ratatui::crossterm::event::KeyEventKind;
 
 use super::{App, Notice, navigation::redecode};
-use crate::{
-    query::Filter,
-    tui::{
-        DecodedMessage, Effect, Hit, Msg, Pane, PastedHit, Query, QueryResult, Row, Target,
-        layout::LIST_HEADER_ROWS, message::MessageId,
-    },
+use crate::analysis::query::Filter;
+use crate::tui::{
+    DecodedMessage, Effect, Hit, Msg, Pane, PastedHit, Query, QueryResult, Row, Target,
+    layout::LIST_HEADER_ROWS, message::MessageId,
 };
 
 impl App {

@@ -6,11 +6,9 @@ use std::{
     sync::{Arc, OnceLock},
 };
 
-use crate::{
-    capture::Format,
-    check::{Differences, kinds, redact_capture},
-    session::{CarriedSecrets, Excerpt, Session, WriteOptions, write_all_packets},
-};
+use crate::analysis::check::{Differences, kinds, redact_capture};
+use crate::source::session::{CarriedSecrets, Excerpt, Session, WriteOptions, write_all_packets};
+use crate::traffic::capture::Format;
 
 /// The menu's key for saving the open message instead.
 pub(crate) const MESSAGE_KEY: char = 'm';

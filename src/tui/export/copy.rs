@@ -3,13 +3,11 @@
 use std::fmt::{self, Write};
 
 use super::osc52::MAX_CLIPBOARD_BYTES;
-use crate::{
-    event::Value,
-    model::{Truncation, Wording, escape, json_message, node_text},
-    render::{Palette, Parts, message, write_json},
-    tree::Tree,
-    tui::message::OpenMessage,
-};
+use crate::analysis::model::{Truncation, Wording, escape, json_message, node_text};
+use crate::message::tree::Tree;
+use crate::output::render::{Palette, Parts, message, write_json};
+use crate::protocol::event::Value;
+use crate::tui::message::OpenMessage;
 
 /// A format that can be copied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -100,7 +98,7 @@ fn value(open: &OpenMessage) -> Result<String, &'static str> {
 
 fn literal(open: &OpenMessage, format: CopyFormat) -> Result<String, &'static str> {
     let span = open.span();
-    let is_secret = |hidden: &crate::wire::Span| {
+    let is_secret = |hidden: &crate::protocol::wire::Span| {
         hidden.buffer == span.buffer && hidden.at < span.end() && span.at < hidden.end()
     };
     if open.tree.hidden().iter().any(is_secret) {

@@ -14,21 +14,19 @@ use super::{
     capture::{CaptureChoice, CaptureContent, ListedExchanges, is_capture_name},
     copy::{SECRET_ERROR, write_annotated},
 };
-use crate::{
-    annotate::Interpretation,
-    capture::InputFiles,
-    decode::Decoded,
-    files::OutputFile,
-    log_segment::Recording,
-    model::Truncation,
-    render::{
-        MessageSection,
-        html::{self, page},
-    },
-    session::Session,
-    tree::Tree,
-    tui::message::{OpenMessage, head},
+use crate::analysis::model::Truncation;
+use crate::files::OutputFile;
+use crate::message::annotate::Interpretation;
+use crate::message::tree::Tree;
+use crate::output::render::{
+    MessageSection,
+    html::{self, page},
 };
+use crate::protocol::decode::Decoded;
+use crate::source::log_segment::Recording;
+use crate::source::session::Session;
+use crate::traffic::capture::InputFiles;
+use crate::tui::message::{OpenMessage, head};
 
 /// Bytes written between two progress reports.
 const PROGRESS_INTERVAL: usize = 1 << 18;

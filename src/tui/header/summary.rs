@@ -8,15 +8,13 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::sparkline;
-use crate::{
-    event::{Severity, counted},
-    render::{cut_to_width, latency_text},
-    tui::{
-        keys::Action,
-        source::{tables::findings::FindingsSummary, traffic::Traffic},
-        tab::Tab,
-        widgets::{DrawContext, text_at},
-    },
+use crate::output::render::{cut_to_width, latency_text};
+use crate::protocol::event::{Severity, counted};
+use crate::tui::{
+    keys::Action,
+    source::{tables::findings::FindingsSummary, traffic::Traffic},
+    tab::Tab,
+    widgets::{DrawContext, text_at},
 };
 
 /// Cells between two items.

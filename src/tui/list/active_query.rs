@@ -2,10 +2,8 @@
 
 use std::sync::Arc;
 
-use crate::{
-    query::conjunction,
-    tui::{Query, QueryResult},
-};
+use crate::analysis::query::conjunction;
+use crate::tui::{Query, QueryResult};
 
 /// The active query, which maps between list positions and exchange indexes.
 #[derive(Clone, Debug, Default)]

@@ -11,11 +11,9 @@ use std::{
 
 use serde::{Deserialize, Serialize};
 
-use crate::{
-    files,
-    session::{BOOKMARKS_EXTENSION, Position},
-    tui::Step,
-};
+use crate::files;
+use crate::source::session::{BOOKMARKS_EXTENSION, Position};
+use crate::tui::Step;
 
 /// The format version of new lines. Lines of version 1 do not state theirs.
 const VERSION: u32 = 2;

@@ -10,16 +10,14 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::{Bookmarks, ExchangeList, SLOWEST_FIRST, columns::ColumnLayout};
-use crate::{
-    model::{ExchangeField, escape_unquoted},
-    render::{cut_to_width, latency_text},
-    tui::{
-        Pane, Row,
-        widgets::{
-            DrawContext, draw_title, draw_wrapped,
-            scrollbar::{self, Mark},
-            text_at, title_text, truncate_start,
-        },
+use crate::analysis::model::{ExchangeField, escape_unquoted};
+use crate::output::render::{cut_to_width, latency_text};
+use crate::tui::{
+    Pane, Row,
+    widgets::{
+        DrawContext, draw_title, draw_wrapped,
+        scrollbar::{self, Mark},
+        text_at, title_text, truncate_start,
     },
 };
 

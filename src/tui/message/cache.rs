@@ -3,7 +3,8 @@
 use std::collections::HashMap;
 
 use super::{edit_buffer::EditBuffer, open_message::OpenMessage, view_state::ViewState};
-use crate::{annotate::Interpretation, tui::Side};
+use crate::message::annotate::Interpretation;
+use crate::tui::Side;
 
 /// Identifies a captured message by exchange index and side.
 pub(crate) type MessageId = (usize, Side);

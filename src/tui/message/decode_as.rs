@@ -1,17 +1,15 @@
 //! Parses the input of the "decode as" prompt: the flags of `decode`, or a shorthand for them.
 
 use super::open_message::OpenMessage;
-use crate::{
-    annotate::Interpretation,
-    decode::DecodeAs,
-    event::Role,
-    paste::{DecodeMode, flags::DecodeFlags},
-    schema::Direction,
-    tui::{
-        Side,
-        source::{flags_of, with_flags},
-    },
-    wire::BufferId,
+use crate::message::annotate::Interpretation;
+use crate::protocol::decode::DecodeAs;
+use crate::protocol::event::Role;
+use crate::protocol::schema::Direction;
+use crate::protocol::wire::BufferId;
+use crate::source::paste::{DecodeMode, flags::DecodeFlags};
+use crate::tui::{
+    Side,
+    source::{flags_of, with_flags},
 };
 
 /// What the input of the prompt asks for.
@@ -173,7 +171,7 @@ fn expand(line: &str, side: Side) -> Result<String, String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::schema::ApiKey;
+    use crate::protocol::schema::ApiKey;
 
     fn parse_interpretation(
         line: &str,

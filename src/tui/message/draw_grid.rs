@@ -15,18 +15,16 @@ use super::{
     open_message::OpenMessage,
     scroll_marks::ScrollMarks,
 };
-use crate::{
-    event::Section,
-    render::{BYTES_PER_ROW, LEGEND, UNCAPTURED_BYTE, ascii, label_width},
-    tui::{
-        Pane,
-        keys::Action,
-        layout::GRID_HEADER_ROWS,
-        widgets::{
-            DrawContext, draw_title, scroll_to_show,
-            scrollbar::{self, Mark},
-            text_at,
-        },
+use crate::output::render::{BYTES_PER_ROW, LEGEND, UNCAPTURED_BYTE, ascii, label_width};
+use crate::protocol::event::Section;
+use crate::tui::{
+    Pane,
+    keys::Action,
+    layout::GRID_HEADER_ROWS,
+    widgets::{
+        DrawContext, draw_title, scroll_to_show,
+        scrollbar::{self, Mark},
+        text_at,
     },
 };
 

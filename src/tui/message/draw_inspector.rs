@@ -8,10 +8,8 @@ use ratatui::{
 };
 
 use super::{inspector::inspect, open_message::OpenMessage};
-use crate::{
-    render::cut_to_width,
-    tui::widgets::{DrawContext, text_at},
-};
+use crate::output::render::cut_to_width;
+use crate::tui::widgets::{DrawContext, text_at};
 
 /// Number of bytes inspected, which is enough for any type.
 const MAX_BYTES: usize = 64;

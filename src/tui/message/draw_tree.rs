@@ -7,21 +7,19 @@ use super::{
     scroll_marks::ScrollMarks,
     tree_lines::{TreeOptions, lines},
 };
-use crate::{
-    annotate::Interpretation,
-    event::{Severity, counted},
-    model::{Truncation, Wording, node_text},
-    tree::NodeId,
-    tui::{
-        Pane, Side,
-        keys::Action,
-        layout::TREE_HEADER_ROWS,
-        widgets::{
-            DrawContext, draw_title,
-            scrollbar::{self, Mark},
-            scrolled_line::{self, Segment},
-            text_at,
-        },
+use crate::analysis::model::{Truncation, Wording, node_text};
+use crate::message::annotate::Interpretation;
+use crate::message::tree::NodeId;
+use crate::protocol::event::{Severity, counted};
+use crate::tui::{
+    Pane, Side,
+    keys::Action,
+    layout::TREE_HEADER_ROWS,
+    widgets::{
+        DrawContext, draw_title,
+        scrollbar::{self, Mark},
+        scrolled_line::{self, Segment},
+        text_at,
     },
 };
 

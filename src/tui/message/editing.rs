@@ -12,17 +12,15 @@ use super::{
     open_message::OpenMessage,
     view_state::ViewState,
 };
-use crate::{
-    annotate::Interpretation,
-    decode::Decoded,
-    event::{Role, Section, Shape},
-    model::DecodedAs,
-    paste::flags::DecodeFlags,
-    schema::{Catalogue, Direction},
-    tree::{NodeId, Secrecy, Tree},
-    tui::source::{SIZED_TOKEN_FLAGS, flags_of, with_flags},
-    wire::BufferId,
-};
+use crate::analysis::model::DecodedAs;
+use crate::message::annotate::Interpretation;
+use crate::message::tree::{NodeId, Secrecy, Tree};
+use crate::protocol::decode::Decoded;
+use crate::protocol::event::{Role, Section, Shape};
+use crate::protocol::schema::{Catalogue, Direction};
+use crate::protocol::wire::BufferId;
+use crate::source::paste::flags::DecodeFlags;
+use crate::tui::source::{SIZED_TOKEN_FLAGS, flags_of, with_flags};
 
 impl OpenMessage {
     /// The frame, including any edits.

@@ -1,15 +1,13 @@
 //! Derives a list column or a filter from a field of the open message.
 
 use super::open_message::OpenMessage;
-use crate::{
-    event::{Role, Shape, Value},
-    model::{escape, is_hidden, scalar_text},
-    query::{Column, text_literal},
-    schema::Direction,
-    tree::{NodeId, Tree},
-    tui::source::records::MAX_COMPARED_BYTES,
-    wire::BufferId,
-};
+use crate::analysis::model::{escape, is_hidden, scalar_text};
+use crate::analysis::query::{Column, text_literal};
+use crate::message::tree::{NodeId, Tree};
+use crate::protocol::event::{Role, Shape, Value};
+use crate::protocol::schema::Direction;
+use crate::protocol::wire::BufferId;
+use crate::tui::source::records::MAX_COMPARED_BYTES;
 
 /// The name of the list column that shows field `id`.
 ///

@@ -7,10 +7,8 @@
 
 use std::collections::HashMap;
 
-use crate::{
-    event::Shape,
-    tree::{NodeId, Tree},
-};
+use crate::message::tree::{NodeId, Tree};
+use crate::protocol::event::Shape;
 
 /// Trees with at most this many nodes start fully unfolded.
 const MAX_UNFOLDED_NODES: usize = 400;

@@ -5,12 +5,10 @@ use std::fmt::LowerExp;
 
 use uuid::Uuid;
 
-use crate::{
-    event::counted,
-    explain,
-    model::escape,
-    wire::{BufferId, Cursor},
-};
+use crate::analysis::model::escape;
+use crate::protocol::event::counted;
+use crate::protocol::explain;
+use crate::protocol::wire::{BufferId, Cursor};
 
 /// Maximum number of bytes shown as text.
 const MAX_TEXT_BYTES: usize = 24;

@@ -3,11 +3,9 @@
 //! The leaves of a tree tile each buffer in order, so a lookup is a binary search, and memory use
 //! depends on the number of nodes rather than the number of bytes.
 
-use crate::{
-    event::{Role, Section, Value},
-    tree::{NodeId, Tree},
-    wire::BufferId,
-};
+use crate::message::tree::{NodeId, Tree};
+use crate::protocol::event::{Role, Section, Value};
+use crate::protocol::wire::BufferId;
 
 /// The leaf nodes of each buffer, sorted by offset.
 #[derive(Clone, Debug)]
@@ -129,7 +127,8 @@ impl LeafIndex {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{render, tui::message::tests::metadata};
+    use crate::output::render;
+    use crate::tui::message::tests::metadata;
 
     #[test]
     fn agrees_with_the_tree() {

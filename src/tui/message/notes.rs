@@ -3,14 +3,12 @@
 
 use ratatui::{buffer::Buffer, layout::Rect, style::Style};
 
-use crate::{
-    model::escape_unquoted,
-    render::wrap,
-    tree::Tree,
-    tui::{
-        TextLine, ViewText,
-        widgets::{DrawContext, text_at},
-    },
+use crate::analysis::model::escape_unquoted;
+use crate::message::tree::Tree;
+use crate::output::render::wrap;
+use crate::tui::{
+    TextLine, ViewText,
+    widgets::{DrawContext, text_at},
 };
 
 const LABEL: &str = "note: ";

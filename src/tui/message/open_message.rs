@@ -8,16 +8,14 @@ use super::{
     folding::{FoldMode, Folding},
     leaf_index::LeafIndex,
 };
-use crate::{
-    annotate::Interpretation,
-    decode::Decoded,
-    event::{Role, Section, Severity, Shape},
-    record_scan::record_node,
-    session::Origin,
-    tree::{NodeId, NodeProblem, Secrecy, Tree},
-    tui::{DecodedMessage, Pattern, Step, widgets::scroll_to_show},
-    wire::{BufferId, Span},
-};
+use crate::message::annotate::Interpretation;
+use crate::message::tree::{NodeId, NodeProblem, Secrecy, Tree};
+use crate::protocol::decode::Decoded;
+use crate::protocol::event::{Role, Section, Severity, Shape};
+use crate::protocol::wire::{BufferId, Span};
+use crate::source::record_scan::record_node;
+use crate::source::session::Origin;
+use crate::tui::{DecodedMessage, Pattern, Step, widgets::scroll_to_show};
 
 /// A message shown in the object tree and the hex grid.
 #[derive(Debug)]

@@ -18,14 +18,12 @@ use super::{
     side_choice::SideChoice,
     tree_lines::TreeOptions,
 };
-use crate::{
-    tree::Secrecy,
-    tui::{
-        DecodedMessage, Pane, Row, Side, Step,
-        keys::Action,
-        layout::{Areas, TREE_HEADER_ROWS},
-    },
-    wire::{BufferId, Span},
+use crate::message::tree::Secrecy;
+use crate::protocol::wire::{BufferId, Span};
+use crate::tui::{
+    DecodedMessage, Pane, Row, Side, Step,
+    keys::Action,
+    layout::{Areas, TREE_HEADER_ROWS},
 };
 
 /// The tree and grid panes. Methods that return a `&'static str` return a notice for the user.

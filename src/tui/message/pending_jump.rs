@@ -1,7 +1,7 @@
 //! Where the cursor goes in a message that is still loading.
 
 use super::{cache::MessageId, open_message::OpenMessage};
-use crate::wire::Span;
+use crate::protocol::wire::Span;
 
 /// The jumps to perform once a message has loaded.
 #[derive(Debug, Default)]

@@ -1,7 +1,8 @@
 //! Finds the tree and grid rows that the scrollbars mark for problems and search matches.
 
 use super::open_message::OpenMessage;
-use crate::{tree::NodeId, wire::Span};
+use crate::message::tree::NodeId;
+use crate::protocol::wire::Span;
 
 /// Maximum number of marks of each kind looked up per frame; a scrollbar cannot show more.
 const MAX_MARKS: usize = 1_000;

@@ -5,10 +5,8 @@
 use std::collections::HashSet;
 
 use super::cache::MessageId;
-use crate::{
-    model::ExchangeField,
-    tui::{Row, Side},
-};
+use crate::analysis::model::ExchangeField;
+use crate::tui::{Row, Side};
 
 /// What the user has chosen to look at.
 #[derive(Debug, Default)]

@@ -4,14 +4,12 @@
 //! bounded number of nodes and bytes, however large the subtree is.
 
 use super::leaf_index::LeafIndex;
-use crate::{
-    event::{Attributes, Meaning, Node, Role, Shape, Value},
-    explain::{self, ErrorCode},
-    model::{escape, hex},
-    render::cut_to_width,
-    tree::{NodeId, Tree},
-    wire::Span,
-};
+use crate::analysis::model::{escape, hex};
+use crate::message::tree::{NodeId, Tree};
+use crate::output::render::cut_to_width;
+use crate::protocol::event::{Attributes, Meaning, Node, Role, Shape, Value};
+use crate::protocol::explain::{self, ErrorCode};
+use crate::protocol::wire::Span;
 
 /// Number of children or descendants that are read from one node.
 const MAX_NODES: usize = 32;

@@ -1,12 +1,10 @@
 //! Test fixtures: Metadata responses of any size.
 
 use super::OpenMessage;
-use crate::{
-    decode::{Framing, response},
-    schema::{ApiKey, Catalogue},
-    tree::{Builder, NodeId, Tree},
-    tui::DecodedMessage,
-};
+use crate::message::tree::{Builder, NodeId, Tree};
+use crate::protocol::decode::{Framing, response};
+use crate::protocol::schema::{ApiKey, Catalogue};
+use crate::tui::DecodedMessage;
 
 /// A Metadata v0 response with `n` topics of three partitions each.
 fn page(n: usize) -> DecodedMessage {

@@ -7,13 +7,11 @@ use ratatui::style::Style;
 use unicode_width::UnicodeWidthStr;
 
 use super::{open_message::OpenMessage, value_cell::ValueCell};
-use crate::{
-    event::Shape,
-    model::{NodeText, Truncation, Wording, node_text},
-    render::cut_to_width,
-    tree::NodeId,
-    tui::{Theme, widgets::scrolled_line::Segment},
-};
+use crate::analysis::model::{NodeText, Truncation, Wording, node_text};
+use crate::message::tree::NodeId;
+use crate::output::render::cut_to_width;
+use crate::protocol::event::Shape;
+use crate::tui::{Theme, widgets::scrolled_line::Segment};
 
 /// Cells between two columns.
 const GAP: usize = 2;

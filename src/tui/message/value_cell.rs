@@ -3,12 +3,10 @@
 use unicode_width::UnicodeWidthStr;
 
 use super::{open_message::OpenMessage, summary::Summariser};
-use crate::{
-    event::{Shape, Value},
-    model::{escape, is_quoted, length_note},
-    render::cut_to_width,
-    tree::NodeId,
-};
+use crate::analysis::model::{escape, is_quoted, length_note};
+use crate::message::tree::NodeId;
+use crate::output::render::cut_to_width;
+use crate::protocol::event::{Shape, Value};
 
 /// The most that one value takes from the other columns.
 const MAX_CLAIM: usize = 100;

@@ -7,7 +7,7 @@ use super::{
     folding::{FoldMode, Folding},
     open_message::OpenMessage,
 };
-use crate::tree::{NodeId, Tree};
+use crate::message::tree::{NodeId, Tree};
 
 /// Maximum number of fold overrides kept. Each costs a path lookup in the next message.
 const MAX_OVERRIDES: usize = 500;

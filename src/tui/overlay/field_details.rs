@@ -1,12 +1,10 @@
 //! The text of the pop-up that shows one field in full.
 
-use crate::{
-    event::{Code, Role, Value},
-    explain::ErrorCode,
-    model::{Truncation, Wording, escape_unquoted, node_text},
-    tree::NodeId,
-    tui::message::OpenMessage,
-};
+use crate::analysis::model::{Truncation, Wording, escape_unquoted, node_text};
+use crate::message::tree::NodeId;
+use crate::protocol::event::{Code, Role, Value};
+use crate::protocol::explain::ErrorCode;
+use crate::tui::message::OpenMessage;
 
 /// Maximum number of characters shown of a value, which is about a hundred screens.
 const MAX_VALUE_CHARS: usize = 256 << 10;

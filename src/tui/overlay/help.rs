@@ -3,14 +3,12 @@
 use ratatui::style::{Modifier, Style};
 use unicode_width::UnicodeWidthStr;
 
-use crate::{
-    render::wrap,
-    tui::{
-        keys::{Action, ActiveBinding, Key},
-        prompt::COMMANDS,
-        tab::Tab,
-        widgets::DrawContext,
-    },
+use crate::output::render::wrap;
+use crate::tui::{
+    keys::{Action, ActiveBinding, Key},
+    prompt::COMMANDS,
+    tab::Tab,
+    widgets::DrawContext,
 };
 
 /// Width of the key column.

@@ -18,7 +18,8 @@ use super::{
     message::OpenMessage,
     widgets::{DrawContext, text_at},
 };
-use crate::{model::escape_unquoted, render::cut_to_width};
+use crate::analysis::model::escape_unquoted;
+use crate::output::render::cut_to_width;
 
 /// Minimum width of the help and of field details, if the screen allows.
 const MIN_WIDTH: u16 = 100;

@@ -3,12 +3,10 @@
 use ratatui::{buffer::Buffer, layout::Rect, style::Style};
 
 use super::{HEADER_ROWS, Pager};
-use crate::{
-    render::cut_to_width,
-    tui::{
-        View,
-        widgets::{DrawContext, ansi, text_at},
-    },
+use crate::output::render::cut_to_width;
+use crate::tui::{
+    View,
+    widgets::{DrawContext, ansi, text_at},
 };
 
 /// Width of the margin that holds the link marker.

@@ -11,7 +11,7 @@ use super::{
     keys::Action,
     widgets::{ansi, scroll_to_show},
 };
-use crate::schema::{Catalogue, Direction};
+use crate::protocol::schema::{Catalogue, Direction};
 
 pub(super) use draw::draw_pager;
 

@@ -4,21 +4,19 @@ use ratatui::{buffer::Buffer, layout::Rect, style::Style};
 use unicode_width::UnicodeWidthStr;
 
 use super::{Decoding, Pastes, worst_problem_text};
-use crate::{
-    decode::Decoded,
-    event::Severity,
-    model::{Truncation, Wording, escape_str, escape_unquoted, node_text},
-    render::cut_to_width,
-    tree::{NodeId, Tree},
-    tui::{
-        DecodedMessage, Pane,
-        layout::LIST_HEADER_ROWS,
-        message::OpenMessage,
-        widgets::{
-            DrawContext, draw_title,
-            scrollbar::{self, Mark},
-            text_at, title_text,
-        },
+use crate::analysis::model::{Truncation, Wording, escape_str, escape_unquoted, node_text};
+use crate::message::tree::{NodeId, Tree};
+use crate::output::render::cut_to_width;
+use crate::protocol::decode::Decoded;
+use crate::protocol::event::Severity;
+use crate::tui::{
+    DecodedMessage, Pane,
+    layout::LIST_HEADER_ROWS,
+    message::OpenMessage,
+    widgets::{
+        DrawContext, draw_title,
+        scrollbar::{self, Mark},
+        text_at, title_text,
     },
 };
 

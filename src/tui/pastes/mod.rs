@@ -11,12 +11,10 @@ use super::{
     message::{EditBuffer, MessagePanes, OpenMessage},
     widgets::scroll_to_show,
 };
-use crate::{
-    annotate::Interpretation,
-    decode::Decoded,
-    event::Severity,
-    tree::{NodeProblem, Tree},
-};
+use crate::message::annotate::Interpretation;
+use crate::message::tree::{NodeProblem, Tree};
+use crate::protocol::decode::Decoded;
+use crate::protocol::event::Severity;
 use search::MessageSnapshot;
 
 pub(super) use draw::PasteListWidget;

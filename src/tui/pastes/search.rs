@@ -2,12 +2,10 @@
 
 use std::sync::Arc;
 
-use crate::{
-    annotate::Interpretation,
-    tree::Tree,
-    tui::{DecodedMessage, Exchanges, Pattern, Side, Step},
-    wire::Span,
-};
+use crate::message::annotate::Interpretation;
+use crate::message::tree::Tree;
+use crate::protocol::wire::Span;
+use crate::tui::{DecodedMessage, Exchanges, Pattern, Side, Step};
 
 /// A snapshot of one message to search.
 #[derive(Clone, Debug)]

@@ -1,10 +1,8 @@
 //! The `:` commands. One table drives parsing, completion and the help screen.
 
-use crate::{
-    explain::ErrorCode,
-    schema::{ApiKey, Catalogue, Direction, nearest},
-    tui::{Theme, View, message::parse_offset},
-};
+use crate::protocol::explain::ErrorCode;
+use crate::protocol::schema::{ApiKey, Catalogue, Direction, nearest};
+use crate::tui::{Theme, View, message::parse_offset};
 
 /// A parsed command.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -6,16 +6,14 @@ use super::{
     commands::{COMMANDS, find_command},
     editor::{Prompt, PromptKind},
 };
-use crate::{
-    event::Shape,
-    explain::ErrorCode,
-    model::RecordField,
-    paste::flags::DecodeFlags,
-    query::{ObservedValues, column_names, complete_path, filter_names},
-    schema::{ApiKey, Catalogue, Definition, Direction},
-    tree::{NodeId, Tree},
-    tui::{Effect, Theme},
-};
+use crate::analysis::model::RecordField;
+use crate::analysis::query::{ObservedValues, column_names, complete_path, filter_names};
+use crate::message::tree::{NodeId, Tree};
+use crate::protocol::event::Shape;
+use crate::protocol::explain::ErrorCode;
+use crate::protocol::schema::{ApiKey, Catalogue, Definition, Direction};
+use crate::source::paste::flags::DecodeFlags;
+use crate::tui::{Effect, Theme};
 
 /// Completes words, using data that worker threads fetch in the background.
 #[derive(Clone, Debug, Default)]

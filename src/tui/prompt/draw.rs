@@ -9,11 +9,9 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::editor::Prompt;
-use crate::{
-    model::escape_unquoted,
-    render::{cut_to_width, wrap},
-    tui::widgets::{DrawContext, text_at},
-};
+use crate::analysis::model::escape_unquoted;
+use crate::output::render::{cut_to_width, wrap};
+use crate::tui::widgets::{DrawContext, text_at};
 
 /// Maximum number of completions shown.
 const MAX_COMPLETIONS: usize = 12;

@@ -1,10 +1,8 @@
 //! Expands a bare name at the filter prompt into the condition that it stands for.
 
-use crate::{
-    explain::ErrorCode,
-    query::{ObservedValues, text_literal},
-    schema::ApiKey,
-};
+use crate::analysis::query::{ObservedValues, text_literal};
+use crate::protocol::explain::ErrorCode;
+use crate::protocol::schema::ApiKey;
 
 /// The filter for `word` if it names an API, or a topic, group or client id of the capture, or an
 /// error code.

@@ -19,7 +19,9 @@ use super::{
     task::{TaskLane, TaskReply},
     widgets::DrawContext,
 };
-use crate::{event::counted, model::escape_user_input, tree::Secrecy};
+use crate::analysis::model::escape_user_input;
+use crate::message::tree::Secrecy;
+use crate::protocol::event::counted;
 use list::{Anchor, RecordList};
 use search::RecordSearch;
 

@@ -15,10 +15,8 @@ use std::{
     time::Duration,
 };
 
-use crate::{
-    session::{Index, Message, NoSummary, Position, Session},
-    tui::{App, Bookmarks, list::Anchor},
-};
+use crate::source::session::{Index, Message, NoSummary, Position, Session};
+use crate::tui::{App, Bookmarks, list::Anchor};
 
 /// Exchanges that are searched between two frames; this takes about ten milliseconds.
 const SEARCH_BATCH: usize = 1 << 18;

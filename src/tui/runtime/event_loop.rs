@@ -35,12 +35,10 @@ use super::{
     bookmark_store::BookmarkStore,
     worker::{Reply, Worker},
 };
-use crate::{
-    capture::LiveMonitor,
-    tui::{
-        App, Config, DecodedMessage, Effect, Exchanges, History, Launch, Msg, Theme, View, draw,
-        export::osc52::{self, Multiplexer},
-    },
+use crate::traffic::capture::LiveMonitor;
+use crate::tui::{
+    App, Config, DecodedMessage, Effect, Exchanges, History, Launch, Msg, Theme, View, draw,
+    export::osc52::{self, Multiplexer},
 };
 
 /// How long to wait for input before checking the index again.

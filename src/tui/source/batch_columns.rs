@@ -1,6 +1,8 @@
 //! The columns of the list of batches.
 
-use crate::{log_segment::StoredBatch, model::escape_str, render::batch_cells};
+use crate::analysis::model::escape_str;
+use crate::output::render::batch_cells;
+use crate::source::log_segment::StoredBatch;
 
 /// A column of the list of batches.
 #[derive(Debug, PartialEq, Eq)]

@@ -5,12 +5,10 @@ use super::{
     tables::{build, text},
     view::{Link, TextLine, View, ViewText},
 };
-use crate::{
-    check::{Extent, Options, check},
-    model::escape_str,
-    render::{Palette, findings_text},
-    session::{Error, Session, unresolved_note},
-};
+use crate::analysis::check::{Extent, Options, check};
+use crate::analysis::model::escape_str;
+use crate::output::render::{Palette, findings_text};
+use crate::source::session::{Error, Session, unresolved_note};
 
 /// Maximum number of capture notes shown.
 const MAX_NOTES: usize = 10_000;

@@ -6,7 +6,8 @@ use super::{
     reference_views::reference_view,
     view::{View, ViewText},
 };
-use crate::{annotate::Interpretation, schema::Catalogue};
+use crate::message::annotate::Interpretation;
+use crate::protocol::schema::Catalogue;
 
 /// A source with no exchanges.
 #[derive(Debug)]

@@ -8,15 +8,13 @@ use super::{
     record_input::RecordInput,
     view::{View, ViewText},
 };
-use crate::{
-    annotate::{Annotated, Interpretation},
-    decode::Decoded,
-    log_segment::BatchIndex,
-    query::{ObservedValues, QueryError},
-    session::{Origin, Session},
-    tree::Tree,
-    wire::Span,
-};
+use crate::analysis::query::{ObservedValues, QueryError};
+use crate::message::annotate::{Annotated, Interpretation};
+use crate::message::tree::Tree;
+use crate::protocol::decode::Decoded;
+use crate::protocol::wire::Span;
+use crate::source::log_segment::BatchIndex;
+use crate::source::session::{Origin, Session};
 
 /// The request or the response of an exchange.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
@@ -45,7 +43,7 @@ impl Side {
 }
 
 /// The cells of one row of the exchange list.
-pub type Row = crate::render::ExchangeRow;
+pub type Row = crate::output::render::ExchangeRow;
 
 /// A snapshot of indexing progress.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -4,7 +4,7 @@ use super::{
     exchanges::{Exchanges, SeekOrigin, Side, Step},
     pattern::{Hit, Pattern},
 };
-use crate::wire::Span;
+use crate::protocol::wire::Span;
 
 /// Exchanges that a search examines between two progress reports.
 const SEARCH_PROGRESS_INTERVAL: usize = 64;

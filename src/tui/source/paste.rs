@@ -1,16 +1,14 @@
-//! Adapts [`crate::paste`] to the TUI, so that a paste shows the same items and notes as
+//! Adapts [`crate::source::paste`] to the TUI, so that a paste shows the same items and notes as
 //! `kafscope decode`.
 
 use super::exchanges::DecodedMessage;
-use crate::{
-    annotate::{Annotated, Interpretation, annotate},
-    decode::{DecodeAs, Framing, sasl_token, undecoded},
-    paste::{
-        DecodeMode, NoteKind, Paste, PasteError, PasteItem, PasteNote, PasteOptions, PasteVisitor,
-        flags::DecodeFlags,
-    },
-    schema::{Catalogue, Direction},
-    tree::{Builder, Tree},
+use crate::message::annotate::{Annotated, Interpretation, annotate};
+use crate::message::tree::{Builder, Tree};
+use crate::protocol::decode::{DecodeAs, Framing, sasl_token, undecoded};
+use crate::protocol::schema::{Catalogue, Direction};
+use crate::source::paste::{
+    DecodeMode, NoteKind, Paste, PasteError, PasteItem, PasteNote, PasteOptions, PasteVisitor,
+    flags::DecodeFlags,
 };
 
 /// Maximum number of notes kept for one paste. A 1 MB paste can produce 100,000.
@@ -200,7 +198,8 @@ impl PasteVisitor for Collector {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{model::DecodedAs, tui::message::OpenMessage};
+    use crate::analysis::model::DecodedAs;
+    use crate::tui::message::OpenMessage;
 
     /// A size-prefixed SASL/PLAIN token for user `bob` with password `secret`.
     const TOKEN: &str = "0000000b 00 626f62 00 736563726574";

@@ -1,10 +1,8 @@
 //! Search patterns and their matches within a message.
 
 use super::exchanges::Side;
-use crate::{
-    tree::{NodeId, Tree},
-    wire::{BufferId, Span},
-};
+use crate::message::tree::{NodeId, Tree};
+use crate::protocol::wire::{BufferId, Span};
 
 /// A search pattern.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,9 +1,7 @@
 //! What the records view needs from a source of records, and its implementation for a capture.
 
-use crate::{
-    record_scan::{History, Scanner, Visitor},
-    session::{Exchange, Index, Session},
-};
+use crate::source::record_scan::{History, Scanner, Visitor};
+use crate::source::session::{Exchange, Index, Session};
 
 /// Capture time after which the response to a request is no longer waited for. Kafka clients time
 /// out after 30 seconds by default.

@@ -9,12 +9,10 @@ use super::{
     },
     view::{Link, TextLine, View, ViewText},
 };
-use crate::{
-    explain::{ErrorCode, version_notes},
-    model::Truncation,
-    render::{Palette, Prose, VersionDiff, wrap},
-    schema::{ApiKey, Catalogue, Direction},
-};
+use crate::analysis::model::Truncation;
+use crate::output::render::{Palette, Prose, VersionDiff, wrap};
+use crate::protocol::explain::{ErrorCode, version_notes};
+use crate::protocol::schema::{ApiKey, Catalogue, Direction};
 
 /// Renders a reference view; `None` for a view that needs a capture.
 pub(crate) fn reference_view(view: &View, width: usize) -> Option<ViewText> {

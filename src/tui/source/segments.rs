@@ -22,19 +22,17 @@ use super::{
     tables::{build, text},
     view::{View, ViewText},
 };
-use crate::{
-    annotate::{Annotated, Interpretation},
-    decode::topic_log,
-    event::{DAY, MILLISECOND},
-    log_segment::{BatchIndex, Logs, StoredBatch},
-    model::escape_str,
-    query::QueryError,
-    record_scan::{History, Provenance, Scanner, Visitor},
-    records::Overview,
-    schema::Catalogue,
-    tree::{Builder, Tree},
-    wire::Span,
-};
+use crate::analysis::model::escape_str;
+use crate::analysis::query::QueryError;
+use crate::message::annotate::{Annotated, Interpretation};
+use crate::message::tree::{Builder, Tree};
+use crate::protocol::decode::topic_log;
+use crate::protocol::event::{DAY, MILLISECOND};
+use crate::protocol::records::Overview;
+use crate::protocol::schema::Catalogue;
+use crate::protocol::wire::Span;
+use crate::source::log_segment::{BatchIndex, Logs, StoredBatch};
+use crate::source::record_scan::{History, Provenance, Scanner, Visitor};
 
 /// The batches of logs, which one thread indexes while others read them.
 #[derive(Debug)]

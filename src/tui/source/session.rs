@@ -14,16 +14,16 @@ use super::{
     query::{Query, QueryResult},
     view::{View, ViewText},
 };
-use crate::{
-    annotate::Interpretation,
-    event::DAY,
-    model::escape_str,
-    query::{Column, Filter, ObservedValues, QueryError, Selection, Sort, SortKeys, ValueCounter},
-    render::{ColumnCells, ExchangeRow, cut_to_width},
-    schema::{Catalogue, Direction},
-    session::{Exchange, Index, Session},
-    wire::Span,
+use crate::analysis::model::escape_str;
+use crate::analysis::query::{
+    Column, Filter, ObservedValues, QueryError, Selection, Sort, SortKeys, ValueCounter,
 };
+use crate::message::annotate::Interpretation;
+use crate::output::render::{ColumnCells, ExchangeRow, cut_to_width};
+use crate::protocol::event::DAY;
+use crate::protocol::schema::{Catalogue, Direction};
+use crate::protocol::wire::Span;
+use crate::source::session::{Exchange, Index, Session};
 
 /// A capture session and the schemas used to decode its messages.
 #[derive(Debug)]

@@ -1,12 +1,10 @@
 //! Builds the filter that selects the exchanges counted by a statistics row.
 
-use crate::{
-    explain::ErrorCode,
-    query::{text_literal, time_literal},
-    schema::ApiKey,
-    session::Kind,
-    stats::{Key, Row, Table},
-};
+use crate::analysis::query::{text_literal, time_literal};
+use crate::analysis::stats::{Key, Row, Table};
+use crate::protocol::explain::ErrorCode;
+use crate::protocol::schema::ApiKey;
+use crate::source::session::Kind;
 
 /// The filter for `row`. Returns `None` for an empty row, and for a partition, because every API
 /// names partitions in different fields.
@@ -56,12 +54,10 @@ fn api_filter(key: i16) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        query::{Filter, Selection},
-        schema::Catalogue,
-        session::{Input, Options, SchemaSummariser, Session},
-        stats::{By, Sort, stats},
-    };
+    use crate::analysis::query::{Filter, Selection};
+    use crate::analysis::stats::{By, Sort, stats};
+    use crate::protocol::schema::Catalogue;
+    use crate::source::session::{Input, Options, SchemaSummariser, Session};
 
     #[test]
     fn filter_matches_as_many_exchanges_as_the_row_counts() {

@@ -2,10 +2,8 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use crate::{
-    model::{is_follower_fetch, is_routine},
-    session::{Exchange, Index, Session},
-};
+use crate::analysis::model::{is_follower_fetch, is_routine};
+use crate::source::session::{Exchange, Index, Session};
 
 /// Exchanges examined while the index is locked.
 const BATCH: usize = 1 << 10;

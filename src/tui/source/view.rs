@@ -1,7 +1,8 @@
 //! Identifies the views that open in the pager, and holds their rendered text and links.
 
 use super::exchanges::Side;
-use crate::{check::Kind, schema::ApiKey};
+use crate::analysis::check::Kind;
+use crate::protocol::schema::ApiKey;
 
 /// A view that opens in the pager.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -3,13 +3,11 @@
 use ratatui::{buffer::Buffer, layout::Rect};
 use unicode_width::UnicodeWidthStr;
 
-use crate::{
-    render::wrap,
-    tui::{
-        keys::Action,
-        source::tables::model::{Detail, Tone},
-        widgets::{DrawContext, text_at},
-    },
+use crate::output::render::wrap;
+use crate::tui::{
+    keys::Action,
+    source::tables::model::{Detail, Tone},
+    widgets::{DrawContext, text_at},
 };
 
 /// Cells between a label and its text.

@@ -11,17 +11,15 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::{details, open_table::OpenTable};
-use crate::{
-    model::escape_user_input,
-    tui::{
-        keys::Action,
-        list::Unit,
-        source::tables::model::{TableId, TableRow},
-        widgets::{
-            DrawContext,
-            table::{Cell, HEADER_ROWS},
-            text_at,
-        },
+use crate::analysis::model::escape_user_input;
+use crate::tui::{
+    keys::Action,
+    list::Unit,
+    source::tables::model::{TableId, TableRow},
+    widgets::{
+        DrawContext,
+        table::{Cell, HEADER_ROWS},
+        text_at,
     },
 };
 

@@ -100,7 +100,7 @@ fn apply_sgr(style: Style, codes: &str, theme: Theme) -> Style {
             35 => style.patch(theme.ansi(Color::Magenta)),
             36 => style.patch(theme.ansi(Color::Cyan)),
             90 => style.patch(theme.dim()),
-            95 => style.patch(theme.section(crate::event::Section::TaggedFields)),
+            95 => style.patch(theme.section(crate::protocol::event::Section::TaggedFields)),
             _ => style,
         };
     }

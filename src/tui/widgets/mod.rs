@@ -12,7 +12,7 @@ use ratatui::{buffer::Buffer, layout::Rect, style::Style};
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use super::{Pane, Theme, keys::Keymap, layout::ScreenLayout};
-use crate::render::cut_to_width;
+use crate::output::render::cut_to_width;
 
 /// A file name in a title is never truncated to fewer cells than this.
 const MIN_NAME_WIDTH: usize = 12;

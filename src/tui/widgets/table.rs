@@ -14,10 +14,8 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::{DrawContext, draw_title, draw_wrapped, scroll_to_show, scrollbar, text_at};
-use crate::{
-    render::cut_to_width,
-    tui::{Theme, keys::Action},
-};
+use crate::output::render::cut_to_width;
+use crate::tui::{Theme, keys::Action};
 
 pub(crate) use crate::tui::source::tables::model::{Sizing, TableColumn, Tone};
 

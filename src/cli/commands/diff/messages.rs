@@ -12,25 +12,23 @@ use std::{
 use anyhow::anyhow;
 use serde_json::json;
 
-use crate::{
-    cli::{
-        Outcome,
-        args::{DiffArgs, InputArgs, api_spec},
-        support::{
-            indexing, input,
-            output::Output,
-            paste_input::{self, PasteInput},
-            screen,
-        },
+use crate::analysis::model::{Truncation, Wording, node_text};
+use crate::cli::{
+    Outcome,
+    args::{DiffArgs, InputArgs, api_spec},
+    support::{
+        indexing, input,
+        output::Output,
+        paste_input::{self, PasteInput},
+        screen,
     },
-    compare::differences,
-    model::{Truncation, Wording, node_text},
-    paste::{ItemKind, PasteOptions, flags::DecodeFlags},
-    render::{ExchangeRow, differences_text, reflowed},
-    schema::{Catalogue, Direction},
-    session::{Exchange, Session},
-    tree::{NodeId, Secrecy, Tree},
 };
+use crate::message::compare::differences;
+use crate::message::tree::{NodeId, Secrecy, Tree};
+use crate::output::render::{ExchangeRow, differences_text, reflowed};
+use crate::protocol::schema::{Catalogue, Direction};
+use crate::source::paste::{ItemKind, PasteOptions, flags::DecodeFlags};
+use crate::source::session::{Exchange, Session};
 
 /// One side of the comparison.
 enum Operand {

@@ -7,14 +7,12 @@ use std::path::Path;
 
 use anyhow::anyhow;
 
-use crate::{
-    cli::{
-        Outcome,
-        args::{DiffArgs, api_spec, hex_argument},
-        support::output::Output,
-    },
-    schema::{ApiKey, Catalogue, nearest},
+use crate::cli::{
+    Outcome,
+    args::{DiffArgs, api_spec, hex_argument},
+    support::output::Output,
 };
+use crate::protocol::schema::{ApiKey, Catalogue, nearest};
 
 pub(super) fn run(args: &DiffArgs, output: &mut Output) -> anyhow::Result<Outcome> {
     let texts: Vec<&str> = args

@@ -4,15 +4,13 @@ use std::fmt::Write;
 
 use anyhow::anyhow;
 
-use crate::{
-    cli::{
-        Outcome,
-        args::{DiffArgs, DiffPart, api_spec},
-        support::{output::Output, screen},
-    },
-    render::{VersionDiff, VersionDiffPart, fitted_width, reflowed},
-    schema::{ApiKey, Catalogue, Direction, Versions, nearest},
+use crate::cli::{
+    Outcome,
+    args::{DiffArgs, DiffPart, api_spec},
+    support::{output::Output, screen},
 };
+use crate::output::render::{VersionDiff, VersionDiffPart, fitted_width, reflowed};
+use crate::protocol::schema::{ApiKey, Catalogue, Direction, Versions, nearest};
 
 pub(super) fn run(
     args: &DiffArgs,

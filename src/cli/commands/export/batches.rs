@@ -5,22 +5,20 @@ use std::{io::Write, ops::RangeInclusive};
 use anyhow::anyhow;
 
 use super::{char_count::CharCount, document::Document, print_redaction, source_name};
-use crate::{
-    cli::{
-        Outcome,
-        args::{ExportArgs, ExportFormat},
-        support::{
-            output::{self, Output},
-            segment_input,
-        },
+use crate::analysis::model::{DecodedAs, JsonLine};
+use crate::cli::{
+    Outcome,
+    args::{ExportArgs, ExportFormat},
+    support::{
+        output::{self, Output},
+        segment_input,
     },
-    event::counted,
-    log_segment::{Logs, StoredBatch},
-    model::{DecodedAs, JsonLine},
-    redact::{Identification, RedactionReport, redact},
-    render::{Fact, MessageSection, write_json},
-    tree::{Secrecy, Tree},
 };
+use crate::message::redact::{Identification, RedactionReport, redact};
+use crate::message::tree::{Secrecy, Tree};
+use crate::output::render::{Fact, MessageSection, write_json};
+use crate::protocol::event::counted;
+use crate::source::log_segment::{Logs, StoredBatch};
 
 /// Exports the batches with numbers in `ranges`, or all of them.
 pub(super) fn run(

@@ -2,7 +2,8 @@
 
 use std::fmt::{self, Write};
 
-use crate::{cli::support::output::Output, render::markdown::MAX_ISSUE_CHARS};
+use crate::cli::support::output::Output;
+use crate::output::render::markdown::MAX_ISSUE_CHARS;
 
 /// The number of characters written.
 #[derive(Default)]

@@ -2,12 +2,10 @@
 
 use std::collections::HashSet;
 
-use crate::{
-    check::{Entry, Extent, Options, check_with_incidents},
-    render::html::{self, Overview},
-    session::{Exchange, Index, Session},
-    stats::activity,
-};
+use crate::analysis::check::{Entry, Extent, Options, check_with_incidents};
+use crate::analysis::stats::activity;
+use crate::output::render::html::{self, Overview};
+use crate::source::session::{Exchange, Index, Session};
 
 /// The exchanges of a document, each list in output order.
 pub(super) struct Contents {

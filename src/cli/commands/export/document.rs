@@ -2,14 +2,12 @@
 
 use std::fmt::{self, Write};
 
-use crate::{
-    cli::args::ExportFormat,
-    render::{
-        Fact, MessageSection,
-        html::{self, ListRow, page},
-        markdown,
-        svg::SvgImage,
-    },
+use crate::cli::args::ExportFormat;
+use crate::output::render::{
+    Fact, MessageSection,
+    html::{self, ListRow, page},
+    markdown,
+    svg::SvgImage,
 };
 
 /// A document under construction.

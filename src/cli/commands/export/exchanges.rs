@@ -11,31 +11,29 @@ use super::{
     omitted_note, parquet, pcap, print_redaction, source_name,
     target::Target,
 };
-use crate::{
-    check::{Differences, Entry, check_redacted, kinds},
-    cli::{
-        Outcome,
-        args::{ExportArgs, ExportFormat, api_spec, exchange_numbers},
-        support::{
-            filter::{note_no_match, selection, warn_unresolved},
-            indexing,
-            output::{self, Output},
-            parallel::write_in_order,
-        },
+use crate::analysis::check::{Differences, Entry, check_redacted, kinds};
+use crate::analysis::model::{DecodedAs, JsonLine};
+use crate::analysis::query::{Column, columns};
+use crate::cli::{
+    Outcome,
+    args::{ExportArgs, ExportFormat, api_spec, exchange_numbers},
+    support::{
+        filter::{note_no_match, selection, warn_unresolved},
+        indexing,
+        output::{self, Output},
+        parallel::write_in_order,
     },
-    event::counted,
-    files,
-    model::{DecodedAs, JsonLine},
-    query::{Column, columns},
-    redact::RedactionReport,
-    render::{
-        ColumnCells, ColumnCsv, ColumnLine, ExchangeJson, Fact, MessageSection, ParquetColumns,
-        exchange_facts, exchange_title, html::ListRow, message_facts, provenance, write_json,
-    },
-    schema::{Catalogue, Direction},
-    session::{DecodedMessage, Exchange, Index, Session, unconfirmed_exchanges},
-    tree::Secrecy,
 };
+use crate::files;
+use crate::message::redact::RedactionReport;
+use crate::message::tree::Secrecy;
+use crate::output::render::{
+    ColumnCells, ColumnCsv, ColumnLine, ExchangeJson, Fact, MessageSection, ParquetColumns,
+    exchange_facts, exchange_title, html::ListRow, message_facts, provenance, write_json,
+};
+use crate::protocol::event::counted;
+use crate::protocol::schema::{Catalogue, Direction};
+use crate::source::session::{DecodedMessage, Exchange, Index, Session, unconfirmed_exchanges};
 
 /// Maximum number of rows in a document's exchange list without `--wide`. Web browsers are slow to
 /// load more.

@@ -15,19 +15,17 @@ use std::path::{Path, PathBuf};
 
 use anyhow::anyhow;
 
-use crate::{
-    cli::{
-        Outcome,
-        args::{
-            ExportArgs, ExportFormat,
-            exchange_numbers::{self, NumberPolicy},
-        },
-        support::{dump_input, index_input, input, output::Output, paste_input, segment_input},
+use crate::analysis::model::Truncation;
+use crate::cli::{
+    Outcome,
+    args::{
+        ExportArgs, ExportFormat,
+        exchange_numbers::{self, NumberPolicy},
     },
-    log_segment::{Logs, Recording},
-    model::Truncation,
-    redact::RedactionReport,
+    support::{dump_input, index_input, input, output::Output, paste_input, segment_input},
 };
+use crate::message::redact::RedactionReport;
+use crate::source::log_segment::{Logs, Recording};
 use target::Target;
 
 pub(super) fn run(

@@ -1,11 +1,9 @@
 //! Exports exchanges as the rows of a Parquet file.
 
 use super::target::Target;
-use crate::{
-    cli::support::parallel::write_in_order,
-    render::{ParquetColumns, ParquetFile, ParquetRows},
-    session::Session,
-};
+use crate::cli::support::parallel::write_in_order;
+use crate::output::render::{ParquetColumns, ParquetFile, ParquetRows};
+use crate::source::session::Session;
 
 /// Rows built per parallel job.
 const CHUNK_ROWS: usize = 2_000;

@@ -5,22 +5,20 @@ use std::{io::Write, path::Path};
 use anyhow::anyhow;
 
 use super::{char_count::CharCount, document::Document, print_redaction, source_name};
-use crate::{
-    cli::{
-        Outcome,
-        args::{DecodeArgs, ExportArgs, ExportFormat, decode_mode::paste_options},
-        support::{
-            index_input,
-            output::{self, Output},
-            paste_input::{self, ItemHandler, PasteInput},
-            segment_input,
-        },
+use crate::analysis::model::{ItemLine, Truncation, Wording};
+use crate::cli::{
+    Outcome,
+    args::{DecodeArgs, ExportArgs, ExportFormat, decode_mode::paste_options},
+    support::{
+        index_input,
+        output::{self, Output},
+        paste_input::{self, ItemHandler, PasteInput},
+        segment_input,
     },
-    model::{ItemLine, Truncation, Wording},
-    paste::{ItemKind, PasteItem},
-    redact::{Identification, RedactionReport, is_intact, redact, redact_header},
-    render::{Fact, MessageSection, write_json},
 };
+use crate::message::redact::{Identification, RedactionReport, is_intact, redact, redact_header};
+use crate::output::render::{Fact, MessageSection, write_json};
+use crate::source::paste::{ItemKind, PasteItem};
 
 pub(super) fn run(
     args: &ExportArgs,

@@ -1,13 +1,13 @@
 //! Exports exchanges as a capture: their original packets, or redacted ones.
 
 use super::print_redaction;
-use crate::{
-    check::{Differences, kinds, redact_capture},
-    cli::{args::ExportArgs, support::output::Output},
-    event::counted,
-    model::escape_unquoted,
-    schema::{ApiKey, Catalogue, Direction, secrets::carries_secrets},
-    session::{CarriedSecrets, Excerpt, Exchange, Index, Kind, Session, WriteOptions},
+use crate::analysis::check::{Differences, kinds, redact_capture};
+use crate::analysis::model::escape_unquoted;
+use crate::cli::{args::ExportArgs, support::output::Output};
+use crate::protocol::event::counted;
+use crate::protocol::schema::{ApiKey, Catalogue, Direction, secrets::carries_secrets};
+use crate::source::session::{
+    CarriedSecrets, Excerpt, Exchange, Index, Kind, Session, WriteOptions,
 };
 
 /// Findings beyond this number are only counted.

@@ -7,11 +7,9 @@ use std::{
 
 use anyhow::{Context, anyhow};
 
-use crate::{
-    cli::support::{input, output::Output},
-    files::OutputFile,
-    model::escape_user_input,
-};
+use crate::analysis::model::escape_user_input;
+use crate::cli::support::{input, output::Output};
+use crate::files::OutputFile;
 
 pub(in crate::cli::commands) enum Target<'o> {
     Stdout(&'o mut Output),

@@ -9,10 +9,8 @@ use std::{
 };
 
 use super::rows::RowWriter;
-use crate::{
-    cli::support::{indexing::IndexingDone, interrupt::Interrupt, output::Output},
-    session::{Exchange, Session, unresolved_note},
-};
+use crate::cli::support::{indexing::IndexingDone, interrupt::Interrupt, output::Output};
+use crate::source::session::{Exchange, Session, unresolved_note};
 
 /// How long a row waits for its response. Consumer long polls take 500 ms by default.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(1);

@@ -8,17 +8,15 @@ use std::{
 use anyhow::Context;
 use ratatui::crossterm::terminal;
 
-use crate::{
-    cli::{
-        args::ListArgs,
-        support::{output::Output, parallel::write_in_order},
-    },
-    model::{ExchangeField, date},
-    query::{Filter, Selection, columns},
-    render::{ColumnLine, ColumnTable, ExchangeJson, ExchangeTable, stalls_text},
-    session::{Exchange, Index, Session},
-    stats::Stalls,
+use crate::analysis::model::{ExchangeField, date};
+use crate::analysis::query::{Filter, Selection, columns};
+use crate::analysis::stats::Stalls;
+use crate::cli::{
+    args::ListArgs,
+    support::{output::Output, parallel::write_in_order},
 };
+use crate::output::render::{ColumnLine, ColumnTable, ExchangeJson, ExchangeTable, stalls_text};
+use crate::source::session::{Exchange, Index, Session};
 
 /// Rows formatted per parallel job; small enough for their text to fit in the CPU cache.
 const CHUNK_ROWS: usize = 1_000;

@@ -14,13 +14,11 @@ use super::{
     source::{Source, Window},
     writer::Writer,
 };
-use crate::{
-    cli::support::{indexing::IndexingDone, interrupt::Interrupt, output::Output},
-    record_scan::{History, Scanner, Visitor},
-    schema::ApiKey,
-    session::{Exchange, Index, Session, unresolved_note},
-    tree::Secrecy,
-};
+use crate::cli::support::{indexing::IndexingDone, interrupt::Interrupt, output::Output};
+use crate::message::tree::Secrecy;
+use crate::protocol::schema::ApiKey;
+use crate::source::record_scan::{History, Scanner, Visitor};
+use crate::source::session::{Exchange, Index, Session, unresolved_note};
 
 /// How long produced records wait for their response.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(5);

@@ -9,23 +9,21 @@ use std::{path::Path, time::Duration};
 
 use anyhow::{Context, anyhow};
 
-use crate::{
-    capture::InputFiles,
-    cli::{
-        Outcome,
-        args::{ExchangeOptions, RecordsArgs},
-        support::{
-            capture_notes,
-            indexing::{self, ReadUntil},
-            live_input::{self, LiveInput},
-            output::Output,
-            segment_input,
-        },
+use crate::analysis::query::{RecordDefaults, RecordFilter, RecordSort};
+use crate::cli::{
+    Outcome,
+    args::{ExchangeOptions, RecordsArgs},
+    support::{
+        capture_notes,
+        indexing::{self, ReadUntil},
+        live_input::{self, LiveInput},
+        output::Output,
+        segment_input,
     },
-    log_segment::{Logs, Recording},
-    query::{RecordDefaults, RecordFilter, RecordSort},
-    tree::Secrecy,
 };
+use crate::message::tree::Secrecy;
+use crate::source::log_segment::{Logs, Recording};
+use crate::traffic::capture::InputFiles;
 use select::{Selection, Totals};
 use source::{CaptureSource, LogSource};
 use writer::Writer;

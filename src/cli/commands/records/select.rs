@@ -6,12 +6,10 @@
 use std::{io, ops::ControlFlow};
 
 use super::source::{Source, Window};
-use crate::{
-    cli::support::{output::Output, parallel::write_in_order_on},
-    model::RecordRow,
-    query::{RecordFilter, RecordSort, SortKey},
-    record_scan::{Loss, Mark, OwnedRecord, Record, Visitor},
-};
+use crate::analysis::model::RecordRow;
+use crate::analysis::query::{RecordFilter, RecordSort, SortKey};
+use crate::cli::support::{output::Output, parallel::write_in_order_on};
+use crate::source::record_scan::{Loss, Mark, OwnedRecord, Record, Visitor};
 
 /// The size at which a buffer of rows is full.
 const MAX_BUFFER_BYTES: usize = 4 << 20;

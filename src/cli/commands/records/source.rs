@@ -5,12 +5,10 @@ use std::{
     sync::Arc,
 };
 
-use crate::{
-    log_segment::{Batch, Logs, SegmentFile, StoredBatch},
-    record_scan::{History, Provenance, Scanner, Visitor},
-    session::{Exchange, Index, Session},
-    tree::Secrecy,
-};
+use crate::message::tree::Secrecy;
+use crate::source::log_segment::{Batch, Logs, SegmentFile, StoredBatch};
+use crate::source::record_scan::{History, Provenance, Scanner, Visitor};
+use crate::source::session::{Exchange, Index, Session};
 
 /// A chunk ends when it has this many records or input bytes, so that its rows fit in the CPU cache.
 const CHUNK_RECORDS: usize = 1_000;

@@ -13,13 +13,11 @@ use super::{
     select::{Deliver, Rows, Selection, Totals},
     source::Source,
 };
-use crate::{
-    cli::{args::RecordsArgs, commands::export::target::Target, support::output::Output},
-    model::{RecordField, RecordRow},
-    query::{RecordColumn, RecordDefaults},
-    record_scan::{OwnedRecord, Record},
-    render::{RecordParquet, RecordTable, RecordText},
-};
+use crate::analysis::model::{RecordField, RecordRow};
+use crate::analysis::query::{RecordColumn, RecordDefaults};
+use crate::cli::{args::RecordsArgs, commands::export::target::Target, support::output::Output};
+use crate::output::render::{RecordParquet, RecordTable, RecordText};
+use crate::source::record_scan::{OwnedRecord, Record};
 
 /// Rows sampled to measure a table. A wider cell elsewhere shifts its row, or is truncated.
 const MAX_SAMPLED_ROWS: usize = 500;

@@ -6,21 +6,19 @@ use std::{
     ops::Range,
 };
 
-use crate::{
-    cli::{
-        args::ShowArgs,
-        support::{
-            output::{Output, stream},
-            parallel::write_in_order_on,
-        },
+use crate::analysis::model::{DecodedAs, JsonLine, Truncation, escape_str};
+use crate::analysis::query::Filter;
+use crate::cli::{
+    args::ShowArgs,
+    support::{
+        output::{Output, stream},
+        parallel::write_in_order_on,
     },
-    model::{DecodedAs, JsonLine, Truncation, escape_str},
-    query::Filter,
-    render::{ExchangeRow, Palette, message, provenance, reflowed, write_json},
-    schema::{Catalogue, Direction},
-    session::{DecodedMessage, Exchange, Index, Session},
-    tree::Secrecy,
 };
+use crate::message::tree::Secrecy;
+use crate::output::render::{ExchangeRow, Palette, message, provenance, reflowed, write_json};
+use crate::protocol::schema::{Catalogue, Direction};
+use crate::source::session::{DecodedMessage, Exchange, Index, Session};
 
 /// Message bytes per parallel job, about a millisecond of work.
 const CHUNK_MESSAGE_BYTES: u64 = 32 << 10;

@@ -2,11 +2,9 @@
 
 use unicode_width::UnicodeWidthStr;
 
-use crate::{
-    model::ExchangeField,
-    query::{Column, column_names},
-    tui::{Row, source::BatchColumn, suggest::unknown_name},
-};
+use crate::analysis::model::ExchangeField;
+use crate::analysis::query::{Column, column_names};
+use crate::tui::{Row, source::BatchColumn, suggest::unknown_name};
 
 /// Sizing rules for a default column, whose cells are available in every row without decoding.
 pub(crate) struct DefaultColumn {

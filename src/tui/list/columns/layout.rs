@@ -157,10 +157,8 @@ fn scrolled(all: &[ListColumn], skipped: usize, available: usize) -> ColumnLayou
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        model::ExchangeField,
-        tui::{Row, list::Columns},
-    };
+    use crate::analysis::model::ExchangeField;
+    use crate::tui::{Row, list::Columns};
 
     fn columns(list: &str) -> Columns {
         let names: Vec<String> = list.split(',').map(str::to_owned).collect();

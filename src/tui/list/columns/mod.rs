@@ -8,10 +8,8 @@ use std::collections::HashMap;
 
 use unicode_width::UnicodeWidthStr;
 
-use crate::{
-    model::ExchangeField as F,
-    tui::{Row, source::BATCH_COLUMNS},
-};
+use crate::analysis::model::ExchangeField as F;
+use crate::tui::{Row, source::BATCH_COLUMNS};
 
 use column::{DEFAULT_COLUMNS, ListColumn, MAX_WIDTH, MIN_WIDTH};
 pub(crate) use layout::ColumnLayout;

@@ -10,7 +10,7 @@ use std::ops::Range;
 pub(crate) struct RecordId {
     /// Zero-based exchange index.
     pub idx: usize,
-    /// The [ordinal](crate::record_scan::Record::ordinal) of the record in its message.
+    /// The [ordinal](crate::source::record_scan::Record::ordinal) of the record in its message.
     pub nth: u32,
 }
 

@@ -11,11 +11,9 @@ use super::{
     index::{RecordId, RecordIndex},
     row::RecordRow,
 };
-use crate::{
-    record_scan::{History, Loss, Record, Scanner, Visitor},
-    tree::Secrecy,
-    tui::source::{Exchanges, Pattern, Step, record_input::RecordInput},
-};
+use crate::message::tree::Secrecy;
+use crate::source::record_scan::{History, Loss, Record, Scanner, Visitor};
+use crate::tui::source::{Exchanges, Pattern, Step, record_input::RecordInput};
 
 /// Time between two progress reports.
 pub(super) const PROGRESS_INTERVAL: Duration = Duration::from_millis(100);

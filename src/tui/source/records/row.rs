@@ -1,13 +1,11 @@
 //! A record as escaped text, short enough to keep for every row around the screen.
 
 use super::index::RecordId;
-use crate::{
-    explain::ErrorCode,
-    model::{escape, escape_unquoted, hex, is_hidden, timestamp},
-    query::text_literal,
-    record_scan::{Flow, Mark, Outcome, Record},
-    tui::source::Side,
-};
+use crate::analysis::model::{escape, escape_unquoted, hex, is_hidden, timestamp};
+use crate::analysis::query::text_literal;
+use crate::protocol::explain::ErrorCode;
+use crate::source::record_scan::{Flow, Mark, Outcome, Record};
+use crate::tui::source::Side;
 
 /// Bytes of a key, value or header that are formatted. No screen shows more.
 const MAX_SHOWN_BYTES: usize = 512;

@@ -8,11 +8,9 @@ use super::{
     reader::{PROGRESS_INTERVAL, RecordReader},
     sort::{Ranking, RecordColumn, RecordSort},
 };
-use crate::{
-    query::RecordFilter,
-    record_scan::{OwnedRecord, Record, is_same_record},
-    tree::Secrecy,
-};
+use crate::analysis::query::RecordFilter;
+use crate::message::tree::Secrecy;
+use crate::source::record_scan::{OwnedRecord, Record, is_same_record};
 
 /// The records that a list shows.
 #[derive(Clone, Debug, PartialEq, Eq)]

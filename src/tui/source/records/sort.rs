@@ -8,7 +8,7 @@ use super::{
     index::RecordId,
     row::{outcome_text, shown_time},
 };
-use crate::record_scan::Record;
+use crate::source::record_scan::Record;
 
 /// Records in a sorted list. With their keys they take at most about 25 MB.
 const MAX_SORTED: usize = 100_000;

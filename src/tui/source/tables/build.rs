@@ -10,11 +10,12 @@ use super::{
     segment_statistics::segment_statistics,
     text,
 };
-use crate::{
-    check::{Entry, Extent, Options, check_logs, check_with_incidents},
-    log_segment::BatchIndex,
-    session::{Exchange, Index, Session},
-    tui::source::{exchanges::Exchanges, query::Query, query::QueryResult},
+use crate::analysis::check::{Entry, Extent, Options, check_logs, check_with_incidents};
+use crate::source::log_segment::BatchIndex;
+use crate::source::session::{Exchange, Index, Session};
+use crate::tui::source::{
+    exchanges::Exchanges,
+    query::{Query, QueryResult},
 };
 
 /// The width at which a source of another crate renders its views.

@@ -1,10 +1,8 @@
 //! Columns, cells and details that several tables share.
 
 use super::model::{Detail, Sizing, TableCell, TableColumn, Tone};
-use crate::{
-    explain::ErrorCode,
-    render::{time_of_day, wording},
-};
+use crate::output::render::{time_of_day, wording};
+use crate::protocol::explain::ErrorCode;
 
 /// A text column that is truncated to no fewer than `min` cells.
 pub(super) const fn text_column(title: &'static str, min: usize, hide_rank: u8) -> TableColumn {

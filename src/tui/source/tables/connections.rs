@@ -7,13 +7,11 @@ use super::{
     cells::{self, count, details, list, number, number_column, text, text_column},
     model::{RowTarget, TableCell, TableData, TableRow, Tone},
 };
-use crate::{
-    event::counted,
-    model::escape_str,
-    render::wording,
-    session::{Close, Connection, Handshake, Index, NameId, Timeline},
-    stats::is_unanswered,
-};
+use crate::analysis::model::escape_str;
+use crate::analysis::stats::is_unanswered;
+use crate::output::render::wording;
+use crate::protocol::event::counted;
+use crate::source::session::{Close, Connection, Handshake, Index, NameId, Timeline};
 
 /// What the selected exchanges of a connection add up to.
 #[derive(Clone, Default)]

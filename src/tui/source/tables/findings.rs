@@ -6,15 +6,13 @@ use super::model::{
     Detail, ExchangeSet, RowTarget, Sizing, TableCell, TableColumn, TableData, TableId, TableRow,
     Tone,
 };
-use crate::{
-    check::{Entry, Kind, Root, Severity},
-    explain::ErrorCode,
-    model::{DetailLabel, escape_str, escape_unquoted},
-    render::{entries_summary, entry_details, time_of_day},
-    schema::Direction,
-    session::Index,
-    tui::source::{exchanges::Side, view::View},
-};
+use crate::analysis::check::{Entry, Kind, Root, Severity};
+use crate::analysis::model::{DetailLabel, escape_str, escape_unquoted};
+use crate::output::render::{entries_summary, entry_details, time_of_day};
+use crate::protocol::explain::ErrorCode;
+use crate::protocol::schema::Direction;
+use crate::source::session::Index;
+use crate::tui::source::{exchanges::Side, view::View};
 
 /// Maximum number of occurrences whose own description is shown.
 const MAX_DESCRIBED: usize = 5;

@@ -5,18 +5,16 @@ use super::{
     cells::{self, count, details, error_details, list, number, number_column, text, text_column},
     model::{Detail, ExchangeSet, RowTarget, TableCell, TableData, TableId, TableRow, Tone},
 };
-use crate::{
-    event::counted,
-    model::escape_str,
-    query::text_literal,
-    render::wording,
-    schema::error_codes::REBALANCE_IN_PROGRESS,
-    session::Entity,
-    stats::{
-        self, Epoch, Event, GroupAnalysis, GroupEventKind, GroupKind, Rebalance, Trigger,
-        timeline_caveat,
-    },
+use crate::analysis::model::escape_str;
+use crate::analysis::query::text_literal;
+use crate::analysis::stats::{
+    self, Epoch, Event, GroupAnalysis, GroupEventKind, GroupKind, Rebalance, Trigger,
+    timeline_caveat,
 };
+use crate::output::render::wording;
+use crate::protocol::event::counted;
+use crate::protocol::schema::error_codes::REBALANCE_IN_PROGRESS;
+use crate::source::session::Entity;
 
 /// All groups, the most troubled first.
 pub(super) fn groups(input: TableInput<'_>) -> TableData {

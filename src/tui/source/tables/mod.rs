@@ -12,10 +12,8 @@ mod statistics;
 pub(crate) mod text;
 mod transactions;
 
-use crate::{
-    session::{Index, Session},
-    stats::ExchangeFilter,
-};
+use crate::analysis::stats::ExchangeFilter;
+use crate::source::session::{Index, Session};
 use model::{TableData, TableId};
 
 /// What a table of a capture is built from.

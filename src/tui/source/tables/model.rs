@@ -4,11 +4,9 @@
 
 use std::sync::Arc;
 
-use crate::{
-    session::Entity,
-    stats::By,
-    tui::source::{exchanges::Side, view::View},
-};
+use crate::analysis::stats::By;
+use crate::source::session::Entity;
+use crate::tui::source::{exchanges::Side, view::View};
 
 /// Identifies a table.
 #[derive(Clone, Debug, PartialEq, Eq)]

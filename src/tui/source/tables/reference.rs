@@ -4,12 +4,10 @@ use super::{
     cells::{details, error_details, list, number, number_column, text, text_column},
     model::{RowTarget, TableData, TableRow, Tone},
 };
-use crate::{
-    event::counted,
-    explain::{ErrorCode, api_facts},
-    schema::{ApiKey, Catalogue, Direction},
-    tui::source::view::View,
-};
+use crate::protocol::event::counted;
+use crate::protocol::explain::{ErrorCode, api_facts};
+use crate::protocol::schema::{ApiKey, Catalogue, Direction};
+use crate::tui::source::view::View;
 
 pub(super) fn apis() -> TableData {
     let rows: Vec<TableRow> = ApiKey::all().filter_map(api_row).collect();

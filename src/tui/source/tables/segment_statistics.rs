@@ -6,13 +6,11 @@ use super::{
     cells::{self, count, details, number, number_column, text, text_column},
     model::{Detail, ExchangeSet, RowTarget, TableCell, TableData, TableRow},
 };
-use crate::{
-    event::counted,
-    log_segment::{BatchIndex, Partition},
-    model::escape_str,
-    render::wording,
-    stats::{SegmentStats, partition_stats},
-};
+use crate::analysis::model::escape_str;
+use crate::analysis::stats::{SegmentStats, partition_stats};
+use crate::output::render::wording;
+use crate::protocol::event::counted;
+use crate::source::log_segment::{BatchIndex, Partition};
 
 pub(crate) fn segment_statistics(index: &BatchIndex<'_>, stop: &dyn Fn() -> bool) -> TableData {
     let (mut rows, mut n_records, mut n_bytes) = (Vec::new(), 0, 0);

@@ -9,18 +9,16 @@ use super::{
         Detail, ExchangeSet, RowTarget, SortOrder, TableCell, TableColumn, TableData, TableRow,
     },
 };
-use crate::{
-    event::counted,
-    model::escape_str,
-    query::text_literal,
-    render::wording,
-    session::Entity,
-    stats::{
-        Attribution, By, Key, Quantiles, Row, Sort, Stats, Tally, encrypted, entity_table,
-        partition_exchanges, report,
-    },
-    tui::source::stats_filter::row_filter,
+use crate::analysis::model::escape_str;
+use crate::analysis::query::text_literal;
+use crate::analysis::stats::{
+    Attribution, By, Key, Quantiles, Row, Sort, Stats, Tally, encrypted, entity_table,
+    partition_exchanges, report,
 };
+use crate::output::render::wording;
+use crate::protocol::event::counted;
+use crate::source::session::Entity;
+use crate::tui::source::stats_filter::row_filter;
 
 /// Maximum number of rows by time.
 const TIME_BUCKETS: usize = 40;

@@ -6,10 +6,8 @@ use unicode_width::UnicodeWidthStr;
 use super::model::{
     Detail, ExchangeSet, RowTarget, Sizing, TableCell, TableColumn, TableData, TableId, TableRow,
 };
-use crate::{
-    stats::By,
-    tui::source::view::{Link, TextLine, View, ViewText},
-};
+use crate::analysis::stats::By;
+use crate::tui::source::view::{Link, TextLine, View, ViewText};
 
 /// The views that are tables.
 const VIEWS: [(View, TableId); 7] = [

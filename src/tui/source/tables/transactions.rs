@@ -7,17 +7,15 @@ use super::{
     cells::{self, count, details, error_details, list, number, number_column, text, text_column},
     model::{Detail, ExchangeSet, RowTarget, TableCell, TableData, TableId, TableRow, Tone},
 };
-use crate::{
-    event::counted,
-    model::escape_str,
-    render::wording,
-    schema::error_codes::CONCURRENT_TRANSACTIONS,
-    session::Entity,
-    stats::{
-        self, Fault, FaultKind, Outcome, Producer, Transaction, TransactionEvent,
-        TransactionEventKind, Transactional, Transactions, timeline_caveat,
-    },
+use crate::analysis::model::escape_str;
+use crate::analysis::stats::{
+    self, Fault, FaultKind, Outcome, Producer, Transaction, TransactionEvent, TransactionEventKind,
+    Transactional, Transactions, timeline_caveat,
 };
+use crate::output::render::wording;
+use crate::protocol::event::counted;
+use crate::protocol::schema::error_codes::CONCURRENT_TRANSACTIONS;
+use crate::source::session::Entity;
 
 /// All transactions and idempotent producers, those with faults first.
 pub(super) fn transactions(input: TableInput<'_>) -> TableData {

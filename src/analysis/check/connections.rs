@@ -1,0 +1,157 @@
+//! Reports non-Kafka connections to a broker's port.
+
+use std::collections::{HashMap, HashSet};
+
+use super::{
+    Severity,
+    collector::Findings,
+    findings::{Kind, Occurrence},
+};
+use crate::source::session::{Endpoint, Index, Protocol};
+
+pub(super) fn check(index: &Index, findings: &mut Findings) {
+    // TLS and plaintext are tracked separately: an undecrypted connection to a port whose other TLS
+    // connections were decrypted is not a foreign protocol.
+    let servers: HashSet<(Endpoint, bool)> = index
+        .connections()
+        .iter()
+        .filter(|connection| connection.protocol.is_none() && connection.n_exchanges > 0)
+        .map(|connection| (connection.server, connection.tls.is_some()))
+        .collect();
+    let mut by_subject: HashMap<String, usize> = HashMap::new();
+    let mut groups: Vec<ConnectionGroup> = Vec::new();
+    for (connection, n) in index.connections().iter().zip(1..) {
+        let Some(protocol) = connection.protocol else {
+            continue;
+        };
+        // For a non-Kafka protocol, either endpoint may be the server.
+        let ends = [
+            (connection.server, connection.client),
+            (connection.client, connection.server),
+        ];
+        let is_tls = protocol == Protocol::Tls;
+        let is_broker = |end: Endpoint| {
+            servers.contains(&(end, false)) || !is_tls && servers.contains(&(end, true))
+        };
+        let Some((server, client)) = ends.into_iter().find(|(end, _)| is_broker(*end)) else {
+            continue;
+        };
+        let is_complete = connection.from_start
+            && connection.counts.a.lost == 0
+            && connection.counts.a.packets > 0;
+        if protocol == Protocol::Unknown && !is_complete {
+            report_undetermined(client, n, findings);
+            continue;
+        }
+        let description = match protocol {
+            Protocol::Unknown => "non-Kafka traffic".to_owned(),
+            protocol => protocol.to_string(),
+        };
+        let subject = format!("{description} from {} to {server}", client.addr);
+        // The broker reads a size prefix only if the client sent the first bytes.
+        let client_size = connection
+            .first
+            .filter(|first| first.sender(connection) == client);
+        let client_size: Vec<i32> = client_size.map(|first| first.size).into_iter().collect();
+        let occurrence = Occurrence {
+            connection: Some(n),
+            detail: format!("from {client}{}", describe_sizes(&client_size)),
+            ..Occurrence::default()
+        };
+        let group_idx = *by_subject.entry(subject.clone()).or_insert(groups.len());
+        match groups.get_mut(group_idx) {
+            Some(group) => group.add(occurrence, &client_size),
+            None => groups.push(ConnectionGroup {
+                subject,
+                occurrences: vec![occurrence],
+                distinct: client_size.iter().copied().collect(),
+                sizes: client_size,
+            }),
+        }
+    }
+    for group in groups {
+        let sizes = describe_sizes(&group.sizes);
+        for occurrence in group.occurrences {
+            let (severity, kind) = (Severity::Warning, Kind::NotKafka);
+            findings.add(severity, kind, group.subject.clone(), occurrence, || {
+                format!("other connections to this port use Kafka{sizes}")
+            });
+        }
+    }
+}
+
+/// Reports a partly captured connection, which may hold only the middle of a long message.
+fn report_undetermined(client: Endpoint, n: u32, findings: &mut Findings) {
+    let occurrence = Occurrence {
+        connection: Some(n),
+        detail: format!("no Kafka message found between {client} and a broker"),
+        ..Occurrence::default()
+    };
+    let description = "no Kafka message found in the captured part of a connection to a broker";
+    findings.add_with_cause(
+        Severity::Note,
+        Kind::GivenUp,
+        client.addr.to_string(),
+        occurrence,
+        description,
+    );
+}
+
+/// Connections that share one finding.
+struct ConnectionGroup {
+    subject: String,
+    occurrences: Vec<Occurrence>,
+    /// The distinct values of their first four bytes, read as a size prefix.
+    sizes: Vec<i32>,
+    distinct: HashSet<i32>,
+}
+
+impl ConnectionGroup {
+    fn add(&mut self, occurrence: Occurrence, sizes: &[i32]) {
+        self.occurrences.push(occurrence);
+        for &size in sizes {
+            if self.distinct.insert(size) {
+                self.sizes.push(size);
+            }
+        }
+    }
+}
+
+/// Describes the message sizes that a broker would read from the connections' first bytes.
+fn describe_sizes(sizes: &[i32]) -> String {
+    const MAX_LISTED_SIZES: usize = 3;
+    let texts: Vec<String> = sizes
+        .iter()
+        .take(MAX_LISTED_SIZES)
+        .map(i32::to_string)
+        .collect();
+    let sizes = match (texts.as_slice(), sizes.len() - texts.len()) {
+        ([], _) => return String::new(),
+        ([only], _) => format!("a size of {only}"),
+        ([first @ .., last], 0) => format!("sizes of {} and {last}", first.join(", ")),
+        (texts, 1) => format!("sizes of {} and another", texts.join(", ")),
+        (texts, more) => format!("sizes of {} and {more} others", texts.join(", ")),
+    };
+    format!("; a broker reads the first four bytes as {sizes}")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn lists_the_first_sizes_and_counts_the_rest() {
+        let describe = |sizes: &[i32]| {
+            describe_sizes(sizes).split_off("; a broker reads the first four bytes as ".len())
+        };
+        assert_eq!(describe_sizes(&[]), "");
+        assert_eq!(describe(&[7]), "a size of 7");
+        assert_eq!(describe(&[7, -5]), "sizes of 7 and -5");
+        assert_eq!(describe(&[7, -5, 9]), "sizes of 7, -5 and 9");
+        assert_eq!(describe(&[7, -5, 9, 8]), "sizes of 7, -5, 9 and another");
+        assert_eq!(
+            describe(&[7, -5, 9, 8, 1]),
+            "sizes of 7, -5, 9 and 2 others"
+        );
+    }
+}

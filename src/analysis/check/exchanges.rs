@@ -1,0 +1,326 @@
+//! Checks each exchange for a missing, unexpected or slow response, error codes, and an unknown API
+//! or version.
+
+use std::collections::HashMap;
+
+use super::{
+    Severity,
+    collector::Findings,
+    deadlines::Deadlines,
+    findings::{Kind, Occurrence, occurrence_at},
+};
+use crate::analysis::stats::ExchangeFilter;
+use crate::protocol::explain::ErrorCode;
+use crate::protocol::schema::{ApiKey, Catalogue, Direction};
+use crate::source::session::{Connection, Exchange, Index, Kind as ExchangeKind, Session, Status};
+
+/// Nanoseconds allowed for processing and transit after a response is due.
+const GRACE_NANOS: i64 = 1_000_000_000;
+
+pub(super) fn check(
+    session: &Session,
+    index: &Index,
+    keep: ExchangeFilter<'_>,
+    slow: Option<i64>,
+    findings: &mut Findings,
+) {
+    let activity = Activity::of(index);
+    let mut deadlines = Deadlines::default();
+    for exchange in index.exchanges() {
+        // Exchanges that the filter drops still delay the ones after them.
+        let due = deadlines.advance(session, index, &exchange);
+        if !keep(&exchange) {
+            continue;
+        }
+        check_api_known(&exchange, findings);
+        if let Some(due) = due {
+            report_unanswered(index, &activity, &exchange, due, findings);
+        }
+        let anomaly = match exchange.status {
+            Status::Duplicate => Some("duplicate response to a request that was already answered"),
+            Status::Late => Some(
+                "response arrived after the response to a later request; brokers never \
+                     reorder responses",
+            ),
+            Status::Unexpected if exchange.request.is_some() => {
+                Some("response to a request that expects none")
+            }
+            _ => None,
+        };
+        match anomaly {
+            Some(detail) => {
+                let (severity, kind) = (Severity::Warning, Kind::UnexpectedResponse);
+                findings.add_with_cause(
+                    severity,
+                    kind,
+                    api(&exchange),
+                    occurrence_at(&exchange),
+                    detail,
+                );
+            }
+            None if exchange.request.is_none() => {
+                report_orphan_response(index, &activity, &exchange, findings);
+            }
+            None => {}
+        }
+        for &code in index.errors(&exchange) {
+            let code = ErrorCode(code);
+            let subject = format!("{}: {code}", api(&exchange));
+            let kind = Kind::ErrorResponse;
+            findings.describe(&subject, Direction::Response, Some(code));
+            findings.add(
+                Severity::Note,
+                kind,
+                subject,
+                occurrence_at(&exchange),
+                || {
+                    code.meaning()
+                        .unwrap_or("no known Kafka release has this error code")
+                        .to_owned()
+                },
+            );
+        }
+        if let (Some(slow), Some(latency)) = (slow, exchange.latency_to_last())
+            && latency >= slow
+        {
+            let occurrence = Occurrence {
+                detail: format!("{} ms", latency / 1_000_000),
+                ..occurrence_at(&exchange)
+            };
+            findings.add(
+                Severity::Warning,
+                Kind::Slow,
+                api(&exchange),
+                occurrence,
+                || format!("responses took {} ms or more", slow / 1_000_000),
+            );
+        }
+    }
+}
+
+/// When messages were seen, per connection and for the whole capture.
+struct Activity {
+    by_connection: HashMap<u32, ConnectionActivity>,
+    /// Time of the last message in the capture.
+    end: i64,
+    has_responses: bool,
+}
+
+/// When messages were seen on one connection.
+#[derive(Clone, Copy, Default)]
+struct ConnectionActivity {
+    first_request: Option<i64>,
+    /// Number of the last exchange that has both a request and a response.
+    last_answered: Option<u32>,
+    /// Number of the last response whose correlation id no request has.
+    last_misnumbered: Option<u32>,
+}
+
+impl Activity {
+    fn of(index: &Index) -> Activity {
+        let mut activity = Activity {
+            by_connection: HashMap::new(),
+            end: i64::MIN,
+            has_responses: false,
+        };
+        for exchange in index.exchanges() {
+            let seen = activity
+                .by_connection
+                .entry(exchange.connection)
+                .or_default();
+            if let Some(request) = exchange.request {
+                let first = seen.first_request;
+                let earlier = first.map_or(request.time, |first| first.min(request.time));
+                seen.first_request = Some(earlier);
+                activity.end = activity.end.max(request.last_time);
+            }
+            if let Some(response) = exchange.response {
+                activity.has_responses = true;
+                activity.end = activity.end.max(response.last_time);
+                if exchange.request.is_some() {
+                    seen.last_answered = seen.last_answered.max(Some(exchange.n));
+                } else if exchange.status == Status::Unexpected {
+                    seen.last_misnumbered = Some(exchange.n);
+                }
+            }
+        }
+        activity
+    }
+}
+
+/// The API name to use as a finding's subject.
+fn api(exchange: &Exchange) -> String {
+    match (exchange.kind, exchange.api) {
+        (ExchangeKind::SaslToken, _) => "SASL token".to_owned(),
+        (_, Some((key, _))) => ApiKey(key).to_string(),
+        (_, None) => "response".to_owned(),
+    }
+}
+
+fn report_unanswered(
+    index: &Index,
+    activity: &Activity,
+    exchange: &Exchange,
+    due: i64,
+    findings: &mut Findings,
+) {
+    let sent = exchange.request.map_or(0, |request| request.last_time);
+    let connection = index.connection(exchange.connection);
+    let has_gaps = connection.is_some_and(|connection| connection.counts.b.lost > 0);
+    let is_closed = connection.is_some_and(Connection::is_closed_by_server);
+    let is_api_versions = exchange
+        .api
+        .is_some_and(|(key, _)| ApiKey(key) == ApiKey::API_VERSIONS);
+    let is_closed_by_client = connection.is_some_and(Connection::is_closed_by_client);
+    let seen = activity.by_connection.get(&exchange.connection).copied();
+    let seen = seen.unwrap_or_default();
+    let is_waiting = activity.end - sent < GRACE_NANOS;
+    let (severity, detail) = if !activity.has_responses {
+        (
+            Severity::Note,
+            "no response; the capture contains no responses at all",
+        )
+    } else if may_have_acks_zero(index, exchange) {
+        let detail = "no response, but the request is truncated and may have had acks=0";
+        (Severity::Note, detail)
+    } else if has_gaps {
+        let detail = "no response in the capture, which is missing bytes from this broker";
+        (Severity::Note, detail)
+    } else if seen.last_misnumbered.is_some_and(|last| last > exchange.n) {
+        let detail = "no response with its correlation id, but a later one with an unknown id";
+        (Severity::Warning, detail)
+    } else if seen.last_answered.is_some_and(|last| last > exchange.n) {
+        let detail = "no response, although later requests on the connection were answered";
+        (Severity::Warning, detail)
+    } else if is_closed_by_client {
+        let detail = "no response: the client closed the connection after the request";
+        (Severity::Note, detail)
+    } else if is_closed {
+        let detail = match is_api_versions {
+            true => {
+                "no response: the broker closed the connection, as brokers before 0.10 do on an \
+                 unknown request"
+            }
+            false => "no response: the broker closed the connection",
+        };
+        (Severity::Warning, detail)
+    } else if is_waiting {
+        let detail =
+            "no response yet: the request was sent less than a second before the capture ends";
+        (Severity::Note, detail)
+    } else if activity.end.saturating_sub(due) < GRACE_NANOS {
+        let detail =
+            "no response yet: the capture ends while the broker may still be holding the request";
+        (Severity::Note, detail)
+    } else {
+        let detail = "no response to this or any later request on the connection";
+        (Severity::Warning, detail)
+    };
+    let subject = api(exchange);
+    findings.add_with_cause(
+        severity,
+        Kind::Unanswered,
+        subject,
+        occurrence_at(exchange),
+        detail,
+    );
+}
+
+/// Whether this is a Produce request truncated before its first topic, so that `acks`, which
+/// precedes the topics, may be missing.
+fn may_have_acks_zero(index: &Index, exchange: &Exchange) -> bool {
+    exchange
+        .api
+        .is_some_and(|(key, _)| ApiKey(key) == ApiKey::PRODUCE)
+        && exchange
+            .request
+            .is_some_and(|request| !request.is_fully_captured() && request.ended.is_none())
+        && index.topics(exchange).next().is_none()
+}
+
+fn report_orphan_response(
+    index: &Index,
+    activity: &Activity,
+    exchange: &Exchange,
+    findings: &mut Findings,
+) {
+    let Some(response) = exchange.response else {
+        return;
+    };
+    let connection = index.connection(exchange.connection);
+    let first = activity.by_connection.get(&exchange.connection);
+    let first = first.and_then(|seen| seen.first_request);
+    let is_early = first.is_none_or(|first| response.time < first);
+    let has_gaps = connection.is_some_and(|connection| connection.counts.a.lost > 0);
+    let is_from_start = connection.is_some_and(|connection| connection.from_start);
+    let is_one_sided = connection.is_some_and(|connection| connection.counts.a.packets == 0);
+    let (severity, detail) = if is_one_sided {
+        let detail = "only the broker's side of the connection was captured";
+        (Severity::Note, detail)
+    } else if has_gaps {
+        let detail = "the request may be in bytes from this client that were not captured";
+        (Severity::Note, detail)
+    } else if is_early && !is_from_start {
+        let detail =
+            "the request was sent before the capture began, or only one direction was captured";
+        (Severity::Note, detail)
+    } else if exchange.status != Status::Unexpected {
+        let detail = "the request may be in bytes from this client that could not be decoded";
+        (Severity::Note, detail)
+    } else if has_byte_swapped_id(index, exchange) {
+        let detail = "no request on the connection has this correlation id; it is the id of an \
+                      unanswered request in little-endian byte order";
+        (Severity::Warning, detail)
+    } else {
+        let detail = "no request on the connection has this correlation id";
+        (Severity::Warning, detail)
+    };
+    let occurrence = Occurrence {
+        detail: format!("correlation id {}", exchange.correlation_id),
+        ..occurrence_at(exchange)
+    };
+    let subject = "response".to_owned();
+    let kind = Kind::UnexpectedResponse;
+    findings.add_with_cause(severity, kind, subject, occurrence, detail);
+}
+
+/// Whether a response has the correlation id of a recent unanswered request, with its bytes reversed.
+fn has_byte_swapped_id(index: &Index, response: &Exchange) -> bool {
+    const MAX_LOOKBACK: usize = 256;
+    let earlier = (1..response.n as usize).rev().take(MAX_LOOKBACK);
+    earlier.filter_map(|n| index.exchange(n)).any(|request| {
+        request.connection == response.connection
+            && request.response.is_none()
+            && request.correlation_id == response.correlation_id.swap_bytes()
+    })
+}
+
+/// Reports a request whose API key or version has no definition.
+fn check_api_known(exchange: &Exchange, findings: &mut Findings) {
+    let Some((key, version)) = exchange.api else {
+        return;
+    };
+    let definition = Catalogue::current().api(ApiKey(key), Direction::Request);
+    let Some(definition) = definition else {
+        let (kind, subject) = (Kind::UnknownApi, ApiKey(key).to_string());
+        findings.add(
+            Severity::Warning,
+            kind,
+            subject,
+            occurrence_at(exchange),
+            || "no known Kafka release has this API key".to_owned(),
+        );
+        return;
+    };
+    if !definition.ever.contains(version) {
+        let subject = format!("{} {version}", ApiKey(key));
+        let kind = Kind::UnknownVersion;
+        findings.add(
+            Severity::Warning,
+            kind,
+            subject,
+            occurrence_at(exchange),
+            || format!("known versions are {}", definition.ever),
+        );
+    }
+}

@@ -1,0 +1,135 @@
+//! The finding types.
+
+use super::{Severity, client::RemovedVersions};
+use crate::source::session::Exchange;
+
+/// The kinds of findings. Their names are part of the JSON contract.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Kind {
+    /// A capture file is damaged.
+    Capture,
+    /// Bytes that an endpoint sent were not captured.
+    Gap,
+    /// Packets were truncated by the snap length.
+    SnapCut,
+    /// A retransmission differs from the original segment.
+    Conflict,
+    /// The message boundary was lost.
+    LostFraming,
+    /// Bytes were discarded before their protocol could be identified.
+    GivenUp,
+    /// There are more findings of the kinds above than the index stores.
+    Unlisted,
+    /// A non-Kafka connection to a broker's port.
+    NotKafka,
+    /// A connection that starts with a PROXY protocol header.
+    Proxied,
+    /// A TLS alert, or TLS that cannot be decrypted although secrets were supplied.
+    Tls,
+    /// A message that violates the protocol.
+    Malformed,
+    /// A checksum mismatch.
+    Checksum,
+    /// A message that violates the protocol but can still be decoded.
+    Irregular,
+    /// A message with missing bytes.
+    Incomplete,
+    /// An API key that has no definition.
+    UnknownApi,
+    /// A version that its API never had.
+    UnknownVersion,
+    /// A version that Kafka 4 no longer supports.
+    RemovedVersion,
+    /// A request that expects a response and has none.
+    Unanswered,
+    /// A response without a matching request, or a duplicate or out-of-order one.
+    UnexpectedResponse,
+    /// A response whose latency reaches the threshold.
+    Slow,
+    /// A response with an error code.
+    ErrorResponse,
+    /// Offsets in a log segment that do not increase.
+    OffsetOrder,
+    /// Offsets missing between the batches of a log segment.
+    OffsetGap,
+}
+
+impl Kind {
+    /// The name used in text and JSON output.
+    pub fn name(self) -> &'static str {
+        match self {
+            Kind::Capture => "capture",
+            Kind::Gap => "gap",
+            Kind::SnapCut => "snap-cut",
+            Kind::Conflict => "conflict",
+            Kind::LostFraming => "lost-framing",
+            Kind::GivenUp => "given-up",
+            Kind::Unlisted => "unlisted",
+            Kind::NotKafka => "not-kafka",
+            Kind::Proxied => "proxied",
+            Kind::Tls => "tls",
+            Kind::Malformed => "malformed",
+            Kind::Checksum => "checksum",
+            Kind::Irregular => "irregular",
+            Kind::Incomplete => "incomplete",
+            Kind::UnknownApi => "unknown-api",
+            Kind::UnknownVersion => "unknown-version",
+            Kind::RemovedVersion => "removed-version",
+            Kind::Unanswered => "unanswered",
+            Kind::UnexpectedResponse => "unexpected-response",
+            Kind::Slow => "slow",
+            Kind::ErrorResponse => "error-response",
+            Kind::OffsetOrder => "offset-order",
+            Kind::OffsetGap => "offset-gap",
+        }
+    }
+}
+
+/// How many occurrences of a finding are kept.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Extent {
+    First(usize),
+    All,
+}
+
+/// A problem, with all its occurrences merged.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Finding {
+    pub severity: Severity,
+    pub kind: Kind,
+    /// The affected API, client or endpoint.
+    pub subject: String,
+    /// A description that applies to all occurrences, or else to the first.
+    pub detail: String,
+    pub count: u64,
+    /// The first occurrences, up to the limit set by [`Extent`].
+    pub occurrences: Vec<Occurrence>,
+    /// For [`Kind::RemovedVersion`], the versions and clients in structured form.
+    pub removed: Option<RemovedVersions>,
+}
+
+/// The location of one occurrence of a finding.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Occurrence {
+    /// The exchange number, from 1.
+    pub n: Option<u32>,
+    /// The connection number, from 1.
+    pub connection: Option<u32>,
+    /// The batch number in a log segment, from 1.
+    pub batch: Option<u64>,
+    /// Nanoseconds since 1970.
+    pub time: Option<i64>,
+    /// A description specific to this occurrence; may be empty.
+    pub detail: String,
+}
+
+/// An occurrence located at the exchange, with no detail.
+pub(super) fn occurrence_at(exchange: &Exchange) -> Occurrence {
+    Occurrence {
+        n: Some(exchange.n),
+        connection: Some(exchange.connection),
+        batch: None,
+        time: Some(exchange.time()),
+        detail: String::new(),
+    }
+}

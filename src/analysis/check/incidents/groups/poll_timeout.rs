@@ -1,0 +1,107 @@
+//! `poll-timeout`: a consumer loses its partitions because it does not poll in time.
+
+use std::collections::BTreeSet;
+
+use super::evidence::{AFTERMATH, disrupted, library, occurrence, scope};
+use crate::analysis::check::incidents::{
+    incident::Incident,
+    kind::IncidentKind,
+    phrases::{alternatives, duration, list},
+    settings::Setting,
+    traffic::Traffic,
+};
+use crate::analysis::stats::{GroupAnalysis, Member, PollTimeout, PollTimeoutSign};
+use crate::protocol::event::{MILLISECOND, counted};
+
+pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
+    let groups = traffic.groups().iter().map(GroupAnalysis::of);
+    groups
+        .filter_map(|analysis| incident(traffic, &analysis))
+        .collect()
+}
+
+fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> Option<Incident> {
+    let (group, timeouts) = (analysis.group, &analysis.poll_timeouts);
+    let (first, last) = timeouts.first().zip(timeouts.last())?;
+    let members = timeouts
+        .iter()
+        .filter_map(|of| group.members.get(of.member));
+    let members: Vec<&Member> = members.collect();
+    let clients: BTreeSet<&str> = members.iter().map(|member| member.client()).collect();
+    let interval_ms = timeouts.iter().filter_map(|of| of.interval_ms).min();
+    let absence = timeouts.iter().filter_map(|of| of.absence).max();
+
+    let library = library(traffic, members.iter().copied());
+    let is_stated = timeouts.iter().any(|of| of.sign == PollTimeoutSign::Stated);
+    let mut summary = format!(
+        "{} {} {}exceeded {}{} and dropped out of the group {}",
+        if clients.len() == 1 {
+            "client"
+        } else {
+            "clients"
+        },
+        list(&clients),
+        if is_stated { "" } else { "apparently " },
+        library
+            .name(Setting::PollInterval)
+            .unwrap_or("the poll interval"),
+        interval_ms.map_or(String::new(), |ms| format!(
+            " ({})",
+            duration(ms.saturating_mul(MILLISECOND))
+        )),
+        counted(timeouts.len(), "time"),
+    );
+    if let Some(absence) = absence {
+        summary += &format!(", rejoining up to {} later", duration(absence));
+    }
+    let figures = [
+        ("timeouts", Some(timeouts.len() as i64)),
+        ("max_poll_interval_ms", interval_ms),
+        ("max_absence_ms", absence.map(|nanos| nanos / MILLISECOND)),
+    ];
+
+    // The consumer's late commit fails when it resumes, and its return is another rebalance.
+    let end = last
+        .time
+        .saturating_add(absence.unwrap_or(0))
+        .saturating_add(AFTERMATH);
+    let period = first.time..=end;
+    let rebalances = analysis
+        .rebalances
+        .iter()
+        .filter(|of| period.contains(&of.time));
+    let mut explained_exchanges: Vec<u32> = rebalances.map(|of| of.n).collect();
+    explained_exchanges.extend(disrupted(traffic, group, period));
+    let evidence = timeouts.iter();
+    let evidence = evidence.filter_map(|of| occurrence(traffic, of.n, detail(analysis, of)));
+    let subject = format!("group {}", group.id);
+    Some(Incident {
+        summary,
+        advice: alternatives(&[
+            &library.mention("lower ", Setting::MaxPollRecords),
+            &library.mention("raise ", Setting::PollInterval),
+            "move slow work off the polling thread",
+        ]),
+        scope: scope(group, members),
+        figures: figures
+            .into_iter()
+            .filter_map(|(name, value)| Some((name, value?)))
+            .collect(),
+        explained_exchanges,
+        ..Incident::new(IncidentKind::PollTimeout, subject, evidence.collect())
+    })
+}
+
+fn detail(analysis: &GroupAnalysis<'_>, timeout: &PollTimeout) -> String {
+    let what = match timeout.sign {
+        PollTimeoutSign::Stated => "left because its poll timeout expired",
+        PollTimeoutSign::Left => "left without a reason after a whole poll interval",
+        PollTimeoutSign::Paused => "stopped its heartbeats after a whole poll interval",
+        PollTimeoutSign::MissedRebalance => "sent heartbeats but did not rejoin in time",
+    };
+    let member = analysis.member_name(timeout.member);
+    match timeout.absence {
+        Some(absence) => format!("{member} {what}; it rejoined {} later", duration(absence)),
+        None => format!("{member} {what}"),
+    }
+}

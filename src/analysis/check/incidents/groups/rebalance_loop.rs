@@ -1,0 +1,139 @@
+//! `rebalance-loop`: a group keeps rebalancing without becoming stable.
+
+use super::evidence::{AFTERMATH, disrupted, library, occurrence, scope};
+use crate::analysis::check::incidents::{
+    incident::Incident,
+    kind::IncidentKind,
+    libraries::Library,
+    phrases::{alternatives, duration},
+    settings::Setting,
+    traffic::Traffic,
+};
+use crate::analysis::stats::{GroupAnalysis, GroupKind, Rebalance, Trigger};
+use crate::protocol::event::{MILLISECOND, counted};
+
+/// Causes named in the summary.
+const MAX_NAMED_CAUSES: usize = 2;
+
+pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
+    let groups = traffic.groups().iter().map(GroupAnalysis::of);
+    groups
+        .filter_map(|analysis| incident(traffic, &analysis))
+        .collect()
+}
+
+fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> Option<Incident> {
+    let group = analysis.group;
+    let loops = analysis.loops.iter();
+    let loops = loops.filter_map(|range| analysis.rebalances.get(range.clone()));
+    let rebalances: Vec<Rebalance> = loops.flatten().cloned().collect();
+    let (first, last) = rebalances.first().zip(rebalances.last())?;
+    let end = group.epochs.get(last.epoch)?.start;
+    let span = end.saturating_sub(first.time);
+    let causes = analysis.count_causes(&rebalances);
+    let named = causes.iter().take(MAX_NAMED_CAUSES);
+    let named: Vec<String> = named
+        .map(|(cause, n)| format!("{cause} ({})", counted(*n, "time")))
+        .collect();
+    let mut summary = format!(
+        "{} in {}",
+        counted(rebalances.len(), "rebalance"),
+        duration(span)
+    );
+    let n_unowned = analysis.n_unowned();
+    if n_unowned > 0 {
+        summary += &format!(
+            ", leaving {} without an owner",
+            counted(n_unowned, "partition")
+        );
+    }
+    summary += &format!(": {}", named.join(", "));
+    let evidence = rebalances.iter();
+    let evidence = evidence.filter_map(|of| occurrence(traffic, of.n, analysis.cause(of)));
+    let subject = format!("group {}", group.id);
+    Some(Incident {
+        summary,
+        advice: advice(&rebalances, group.kind, library(traffic, &group.members)),
+        scope: scope(group, &group.members),
+        figures: vec![
+            ("rebalances", rebalances.len() as i64),
+            ("duration_ms", span / MILLISECOND),
+            ("unowned_partitions", n_unowned as i64),
+        ],
+        explained_exchanges: disrupted(traffic, group, first.time..=end.saturating_add(AFTERMATH)),
+        ..Incident::new(IncidentKind::RebalanceLoop, subject, evidence.collect())
+    })
+}
+
+/// The advice for the most frequent kind of trigger. A fault outranks the joins that follow it.
+fn advice(rebalances: &[Rebalance], kind: Option<GroupKind>, library: Library) -> String {
+    let mut counts = std::collections::BTreeMap::new();
+    for remedy in rebalances
+        .iter()
+        .filter_map(|of| remedy(&of.trigger, kind, library))
+    {
+        *counts.entry(remedy).or_insert(0_usize) += 1;
+    }
+    let most_frequent = counts.into_iter().max_by_key(|&(_, n)| n);
+    most_frequent.map_or_else(|| restarts(kind, library), |(remedy, _)| remedy)
+}
+
+fn restarts(kind: Option<GroupKind>, library: Library) -> String {
+    let lead = "; a quick restart causes no rebalance with ";
+    "find out why the consumer restarts, and keep one consumer open instead of creating it anew"
+        .to_owned()
+        + &static_membership(lead, kind, library)
+}
+
+/// Mentions the instance id only to the kinds of group that are known to have static members.
+fn static_membership(lead: &str, kind: Option<GroupKind>, library: Library) -> String {
+    match kind {
+        Some(GroupKind::Classic | GroupKind::Consumer) => {
+            library.mention(lead, Setting::InstanceId)
+        }
+        _ => String::new(),
+    }
+}
+
+fn remedy(trigger: &Trigger, kind: Option<GroupKind>, library: Library) -> Option<String> {
+    Some(match trigger {
+        Trigger::Joined | Trigger::Restarted | Trigger::SecondRound => return None,
+        Trigger::Left { .. } | Trigger::Dropped => restarts(kind, library),
+        Trigger::PollTimeout => alternatives(&[
+            &library.mention("raise ", Setting::PollInterval),
+            "do less work between polls",
+        ]),
+        Trigger::SessionExpired => alternatives(&[
+            "look for crashes, long pauses or network faults in the consumer",
+            &match kind {
+                Some(GroupKind::Classic) => library.mention("raise ", Setting::SessionTimeout),
+                Some(GroupKind::Consumer) => {
+                    "raise the broker's group.consumer.session.timeout.ms".to_owned()
+                }
+                Some(GroupKind::Share) => {
+                    "raise the broker's group.share.session.timeout.ms".to_owned()
+                }
+                Some(GroupKind::Streams) => {
+                    "raise the broker's group.streams.session.timeout.ms".to_owned()
+                }
+                None => "raise the session timeout".to_owned(),
+            },
+        ]),
+        Trigger::Rejected { .. } => {
+            "look in the coordinator's log for why it drops members or starts generations without \
+             them"
+                .to_owned()
+                + &static_membership(", and check that no two members share ", kind, library)
+        }
+        Trigger::SubscriptionChanged | Trigger::MetadataChanged => {
+            "subscribe once rather than repeatedly, and narrow any pattern that matches \
+             short-lived topics"
+                .to_owned()
+        }
+        Trigger::Requested { .. } | Trigger::Unknown => {
+            "look in the coordinator's log for the reason of each rebalance, and in the \
+             application for calls that subscribe or force one"
+                .to_owned()
+        }
+    })
+}

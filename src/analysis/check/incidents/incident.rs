@@ -1,0 +1,74 @@
+//! The result of a detector.
+
+use std::collections::BTreeSet;
+
+use super::kind::IncidentKind;
+use crate::analysis::check::findings::Occurrence;
+
+/// A failure or wasteful pattern, with its evidence. Strings from the wire are not escaped.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Incident {
+    pub(crate) kind: IncidentKind,
+    /// What it happened to, such as `topic orders` or `group billing`.
+    pub(crate) subject: String,
+    /// What happened, with the numbers: a clause without a final full stop.
+    pub(crate) summary: String,
+    /// The setting or action that usually fixes it: an imperative clause.
+    pub(crate) advice: String,
+    pub(crate) scope: Scope,
+    /// The numbers in `summary`, by their JSON names. Durations end in `_ms`.
+    pub(crate) figures: Vec<(&'static str, i64)>,
+    /// The exchanges or connections that prove it, in time order; never empty.
+    pub(crate) evidence: Vec<Occurrence>,
+    /// Further exchanges whose errors or missing responses it accounts for.
+    pub(super) explained_exchanges: Vec<u32>,
+    /// Connections on which it accounts for every error and missing response.
+    pub(super) explained_connections: Vec<u32>,
+    /// The incidents that it caused.
+    pub(crate) symptoms: Vec<Incident>,
+}
+
+/// Whom an incident affects.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Scope {
+    pub(crate) client_ids: BTreeSet<String>,
+    pub(crate) topics: BTreeSet<String>,
+    pub(crate) groups: BTreeSet<String>,
+    pub(crate) transactional_ids: BTreeSet<String>,
+    /// Addresses as `host:port`.
+    pub(crate) brokers: BTreeSet<String>,
+}
+
+impl Incident {
+    /// An incident to be completed with struct update syntax.
+    pub(super) fn new(kind: IncidentKind, subject: String, evidence: Vec<Occurrence>) -> Incident {
+        Incident {
+            kind,
+            subject,
+            summary: String::new(),
+            advice: String::new(),
+            scope: Scope::default(),
+            figures: Vec::new(),
+            evidence,
+            explained_exchanges: Vec::new(),
+            explained_connections: Vec::new(),
+            symptoms: Vec::new(),
+        }
+    }
+
+    /// The times of the first and the last evidence, in nanoseconds since 1970.
+    pub(crate) fn period(&self) -> Option<(i64, i64)> {
+        let times = || self.evidence.iter().filter_map(|seen| seen.time);
+        times().min().zip(times().max())
+    }
+}
+
+impl Scope {
+    /// Whether both name the same client, topic, group or transactional id.
+    pub(super) fn overlaps(&self, other: &Scope) -> bool {
+        !(self.client_ids.is_disjoint(&other.client_ids)
+            && self.topics.is_disjoint(&other.topics)
+            && self.groups.is_disjoint(&other.groups)
+            && self.transactional_ids.is_disjoint(&other.transactional_ids))
+    }
+}

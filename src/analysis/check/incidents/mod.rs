@@ -1,0 +1,69 @@
+//! Detects operational incidents: failures and wasteful patterns in well-formed traffic.
+//!
+//! Each detector is a function from [`Traffic`] to incidents and knows nothing of the others;
+//! `causes` then folds symptoms under their cause. The thresholds are listed in docs/FINDINGS.md.
+//!
+//! Invariant: a packet or message that is absent from the capture is never evidence.
+
+mod causes;
+mod groups;
+mod incident;
+mod kind;
+mod libraries;
+mod network;
+mod partitions;
+mod phrases;
+mod requests;
+mod settings;
+mod traffic;
+
+pub(super) use causes::Causes;
+pub(crate) use incident::{Incident, Scope};
+
+use std::{panic::resume_unwind, thread};
+
+use crate::analysis::stats::ExchangeFilter;
+use crate::source::session::{Index, Session};
+use traffic::Traffic;
+
+type Detector = fn(&Traffic<'_>) -> Vec<Incident>;
+
+/// Runs all detectors, each family on its own thread. They see the whole capture, because a filter
+/// could hide the retry that succeeded.
+pub(super) fn detect(session: &Session, index: &Index) -> Vec<Incident> {
+    let traffic = Traffic::new(session, index);
+    let families = [
+        network::DETECTORS,
+        requests::DETECTORS,
+        groups::DETECTORS,
+        partitions::DETECTORS,
+    ];
+    thread::scope(|scope| {
+        let threads = families.map(|detectors| {
+            let run = |detect: &Detector| detect(&traffic);
+            scope.spawn(move || Vec::from_iter(detectors.iter().flat_map(run)))
+        });
+        let threads = threads.into_iter();
+        threads
+            .flat_map(|thread| thread.join().unwrap_or_else(|panic| resume_unwind(panic)))
+            .collect()
+    })
+}
+
+/// Returns the incidents with evidence that `keep` selects, by descending impact.
+pub(super) fn rank(
+    mut incidents: Vec<Incident>,
+    index: &Index,
+    keep: ExchangeFilter<'_>,
+) -> Vec<Incident> {
+    incidents.retain(|incident| {
+        incident.evidence.iter().any(|evidence| match evidence.n {
+            Some(n) => index.exchange(n as usize).is_some_and(|seen| keep(&seen)),
+            None => true,
+        })
+    });
+    for incident in &mut incidents {
+        incident.evidence.sort_by_key(|seen| (seen.time, seen.n));
+    }
+    causes::fold(incidents)
+}

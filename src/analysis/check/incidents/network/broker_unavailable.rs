@@ -1,0 +1,358 @@
+//! `broker-unavailable`: a broker stops serving without handing over its partitions first.
+
+use std::collections::BTreeMap;
+
+use super::{
+    cluster::{Cluster, LazyCluster, LeaderMove, Partition},
+    connections::{Connections, Link, canonical, outcome, scope_of},
+    outages::{self, Outage, RECONNECT_BACKOFF, REQUEST_TIMEOUT, unanswered},
+};
+use crate::analysis::check::{
+    findings::{Occurrence, occurrence_at},
+    incidents::{
+        incident::Incident,
+        kind::IncidentKind,
+        phrases::{duration, list},
+        traffic::Traffic,
+    },
+};
+use crate::protocol::event::{MILLISECOND, counted};
+use crate::protocol::explain::ErrorCode;
+use crate::protocol::schema::ApiKey;
+use crate::source::session::{Close, Exchange};
+
+/// Refusals or timeouts needed if no connection was interrupted; one can be a full listen queue.
+const MIN_FAILED_ATTEMPTS: usize = 2;
+
+/// Accepted but unserved connections needed: a broker also closes one on a request it cannot read.
+const MIN_UNSERVED_ATTEMPTS: usize = 3;
+
+/// The errors with which a running broker gives up a partition or group.
+const HANDOVER_ERRORS: &[&str] = &[
+    "NOT_LEADER_OR_FOLLOWER",
+    "FENCED_LEADER_EPOCH",
+    "NOT_COORDINATOR",
+];
+
+/// The further errors that the remaining brokers return while they take over.
+const FAILOVER_ERRORS: &[&str] = &[
+    "LEADER_NOT_AVAILABLE",
+    "REQUEST_TIMED_OUT",
+    "BROKER_NOT_AVAILABLE",
+    "REPLICA_NOT_AVAILABLE",
+    "NETWORK_EXCEPTION",
+    "COORDINATOR_LOAD_IN_PROGRESS",
+    "COORDINATOR_NOT_AVAILABLE",
+    "NOT_ENOUGH_REPLICAS",
+    "NOT_ENOUGH_REPLICAS_AFTER_APPEND",
+    "NOT_CONTROLLER",
+    "UNKNOWN_LEADER_EPOCH",
+    "OFFSET_NOT_AVAILABLE",
+];
+
+pub(super) fn detect(
+    traffic: &Traffic<'_>,
+    connections: &Connections<'_>,
+    cluster: &LazyCluster<'_, '_>,
+) -> Vec<Incident> {
+    let mut incidents = Vec::new();
+    let mut errors: Option<Vec<(i64, u32)>> = None;
+    for outage in outages::find(connections, cluster) {
+        let cluster = cluster.get();
+        let failover = Failover::of(&outage, cluster);
+        if !is_proven(&outage, &failover, cluster)
+            || has_left_cluster(&outage, &failover, cluster)
+            || has_handed_over(traffic, connections, &outage)
+            || has_requested_shutdown(traffic, &outage)
+        {
+            continue;
+        }
+        let mut incident = incident(traffic, &outage, &failover);
+        let end = incident.period().map_or(outage.start, |(_, end)| end) + REQUEST_TIMEOUT;
+        let errors = errors.get_or_insert_with(|| failover_errors(traffic));
+        let during = errors
+            .iter()
+            .filter(|(time, _)| (outage.start..=end).contains(time));
+        incident.explained_exchanges.extend(during.map(|&(_, n)| n));
+        incident
+            .explained_exchanges
+            .extend(own_requests(connections, &outage));
+        incidents.push(incident);
+    }
+    incidents
+}
+
+/// What became of the partitions that a broker led, as far as Metadata shows.
+#[derive(Default)]
+struct Failover<'c> {
+    /// Partitions that it gave up shortly before the outage.
+    n_handed_over: usize,
+    /// Those that it led when the outage began, each with the move to its next leader.
+    stranded: BTreeMap<&'c Partition, Option<&'c LeaderMove>>,
+}
+
+impl<'c> Failover<'c> {
+    fn of(outage: &Outage<'_>, cluster: &'c Cluster) -> Failover<'c> {
+        let mut failover = Failover::default();
+        let Some(node) = outage.node else {
+            return failover;
+        };
+        let period = outage.start - REQUEST_TIMEOUT..outage.recovered.unwrap_or(i64::MAX);
+        for moved in cluster
+            .moves
+            .iter()
+            .filter(|moved| period.contains(&moved.time))
+        {
+            // The controller takes seconds to notice a failure, so an earlier move was planned.
+            if moved.time <= outage.start + RECONNECT_BACKOFF {
+                failover.n_handed_over += usize::from(moved.from == node);
+                continue;
+            }
+            if moved.from == node {
+                failover.stranded.entry(&moved.partition).or_default();
+            }
+            if let Some(next) = failover.stranded.get_mut(&moved.partition)
+                && moved.to.id >= 0
+            {
+                next.get_or_insert(moved);
+            }
+        }
+        for partition in cluster.still_led_by(node) {
+            failover.stranded.entry(partition).or_default();
+        }
+        failover
+    }
+
+    fn moves(&self) -> impl Iterator<Item = &'c LeaderMove> {
+        self.stranded.values().flatten().copied()
+    }
+}
+
+/// Whether there is more evidence than connections that a broker may close when they are idle.
+fn is_proven(outage: &Outage<'_>, failover: &Failover<'_>, cluster: &Cluster) -> bool {
+    let n_failed = outage
+        .attempts
+        .iter()
+        .filter(|link| link.has_failed())
+        .count();
+    // Clients absorb an interruption that is over within their reconnect backoff.
+    if outage
+        .recovered
+        .is_some_and(|time| time - outage.start < RECONNECT_BACKOFF)
+    {
+        return false;
+    }
+    let is_interrupted = !outage.interrupted.is_empty();
+    let is_fenced = || {
+        outage
+            .node
+            .is_some_and(|node| cluster.omits_from(outage.start, node))
+    };
+    n_failed >= MIN_FAILED_ATTEMPTS
+        || is_interrupted && (n_failed > 0 || outage.attempts.len() >= MIN_UNSERVED_ATTEMPTS)
+        || failover.moves().next().is_some() && is_fenced()
+}
+
+/// Whether Metadata shows that the broker had no role left when it stopped.
+fn has_left_cluster(outage: &Outage<'_>, failover: &Failover<'_>, cluster: &Cluster) -> bool {
+    // Without an interrupted connection, the outage may have begun long before it was noticed.
+    if outage.interrupted.is_empty() && !failover.stranded.is_empty() {
+        return false;
+    }
+    let views = cluster.views_from(outage.start - REQUEST_TIMEOUT).iter();
+    let latest = views
+        .take_while(|view| view.time <= outage.start + RECONNECT_BACKOFF)
+        .last();
+    outage
+        .node
+        .zip(latest)
+        .is_some_and(|(node, view)| view.omits(node))
+        || failover.n_handed_over > 0 && failover.stranded.is_empty()
+}
+
+/// Whether the broker's last act, before it closed its connections, was to send clients elsewhere.
+fn has_handed_over(
+    traffic: &Traffic<'_>,
+    connections: &Connections<'_>,
+    outage: &Outage<'_>,
+) -> bool {
+    let links = outage
+        .servers
+        .iter()
+        .filter_map(|server| connections.by_server.get(server));
+    let (mut last_handover, mut last_records) = (None, None);
+    let earliest = outage.start - REQUEST_TIMEOUT;
+    for link in links
+        .flatten()
+        .filter(|link| link.tcp.start <= outage.start)
+    {
+        for exchange in link
+            .exchanges()
+            .rev()
+            .take_while(|seen| seen.time() >= earliest)
+        {
+            let time = exchange.response.map(|response| response.time);
+            if time > Some(outage.start + RECONNECT_BACKOFF) {
+                continue;
+            }
+            if has_error(traffic, &exchange, HANDOVER_ERRORS) {
+                last_handover = last_handover.max(time);
+            } else if exchange.records > 0 {
+                last_records = last_records.max(time);
+            }
+        }
+    }
+    // Partitions are handed over one by one, so a few records may still follow.
+    last_handover
+        .is_some_and(|time| last_records.is_none_or(|records| records <= time + RECONNECT_BACKOFF))
+}
+
+/// Whether the broker asked the controller for a controlled shutdown.
+fn has_requested_shutdown(traffic: &Traffic<'_>, outage: &Outage<'_>) -> bool {
+    let requests = traffic
+        .of_api(ApiKey::BROKER_HEARTBEAT)
+        .chain(traffic.of_api(ApiKey::CONTROLLED_SHUTDOWN));
+    let period = outage.start - REQUEST_TIMEOUT..=outage.start;
+    requests
+        .filter(|exchange| period.contains(&exchange.time()))
+        .any(|exchange| {
+            traffic.request(&exchange).is_some_and(|request| {
+                let is_sender = match (outage.node, traffic.client(&exchange).address) {
+                    (Some(node), _) => request.int("BrokerId") == Some(node.id),
+                    (None, sender) => outage
+                        .servers
+                        .iter()
+                        .any(|at| Some(at.addr) == sender.map(canonical)),
+                };
+                is_sender && request.flag("WantShutDown").unwrap_or(true)
+            })
+        })
+}
+
+fn has_error(traffic: &Traffic<'_>, exchange: &Exchange, names: &[&str]) -> bool {
+    let mut codes = traffic.index.errors(exchange).iter();
+    codes.any(|&code| {
+        ErrorCode(code)
+            .name()
+            .is_some_and(|name| names.contains(&name))
+    })
+}
+
+/// The response times and numbers of the exchanges with errors that a failover can cause.
+fn failover_errors(traffic: &Traffic<'_>) -> Vec<(i64, u32)> {
+    let failed = traffic.index.exchanges().filter(|exchange| {
+        has_error(traffic, exchange, HANDOVER_ERRORS)
+            || has_error(traffic, exchange, FAILOVER_ERRORS)
+    });
+    failed
+        .filter_map(|exchange| Some((exchange.response?.time, exchange.n)))
+        .collect()
+}
+
+/// The requests that the broker left open on its own connections to other nodes.
+fn own_requests(connections: &Connections<'_>, outage: &Outage<'_>) -> Vec<u32> {
+    let own = connections.all().filter(|link| {
+        let client = canonical(link.connection.client.addr);
+        link.client_close()
+            .is_some_and(|time| (time - outage.start).abs() <= RECONNECT_BACKOFF)
+            && outage.servers.iter().any(|server| server.addr == client)
+    });
+    own.flat_map(unanswered)
+        .map(|exchange| exchange.n)
+        .collect()
+}
+
+fn incident(traffic: &Traffic<'_>, outage: &Outage<'_>, failover: &Failover<'_>) -> Incident {
+    let servers = list(&outage.servers);
+    let subject = match outage.node {
+        Some(node) => format!("broker {} at {servers}", node.id),
+        None => format!("broker at {servers}"),
+    };
+    let (n_interrupted, n_attempts) = (outage.interrupted.len(), outage.attempts.len());
+    let mut figures = vec![
+        ("lost_connections", n_interrupted as i64),
+        ("failed_attempts", n_attempts as i64),
+    ];
+    let mut symptoms = Vec::new();
+    if n_interrupted > 0 {
+        symptoms.push(format!("{} lost", counted(n_interrupted, "connection")));
+    }
+    if n_attempts > 0 {
+        let attempts = counted(n_attempts, "connection attempt");
+        symptoms.push(format!("{attempts} {}", outcome(&outage.attempts)));
+    }
+    let mut summary = format!("went out of service: {}", list(symptoms));
+
+    let interrupted = outage
+        .interrupted
+        .iter()
+        .map(|link| interruption(link, outage.start));
+    let attempts = outage.attempts.iter().map(|link| link.failed_attempt());
+    let mut evidence: Vec<Occurrence> = interrupted.chain(attempts).collect();
+    let (n_moved, n_stranded) = (failover.moves().count(), failover.stranded.len());
+    if let Some(last) = failover.moves().max_by_key(|moved| moved.time) {
+        let (elapsed, (_, topic, index)) = (last.time - outage.start, &last.partition);
+        let partitions = match n_moved == n_stranded {
+            true => counted(n_moved, "partition"),
+            false => format!("{n_moved} of {n_stranded} partitions"),
+        };
+        summary += &format!(
+            "; clients saw a new leader for {partitions} after {}",
+            duration(elapsed)
+        );
+        figures.push(("leader_moves", n_moved as i64));
+        figures.push(("failover_ms", elapsed / MILLISECOND));
+        evidence.push(Occurrence {
+            time: Some(last.time),
+            detail: format!(
+                "Metadata names broker {} as the leader of {topic}-{index}",
+                last.to.id
+            ),
+            ..occurrence_at(&last.exchange)
+        });
+    } else if n_stranded > 0 {
+        summary += &format!(
+            "; no new leader was seen for {}",
+            counted(n_stranded, "partition")
+        );
+    }
+    match outage.recovered.map(|time| time - outage.start) {
+        Some(elapsed) => {
+            summary += &format!("; it was back after {}", duration(elapsed));
+            figures.push(("downtime_ms", elapsed / MILLISECOND));
+        }
+        None => summary += "; it was not seen again",
+    }
+    let links = [outage.interrupted.as_slice(), outage.attempts.as_slice()].concat();
+    let mut scope = scope_of(traffic, &links);
+    scope
+        .topics
+        .extend(failover.stranded.keys().map(|(_, topic, _)| topic.clone()));
+    let open_requests = outage.interrupted.iter().flat_map(|link| unanswered(link));
+    Incident {
+        summary,
+        advice: "look in the broker's log and on its host for a crash, an out-of-memory kill or a \
+                 network failure; stop brokers with SIGTERM so that leaders move first, since \
+                 failover otherwise takes broker.session.timeout.ms"
+            .to_owned(),
+        scope,
+        figures,
+        explained_exchanges: open_requests.map(|exchange| exchange.n).collect(),
+        explained_connections: outage.attempts.iter().map(|link| link.n).collect(),
+        ..Incident::new(IncidentKind::BrokerUnavailable, subject, evidence)
+    }
+}
+
+/// Evidence of an interrupted connection, at the first request that it left unanswered.
+fn interruption(link: &Link<'_>, start: i64) -> Occurrence {
+    let (time, action) = match link.server_close() {
+        Some((time, Close::Fin)) => (time, "closed"),
+        Some((time, Close::Reset)) => (time, "reset"),
+        None => (start, "stopped responding on"),
+    };
+    let detail = format!("{} {action} the connection", link.connection.server);
+    Occurrence {
+        n: unanswered(link).last().map(|exchange| exchange.n),
+        ..link.occurrence(time, detail)
+    }
+}

@@ -1,0 +1,242 @@
+//! `network-stall`: time lost in TCP rather than in the broker.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::connections::{Connections, Link, is_broker, scope_of};
+use crate::analysis::check::{
+    findings::Occurrence,
+    incidents::{
+        incident::Incident,
+        kind::IncidentKind,
+        phrases::{duration, list},
+        settings::Setting,
+        traffic::Traffic,
+    },
+};
+use crate::protocol::event::{MILLISECOND, SECOND, counted};
+use crate::source::session::{Exchange, MAX_STALLS, Stall, StallCause};
+
+/// A window that reopens before the first probe (`TCP_RTO_MIN`) is ordinary flow control; a Java
+/// consumer that is busy reads its sockets every 100 ms (`retry.backoff.ms`).
+const MIN_ZERO_WINDOW: i64 = 200 * MILLISECOND;
+
+/// One stall of this length is reported: TCP's initial retransmission timeout.
+const LONG_STALL: i64 = SECOND;
+
+/// Shorter stalls must add up to two minimum retransmission timeouts. Delayed ACKs, which also hit
+/// a short administrative session without harm, must add up to [`LONG_STALL`].
+const MIN_TOTAL: i64 = 400 * MILLISECOND;
+
+/// They must also take one part in this many of their connections' time, enough to show in a 99th
+/// percentile.
+const MAX_SHARE_DIVISOR: i64 = 100;
+
+/// A stall and the exchange that it delayed, if that is known.
+struct Delay<'c> {
+    link: &'c Link<'c>,
+    stall: Stall,
+    n: Option<u32>,
+}
+
+impl Delay<'_> {
+    fn nanos(&self) -> i64 {
+        self.stall.end.saturating_sub(self.stall.start)
+    }
+}
+
+pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<Incident> {
+    let mut by_cause: BTreeMap<(StallCause, bool), Vec<Delay<'_>>> = BTreeMap::new();
+    let brokers = connections
+        .by_server
+        .values()
+        .filter(|links| is_broker(links));
+    for link in brokers.flatten().filter(|link| !link.tcp.stalls.is_empty()) {
+        let exchanges: Vec<Exchange> = link
+            .exchanges()
+            .filter(|seen| seen.request.is_some())
+            .collect();
+        for &stall in &link.tcp.stalls {
+            let is_request = stall.sender == link.connection.client_end();
+            if let Some(delay) = delay(link, &exchanges, stall, is_request) {
+                // Packet loss is a property of the path, whichever direction it hits.
+                let is_request = is_request && stall.cause != StallCause::Retransmission;
+                by_cause
+                    .entry((stall.cause, is_request))
+                    .or_default()
+                    .push(delay);
+            }
+        }
+    }
+    let groups = by_cause.into_iter();
+    groups
+        .filter_map(|((cause, is_request), delays)| incident(traffic, cause, is_request, &delays))
+        .collect()
+}
+
+/// Matches a stall with its exchange; `None` if it cost no time that the network is to blame for.
+fn delay<'c>(
+    link: &'c Link<'c>,
+    exchanges: &[Exchange],
+    stall: Stall,
+    is_request: bool,
+) -> Option<Delay<'c>> {
+    let message = |exchange: &Exchange| {
+        if is_request {
+            exchange.request
+        } else {
+            exchange.response
+        }
+    };
+    let n_begun = exchanges.partition_point(|exchange| exchange.time() <= stall.start);
+    let (begun, _) = exchanges.split_at_checked(n_begun)?;
+    // Responses come in order, so this is the request that the broker had yet to finish with.
+    let oldest_open = begun.partition_point(|exchange| {
+        !exchange.answered
+            || exchange
+                .response
+                .is_some_and(|response| response.last_time < stall.start)
+    });
+    let open = begun.get(oldest_open..).unwrap_or_default();
+    let interrupted = open.iter().chain(begun.last()).find(|exchange| {
+        message(exchange)
+            .is_some_and(|sent| sent.time <= stall.start && sent.last_time >= stall.end)
+    });
+    let is_lost_time = match stall.cause {
+        StallCause::Retransmission => true,
+        // Between messages, the sender may simply have had nothing to send.
+        StallCause::DelayedAck => interrupted.is_some(),
+        StallCause::ZeroWindow => {
+            // A broker does not read from a connection while it handles a request from it.
+            let is_broker_busy = is_request
+                && open.iter().any(|exchange| {
+                    exchange
+                        .request
+                        .is_some_and(|request| request.last_time <= stall.start)
+                        && exchange
+                            .response
+                            .is_some_and(|response| response.time >= stall.end - MIN_ZERO_WINDOW)
+                });
+            stall.end - stall.start >= MIN_ZERO_WINDOW && !is_broker_busy
+        }
+    };
+    let n = interrupted
+        .or(begun.last())
+        .and_then(|exchange| link.number_if_successful(exchange));
+    is_lost_time.then_some(Delay { link, stall, n })
+}
+
+fn incident(
+    traffic: &Traffic<'_>,
+    cause: StallCause,
+    is_request: bool,
+    delays: &[Delay<'_>],
+) -> Option<Incident> {
+    let mut links: Vec<&Link<'_>> = delays.iter().map(|delay| delay.link).collect();
+    links.dedup_by_key(|link| link.n);
+    let total = delays.iter().map(Delay::nanos).fold(0, i64::saturating_add);
+    let longest = delays.iter().map(Delay::nanos).max()?;
+    let lifetimes = links.iter().map(|link| link.tcp.end - link.tcp.start);
+    let lifetime = lifetimes.fold(0, i64::saturating_add);
+    let min_total = match cause {
+        StallCause::DelayedAck => LONG_STALL,
+        _ => MIN_TOTAL,
+    };
+    if longest < LONG_STALL && total < min_total.max(lifetime / MAX_SHARE_DIVISOR) {
+        return None;
+    }
+    let (n, mean) = (delays.len(), total / delays.len() as i64);
+    let (message, sender, receiver) = match is_request {
+        true => ("request", "client", "broker"),
+        false => ("response", "broker", "client"),
+    };
+    let library = traffic.library(links.iter().map(|link| link.n));
+    let (what, detail, advice) = match cause {
+        StallCause::Retransmission => (
+            format!(
+                "{} delayed data by up to {}",
+                counted(n, "TCP retransmission timeout"),
+                duration(longest)
+            ),
+            "waiting for a retransmission",
+            "find where packets are dropped between client and broker: interface error counters, \
+             a saturated link, a firewall or an MTU mismatch"
+                .to_owned(),
+        ),
+        StallCause::ZeroWindow => (
+            format!(
+                "the {receiver} stopped reading for up to {} ({})",
+                duration(longest),
+                counted(n, "TCP zero window")
+            ),
+            "with the receive window closed",
+            match is_request {
+                true => {
+                    "check the broker for pauses and busy network threads (num.network.threads, \
+                         queued.max.requests), or raise its socket.receive.buffer.bytes"
+                        .to_owned()
+                }
+                false => format!(
+                    "check the client for pauses and long gaps between polls{}",
+                    library.mention(", or raise ", Setting::ReceiveBuffer),
+                ),
+            },
+        ),
+        StallCause::DelayedAck => (
+            format!(
+                "{} stalled for about {} after the first bytes, as the {sender} held back the rest \
+                 (Nagle's algorithm) until the {receiver}'s delayed ACK",
+                counted(n, message),
+                duration(mean)
+            ),
+            "waiting for a delayed ACK",
+            match is_request {
+                true => format!(
+                    "set TCP_NODELAY in the client{}, or send each request in one write",
+                    library.mention(" with ", Setting::NoDelay),
+                ),
+                false => "set TCP_NODELAY in the broker or its proxy, or send the size prefix and \
+                          the response in one write"
+                    .to_owned(),
+            },
+        ),
+    };
+    let is_capped = links.iter().any(|link| link.tcp.stalls.len() == MAX_STALLS);
+    let at_least = if is_capped { "at least " } else { "" };
+    let evidence = delays.iter().map(|delay| Occurrence {
+        n: delay.n,
+        ..delay.link.occurrence(
+            delay.stall.start,
+            format!("{} {detail}", duration(delay.nanos())),
+        )
+    });
+    let scope = scope_of(traffic, &links);
+    let is_client_at_fault = matches!(
+        (cause, is_request),
+        (StallCause::DelayedAck, true) | (StallCause::ZeroWindow, false)
+    );
+    let subject = match is_client_at_fault {
+        true => list(
+            links
+                .iter()
+                .map(|link| link.client(traffic).to_string())
+                .collect::<BTreeSet<_>>(),
+        ),
+        false => format!("broker at {}", list(&scope.brokers)),
+    };
+    Some(Incident {
+        summary: format!(
+            "{what}; {at_least}{} lost on {}",
+            duration(total),
+            counted(links.len(), "connection")
+        ),
+        advice,
+        scope,
+        figures: vec![
+            ("stalls", n as i64),
+            ("connections", links.len() as i64),
+            ("lost_ms", total / MILLISECOND),
+            ("longest_ms", longest / MILLISECOND),
+        ],
+        ..Incident::new(IncidentKind::NetworkStall, subject, evidence.collect())
+    })
+}

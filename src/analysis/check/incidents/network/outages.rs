@@ -1,0 +1,228 @@
+//! Finds the periods in which a broker served no connections, and joins those of its ports.
+
+use std::collections::BTreeSet;
+
+use super::{
+    cluster::{Cluster, LazyCluster, Node},
+    connections::{Connections, Link, is_broker},
+};
+use crate::protocol::event::SECOND;
+use crate::source::session::{Endpoint, Exchange, Status};
+
+/// How long a client may take to notice a failure (`request.timeout.ms`).
+pub(super) const REQUEST_TIMEOUT: i64 = 30 * SECOND;
+
+/// A running broker answers the first request of a connection at once; this allows for a long
+/// garbage collection pause.
+const MAX_FIRST_RESPONSE_DELAY: i64 = 5 * SECOND;
+
+/// Clients reconnect within `reconnect.backoff.max.ms`, so all of them notice a failure this soon.
+pub(super) const RECONNECT_BACKOFF: i64 = SECOND;
+
+/// A period in which one broker was out of service.
+pub(super) struct Outage<'c> {
+    /// `None` if Metadata does not identify it.
+    pub(super) node: Option<Node>,
+    pub(super) servers: BTreeSet<Endpoint>,
+    /// The first sign of it.
+    pub(super) start: i64,
+    /// When the broker served a new connection again.
+    pub(super) recovered: Option<i64>,
+    /// The connections that it interrupted.
+    pub(super) interrupted: Vec<&'c Link<'c>>,
+    /// The attempts that failed during it.
+    pub(super) attempts: Vec<&'c Link<'c>>,
+}
+
+/// Returns the outages. Those without failed attempts need further evidence.
+pub(super) fn find<'c>(
+    connections: &'c Connections<'c>,
+    cluster: &LazyCluster<'_, '_>,
+) -> Vec<Outage<'c>> {
+    let mut of_ports = Vec::new();
+    for (&server, links) in &connections.by_server {
+        let mut port = Port {
+            server,
+            open: Vec::new(),
+            last_heard: None,
+            was_up: false,
+        };
+        let is_broker = is_broker(links);
+        let mut attempts = Vec::new();
+        for link in links {
+            if link.has_failed() || is_broker && is_unserved(link) {
+                attempts.push(link);
+            } else if link.last_heard().is_some() {
+                if !attempts.is_empty() {
+                    let attempts = std::mem::take(&mut attempts);
+                    of_ports.extend(port.outage(attempts, Some(link.tcp.start), cluster));
+                }
+                port.was_up = is_broker;
+                port.last_heard = port.last_heard.max(link.last_heard());
+                port.open.push(link);
+            }
+        }
+        of_ports.extend(port.outage(attempts, None, cluster));
+    }
+    // Silence alone is weak evidence, so it only adds to an outage that failed attempts show.
+    of_ports.sort_by_key(|outage| (outage.attempts.is_empty(), outage.start));
+    let mut outages: Vec<Outage<'c>> = Vec::new();
+    for outage in of_ports {
+        match outages
+            .iter_mut()
+            .rev()
+            .find(|known| known.is_same(&outage))
+        {
+            Some(known) => known.join(outage),
+            None => outages.push(outage),
+        }
+    }
+    outages
+}
+
+/// Whether a connection was accepted but not served, as by a proxy in front of a dead broker or by
+/// the kernel of a frozen one.
+fn is_unserved(link: &Link<'_>) -> bool {
+    let has_waited = link.tcp.end - link.tcp.start >= MAX_FIRST_RESPONSE_DELAY;
+    let expects_response = link.exchanges().any(|exchange| exchange.answered);
+    link.is_server_silent() && (link.server_close().is_some() || has_waited && expects_response)
+}
+
+/// The requests at the end of a connection that have no response.
+pub(super) fn unanswered(link: &Link<'_>) -> impl Iterator<Item = Exchange> {
+    let latest = link.exchanges().rev();
+    let open = latest.take_while(|exchange| exchange.response.is_none());
+    open.filter(|exchange| exchange.status == Status::Unanswered)
+}
+
+/// When a server that has sent nothing since `silent_since` closed a connection or left it waiting.
+fn interruption(link: &Link<'_>, silent_since: i64) -> Option<i64> {
+    if let Some((time, _)) = link.server_close() {
+        return Some(time);
+    }
+    let waiting_since = unanswered(link).last()?.time().max(silent_since);
+    let has_waited = |closed: i64| closed - waiting_since >= MAX_FIRST_RESPONSE_DELAY;
+    link.client_close()
+        .is_none_or(has_waited)
+        .then_some(waiting_since)
+}
+
+/// One port of a server, as its connections are visited in time order.
+struct Port<'c> {
+    server: Endpoint,
+    /// The served connections that no outage has ended.
+    open: Vec<&'c Link<'c>>,
+    /// When it last sent data on any of them.
+    last_heard: Option<i64>,
+    /// It has served a connection as a broker.
+    was_up: bool,
+}
+
+impl<'c> Port<'c> {
+    /// The outage that consecutive failed `attempts` show, or without any, the end of the capture.
+    fn outage(
+        &mut self,
+        mut attempts: Vec<&'c Link<'c>>,
+        recovered: Option<i64>,
+        cluster: &LazyCluster<'_, '_>,
+    ) -> Option<Outage<'c>> {
+        let last_heard = self.last_heard;
+        let last_accepted = self.open.last().map(|link| link.tcp.start);
+        // A broker that goes on serving other connections has closed these for another reason.
+        attempts.retain(|link| link.has_failed() || Some(link.tcp.start) >= last_heard);
+        if attempts.is_empty() && recovered.is_some() {
+            return None;
+        }
+        let first_attempt = attempts.first().map(|link| link.tcp.start);
+        let noticed = first_attempt.or(last_heard)?;
+        let open = std::mem::take(&mut self.open).into_iter();
+        let (open, ended): (Vec<_>, Vec<_>) =
+            open.partition(|link| link.last_heard() > Some(noticed));
+        self.open = open;
+        self.last_heard = last_heard.filter(|&time| time > noticed);
+        let silent_since = last_heard.map_or(noticed, |time| time.min(noticed));
+        // Sockets close one after another while the process still answers on others.
+        let earliest = (silent_since - RECONNECT_BACKOFF).max(noticed - 2 * REQUEST_TIMEOUT);
+        let signs = ended.into_iter().filter_map(|link| {
+            let time = interruption(link, silent_since)?;
+            // A close that a successful reconnection follows is an idle timeout.
+            let is_replaced = link.server_close().is_some() && Some(time) <= last_accepted;
+            (time >= earliest && !is_replaced).then_some((time, link))
+        });
+        let (mut times, interrupted): (Vec<i64>, Vec<&Link<'_>>) = signs.unzip();
+        times.extend(first_attempt);
+        let start = times.into_iter().min()?;
+        let has_open_request = |link: &&Link<'_>| unanswered(link).next().is_some();
+        if attempts.is_empty() && !(self.was_up && interrupted.iter().any(has_open_request)) {
+            return None;
+        }
+        let cluster = cluster.get();
+        let node = identify(self.server, start, cluster);
+        // Without an earlier connection, only Metadata shows that this is a broker that was up.
+        let is_confirmed = |node: Node| {
+            let last_attempt = attempts.last().map_or(start, |link| link.tcp.start);
+            let mut earlier = cluster
+                .views
+                .iter()
+                .take_while(|view| view.time < last_attempt);
+            earlier.any(|view| !view.listeners_at(self.server).is_empty())
+                && (recovered.is_some() || cluster.omits_from(start, node))
+        };
+        (self.was_up || node.is_some_and(is_confirmed)).then(|| Outage {
+            node,
+            servers: BTreeSet::from([self.server]),
+            start,
+            recovered,
+            interrupted,
+            attempts,
+        })
+    }
+}
+
+/// The node that Metadata lists at `server`. Among several host names with its port, it is the one
+/// that leaves the cluster after `start`.
+fn identify(server: Endpoint, start: i64, cluster: &Cluster) -> Option<Node> {
+    let mut listed = cluster.views.iter().map(|view| view.listeners_at(server));
+    let listeners = listed.find(|listeners| !listeners.is_empty())?;
+    let later = cluster.views_from(start);
+    let mut nodes = listeners.iter().map(|listener| listener.node);
+    match listeners.len() {
+        1 => nodes.next(),
+        _ => later
+            .iter()
+            .find_map(|view| nodes.clone().find(|&node| view.omits(node))),
+    }
+}
+
+impl<'c> Outage<'c> {
+    /// The last time at which the broker is known to have been out of service.
+    pub(super) fn end(&self) -> i64 {
+        let attempts = self.attempts.iter().map(|link| link.tcp.end);
+        self.recovered.or(attempts.max()).unwrap_or(self.start)
+    }
+
+    /// Whether `later` is the same failure, seen on another port.
+    fn is_same(&self, later: &Outage<'_>) -> bool {
+        let shares_host = || {
+            let mut servers = self.servers.iter();
+            servers.any(|own| later.servers.iter().any(|other| own.addr == other.addr))
+        };
+        // On a shared host, a port that merely falls silent may belong to another broker.
+        let is_simultaneous = (later.start - self.start).abs() <= RECONNECT_BACKOFF;
+        let is_same_broker = match self.node.zip(later.node) {
+            Some((own, other)) => own == other,
+            None => shares_host() && (is_simultaneous || !later.attempts.is_empty()),
+        };
+        is_same_broker
+            && (self.start - RECONNECT_BACKOFF..=self.end() + RECONNECT_BACKOFF)
+                .contains(&later.start)
+    }
+
+    fn join(&mut self, other: Outage<'c>) {
+        self.node = self.node.or(other.node);
+        self.servers.extend(other.servers);
+        self.recovered = self.recovered.max(other.recovered);
+        self.interrupted.extend(other.interrupted);
+        self.attempts.extend(other.attempts);
+    }
+}

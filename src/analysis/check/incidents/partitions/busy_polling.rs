@@ -1,0 +1,83 @@
+//! `busy-polling`: a consumer does not let the broker wait for records, so it fetches in a loop.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::{bursts, reads::Reads};
+use crate::analysis::check::incidents::{
+    incident::Incident,
+    kind::IncidentKind,
+    phrases::duration,
+    settings::Setting,
+    traffic::{ClientKey, Traffic},
+};
+
+/// Ten times the rate of an idle connection with the default `fetch.max.wait.ms` of 500.
+const EMPTY_FETCHES_PER_SECOND: usize = 20;
+/// The longest `fetch.max.wait.ms` that allows this rate.
+const MAX_WAIT_MS: i64 = 1_000 / EMPTY_FETCHES_PER_SECOND as i64;
+
+pub(super) fn detect(traffic: &Traffic<'_>, reads: &Reads<'_>) -> Vec<Incident> {
+    let mut clients: BTreeMap<(ClientKey<'_>, i64, i64), Vec<_>> = BTreeMap::new();
+    for fetcher in reads.fetchers.values() {
+        if fetcher.max_wait_ms <= MAX_WAIT_MS || fetcher.min_bytes == 0 {
+            let settings = (fetcher.client, fetcher.max_wait_ms, fetcher.min_bytes);
+            let bursts = bursts::bursts(&fetcher.empty, EMPTY_FETCHES_PER_SECOND);
+            clients.entry(settings).or_default().extend(bursts);
+        }
+    }
+    if clients.is_empty() {
+        return Vec::new();
+    }
+    // The requests of an idle fetch session name no topics.
+    let mut polled: BTreeMap<ClientKey<'_>, BTreeSet<&str>> = BTreeMap::new();
+    for (connection, partition) in reads.fetched.keys() {
+        if let Some(fetcher) = reads.fetchers.get(connection) {
+            polled
+                .entry(fetcher.client)
+                .or_default()
+                .insert(reads.reader.topic(*partition));
+        }
+    }
+    let mut incidents = Vec::new();
+    for ((client, max_wait_ms, min_bytes), bursts) in clients {
+        let what = (IncidentKind::BusyPolling, client);
+        let started = bursts::incident(traffic, what, bursts, |_| "no records".to_owned());
+        let Some((mut incident, load)) = started else {
+            continue;
+        };
+        let library = traffic.library_of(&incident);
+        let wait = library.mention(" with ", Setting::FetchMaxWait);
+        let (cause, advice) = match min_bytes {
+            0 => (
+                "it asks for a minimum of 0 bytes".to_owned(),
+                format!(
+                    "ask for at least 1 byte{}, and let the broker wait 500 ms{wait}",
+                    library.mention(" with ", Setting::FetchMinBytes),
+                ),
+            ),
+            _ => (
+                format!("it lets the broker wait only {max_wait_ms} ms"),
+                format!(
+                    "let the broker wait 500 ms{wait}; it still responds as soon as the requested \
+                     minimum of bytes is available"
+                ),
+            ),
+        };
+        incident.summary = format!(
+            "{} Fetch requests in {} ({} per second) returned no records, because {cause}",
+            load.requests,
+            duration(load.duration),
+            load.per_second,
+        );
+        incident.advice = advice;
+        incident.figures.push(("max_wait_ms", max_wait_ms));
+        incident.figures.push(("min_bytes", min_bytes));
+        let topics = polled.get(&client).into_iter().flatten();
+        incident
+            .scope
+            .topics
+            .extend(topics.map(|&topic| topic.to_owned()));
+        incidents.push(incident);
+    }
+    incidents
+}

@@ -1,0 +1,263 @@
+//! `consumer-lag`: the distance from a consumer's position to the end of the log keeps growing.
+//!
+//! Both fetch offsets and committed offsets are positions: a client that prefetches into a local
+//! queue keeps fetching at the end of the log while its commits fall behind. Lag is measured only
+//! when a position is stated, so the interval between commits does not count as lag.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use foldhash::HashMap;
+
+use super::{
+    lag_samples::{Ends, Sample},
+    reads::{Position, Reads},
+};
+use crate::analysis::check::{
+    findings::{Occurrence, occurrence_at},
+    incidents::{
+        incident::Incident,
+        kind::IncidentKind,
+        phrases::{duration, list},
+        traffic::{ClientKey, Traffic},
+    },
+};
+use crate::protocol::event::{MILLISECOND, SECOND};
+use crate::source::session::Partition;
+
+/// The default `auto.commit.interval.ms`: the next record must have waited at least this long.
+const MIN_DELAY: i64 = 5 * SECOND;
+/// The lag must grow over three automatic commits, allowing for the jitter of their timer.
+const MIN_DURATION: i64 = 2 * MIN_DELAY - SECOND;
+/// A consumer is up to date within two long polls (`fetch.max.wait.ms`).
+const CAUGHT_UP: i64 = SECOND;
+/// The lag must grow by more than is produced in this time, which batching alone cannot explain.
+const MIN_GROWTH: i64 = 2 * CAUGHT_UP;
+/// A few offsets can be transaction markers, which an application never sees.
+const MIN_RECORDS: i64 = 10;
+
+/// One consumer's progress in one partition, or in all of them together.
+struct Progress {
+    is_committed: bool,
+    /// The change in lag from the first sample to the last.
+    change: i64,
+    /// The samples from the start of the growth to its peak, if the lag keeps growing.
+    growth: Option<Vec<Sample>>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Consumer<'a> {
+    Group(&'a str),
+    Client(ClientKey<'a>),
+}
+
+pub(super) fn detect(traffic: &Traffic<'_>, reads: &Reads<'_>) -> Vec<Incident> {
+    let mut ends = Ends::new(reads);
+    let mut consumers: BTreeMap<Consumer<'_>, BTreeMap<Partition, Progress>> = BTreeMap::new();
+    let mut groups: HashMap<(ClientKey<'_>, Partition), BTreeSet<&str>> = HashMap::default();
+    let mut members: BTreeMap<ClientKey<'_>, BTreeSet<&str>> = BTreeMap::new();
+    for (group, partitions) in &reads.committed {
+        for (&partition, commits) in partitions {
+            let samples = commits.iter().filter_map(|&at| {
+                let client = traffic.client(&traffic.index.exchange(at.n as usize)?);
+                groups.entry((client, partition)).or_default().insert(group);
+                members.entry(client).or_default().insert(group);
+                let fetcher = ends.fetcher(client, partition, at.time)?;
+                ends.sample(fetcher, partition, at)
+            });
+            let progress = Progress::of(samples.collect(), true);
+            let consumer = consumers.entry(Consumer::Group(group)).or_default();
+            consumer.insert(partition, progress);
+        }
+    }
+    let mut fetched: Vec<_> = reads.fetched.iter().collect();
+    fetched.sort_by_key(|(key, _)| **key);
+    for (&(connection, partition), positions) in fetched {
+        let Some(fetcher) = reads.fetchers.get(&connection) else {
+            continue;
+        };
+        let groups = groups.get(&(fetcher.client, partition));
+        let consumer = match groups.map(|groups| (groups.first(), groups.len())) {
+            Some((Some(group), 1)) => Consumer::Group(group),
+            // Several groups share the client id; their commits distinguish them.
+            Some(_) => continue,
+            None => Consumer::Client(fetcher.client),
+        };
+        let samples = positions.iter();
+        let samples = samples.filter_map(|&at| ends.sample(fetcher, partition, at));
+        let progress = Progress::of(samples.collect(), false);
+        let partitions = consumers.entry(consumer).or_default();
+        if partitions.get(&partition).is_none_or(|known| {
+            known.growth.is_none() && (progress.growth.is_some() || known.change == 0)
+        }) {
+            partitions.insert(partition, progress);
+        }
+    }
+    let mut exclusive: BTreeMap<&str, Vec<ClientKey<'_>>> = BTreeMap::new();
+    for (&client, groups) in members.iter().filter(|(_, groups)| groups.len() == 1) {
+        for group in groups {
+            exclusive.entry(group).or_default().push(client);
+        }
+    }
+    let incidents = consumers.into_iter().filter_map(|(consumer, partitions)| {
+        let total = match consumer {
+            Consumer::Group(group) => (reads.committed.get(group).zip(exclusive.get(group)))
+                .map(|(commits, members)| total(&mut ends, commits, members)),
+            Consumer::Client(_) => None,
+        };
+        let lagging = match total.filter(|(all, seen)| all.len() > 1 && seen.growth.is_some()) {
+            Some(total) => vec![total],
+            // A consumer works through a backlog one partition at a time, while the others grow.
+            None if sum(partitions.values().map(|seen| seen.change)) <= 0 => return None,
+            None => Vec::from_iter(partitions.into_iter().map(|(at, seen)| (vec![at], seen))),
+        };
+        incident(traffic, reads, consumer, &lagging)
+    });
+    incidents.collect()
+}
+
+/// A group's progress in all the partitions that its members fetch from the topics that it commits.
+fn total<'a>(
+    ends: &mut Ends<'_, 'a>,
+    commits: &HashMap<Partition, Vec<Position>>,
+    members: &[ClientKey<'a>],
+) -> (Vec<Partition>, Progress) {
+    let topics: BTreeSet<usize> = commits.keys().map(|partition| partition.topic).collect();
+    let mut partitions = ends.fetched_by(members.iter().copied());
+    partitions.retain(|partition, _| topics.contains(&partition.topic));
+    let progress = Progress::of(ends.totals(commits, &partitions), true);
+    (partitions.into_keys().collect(), progress)
+}
+
+impl Progress {
+    fn of(mut samples: Vec<Sample>, is_committed: bool) -> Progress {
+        // A seek backwards is not lag.
+        let mut pairs = samples.iter().zip(samples.iter().skip(1));
+        let seek = pairs.rposition(|(before, after)| after.at.offset < before.at.offset);
+        samples.drain(..seek.map_or(0, |at| at + 1));
+        let ends = samples.first().zip(samples.last());
+        Progress {
+            is_committed,
+            change: ends.map_or(0, |(first, last)| last.lag - first.lag),
+            growth: growth(&samples).map(<[Sample]>::to_vec),
+        }
+    }
+}
+
+/// The samples from the last low point to the peak, if the lag rose steadily and is not recovering.
+fn growth(samples: &[Sample]) -> Option<&[Sample]> {
+    let lowest = |samples: &[Sample]| samples.iter().map(|sample| sample.lag).min();
+    let low = lowest(samples)?;
+    let is_low = |sample: &Sample| sample.lag == low || sample.delay <= CAUGHT_UP;
+    let behind = samples.get(samples.iter().rposition(is_low)?..)?;
+    let (top, peak) = (behind.iter().enumerate()).max_by_key(|(_, sample)| sample.lag)?;
+    let (rising, first, last) = (behind.get(..=top)?, behind.first()?, behind.last()?);
+    let (early, rest) = rising.split_at_checked(rising.len() / 3)?;
+    let (middle, late) = rest.split_at_checked(rest.len() / 2)?;
+    let is_steady = lowest(early)? < lowest(middle)? && lowest(middle)? < lowest(late)?;
+    // The log may have been idle for a long time after the first sample.
+    let second = rising.get(1)?;
+    let start = first.at.time.max(
+        second
+            .at
+            .time
+            .saturating_sub(second.delay)
+            .saturating_sub(MIN_DELAY),
+    );
+    let period = peak.at.time.saturating_sub(start);
+    let gained = peak.lag - first.lag;
+    let produced = gained as f64 + peak.at.offset.saturating_sub(first.at.offset) as f64;
+    let is_significant = period >= MIN_DURATION
+        && peak.delay >= MIN_DELAY
+        && gained >= MIN_RECORDS
+        && gained as f64 * period as f64 >= produced * MIN_GROWTH as f64;
+    let is_recovering =
+        peak.lag - last.lag > gained / 2 || last.at.time.saturating_sub(peak.at.time) > period;
+    (is_steady && is_significant && !is_recovering).then_some(rising)
+}
+
+fn sum(values: impl Iterator<Item = i64>) -> i64 {
+    values.fold(0, i64::saturating_add)
+}
+
+fn incident(
+    traffic: &Traffic<'_>,
+    reads: &Reads<'_>,
+    consumer: Consumer<'_>,
+    series: &[(Vec<Partition>, Progress)],
+) -> Option<Incident> {
+    let (mut evidence, mut exchanges, mut lagging) = (Vec::new(), Vec::new(), Vec::new());
+    let mut affected: Vec<Partition> = Vec::new();
+    for (partitions, progress) in series {
+        let Some(samples) = &progress.growth else {
+            continue;
+        };
+        let label = list(partitions.iter().map(|&seen| reads.reader.label(seen)));
+        let verb = if progress.is_committed {
+            "commits"
+        } else {
+            "fetches"
+        };
+        for sample in samples {
+            let exchange = traffic.index.exchange(sample.at.n as usize)?;
+            evidence.push(Occurrence {
+                detail: format!("{verb} with a lag of {} on {label}", sample.lag),
+                ..occurrence_at(&exchange)
+            });
+        }
+        let (first, peak) = (*samples.first()?, *samples.last()?);
+        exchanges.extend(traffic.index.exchange(peak.at.n as usize));
+        lagging.push((first, peak));
+        affected.extend(partitions);
+    }
+    // One exchange can state the positions of many partitions.
+    evidence.sort_by_key(|seen| seen.n);
+    evidence.dedup_by_key(|seen| seen.n);
+    let start = lagging.iter().map(|(first, _)| first.at.time).min()?;
+    let end = lagging.iter().map(|(_, peak)| peak.at.time).max()?;
+    let delay = lagging.iter().map(|(_, peak)| peak.delay).max()?;
+    let from = sum(lagging.iter().map(|(first, _)| first.lag));
+    let to = sum(lagging.iter().map(|(_, peak)| peak.lag));
+    let (mut consumed, mut produced) = (0.0, 0.0);
+    for (first, peak) in &lagging {
+        let seconds = peak.at.time.saturating_sub(first.at.time) as f64 / SECOND as f64;
+        let read = peak.at.offset.saturating_sub(first.at.offset) as f64;
+        consumed += read / seconds;
+        produced += (read + (peak.lag - first.lag) as f64) / seconds;
+    }
+    let (consumed, produced) = (consumed.round() as i64, produced.round() as i64);
+    let mut scope = traffic.scope_without_topics(&exchanges);
+    let topics = affected.iter().map(|&seen| reads.reader.topic(seen));
+    scope.topics = topics.map(str::to_owned).collect();
+    let subject = match consumer {
+        Consumer::Group(group) => {
+            scope.groups.insert(group.to_owned());
+            format!("group {group}")
+        }
+        Consumer::Client(client) => client.to_string(),
+    };
+    let period = end.saturating_sub(start);
+    Some(Incident {
+        summary: format!(
+            "lag on {} grew from {from} to {to} records in {}: {produced} per second were produced \
+             and {consumed} consumed, leaving it at least {} behind",
+            list(affected.iter().map(|&seen| reads.reader.label(seen))),
+            duration(period),
+            duration(delay),
+        ),
+        advice: "process records faster or add consumers, up to one per partition; beyond that, \
+                 add partitions, which remaps keys and makes consumers that start at the latest offset \
+                 skip the first records there"
+            .to_owned(),
+        scope,
+        figures: vec![
+            ("partitions", affected.len() as i64),
+            ("initial_lag", from),
+            ("peak_lag", to),
+            ("duration_ms", period / MILLISECOND),
+            ("delay_ms", delay / MILLISECOND),
+            ("produced_per_second", produced),
+            ("consumed_per_second", consumed),
+        ],
+        ..Incident::new(IncidentKind::ConsumerLag, subject, evidence)
+    })
+}

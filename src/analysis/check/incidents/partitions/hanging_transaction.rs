@@ -1,0 +1,339 @@
+//! `hanging-transaction`: the last stable offset is stuck while the high watermark advances.
+
+use std::{
+    cell::OnceCell,
+    collections::{BTreeMap, BTreeSet},
+};
+
+use foldhash::HashMap;
+
+use super::reads::{Log, Reads, Replica, Watermarks};
+use crate::analysis::check::{
+    findings::{Occurrence, occurrence_at},
+    incidents::{
+        incident::Incident,
+        kind::IncidentKind,
+        phrases::{duration, list},
+        settings::Setting,
+        traffic::Traffic,
+    },
+};
+use crate::analysis::stats::{self, Fields, Outcome, Transaction, Transactional};
+use crate::protocol::event::{MILLISECOND, SECOND};
+use crate::source::session::Exchange;
+
+/// The default `transaction.timeout.ms`, which no ordinary transaction exceeds.
+const DEFAULT_TIMEOUT: i64 = 60 * SECOND;
+/// The limit if the producer has given up: the interval at which the coordinator looks for
+/// expired transactions (`transaction.abort.timed.out.transaction.cleanup.interval.ms`).
+const ABANDONED_TIMEOUT: i64 = 10 * SECOND;
+/// A connected producer has given up when it is silent this many times longer than any of its
+/// committed transactions took.
+const UNUSUAL_FACTOR: i64 = 5;
+
+/// The tool's `abort` writes a marker to one partition and bypasses the coordinator (KIP-664).
+const ABORT_CAUTION: &str = "abort a single partition only if find-hanging lists it, since a live \
+    transaction would lose those records and commit the rest";
+
+/// A period in which the last stable offset of a partition did not move.
+struct Stall<'r> {
+    replica: Replica,
+    watermarks: &'r [Watermarks],
+    first: Watermarks,
+    last: Watermarks,
+    is_resolved: bool,
+    owner: Owner,
+}
+
+/// What the capture shows of the producer of the first unstable batch.
+#[derive(Clone, Default)]
+struct Owner {
+    producer_id: Option<i64>,
+    transactional_id: Option<String>,
+    produce: Option<Exchange>,
+    timeout_ms: Option<i64>,
+    has_disconnected: bool,
+}
+
+pub(super) fn detect(traffic: &Traffic<'_>, reads: &Reads<'_>) -> Vec<Incident> {
+    let timelines = OnceCell::new();
+    let mut owners = Owners::default();
+    let mut by_subject: BTreeMap<String, Vec<Stall<'_>>> = BTreeMap::new();
+    for (&replica, log) in &reads.logs {
+        for mut stall in stalls(traffic, &mut owners, replica, log) {
+            let timeline = stall.owner.transactional_id.as_deref().and_then(|id| {
+                let timelines: &HashMap<_, _> = timelines.get_or_init(|| {
+                    let all = stats::transactions(traffic.session, traffic.index, &|_| true);
+                    (all.ids.into_iter().map(|seen| (seen.id.clone(), seen))).collect()
+                });
+                timelines.get(id)
+            });
+            if !is_hanging(traffic, &mut stall, timeline) {
+                continue;
+            }
+            let subject = match (&stall.owner.transactional_id, stall.owner.producer_id) {
+                (Some(id), _) => format!("transactional id {id}"),
+                (None, Some(id)) => format!("producer {id}"),
+                (None, None) => format!("topic {}", reads.reader.topic(replica.1)),
+            };
+            by_subject.entry(subject).or_default().push(stall);
+        }
+    }
+    let subjects = by_subject.into_iter();
+    let incidents = subjects.filter_map(|(who, stalls)| incident(traffic, reads, who, stalls));
+    incidents.collect()
+}
+
+/// The stalls of a log that are long enough to examine.
+fn stalls<'r>(
+    traffic: &Traffic<'_>,
+    owners: &mut Owners,
+    replica: Replica,
+    log: &'r Log,
+) -> Vec<Stall<'r>> {
+    let is_same = |a: &Watermarks, b: &Watermarks| a.stable == b.stable && a.stable < a.high;
+    let newest = log.watermarks.last().map(|seen| seen.stable);
+    let stalls = log.watermarks.chunk_by(is_same).filter_map(|watermarks| {
+        let (first, last) = (*watermarks.first()?, *watermarks.last()?);
+        let is_resolved = newest > Some(last.stable);
+        let limit = if is_resolved {
+            DEFAULT_TIMEOUT
+        } else {
+            ABANDONED_TIMEOUT
+        };
+        (last.high > first.high && last.time.saturating_sub(first.time) >= limit).then(|| Stall {
+            replica,
+            watermarks,
+            first,
+            last,
+            is_resolved,
+            owner: owners
+                .find(traffic, replica, log, first)
+                .unwrap_or_default(),
+        })
+    });
+    stalls.collect()
+}
+
+/// The producers of batches by exchange number. Thousands of stalls can share an exchange, which is
+/// decoded once.
+#[derive(Default)]
+struct Owners {
+    produced: HashMap<u32, Option<Owner>>,
+    fetched: HashMap<u32, HashMap<(i64, i64), i64>>,
+}
+
+impl Owners {
+    /// Finds the batch at the last stable offset in the request that produced it, or else in the
+    /// response that first reported it.
+    fn find(
+        &mut self,
+        traffic: &Traffic<'_>,
+        replica: Replica,
+        log: &Log,
+        first: Watermarks,
+    ) -> Option<Owner> {
+        if let Some(append) = log.appends.iter().find(|seen| seen.offset == first.stable) {
+            let owner = self.produced.entry(append.n);
+            return owner.or_insert_with(|| producer(traffic, append.n)).clone();
+        }
+        let ids = self.fetched.entry(first.n);
+        let ids = ids.or_insert_with(|| unstable_producers(traffic, first.n));
+        let id = ids.get(&(replica.1.index.into(), first.stable));
+        Some(Owner {
+            producer_id: id.copied().filter(|&id| id >= 0),
+            ..Owner::default()
+        })
+    }
+}
+
+/// The producer ids of the batches at the last stable offsets in the Fetch response of exchange `n`,
+/// by partition index and offset.
+fn unstable_producers(traffic: &Traffic<'_>, n: u32) -> HashMap<(i64, i64), i64> {
+    let exchange = traffic.index.exchange(n as usize);
+    let response = exchange.and_then(|exchange| traffic.response(&exchange));
+    let topics = response
+        .iter()
+        .flat_map(|response| response.rows("Responses"));
+    let partitions = topics.flat_map(|topic| topic.rows("Partitions"));
+    let ids = partitions.filter_map(|row| {
+        let (index, stable) = row.int("PartitionIndex").zip(row.int("LastStableOffset"))?;
+        let batch = batches(row).find(|batch| batch.int("base_offset") == Some(stable))?;
+        Some(((index, stable), batch.int("producer_id")?))
+    });
+    ids.collect()
+}
+
+/// The sender of the Produce request of exchange `n`.
+fn producer(traffic: &Traffic<'_>, n: u32) -> Option<Owner> {
+    let produce = traffic.index.exchange(n as usize)?;
+    let request = traffic.request(&produce)?;
+    let partitions = request
+        .rows("TopicData")
+        .flat_map(|topic| topic.rows("PartitionData"));
+    let producer_id = partitions
+        .flat_map(batches)
+        .find_map(|batch| batch.int("producer_id"));
+    Some(Owner {
+        producer_id: producer_id.filter(|&id| id >= 0),
+        transactional_id: request.text("TransactionalId").map(str::to_owned),
+        produce: Some(produce),
+        ..Owner::default()
+    })
+}
+
+fn batches(partition: &Fields) -> impl Iterator<Item = &Fields> {
+    let records = partition.inner("Records").into_iter();
+    records.flat_map(|records| records.siblings("RecordBatch"))
+}
+
+/// Tells a hanging transaction from a long one, and completes the stall's owner.
+fn is_hanging(traffic: &Traffic<'_>, stall: &mut Stall<'_>, of: Option<&Transactional>) -> bool {
+    let stuck = stall.duration();
+    let found = of.zip(stall.owner.produce).and_then(|(timeline, produce)| {
+        let holds = |seen: &&Transaction| (seen.first..=seen.last).contains(&produce.n);
+        Some((timeline, timeline.transactions.iter().find(holds)?, produce))
+    });
+    let Some((timeline, transaction, produce)) = found else {
+        return stuck >= DEFAULT_TIMEOUT;
+    };
+    stall.owner.timeout_ms = timeline.timeout_ms;
+    let latest = traffic
+        .index
+        .exchange(transaction.last as usize)
+        .unwrap_or(produce);
+    let silent = stall.last.time.saturating_sub(latest.time());
+    let is_closed = |exchange: &Exchange| {
+        let connection = traffic.index.connection(exchange.connection);
+        connection.is_some_and(|connection| connection.is_closed_by_client())
+    };
+    stall.owner.has_disconnected =
+        transaction.outcome == Outcome::Open && is_closed(&produce) && is_closed(&latest);
+    let is_overdue = (timeline.timeout_ms).is_some_and(|ms| stuck / MILLISECOND > ms);
+    let committed = timeline
+        .transactions
+        .iter()
+        .filter(|seen| seen.outcome == Outcome::Committed);
+    let usual = committed
+        .filter_map(|seen| seen.ended?.checked_sub(seen.begun?))
+        .max();
+    let has_given_up =
+        stall.owner.has_disconnected || usual.is_some_and(|usual| silent / UNUSUAL_FACTOR >= usual);
+    match transaction.outcome {
+        Outcome::Open if has_given_up && silent >= ABANDONED_TIMEOUT => true,
+        _ if stuck < DEFAULT_TIMEOUT => false,
+        Outcome::Fenced | Outcome::Replaced => true,
+        // A producer that still writes to its transaction, or ends it, is within its rights.
+        _ => is_overdue || silent >= DEFAULT_TIMEOUT,
+    }
+}
+
+impl Stall<'_> {
+    fn duration(&self) -> i64 {
+        self.last.time.saturating_sub(self.first.time)
+    }
+}
+
+fn incident(
+    traffic: &Traffic<'_>,
+    reads: &Reads<'_>,
+    subject: String,
+    mut stalls: Vec<Stall<'_>>,
+) -> Option<Incident> {
+    stalls.sort_by_key(|stall| (std::cmp::Reverse(stall.duration()), stall.replica));
+    let (mut evidence, mut exchanges) = (Vec::new(), Vec::new());
+    let mut blocked = BTreeSet::new();
+    for stall in &stalls {
+        let (label, stable) = (reads.reader.label(stall.replica.1), stall.first.stable);
+        if let Some(produce) = stall.owner.produce {
+            evidence.push(Occurrence {
+                detail: format!("writes offset {stable} of {label} in a transaction"),
+                ..occurrence_at(&produce)
+            });
+            exchanges.push(produce);
+        }
+        let mut shown = None;
+        for seen in stall.watermarks {
+            let exchange = traffic.index.exchange(seen.n as usize)?;
+            let fetcher = reads.fetchers.get(&exchange.connection);
+            if let Some(fetcher) = fetcher.filter(|by| by.is_read_committed && !by.is_replica)
+                && blocked.insert(fetcher.client)
+            {
+                exchanges.push(exchange);
+            }
+            if shown.replace(seen.high) != Some(seen.high) || seen.n == stall.last.n {
+                let high = seen.high;
+                evidence.push(Occurrence {
+                    detail: format!("{label}: last stable offset {stable}, high watermark {high}"),
+                    ..occurrence_at(&exchange)
+                });
+            }
+        }
+    }
+    evidence.sort_by_key(|seen| seen.n);
+    evidence.dedup_by_key(|seen| seen.n);
+    let partitions: BTreeSet<_> = stalls.iter().map(|stall| stall.replica.1).collect();
+    let longest = stalls.first()?;
+    let (owner, stable, high) = (&longest.owner, longest.last.stable, longest.last.high);
+    let mut summary = format!(
+        "the last stable offset of {} stayed at {stable} for {} while the high watermark reached \
+         {high}",
+        reads.reader.label(longest.replica.1),
+        duration(longest.duration()),
+    );
+    if partitions.len() > 1 {
+        summary += &format!(" ({} partitions are affected)", partitions.len());
+    }
+    if !blocked.is_empty() {
+        summary += &format!(", blocking {}", list(&blocked));
+    }
+    let mut figures = vec![
+        ("partitions", partitions.len() as i64),
+        ("last_stable_offset", stable),
+        ("high_watermark", high),
+        ("duration_ms", longest.duration() / MILLISECOND),
+    ];
+    if let Some(id) = owner.producer_id {
+        summary += &match owner.has_disconnected {
+            true => format!("; producer {id} disconnected with its transaction open"),
+            false => format!("; the transaction belongs to producer {id}"),
+        };
+        figures.push(("producer_id", id));
+    }
+    if let Some(ms) = owner.timeout_ms {
+        summary += &format!(" (timeout {})", duration(ms.saturating_mul(MILLISECOND)));
+        figures.push(("transaction_timeout_ms", ms));
+    }
+    let advice = match (longest.is_resolved, &owner.transactional_id) {
+        (true, _) => format!(
+            "the transaction has ended since; the coordinator aborts the next one sooner with a \
+             lower timeout{}, which must still exceed the longest normal transaction",
+            (traffic.library(owner.produce.map(|produce| produce.connection)))
+                .mention(" in ", Setting::TransactionTimeout),
+        ),
+        (false, Some(_)) => format!(
+            "wait for the transaction to time out, or discard its records sooner: restart the \
+             producer with the same transactional id, or use kafka-transactions.sh \
+             forceTerminateTransaction (Kafka 4.1); {ABORT_CAUTION}"
+        ),
+        (false, None) => format!(
+            "find the producer with kafka-transactions.sh describe-producers, then wait for its \
+             timeout or restart it, which discards the transaction's records; {ABORT_CAUTION}"
+        ),
+    };
+    let mut scope = traffic.scope_without_topics(&exchanges);
+    let topics = partitions.iter().map(|&seen| reads.reader.topic(seen));
+    scope.topics = topics.map(str::to_owned).collect();
+    let brokers = stalls.iter().map(|stall| stall.replica.0);
+    scope.brokers = (brokers.map(|at| std::net::SocketAddr::from(at).to_string())).collect();
+    scope
+        .transactional_ids
+        .extend(owner.transactional_id.clone());
+    Some(Incident {
+        summary,
+        advice,
+        scope,
+        figures,
+        ..Incident::new(IncidentKind::HangingTransaction, subject, evidence)
+    })
+}

@@ -1,0 +1,70 @@
+//! `metadata-storm`: a client keeps asking for metadata that it has already received.
+
+use foldhash::HashSet;
+
+use super::bursts;
+use crate::analysis::check::incidents::{
+    incident::Incident, kind::IncidentKind, phrases::duration, settings::Setting, traffic::Traffic,
+};
+use crate::protocol::schema::{ApiKey, error_codes::*};
+
+/// Clients refresh every 5 minutes (`metadata.max.age.ms`), and their retries slow down to one per
+/// second (`retry.backoff.max.ms`) or, in Sarama, stay at four.
+const REQUESTS_PER_SECOND: usize = 5;
+/// The errors after which a client is expected to ask again.
+const RETRIABLE: [i16; 3] = [
+    UNKNOWN_TOPIC_OR_PARTITION,
+    LEADER_NOT_AVAILABLE,
+    UNKNOWN_TOPIC_ID,
+];
+
+pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
+    let mut asked = HashSet::default();
+    let repeated = traffic.of_api(ApiKey::METADATA).filter(|exchange| {
+        let errors = traffic.index.errors(exchange);
+        exchange.response.is_some_and(|got| got.is_fully_captured())
+            && !errors.iter().any(|code| RETRIABLE.contains(code))
+            && !asked.insert((exchange.connection, exchange.topics.idx()))
+    });
+    let clients = bursts::by_client(traffic, repeated, REQUESTS_PER_SECOND).into_iter();
+    let incidents = clients.filter_map(|(client, bursts)| {
+        let requests = bursts.iter().flatten();
+        let responses = requests.filter_map(|sent| sent.exchange(traffic)?.response);
+        let bytes: i64 = responses.map(|got| i64::from(got.size)).sum();
+        let first = bursts.first()?.first()?.exchange(traffic)?;
+        let is_for_all_topics = traffic.request(&first).is_some_and(|request| {
+            // Version 0 has no null array.
+            let is_version_0 = matches!(first.api, Some((_, 0)));
+            (request.array("Topics")).is_none_or(|topics| is_version_0 && topics.is_empty())
+        });
+        let what = (IncidentKind::MetadataStorm, client);
+        let (mut incident, load) = bursts::incident(traffic, what, bursts, |exchange| {
+            let size = exchange.response.map_or(0, |got| got.size);
+            format!("response of {size} bytes")
+        })?;
+        incident.summary = format!(
+            "repeated a Metadata request{} {} times in {} ({} per second, {bytes} bytes of \
+             responses)",
+            if is_for_all_topics {
+                " for all topics"
+            } else {
+                ""
+            },
+            load.requests,
+            duration(load.duration),
+            load.per_second,
+        );
+        incident.advice = format!(
+            "cache the result instead of listing or describing topics in a loop{}",
+            (traffic.library_of(&incident))
+                .mention(", and check for a low ", Setting::MetadataMaxAge),
+        );
+        if is_for_all_topics {
+            // The topics of the cluster say nothing about whom the storm affects.
+            incident.scope.topics.clear();
+        }
+        incident.figures.push(("response_bytes", bytes));
+        Some(incident)
+    });
+    incidents.collect()
+}

@@ -1,0 +1,72 @@
+//! `tiny-batches`: a producer sends about one small record per request, at a high rate.
+
+use super::bursts::{self, Request};
+use crate::analysis::check::incidents::{
+    incident::Incident, kind::IncidentKind, phrases::duration, settings::Setting, traffic::Traffic,
+};
+use crate::protocol::event::counted;
+use crate::protocol::schema::ApiKey;
+
+/// Above this rate, a `linger.ms` of 100 would put at least three records into each request.
+const REQUESTS_PER_SECOND: usize = 25;
+/// The mean number of records per request from which a producer counts as batching.
+const BATCHED_RECORDS: u64 = 2;
+/// Half of the default `batch.size`: two larger records would not share a batch.
+const MAX_REQUEST_BYTES: u64 = 16_384 / 2;
+
+pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
+    let produces = traffic.of_api(ApiKey::PRODUCE).filter(|exchange| {
+        exchange.records > 0
+            && exchange
+                .request
+                .is_some_and(|sent| sent.is_fully_captured())
+            && traffic.index.errors(exchange).is_empty()
+    });
+    let mut incidents = Vec::new();
+    for (client, mut bursts) in bursts::by_client(traffic, produces, REQUESTS_PER_SECOND) {
+        let (mut records, mut bytes) = (0, 0);
+        bursts.retain(|burst| {
+            let (n, sent) = (burst.len() as u64, totals(traffic, burst));
+            let is_tiny = sent.0 < n * BATCHED_RECORDS && sent.1 < n * MAX_REQUEST_BYTES;
+            if is_tiny {
+                (records, bytes) = (records + sent.0, bytes + sent.1);
+            }
+            is_tiny
+        });
+        let what = (IncidentKind::TinyBatches, client);
+        let Some((mut incident, load)) = bursts::incident(traffic, what, bursts, |exchange| {
+            counted(exchange.records as usize, "record")
+        }) else {
+            continue;
+        };
+        let mean_bytes = bytes / load.requests as u64;
+        incident.summary = format!(
+            "sent {records} records in {} Produce requests within {} ({} per second, {mean_bytes} \
+             bytes each)",
+            load.requests,
+            duration(load.duration),
+            load.per_second,
+        );
+        incident.advice = format!(
+            "send several records before waiting for their results{}; still check every result and \
+             flush before exiting, or records are lost unnoticed",
+            (traffic.library_of(&incident)).mention(
+                ", and let batches fill for 20-100 ms with ",
+                Setting::Linger
+            ),
+        );
+        incident.figures.push(("records", records as i64));
+        incident.figures.push(("request_bytes", mean_bytes as i64));
+        incidents.push(incident);
+    }
+    incidents
+}
+
+/// The records and bytes of some requests.
+fn totals(traffic: &Traffic<'_>, requests: &[Request]) -> (u64, u64) {
+    let exchanges = requests.iter().filter_map(|sent| sent.exchange(traffic));
+    exchanges.fold((0, 0), |(records, bytes), exchange| {
+        let size = exchange.request.map_or(0, |sent| u64::from(sent.size));
+        (records + u64::from(exchange.records), bytes + size)
+    })
+}

@@ -1,0 +1,202 @@
+//! `auth-failures` of SASL: rejected credentials and mechanisms.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+
+use super::{
+    outcomes::Target,
+    streaks::{Failure, Streak, incident, persist, streaks},
+    wording::{clients, quoted, times},
+};
+use crate::analysis::check::incidents::{
+    incident::Incident, kind::IncidentKind, phrases::list, settings::Setting, traffic::Traffic,
+};
+use crate::protocol::schema::{
+    ApiKey,
+    error_codes::{SASL_AUTHENTICATION_FAILED, UNSUPPORTED_SASL_MECHANISM},
+};
+use crate::source::session::{Exchange, Kind, Status};
+
+/// Reports one incident per client id and error.
+pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
+    // Only the last step on a connection gives the result: SCRAM accepts the first one from anyone.
+    let mut last_steps: HashMap<u32, Exchange> = HashMap::new();
+    let mut handshakes: HashMap<u32, Exchange> = HashMap::new();
+    for step in traffic
+        .of_api(ApiKey::SASL_HANDSHAKE)
+        .chain(traffic.of_api(ApiKey::SASL_AUTHENTICATE))
+    {
+        handshakes.entry(step.connection).or_insert(step);
+        let last = last_steps.entry(step.connection).or_insert(step);
+        if step.n > last.n {
+            *last = step;
+        }
+    }
+    let mut last_steps: Vec<Exchange> = last_steps.into_values().collect();
+    // An accepted handshake of version 1 is only the start of a login.
+    let is_start = |step: &Exchange| {
+        step.api_key() == ApiKey::SASL_HANDSHAKE && matches!(step.api, Some((_, 1..)))
+    };
+    last_steps.retain(|step| !is_start(step) || !traffic.index.errors(step).is_empty());
+    last_steps.sort_by_key(|step| (step.time(), step.n));
+    let rejected_tokens = take_rejected_tokens(traffic, &mut last_steps);
+    let is_failure = |code| {
+        matches!(
+            code,
+            SASL_AUTHENTICATION_FAILED | UNSUPPORTED_SASL_MECHANISM
+        )
+    };
+    let mut by_client: BTreeMap<(String, i16), Vec<Streak<'_>>> = BTreeMap::new();
+    for streak in streaks(traffic, last_steps, is_failure)
+        .into_iter()
+        .chain(rejected_tokens)
+    {
+        let code = streak.failures.last().map_or(0, |last| last.code);
+        by_client
+            .entry((clients([streak.client]), code))
+            .or_default()
+            .push(streak);
+    }
+    let failing = by_client
+        .into_iter()
+        .filter(|((_, code), streaks)| is_reported(*code, streaks));
+    failing
+        .map(|((client, code), streaks)| report(traffic, &handshakes, client, code, &streaks))
+        .collect()
+}
+
+/// Finds the failed logins after SaslHandshake version 0, and removes their handshakes from
+/// `last_steps`. Raw tokens have no error code: the broker closes the connection instead.
+fn take_rejected_tokens<'a>(
+    traffic: &Traffic<'a>,
+    last_steps: &mut Vec<Exchange>,
+) -> Vec<Streak<'a>> {
+    if !last_steps
+        .iter()
+        .any(|step| step.api_key() == ApiKey::SASL_HANDSHAKE)
+    {
+        return Vec::new();
+    }
+    let tokens = traffic
+        .index
+        .exchanges()
+        .filter(|exchange| exchange.kind == Kind::SaslToken);
+    let rejected = tokens.filter(|token| {
+        let connection = traffic.index.connection(token.connection);
+        token.status == Status::Unanswered
+            && connection.is_some_and(|seen| seen.is_closed_by_server() && seen.counts.b.lost == 0)
+    });
+    let rejected: HashMap<u32, Exchange> =
+        rejected.map(|token| (token.connection, token)).collect();
+    let handshakes = last_steps.extract_if(.., |step| rejected.contains_key(&step.connection));
+    let handshakes: Vec<Exchange> = handshakes.collect();
+    let logins = last_steps
+        .iter()
+        .filter(|step| step.response.is_some() && traffic.index.errors(step).is_empty());
+    let last_logins: HashMap<_, Exchange> =
+        logins.map(|step| (traffic.client(step), *step)).collect();
+    let streaks = handshakes.iter().filter_map(|handshake| {
+        let (client, token) = (
+            traffic.client(handshake),
+            rejected.get(&handshake.connection)?,
+        );
+        let recovery = last_logins
+            .get(&client)
+            .filter(|login| login.time() > token.time());
+        Some(Streak {
+            client,
+            target: Target {
+                name: String::new(),
+                partition: None,
+            },
+            failures: vec![Failure {
+                n: token.n,
+                code: SASL_AUTHENTICATION_FAILED,
+                sent: token.time(),
+                answered: token.time(),
+            }],
+            message: None,
+            recovery: recovery.copied(),
+        })
+    });
+    streaks.collect()
+}
+
+/// Whether the client never logged in afterwards, or its credentials were rejected again and
+/// again: the logins in between may be those of another process with the same client id. Falling
+/// back to another mechanism on every connection is normal.
+fn is_reported(code: i16, streaks: &[Streak<'_>]) -> bool {
+    let failures = streaks.iter().flat_map(|streak| &streak.failures);
+    let mut failures: Vec<Failure> = failures.copied().collect();
+    failures.sort_by_key(|failure| failure.sent);
+    streaks
+        .iter()
+        .any(|streak| streak.recovery.is_none() || streak.persists())
+        || code == SASL_AUTHENTICATION_FAILED && persist(&failures, false)
+}
+
+fn report(
+    traffic: &Traffic<'_>,
+    handshakes: &HashMap<u32, Exchange>,
+    client: String,
+    code: i16,
+    streaks: &[Streak<'_>],
+) -> Incident {
+    let mut incident = incident(traffic, IncidentKind::AuthFailures, client, streaks);
+    let connections = incident.evidence.iter().filter_map(|seen| seen.connection);
+    incident.explained_connections = connections.collect();
+    let failures = streaks.iter().flat_map(|streak| &streak.failures);
+    let connections: BTreeSet<u32> = (failures.filter(|failure| failure.code == code))
+        .filter_map(|failure| Some(failure.exchange(traffic)?.connection))
+        .collect();
+    let handshake = connections.iter().find_map(|n| handshakes.get(n));
+    let request = handshake.and_then(|handshake| traffic.request(handshake));
+    let mechanism = match request
+        .as_ref()
+        .and_then(|request| request.text("Mechanism"))
+    {
+        Some(mechanism) => format!("SASL {mechanism}"),
+        None => "SASL".to_owned(),
+    };
+    let n_failed = incident.evidence.len();
+    let (attempts, brokers) = (times(n_failed), list(&incident.scope.brokers));
+    let library = traffic.library_of(&incident);
+    if code == UNSUPPORTED_SASL_MECHANISM {
+        let response = handshake.and_then(|handshake| traffic.response(handshake));
+        let enabled = list(
+            response
+                .iter()
+                .flat_map(|response| response.texts("Mechanisms")),
+        );
+        incident.summary = format!("{brokers} rejected the mechanism {mechanism} {attempts}");
+        if !enabled.is_empty() {
+            incident.summary += &format!("; the listener offers {enabled}");
+        }
+        incident.advice = format!(
+            "choose a mechanism that the listener offers{}, or add this one to the broker's \
+             sasl.enabled.mechanisms",
+            library.mention(" in ", Setting::SaslMechanism),
+        );
+    } else {
+        let is_raw = handshake.is_some_and(|handshake| matches!(handshake.api, Some((_, 0))));
+        let message = match is_raw {
+            true => "; the broker closed the connection in reply to the token".to_owned(),
+            false => quoted(streaks.iter().find_map(|streak| streak.message.as_deref())),
+        };
+        incident.summary =
+            format!("{mechanism} authentication failed {attempts} at {brokers}{message}");
+        let credentials = match mechanism.as_str() {
+            "SASL OAUTHBEARER" => Setting::OauthToken,
+            "SASL GSSAPI" => Setting::Kerberos,
+            _ => Setting::Password,
+        };
+        incident.advice = format!(
+            "correct the credentials{}, and check that the broker has them for this mechanism",
+            library.mention(" in ", credentials),
+        );
+    }
+    incident.figures = vec![
+        ("error_code", code.into()),
+        ("failed_requests", n_failed as i64),
+    ];
+    incident
+}

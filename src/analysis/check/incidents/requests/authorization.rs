@@ -1,0 +1,118 @@
+//! `auth-failures` of ACLs: operations that a client is denied and does not get through later.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::{
+    outcomes::Layout,
+    streaks::{Streak, incident, streaks},
+    wording::{api_name, clients, named},
+};
+use crate::analysis::check::incidents::{
+    incident::Incident, kind::IncidentKind, phrases::list, traffic::Traffic,
+};
+use crate::protocol::event::counted;
+use crate::protocol::explain::ErrorCode;
+use crate::protocol::schema::error_codes::*;
+
+fn is_denial(code: i16) -> bool {
+    matches!(
+        code,
+        TOPIC_AUTHORIZATION_FAILED
+            | GROUP_AUTHORIZATION_FAILED
+            | CLUSTER_AUTHORIZATION_FAILED
+            | TRANSACTIONAL_ID_AUTHORIZATION_FAILED
+            | DELEGATION_TOKEN_AUTHORIZATION_FAILED
+    )
+}
+
+/// Reports one incident per client id and type of resource.
+pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
+    let denied = traffic.index.exchanges().filter(|exchange| {
+        let mut codes = traffic.index.errors(exchange).iter();
+        codes.any(|&code| is_denial(code))
+    });
+    let apis = BTreeMap::from_iter(denied.map(|it| (api_name(&it), it.api_key())));
+    let mut by_client: BTreeMap<(String, i16), Vec<Streak<'_>>> = BTreeMap::new();
+    for api in apis.into_values() {
+        for streak in streaks(traffic, traffic.of_api(api), is_denial) {
+            if streak.recovery.is_none() || streak.persists() {
+                let code = streak.failures.last().map_or(NONE, |last| last.code);
+                by_client
+                    .entry((clients([streak.client]), code))
+                    .or_default()
+                    .push(streak);
+            }
+        }
+    }
+    let denied = by_client.into_iter();
+    denied
+        .map(|((client, code), streaks)| report(traffic, client, code, &streaks))
+        .collect()
+}
+
+fn report(traffic: &Traffic<'_>, client: String, code: i16, streaks: &[Streak<'_>]) -> Incident {
+    let mut incident = incident(traffic, IncidentKind::AuthFailures, client, streaks);
+    let mut apis = BTreeSet::new();
+    let mut names = BTreeSet::new();
+    let mut decoded = BTreeSet::new();
+    for streak in streaks {
+        let Some(exchange) = streak
+            .failures
+            .last()
+            .and_then(|last| last.exchange(traffic))
+        else {
+            continue;
+        };
+        apis.insert(api_name(&exchange));
+        let is_target_topic = Layout::of_response(&exchange).is_some();
+        match (code, is_target_topic) {
+            (TOPIC_AUTHORIZATION_FAILED, false) => {
+                names.extend(traffic.index.topics(&exchange).map(str::to_owned));
+            }
+            (TOPIC_AUTHORIZATION_FAILED, true) => _ = names.insert(streak.target.name.clone()),
+            // Thousands of partitions can share one request.
+            _ if !decoded.insert(exchange.n) => {}
+            _ => names.extend(traffic.request(&exchange).and_then(|request| {
+                let id = request.text("TransactionalId");
+                match id.filter(|_| code == TRANSACTIONAL_ID_AUTHORIZATION_FAILED) {
+                    Some(id) => Some(id.to_owned()),
+                    None => (!is_target_topic).then(|| streak.target.name.clone()),
+                }
+            })),
+        }
+    }
+    names.remove("");
+    let scope = &mut incident.scope;
+    let (noun, affected) = match code {
+        TOPIC_AUTHORIZATION_FAILED => ("topic", Some(&mut scope.topics)),
+        GROUP_AUTHORIZATION_FAILED => ("group", Some(&mut scope.groups)),
+        TRANSACTIONAL_ID_AUTHORIZATION_FAILED => {
+            ("transactional id", Some(&mut scope.transactional_ids))
+        }
+        CLUSTER_AUTHORIZATION_FAILED => ("cluster", None),
+        _ => ("delegation token", None),
+    };
+    let resource = match affected.filter(|_| !names.is_empty()) {
+        Some(affected) => {
+            *affected = names;
+            named(noun, affected.iter().map(String::as_str))
+        }
+        None => format!("the {noun}"),
+    };
+    let n_failed = incident.evidence.len();
+    incident.summary = format!(
+        "denied access to {resource} in {} ({}) with {}",
+        counted(n_failed, "request"),
+        list(apis),
+        ErrorCode(code),
+    );
+    incident.advice = format!(
+        "grant the client's principal an ACL for these operations on {resource} \
+         (kafka-acls.sh --add), or check that it logs in as the intended user"
+    );
+    incident.figures = vec![
+        ("error_code", code.into()),
+        ("failed_requests", n_failed as i64),
+    ];
+    incident
+}

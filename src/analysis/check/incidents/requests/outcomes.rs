@@ -1,0 +1,159 @@
+//! Reads the result for each topic, partition or other resource from an exchange.
+
+use crate::analysis::check::incidents::traffic::Traffic;
+use crate::analysis::stats::Fields;
+use crate::protocol::explain::Cluster;
+use crate::protocol::schema::{ApiKey, error_codes::NONE};
+use crate::source::session::Exchange;
+
+/// What a request addresses.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Target {
+    /// The name of a topic, or for other APIs of a group or transactional id; may be empty.
+    pub(super) name: String,
+    pub(super) partition: Option<i64>,
+}
+
+/// The result for one target.
+pub(super) struct Outcome {
+    pub(super) target: Target,
+    pub(super) code: i16,
+    pub(super) message: Option<String>,
+}
+
+/// The names of the fields that list topics and partitions in a message.
+#[derive(Clone, Copy)]
+pub(super) struct Layout {
+    topics: &'static str,
+    name: &'static str,
+    /// The array and its index field; `None` if the result is per topic.
+    partitions: Option<(&'static str, &'static str)>,
+}
+
+impl Layout {
+    const fn new(
+        topics: &'static str,
+        name: &'static str,
+        partitions: Option<(&'static str, &'static str)>,
+    ) -> Layout {
+        Layout {
+            topics,
+            name,
+            partitions,
+        }
+    }
+
+    /// The layout of a Produce or Fetch request.
+    pub(super) fn of_request(exchange: &Exchange) -> Option<Layout> {
+        Some(match exchange.api_key() {
+            ApiKey::PRODUCE => Layout::new("TopicData", "Name", Some(("PartitionData", "Index"))),
+            ApiKey::FETCH => Layout::new("Topics", "Topic", Some(("Partitions", "Partition"))),
+            _ => return None,
+        })
+    }
+
+    /// The layout of a response with a result per topic or partition.
+    pub(super) fn of_response(exchange: &Exchange) -> Option<Layout> {
+        let partitions = Some(("Partitions", "PartitionIndex"));
+        Some(match exchange.api_key() {
+            ApiKey::PRODUCE => {
+                Layout::new("Responses", "Name", Some(("PartitionResponses", "Index")))
+            }
+            ApiKey::FETCH | ApiKey::SHARE_FETCH => Layout::new("Responses", "Topic", partitions),
+            ApiKey::LIST_OFFSETS => Layout::new("Topics", "Name", partitions),
+            ApiKey::METADATA | ApiKey::CREATE_TOPICS | ApiKey::DESCRIBE_TOPIC_PARTITIONS => {
+                Layout::new("Topics", "Name", None)
+            }
+            ApiKey::DELETE_TOPICS => Layout::new("Responses", "Name", None),
+            _ => return None,
+        })
+    }
+
+    /// Each target in a message with its fields.
+    pub(super) fn rows<'f>(
+        self,
+        cluster: &Cluster,
+        message: &'f Fields,
+    ) -> Vec<(Target, &'f Fields)> {
+        let mut rows = Vec::new();
+        for topic in message.rows(self.topics) {
+            let name = topic.text(self.name).filter(|name| !name.is_empty());
+            let name = match (name, topic.id("TopicId")) {
+                (Some(name), _) => name.to_owned(),
+                (None, Some(id)) => cluster.topic_or_id(id),
+                (None, None) => continue,
+            };
+            let target = |partition| Target {
+                name: name.clone(),
+                partition,
+            };
+            match self.partitions {
+                Some((array, index)) => {
+                    rows.extend(topic.rows(array).map(|row| (target(row.int(index)), row)));
+                }
+                None => rows.push((target(None), topic)),
+            }
+        }
+        rows
+    }
+}
+
+/// The results in a response. An API without a [`Layout`] has a single one, with the first error
+/// code that `is_failure` selects.
+pub(super) fn outcomes(
+    traffic: &Traffic<'_>,
+    cluster: &Cluster,
+    exchange: &Exchange,
+    is_failure: fn(i16) -> bool,
+) -> Vec<Outcome> {
+    let Some(response) = traffic.response(exchange) else {
+        return Vec::new();
+    };
+    let message = |fields: &Fields| {
+        // The message of a rejected record is more specific than that of its batch.
+        let of_record = fields
+            .rows("RecordErrors")
+            .find_map(|row| row.text("BatchIndexErrorMessage"));
+        let message = of_record.or(fields.text("ErrorMessage"));
+        message.filter(|text| !text.is_empty()).map(str::to_owned)
+    };
+    let Some(layout) = Layout::of_response(exchange) else {
+        let mut codes = traffic.index.errors(exchange).iter().copied();
+        let code = codes.find(|&code| is_failure(code)).unwrap_or(NONE);
+        return vec![Outcome {
+            target: Target {
+                name: traffic
+                    .request(exchange)
+                    .and_then(owner)
+                    .unwrap_or_default(),
+                partition: None,
+            },
+            code,
+            message: message(&response),
+        }];
+    };
+    let rows = layout.rows(cluster, &response).into_iter();
+    rows.filter_map(|(target, row)| {
+        Some(Outcome {
+            target,
+            code: row.int("ErrorCode")?.try_into().ok()?,
+            message: message(row),
+        })
+    })
+    .collect()
+}
+
+/// The group or transactional id that a request names.
+fn owner(request: Fields) -> Option<String> {
+    let names = [
+        "GroupId",
+        "TransactionalId",
+        "V3AndBelowTransactionalId",
+        "Key",
+    ];
+    let arrays = ["CoordinatorKeys", "GroupIds", "Groups", "GroupsNames"];
+    let name = (names.iter().find_map(|name| request.text(name)))
+        .or_else(|| arrays.iter().find_map(|name| request.texts(name).next()))
+        .or_else(|| request.rows("Groups").find_map(|row| row.text("GroupId")));
+    name.map(str::to_owned)
+}

@@ -1,0 +1,220 @@
+//! `produce-failures`: batches that are rejected for good, or whose retries keep failing.
+
+use std::collections::BTreeMap;
+
+use super::{
+    outcomes::Target,
+    recent_requests::RecentRequests,
+    streaks::{Failure, Streak, incident, longest, streaks},
+    wording::{clients, epoch_advice, general_advice, named, quoted},
+};
+use crate::analysis::check::incidents::{
+    incident::Incident, kind::IncidentKind, libraries::Library, phrases::duration,
+    settings::Setting, traffic::Traffic,
+};
+use crate::protocol::event::MILLISECOND;
+use crate::protocol::explain::ErrorCode;
+use crate::protocol::schema::{ApiKey, error_codes::*};
+
+/// Errors that producers can recover from although Kafka does not class them all as retriable.
+const RECOVERABLE: [i16; 3] = [
+    OUT_OF_ORDER_SEQUENCE_NUMBER,
+    UNKNOWN_PRODUCER_ID,
+    CONCURRENT_TRANSACTIONS,
+];
+
+/// The sequence errors of a streak that are examined: two rounds of the five batches that can be in
+/// flight. Longer streaks are judged by their duration.
+const MAX_SEQUENCE_ERRORS: usize = 10;
+
+/// Why a streak is reported.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Verdict {
+    Final,
+    Persistent,
+}
+
+/// Reports one incident per error code, since one cause often affects many topics and clients.
+pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
+    // A duplicate has been written before.
+    let is_failure = |code| !matches!(code, NONE | DUPLICATE_SEQUENCE_NUMBER);
+    let mut producers = Producers {
+        traffic,
+        requests: RecentRequests::default(),
+    };
+    let mut by_code: BTreeMap<i16, (Verdict, Vec<Streak<'_>>)> = BTreeMap::new();
+    for streak in streaks(traffic, traffic.of_api(ApiKey::PRODUCE), is_failure) {
+        if let Some((code, verdict)) = judge(&mut producers, &streak) {
+            let (worst, streaks) = by_code.entry(code).or_insert((verdict, Vec::new()));
+            *worst = verdict.min(*worst);
+            streaks.push(streak);
+        }
+    }
+    let causes = by_code.into_iter();
+    causes
+        .map(|(code, (verdict, streaks))| report(traffic, code, verdict, streaks))
+        .collect()
+}
+
+/// The error to report a streak under; `None` if the producer got over it.
+fn judge(producers: &mut Producers<'_, '_>, streak: &Streak<'_>) -> Option<(i16, Verdict)> {
+    let is_final = |failure: &&Failure| match failure.code {
+        MESSAGE_TOO_LARGE => !producers.will_split(&streak.target, failure),
+        code => ErrorCode(code).is_retriable() == Some(false) && !RECOVERABLE.contains(&code),
+    };
+    if let Some(failure) = streak.failures.iter().find(is_final) {
+        return Some((failure.code, Verdict::Final));
+    }
+    if producers.has_final_sequence_error(streak) {
+        return Some((OUT_OF_ORDER_SEQUENCE_NUMBER, Verdict::Final));
+    }
+    if !streak.persists_if(false) || !streak.persists_if(producers.is_retry_accepted(streak)) {
+        return None;
+    }
+    let mut counts: BTreeMap<i16, usize> = BTreeMap::new();
+    for failure in &streak.failures {
+        *counts.entry(failure.code).or_default() += 1;
+    }
+    // The batches in flight after a rejected one are out of sequence.
+    let rank = |&(code, count): &(i16, usize)| (code != OUT_OF_ORDER_SEQUENCE_NUMBER, count);
+    let (code, _) = counts.into_iter().max_by_key(rank)?;
+    Some((code, Verdict::Persistent))
+}
+
+/// Looks up what producers sent.
+struct Producers<'t, 'a> {
+    traffic: &'t Traffic<'a>,
+    requests: RecentRequests,
+}
+
+impl Producers<'_, '_> {
+    /// Whether the producer sends the records of an oversized batch again in smaller ones. The Java
+    /// producer does; librdkafka fails them.
+    fn will_split(&mut self, target: &Target, failure: &Failure) -> bool {
+        failure.exchange(self.traffic).is_some_and(|exchange| {
+            matches!(
+                self.traffic.library([exchange.connection]),
+                Library::Java | Library::Unknown
+            ) && (self.batch_field(exchange.n, target, "records_count"))
+                .map_or(exchange.records != 1, |n_records| n_records > 1)
+        })
+    }
+
+    /// Whether the producer gave up a batch that was out of sequence. One behind a failed batch
+    /// shares its fate. Only Java and franz-go, outside transactions, retry the oldest unacknowledged
+    /// one, with a new epoch.
+    fn has_final_sequence_error(&mut self, streak: &Streak<'_>) -> bool {
+        let (traffic, target) = (self.traffic, &streak.target);
+        let errors =
+            (streak.failures.iter()).filter(|failure| failure.code == OUT_OF_ORDER_SEQUENCE_NUMBER);
+        let oldest = errors.take(MAX_SEQUENCE_ERRORS).find(|failure| {
+            let mut sequence = |n| self.batch_field(n, target, "base_sequence");
+            let first = streak.failures.first().and_then(|first| sequence(first.n));
+            first.is_some() && sequence(failure.n) == first
+        });
+        let Some(rejected) = oldest.and_then(|failure| failure.exchange(traffic)) else {
+            return false;
+        };
+        let request = self.requests.get(traffic, rejected.n);
+        let is_transactional = request.is_some_and(|request| {
+            request
+                .fields
+                .text("TransactionalId")
+                .is_some_and(|id| !id.is_empty())
+        });
+        let mut resumes_with_same = |name| {
+            streak.recovery.is_some_and(|recovery| {
+                let mut field = |n| self.batch_field(n, target, name);
+                field(rejected.n)
+                    .zip(field(recovery.n))
+                    .is_none_or(|(before, after)| before == after)
+            })
+        };
+        match (traffic.library([rejected.connection]), is_transactional) {
+            (Library::Java | Library::FranzGo, false) => false,
+            (Library::Other | Library::Unknown, false) => !resumes_with_same("producer_id"),
+            // If the epoch lives on, the batch was behind one whose failure was not captured.
+            _ => !(resumes_with_same("producer_id") && resumes_with_same("producer_epoch")),
+        }
+    }
+
+    /// Whether the streak ended with a batch of the same producer, not one of a successor.
+    fn is_retry_accepted(&mut self, streak: &Streak<'_>) -> bool {
+        let mut producer = |n| self.batch_field(n, &streak.target, "producer_id");
+        let ends = streak.failures.last().zip(streak.recovery);
+        ends.is_some_and(|(last, recovery)| {
+            let ids = producer(last.n).zip(producer(recovery.n));
+            ids.is_none_or(|(rejected, accepted)| rejected == accepted)
+        })
+    }
+
+    /// A header field of the batch that exchange `n` sends to `target`.
+    fn batch_field(&mut self, n: u32, target: &Target, name: &str) -> Option<i64> {
+        let request = self.requests.get(self.traffic, n)?;
+        let records = request.partitions.get(target)?.inner("Records")?;
+        records.inner("RecordBatch")?.int(name)
+    }
+}
+
+fn report(
+    traffic: &Traffic<'_>,
+    code: i16,
+    verdict: Verdict,
+    mut streaks: Vec<Streak<'_>>,
+) -> Incident {
+    let mut other_errors = Vec::new();
+    let lasted = longest(&streaks);
+    for streak in &mut streaks {
+        let others = streak
+            .failures
+            .extract_if(.., |failure| failure.code != code);
+        other_errors.extend(others.map(|failure| failure.n));
+    }
+    let topics = || streaks.iter().map(|streak| streak.target.name.as_str());
+    let subject = named("topic", topics());
+    let mut incident = incident(traffic, IncidentKind::ProduceFailures, subject, &streaks);
+    incident.scope.topics = topics().map(str::to_owned).collect();
+    incident.explained_exchanges = other_errors;
+    let (n_failed, n_requests) = (
+        incident.evidence.len(),
+        traffic.of_api(ApiKey::PRODUCE).count(),
+    );
+    let consequence = match verdict {
+        Verdict::Final => "the error is final".to_owned(),
+        Verdict::Persistent => format!("retries failed for {}", duration(lasted)),
+    };
+    incident.summary = format!(
+        "{n_failed} of {n_requests} Produce requests failed with {} for {}; {consequence}{}",
+        ErrorCode(code),
+        clients(streaks.iter().map(|streak| streak.client)),
+        quoted(streaks.iter().find_map(|streak| streak.message.as_deref())),
+    );
+    incident.figures = vec![
+        ("error_code", code.into()),
+        ("failed_requests", n_failed as i64),
+        ("requests", n_requests as i64),
+        ("duration_ms", lasted / MILLISECOND),
+    ];
+    let library = traffic.library_of(&incident);
+    incident.advice = match code {
+        MESSAGE_TOO_LARGE => format!(
+            "raise max.message.bytes on the topic, or keep records and batches below it{}",
+            library.mention(" with ", Setting::BatchSize),
+        ),
+        INVALID_REQUIRED_ACKS => "require acknowledgement by all in-sync replicas; fewer can lose \
+                                  records when a leader fails"
+            .to_owned(),
+        OUT_OF_ORDER_SEQUENCE_NUMBER => {
+            "look in the broker's log for a truncation or an unclean leader election, which loses \
+             acknowledged records; restart the producer and send the failed records again"
+                .to_owned()
+        }
+        UNKNOWN_TOPIC_OR_PARTITION | UNKNOWN_TOPIC_ID => {
+            "check that the topic and partition exist; if Metadata lists them, check the leader's log"
+                .to_owned()
+        }
+        INVALID_PRODUCER_EPOCH | PRODUCER_FENCED => epoch_advice(library),
+        _ => general_advice(code),
+    };
+    incident
+}

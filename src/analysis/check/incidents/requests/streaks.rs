@@ -1,0 +1,230 @@
+//! Tells errors that persist from those that a retry resolves.
+//!
+//! A streak is a run of consecutive failures of one client on one target. It ends with the first
+//! other result for that target, or with the capture.
+
+use std::collections::{BTreeMap, HashMap};
+
+use super::outcomes::{Layout, Outcome, Target, outcomes};
+use crate::analysis::check::{
+    findings::{Occurrence, occurrence_at},
+    incidents::{
+        incident::Incident,
+        kind::IncidentKind,
+        traffic::{ClientKey, Traffic},
+    },
+};
+use crate::protocol::event::{MILLISECOND, SECOND};
+use crate::protocol::explain::ErrorCode;
+use crate::source::session::Exchange;
+
+/// Requests closer together are one attempt, pipelined or sent to several brokers:
+/// `retry.backoff.ms` (100) less its 20% jitter.
+const MIN_BACKOFF: i64 = 80 * MILLISECOND;
+
+/// A request and two retries. Fewer are a probe, or a retry that is still to come.
+const MIN_ATTEMPTS: usize = 3;
+
+/// How long an unresolved error must last: three times `retry.backoff.max.ms`. New topics and
+/// leaders are known to all brokers well before that.
+const MIN_UNRESOLVED: i64 = 3 * SECOND;
+
+/// How long an error must last to matter although it was resolved: `request.timeout.ms`, and
+/// librdkafka's `topic.metadata.propagation.max.ms`.
+const MIN_RESOLVED: i64 = 30 * SECOND;
+
+/// Consecutive failures of one client on one target.
+pub(super) struct Streak<'a> {
+    pub(super) client: ClientKey<'a>,
+    pub(super) target: Target,
+    /// In time order; never empty.
+    pub(super) failures: Vec<Failure>,
+    /// The first error message from the broker.
+    pub(super) message: Option<String>,
+    /// The exchange that ended the streak.
+    pub(super) recovery: Option<Exchange>,
+}
+
+/// One rejected request.
+#[derive(Clone, Copy)]
+pub(super) struct Failure {
+    pub(super) n: u32,
+    pub(super) code: i16,
+    pub(super) sent: i64,
+    pub(super) answered: i64,
+}
+
+impl Failure {
+    pub(super) fn exchange(&self, traffic: &Traffic<'_>) -> Option<Exchange> {
+        traffic.index.exchange(self.n as usize)
+    }
+}
+
+impl Streak<'_> {
+    /// Nanoseconds from the first request to the last rejection.
+    pub(super) fn duration(&self) -> i64 {
+        span(&self.failures)
+    }
+
+    /// Whether the error outlasted ordinary retries.
+    pub(super) fn persists(&self) -> bool {
+        self.persists_if(self.recovery.is_some())
+    }
+
+    /// Like [`Self::persists`], for a caller that knows better whether the error was resolved.
+    pub(super) fn persists_if(&self, is_resolved: bool) -> bool {
+        persist(&self.failures, is_resolved)
+    }
+}
+
+/// Whether failures, in time order, are numerous and long enough to report.
+pub(super) fn persist(failures: &[Failure], is_resolved: bool) -> bool {
+    let mut attempts: Vec<i64> = failures.iter().map(|failure| failure.sent).collect();
+    attempts.dedup_by(|later, earlier| later.saturating_sub(*earlier) < MIN_BACKOFF);
+    let min_duration = if is_resolved {
+        MIN_RESOLVED
+    } else {
+        MIN_UNRESOLVED
+    };
+    attempts.len() >= MIN_ATTEMPTS && span(failures) >= min_duration
+}
+
+fn span(failures: &[Failure]) -> i64 {
+    let ends = failures.first().zip(failures.last());
+    ends.map_or(0, |(first, last)| last.answered.saturating_sub(first.sent))
+}
+
+/// The open streaks of one client, by target name and partition.
+type OpenStreaks<'a> = HashMap<String, HashMap<Option<i64>, Streak<'a>>>;
+
+/// Finds the streaks of the codes that `is_failure` selects, in order of their first failure.
+///
+/// `exchanges` must be in time order. A successful one is decoded only if it may end a streak.
+pub(super) fn streaks<'a>(
+    traffic: &Traffic<'a>,
+    exchanges: impl IntoIterator<Item = Exchange>,
+    is_failure: fn(i16) -> bool,
+) -> Vec<Streak<'a>> {
+    let cluster = traffic.session.cluster();
+    let mut open: HashMap<ClientKey<'a>, OpenStreaks<'a>> = HashMap::new();
+    let mut streaks = Vec::new();
+    for exchange in exchanges {
+        let has_failure = traffic
+            .index
+            .errors(&exchange)
+            .iter()
+            .any(|&code| is_failure(code));
+        let Some(response) = exchange
+            .response
+            .filter(|_| has_failure || !open.is_empty())
+        else {
+            continue;
+        };
+        let client = traffic.client(&exchange);
+        let may_end = |names: &OpenStreaks<'_>| {
+            traffic
+                .index
+                .topics(&exchange)
+                .any(|topic| names.contains_key(topic))
+                || exchange.topics_cut
+                || Layout::of_response(&exchange).is_none()
+        };
+        if !has_failure && !open.get(&client).is_some_and(may_end) {
+            continue;
+        }
+        let names = open.entry(client).or_default();
+        for Outcome {
+            target,
+            code,
+            message,
+        } in outcomes(traffic, &cluster, &exchange, is_failure)
+        {
+            if is_failure(code) {
+                let partitions = names.entry(target.name.clone()).or_default();
+                let streak = partitions.entry(target.partition).or_insert(Streak {
+                    client,
+                    target,
+                    failures: Vec::new(),
+                    message: None,
+                    recovery: None,
+                });
+                streak.message = streak.message.take().or(message);
+                streak.failures.push(Failure {
+                    n: exchange.n,
+                    code,
+                    sent: exchange.time(),
+                    answered: response.time,
+                });
+            } else if let Some(partitions) = names.get_mut(&target.name) {
+                streaks.extend(partitions.remove(&target.partition).map(|streak| Streak {
+                    recovery: Some(exchange),
+                    ..streak
+                }));
+                if partitions.is_empty() {
+                    names.remove(&target.name);
+                }
+            }
+        }
+        if names.is_empty() {
+            open.remove(&client);
+        }
+    }
+    let unresolved = open.into_values().flat_map(HashMap::into_values);
+    streaks.extend(unresolved.flat_map(HashMap::into_values));
+    streaks.sort_by(|a, b| {
+        let start =
+            |streak: &Streak<'_>| streak.failures.first().map(|first| (first.sent, first.n));
+        (start(a), &a.target).cmp(&(start(b), &b.target))
+    });
+    streaks
+}
+
+/// The longest duration of some streaks.
+pub(super) fn longest(streaks: &[Streak<'_>]) -> i64 {
+    streaks.iter().map(Streak::duration).max().unwrap_or(0)
+}
+
+/// Starts an incident with each failed exchange as evidence, and their clients and brokers as its
+/// scope. The exchanges may name topics that are not affected, so the caller adds those that are.
+pub(super) fn incident(
+    traffic: &Traffic<'_>,
+    kind: IncidentKind,
+    subject: String,
+    streaks: &[Streak<'_>],
+) -> Incident {
+    let mut failed: BTreeMap<u32, (&Target, &Failure)> = BTreeMap::new();
+    for streak in streaks {
+        for failure in &streak.failures {
+            failed.entry(failure.n).or_insert((&streak.target, failure));
+        }
+    }
+    let mut exchanges = Vec::new();
+    let mut evidence = Vec::new();
+    for (Target { name, partition }, failure) in failed.into_values() {
+        let Some(exchange) = failure.exchange(traffic) else {
+            continue;
+        };
+        let code = ErrorCode(failure.code);
+        let detail = match partition {
+            Some(partition) => format!("{name}-{partition}: {code}"),
+            None if name.is_empty() => code.to_string(),
+            None => format!("{name}: {code}"),
+        };
+        evidence.push(Occurrence {
+            detail,
+            ..occurrence_at(&exchange)
+        });
+        exchanges.push(exchange);
+    }
+    let mut scope = traffic.scope_without_topics(&exchanges);
+    // A raw SASL token has no client id.
+    let ids = streaks
+        .iter()
+        .map(|streak| streak.client.id)
+        .filter(|id| !id.is_empty());
+    scope.client_ids.extend(ids.map(str::to_owned));
+    Incident {
+        scope,
+        ..Incident::new(kind, subject, evidence)
+    }
+}

@@ -1,0 +1,154 @@
+//! `unknown-topic`: clients that keep asking for a topic or partition that does not exist.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+
+use super::{
+    recent_requests::RecentRequests,
+    streaks::{Streak, incident, longest, streaks},
+    wording::{clients, general_advice, named},
+};
+use crate::analysis::check::incidents::{
+    incident::Incident, kind::IncidentKind, phrases::duration, settings::Setting, traffic::Traffic,
+};
+use crate::protocol::event::{MILLISECOND, counted};
+use crate::protocol::explain::ErrorCode;
+use crate::protocol::schema::{
+    ApiKey,
+    error_codes::{INVALID_TOPIC_EXCEPTION, UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION},
+};
+
+/// The APIs that clients retry by themselves. Rejected Produce requests are `produce-failures`.
+const APIS: [ApiKey; 4] = [
+    ApiKey::METADATA,
+    ApiKey::LIST_OFFSETS,
+    ApiKey::FETCH,
+    ApiKey::SHARE_FETCH,
+];
+
+/// Reports one incident per topic.
+pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
+    let is_unknown = |code| {
+        matches!(
+            code,
+            UNKNOWN_TOPIC_OR_PARTITION | UNKNOWN_TOPIC_ID | INVALID_TOPIC_EXCEPTION
+        )
+    };
+    let of_api = |api| streaks(traffic, traffic.of_api(api), is_unknown);
+    let mut candidates: Vec<Streak<'_>> = APIS.into_iter().flat_map(of_api).collect();
+    let mut requests = RecentRequests::default();
+    candidates.retain(|streak| {
+        let mut request = || requests.get(traffic, streak.failures.first()?.n);
+        streak.persists() && !request().is_some_and(|request| request.is_from_replica())
+    });
+    if candidates.is_empty() {
+        return Vec::new();
+    }
+    let existing = last_accepted(
+        traffic,
+        &[
+            ApiKey::METADATA,
+            ApiKey::CREATE_TOPICS,
+            ApiKey::PRODUCE,
+            ApiKey::FETCH,
+        ],
+    );
+    let deleted = last_accepted(traffic, &[ApiKey::DELETE_TOPICS]);
+    let mut by_topic: BTreeMap<String, Vec<Streak<'_>>> = BTreeMap::new();
+    for streak in candidates {
+        let topic = streak.target.name.as_str();
+        // A client may wait for a topic that another creates, and then have no reason to ask again.
+        let end = streak.failures.last().map(|last| last.sent);
+        let appears = streak.target.partition.is_none() && existing.get(topic).copied() > end;
+        if streak.persists_if(streak.recovery.is_some() || appears || deleted.contains_key(topic)) {
+            by_topic.entry(topic.to_owned()).or_default().push(streak);
+        }
+    }
+    let topics = by_topic.into_iter();
+    topics
+        .map(|(topic, streaks)| report(traffic, &topic, &streaks, &existing, &deleted))
+        .collect()
+}
+
+/// When each topic was last part of an exchange of these APIs without any error.
+fn last_accepted<'a>(traffic: &Traffic<'a>, apis: &[ApiKey]) -> HashMap<&'a str, i64> {
+    let mut times: HashMap<&str, i64> = HashMap::new();
+    for exchange in apis.iter().flat_map(|&api| traffic.of_api(api)) {
+        if let Some(response) = exchange.response
+            && traffic.index.errors(&exchange).is_empty()
+        {
+            for topic in traffic.index.topics(&exchange) {
+                let time = times.entry(topic).or_insert(response.time);
+                *time = response.time.max(*time);
+            }
+        }
+    }
+    times
+}
+
+fn report(
+    traffic: &Traffic<'_>,
+    topic: &str,
+    streaks: &[Streak<'_>],
+    existing: &HashMap<&str, i64>,
+    deleted: &HashMap<&str, i64>,
+) -> Incident {
+    let subject = format!("topic {topic}");
+    let mut incident = incident(traffic, IncidentKind::UnknownTopic, subject, streaks);
+    incident.scope.topics.insert(topic.to_owned());
+    let first = streaks.first().and_then(|streak| streak.failures.first());
+    let code = first.map_or(UNKNOWN_TOPIC_OR_PARTITION, |failure| failure.code);
+    let partitions = streaks
+        .iter()
+        .map(|streak| streak.target.partition.map(|n| n.to_string()));
+    let partitions: Option<BTreeSet<String>> = partitions.collect();
+    let (n_failed, lasted) = (incident.evidence.len(), longest(streaks));
+    incident.summary = format!(
+        "{} got {} for {} in {} over {}",
+        clients(streaks.iter().map(|streak| streak.client)),
+        ErrorCode(code),
+        partitions
+            .as_ref()
+            .map_or("the topic".to_owned(), |partitions| {
+                named("partition", partitions.iter().map(String::as_str))
+            }),
+        counted(n_failed, "request"),
+        duration(lasted),
+    );
+    let end = incident.period().map(|(_, end)| end);
+    let create = format!(
+        "correct the topic name, or create the topic; brokers create it on demand only with \
+         auto.create.topics.enable, and if the client allows it{}",
+        traffic
+            .library_of(&incident)
+            .mention(" with ", Setting::AutoCreateTopics),
+    );
+    let (remark, advice) = if deleted.contains_key(topic) {
+        (
+            "; it was deleted during the capture",
+            "stop the clients that still use the topic, or create it again",
+        )
+    } else if partitions.is_some() {
+        (
+            "",
+            "check the assigned partitions against the topic's, and restart the client if the topic was recreated",
+        )
+    } else if existing.get(topic).copied() > end {
+        (
+            "; it exists afterwards",
+            "create the topic before its clients start",
+        )
+    } else {
+        ("", create.as_str())
+    };
+    incident.summary += remark;
+    incident.advice = match code {
+        INVALID_TOPIC_EXCEPTION => general_advice(code),
+        _ => advice.to_owned(),
+    };
+    incident.figures = vec![
+        ("error_code", code.into()),
+        ("failed_requests", n_failed as i64),
+        ("duration_ms", lasted / MILLISECOND),
+    ];
+    incident
+}

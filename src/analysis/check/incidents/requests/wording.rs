@@ -1,0 +1,73 @@
+//! Phrases that several of these detectors use.
+
+use std::collections::BTreeSet;
+
+use crate::analysis::check::incidents::{
+    libraries::Library, phrases::list, settings::Setting, traffic::ClientKey,
+};
+use crate::protocol::explain::ErrorCode;
+use crate::protocol::schema::ApiKey;
+use crate::source::session::Exchange;
+
+/// Names with their noun, e.g. `topic a` or `topics a and b`.
+pub(super) fn named<'n>(noun: &str, names: impl IntoIterator<Item = &'n str>) -> String {
+    let names: BTreeSet<&str> = names.into_iter().collect();
+    let plural = if names.len() == 1 { "" } else { "s" };
+    format!("{noun}{plural} {}", list(names))
+}
+
+/// Lists clients, e.g. `clients a and b` or `the client at 10.0.0.1`.
+pub(super) fn clients<'a>(clients: impl IntoIterator<Item = ClientKey<'a>>) -> String {
+    let clients: BTreeSet<ClientKey<'_>> = clients.into_iter().collect();
+    match clients.iter().all(|client| !client.id.is_empty()) {
+        true => named("client", clients.iter().map(|client| client.id)),
+        false => list(
+            clients
+                .iter()
+                .map(ToString::to_string)
+                .collect::<BTreeSet<_>>(),
+        ),
+    }
+}
+
+/// How often something happened, e.g. `once` or `3 times`.
+pub(super) fn times(n: usize) -> String {
+    match n {
+        1 => "once".to_owned(),
+        _ => format!("{n} times"),
+    }
+}
+
+/// The name of an exchange's API; empty if it is unknown.
+pub(super) fn api_name(exchange: &Exchange) -> &'static str {
+    let name = exchange.api.and_then(|(key, _)| ApiKey(key).name());
+    name.unwrap_or_default()
+}
+
+/// The error table's advice for a code, as a clause.
+pub(super) fn general_advice(code: i16) -> String {
+    let sentence = ErrorCode(code).advice().unwrap_or("Check the broker's log");
+    let mut chars = sentence.trim_end_matches('.').chars();
+    let first = chars.next().map(|first| first.to_ascii_lowercase());
+    first.into_iter().chain(chars).collect()
+}
+
+/// The advice for a producer whose epoch was rejected for an unknown reason.
+pub(super) fn epoch_advice(library: Library) -> String {
+    format!(
+        "end transactions within their timeout{}, and give each producer its own transactional id",
+        library.mention(" or raise ", Setting::TransactionTimeout),
+    )
+}
+
+/// Quotes a broker's error message for the end of a summary, shortened if it is long.
+pub(super) fn quoted(message: Option<&str>) -> String {
+    const MAX_CHARS: usize = 120;
+    let Some(message) = message else {
+        return String::new();
+    };
+    let mut chars = message.chars();
+    let start: String = chars.by_ref().take(MAX_CHARS).collect();
+    let ellipsis = if chars.next().is_some() { "..." } else { "" };
+    format!("; the broker says \"{start}{ellipsis}\"")
+}

@@ -1,0 +1,170 @@
+//! The capture as detectors see it. What several of them need is computed once, on first use.
+
+use std::{
+    collections::{BTreeSet, HashMap, HashSet},
+    net::IpAddr,
+    sync::OnceLock,
+};
+
+use super::{
+    incident::{Incident, Scope},
+    libraries::{self, Library},
+};
+use crate::analysis::stats::{self, Fields, Group, usable_exchange};
+use crate::protocol::schema::{ApiKey, Direction};
+use crate::source::session::{Exchange, Index, Session};
+
+/// An indexed capture.
+pub(super) struct Traffic<'a> {
+    pub(super) session: &'a Session,
+    pub(super) index: &'a Index,
+    /// Exchange numbers in time order, by API key.
+    by_api: HashMap<i16, Vec<u32>>,
+    groups: OnceLock<Vec<Group>>,
+    libraries: OnceLock<foldhash::HashMap<u32, Library>>,
+    /// The numbers of the exchanges with errors, in ascending order, by connection.
+    failures: OnceLock<HashMap<u32, Vec<u32>>>,
+}
+
+/// A client application, identified by its client id and address.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct ClientKey<'a> {
+    /// Empty if it is null or unknown.
+    pub(super) id: &'a str,
+    pub(super) address: Option<IpAddr>,
+}
+
+impl std::fmt::Display for ClientKey<'_> {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match (self.id, self.address) {
+            ("", None) => f.write_str("an unnamed client"),
+            ("", Some(address)) => write!(f, "the client at {address}"),
+            (id, _) => write!(f, "client {id}"),
+        }
+    }
+}
+
+impl<'a> Traffic<'a> {
+    pub(super) fn new(session: &'a Session, index: &'a Index) -> Traffic<'a> {
+        let mut by_api: HashMap<i16, Vec<u32>> = HashMap::new();
+        for exchange in index.exchanges_by_time() {
+            if let Some((key, _)) = exchange.api {
+                by_api.entry(key).or_default().push(exchange.n);
+            }
+        }
+        Traffic {
+            session,
+            index,
+            by_api,
+            groups: OnceLock::new(),
+            libraries: OnceLock::new(),
+            failures: OnceLock::new(),
+        }
+    }
+
+    /// The exchanges of an API, in time order. Nothing is decoded.
+    pub(super) fn of_api(&self, api: ApiKey) -> impl Iterator<Item = Exchange> + use<'_, 'a> {
+        let numbers = self.by_api.get(&api.0).into_iter().flatten();
+        numbers.filter_map(|&n| self.index.exchange(n as usize))
+    }
+
+    /// Decodes the request; `None` if it is absent, or too incomplete or malformed to rely on.
+    pub(super) fn request(&self, exchange: &Exchange) -> Option<Fields> {
+        let usable = usable_exchange(self.session, exchange)?;
+        stats::fields(self.session, &usable, Direction::Request)
+    }
+
+    /// Decodes the response, like [`Self::request`].
+    pub(super) fn response(&self, exchange: &Exchange) -> Option<Fields> {
+        let usable = usable_exchange(self.session, exchange)?;
+        stats::fields(self.session, &usable, Direction::Response)
+    }
+
+    /// The sender of the request.
+    pub(super) fn client(&self, exchange: &Exchange) -> ClientKey<'a> {
+        let proxied = self.index.proxied_client(exchange.connection);
+        let direct = self.index.connection(exchange.connection);
+        ClientKey {
+            id: exchange.client_id.map_or("", |id| self.index.name(id)),
+            address: (proxied.map(|client| client.ip()))
+                .or(direct.map(|connection| connection.client.addr)),
+        }
+    }
+
+    /// The library that all of these connections use.
+    pub(super) fn library(&self, connections: impl IntoIterator<Item = u32>) -> Library {
+        let known =
+            (self.libraries).get_or_init(|| libraries::by_connection(self.session, self.index));
+        let of = |connection| known.get(&connection).copied().unwrap_or(Library::Unknown);
+        let common = |a, b| if a == b { a } else { Library::Unknown };
+        connections
+            .into_iter()
+            .map(of)
+            .reduce(common)
+            .unwrap_or(Library::Unknown)
+    }
+
+    /// The library that all clients in the evidence of an incident use.
+    pub(super) fn library_of(&self, incident: &Incident) -> Library {
+        self.library(incident.evidence.iter().filter_map(|seen| seen.connection))
+    }
+
+    /// The numbers of a connection's exchanges with errors, in ascending order.
+    pub(super) fn failures(&self, connection: u32) -> &[u32] {
+        let failures = self.failures.get_or_init(|| {
+            let mut failures: HashMap<u32, Vec<u32>> = HashMap::new();
+            for exchange in self.index.exchanges() {
+                if !self.index.errors(&exchange).is_empty() {
+                    failures
+                        .entry(exchange.connection)
+                        .or_default()
+                        .push(exchange.n);
+                }
+            }
+            failures
+        });
+        failures.get(&connection).map_or(&[], Vec::as_slice)
+    }
+
+    /// The client ids, topics and brokers of some exchanges.
+    pub(super) fn scope<'e>(&self, exchanges: impl IntoIterator<Item = &'e Exchange>) -> Scope {
+        let (mut lists, mut topics) = (HashSet::new(), BTreeSet::new());
+        let scope = self.scope_without_topics(exchanges.into_iter().inspect(|exchange| {
+            if lists.insert(exchange.topics) {
+                topics.extend(self.index.topics(exchange));
+            }
+        }));
+        Scope {
+            topics: topics.into_iter().map(str::to_owned).collect(),
+            ..scope
+        }
+    }
+
+    /// The client ids and brokers of some exchanges, for an incident that affects only some of
+    /// their topics. Its cost does not depend on how many they name.
+    pub(super) fn scope_without_topics<'e>(
+        &self,
+        exchanges: impl IntoIterator<Item = &'e Exchange>,
+    ) -> Scope {
+        let mut scope = Scope::default();
+        let mut connections = HashSet::new();
+        for exchange in exchanges {
+            let id = self.client(exchange).id;
+            if !id.is_empty() && !scope.client_ids.contains(id) {
+                scope.client_ids.insert(id.to_owned());
+            }
+            if connections.insert(exchange.connection)
+                && let Some(connection) = self.index.connection(exchange.connection)
+            {
+                scope.brokers.insert(connection.server.to_string());
+            }
+        }
+        scope
+    }
+
+    /// The timelines of all groups.
+    pub(super) fn groups(&self) -> &[Group] {
+        self.groups
+            .get_or_init(|| stats::groups(self.session, self.index, &|_| true))
+    }
+}

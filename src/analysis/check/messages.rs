@@ -1,0 +1,148 @@
+//! Validates messages and their records against the definitions.
+//!
+//! A message is decoded again if the index counted problems in its exchange, or if it has
+//! records, which indexing does not validate. Only the first message of each finding is diagnosed.
+
+use super::{
+    Severity,
+    collector::Findings,
+    findings::{Kind, Occurrence, occurrence_at},
+    problems::{PathProblem, ProblemCollector},
+    tolerated::{self, Tolerated},
+};
+use crate::analysis::stats::ExchangeFilter;
+use crate::protocol::event::Code;
+use crate::protocol::schema::{ApiKey, Catalogue, Direction};
+use crate::source::session::{Exchange, Index, Session};
+
+/// Maximum number of findings to diagnose; one diagnosis can take half a second.
+const MAX_DIAGNOSES: usize = 100;
+
+pub(super) fn check(
+    session: &Session,
+    index: &Index,
+    keep: ExchangeFilter<'_>,
+    findings: &mut Findings,
+) {
+    let mut n_diagnoses = 0;
+    let mut tolerated = Tolerated::default();
+    let mut problems = ProblemCollector::default();
+    for exchange in index.exchanges().filter(|exchange| keep(exchange)) {
+        for direction in [Direction::Request, Direction::Response] {
+            let is_trivial = exchange.problems == 0 && !has_records(&exchange, direction);
+            if is_trivial || exchange.message(direction).is_none() {
+                continue;
+            }
+            let catalogue = Catalogue::current();
+            session.decode_into(catalogue, &exchange, direction, &mut problems);
+            let is_accepted = direction == Direction::Request
+                && tolerated.accepts(index, &exchange, &problems.list);
+            let has_defect = !is_accepted && move_cause_to_front(&mut problems.list);
+            let mut described = Vec::with_capacity(problems.list.len());
+            for problem in problems.list.drain(..) {
+                let (severity, kind) = match is_accepted {
+                    true => (Severity::Note, Kind::Irregular),
+                    false => (problem.severity, problem.kind()),
+                };
+                let subject = match problem.path.is_empty() {
+                    true => message_name(&exchange, direction),
+                    false => format!("{} at {}", message_name(&exchange, direction), problem.path),
+                };
+                findings.describe(&subject, direction, None);
+                let is_new = !findings.has(severity, kind, &subject);
+                let occurrence = Occurrence {
+                    detail: format!("[{}] {}", problem.code, problem.message),
+                    ..occurrence_at(&exchange)
+                };
+                let mut detail = occurrence.detail.clone();
+                if is_new
+                    && is_accepted
+                    && let Some(how) = tolerated::explanation(session, &exchange, &problem)
+                {
+                    detail = format!("{detail}; {how}");
+                }
+                let is_cause = has_defect && described.is_empty();
+                if is_new && is_cause && kind == Kind::Malformed && n_diagnoses < MAX_DIAGNOSES {
+                    n_diagnoses += 1;
+                    if let Some(repair) = diagnosis(session, &exchange, direction) {
+                        detail = format!("{detail}; {repair}");
+                    }
+                }
+                described.push(((severity, kind, subject, ""), occurrence, detail));
+            }
+            let mut described = described.into_iter();
+            if has_defect && let Some(cause) = described.next() {
+                findings.add_defect(direction == Direction::Request, cause, &mut described);
+            }
+            for ((severity, kind, subject, _), occurrence, detail) in described {
+                findings.add(severity, kind, subject, occurrence, || detail);
+            }
+        }
+    }
+}
+
+/// Only Produce requests and the responses of the fetch APIs contain records.
+fn has_records(exchange: &Exchange, direction: Direction) -> bool {
+    let is_produce = matches!(exchange.api, Some((key, _)) if ApiKey(key) == ApiKey::PRODUCE);
+    exchange.records > 0 && is_produce == (direction == Direction::Request)
+}
+
+/// Reports the messages that were not captured in full.
+pub(super) fn check_completeness(index: &Index, keep: ExchangeFilter<'_>, findings: &mut Findings) {
+    for exchange in index.exchanges() {
+        for direction in [Direction::Request, Direction::Response] {
+            let Some(message) = exchange.message(direction) else {
+                continue;
+            };
+            if !message.is_fully_captured() && keep(&exchange) {
+                let occurrence = Occurrence {
+                    detail: format!("{} of {} bytes", message.captured, message.size),
+                    ..occurrence_at(&exchange)
+                };
+                let subject = message_name(&exchange, direction);
+                let cause = match message.ended {
+                    Some(_) => "the connection ended in the middle of the message",
+                    None => "the message was only partly captured",
+                };
+                let kind = Kind::Incomplete;
+                findings.describe(&subject, direction, None);
+                findings.add_with_cause(Severity::Note, kind, subject, occurrence, cause);
+            }
+        }
+    }
+}
+
+/// Moves to the front the error from which the other problems follow; `false` if there is no error.
+///
+/// A wrong size or checksum shows that bytes are missing or changed, which explains the rest.
+/// Otherwise decoding went wrong at the first error.
+fn move_cause_to_front(problems: &mut [PathProblem]) -> bool {
+    let errors = problems.iter().enumerate();
+    let errors = errors.filter(|(_, problem)| problem.severity == Severity::Error);
+    let cause = errors.min_by_key(|(_, problem)| match problem.code {
+        Code::FrameSize => 0,
+        Code::Checksum => 1,
+        _ => 2,
+    });
+    let through_cause = cause.map(|(at, _)| ..=at);
+    (through_cause.and_then(|range| problems.get_mut(range)))
+        .map(|problems| problems.rotate_right(1))
+        .is_some()
+}
+
+/// Names a message, as in `Fetch 12 response`.
+fn message_name(exchange: &Exchange, direction: Direction) -> String {
+    let direction = direction.name();
+    match exchange.api {
+        Some((key, version)) => format!("{} {version} {direction}", ApiKey(key)),
+        None => direction.to_owned(),
+    }
+}
+
+/// The encoding mistake that would explain the message's problems, if one is found.
+fn diagnosis(session: &Session, exchange: &Exchange, direction: Direction) -> Option<String> {
+    let opened = session.open_message(Catalogue::current(), exchange, direction)?;
+    let mut problems = opened.tree.problems().iter();
+    let entry = problems.find(|entry| entry.problem.code == Code::Diagnosis)?;
+    Some(entry.problem.message.clone())
+}

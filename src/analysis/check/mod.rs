@@ -1,0 +1,103 @@
+//! Finds problems in a capture or log segment: operational incidents, malformed messages, unmatched
+//! requests and responses, and capture defects.
+//!
+//! Every [`Finding`] refers to an exchange, connection, batch or input, and one that may be an
+//! artefact of uncaptured data says so. Strings from the wire are not escaped. The caller prints
+//! the findings and decides which severity is a failure.
+
+mod client;
+mod collector;
+mod compat;
+mod connections;
+mod deadlines;
+mod exchanges;
+mod findings;
+mod incidents;
+mod index_file;
+mod messages;
+mod notes;
+mod outline;
+mod problems;
+mod proxied;
+mod redacted;
+mod removed_versions;
+mod report;
+mod segment;
+mod tolerated;
+
+pub use client::{Client, ClientUsage, RemovedVersions};
+pub use compat::*;
+pub use findings::{Extent, Finding, Kind, Occurrence};
+pub(crate) use incidents::{Incident, Scope};
+pub(crate) use index_file::check_index_file;
+pub(crate) use redacted::{Differences, check_redacted, kinds, redact_capture};
+pub(crate) use report::{Entry, Root};
+pub(crate) use segment::check_logs;
+
+pub use crate::protocol::event::Severity;
+
+use std::{panic::resume_unwind, thread};
+
+use crate::analysis::stats::ExchangeFilter;
+use crate::source::session::{Index, Session};
+
+/// Options for [`check`].
+#[derive(Clone, Copy, Debug)]
+pub struct Options {
+    /// How many occurrences of each finding are kept.
+    pub extent: Extent,
+    /// Nanoseconds until its last byte at which a response is reported as slow; `None` disables the check.
+    pub slow: Option<i64>,
+}
+
+/// Checks the exchanges that `keep` selects, their connections and the capture itself. Returns the
+/// findings, most severe first. Incidents have no [`Kind`], so only the `check` command reports them.
+pub fn check(
+    session: &Session,
+    index: &Index,
+    keep: ExchangeFilter<'_>,
+    options: Options,
+) -> Vec<Finding> {
+    let mut findings = collector::Findings::new(options.extent);
+    messages::check(session, index, keep, &mut findings);
+    collect(session, index, keep, options.slow, &mut findings);
+    findings.finish()
+}
+
+/// Like [`check`], but also detects incidents and lists symptoms under their cause.
+pub(crate) fn check_with_incidents(
+    session: &Session,
+    index: &Index,
+    keep: ExchangeFilter<'_>,
+    options: Options,
+) -> Vec<Entry> {
+    let mut findings = collector::Findings::with_symptoms(options.extent);
+    // These two decode most of the capture, and neither needs the other's result.
+    let detected = thread::scope(|scope| {
+        let detection = scope.spawn(|| incidents::detect(session, index));
+        messages::check(session, index, keep, &mut findings);
+        detection
+            .join()
+            .unwrap_or_else(|panic| resume_unwind(panic))
+    });
+    let incidents = incidents::rank(detected, index, keep);
+    findings.set_incidents(incidents::Causes::of(&incidents));
+    collect(session, index, keep, options.slow, &mut findings);
+    report::merge(incidents, findings.finish_with_causes())
+}
+
+/// Runs the checks whose findings can be symptoms of a malformed message or an incident.
+fn collect(
+    session: &Session,
+    index: &Index,
+    keep: ExchangeFilter<'_>,
+    slow: Option<i64>,
+    findings: &mut collector::Findings,
+) {
+    messages::check_completeness(index, keep, findings);
+    notes::check(index, keep, findings);
+    connections::check(index, findings);
+    proxied::check(index, findings);
+    exchanges::check(session, index, keep, slow, findings);
+    removed_versions::check(session, index, keep, findings);
+}

@@ -1,0 +1,169 @@
+//! Converts the notes recorded during indexing (damaged inputs, gaps, conflicting retransmissions)
+//! into findings.
+
+use std::{borrow::Cow, collections::HashSet};
+
+use super::{
+    Severity,
+    collector::Findings,
+    findings::{Kind, Occurrence},
+};
+use crate::analysis::stats::ExchangeFilter;
+use crate::source::session::{CaptureWarning, GapCause, Index, Note, Subject};
+
+pub(super) fn check(index: &Index, keep: ExchangeFilter<'_>, findings: &mut Findings) {
+    let filtered_out = filtered_out(index, keep);
+    let is_wanted = |note: &&Note| note.connection.is_none_or(|n| !filtered_out.contains(&n));
+    for note in index.notes().iter().filter(is_wanted) {
+        let text = note_text(note);
+        let Classification {
+            severity,
+            kind,
+            subject,
+            detail,
+        } = classify(index, note);
+        let occurrence = Occurrence {
+            connection: note.connection,
+            detail: text.clone(),
+            ..Occurrence::default()
+        };
+        let detail = || detail.map_or(text, Cow::into_owned);
+        findings.add(severity, kind, subject, occurrence, detail);
+    }
+    if index.n_more_notes() > 0 {
+        let detail = || format!("{} more capture notes are not listed", index.n_more_notes());
+        findings.add(
+            Severity::Warning,
+            Kind::Unlisted,
+            "capture".to_owned(),
+            Occurrence::default(),
+            detail,
+        );
+    }
+}
+
+/// Connections that have notes and exchanges, but no exchange that `keep` selects.
+fn filtered_out(index: &Index, keep: ExchangeFilter<'_>) -> HashSet<u32> {
+    let noted = index.notes().iter().filter_map(|note| note.connection);
+    let has_exchanges = |&n: &u32| {
+        index
+            .connection(n)
+            .is_some_and(|connection| connection.n_exchanges > 0)
+    };
+    let mut filtered_out: HashSet<u32> = noted.filter(has_exchanges).collect();
+    let mut exchanges = index.exchanges();
+    while !filtered_out.is_empty()
+        && let Some(exchange) = exchanges.next()
+    {
+        if filtered_out.contains(&exchange.connection) && keep(&exchange) {
+            filtered_out.remove(&exchange.connection);
+        }
+    }
+    filtered_out
+}
+
+/// The note's text without its connection or input, which a finding shows separately.
+fn note_text(note: &Note) -> String {
+    match &note.subject {
+        Subject::Capture { note, .. } => note.to_string(),
+        _ => Note {
+            connection: None,
+            ..note.clone()
+        }
+        .to_string(),
+    }
+}
+
+/// How a note is reported.
+struct Classification {
+    severity: Severity,
+    kind: Kind,
+    subject: String,
+    /// A description of all notes with this kind and subject; `None` uses the first note's text.
+    detail: Option<Cow<'static, str>>,
+}
+
+fn classify(index: &Index, note: &Note) -> Classification {
+    let (severity, kind, subject, detail) = match &note.subject {
+        Subject::Capture { input, note } => {
+            // A killed capture program commonly leaves a truncated last packet.
+            let severity = match note.trouble {
+                CaptureWarning::Cut { .. } | CaptureWarning::NoTime { .. } => Severity::Warning,
+                CaptureWarning::Comment { .. } => Severity::Note,
+                _ => Severity::Error,
+            };
+            (severity, Kind::Capture, input.clone(), None)
+        }
+        Subject::Gap { from, lost, .. } => {
+            let (kind, detail) = match lost {
+                GapCause::Segment => (Kind::Gap, "bytes sent by this host were not captured"),
+                GapCause::SnapLength => (
+                    Kind::SnapCut,
+                    "packets were truncated by the capture's snap length",
+                ),
+            };
+            (Severity::Warning, kind, host(from), Some(detail.into()))
+        }
+        Subject::Conflict { from, .. } => {
+            let detail = "retransmitted bytes differ from the original segment";
+            let detail = Some(detail.into());
+            (Severity::Warning, Kind::Conflict, host(from), detail)
+        }
+        Subject::TlsAlert { from, .. } => {
+            let detail = Some("sends TLS alerts".into());
+            (Severity::Warning, Kind::Tls, host(from), detail)
+        }
+        Subject::NotDecrypted { refusal } => {
+            let detail = Some(format!("connections are not decrypted: {refusal}").into());
+            (Severity::Note, Kind::Tls, "TLS".to_owned(), detail)
+        }
+        Subject::NotInKeyLog { .. } => (Severity::Note, Kind::Tls, "sessions".to_owned(), None),
+        Subject::BadKeyLog { .. } => (Severity::Note, Kind::Tls, "key log".to_owned(), None),
+        Subject::NotKept { .. } => (Severity::Warning, Kind::Tls, "TLS".to_owned(), None),
+        Subject::Disorder(_) => {
+            let detail = Some("packets are not in timestamp order".into());
+            let subject = "capture".to_owned();
+            (Severity::Warning, Kind::Capture, subject, detail)
+        }
+        Subject::Unread(_) => (Severity::Warning, Kind::Capture, "capture".to_owned(), None),
+        Subject::Translated(_) => (Severity::Note, Kind::Capture, "NAT".to_owned(), None),
+        Subject::GivenUp { from, .. } => {
+            let detail = "bytes were discarded before their protocol could be identified";
+            let detail = Some(detail.into());
+            (Severity::Note, Kind::GivenUp, host(from), detail)
+        }
+        Subject::LostFraming { from } => {
+            let (severity, detail) = lost_framing(index, note);
+            (severity, Kind::LostFraming, host(from), Some(detail.into()))
+        }
+    };
+    Classification {
+        severity,
+        kind,
+        subject,
+        detail,
+    }
+}
+
+/// Lost framing is expected after a gap; without one, the sender is at fault.
+fn lost_framing(index: &Index, note: &Note) -> (Severity, &'static str) {
+    let connection = note.connection.and_then(|n| index.connection(n));
+    let has_gaps = connection
+        .is_some_and(|connection| connection.counts.a.lost + connection.counts.b.lost > 0);
+    match has_gaps {
+        true => (
+            Severity::Warning,
+            "had to resynchronise on the next message after uncaptured bytes",
+        ),
+        false => (
+            Severity::Error,
+            "the data sent by this host stopped being valid Kafka messages",
+        ),
+    }
+}
+
+/// Strips the port, which differs for each client connection.
+fn host(endpoint: &str) -> String {
+    let host = endpoint.rsplit_once(':').map_or(endpoint, |(host, _)| host);
+    host.to_owned()
+}

@@ -1,0 +1,34 @@
+//! Reports connections that start with a PROXY protocol header, which names the real client.
+
+use super::{
+    Severity,
+    collector::Findings,
+    findings::{Kind, Occurrence},
+};
+use crate::source::session::{Index, ProxyHeader};
+
+pub(super) fn check(index: &Index, findings: &mut Findings) {
+    for (connection, n) in index.connections().iter().zip(1..) {
+        let Some(ProxyHeader { client, size }) = index.proxy_header(n) else {
+            continue;
+        };
+        let proxy = connection.client;
+        let occurrence = Occurrence {
+            connection: Some(n),
+            detail: match client {
+                Some(client) => format!("{proxy} is a proxy for {client}"),
+                None => format!("{proxy} sent a PROXY header without a client address"),
+            },
+            ..Occurrence::default()
+        };
+        let detail = || {
+            format!(
+                "connections start with a PROXY protocol header (the client is in \
+                 proxied_client); a broker that receives the header reads its first bytes as a \
+                 size of {size}"
+            )
+        };
+        let (severity, kind) = (Severity::Note, Kind::Proxied);
+        findings.add(severity, kind, proxy.addr.to_string(), occurrence, detail);
+    }
+}

@@ -1,0 +1,252 @@
+//! Redacts a capture with the connections that its findings cite, checks the result, and reports
+//! the findings that differ.
+
+use std::{
+    collections::{BTreeSet, HashMap, HashSet},
+    fmt, io,
+};
+
+use super::{Entry, Extent, Incident, Occurrence, Options, Root, Severity, check_with_incidents};
+use crate::source::session::{Exchange, Index, RedactedCopy, Selection, Session, WriteOptions};
+
+/// Identifies a finding in both captures. The subject is from the wire and not escaped.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Headline {
+    pub(crate) kind: &'static str,
+    pub(crate) subject: String,
+}
+
+/// The incidents, warnings and errors on which a redacted capture and its original disagree.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Differences {
+    /// Findings about the selected exchanges that the redacted capture does not show.
+    pub(crate) lost: Vec<Headline>,
+    /// Findings that only the redacted capture has.
+    pub(crate) added: Vec<Headline>,
+}
+
+/// Redacts the exchanges with these numbers, or all of them.
+pub(crate) fn redact_capture(
+    session: &Session,
+    numbers: Option<&[usize]>,
+    options: WriteOptions<'_>,
+) -> io::Result<(RedactedCopy, Differences)> {
+    let original = Original::check(session, numbers);
+    let connections = cited_connections(original.relevant());
+    let selection = match &original.selected {
+        Some((exchanges, _)) => Selection {
+            exchanges: exchanges.iter().map(|&n| n as usize).collect(),
+            connections,
+            is_whole_capture: false,
+        },
+        None => Selection {
+            connections,
+            ..Selection::all(session)
+        },
+    };
+    let copy = RedactedCopy::new(session, &selection, options)?;
+    let entries = check_all(&copy.session, &copy.session.index());
+    Ok((copy, original.compare(&entries)))
+}
+
+/// The findings about the exchanges with these numbers, derived from a redacted copy of the capture
+/// but numbered like the original.
+pub(crate) fn check_redacted(
+    session: &Session,
+    numbers: &[usize],
+    options: Options,
+) -> io::Result<(Vec<Entry>, Differences)> {
+    let original = Original::check(session, Some(numbers));
+    let selection = Selection {
+        connections: cited_connections(original.entries.iter()),
+        ..Selection::all(session)
+    };
+    let copy = RedactedCopy::new(session, &selection, WriteOptions::default())?;
+    let index = copy.session.index();
+    let numbering = Numbering::new(&session.index(), &index);
+    let selected: HashSet<u32> = numbers.iter().map(|&n| n as u32).collect();
+    let keep = |exchange: &Exchange| {
+        (numbering.exchanges.get(&exchange.n)).is_some_and(|n| selected.contains(n))
+    };
+    let mut entries = check_with_incidents(&copy.session, &index, &keep, options);
+    entries.iter_mut().for_each(|entry| numbering.apply(entry));
+    let differences = original.compare(&entries);
+    Ok((entries, differences))
+}
+
+impl fmt::Display for Headline {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "[{}] {}", self.kind, self.subject)
+    }
+}
+
+/// The distinct kinds of some findings, as a comma-separated list.
+pub(crate) fn kinds(headlines: &[Headline]) -> String {
+    let mut seen = HashSet::new();
+    let kinds = headlines.iter().map(|headline| headline.kind);
+    Vec::from_iter(kinds.filter(|&kind| seen.insert(kind))).join(", ")
+}
+
+/// The findings of the original capture.
+struct Original {
+    entries: Vec<Entry>,
+    /// The numbers of the selected exchanges and of their connections; `None` for all.
+    selected: Option<(HashSet<u32>, HashSet<u32>)>,
+}
+
+impl Original {
+    fn check(session: &Session, numbers: Option<&[usize]>) -> Original {
+        let (guard, snapshot);
+        // A reader would block the indexing of live input.
+        let index: &Index = if session.progress().finished {
+            guard = session.index();
+            &guard
+        } else {
+            snapshot = session.index().clone();
+            &snapshot
+        };
+        let selected = numbers.filter(|it| it.len() < index.len()).map(|numbers| {
+            let exchanges = numbers.iter().filter_map(|&n| index.exchange(n));
+            exchanges.map(|it| (it.n, it.connection)).unzip()
+        });
+        Original {
+            entries: check_all(session, index),
+            selected,
+        }
+    }
+
+    /// The entries that have evidence in the selection.
+    fn relevant(&self) -> impl Iterator<Item = &Entry> {
+        self.entries.iter().filter(|entry| {
+            self.selected
+                .as_ref()
+                .is_none_or(|(exchanges, connections)| {
+                    entry.occurrences().iter().any(|seen| match seen.n {
+                        Some(n) => exchanges.contains(&n),
+                        None => seen.connection.is_some_and(|n| connections.contains(&n)),
+                    })
+                })
+        })
+    }
+
+    fn compare(&self, redacted: &[Entry]) -> Differences {
+        Differences {
+            lost: absent_from(redacted, self.relevant()),
+            added: absent_from(&self.entries, redacted.iter()),
+        }
+    }
+}
+
+fn check_all(session: &Session, index: &Index) -> Vec<Entry> {
+    let options = Options {
+        extent: Extent::All,
+        slow: None,
+    };
+    check_with_incidents(session, index, &|_| true, options)
+}
+
+/// Notes on single messages are routine.
+fn is_notable(entry: &&Entry) -> bool {
+    entry.severity() > Severity::Note || matches!(entry.root, Root::Incident(_))
+}
+
+fn cited_connections<'e>(entries: impl Iterator<Item = &'e Entry>) -> HashSet<u32> {
+    let parts = entries.filter(is_notable).flat_map(parts);
+    let occurrences = parts.flat_map(|(_, occurrences)| occurrences);
+    let of_connections = occurrences.filter(|seen| seen.n.is_none());
+    of_connections.filter_map(|seen| seen.connection).collect()
+}
+
+/// Those of `entries` that `others` have neither as a cause nor as a symptom.
+fn absent_from<'e>(others: &[Entry], entries: impl Iterator<Item = &'e Entry>) -> Vec<Headline> {
+    let mut known: BTreeSet<Headline> = others.iter().flat_map(parts).map(|it| it.0).collect();
+    let roots = entries.filter(is_notable);
+    let roots = roots.map(|entry| headline(entry.kind(), entry.subject()));
+    roots.filter(|it| known.insert(it.clone())).collect()
+}
+
+/// The cause and the symptoms of an entry, each with its occurrences.
+fn parts(entry: &Entry) -> Vec<(Headline, &[Occurrence])> {
+    let mut parts = vec![(headline(entry.kind(), entry.subject()), entry.occurrences())];
+    let findings = entry.findings.iter();
+    parts.extend(findings.map(|it| (headline(it.kind.name(), &it.subject), &*it.occurrences)));
+    let mut symptoms: Vec<&Incident> = match &entry.root {
+        Root::Incident(incident) => incident.symptoms.iter().collect(),
+        Root::Finding(_) => Vec::new(),
+    };
+    while let Some(it) = symptoms.pop() {
+        parts.push((headline(it.kind.name(), &it.subject), &it.evidence));
+        symptoms.extend(&it.symptoms);
+    }
+    parts
+}
+
+fn headline(kind: &'static str, subject: &str) -> Headline {
+    let subject = subject.to_owned();
+    Headline { kind, subject }
+}
+
+/// The original numbers of the exchanges and connections of a redacted capture.
+struct Numbering {
+    exchanges: HashMap<u32, u32>,
+    connections: HashMap<u32, u32>,
+}
+
+impl Numbering {
+    fn new(original: &Index, redacted: &Index) -> Numbering {
+        let exchanges = |index: &Index| {
+            let key = |it: &Exchange| {
+                let first = it.request.or(it.response)?;
+                Some((first.source, first.destination, it.correlation_id))
+            };
+            Vec::from_iter(index.exchanges().map(|it| (key(&it), it.n)))
+        };
+        let connections = |index: &Index| {
+            let keys = index.connections().iter().map(|it| (it.client, it.server));
+            Vec::from_iter(keys.zip(1..))
+        };
+        Numbering {
+            exchanges: pair_up(exchanges(original), exchanges(redacted)),
+            connections: pair_up(connections(original), connections(redacted)),
+        }
+    }
+
+    fn apply(&self, entry: &mut Entry) {
+        for finding in &mut entry.findings {
+            self.renumber(&mut finding.occurrences);
+        }
+        match &mut entry.root {
+            Root::Incident(incident) => self.apply_to_incident(incident),
+            Root::Finding(finding) => self.renumber(&mut finding.occurrences),
+        }
+    }
+
+    fn apply_to_incident(&self, incident: &mut Incident) {
+        self.renumber(&mut incident.evidence);
+        for symptom in &mut incident.symptoms {
+            self.apply_to_incident(symptom);
+        }
+    }
+
+    fn renumber(&self, occurrences: &mut [Occurrence]) {
+        for seen in occurrences {
+            seen.n = seen.n.and_then(|n| self.exchanges.get(&n).copied());
+            seen.connection = (seen.connection).and_then(|n| self.connections.get(&n).copied());
+        }
+    }
+}
+
+/// Maps the numbers in `redacted` to those in `original`; items with equal keys pair up in order.
+fn pair_up<K: Eq + std::hash::Hash>(
+    original: Vec<(K, u32)>,
+    redacted: Vec<(K, u32)>,
+) -> HashMap<u32, u32> {
+    let mut by_key: HashMap<K, Vec<u32>> = HashMap::new();
+    for (key, n) in original.into_iter().rev() {
+        by_key.entry(key).or_default().push(n);
+    }
+    let redacted = redacted.into_iter();
+    redacted
+        .filter_map(|(key, n)| Some((n, by_key.get_mut(&key)?.pop()?)))
+        .collect()
+}

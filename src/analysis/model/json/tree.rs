@@ -1,0 +1,52 @@
+//! The object tree as JSON, as specified in docs/JSON.md.
+//!
+//! A tree has a node for every few bytes and a `serde_json::Value` is a hundred times the size of a
+//! node, so nodes are serialised as they are visited.
+
+use serde::ser::{Serialize, SerializeMap, Serializer};
+
+use super::value::{HIDDEN, NodeValue, Scalar};
+use crate::analysis::model::node_text::{Truncation, Wording, node_text};
+use crate::message::tree::{NodeId, Tree};
+
+/// A node and its descendants.
+pub(super) struct Subtree<'a>(pub(super) &'a Tree, pub(super) NodeId);
+
+impl Serialize for Subtree<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let &Subtree(tree, id) = self;
+        let Some(columns) = node_text(tree, id, Wording::Counted, Truncation::Wide) else {
+            return serializer.serialize_unit();
+        };
+        let span = tree.span(id);
+        let mut node = serializer.serialize_map(None)?;
+        node.serialize_entry("name", &columns.name)?;
+        node.serialize_entry("type", &columns.ty)?;
+        match tree.value(id) {
+            _ if tree.is_hidden(id) => node.serialize_entry("value", HIDDEN)?,
+            None if tree.payload_value(id).is_some() => {
+                node.serialize_entry("value", &NodeValue(tree, id))?;
+            }
+            value => node.serialize_entry(
+                "value",
+                &value.filter(|_| !tree.overlaps_gap(span)).map(Scalar),
+            )?,
+        }
+        node.serialize_entry("text", &columns.value)?;
+        node.serialize_entry("offset", &span.at)?;
+        node.serialize_entry("size", &span.len)?;
+        node.serialize_entry("buffer", &span.buffer.0)?;
+        node.serialize_entry("about", &columns.meaning)?;
+        node.serialize_entry("children", &Children(tree, id))?;
+        node.end()
+    }
+}
+
+struct Children<'a>(&'a Tree, NodeId);
+
+impl Serialize for Children<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let &Children(tree, id) = self;
+        serializer.collect_seq(tree.children(id).map(|child| Subtree(tree, child)))
+    }
+}

@@ -1,0 +1,390 @@
+//! The display text of one tree node (name, type, value, range, meaning), shared by all outputs.
+
+use std::{borrow::Cow, fmt::Write};
+
+use super::{
+    escape::{escape, escape_str},
+    field_context::context_note,
+    hex::push_hex,
+};
+use crate::message::tree::{NodeId, Tree};
+use crate::protocol::event::{Node, Prefix, Role, Shape, Value, counted};
+use crate::protocol::explain::{self, ClusterLookup};
+use crate::protocol::payload::guess;
+use crate::protocol::wire::{BufferId, Span};
+
+/// How long values and meanings are truncated.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Truncation {
+    /// Truncate meanings to 78 characters and values to 64.
+    Short,
+    /// Like `Short`, but lines are fitted to this width: meanings fill the rest, or are dropped.
+    Fit(usize),
+    /// Do not truncate.
+    Wide,
+}
+
+/// How an array length is described.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Wording {
+    /// As a count of real elements.
+    Counted,
+    /// As the sample element of a reference layout.
+    Sample,
+}
+
+/// The display text of one node.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NodeText {
+    /// Field name, with the index if the node is an array element.
+    pub name: String,
+    /// Type; empty for a frame.
+    pub ty: Cow<'static, str>,
+    /// Formatted value, if the node has one.
+    pub value: Option<String>,
+    /// `[0x0000, 4B]`, or `[1:0x0000, 4B]` in the first decompressed buffer.
+    pub range: String,
+    /// Description of the field; may be empty.
+    pub meaning: String,
+}
+
+/// Limit on a value even with [`Truncation::Wide`]: a small batch can decompress to a value of a hundred
+/// megabytes, which is useless as one line.
+const MAX_WIDE_VALUE_BYTES: usize = 1 << 20;
+
+const MAX_MEANING_CHARS: usize = 78;
+/// Limit on a meaning with [`Truncation::Fit`]; longer lines are hard to read.
+const MAX_FITTED_MEANING_CHARS: usize = 160;
+const MAX_VALUE_CHARS: usize = 64;
+const MAX_HEX_BYTES: usize = 16;
+
+const COMPACT_SIZE_NOTE: &str = " (compact, len+1)";
+
+/// The display text of node `id`, or `None` if it does not exist.
+pub fn node_text(
+    tree: &Tree,
+    id: NodeId,
+    wording: Wording,
+    truncation: Truncation,
+) -> Option<NodeText> {
+    let node = tree.node(id)?;
+    let span = tree.span(id);
+    let mut name = tree.name(id).to_owned();
+    if let Some(index) = node.index {
+        let _ = write!(name, "[{index}]");
+    }
+    let meaning = full_meaning(tree, id, wording).unwrap_or_default();
+    Some(NodeText {
+        name,
+        ty: ty(node),
+        value: match tree.value(id) {
+            Some(_) if tree.is_hidden(id) => Some("*** (hidden)".to_owned()),
+            Some(value) => Some(leaf_value(node, value, tree.cluster(), wording, truncation)),
+            None => compound_value(node),
+        },
+        range: range(span),
+        meaning: match truncation {
+            // The reason why a key or value was not decoded ends with the place.
+            Truncation::Short if tree.remark(id).is_some() => {
+                ellipsize(meaning, MAX_FITTED_MEANING_CHARS)
+            }
+            Truncation::Short => ellipsize(meaning, MAX_MEANING_CHARS),
+            Truncation::Fit(_) => ellipsize(meaning, MAX_FITTED_MEANING_CHARS),
+            Truncation::Wide => meaning,
+        },
+    })
+}
+
+/// The untruncated description of node `id`.
+pub(crate) fn full_meaning(tree: &Tree, id: NodeId, wording: Wording) -> Option<String> {
+    let node = tree.node(id)?;
+    let is_embedded = tree
+        .parent(id)
+        .and_then(|parent| tree.node(parent))
+        .is_some_and(|parent| matches!(parent.shape, Shape::Content { .. }));
+    Some(match node.shape {
+        // A structure embedded in a bytes field, not a message body.
+        Shape::Body { version } if is_embedded => format!("version {version}"),
+        _ if tree.is_hidden(id) => node.about.to_owned(),
+        _ if wording == Wording::Sample => meaning(node, tree.value(id), wording),
+        // A note specific to this message precedes the generic description.
+        _ => match tree.remark(id).or_else(|| context_note(tree, id)) {
+            Some(context) => note(context, &meaning(node, tree.value(id), wording)),
+            None => meaning(node, tree.value(id), wording),
+        },
+    })
+}
+
+/// Formats a span as offset and length, prefixed with the buffer number if it is decompressed data.
+pub fn range(span: Span) -> String {
+    match span.buffer {
+        BufferId::FRAME => format!("[0x{:04x}, {}B]", span.at, span.len),
+        BufferId(buffer) => format!("[{buffer}:0x{:04x}, {}B]", span.at, span.len),
+    }
+}
+
+fn ty(node: &Node) -> Cow<'static, str> {
+    match node.shape {
+        Shape::Message { version: ..0 } => "message".into(),
+        Shape::Message { version } => format!("message v{version}").into(),
+        Shape::Frame => "".into(),
+        Shape::Header { version } => format!("v{version}").into(),
+        Shape::Body { .. } => "struct".into(),
+        Shape::Struct { ty, .. } | Shape::Leaf { ty } | Shape::Content { ty, .. } => ty.into(),
+        Shape::Array { of, .. } => format!("[]{of}").into(),
+        Shape::TaggedFields { .. } => "[]tagged_field".into(),
+        Shape::TaggedField { tag, .. } => format!("tag {tag}").into(),
+    }
+}
+
+fn compound_value(node: &Node) -> Option<String> {
+    Some(match node.shape {
+        Shape::Array { len: None, .. } | Shape::Struct { present: false, .. } => {
+            match explain::null_meaning(node) {
+                Some(meaning) => format!("null ({meaning})"),
+                None => "null".to_owned(),
+            }
+        }
+        Shape::Array {
+            len: Some(count), ..
+        } => counted(count, "element"),
+        Shape::Struct { present: true, .. } => "struct".to_owned(),
+        Shape::TaggedFields { count } => counted(count, "field"),
+        Shape::Content { len, .. } => counted(len, "byte"),
+        _ => return None,
+    })
+}
+
+fn leaf_value(
+    node: &Node,
+    value: Value<'_>,
+    known: ClusterLookup<'_>,
+    wording: Wording,
+    truncation: Truncation,
+) -> String {
+    let plain = match value {
+        Value::Null(prefix) => {
+            let note = length_note(prefix, None);
+            return match explain::null_meaning(node) {
+                Some(meaning) => format!("null{note}, {meaning}"),
+                None => format!("null{note}"),
+            };
+        }
+        Value::String(text, prefix) => return string(text, prefix, truncation),
+        Value::Bytes(bytes, _) if node.role == Role::NotCaptured => {
+            return format!("{} bytes", bytes.len());
+        }
+        Value::Bytes(bytes, prefix) => return self::bytes(bytes, prefix, truncation),
+        scalar => scalar_text(scalar).unwrap_or_default(),
+    };
+    match (node.role, value) {
+        (Role::Size { .. }, Value::Uvarint(_)) => format!("{plain}{COMPACT_SIZE_NOTE}"),
+        (Role::Checksum { computed }, Value::Uint32(stored)) => checksum(stored, computed),
+        (Role::Length { .. }, Value::Uvarint(0)) => "0 (compact, null)".to_owned(),
+        (Role::Length { .. }, Value::Uvarint(_)) => format!("{plain} (compact, n+1)"),
+        (Role::Length { .. }, Value::Int32(-1)) => "-1 (null)".to_owned(),
+        // The zeros of a sample are placeholders, so they are not interpreted.
+        (role, _) if wording == Wording::Sample && role != Role::ApiKey => plain,
+        _ => match explain::meaning(node, &value, known) {
+            // Topic and host names come from the wire and must be escaped.
+            Some(meaning) => match (node.role, escape_str(&meaning), truncation) {
+                (
+                    Role::TopicId | Role::BrokerId,
+                    meaning,
+                    Truncation::Short | Truncation::Fit(_),
+                ) => {
+                    format!("{plain} ({})", ellipsize(meaning, MAX_MEANING_CHARS))
+                }
+                (_, meaning, _) => format!("{plain} ({meaning})"),
+            },
+            None => plain,
+        },
+    }
+}
+
+/// A boolean, number or UUID without any annotation.
+pub(crate) fn scalar_text(value: Value<'_>) -> Option<String> {
+    Some(match value {
+        Value::Null(_) | Value::String(..) | Value::Bytes(..) => return None,
+        Value::Bool(value) => value.to_string(),
+        Value::Uuid(value) => value.to_string(),
+        Value::Float64(value) => value.to_string(),
+        Value::Int8(value) => value.to_string(),
+        Value::Int16(value) => value.to_string(),
+        Value::Int32(value) | Value::Varint(value) => value.to_string(),
+        Value::Int64(value) | Value::Varlong(value) => value.to_string(),
+        Value::Uint16(value) => value.to_string(),
+        Value::Uint32(value) | Value::Uvarint(value) => value.to_string(),
+    })
+}
+
+/// A checksum with the result of verifying it.
+fn checksum(stored: u32, computed: Option<u32>) -> String {
+    match computed {
+        None => format!("0x{stored:08x} (not checked)"),
+        Some(computed) if computed == stored => format!("0x{stored:08x} (valid)"),
+        Some(computed) => format!("0x{stored:08x} (wrong, computed 0x{computed:08x})"),
+    }
+}
+
+fn string(text: &[u8], prefix: Prefix, truncation: Truncation) -> String {
+    let note = length_note(prefix, Some(text.len()));
+    match truncation {
+        Truncation::Short | Truncation::Fit(_) => {
+            // A character is at most 4 bytes, so the rest need not be escaped.
+            let start = text.get(..4 * MAX_VALUE_CHARS).unwrap_or(text);
+            format!("\"{}\"{note}", ellipsize(escape(start), MAX_VALUE_CHARS))
+        }
+        Truncation::Wide => match text.get(..MAX_WIDE_VALUE_BYTES) {
+            Some(start) if start.len() < text.len() => {
+                format!("\"{}\"...{note}", escape(complete_characters(start)))
+            }
+            _ => format!("\"{}\"{note}", escape(text)),
+        },
+    }
+}
+
+/// Drops an incomplete UTF-8 sequence from the end of `text`.
+fn complete_characters(text: &[u8]) -> &[u8] {
+    match std::str::from_utf8(text) {
+        Err(error) if error.error_len().is_none() => {
+            text.get(..error.valid_up_to()).unwrap_or(text)
+        }
+        _ => text,
+    }
+}
+
+fn bytes(bytes: &[u8], prefix: Prefix, truncation: Truncation) -> String {
+    if is_quoted(Value::Bytes(bytes, prefix)) {
+        return string(bytes, prefix, truncation);
+    }
+    let limit = match truncation {
+        Truncation::Short | Truncation::Fit(_) => MAX_HEX_BYTES,
+        Truncation::Wide => MAX_WIDE_VALUE_BYTES,
+    };
+    let shown = bytes.get(..limit).unwrap_or(bytes);
+    let mut text = String::with_capacity(2 * shown.len() + 32);
+    if bytes.is_empty() {
+        text.push_str("empty");
+    } else {
+        text.push_str("0x");
+        push_hex(&mut text, shown);
+    }
+    if shown.len() < bytes.len() {
+        text.push_str("...");
+    }
+    match prefix {
+        Prefix::None => {
+            let _ = write!(text, " ({})", counted(bytes.len(), "byte"));
+        }
+        _ => text.push_str(&length_note(prefix, Some(bytes.len()))),
+    }
+    text
+}
+
+/// Whether a value is shown as text in quotes.
+pub(crate) fn is_quoted(value: Value<'_>) -> bool {
+    match value {
+        Value::String(..) => true,
+        Value::Bytes(bytes, prefix) => prefix != Prefix::None && is_text(bytes),
+        _ => false,
+    }
+}
+
+/// Whether bytes are best shown as text: valid UTF-8 without control characters.
+fn is_text(bytes: &[u8]) -> bool {
+    let bytes = match bytes.get(..MAX_WIDE_VALUE_BYTES) {
+        Some(start) => complete_characters(start),
+        None => bytes,
+    };
+    !bytes.is_empty()
+        && std::str::from_utf8(bytes).is_ok_and(|text| !text.chars().any(char::is_control))
+}
+
+/// The size in bytes of the note on a length prefix that ends the value of node `id`, or else 0.
+pub(crate) fn length_note_len(tree: &Tree, id: NodeId) -> usize {
+    let Some((node, value)) = tree.node(id).zip(tree.value(id)) else {
+        return 0;
+    };
+    match (node.role, value) {
+        _ if tree.is_hidden(id) => 0,
+        (Role::NotCaptured, _) => 0,
+        (Role::Size { .. }, Value::Uvarint(_)) => COMPACT_SIZE_NOTE.len(),
+        (_, Value::Null(prefix)) if explain::null_meaning(node).is_none() => {
+            length_note(prefix, None).len()
+        }
+        (_, Value::String(bytes, prefix) | Value::Bytes(bytes, prefix)) => {
+            length_note(prefix, Some(bytes.len())).len()
+        }
+        _ => 0,
+    }
+}
+
+/// Describes the length prefix, e.g. ` (compact, len+1=7)`.
+pub(crate) fn length_note(prefix: Prefix, len: Option<usize>) -> String {
+    let stored = len.map_or(-1, |len| len as i64);
+    match prefix {
+        Prefix::None => String::new(),
+        Prefix::Int16 => format!(" (int16 len={stored})"),
+        Prefix::Int32 => format!(" (int32 len={stored})"),
+        Prefix::Varint => format!(" (varint len={stored})"),
+        Prefix::Compact => format!(" (compact, len+1={})", stored + 1),
+    }
+}
+
+fn meaning(node: &Node, value: Option<Value<'_>>, wording: Wording) -> String {
+    match (node.role, node.shape) {
+        (_, Shape::Body { version }) => format!("message body, version {version}"),
+        (Role::Length { count }, _) => {
+            let null = matches!(value, Some(Value::Uvarint(0) | Value::Int32(-1)));
+            match (count, wording) {
+                (0, _) if null => "null, no elements follow".to_owned(),
+                (0, _) => "no elements follow".to_owned(),
+                (1, Wording::Sample) => "one sample element follows".to_owned(),
+                (1, Wording::Counted) => "1 element follows".to_owned(),
+                (count, _) => format!("{count} elements follow"),
+            }
+        }
+        (Role::Size { bytes }, _) => match bytes {
+            1 => "1 byte follows".to_owned(),
+            bytes => format!("{bytes} bytes follow"),
+        },
+        // The derived absolute value comes first, since most readers look for it.
+        (Role::Offset { absolute }, _) if value != Some(Value::Int64(absolute)) => {
+            note(&format!("offset {absolute}"), node.about)
+        }
+        (Role::Timestamp { millis }, _) if value != Some(Value::Int64(millis)) => {
+            let derived = match (millis, explain::time(millis)) {
+                (-1, _) => "no timestamp".to_owned(),
+                (_, Some(time)) => format!("timestamp {millis}, {time}"),
+                (_, None) => format!("timestamp {millis}"),
+            };
+            note(&derived, node.about)
+        }
+        (Role::Payload, _) => match value {
+            Some(Value::Bytes(bytes, _)) => match guess(bytes) {
+                Some(guess) => note(&format!("looks like {}", escape_str(&guess)), node.about),
+                None => node.about.to_owned(),
+            },
+            _ => node.about.to_owned(),
+        },
+        _ => node.about.to_owned(),
+    }
+}
+
+fn note(derived: &str, about: &str) -> String {
+    match about {
+        "" => derived.to_owned(),
+        about => format!("{derived}; {about}"),
+    }
+}
+
+/// Truncates to `limit` characters, ending in `...` if anything was removed.
+fn ellipsize(text: String, limit: usize) -> String {
+    if text.len() <= limit || text.chars().count() <= limit {
+        return text;
+    }
+    let mut short: String = text.chars().take(limit - 3).collect();
+    short.push_str("...");
+    short
+}

@@ -1,0 +1,140 @@
+//! A record whose key and value are decoded into fields on first use.
+
+use std::sync::OnceLock;
+
+use serde_json::Value as Json;
+
+use crate::analysis::model::json::{DecodedAs, json_message};
+use crate::message::tree::{Builder, Secrecy};
+use crate::protocol::decode::{control_value_format, structure};
+use crate::protocol::event::Topic;
+use crate::protocol::payload::{self, ContentFormat};
+use crate::protocol::records::{Part, Payload};
+use crate::protocol::value_format;
+use crate::source::record_scan::{Mark, Record};
+
+/// A record and its decoded key and value.
+#[derive(Debug)]
+pub(crate) struct RecordRow<'a> {
+    pub(crate) record: &'a Record<'a>,
+    key: OnceLock<Option<Box<Decoded>>>,
+    value: OnceLock<Option<Box<Decoded>>>,
+}
+
+/// A decoded key or value.
+#[derive(Debug)]
+pub(super) struct Value {
+    pub ty: &'static str,
+    pub fields: Json,
+    /// Whether the format or the framing is a guess.
+    pub is_guess: bool,
+}
+
+/// A key or value, or why it does not match its format.
+pub(super) type Decoded = Result<Value, String>;
+
+impl<'a> RecordRow<'a> {
+    pub(crate) fn new(record: &'a Record<'a>) -> RecordRow<'a> {
+        RecordRow {
+            record,
+            key: OnceLock::new(),
+            value: OnceLock::new(),
+        }
+    }
+
+    /// Whether the record belongs to one of Kafka's internal topics, whose formats are built in.
+    pub(crate) fn is_internal(&self) -> bool {
+        self.topic() != Topic::Ordinary
+    }
+
+    /// The type of a record of the cluster or remote log metadata, such as `TopicRecord`.
+    pub(crate) fn metadata_type(&self) -> Option<&'static str> {
+        let is_metadata = matches!(
+            self.topic(),
+            Topic::ClusterMetadata | Topic::RemoteLogMetadata
+        );
+        let found = is_metadata
+            .then(|| self.decoded(Payload::Value))??
+            .as_ref()
+            .ok()?;
+        Some(found.ty)
+    }
+
+    /// The key or value; `None` if it is null.
+    pub(crate) fn bytes(&self, payload: Payload) -> Option<&'a [u8]> {
+        match payload {
+            Payload::Key => self.record.key,
+            Payload::Value => self.record.value,
+        }
+    }
+
+    /// The fields of the key or value, if it has a known format and matches it.
+    pub(crate) fn fields(&self, payload: Payload) -> Option<&Json> {
+        Some(&self.decoded(payload)?.as_ref().ok()?.fields)
+    }
+
+    /// Whether the fields of the key or value rest on a guess of its format or framing.
+    pub(crate) fn is_guess(&self, payload: Payload) -> bool {
+        matches!(self.decoded(payload), Some(Ok(found)) if found.is_guess)
+    }
+
+    /// `None` if the key or value is null or has no known format.
+    pub(super) fn decoded(&self, payload: Payload) -> Option<&Decoded> {
+        let decoded = match payload {
+            Payload::Key => &self.key,
+            Payload::Value => &self.value,
+        };
+        let decode = || self.decode(payload).map(Box::new);
+        decoded.get_or_init(decode).as_deref()
+    }
+
+    fn topic(&self) -> Topic {
+        let name = self.record.provenance.topic.as_deref();
+        payload::topic(name.unwrap_or_default().as_bytes())
+    }
+
+    fn decode(&self, payload: Payload) -> Option<Decoded> {
+        let record = self.record;
+        let bytes = self.bytes(payload)?;
+        let is_control = record.marks.has(Mark::Control);
+        let format = match (self.topic(), payload) {
+            // The key is only the control type, which is a member of its own.
+            (_, Payload::Key) if is_control => return None,
+            _ if is_control => control_value_format(&Part {
+                payload,
+                is_control,
+                key: record.key,
+                bytes,
+            }),
+            (Topic::Ordinary, _) => {
+                let topic = record.provenance.topic.as_deref();
+                let decoded = value_format::decode(topic, payload, bytes, record.headers.iter())?;
+                return Some(decoded.data.map(|field| Value {
+                    ty: field.ty,
+                    fields: field.into_json(),
+                    is_guess: decoded.is_guess,
+                }));
+            }
+            (topic, Payload::Key) => payload::key(topic, bytes),
+            (topic, Payload::Value) => payload::value(topic, record.key, bytes),
+        };
+        let found = match format {
+            ContentFormat::Structure(found) => found,
+            ContentFormat::Doubtful(why) => return Some(Err(why)),
+            _ => return None,
+        };
+        let (mut tree, ()) = Builder::build(bytes.to_vec(), |bytes, sink| {
+            structure(found.plan, found.lead, bytes, sink);
+        });
+        // The scan has already applied the user's choice to the bytes.
+        if !record.marks.has(Mark::Masked) {
+            tree.set_secrecy(Secrecy::Show);
+        }
+        let fields = json_message(&tree, &DecodedAs::Structure(found.plan)).remove("value")?;
+        Some(Ok(Value {
+            ty: found.plan.name,
+            fields,
+            is_guess: false,
+        }))
+    }
+}

@@ -1,0 +1,202 @@
+//! The conditions that an invalid one may have meant, most likely first. They need not compile.
+
+use super::{
+    lexical::top_level,
+    names::{Names, Subject},
+    values::{bare, error_name, number, quoted, time_conditions},
+};
+use crate::analysis::model::ERROR_WORDS;
+use crate::analysis::query::{
+    filter::{
+        lint::{impossible_value, record_field},
+        literal::text_literal,
+    },
+    types::Ty,
+};
+use crate::protocol::schema::{ApiKey, nearest};
+
+/// An operator precedes those that it contains.
+const COMPARISONS: [&str; 6] = ["==", "!=", "<=", ">=", "<", ">"];
+
+const METHODS: [&str; 4] = ["contains", "startsWith", "endsWith", "matches"];
+
+/// The variables with a closed set of values that can stand alone, like an API's name.
+const ENUMERATIONS: [&str; 4] = ["status", "kind", "direction", "outcome"];
+
+/// The candidates for `text`, or `None` if it belongs in another kind of filter.
+pub(super) fn candidates(text: &str, names: &Names) -> Option<Vec<String>> {
+    let is_foreign = |name: &str| !names.has(name) && record_field(name).is_some();
+    let Some((left, operator, right)) = split(text) else {
+        return (!is_foreign(text)).then(|| phrase(text, names));
+    };
+    let is_list = right.starts_with(['[', '(']);
+    let (name, operator, value) = match operator {
+        "in" if !is_list => (right, "contains", left),
+        "not in" if !is_list => (right, "!=", left),
+        "==" | "!=" if names.resolve(left).is_none() && names.has(right) => (right, operator, left),
+        _ => (left, operator, right),
+    };
+    if is_foreign(name) {
+        return None;
+    }
+    if (name, operator) == ("port", "==") {
+        return Some(vec![format!("server.endsWith(\":{}\")", bare(value)?)]);
+    }
+    let subject = names.resolve(name).or_else(|| names.resolve_nearest(name));
+    let Some(subject) = subject else {
+        let values = [value.to_owned(), quoted(value)];
+        return Some(values.map(|value| applied(name, operator, &value)).to_vec());
+    };
+    let conditions = comparison(&subject, operator, value, names);
+    Some(conditions.iter().map(|it| subject.quantified(it)).collect())
+}
+
+/// Splits `a == b`, `a contains b` or `a.contains(b)` into its operands and operator.
+fn split(text: &str) -> Option<(&str, &'static str, &str)> {
+    let masked = top_level(text).to_ascii_lowercase();
+    let around = |pattern: String, operator: &'static str| {
+        let at = masked.find(&pattern.to_ascii_lowercase())?;
+        let (left, right) = (text.get(..at)?, text.get(at + pattern.len()..)?);
+        Some((left.trim(), operator, right.trim()))
+    };
+    let mut words = ["not in", "in"].into_iter().chain(METHODS);
+    let call = |method: &'static str| {
+        let (left, method, right) = around(format!(".{method}("), method)?;
+        Some((left, method, right.strip_suffix(')')?))
+    };
+    (COMPARISONS.into_iter())
+        .find_map(|operator| around(operator.to_owned(), operator))
+        .or_else(|| words.find_map(|word| around(format!(" {word} "), word)))
+        .or_else(|| METHODS.into_iter().find_map(call))
+}
+
+/// The condition `subject OPERATOR value` in CEL's syntax.
+fn applied(subject: &str, operator: &str, value: &str) -> String {
+    match operator {
+        "not in" => format!("!({subject} in {value})"),
+        _ if METHODS.contains(&operator) => format!("{subject}.{operator}({value})"),
+        _ => format!("{subject} {operator} {value}"),
+    }
+}
+
+/// The ways to compare `subject` with `value` that suit its type.
+fn comparison(subject: &Subject, operator: &str, value: &str, names: &Names) -> Vec<String> {
+    let name = subject.expr.as_str();
+    let with = |subject: &str, value: &str| vec![applied(subject, operator, value)];
+    let number = number(name, value).map(|number| number.to_string());
+    let is_equality = matches!(operator, "==" | "!=");
+    let is_error = matches!(name, "error" | "errors");
+    if let ("in" | "not in", Some(items)) = (operator, value.get(1..value.len().saturating_sub(1)))
+    {
+        let item = |item: &str| match subject.ty {
+            Ty::Int | Ty::Double => item.trim().to_owned(),
+            _ => quoted(item.trim()),
+        };
+        let items: Vec<String> = items.split(',').map(item).collect();
+        let list = format!("[{}]", items.join(", "));
+        return match (&subject.ty, operator) {
+            (Ty::List(_), "in") => vec![format!("{name}.exists(x, x in {list})")],
+            (Ty::List(_), _) => vec![format!("!{name}.exists(x, x in {list})")],
+            _ => with(name, &list),
+        };
+    }
+    let error = error_name(value).filter(|_| is_error && (is_equality || number.is_none()));
+    let text = error.map_or_else(|| quoted(value), text_literal);
+    match (&subject.ty, number) {
+        (Ty::Text | Ty::List(_), Some(count)) if is_error && error.is_none() => {
+            match names.has("errors") {
+                true => with("errors.size()", &count),
+                false if count == "0" && operator == "==" => vec!["error == null".to_owned()],
+                false if count == "0" => vec!["error != null".to_owned()],
+                false => Vec::new(),
+            }
+        }
+        (Ty::List(_), Some(count)) if !is_equality && COMPARISONS.contains(&operator) => {
+            with(&format!("{name}.size()"), &count)
+        }
+        (Ty::List(element), number) => {
+            let item = number.filter(|_| matches!(**element, Ty::Int));
+            let item = item.unwrap_or(text);
+            vec![match operator {
+                "==" | "contains" => format!("{item} in {name}"),
+                "!=" => format!("!({item} in {name})"),
+                _ => format!("{name}.exists(x, {})", applied("x", operator, &item)),
+            }]
+        }
+        (Ty::Text, Some(key)) if name == "api" => with("api_key", &key),
+        (Ty::Text, _) => with(name, &text),
+        (Ty::Time, _) => time_conditions(name, operator, value),
+        (Ty::Int, None) if name == "timestamp" => time_conditions("record_time", operator, value),
+        (Ty::Int, None) if name == "api_key" => with("api", &text),
+        (Ty::Int | Ty::Double | Ty::Any, Some(number)) => with(name, &number),
+        (Ty::Bool, _) => with(name, &bare(value).unwrap_or(value).to_ascii_lowercase()),
+        (Ty::Any, None) => with(name, &text),
+        _ => with(name, value),
+    }
+}
+
+/// The conditions that a name or value without an operator may stand for.
+fn phrase(text: &str, names: &Names) -> Vec<String> {
+    let Some(word) = bare(text) else {
+        return Vec::new();
+    };
+    let (literal, is_quoted) = (text_literal(word), word != text);
+    let apis = || ApiKey::all().filter_map(ApiKey::name);
+    let api_is = |api: &str| vec![format!("api == \"{api}\"")];
+    if let Some(api) = apis().find(|api| api.eq_ignore_ascii_case(word)) {
+        return api_is(api);
+    }
+    if let Some(subject) = names.resolve(text) {
+        return vec![presence(&subject, names)];
+    }
+    if word.parse::<u64>().is_ok() && !is_quoted {
+        return vec![format!("n == {word}"), format!("offset == {word}")];
+    }
+    if let Some(error) = error_name(word) {
+        return vec![
+            format!("\"{error}\" in errors"),
+            format!("error == \"{error}\""),
+        ];
+    }
+    let is_value_of = |name: &&str| names.has(name) && impossible_value(name, word).is_none();
+    if let Some(name) = ENUMERATIONS.into_iter().find(is_value_of) {
+        return vec![format!("{name} == {literal}")];
+    }
+    if ERROR_WORDS.contains(&word) && names.has("errors") {
+        return vec![format!("error.contains({literal})")];
+    }
+    if !is_quoted {
+        if let Some(subject) = names.resolve_nearest(word) {
+            return vec![presence(&subject, names)];
+        }
+        if let Some(api) = nearest(word, apis()).filter(|_| word.len() > 3) {
+            return api_is(api);
+        }
+        // Several words, or a misspelt path.
+        if word.contains(' ') || word.split('.').next().is_some_and(|it| names.has(it)) {
+            return Vec::new();
+        }
+    }
+    if word.contains(['.', ':']) && word.chars().all(|c| matches!(c, '0'..='9' | '.' | ':')) {
+        return vec![format!(
+            "client.contains({literal}) || server.contains({literal})"
+        )];
+    }
+    vec![match names.has("topics") {
+        true => format!("{literal} in topics || {literal} in [client_id, group]"),
+        false => format!("key == {literal} || value.contains({literal})"),
+    }]
+}
+
+/// The condition that `subject` has a value other than nothing or zero.
+fn presence(subject: &Subject, names: &Names) -> String {
+    let name = &subject.expr;
+    subject.quantified(&match subject.ty {
+        Ty::Bool => name.clone(),
+        Ty::List(_) => format!("{name}.size() > 0"),
+        Ty::Int | Ty::Double => format!("{name} > 0"),
+        // An exchange's `error` is never null.
+        Ty::Text if name == "error" && names.has("errors") => "error != \"\"".to_owned(),
+        _ => format!("{name} != null"),
+    })
+}

@@ -1,0 +1,120 @@
+//! Bounds on a filter's length and depth, which keep recursion over it within the stack.
+//!
+//! The CEL parser limits nested brackets, but recurses once per link of a chain such as `a+b+c`.
+//! So it runs on a stack sized for the text, and only trees of bounded depth leave that thread.
+
+use std::{io, panic, thread};
+
+use cel::{
+    IdedExpr,
+    common::ast::{EntryExpr, Expr},
+};
+
+use crate::analysis::query::error::QueryError;
+
+/// The most that Linux allows in one command-line argument.
+const MAX_BYTES: usize = 128 << 10;
+
+/// About ten times the depth of a filter that searches record headers.
+const MAX_DEPTH: usize = 250;
+
+/// Evaluation up to this depth fits the default 2 MiB stack of a thread.
+const MAX_INLINE_DEPTH: usize = 40;
+
+/// Evaluator stack per level; a debug build uses about 32 KiB.
+const STACK_PER_LEVEL: usize = 128 << 10;
+
+/// Warnings kept for one filter; each holds a copy of its text.
+pub(super) const MAX_WARNINGS: usize = 10;
+
+/// Parser stack for the deepest nesting of brackets.
+const BASE_STACK: usize = 32 << 20;
+
+/// Further stack per link of a chain, about eight times what a debug build needs. Only the part
+/// that is used takes memory.
+const STACK_PER_LINK: usize = 32 << 10;
+
+/// Every link of a chain contains one of these.
+const LINKS: [&str; 12] = [
+    "+", "-", "*", "/", "%", "<", ">", "==", "!=", "in", ".", "[",
+];
+
+/// Checks the length of `text`, then runs `parse` with enough stack for it.
+pub(super) fn with_parser_stack<T: Send>(
+    text: &str,
+    parse: impl FnOnce() -> Result<T, QueryError> + Send,
+) -> Result<T, QueryError> {
+    let reject = |message| QueryError::new(text, 0..1, message);
+    let len = text.len();
+    if len > MAX_BYTES {
+        return Err(reject(format!(
+            "the expression is too long: {len} bytes, the limit is {MAX_BYTES}"
+        )));
+    }
+    // Quoted text counts too: after a syntax error the parser may read it as code.
+    let n_links: usize = LINKS.iter().map(|link| text.matches(link).count()).sum();
+    on_stack(
+        n_links
+            .saturating_mul(STACK_PER_LINK)
+            .saturating_add(BASE_STACK),
+        parse,
+    )
+    .map_err(|error| reject(format!("cannot start the parser thread: {error}")))?
+}
+
+/// Runs `evaluate` with enough stack for a tree of this `depth`, whichever thread calls.
+#[inline]
+pub(super) fn with_evaluator_stack(depth: usize, evaluate: impl Fn() -> bool + Sync) -> bool {
+    if depth > MAX_INLINE_DEPTH
+        && let Ok(result) = on_stack(depth * STACK_PER_LEVEL, &evaluate)
+    {
+        return result;
+    }
+    evaluate()
+}
+
+fn on_stack<T: Send>(size: usize, work: impl FnOnce() -> T + Send) -> io::Result<T> {
+    thread::scope(|scope| {
+        let thread = thread::Builder::new()
+            .stack_size(size)
+            .spawn_scoped(scope, work)?;
+        Ok(thread
+            .join()
+            .unwrap_or_else(|payload| panic::resume_unwind(payload)))
+    })
+}
+
+/// The depth of a syntax tree, unless it is over the limit.
+pub(super) fn check_depth(text: &str, expr: &IdedExpr) -> Result<usize, QueryError> {
+    match depth(expr) {
+        depth @ ..=MAX_DEPTH => Ok(depth),
+        depth => Err(QueryError::new(
+            text,
+            0..1,
+            format!(
+                "the expression is too deep: {depth} levels of chained or nested operations, the \
+                 limit is {MAX_DEPTH}"
+            ),
+        )),
+    }
+}
+
+fn depth(expr: &IdedExpr) -> usize {
+    1 + match &expr.expr {
+        Expr::Call(call) => deepest(call.target.as_deref().into_iter().chain(&call.args)),
+        Expr::Select(select) => depth(&select.operand),
+        Expr::List(list) => deepest(&list.elements),
+        Expr::Map(map) => deepest(map.entries.iter().flat_map(|entry| match &entry.expr {
+            EntryExpr::MapEntry(entry) => vec![&entry.key, &entry.value],
+            EntryExpr::StructField(field) => vec![&field.value],
+        })),
+        // A sum, because `map` nests the values of its range inside those that its step builds.
+        Expr::Comprehension(parts) => depth(&parts.iter_range) + depth(&parts.loop_step),
+        // The type checker rejects a struct without visiting its fields.
+        Expr::Ident(_) | Expr::Literal(_) | Expr::Struct(_) | Expr::Unspecified => 0,
+    }
+}
+
+fn deepest<'e>(exprs: impl IntoIterator<Item = &'e IdedExpr>) -> usize {
+    exprs.into_iter().map(depth).max().unwrap_or(0)
+}

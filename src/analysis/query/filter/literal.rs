@@ -1,0 +1,48 @@
+//! Builds CEL source text from values.
+
+use chrono::{DateTime, SecondsFormat};
+use serde_json::Value as Json;
+
+/// A string literal, using the escapes that CEL shares with JSON.
+pub fn text_literal(value: &str) -> String {
+    Json::from(value).to_string()
+}
+
+/// A `timestamp(...)` call for a time in nanoseconds since the Unix epoch.
+pub fn time_literal(nanos: i64) -> String {
+    let time = DateTime::from_timestamp_nanos(nanos);
+    let text = time.to_rfc3339_opts(SecondsFormat::AutoSi, true);
+    format!("timestamp(\"{text}\")")
+}
+
+/// Joins two filters with `&&`. The first may be arbitrary user input, so it is parenthesised.
+pub fn conjunction(filter: &str, condition: &str) -> String {
+    match filter.is_empty() || filter == condition {
+        true => condition.to_owned(),
+        false => format!("({filter}) && {condition}"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::analysis::query::Filter;
+
+    #[test]
+    fn literals_are_valid_cel() {
+        assert_eq!(text_literal("a\"\u{1}"), r#""a\"\u0001""#);
+        assert_eq!(
+            time_literal(1_700_000_000_250_000_000),
+            r#"timestamp("2023-11-14T22:13:20.250Z")"#
+        );
+        for filter in [
+            format!("client_id == {}", text_literal("\u{7f}\\ '\u{1}\"")),
+            format!("time >= {}", time_literal(1)),
+            conjunction("a || b", "c").replace(['a', 'b', 'c'], "true"),
+        ] {
+            assert!(Filter::parse(&filter).is_ok(), "{filter}");
+        }
+        assert_eq!(conjunction("", "n == 1"), "n == 1");
+        assert_eq!(conjunction("n > 0", "n == 1"), "(n > 0) && n == 1");
+    }
+}

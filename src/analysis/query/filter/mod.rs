@@ -1,0 +1,203 @@
+//! Exchange filters in CEL, the Common Expression Language.
+//!
+//! A filter is first evaluated on the index alone, with decoded values unknown. In CEL, `false &&
+//! unknown` is false and `true || unknown` is true, so this often decides the result. Only
+//! otherwise are the messages decoded and the filter evaluated again.
+
+mod aliases;
+mod bytes_operands;
+mod constants;
+mod convert;
+mod correction;
+mod entities;
+mod functions;
+mod limits;
+mod lint;
+mod literal;
+mod objects;
+mod re2;
+mod record;
+mod references;
+mod source_map;
+mod syntax;
+mod typecheck;
+mod variables;
+
+pub use literal::{conjunction, text_literal, time_literal};
+pub(crate) use record::RecordFilter;
+
+use std::sync::Arc;
+
+use cel::{Context, Env, IdedExpr, Value, common::types::CelBool, context::VariableResolver};
+
+use self::{
+    aliases::{exchange_alias, expand_aliases},
+    constants::fold,
+    correction::{Names, with_correction},
+    entities::{ADDED_DEPTH, quantify},
+    limits::{check_depth, with_evaluator_stack, with_parser_stack},
+    references::Reads,
+    source_map::SourceMap,
+    syntax::syntax_error,
+    typecheck::{Dependencies, check},
+    variables::{EvalState, Variables},
+};
+use super::error::QueryError;
+use crate::analysis::model::ExchangeFields;
+use crate::protocol::schema::Direction;
+use crate::source::session::{Entity, Exchange, Index, Session};
+
+/// A compiled, type-checked filter.
+pub struct Filter {
+    expr: IdedExpr,
+    depth: usize,
+    /// The functions and constants of the expression.
+    context: Context<'static, 'static>,
+    dependencies: Dependencies,
+    reads: Reads,
+    /// The kinds of id that it uses.
+    entities: Vec<Entity>,
+    warnings: Vec<QueryError>,
+}
+
+impl Filter {
+    /// Compiles a filter.
+    ///
+    /// # Errors
+    /// A syntax error, an unknown name, a type mismatch, or excessive length or depth.
+    pub fn parse(text: &str) -> Result<Filter, QueryError> {
+        with_parser_stack(text, || {
+            Filter::compile(text).map_err(|error| {
+                let compile = |text: &str| Filter::compile(text).map(drop);
+                with_correction(error, text, &Names::of_exchanges(), &compile)
+            })
+        })
+    }
+
+    fn compile(text: &str) -> Result<Filter, QueryError> {
+        let env = Env::stdlib().with_optional_support(false);
+        let program = env
+            .compile(text)
+            .map_err(|errors| syntax_error(text, &errors))?;
+        let mut depth = check_depth(text, program.expression())?;
+        let source_map = SourceMap {
+            text,
+            info: program.source_info(),
+        };
+        let mut expr = program.expression().clone();
+        expand_aliases(&mut expr, exchange_alias);
+        let hex_warnings = bytes_operands::rewrite(&mut expr, &source_map);
+        let (dependencies, mut warnings) = check(text, &expr, program.source_info())?;
+        warnings.extend(hex_warnings);
+        let reads = Reads::of(&mut expr);
+        let env = Arc::new(env);
+        let mut context = Context::with_env(Arc::clone(&env));
+        fold(&mut expr, &source_map, &mut context)?;
+        let mut entities = Vec::new();
+        for entity in Entity::ALL {
+            if quantify(&mut expr, entity, &env)? {
+                entities.push(entity);
+                depth += ADDED_DEPTH;
+            }
+        }
+        Ok(Filter {
+            expr,
+            depth,
+            context,
+            dependencies,
+            reads,
+            entities,
+            warnings,
+        })
+    }
+
+    /// Warnings about conditions that no exchange can meet.
+    pub fn warnings(&self) -> &[QueryError] {
+        &self.warnings
+    }
+
+    /// Whether the filter uses `topics`.
+    pub(crate) fn uses_topics(&self) -> bool {
+        self.dependencies.topics
+    }
+
+    /// Whether resolving a topic id can change its result. The name also decides whether records
+    /// are decoded as those of an internal topic.
+    pub(crate) fn depends_on_names(&self) -> bool {
+        self.dependencies.topics || self.dependencies.decoded
+    }
+
+    /// Whether `exchange` matches. A missing value makes the expression false.
+    pub fn matches(&self, session: &Session, index: &Index, exchange: &Exchange) -> bool {
+        with_evaluator_stack(self.depth, || self.decide(session, index, exchange, None))
+    }
+
+    /// Whether the filter uses `group` or `transactional_id`, respectively.
+    pub(crate) fn uses(&self, entity: Entity) -> bool {
+        self.entities.contains(&entity)
+    }
+
+    /// Whether `exchange` would match if `id` were the only one of its kind that it named.
+    pub(crate) fn matches_as(
+        &self,
+        session: &Session,
+        index: &Index,
+        exchange: &Exchange,
+        id: (Entity, &str),
+    ) -> bool {
+        with_evaluator_stack(self.depth, || {
+            self.decide(session, index, exchange, Some(id))
+        })
+    }
+
+    fn decide(
+        &self,
+        session: &Session,
+        index: &Index,
+        exchange: &Exchange,
+        assumed: Option<(Entity, &str)>,
+    ) -> bool {
+        let fields = ExchangeFields {
+            session,
+            index,
+            exchange,
+        };
+        let mut state = EvalState::new(fields, &self.reads.body);
+        if let Some((entity, id)) = assumed {
+            state.assume_id(entity, id);
+        }
+        let may_decide = self.reads.has_index_values || !self.dependencies.decoded;
+        if may_decide && let Some(is_match) = self.evaluate(&state, None) {
+            return is_match;
+        }
+        if !self.dependencies.decoded {
+            return false;
+        }
+        state.decodes = true;
+        if !self.dependencies.either_message {
+            return self.evaluate(&state, None) == Some(true);
+        }
+        // Try `body` as the request's, then as the response's.
+        [Direction::Request, Direction::Response]
+            .into_iter()
+            .filter(|&direction| exchange.message(direction).is_some())
+            .any(|direction| self.evaluate(&state, Some(direction)) == Some(true))
+    }
+
+    /// Evaluates the expression; `None` if the result is unknown or an error.
+    fn evaluate(&self, state: &EvalState<'_>, body: Option<Direction>) -> Option<bool> {
+        let variables = Variables { state, body };
+        evaluate(&self.expr, &self.context, &variables)
+    }
+}
+
+fn evaluate<'r>(
+    expr: &IdedExpr,
+    context: &Context<'_, 'r>,
+    variables: &'r dyn VariableResolver,
+) -> Option<bool> {
+    let mut scope = context.new_inner_scope();
+    scope.set_variable_resolver(variables);
+    let value = Value::resolve_val(expr, &scope).ok()?;
+    value.downcast_ref::<CelBool>().map(|value| *value.inner())
+}

@@ -1,0 +1,167 @@
+//! CEL objects for the nested fields of an exchange. Message bodies are decoded on first access.
+
+use std::sync::OnceLock;
+
+use cel::{
+    ExecutionError,
+    common::{
+        traits::Indexer,
+        types::{CelString, MAP_TYPE, Type},
+        value::{CowVal, Val},
+    },
+};
+
+use super::{
+    convert::{project_to_cel, to_cel},
+    variables::EvalState,
+};
+use crate::analysis::model::{ExchangeField, body_value, embedded_values};
+use crate::analysis::query::body::{body_plan, decode, may_have};
+use crate::message::tree::Tree;
+use crate::protocol::schema::Direction;
+
+/// The content of a message. It is decoded, and each part converted, at most once.
+#[derive(Debug)]
+pub(super) struct LazyContent {
+    direction: Direction,
+    tree: OnceLock<Option<Tree>>,
+    body: OnceLock<Box<dyn Val>>,
+    embedded: OnceLock<Box<dyn Val>>,
+}
+
+impl LazyContent {
+    pub(super) fn new(direction: Direction) -> LazyContent {
+        LazyContent {
+            direction,
+            tree: OnceLock::new(),
+            body: OnceLock::new(),
+            embedded: OnceLock::new(),
+        }
+    }
+
+    /// The fields of the body that the filter reads.
+    fn body(&self, state: &EvalState<'_>) -> &(dyn Val + 'static) {
+        let convert = || project_to_cel(self.tree(state).map(body_value), state.projection);
+        &**self.body.get_or_init(convert)
+    }
+
+    pub(super) fn embedded(&self, state: &EvalState<'_>) -> &(dyn Val + 'static) {
+        &**self.embedded.get_or_init(|| match self.tree(state) {
+            // A copy, so that a filter that reads only the body decodes no keys or values.
+            Some(tree) => to_cel(embedded_values(&tree.clone().with_payloads())),
+            None => to_cel(Vec::<()>::new()),
+        })
+    }
+
+    fn tree(&self, state: &EvalState<'_>) -> Option<&Tree> {
+        let decode = || decode(state.fields, self.direction, state.projection);
+        self.tree.get_or_init(decode).as_ref()
+    }
+}
+
+/// A nested object of an exchange. `request` and `response` also have a direction.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct GroupVal<'r> {
+    pub(super) state: &'r EvalState<'r>,
+    pub(super) members: &'static [ExchangeField],
+    pub(super) direction: Option<Direction>,
+}
+
+/// A message body, which is decoded only if its plan has the requested member.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct BodyVal<'r> {
+    pub(super) state: &'r EvalState<'r>,
+    pub(super) direction: Direction,
+}
+
+fn name(idx: &dyn Val) -> Result<&str, ExecutionError> {
+    idx.downcast_ref::<CelString<'_>>()
+        .map(CelString::inner)
+        .ok_or_else(|| ExecutionError::no_such_key("member names must be strings"))
+}
+
+impl Indexer for GroupVal<'_> {
+    fn get<'b, 'v>(&'b self, idx: &dyn Val) -> Result<CowVal<'b, 'v>, ExecutionError>
+    where
+        Self: 'v,
+    {
+        let state = self.state;
+        let wanted = name(idx)?;
+        if let Some(member) = self.members.iter().find(|member| member.part() == wanted) {
+            let found = state.field(*member);
+            return found.ok_or_else(|| ExecutionError::no_such_key(wanted));
+        }
+        Ok(match (wanted, self.direction) {
+            // Unknown in the first pass, which does not decode.
+            ("body" | "embedded", Some(_)) if !state.decodes => {
+                return Err(ExecutionError::undeclared_reference("body"));
+            }
+            ("body", Some(direction)) => CowVal::owned(BodyVal { state, direction }),
+            ("embedded", Some(direction)) => {
+                CowVal::Borrowed(state.content(direction).embedded(state))
+            }
+            _ => return Err(ExecutionError::no_such_key(wanted)),
+        })
+    }
+
+    fn steal<'v>(self: Box<Self>, idx: &dyn Val) -> Result<Box<dyn Val + 'v>, ExecutionError>
+    where
+        Self: 'v,
+    {
+        self.get(idx).map(CowVal::into_owned)
+    }
+}
+
+impl Indexer for BodyVal<'_> {
+    fn get<'b, 'v>(&'b self, idx: &dyn Val) -> Result<CowVal<'b, 'v>, ExecutionError>
+    where
+        Self: 'v,
+    {
+        let &BodyVal { state, direction } = self;
+        let wanted = name(idx)?;
+        let missing = || ExecutionError::no_such_key(wanted);
+        if !may_have(body_plan(state.fields, direction), wanted) {
+            return Err(missing());
+        }
+        let body = state.content(direction).body(state);
+        body.as_indexer().ok_or_else(missing)?.get(idx)
+    }
+
+    fn steal<'v>(self: Box<Self>, idx: &dyn Val) -> Result<Box<dyn Val + 'v>, ExecutionError>
+    where
+        Self: 'v,
+    {
+        self.get(idx).map(CowVal::into_owned)
+    }
+}
+
+macro_rules! object {
+    ($name:ident) => {
+        impl Val for $name<'_> {
+            fn get_type(&self) -> &Type {
+                &MAP_TYPE
+            }
+
+            fn cel_type() -> &'static Type {
+                &MAP_TYPE
+            }
+
+            fn as_indexer<'b, 'v>(&'b self) -> Option<&'b (dyn Indexer + 'v)>
+            where
+                Self: 'v,
+            {
+                Some(self)
+            }
+
+            fn clone_as_boxed<'v>(&self) -> Box<dyn Val + 'v>
+            where
+                Self: 'v,
+            {
+                Box::new(*self)
+            }
+        }
+    };
+}
+
+object!(GroupVal);
+object!(BodyVal);

@@ -1,0 +1,176 @@
+//! Record filters: the language of exchange filters, over the fields of a record.
+
+use std::{collections::HashMap, sync::Arc};
+
+use cel::{
+    Context, Env, IdedExpr,
+    common::{
+        ast::{Expr, operators as op},
+        types::{CelBool, CelInt, CelList, CelMap, CelMapKey, CelNull, CelString, CelTimestamp},
+        value::{CowVal, Val},
+    },
+    context::VariableResolver,
+};
+
+use super::{
+    aliases::{expand_aliases, record_alias, visit_scoped},
+    constants::fold,
+    convert::to_cel,
+    correction::{Names, with_correction},
+    evaluate,
+    limits::{check_depth, with_evaluator_stack, with_parser_stack},
+    source_map::SourceMap,
+    syntax::syntax_error,
+    typecheck::check_with,
+};
+use crate::analysis::model::{RecordField, RecordRow, RecordValue};
+use crate::analysis::query::{
+    error::QueryError,
+    types::{HEADER_MAP, record_variables},
+};
+use crate::source::record_scan::Record;
+
+/// A compiled, type-checked filter of records.
+pub(crate) struct RecordFilter {
+    expr: IdedExpr,
+    depth: usize,
+    context: Context<'static, 'static>,
+    warnings: Vec<QueryError>,
+}
+
+impl RecordFilter {
+    /// Compiles a filter.
+    ///
+    /// # Errors
+    /// A syntax error, an unknown name, a type mismatch, or excessive length or depth.
+    pub(crate) fn parse(text: &str) -> Result<RecordFilter, QueryError> {
+        with_parser_stack(text, || {
+            RecordFilter::compile(text).map_err(|error| {
+                let compile = |text: &str| RecordFilter::compile(text).map(drop);
+                with_correction(error, text, &Names::of_records(), &compile)
+            })
+        })
+    }
+
+    fn compile(text: &str) -> Result<RecordFilter, QueryError> {
+        let env = Env::stdlib().with_optional_support(false);
+        let program = env.compile(text);
+        let program = program.map_err(|errors| syntax_error(text, &errors))?;
+        let depth = check_depth(text, program.expression())?;
+        let (mut expr, info) = (program.expression().clone(), program.source_info());
+        expand_aliases(&mut expr, record_alias);
+        visit_scoped(&mut expr, &mut Vec::new(), &expand_shorthands);
+        let (_, warnings) = check_with(record_variables(), text, &expr, info)?;
+        let mut context = Context::with_env(Arc::new(env));
+        fold(&mut expr, &SourceMap { text, info }, &mut context)?;
+        Ok(RecordFilter {
+            expr,
+            depth,
+            context,
+            warnings,
+        })
+    }
+
+    /// Warnings about conditions that no record can meet.
+    pub(crate) fn warnings(&self) -> &[QueryError] {
+        &self.warnings
+    }
+
+    /// Whether `record` matches. A missing value makes the expression false.
+    pub(crate) fn matches(&self, record: &Record<'_>) -> bool {
+        self.matches_row(&RecordRow::new(record))
+    }
+
+    /// Like [`RecordFilter::matches`], sharing the decoded key and value with other users of `row`.
+    pub(crate) fn matches_row(&self, row: &RecordRow<'_>) -> bool {
+        let decide = || evaluate(&self.expr, &self.context, &Variables(row)) == Some(true);
+        with_evaluator_stack(self.depth, decide)
+    }
+}
+
+/// Replaces `value.x` with `value_fields.x`, likewise for `key`, and `timestamp` with `record_time`
+/// where it is compared with a time. `bound` holds the variables of the enclosing macros.
+fn expand_shorthands(expr: &mut IdedExpr, bound: &[String]) {
+    const FIELDS: &[(&str, &str)] = &[("key", "key_fields"), ("value", "value_fields")];
+    const TIME: &[(&str, &str)] = &[("timestamp", "record_time")];
+    let rename = |operand: &mut IdedExpr, names: &[(&str, &str)]| {
+        if let Expr::Ident(name) = &mut operand.expr
+            && !bound.contains(name)
+            && let Some((_, full)) = names.iter().find(|(short, _)| *short == name.as_str())
+        {
+            *name = (*full).to_owned();
+        }
+    };
+    match &mut expr.expr {
+        Expr::Select(select) => rename(&mut select.operand, FIELDS),
+        Expr::Call(call) => match (call.func_name.as_str(), call.args.as_mut_slice()) {
+            (op::INDEX, [owner, _]) => rename(owner, FIELDS),
+            (_, [operand, other]) if is_time(other) => rename(operand, TIME),
+            (_, [other, operand]) if is_time(other) => rename(operand, TIME),
+            _ => {}
+        },
+        _ => {}
+    }
+}
+
+/// Whether `expr` is a time, or starts with one.
+fn is_time(expr: &IdedExpr) -> bool {
+    match &expr.expr {
+        Expr::Ident(name) => name == "time",
+        Expr::Call(call) => match call.func_name.as_str() {
+            op::ADD | op::SUBSTRACT => call.args.first().is_some_and(is_time),
+            name => name == "timestamp",
+        },
+        _ => false,
+    }
+}
+
+struct Variables<'r>(&'r RecordRow<'r>);
+
+impl VariableResolver for Variables<'_> {
+    fn resolve<'b>(&'b self, name: &str) -> Option<CowVal<'b, 'b>> {
+        let row: &'b RecordRow<'b> = self.0;
+        if name == HEADER_MAP {
+            return Some(CowVal::owned(map(row.record.headers.iter())));
+        }
+        Some(match RecordField::named(name)?.value(row) {
+            RecordValue::Null => CowVal::Borrowed(&CelNull),
+            RecordValue::Bool(value) => CowVal::owned(CelBool::from(value)),
+            RecordValue::Int(number) => CowVal::owned(CelInt::from(number)),
+            RecordValue::Time(nanos) => {
+                let time = chrono::DateTime::from_timestamp_nanos(nanos);
+                CowVal::owned(CelTimestamp::from(time.fixed_offset()))
+            }
+            RecordValue::Text(text) => CowVal::owned(CelString::from(text)),
+            RecordValue::Bytes(bytes) => CowVal::owned(text(bytes)),
+            RecordValue::Marks(marks) => list(marks.names().map(CelString::from)),
+            RecordValue::Headers(headers) => list(headers.iter().map(|(key, value)| {
+                map([(&b"key"[..], Some(key)), (&b"value"[..], value)].into_iter())
+            })),
+            RecordValue::Json(json) => CowVal::Owned(to_cel(json.clone())),
+        })
+    }
+}
+
+/// Bytes as a string, so that text inside binary data can be searched for.
+fn text(bytes: &[u8]) -> CelString<'_> {
+    CelString::from(String::from_utf8_lossy(bytes))
+}
+
+fn list<'b, T: Val + 'b>(items: impl Iterator<Item = T>) -> CowVal<'b, 'b> {
+    let boxed = items.map(|item| Box::new(item) as Box<dyn Val + 'b>);
+    CowVal::owned(CelList::from(boxed.collect::<Vec<_>>()))
+}
+
+/// A map of strings, in which the last of several equal keys wins.
+fn map<'b>(entries: impl Iterator<Item = (&'b [u8], Option<&'b [u8]>)>) -> CelMap<'b> {
+    let mut map: HashMap<CelMapKey<'b>, Box<dyn Val + 'b>> = HashMap::new();
+    for (key, value) in entries {
+        let value: Box<dyn Val + 'b> = match value {
+            Some(value) => Box::new(text(value)),
+            None => Box::new(CelNull),
+        };
+        map.insert(CelMapKey::String(text(key)), value);
+    }
+    CelMap::from(map)
+}

@@ -1,0 +1,207 @@
+//! Finds the body fields that a filter refers to, including through macro variables, and derives
+//! the projection that messages are decoded with.
+
+use cel::{
+    IdedExpr,
+    common::ast::{CallExpr, EntryExpr, Expr, LiteralValue, operators as op},
+};
+
+use crate::source::session::Projection;
+
+/// What a filter reads of an exchange.
+#[derive(Debug, Default)]
+pub(super) struct Reads {
+    /// The fields that it reads of either body.
+    pub(super) body: Projection,
+    /// Whether it reads any value other than message content.
+    pub(super) has_index_values: bool,
+}
+
+impl Reads {
+    /// Analyses `expr`, which is not changed. A value that is used in any way other than selecting
+    /// from it or iterating over it is kept whole.
+    pub(super) fn of(expr: &mut IdedExpr) -> Reads {
+        let mut reads = Reads::default();
+        visit(expr, &mut |expr, usage, scopes| {
+            if let Some(reference) = scopes.resolve(expr) {
+                reads.add(reference, usage);
+            }
+        });
+        reads
+    }
+
+    fn add(&mut self, reference: Reference, usage: Usage) {
+        match reference {
+            Reference::Index => self.has_index_values = true,
+            Reference::Message if usage == Usage::Presence => self.has_index_values = true,
+            Reference::Message => {
+                self.has_index_values = true;
+                self.body.keep_whole();
+            }
+            Reference::Embedded => self.body.keep_whole(),
+            Reference::Field { path, is_element } => {
+                let field = self.body.keep(&path);
+                match usage {
+                    Usage::Presence => {}
+                    Usage::Entries if !is_element => field.keep_entries(),
+                    Usage::Entries | Usage::Whole => field.keep_whole(),
+                }
+            }
+        }
+    }
+}
+
+/// What a variable, or a chain of selections from one, refers to.
+#[derive(Clone)]
+pub(super) enum Reference {
+    /// A value outside the message content.
+    Index,
+    /// `request` or `response`.
+    Message,
+    /// `embedded`, or something in it.
+    Embedded,
+    /// The value at `path` in a body, or an element of it.
+    Field { path: Vec<String>, is_element: bool },
+}
+
+impl Reference {
+    fn select(self, name: &str) -> Reference {
+        match (self, name) {
+            (Reference::Message, "body") => Reference::Field {
+                path: Vec::new(),
+                is_element: false,
+            },
+            (Reference::Message, "embedded") | (Reference::Embedded, _) => Reference::Embedded,
+            (Reference::Message | Reference::Index, _) => Reference::Index,
+            (Reference::Field { mut path, .. }, _) => {
+                path.push(name.to_owned());
+                Reference::Field {
+                    path,
+                    is_element: false,
+                }
+            }
+        }
+    }
+
+    fn element(self) -> Reference {
+        match self {
+            Reference::Field { path, .. } => Reference::Field {
+                path,
+                is_element: true,
+            },
+            other => other,
+        }
+    }
+}
+
+/// How much of a value its enclosing expression depends on.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Usage {
+    /// Whether it exists or is null.
+    Presence,
+    /// Its size, or its entries through a macro variable.
+    Entries,
+    Whole,
+}
+
+/// The variables that macros have bound, innermost last. One that ranges over computed values has
+/// no reference.
+#[derive(Default)]
+pub(super) struct Scopes(Vec<(String, Option<Reference>)>);
+
+impl Scopes {
+    /// What `expr` refers to; `None` if it is computed.
+    pub(super) fn resolve(&self, expr: &IdedExpr) -> Option<Reference> {
+        match &expr.expr {
+            Expr::Ident(name) => match self.0.iter().rev().find(|(bound, _)| bound == name) {
+                Some((_, reference)) => reference.clone(),
+                None if matches!(name.as_str(), "request" | "response") => Some(Reference::Message),
+                None => Some(Reference::Message.select(name)),
+            },
+            Expr::Select(select) => Some(self.resolve(&select.operand)?.select(&select.field)),
+            Expr::Call(call) if call.func_name == op::INDEX => {
+                let [owner, idx] = &call.args[..] else {
+                    return None;
+                };
+                match &idx.expr {
+                    Expr::Literal(LiteralValue::String(name)) => {
+                        Some(self.resolve(owner)?.select(name.inner()))
+                    }
+                    Expr::Literal(_) => Some(self.resolve(owner)?.element()),
+                    _ => None,
+                }
+            }
+            _ => None,
+        }
+    }
+}
+
+/// Calls `visitor` on each subexpression, parents first, except on the parts of a reference.
+pub(super) fn visit(expr: &mut IdedExpr, visitor: &mut dyn FnMut(&mut IdedExpr, Usage, &Scopes)) {
+    let scopes = Scopes::default();
+    Walk { visitor, scopes }.expr(expr, Usage::Whole);
+}
+
+struct Walk<'v> {
+    visitor: &'v mut dyn FnMut(&mut IdedExpr, Usage, &Scopes),
+    scopes: Scopes,
+}
+
+impl Walk<'_> {
+    fn expr(&mut self, expr: &mut IdedExpr, usage: Usage) {
+        let usage = match &expr.expr {
+            Expr::Select(select) if select.test => Usage::Presence,
+            _ => usage,
+        };
+        (self.visitor)(expr, usage, &self.scopes);
+        if self.scopes.resolve(expr).is_some() {
+            return;
+        }
+        match &mut expr.expr {
+            Expr::Select(select) => self.expr(&mut select.operand, Usage::Whole),
+            Expr::Call(call) => {
+                let usage = operand_usage(call);
+                for operand in call.target.as_deref_mut().into_iter().chain(&mut call.args) {
+                    self.expr(operand, usage);
+                }
+            }
+            Expr::List(list) => {
+                for element in &mut list.elements {
+                    self.expr(element, Usage::Whole);
+                }
+            }
+            Expr::Map(map) => {
+                for entry in &mut map.entries {
+                    if let EntryExpr::MapEntry(entry) = &mut entry.expr {
+                        self.expr(&mut entry.key, Usage::Whole);
+                        self.expr(&mut entry.value, Usage::Whole);
+                    }
+                }
+            }
+            Expr::Comprehension(parts) => {
+                self.expr(&mut parts.iter_range, Usage::Entries);
+                self.expr(&mut parts.accu_init, Usage::Whole);
+                let range = self.scopes.resolve(&parts.iter_range);
+                let depth = self.scopes.0.len();
+                self.scopes.0.extend([
+                    (parts.accu_var.clone(), None),
+                    (parts.iter_var.clone(), range.map(Reference::element)),
+                ]);
+                self.expr(&mut parts.loop_cond, Usage::Whole);
+                self.expr(&mut parts.loop_step, Usage::Whole);
+                self.expr(&mut parts.result, Usage::Whole);
+                self.scopes.0.truncate(depth);
+            }
+            Expr::Ident(_) | Expr::Literal(_) | Expr::Struct(_) | Expr::Unspecified => {}
+        }
+    }
+}
+
+fn operand_usage(call: &CallExpr) -> Usage {
+    let is_null = |arg: &IdedExpr| matches!(arg.expr, Expr::Literal(LiteralValue::Null));
+    match call.func_name.as_str() {
+        "size" => Usage::Entries,
+        op::EQUALS | op::NOT_EQUALS if call.args.iter().any(is_null) => Usage::Presence,
+        _ => Usage::Whole,
+    }
+}

@@ -1,0 +1,172 @@
+//! Exposes the fields of an exchange as CEL variables.
+
+use std::sync::OnceLock;
+
+use cel::{
+    common::{
+        types::{CelBool, CelDouble, CelInt, CelList, CelNull, CelString, CelTimestamp},
+        value::{CowVal, Val},
+    },
+    context::VariableResolver,
+};
+
+use super::{
+    convert::to_cel,
+    entities::LIST_PREFIX,
+    objects::{BodyVal, GroupVal, LazyContent},
+};
+use crate::analysis::model::{
+    ExchangeField, ExchangeFields, FieldType, FieldValue, error_text, exchange_problems,
+    is_follower_fetch, is_routine,
+};
+use crate::protocol::schema::Direction;
+use crate::source::session::{Entity, Projection};
+
+/// The evaluation state of one exchange.
+#[derive(Debug)]
+pub(super) struct EvalState<'s> {
+    pub(super) fields: ExchangeFields<'s>,
+    /// Whether messages may be decoded. While false, values that need decoding are unknown.
+    pub(super) decodes: bool,
+    /// The body fields that the filter reads.
+    pub(super) projection: &'s Projection,
+    request: LazyContent,
+    response: LazyContent,
+    groups: OnceLock<Vec<String>>,
+    transactional_ids: OnceLock<Vec<String>>,
+}
+
+impl<'s> EvalState<'s> {
+    pub(super) fn new(fields: ExchangeFields<'s>, projection: &'s Projection) -> EvalState<'s> {
+        EvalState {
+            fields,
+            decodes: false,
+            projection,
+            request: LazyContent::new(Direction::Request),
+            response: LazyContent::new(Direction::Response),
+            groups: OnceLock::new(),
+            transactional_ids: OnceLock::new(),
+        }
+    }
+
+    /// Makes `id` the only one of its kind in the exchange. Call this before evaluating.
+    pub(super) fn assume_id(&self, entity: Entity, id: &str) {
+        self.id_cache(entity).get_or_init(|| vec![id.to_owned()]);
+    }
+
+    fn id_cache(&self, entity: Entity) -> &OnceLock<Vec<String>> {
+        match entity {
+            Entity::Group => &self.groups,
+            Entity::TransactionalId => &self.transactional_ids,
+        }
+    }
+
+    /// The content of the request or response.
+    pub(super) fn content(&self, direction: Direction) -> &LazyContent {
+        match direction {
+            Direction::Request => &self.request,
+            Direction::Response => &self.response,
+        }
+    }
+}
+
+/// Resolves variables, binding `body` and `embedded` to one of the messages.
+pub(super) struct Variables<'r> {
+    pub(super) state: &'r EvalState<'r>,
+    /// `None` leaves them unknown.
+    pub(super) body: Option<Direction>,
+}
+
+impl VariableResolver for Variables<'_> {
+    fn resolve<'b>(&'b self, name: &str) -> Option<CowVal<'b, 'b>> {
+        // The evaluator tries `a.b` as a variable before it selects `b` from `a`.
+        if name.starts_with("body.") || name.contains(".body") {
+            return None;
+        }
+        let state = self.state;
+        Some(match name {
+            "error" => {
+                let text = error_text(state.fields.index, state.fields.exchange);
+                CowVal::owned(CelString::from(text))
+            }
+            "routine" => {
+                let ExchangeFields {
+                    session,
+                    index,
+                    exchange,
+                } = state.fields;
+                let is_follower = || is_follower_fetch(session, exchange);
+                let is_routine = is_routine(session, index, exchange, is_follower);
+                CowVal::owned(CelBool::from(is_routine))
+            }
+            "body" => {
+                let direction = self.body?;
+                state
+                    .fields
+                    .exchange
+                    .message(direction)
+                    .filter(|_| state.decodes)?;
+                CowVal::owned(BodyVal { state, direction })
+            }
+            "embedded" if state.decodes => {
+                let direction = self.body?;
+                CowVal::Borrowed(state.content(direction).embedded(state))
+            }
+            name => match name.strip_prefix(LIST_PREFIX) {
+                Some(entity) => state.ids(Entity::named(entity)?),
+                None => state.field(ExchangeField::named(name)?)?,
+            },
+        })
+    }
+}
+
+impl<'r> EvalState<'r> {
+    /// The ids that the exchange names, or a single null. They are cheap to decode, so the first
+    /// pass reads them too.
+    fn ids(&'r self, entity: Entity) -> CowVal<'r, 'r> {
+        let decode = || self.fields.session.entity_ids(self.fields.exchange, entity);
+        match self.id_cache(entity).get_or_init(decode).as_slice() {
+            [] => list(std::iter::once(CelNull)),
+            ids => list(ids.iter().map(|id| CelString::from(id.as_str()))),
+        }
+    }
+
+    /// The value of a field, or `None` if it is unknown without decoding.
+    pub(super) fn field(&'r self, field: ExchangeField) -> Option<CowVal<'r, 'r>> {
+        Some(match self.fields.value(field) {
+            FieldValue::Null => CowVal::Borrowed(&CelNull),
+            FieldValue::Bool(value) => CowVal::owned(CelBool::from(value)),
+            FieldValue::Int(number) | FieldValue::Millis(number) => {
+                CowVal::owned(CelInt::from(number))
+            }
+            FieldValue::Span(nanos) => CowVal::owned(CelDouble::from(nanos as f64 / 1e6)),
+            FieldValue::Time(nanos) => CowVal::owned(time(nanos)),
+            FieldValue::Text(text) => CowVal::owned(CelString::from(text)),
+            FieldValue::Texts(texts) => list(texts.map(CelString::from)),
+            FieldValue::Group(members) => CowVal::owned(GroupVal {
+                state: self,
+                members,
+                direction: match field.ty() {
+                    FieldType::Message(direction) => Some(direction),
+                    _ => None,
+                },
+            }),
+            FieldValue::Problems(0) => list(std::iter::empty::<CelString<'_>>()),
+            FieldValue::Problems(_) if !self.decodes => return None,
+            FieldValue::Problems(_) => {
+                let problems = exchange_problems(self.fields.session, self.fields.exchange);
+                CowVal::Owned(to_cel(problems.unwrap_or_default()))
+            }
+        })
+    }
+}
+
+/// Converts nanoseconds since the Unix epoch to a CEL timestamp.
+fn time(nanos: i64) -> CelTimestamp {
+    CelTimestamp::from(chrono::DateTime::from_timestamp_nanos(nanos).fixed_offset())
+}
+
+fn list<'b, T: Val + 'b>(items: impl Iterator<Item = T>) -> CowVal<'b, 'b> {
+    let boxed = items.map(|item| Box::new(item) as Box<dyn Val + 'b>);
+    CowVal::owned(CelList::from(boxed.collect::<Vec<_>>()))
+}

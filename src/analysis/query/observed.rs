@@ -1,0 +1,160 @@
+//! Collects the values that filter variables take in a capture, for completion. Variables with
+//! mostly distinct values, such as times and latencies, are skipped.
+
+use std::{cmp::Reverse, collections::HashMap};
+
+use crate::analysis::model::{
+    DecidedBy, ExchangeField as F, ExchangeFields, FieldValue, error_text,
+};
+use crate::analysis::query::filter::text_literal;
+use crate::protocol::event::DAY;
+use crate::source::session::{Entity, Exchange, Index, Session};
+
+/// The limit on distinct values kept per variable.
+const MAX_VALUES: usize = 10_000;
+
+/// Groups and transactional ids must be decoded, so they are read from a sample: this many exchanges
+/// of each API on each connection, and at most [`MAX_SAMPLED`] in all.
+const SAMPLED_PER_API: u32 = 32;
+const MAX_SAMPLED: usize = 100_000;
+
+/// The values of each variable as CEL literals (`"Produce"`, `11`), most frequent first.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ObservedValues(Vec<(&'static str, Vec<String>)>);
+
+impl ObservedValues {
+    /// The values of a variable, or `None` if none were collected for it.
+    pub fn of(&self, name: &str) -> Option<&[String]> {
+        let found = self.0.iter().find(|(known, _)| *known == name);
+        found.map(|(_, values)| values.as_slice())
+    }
+}
+
+/// Counts values, one exchange at a time.
+#[derive(Debug, Default)]
+pub struct ValueCounter {
+    /// For each shared property value, the number of exchanges that have it and one representative
+    /// exchange. Literals are built only from the representatives, at the end.
+    groups: HashMap<(DecidedBy, i64), (u64, u32)>,
+    /// Counts of the `error` column's text.
+    errors: HashMap<String, u64>,
+    /// The number of exchanges seen, by connection and API key.
+    n_seen: HashMap<(u32, i16), u32>,
+    /// The exchanges whose groups and transactional ids are read.
+    sampled: Vec<u32>,
+}
+
+impl ValueCounter {
+    /// Counts an exchange.
+    pub fn add(&mut self, index: &Index, exchange: &Exchange) {
+        for by in DecidedBy::SHARED {
+            if let Some(number) = group_key(exchange, by) {
+                let groups = self.groups.entry((by, number));
+                groups.or_insert((0, exchange.n)).0 += 1;
+            }
+        }
+        if let Some((key, _)) = exchange.api
+            && self.sampled.len() < MAX_SAMPLED
+        {
+            let n_seen = self.n_seen.entry((exchange.connection, key)).or_default();
+            *n_seen += 1;
+            if *n_seen <= SAMPLED_PER_API
+                && Entity::ALL.iter().any(|entity| entity.may_be_in(exchange))
+            {
+                self.sampled.push(exchange.n);
+            }
+        }
+        let error = error_text(index, exchange);
+        if !error.is_empty() && (self.errors.len() < MAX_VALUES || self.errors.contains_key(&error))
+        {
+            add(&mut self.errors, error, 1);
+        }
+    }
+
+    /// Returns the collected values.
+    pub fn finish(self, session: &Session, index: &Index) -> ObservedValues {
+        let fields = F::ALL.iter().copied().filter(|&field| field != F::Type);
+        let fields = fields.filter(|field| DecidedBy::SHARED.contains(&field.decided_by()));
+        let mut found: Vec<(&'static str, Vec<String>)> = fields
+            .map(|field| {
+                let mut values = HashMap::new();
+                let groups = self.groups.iter();
+                let groups = groups.filter(|((by, _), _)| *by == field.decided_by());
+                for (_, &(count, n)) in groups {
+                    let Some(exchange) = index.exchange(n as usize) else {
+                        continue;
+                    };
+                    let fields = ExchangeFields {
+                        session,
+                        index,
+                        exchange: &exchange,
+                    };
+                    each_literal(fields.value(field), |value| add(&mut values, value, count));
+                }
+                (field.name(), sorted(values))
+            })
+            .collect();
+        for entity in Entity::ALL {
+            let mut values = HashMap::new();
+            let sampled = self
+                .sampled
+                .iter()
+                .filter_map(|&n| index.exchange(n as usize));
+            for id in sampled.flat_map(|exchange| session.entity_ids(&exchange, entity)) {
+                add(&mut values, text_literal(&id), 1);
+            }
+            found.push((entity.name(), sorted(values)));
+        }
+        let errors = self.errors.into_iter();
+        let errors = errors.map(|(text, n)| (text_literal(&text), n));
+        found.push(("error", sorted(errors.collect())));
+        found.retain(|(_, values)| !values.is_empty());
+        ObservedValues(found)
+    }
+}
+
+/// A key that is equal for exchanges that share the property `by`, or `None` if it is absent.
+fn group_key(exchange: &Exchange, by: DecidedBy) -> Option<i64> {
+    Some(match by {
+        DecidedBy::Kind => exchange.kind as i64,
+        DecidedBy::Status => exchange.status as i64,
+        DecidedBy::Connection => exchange.connection.into(),
+        DecidedBy::Api => {
+            let (key, version) = exchange.api?;
+            (i64::from(key) << 16) | i64::from(version.cast_unsigned())
+        }
+        DecidedBy::ClientId => i64::try_from(exchange.client_id?.idx()).ok()?,
+        DecidedBy::Topics => i64::try_from(exchange.topics.idx()).ok()?,
+        DecidedBy::Errors => i64::try_from(exchange.errors.idx()).ok()?,
+        DecidedBy::Day => exchange.time().div_euclid(DAY),
+        DecidedBy::Exchange => return None,
+    })
+}
+
+/// Calls `emit` with the CEL literal of a value, or of each element of a list.
+fn each_literal(value: FieldValue<'_>, mut emit: impl FnMut(String)) {
+    match value {
+        FieldValue::Int(number) | FieldValue::Millis(number) => emit(number.to_string()),
+        FieldValue::Bool(value) => emit(value.to_string()),
+        FieldValue::Text(text) => emit(text_literal(&text)),
+        FieldValue::Texts(texts) => texts.for_each(|text| emit(text_literal(&text))),
+        // These are compound, or differ between exchanges.
+        FieldValue::Null
+        | FieldValue::Span(_)
+        | FieldValue::Time(_)
+        | FieldValue::Group(_)
+        | FieldValue::Problems(_) => {}
+    }
+}
+
+fn add(counts: &mut HashMap<String, u64>, value: String, n: u64) {
+    *counts.entry(value).or_default() += n;
+}
+
+/// Sorts values by descending frequency, then alphabetically.
+fn sorted(counted: HashMap<String, u64>) -> Vec<String> {
+    let mut counted: Vec<(String, u64)> = counted.into_iter().collect();
+    counted.sort_by(|(a, n_a), (b, n_b)| (Reverse(n_a), a).cmp(&(Reverse(n_b), b)));
+    counted.truncate(MAX_VALUES);
+    counted.into_iter().map(|(value, _)| value).collect()
+}

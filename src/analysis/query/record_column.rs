@@ -1,0 +1,309 @@
+//! The columns of a list of records: fields, and paths into decoded keys and values.
+
+use serde_json::Value as Json;
+
+use super::{
+    column::{ListColumn, columns_from},
+    error::{QueryError, suggestion},
+    types::HEADER_MAP,
+};
+use crate::analysis::model::{Presence, RecordField as F, RecordRow, RecordType, RecordValue};
+use crate::source::record_scan::{Mark, Outcome};
+
+/// A column of a list of records.
+#[derive(Clone, Debug)]
+pub(crate) struct RecordColumn {
+    name: String,
+    source: Source,
+    /// Whether a JSON line omits it when it is null or false.
+    pub(crate) is_optional: bool,
+    /// Whether it decodes only the records of internal topics.
+    decodes_only_internal: bool,
+}
+
+#[derive(Clone, Debug)]
+enum Source {
+    Field(F),
+    /// A member or element of `key_fields` or `value_fields`.
+    Path(F, Vec<String>),
+    /// The last header with this key.
+    Header(String),
+    /// A key or value as its decoded fields (the second field), or else as bytes. A control record
+    /// shows only its type.
+    Readable(F, F),
+    /// The outcome, with the error name in place of `failed`.
+    OutcomeOrError,
+}
+
+/// What determines the default columns.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct RecordDefaults {
+    /// Whether they are for a table, which has room for only a few.
+    pub(crate) is_table: bool,
+    /// Whether they are for CSV or Parquet, whose readers rely on the released columns.
+    pub(crate) has_fixed_columns: bool,
+    /// Whether the records come from log segments.
+    pub(crate) is_stored: bool,
+    /// Whether the user has supplied schemas, and so expects decoded keys and values.
+    pub(crate) has_schemas: bool,
+}
+
+impl RecordDefaults {
+    /// The default columns, modified or replaced by a `--columns` list.
+    ///
+    /// # Errors
+    /// The list is invalid.
+    pub(crate) fn columns(self, list: Option<&str>) -> Result<Vec<RecordColumn>, QueryError> {
+        let Some(list) = list else {
+            return Ok(self.defaults());
+        };
+        let mut columns = columns_from(list, || self.defaults())?;
+        // A default column that is also named is wanted for every record.
+        let added = list
+            .split(',')
+            .filter_map(|part| part.trim().strip_prefix('+'));
+        for name in added {
+            if let Some(column) = columns.iter_mut().find(|column| column.name == name) {
+                (column.is_optional, column.decodes_only_internal) = (false, false);
+            }
+        }
+        Ok(columns)
+    }
+
+    fn defaults(self) -> Vec<RecordColumn> {
+        let fields: Vec<F> = match (self.is_table, self.is_stored) {
+            (false, _) => {
+                let all = F::ALL.iter().copied();
+                let is_omitted = |field: &F| {
+                    field.presence() == Presence::Asked
+                        || self.has_fixed_columns && matches!(field, F::KeyGuess | F::ValueGuess)
+                };
+                all.filter(|field| !is_omitted(field)).collect()
+            }
+            (true, true) => STORED_COLUMNS.to_vec(),
+            (true, false) => CAPTURED_COLUMNS.to_vec(),
+        };
+        let column = |field: F| RecordColumn {
+            source: match field {
+                F::Key if self.is_table => Source::Readable(field, F::KeyFields),
+                F::Value if self.is_table => Source::Readable(field, F::ValueFields),
+                F::Outcome if self.is_table => Source::OutcomeOrError,
+                _ => Source::Field(field),
+            },
+            is_optional: field.presence() == Presence::Sometimes,
+            decodes_only_internal: !self.has_schemas
+                && (field.is_decoded() || matches!(field, F::Key | F::Value) && self.is_table),
+            ..RecordColumn::of(field)
+        };
+        fields.into_iter().map(column).collect()
+    }
+}
+
+const CAPTURED_COLUMNS: [F; 11] = [
+    F::Exchange,
+    F::Time,
+    F::Direction,
+    F::ClientId,
+    F::Topic,
+    F::Partition,
+    F::Offset,
+    F::Outcome,
+    F::Marks,
+    F::Key,
+    F::Value,
+];
+
+const STORED_COLUMNS: [F; 8] = [
+    F::Batch,
+    F::Topic,
+    F::Partition,
+    F::Offset,
+    F::RecordTime,
+    F::Marks,
+    F::Key,
+    F::Value,
+];
+
+impl RecordColumn {
+    /// The column of a field.
+    pub(crate) fn of(field: F) -> RecordColumn {
+        RecordColumn::new(field.name(), Source::Field(field))
+    }
+
+    /// A `--columns` list whose default is a single field.
+    ///
+    /// # Errors
+    /// The list is invalid.
+    pub(crate) fn list(list: Option<&str>, default: F) -> Result<Vec<RecordColumn>, QueryError> {
+        let defaults = || vec![RecordColumn::of(default)];
+        list.map_or_else(|| Ok(defaults()), |list| columns_from(list, defaults))
+    }
+
+    fn new(name: &str, source: Source) -> RecordColumn {
+        RecordColumn {
+            name: name.to_owned(),
+            source,
+            is_optional: false,
+            decodes_only_internal: false,
+        }
+    }
+
+    /// The field that it shows, if it shows exactly one.
+    pub(crate) fn field(&self) -> Option<F> {
+        match self.source {
+            Source::Field(field) => Some(field),
+            _ => None,
+        }
+    }
+
+    /// The type of its values, whatever the records.
+    pub(crate) fn ty(&self) -> RecordType {
+        match self.source {
+            Source::Field(field) => field.ty(),
+            Source::Path(..) | Source::Readable(..) => RecordType::Json,
+            Source::Header(_) => RecordType::Bytes,
+            Source::OutcomeOrError => RecordType::Text,
+        }
+    }
+
+    /// Whether its value is null for every record of a user topic.
+    pub(crate) fn is_only_for_internal(&self) -> bool {
+        self.decodes_only_internal && self.field().is_some()
+    }
+
+    #[inline]
+    pub(crate) fn value<'a>(&self, row: &'a RecordRow<'a>) -> RecordValue<'a> {
+        let is_opaque = self.decodes_only_internal && !row.is_internal();
+        let is_control = || row.record.marks.has(Mark::Control);
+        match &self.source {
+            Source::Field(_) if is_opaque => RecordValue::Null,
+            Source::Field(field) => field.value(row),
+            Source::Readable(F::Key, _) if is_control() => RecordValue::Null,
+            Source::Readable(..) if is_control() => F::ControlType.value(row),
+            Source::Readable(bytes, _) if is_opaque => bytes.value(row),
+            Source::Readable(bytes, fields) => match fields.value(row) {
+                RecordValue::Null => bytes.value(row),
+                RecordValue::Json(json) if is_guess(*bytes, row) => {
+                    RecordValue::Text(format!("(guess) {json}").into())
+                }
+                // Nothing else in the row tells one type of metadata record from another.
+                RecordValue::Json(json) if *fields == F::ValueFields => match row.metadata_type() {
+                    Some(name) => RecordValue::Text(format!("{name} {json}").into()),
+                    None => RecordValue::Json(json),
+                },
+                fields => fields,
+            },
+            Source::Path(field, steps) => match field.value(row) {
+                RecordValue::Json(root) => {
+                    let found = steps.iter().try_fold(root, |json, step| match json {
+                        Json::Array(elements) => elements.get(step.parse::<usize>().ok()?),
+                        json => json.get(step),
+                    });
+                    found.map_or(RecordValue::Null, RecordValue::Json)
+                }
+                _ => RecordValue::Null,
+            },
+            Source::Header(name) => {
+                let mut headers = row.record.headers.iter();
+                let header = headers.rfind(|(key, _)| *key == name.as_bytes());
+                let value = header.and_then(|(_, value)| value);
+                value.map_or(RecordValue::Null, RecordValue::Bytes)
+            }
+            Source::OutcomeOrError => match row.record.outcome {
+                Some(Outcome::Failed(_)) => F::Error.value(row),
+                _ => F::Outcome.value(row),
+            },
+        }
+    }
+}
+
+impl ListColumn for RecordColumn {
+    fn parse(text: &str, at: usize, name: &str) -> Result<RecordColumn, QueryError> {
+        if let Some(field) = F::named(name) {
+            return Ok(RecordColumn::of(field));
+        }
+        let fail = |message| QueryError::new(text, at..at + name.chars().count(), message);
+        let (root, path) = name.split_at(name.find(['.', '[']).unwrap_or(name.len()));
+        let field = match (root, path.strip_prefix('.')) {
+            (HEADER_MAP, Some(key)) => {
+                return Ok(RecordColumn::new(name, Source::Header(key.to_owned())));
+            }
+            ("key" | "key_fields", _) => F::KeyFields,
+            ("value" | "value_fields", _) => F::ValueFields,
+            _ if name.is_empty() => {
+                let message = "missing column name; expected a list such as offset,key,value";
+                return Err(fail(message.to_owned()));
+            }
+            _ => return Err(fail(format!("unknown column {name}{}", alternatives(name)))),
+        };
+        let steps = steps(path).ok_or_else(|| {
+            fail("expected a path such as value.customer.name or value.items[0]".to_owned())
+        })?;
+        Ok(RecordColumn::new(name, Source::Path(field, steps)))
+    }
+
+    fn member(&self) -> &str {
+        &self.name
+    }
+
+    fn heading(&self) -> &str {
+        match self.field() {
+            Some(F::ClientId) => "client id",
+            Some(F::Partition) => "part",
+            _ => &self.name,
+        }
+    }
+
+    fn is_number(&self) -> bool {
+        self.ty() == RecordType::Int
+    }
+
+    fn is_time(&self) -> bool {
+        self.ty() == RecordType::Time
+    }
+}
+
+/// Whether the format or framing of the key or value `bytes` is a guess.
+fn is_guess(bytes: F, row: &RecordRow<'_>) -> bool {
+    let guess = if bytes == F::Key {
+        F::KeyGuess
+    } else {
+        F::ValueGuess
+    };
+    matches!(guess.value(row), RecordValue::Bool(true))
+}
+
+/// Splits `.a[0].b` into `a`, `0` and `b`.
+fn steps(mut path: &str) -> Option<Vec<String>> {
+    let mut steps = Vec::new();
+    while !path.is_empty() {
+        let (step, rest) = match path.strip_prefix('[') {
+            Some(index) => {
+                let split = index.split_once(']');
+                split.filter(|(index, _)| index.parse::<usize>().is_ok())?
+            }
+            None => {
+                let name = path.strip_prefix('.')?;
+                name.split_at(name.find(['.', '[']).unwrap_or(name.len()))
+            }
+        };
+        if step.is_empty() {
+            return None;
+        }
+        steps.push(step.to_owned());
+        path = rest;
+    }
+    Some(steps)
+}
+
+/// Suggests a similar column name, or lists all of them.
+fn alternatives(name: &str) -> String {
+    let names = || F::ALL.iter().map(|field| field.name());
+    match suggestion(name, names()) {
+        hint if hint.is_empty() => format!(
+            "; available: {}, and paths such as value.customer.name or header.trace-id",
+            names().collect::<Vec<_>>().join(", ")
+        ),
+        hint => hint,
+    }
+}

@@ -1,0 +1,48 @@
+//! Counters that separate a topic or partition row's own traffic from shared traffic, and sent
+//! records from accepted ones.
+
+use super::tally::Records;
+use crate::source::session::Exchange;
+
+/// Qualifies the tally of a topic or partition.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Attribution {
+    /// Exchanges that also count towards other rows of the table.
+    pub(crate) shared_exchanges: u64,
+    /// The full size of their messages.
+    pub(crate) shared_bytes: u64,
+    /// Produced records that the broker acknowledged without an error.
+    pub(crate) accepted: u64,
+    /// Produced records for which it returned an error.
+    pub(crate) failed: u64,
+}
+
+/// One row's part of an exchange.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Part {
+    pub(super) n_records: u64,
+    /// The records of partitions with an error.
+    pub(super) n_failed: u64,
+    pub(super) has_error: bool,
+}
+
+impl Attribution {
+    /// Adds this row's part of an exchange that counts towards `n_rows` rows.
+    pub(super) fn add(&mut self, exchange: &Exchange, part: Part, n_rows: usize) {
+        if n_rows > 1 {
+            let messages = exchange.request.iter().chain(&exchange.response);
+            self.shared_exchanges += 1;
+            self.shared_bytes += messages.map(|message| u64::from(message.size)).sum::<u64>();
+        }
+        let produced = Records::counted(exchange, part.n_records).produced;
+        let failed = part.n_failed.min(produced);
+        self.failed += failed;
+        // Without the whole response, the absence of an error proves nothing.
+        if exchange
+            .response
+            .is_some_and(|message| message.is_fully_captured())
+        {
+            self.accepted += produced - failed;
+        }
+    }
+}

@@ -1,0 +1,44 @@
+//! Summarises TLS connections that were not decrypted, from what is visible without keys.
+
+use crate::source::session::{DecryptionFailure, Endpoint, Index, Protocol, Suite, Version};
+
+/// A TLS connection that was not decrypted.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Encrypted {
+    /// The connection number, from 1.
+    pub connection: u32,
+    pub client: Endpoint,
+    pub server: Endpoint,
+    /// The negotiated version and cipher suite, if the ServerHello was captured.
+    pub chosen: Option<(Version, Suite)>,
+    /// The server name (SNI) in the ClientHello, unescaped.
+    pub server_name: Option<Box<str>>,
+    /// Bytes captured from the client, including TLS overhead.
+    pub client_bytes: u64,
+    /// Bytes captured from the server, including TLS overhead.
+    pub server_bytes: u64,
+    /// Why it was not decrypted, if known.
+    pub refusal: Option<DecryptionFailure>,
+}
+
+/// Returns the undecrypted TLS connections, ordered by connection number.
+pub fn encrypted(index: &Index) -> Vec<Encrypted> {
+    let numbered = (1..).zip(index.connections());
+    let is_tls = |tls: Option<Protocol>| matches!(tls, Some(Protocol::Tls | Protocol::TlsAlert));
+    numbered
+        .filter(|(_, connection)| match connection.tls {
+            Some(tls) => !tls.is_decrypted,
+            None => is_tls(connection.protocol),
+        })
+        .map(|(n, connection)| Encrypted {
+            connection: n,
+            client: connection.client,
+            server: connection.server,
+            chosen: connection.tls.and_then(|tls| tls.chosen),
+            server_name: index.server_name(n).map(Into::into),
+            client_bytes: connection.counts.a.bytes,
+            server_bytes: connection.counts.b.bytes,
+            refusal: connection.tls.and_then(|tls| tls.refusal),
+        })
+        .collect()
+}

@@ -1,0 +1,57 @@
+//! Aggregates exchanges by group or transactional id.
+
+use std::{cmp::Reverse, collections::HashMap};
+
+use super::{
+    ExchangeFilter, Sort, Tally, is_intended_wait,
+    tally::{Records, has_error},
+};
+use crate::source::session::{Entity, Index, Session};
+
+/// The sorted rows for the ids of one kind.
+#[derive(Clone, Debug)]
+pub(crate) struct EntityTable {
+    pub(crate) entity: Entity,
+    pub(crate) rows: Vec<EntityRow>,
+}
+
+/// The exchanges that name one id.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct EntityRow {
+    pub(crate) id: String,
+    pub(crate) tally: Tally,
+    /// Exchanges that also name other ids.
+    pub(crate) shared_exchanges: u64,
+}
+
+/// Counts each exchange that `keep` selects, in full, towards every id that it names.
+pub(crate) fn entity_table(
+    session: &Session,
+    index: &Index,
+    keep: ExchangeFilter<'_>,
+    entity: Entity,
+    sort: Sort,
+) -> EntityTable {
+    let mut by_id: HashMap<String, EntityRow> = HashMap::new();
+    for exchange in index.exchanges().filter(|exchange| keep(exchange)) {
+        let ids = session.entity_ids(&exchange, entity);
+        let is_shared = ids.len() > 1;
+        for id in ids {
+            let row = by_id.entry(id).or_default();
+            row.tally.add_part(
+                &exchange,
+                Records::of(&exchange),
+                has_error(index, &exchange),
+                is_intended_wait(session, &exchange),
+            );
+            row.shared_exchanges += u64::from(is_shared);
+        }
+    }
+    let rows = by_id.into_iter().map(|(id, row)| EntityRow { id, ..row });
+    let mut rows: Vec<EntityRow> = rows.collect();
+    rows.sort_by_cached_key(|row| {
+        let rank = sort.rank(&row.tally, row.tally.latency.without_waits());
+        (Reverse(rank), row.id.clone())
+    });
+    EntityTable { entity, rows }
+}

@@ -1,0 +1,103 @@
+//! A rebalance and its trigger.
+
+use super::Assigned;
+use crate::protocol::explain::ErrorCode;
+use crate::protocol::schema::ApiKey;
+
+/// The rebalance that started one of a group's epochs.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Rebalance {
+    /// Index into the group's epochs.
+    pub(crate) epoch: usize,
+    pub(crate) trigger: Trigger,
+    /// The member that triggered it, as an index into the group's members.
+    pub(crate) member: Option<usize>,
+    /// The exchange that shows the trigger or, if none does, the new epoch.
+    pub(crate) n: u32,
+    /// The time of that exchange, in nanoseconds since 1970.
+    pub(crate) time: i64,
+    /// Partitions that had an owner earlier and have none in this epoch; `None` if the capture
+    /// does not show every member's assignment.
+    pub(crate) unowned: Option<Vec<Assigned>>,
+    /// How many short-lived members in succession a joining member replaces.
+    pub(super) n_restarts: usize,
+}
+
+/// What started a rebalance.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Trigger {
+    Joined,
+    /// A member joined soon after one with the same client id had gone.
+    Restarted,
+    Left {
+        reason: Option<Box<str>>,
+    },
+    PollTimeout,
+    SessionExpired,
+    /// The leader's member list lacks a member, and the capture does not show why.
+    Dropped,
+    /// The coordinator rejected a request with an error that forces the member to rejoin.
+    Rejected {
+        api: i16,
+        code: i16,
+    },
+    SubscriptionChanged,
+    MetadataChanged,
+    /// Assigns the partitions that a cooperative rebalance revoked (KIP-429).
+    SecondRound,
+    /// A member rejoined of its own accord.
+    Requested {
+        reason: Option<Box<str>>,
+    },
+    Unknown,
+}
+
+impl Trigger {
+    /// The name used in JSON output.
+    pub(crate) fn name(&self) -> &'static str {
+        match self {
+            Self::Joined => "joined",
+            Self::Restarted => "restarted",
+            Self::Left { .. } => "left",
+            Self::PollTimeout => "poll-timeout",
+            Self::SessionExpired => "session-expired",
+            Self::Dropped => "dropped",
+            Self::Rejected { .. } => "rejected",
+            Self::SubscriptionChanged => "subscription-changed",
+            Self::MetadataChanged => "metadata-changed",
+            Self::SecondRound => "second-round",
+            Self::Requested { .. } => "requested",
+            Self::Unknown => "unknown",
+        }
+    }
+
+    /// A one-line description, with `member` as its subject. Nothing is escaped.
+    pub(super) fn describe(&self, member: &str) -> String {
+        match self {
+            Self::Joined => format!("{member} joined"),
+            Self::Restarted => format!("{member} joined again"),
+            Self::Left { reason: None } => format!("{member} left"),
+            Self::Left {
+                reason: Some(reason),
+            } => format!("{member} left ({reason})"),
+            Self::PollTimeout => format!("{member} exceeded its poll interval"),
+            Self::SessionExpired => format!("the session of {member} expired"),
+            Self::Dropped => format!("{member} dropped out"),
+            Self::Rejected { api, code } => {
+                format!(
+                    "{member} received {} from {}",
+                    ErrorCode(*code),
+                    ApiKey(*api)
+                )
+            }
+            Self::SubscriptionChanged => format!("{member} changed its subscription"),
+            Self::MetadataChanged => format!("{member} saw the topic metadata change"),
+            Self::SecondRound => "second round of a cooperative rebalance".to_owned(),
+            Self::Requested { reason: None } => format!("{member} rejoined without a reason"),
+            Self::Requested {
+                reason: Some(reason),
+            } => format!("{member} rejoined ({reason})"),
+            Self::Unknown => "no trigger in the captured requests".to_owned(),
+        }
+    }
+}

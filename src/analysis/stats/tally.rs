@@ -1,0 +1,99 @@
+//! The counters kept for a set of exchanges.
+
+use super::Latencies;
+use crate::protocol::schema::ApiKey;
+use crate::source::session::{Exchange, Index};
+
+/// Totals for the exchanges of one row.
+#[derive(Clone, Debug, Default)]
+pub struct Tally {
+    pub exchanges: u64,
+    /// Full size of the requests, including size prefixes and any uncaptured bytes.
+    pub request_bytes: u64,
+    /// Full size of the responses, counted the same way.
+    pub response_bytes: u64,
+    /// Records in Produce requests.
+    pub produced: u64,
+    /// Records in all other messages.
+    pub fetched: u64,
+    /// Requests that expect a response and have none in the capture.
+    pub unanswered: u64,
+    /// Exchanges whose response has an error code.
+    pub errors: u64,
+    /// Exchanges with a message that violates the protocol.
+    pub malformed: u64,
+    /// Number of the first exchange.
+    pub first: u32,
+    /// Number of the last exchange.
+    pub last: u32,
+    /// Latencies of the exchanges whose request and response were both captured.
+    pub latency: Latencies,
+}
+
+/// The records of an exchange that count towards a row.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) struct Records {
+    pub(super) produced: u64,
+    pub(super) fetched: u64,
+}
+
+impl Records {
+    /// All records of an exchange.
+    pub(super) fn of(exchange: &Exchange) -> Records {
+        Records::counted(exchange, exchange.records.into())
+    }
+
+    /// `n` records of an exchange, classified as produced or fetched by its API.
+    pub(super) fn counted(exchange: &Exchange, n: u64) -> Records {
+        match exchange.api {
+            Some((key, _)) if ApiKey(key) == ApiKey::PRODUCE => Records {
+                produced: n,
+                fetched: 0,
+            },
+            _ => Records {
+                produced: 0,
+                fetched: n,
+            },
+        }
+    }
+}
+
+impl Tally {
+    /// Adds an exchange with only the records and error status that apply to this row.
+    pub(super) fn add_part(
+        &mut self,
+        exchange: &Exchange,
+        records: Records,
+        has_error: bool,
+        is_intended_wait: bool,
+    ) {
+        if self.exchanges == 0 {
+            self.first = exchange.n;
+        }
+        self.last = exchange.n;
+        self.exchanges += 1;
+        self.request_bytes += exchange.request.map_or(0, |message| message.size.into());
+        self.response_bytes += exchange.response.map_or(0, |message| message.size.into());
+        self.produced += records.produced;
+        self.fetched += records.fetched;
+        self.unanswered += u64::from(is_unanswered(exchange));
+        self.errors += u64::from(has_error);
+        self.malformed += u64::from(exchange.problems > 0);
+        self.latency.add_exchange(exchange, is_intended_wait);
+    }
+
+    /// Total size of requests and responses.
+    pub fn bytes(&self) -> u64 {
+        self.request_bytes + self.response_bytes
+    }
+}
+
+/// Whether the request expects a response and the capture has none.
+pub fn is_unanswered(exchange: &Exchange) -> bool {
+    exchange.request.is_some() && exchange.response.is_none() && exchange.answered
+}
+
+/// Whether the response has an error code.
+pub(super) fn has_error(index: &Index, exchange: &Exchange) -> bool {
+    !index.errors(exchange).is_empty()
+}

@@ -1,0 +1,181 @@
+//! Decodes bytes into an object tree and, if they are malformed, attaches a diagnosis.
+//!
+//! Shared by captures, pastes and messages edited in the TUI.
+
+use crate::message::tree::{Builder, Tree};
+use crate::protocol::decode::{
+    DecodeAs, Decoded, Framing, Premises, Repair, StructurePrefix, Subject, diagnose_fully,
+    repair_notes, request, request_as, response, structure, structure_from,
+};
+use crate::protocol::schema::{ApiKey, Catalogue, Direction, Plan};
+
+/// How to decode a byte sequence.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub enum Interpretation {
+    /// As the capture identifies it. Bytes that do not come from a capture are a request.
+    #[default]
+    Captured,
+    /// As a complete message of this type, overriding its header or its matching request.
+    Message {
+        direction: Direction,
+        api: ApiKey,
+        version: i16,
+    },
+    /// As the named structure, without frame or header, starting at offset `at`.
+    Structure {
+        name: String,
+        version: i16,
+        at: usize,
+    },
+}
+
+/// A decoded message or structure.
+#[derive(Debug)]
+pub struct Annotated {
+    pub tree: Tree,
+    /// The header fields; `None` for a structure, which has no header.
+    pub decoded: Option<Decoded>,
+}
+
+/// Decodes bytes that do not belong to a capture. Returns `None` if `interpretation` names an
+/// unknown structure.
+pub fn annotate(
+    catalogue: &'static Catalogue,
+    bytes: &[u8],
+    interpretation: &Interpretation,
+) -> Option<Annotated> {
+    let builder = Builder::new(Vec::new());
+    annotate_with(catalogue, builder, Framing::Sized, bytes, interpretation)
+}
+
+/// Like [`annotate`], with the caller's framing and a builder that may know cluster metadata.
+pub(crate) fn annotate_with(
+    catalogue: &'static Catalogue,
+    builder: Builder,
+    framing: Framing<'_>,
+    bytes: &[u8],
+    interpretation: &Interpretation,
+) -> Option<Annotated> {
+    let (mut tree, decoded, subject) = match interpretation {
+        Interpretation::Captured => {
+            let (tree, decoded) = builder.decode(bytes.to_vec(), |bytes, sink| {
+                request(catalogue, framing, bytes, sink)
+            });
+            let subject = Subject::Message(DecodeAs::Requests, Framing::Sized);
+            (tree, Some(decoded), Some(subject))
+        }
+        &Interpretation::Message {
+            direction: Direction::Request,
+            api,
+            version,
+        } => {
+            let (tree, decoded) = builder.decode(bytes.to_vec(), |bytes, sink| {
+                request_as(catalogue, framing, bytes, api, version, sink)
+            });
+            // The diagnosis would use the header's API and version, which are overridden here.
+            (tree, Some(decoded), None)
+        }
+        &Interpretation::Message {
+            direction: Direction::Response,
+            api,
+            version,
+        } => {
+            let (tree, decoded) = builder.decode(bytes.to_vec(), |bytes, sink| {
+                response(catalogue, framing, bytes, api, version, sink)
+            });
+            let subject = Subject::Message(DecodeAs::Responses { api, version }, Framing::Sized);
+            (tree, Some(decoded), Some(subject))
+        }
+        Interpretation::Structure { name, version, at } => {
+            let plan = catalogue.plan(name, *version)?;
+            let (tree, ()) = builder.decode(bytes.to_vec(), |bytes, sink| match at {
+                0 => structure(plan, StructurePrefix::None, bytes, sink),
+                &at => structure_from(plan, at, bytes, sink),
+            });
+            // The diagnosis requires the structure to start at the first byte.
+            let subject = Some(Subject::Structure(plan)).filter(|_| *at == 0);
+            (tree, None, subject)
+        }
+    };
+    if let Some(subject) = subject {
+        diagnose_if_suspect(catalogue, subject, framing, bytes, &mut tree);
+    }
+    Some(Annotated { tree, decoded })
+}
+
+/// Decodes one request or response without diagnosing it.
+pub(crate) fn decode_message(
+    catalogue: &'static Catalogue,
+    claim: DecodeAs,
+    framing: Framing<'_>,
+    bytes: &[u8],
+) -> (Tree, Decoded) {
+    Builder::build(bytes.to_vec(), |bytes, sink| match claim {
+        DecodeAs::Requests => request(catalogue, framing, bytes, sink),
+        DecodeAs::Responses { api, version } => {
+            response(catalogue, framing, bytes, api, version, sink)
+        }
+    })
+}
+
+/// Decodes a standalone structure. A malformed one is diagnosed only if it has a prefix, which a
+/// [`Subject`] cannot describe; for the others, call [`add_diagnosis`].
+pub(crate) fn decode_plan(plan: &'static Plan, lead: StructurePrefix, bytes: &[u8]) -> Tree {
+    let (mut tree, ()) = Builder::build(bytes.to_vec(), |bytes, sink| {
+        structure(plan, lead, bytes, sink);
+    });
+    if lead != StructurePrefix::None
+        && tree.has_errors()
+        && let Some(premises) = Premises::with_prefix(lead, bytes)
+    {
+        let subject = Subject::Structure(plan);
+        add_diagnosis_given(Catalogue::current(), subject, premises, bytes, &mut tree);
+    }
+    tree
+}
+
+/// Whether `tree` looks malformed and no bytes are missing from the capture.
+pub(crate) fn is_suspect(framing: Framing<'_>, tree: &Tree) -> bool {
+    !matches!(framing, Framing::Cut { .. }) && tree.needs_diagnosis()
+}
+
+/// Attaches a diagnosis if `tree` looks malformed and no bytes are missing from the capture.
+pub(crate) fn diagnose_if_suspect(
+    catalogue: &'static Catalogue,
+    subject: Subject,
+    framing: Framing<'_>,
+    bytes: &[u8],
+    tree: &mut Tree,
+) {
+    if is_suspect(framing, tree) {
+        add_diagnosis(catalogue, subject, bytes, tree);
+    }
+}
+
+/// Searches for the encoding mistakes that explain the errors in `tree` and adds them as problems.
+/// Returns whether the best explanation is certain.
+pub(crate) fn add_diagnosis(
+    catalogue: &'static Catalogue,
+    subject: Subject,
+    bytes: &[u8],
+    tree: &mut Tree,
+) -> bool {
+    add_diagnosis_given(catalogue, subject, Premises::default(), bytes, tree)
+}
+
+/// Like [`add_diagnosis`], with further knowledge about the bytes.
+pub(crate) fn add_diagnosis_given(
+    catalogue: &'static Catalogue,
+    subject: Subject,
+    premises: Premises,
+    bytes: &[u8],
+    tree: &mut Tree,
+) -> bool {
+    let found = diagnose_fully(catalogue, subject, premises, bytes);
+    for repairs in [&found.repairs, &found.content_repairs] {
+        for problem in repair_notes(repairs) {
+            tree.add_problem(problem);
+        }
+    }
+    found.repairs.first().is_some_and(Repair::is_confident)
+}

@@ -1,0 +1,206 @@
+//! Builds the redacted tree by replaying the approved nodes over buffers of filler.
+
+use std::{collections::HashMap, sync::Arc};
+
+use super::{FILLER, policy::Action, serialize::checksum};
+use crate::message::tree::{Builder, NodeId, Tree};
+use crate::protocol::event::{Code, Meaning, Node, Prefix, Problem, Role, Shape, Sink, Value};
+use crate::protocol::wire::{BufferId, Span};
+
+pub(super) fn rebuild(tree: &Tree, actions: &[Action]) -> Tree {
+    let mut buffers = approved_bytes(tree, actions);
+    let checksums = update_checksums(tree, actions, &mut buffers);
+    let buffers: Vec<Arc<Vec<u8>>> = buffers.into_iter().map(Arc::new).collect();
+    let frame = buffers
+        .first()
+        .map(|frame| frame.to_vec())
+        .unwrap_or_default();
+    let problems = problems(tree, actions);
+    let replay = Replay {
+        tree,
+        actions,
+        buffers,
+        checksums,
+        problems,
+    };
+    let (redacted, ()) = Builder::with_cluster_of(tree).decode(frame, |_, sink| {
+        for (number, (bytes, original)) in
+            (0..=u16::MAX).zip(replay.buffers.iter().zip(tree.buffers()))
+        {
+            if let Some(source) = original.source {
+                sink.buffer(BufferId(number), source, bytes);
+            }
+        }
+        replay.node(NodeId::ROOT, sink);
+    });
+    redacted
+}
+
+fn approved_bytes(tree: &Tree, actions: &[Action]) -> Vec<Vec<u8>> {
+    let originals = tree.buffers().iter();
+    let mut buffers: Vec<_> = originals
+        .map(|buffer| vec![FILLER; buffer.bytes.len()])
+        .collect();
+    for (id, &action) in tree.nodes().zip(actions) {
+        let span = match action {
+            Action::Keep if tree.value(id).is_some() => tree.span(id),
+            Action::Overwrite { prefix, .. } => Span {
+                len: prefix,
+                ..tree.span(id)
+            },
+            _ => continue,
+        };
+        if let Some(target) = slice_mut(&mut buffers, span) {
+            target.copy_from_slice(tree.bytes(span));
+        }
+    }
+    buffers
+}
+
+fn slice_mut(buffers: &mut [Vec<u8>], span: Span) -> Option<&mut [u8]> {
+    buffers
+        .get_mut(usize::from(span.buffer.0))?
+        .get_mut(span.at..span.end())
+}
+
+/// Replaces every CRC, from which a short value could be guessed. Returns the new role and value.
+fn update_checksums(
+    tree: &Tree,
+    actions: &[Action],
+    buffers: &mut [Vec<u8>],
+) -> HashMap<NodeId, (Role, u32)> {
+    let kept = tree
+        .nodes()
+        .zip(actions)
+        .filter(|(_, action)| **action == Action::Keep);
+    kept.filter_map(|(id, _)| {
+        let field = tree.span(id);
+        let to_batch_end = Span::new(field.buffer, field.at, tree.span(tree.parent(id)?).end());
+        Some((id, checksum(tree, id, slice_mut(buffers, to_batch_end)?)?))
+    })
+    .collect()
+}
+
+/// The problems by the innermost node that remains, without text that can quote removed bytes.
+fn problems(tree: &Tree, actions: &[Action]) -> HashMap<NodeId, Vec<Problem>> {
+    let is_misaligned = actions.contains(&Action::Discard);
+    let mut problems: HashMap<_, Vec<_>> = HashMap::new();
+    for found in tree.problems() {
+        let mut nodes = std::iter::once(found.node).chain(tree.ancestors(found.node));
+        let node = nodes.find(|id| actions.get(id.idx()) == Some(&Action::Keep));
+        let keeps_text = match found.problem.code {
+            // The builder adds these notes again.
+            Code::ErrorVersion => continue,
+            Code::Gap | Code::Orphan => true,
+            Code::TrailingBytes
+            | Code::FrameSize
+            | Code::PartialBatch
+            | Code::Inconsistent
+            | Code::VersionFallback
+            | Code::Bound => !is_misaligned,
+            _ => false,
+        };
+        let mut problem = found.problem.clone();
+        if !keeps_text {
+            "details redacted".clone_into(&mut problem.message);
+        }
+        problems
+            .entry(node.unwrap_or(NodeId::ROOT))
+            .or_default()
+            .push(problem);
+    }
+    problems
+}
+
+struct Replay<'a> {
+    tree: &'a Tree,
+    actions: &'a [Action],
+    buffers: Vec<Arc<Vec<u8>>>,
+    checksums: HashMap<NodeId, (Role, u32)>,
+    problems: HashMap<NodeId, Vec<Problem>>,
+}
+
+impl Replay<'_> {
+    fn node(&self, id: NodeId, sink: &mut Builder) {
+        let (Some(node), Some(action)) = (self.tree.node(id), self.actions.get(id.idx())) else {
+            return;
+        };
+        let span = self.tree.span(id);
+        match (action, self.tree.value(id)) {
+            (Action::Keep, Some(value)) => match self.checksums.get(&id) {
+                Some(&(role, crc)) => sink.value(&Node { role, ..*node }, Value::Uint32(crc), span),
+                None => sink.value(node, value, span),
+            },
+            (Action::Keep, None) => self.compound(id, node, sink),
+            (Action::Overwrite { .. }, _) => self.overwritten(id, node, sink),
+            (Action::Discard | Action::Skip, _) => {}
+        }
+    }
+
+    fn compound(&self, id: NodeId, node: &Node, sink: &mut Builder) {
+        let span = self.tree.span(id);
+        let is_discarded = |id: &NodeId| self.actions.get(id.idx()) == Some(&Action::Discard);
+        let mut children = self.tree.children(id).peekable();
+        let shape = match node.shape {
+            // The version was read from a header that is discarded.
+            Shape::Message { .. } if children.peek().is_some_and(is_discarded) => {
+                Shape::Message { version: -1 }
+            }
+            shape => shape,
+        };
+        sink.enter(&Node { shape, ..*node }, span.buffer, span.at);
+        while let Some(child) = children.next() {
+            if is_discarded(&child) {
+                let last = std::iter::from_fn(|| children.next_if(is_discarded)).last();
+                let (first, last) = (self.tree.span(child), self.tree.span(last.unwrap_or(child)));
+                self.discarded(node, Span::new(first.buffer, first.at, last.end()), sink);
+            } else {
+                self.node(child, sink);
+            }
+        }
+        for problem in self.problems.get(&id).into_iter().flatten() {
+            sink.problem(problem.clone());
+        }
+        sink.leave(span.end());
+    }
+
+    fn overwritten(&self, id: NodeId, node: &Node, sink: &mut Builder) {
+        let filler = self.bytes(self.tree.value_span(id));
+        let (shape, value) = match self.tree.value(id) {
+            Some(Value::String(_, prefix)) => (node.shape, Value::String(filler, prefix)),
+            Some(Value::Bytes(_, prefix)) => (node.shape, Value::Bytes(filler, prefix)),
+            // A bytes field whose content was decoded: its first child is the length.
+            _ => {
+                let length = self.tree.field(id, "length");
+                let prefix = match length.and_then(|length| self.tree.value(length)) {
+                    Some(Value::Varint(_)) => Prefix::Varint,
+                    Some(Value::Uvarint(_)) => Prefix::Compact,
+                    Some(Value::Int32(_)) => Prefix::Int32,
+                    _ => Prefix::None,
+                };
+                (Shape::Leaf { ty: "bytes" }, Value::Bytes(filler, prefix))
+            }
+        };
+        sink.value(&Node { shape, ..*node }, value, self.tree.span(id));
+    }
+
+    fn discarded(&self, parent: &Node, span: Span, sink: &mut Builder) {
+        let node = Node {
+            name: "undecoded",
+            index: None,
+            shape: Shape::Leaf { ty: "bytes" },
+            role: Role::Undecoded,
+            meaning: Meaning::Plain,
+            section: parent.section,
+            about: "redacted, because these bytes could not be decoded reliably",
+        };
+        sink.value(&node, Value::Bytes(self.bytes(span), Prefix::None), span);
+    }
+
+    fn bytes(&self, span: Span) -> &[u8] {
+        let buffer = self.buffers.get(usize::from(span.buffer.0));
+        buffer
+            .and_then(|buffer| buffer.get(span.at..span.end()))
+            .unwrap_or_default()
+    }
+}

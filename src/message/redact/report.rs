@@ -1,0 +1,54 @@
+//! Counts what redaction removed.
+
+use std::fmt;
+
+use super::policy::{Action, Data};
+use crate::message::tree::Tree;
+use crate::protocol::event::counted;
+
+/// Totals over the redacted messages. Displays as a comma-separated list.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct RedactionReport {
+    record_keys: usize,
+    record_values: usize,
+    header_values: usize,
+    secrets: usize,
+    opaque_fields: usize,
+    undecoded_bytes: usize,
+}
+
+impl RedactionReport {
+    pub(super) fn add(&mut self, tree: &Tree, actions: &[Action]) {
+        for (id, action) in tree.nodes().zip(actions) {
+            let data = match *action {
+                Action::Keep | Action::Skip => continue,
+                Action::Overwrite { data, .. } => data,
+                Action::Discard => Data::Undecoded,
+            };
+            match data {
+                Data::RecordKey => self.record_keys += 1,
+                Data::RecordValue => self.record_values += 1,
+                Data::HeaderValue => self.header_values += 1,
+                Data::Secret => self.secrets += 1,
+                Data::Opaque => self.opaque_fields += 1,
+                Data::Undecoded => self.undecoded_bytes += tree.span(id).len,
+                Data::Compressed => {}
+            }
+        }
+    }
+}
+
+impl fmt::Display for RedactionReport {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let counts = [
+            (self.record_keys, "record key"),
+            (self.record_values, "record value"),
+            (self.header_values, "header value"),
+            (self.secrets, "secret"),
+            (self.opaque_fields, "application-defined field"),
+            (self.undecoded_bytes, "undecoded byte"),
+        ];
+        let counts = counts.map(|(n, noun)| counted(n, noun));
+        f.write_str(&counts.join(", "))
+    }
+}

@@ -1,0 +1,123 @@
+//! Writes a redacted tree as wire bytes: compresses batches again with their original codec and
+//! updates the lengths and CRCs that enclose them.
+
+use std::{io, ops::Range};
+
+use crate::message::tree::{NodeId, Tree};
+use crate::protocol::encode::Writer;
+use crate::protocol::event::{Role, Shape, Value};
+use crate::protocol::records::{Codec, Polynomial, compress};
+use crate::protocol::wire::BufferId;
+
+/// The wire bytes of a redacted message.
+pub(crate) struct Serialized {
+    pub(crate) bytes: Vec<u8>,
+    /// Ranges of the original message whose size changed, in order, each with its new size.
+    pub(crate) resized: Vec<(Range<usize>, usize)>,
+}
+
+pub(crate) fn serialize(tree: &Tree) -> io::Result<Serialized> {
+    let mut serializer = Serializer {
+        tree,
+        resized: Vec::new(),
+    };
+    let bytes = serializer.node(NodeId::ROOT)?;
+    let mut resized = serializer.resized;
+    resized.sort_unstable_by_key(|(range, _)| range.start);
+    Ok(Serialized { bytes, resized })
+}
+
+/// If `id` is a CRC field, rewrites it at the start of `bytes`, which extend to the end of its
+/// batch, and returns its new role and value. A CRC that was wrong stays wrong, because that may
+/// be the fault being reported. The CRC of an incomplete batch becomes zero.
+pub(super) fn checksum(tree: &Tree, id: NodeId, bytes: &mut [u8]) -> Option<(Role, u32)> {
+    let Role::Checksum { computed: original } = tree.node(id)?.role else {
+        return None;
+    };
+    let polynomial = match tree.node(tree.parent(id)?)?.role {
+        Role::Message => Polynomial::Crc32,
+        _ => Polynomial::Crc32c,
+    };
+    let (field, covered) = bytes.split_first_chunk_mut()?;
+    let computed = original.map(|_| polynomial.of(covered));
+    let was_wrong = tree.value(id) != original.map(Value::Uint32);
+    let stored = computed.map_or(0, |crc| crc ^ u32::from(was_wrong));
+    *field = stored.to_be_bytes();
+    Some((Role::Checksum { computed }, stored))
+}
+
+struct Serializer<'a> {
+    tree: &'a Tree,
+    resized: Vec<(Range<usize>, usize)>,
+}
+
+impl Serializer<'_> {
+    fn node(&mut self, id: NodeId) -> io::Result<Vec<u8>> {
+        let tree = self.tree;
+        let span = tree.span(id);
+        if tree
+            .descendants(id)
+            .all(|inner| tree.span(inner).buffer == span.buffer)
+        {
+            return Ok(tree.bytes(span).to_vec());
+        }
+        let mut parts: Vec<(NodeId, Vec<u8>)> = Vec::new();
+        for child in tree.children(id) {
+            let bytes = self.node(child)?;
+            match parts.last_mut() {
+                // Decompressed content follows the leaf that it came from.
+                Some((source, compressed)) if tree.span(child).buffer != span.buffer => {
+                    *compressed = compress(self.codec(id)?, &bytes)?;
+                    self.record_size(*source, compressed.len());
+                }
+                _ => parts.push((child, bytes)),
+            }
+        }
+        let len: usize = parts.iter().map(|(_, bytes)| bytes.len()).sum();
+        let growth = i32::try_from(len as i64 - span.len as i64).map_err(io::Error::other)?;
+        let mut bytes = Vec::with_capacity(len);
+        let mut starts = Vec::new();
+        for (child, part) in parts {
+            starts.push((child, bytes.len()));
+            bytes.extend(self.adjusted_length(child, growth).unwrap_or(part));
+        }
+        for (child, start) in starts {
+            checksum(tree, child, bytes.get_mut(start..).unwrap_or_default());
+        }
+        Ok(bytes)
+    }
+
+    fn codec(&self, id: NodeId) -> io::Result<Codec> {
+        let shape = self.tree.node(id).map(|node| node.shape);
+        [Codec::Gzip, Codec::Snappy, Codec::Lz4, Codec::Zstd]
+            .into_iter()
+            .find(|codec| matches!(shape, Some(Shape::Content { ty, .. }) if ty == codec.name()))
+            .ok_or_else(|| io::Error::other("cannot redact a batch with an unknown codec"))
+    }
+
+    /// If `id` is the length field of its parent, its bytes after the parent grew by `growth`.
+    fn adjusted_length(&mut self, id: NodeId, growth: i32) -> Option<Vec<u8>> {
+        let node = self.tree.node(id)?;
+        let field = match (node.shape, node.role, node.name) {
+            (Shape::Frame, ..) => self.tree.children(id).next()?,
+            (_, Role::Size { .. }, _) | (.., "batch_length" | "message_size") => id,
+            _ => return None,
+        };
+        let mut writer = Writer::default();
+        match self.tree.value(field)? {
+            Value::Int32(len) => writer.i32(len.saturating_add(growth)),
+            Value::Uvarint(len) => writer.uvarint(len.saturating_add_signed(growth).into()),
+            _ => return None,
+        }
+        let bytes = writer.into_bytes();
+        self.record_size(field, bytes.len());
+        Some(bytes)
+    }
+
+    fn record_size(&mut self, id: NodeId, len: usize) {
+        let span = self.tree.span(id);
+        if span.buffer == BufferId::FRAME && span.len != len {
+            self.resized.push((span.at..span.end(), len));
+        }
+    }
+}

@@ -1,0 +1,231 @@
+//! The sink that builds a [`Tree`] from decoder events.
+
+use std::sync::Arc;
+
+use uuid::Uuid;
+
+use super::{Buffer, Entry, NodeId, NodeProblem, Secrecy, Stored, Tree, secrets};
+use crate::protocol::event::{
+    Code, Descend, FieldRef, Node, Problem, Role, Severity, Shape, Sink, Value,
+};
+use crate::protocol::explain::{Cluster, ErrorCode, FactCollector, version_note};
+use crate::protocol::wire::{BufferId, Span};
+
+/// Collects decoder events; [`Builder::finish`] returns the tree.
+#[derive(Debug)]
+pub struct Builder {
+    tree: Tree,
+    /// The open compound nodes, outermost first, each with the body that enclosed it.
+    open: Vec<(NodeId, Body)>,
+    /// The innermost open message body.
+    body: Body,
+    listener: FactCollector,
+}
+
+/// The name and version of a message body.
+type Body = (&'static str, i16);
+
+impl Builder {
+    /// Creates a builder for the events of decoding `bytes`.
+    pub fn new(bytes: Vec<u8>) -> Builder {
+        Builder {
+            tree: Tree {
+                entries: Vec::new(),
+                buffers: vec![Buffer::new(Arc::new(bytes), None)],
+                problems: Vec::new(),
+                secrets: Vec::new(),
+                gaps: Vec::new(),
+                secrecy: Secrecy::default(),
+                notes: Vec::new(),
+                own_cluster: Cluster::default(),
+                capture_cluster: None,
+                payloads: Default::default(),
+            },
+            open: Vec::new(),
+            body: ("", 0),
+            listener: FactCollector::default(),
+        }
+    }
+
+    /// Runs `decode` on `bytes` with a new builder; returns the tree and the result of `decode`.
+    pub fn build<T>(bytes: Vec<u8>, decode: impl FnOnce(&[u8], &mut Builder) -> T) -> (Tree, T) {
+        Builder::new(Vec::new()).decode(bytes, decode)
+    }
+
+    /// A builder for another message from the same capture as `tree`.
+    pub(crate) fn with_cluster_of(tree: &Tree) -> Builder {
+        tree.capture_cluster
+            .clone()
+            .map_or_else(|| Builder::new(Vec::new()), Builder::with_cluster)
+    }
+
+    /// Creates a builder that resolves topic ids and node ids with a capture's cluster metadata.
+    pub fn with_cluster(cluster: Arc<Cluster>) -> Builder {
+        let mut builder = Builder::new(Vec::new());
+        builder.tree.capture_cluster = Some(cluster);
+        builder
+    }
+
+    /// Runs `decode` on `bytes` with this builder; returns the tree and the result of `decode`.
+    pub fn decode<T>(
+        self,
+        bytes: Vec<u8>,
+        decode: impl FnOnce(&[u8], &mut Builder) -> T,
+    ) -> (Tree, T) {
+        let mut builder = self;
+        let result = decode(&bytes, &mut builder);
+        if let Some(frame) = builder.tree.buffers.first_mut() {
+            frame.bytes = Arc::new(bytes);
+        }
+        (builder.finish(), result)
+    }
+
+    /// Returns the tree of the events received so far.
+    pub fn finish(mut self) -> Tree {
+        self.tree.secrets = secrets::find(&self.tree);
+        self.tree
+    }
+
+    /// Adds a note if the error code has a special meaning in this message version.
+    fn note_version(&mut self, node: &Node, code: i16, span: Span) {
+        let (name, version) = self.body;
+        if let Some(message) = version_note(name, version, ErrorCode(code)) {
+            self.problem(Problem {
+                severity: Severity::Note,
+                code: Code::ErrorVersion,
+                span,
+                place: FieldRef::from(node),
+                message,
+            });
+        }
+    }
+
+    fn push(&mut self, node: Node, stored: Stored, span: Span) -> NodeId {
+        let id = NodeId(self.tree.entries.len() as u32);
+        self.tree.entries.push(Entry {
+            node,
+            stored,
+            span,
+            parent: self.open.last().map_or(NodeId::ROOT, |&(id, _)| id),
+            end: id.0 + 1,
+        });
+        let buffer = self.tree.buffers.get_mut(usize::from(span.buffer.0));
+        if let Some(nodes) = buffer.map(|buffer| &mut buffer.nodes) {
+            if nodes.end == 0 {
+                nodes.start = id.0;
+            }
+            nodes.end = id.0 + 1;
+        }
+        id
+    }
+}
+
+impl Sink for Builder {
+    fn enter(&mut self, node: &Node, buffer: BufferId, at: usize) -> Descend {
+        let id = self.push(*node, Stored::Compound, Span::new(buffer, at, at));
+        self.open.push((id, self.body));
+        self.listener.boundary();
+        if let Shape::Body { version } = node.shape {
+            self.body = (node.name, version);
+        }
+        Descend::Into
+    }
+
+    fn value(&mut self, node: &Node, value: Value<'_>, span: Span) {
+        let stored = match value {
+            Value::String(text, prefix) => Stored::String(prefix, text.len() as u32),
+            Value::Bytes(bytes, prefix) => Stored::Bytes(prefix, bytes.len() as u32),
+            Value::Null(prefix) => Stored::Inline(Value::Null(prefix)),
+            Value::Bool(value) => Stored::Inline(Value::Bool(value)),
+            Value::Int8(value) => Stored::Inline(Value::Int8(value)),
+            Value::Int16(value) => Stored::Inline(Value::Int16(value)),
+            Value::Int32(value) => Stored::Inline(Value::Int32(value)),
+            Value::Int64(value) => Stored::Inline(Value::Int64(value)),
+            Value::Uint16(value) => Stored::Inline(Value::Uint16(value)),
+            Value::Uint32(value) => Stored::Inline(Value::Uint32(value)),
+            Value::Uvarint(value) => Stored::Inline(Value::Uvarint(value)),
+            Value::Varint(value) => Stored::Inline(Value::Varint(value)),
+            Value::Varlong(value) => Stored::Inline(Value::Varlong(value)),
+            Value::Float64(value) => Stored::Inline(Value::Float64(value)),
+            Value::Uuid(value) => Stored::Inline(Value::Uuid(value)),
+        };
+        self.push(*node, stored, span);
+        match node.role {
+            Role::NotCaptured => self.tree.gaps.push(span),
+            role => {
+                if let Some(fact) = self.listener.value(role, value) {
+                    self.tree.own_cluster.learn(fact);
+                }
+            }
+        }
+        if let (Role::ErrorCode, Value::Int16(code)) = (node.role, value)
+            && code != 0
+        {
+            self.note_version(node, code, span);
+        }
+    }
+
+    fn leave(&mut self, at: usize) {
+        let end = self.tree.entries.len() as u32;
+        self.listener.boundary();
+        let Some((id, body)) = self.open.pop() else {
+            return;
+        };
+        self.body = body;
+        if let Some(entry) = self.tree.entries.get_mut(id.idx()) {
+            entry.end = end;
+            entry.span = Span::new(entry.span.buffer, entry.span.at, at);
+        }
+    }
+
+    fn problem(&mut self, problem: Problem) {
+        let node = self.open.last().map_or(NodeId::ROOT, |&(id, _)| id);
+        self.tree.problems.push(NodeProblem { problem, node });
+    }
+
+    fn topic_name(&self, id: Uuid) -> Option<&str> {
+        self.tree.cluster().topic(id)
+    }
+
+    fn buffer(&mut self, buffer: BufferId, source: Span, bytes: &Arc<Vec<u8>>) {
+        // Buffers are numbered in order of arrival.
+        debug_assert_eq!(usize::from(buffer.0), self.tree.buffers.len());
+        self.tree
+            .buffers
+            .push(Buffer::new(Arc::clone(bytes), Some(source)));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::protocol::event::{Meaning, Section};
+
+    #[test]
+    fn nodes_in_returns_only_the_nodes_of_that_buffer() {
+        let node = Node {
+            name: "",
+            index: None,
+            shape: Shape::Leaf { ty: "int8" },
+            role: Role::Plain,
+            meaning: Meaning::Plain,
+            section: Section::Request,
+            about: "",
+        };
+        let mut builder = Builder::new(vec![0; 4]);
+        let (frame, inner) = (BufferId::FRAME, BufferId(1));
+        builder.enter(&node, frame, 0);
+        builder.buffer(inner, Span::new(frame, 0, 1), &Arc::new(vec![0; 2]));
+        builder.enter(&node, inner, 0);
+        builder.value(&node, Value::Int8(0), Span::new(inner, 0, 1));
+        builder.value(&node, Value::Int8(0), Span::new(inner, 1, 2));
+        builder.leave(2);
+        builder.value(&node, Value::Int8(0), Span::new(frame, 1, 2));
+        builder.leave(4);
+        let tree = builder.finish();
+        let idxs = |buffer| tree.nodes_in(buffer).map(NodeId::idx).collect::<Vec<_>>();
+        assert_eq!(idxs(frame), [0, 4]);
+        assert_eq!(idxs(inner), [1, 2, 3]);
+        assert!(idxs(BufferId(2)).is_empty());
+    }
+}

@@ -1,0 +1,414 @@
+//! The object tree of a decoded message, with lookups between nodes, bytes and field paths.
+//!
+//! Nodes are stored in an arena in wire order, so a parent precedes its children and a subtree is a
+//! contiguous range. The tree owns its bytes. [`Builder`] constructs it.
+
+mod builder;
+mod compat;
+mod path;
+mod payloads;
+mod secrets;
+
+pub use builder::Builder;
+pub use compat::*;
+
+use std::{borrow::Cow, ops::Range, sync::Arc};
+
+use crate::protocol::event::{Code, Node, Prefix, Problem, Role, Section, Severity, Shape, Value};
+use crate::protocol::explain::{Cluster, ClusterLookup};
+use crate::protocol::wire::{BufferId, Span};
+
+/// Identifies a node within one tree.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct NodeId(u32);
+
+impl NodeId {
+    /// The ancestor of all other nodes.
+    pub const ROOT: NodeId = NodeId(0);
+
+    /// The node's position in wire order.
+    pub fn idx(self) -> usize {
+        self.0 as usize
+    }
+}
+
+/// The bytes of a message, or decompressed content within it. Spans point into buffers.
+#[derive(Clone, Debug)]
+pub struct Buffer {
+    pub bytes: Arc<Vec<u8>>,
+    /// The compressed bytes that this buffer came from; `None` for the message itself.
+    pub source: Option<Span>,
+    /// The smallest range of node indices that covers the nodes in this buffer.
+    nodes: Range<u32>,
+}
+
+impl Buffer {
+    fn new(bytes: Arc<Vec<u8>>, source: Option<Span>) -> Buffer {
+        Buffer {
+            bytes,
+            source,
+            nodes: 0..0,
+        }
+    }
+}
+
+/// A problem and the node that it is attached to.
+#[derive(Clone, Debug)]
+pub struct NodeProblem {
+    pub problem: Problem,
+    /// The innermost compound node that was open when the problem was reported.
+    pub node: NodeId,
+}
+
+/// A decoded message or structure.
+#[derive(Clone, Debug)]
+pub struct Tree {
+    entries: Vec<Entry>,
+    buffers: Vec<Buffer>,
+    problems: Vec<NodeProblem>,
+    /// Secret bytes, sorted by buffer and offset.
+    secrets: Vec<Span>,
+    /// Byte ranges that were not captured, in order.
+    gaps: Vec<Span>,
+    secrecy: Secrecy,
+    /// Remarks on how the bytes were obtained or identified, which are not problems.
+    notes: Vec<String>,
+    /// Cluster metadata learned from this message.
+    own_cluster: Cluster,
+    /// Cluster metadata learned from the whole capture.
+    capture_cluster: Option<Arc<Cluster>>,
+    payloads: payloads::Payloads,
+}
+
+/// Whether outputs show or mask credentials.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Secrecy {
+    #[default]
+    Hide,
+    Show,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Entry {
+    node: Node,
+    stored: Stored,
+    span: Span,
+    parent: NodeId,
+    /// One past the index of the last node in the subtree.
+    end: u32,
+}
+
+/// A node's value. Strings and bytes are not copied out of the buffer.
+#[derive(Clone, Copy, Debug)]
+enum Stored {
+    Compound,
+    /// A value that borrows nothing.
+    Inline(Value<'static>),
+    /// The last `len` bytes of the span are text.
+    String(Prefix, u32),
+    /// The last `len` bytes of the span are the content.
+    Bytes(Prefix, u32),
+    /// Text that the bytes do not end with, such as an enum symbol. It is in the node's detail.
+    Text,
+}
+
+impl Tree {
+    /// Number of nodes.
+    pub fn len(&self) -> usize {
+        self.entries.len()
+    }
+
+    /// Whether the tree has no nodes.
+    pub fn is_empty(&self) -> bool {
+        self.entries.is_empty()
+    }
+
+    /// All nodes in wire order.
+    pub fn nodes(&self) -> impl DoubleEndedIterator<Item = NodeId> + use<> {
+        (0..self.entries.len() as u32).map(NodeId)
+    }
+
+    /// The nodes of one buffer in wire order. Only that buffer's index range is scanned, because a
+    /// message may have thousands of buffers.
+    pub fn nodes_in(&self, buffer: BufferId) -> impl Iterator<Item = NodeId> + '_ {
+        self.buffers
+            .get(usize::from(buffer.0))
+            .map(|buffer| buffer.nodes.clone())
+            .unwrap_or_default()
+            .map(NodeId)
+            .filter(move |&id| self.span(id).buffer == buffer)
+    }
+
+    /// The description of a node.
+    pub fn node(&self, id: NodeId) -> Option<&Node> {
+        self.entry(id).map(|entry| &entry.node)
+    }
+
+    /// The name of a section in legends. A standalone structure uses [`Section::Response`] for its
+    /// colour, but is labelled with its own name.
+    pub(crate) fn section_name(&self, section: Section) -> &'static str {
+        match self.node(NodeId::ROOT) {
+            Some(root) if section == Section::Response && !root.name.ends_with("Response") => {
+                root.name
+            }
+            _ => section.name(),
+        }
+    }
+
+    /// The byte range of a node.
+    pub fn span(&self, id: NodeId) -> Span {
+        self.entry(id).map(|entry| entry.span).unwrap_or_default()
+    }
+
+    /// The value of a leaf; `None` for a compound.
+    pub fn value(&self, id: NodeId) -> Option<Value<'_>> {
+        let entry = self.entry(id)?;
+        let content = |len: u32| {
+            let bytes = self.bytes(entry.span);
+            bytes
+                .len()
+                .checked_sub(len as usize)
+                .map_or(bytes, |at| bytes.get(at..).unwrap_or_default())
+        };
+        match entry.stored {
+            Stored::Compound => None,
+            Stored::Inline(value) => Some(value),
+            Stored::String(prefix, len) => Some(Value::String(content(len), prefix)),
+            Stored::Bytes(prefix, len) => Some(Value::Bytes(content(len), prefix)),
+            Stored::Text => {
+                let text = self.detail(id)?.text.as_deref()?;
+                Some(Value::String(text.as_bytes(), Prefix::None))
+            }
+        }
+    }
+
+    /// The enclosing compound node; `None` for the root.
+    pub fn parent(&self, id: NodeId) -> Option<NodeId> {
+        (id != NodeId::ROOT).then(|| self.entry(id).map(|entry| entry.parent))?
+    }
+
+    /// The direct children of a node.
+    pub fn children(&self, id: NodeId) -> impl Iterator<Item = NodeId> + '_ {
+        let end = self.subtree_end(id);
+        let first = NodeId(id.0 + 1);
+        std::iter::successors((first.0 < end).then_some(first), move |&child| {
+            let next = self.subtree_end(child);
+            (next < end).then_some(NodeId(next))
+        })
+    }
+
+    /// All descendants of a node, in wire order.
+    pub(crate) fn descendants(&self, id: NodeId) -> impl Iterator<Item = NodeId> + use<> {
+        (id.0 + 1..self.subtree_end(id)).map(NodeId)
+    }
+
+    /// The compounds that enclose a node, innermost first.
+    pub(crate) fn ancestors(&self, id: NodeId) -> impl Iterator<Item = NodeId> {
+        std::iter::successors(self.parent(id), |&id| self.parent(id))
+    }
+
+    /// The child with this name.
+    pub(crate) fn field(&self, id: NodeId, name: &str) -> Option<NodeId> {
+        self.children(id)
+            .find(|&child| self.node(child).is_some_and(|node| node.name == name))
+    }
+
+    /// The content of a non-null string or bytes leaf.
+    pub(crate) fn text_or_bytes(&self, id: NodeId) -> Option<&[u8]> {
+        match self.value(id)? {
+            Value::String(bytes, _) | Value::Bytes(bytes, _) => Some(bytes),
+            _ => None,
+        }
+    }
+
+    /// The span of a string or bytes field without its length prefix; empty for other nodes.
+    pub(crate) fn value_span(&self, id: NodeId) -> Span {
+        let span = self.span(id);
+        let len = self
+            .text_or_bytes(id)
+            .unwrap_or_else(|| self.content(id))
+            .len();
+        Span::new(span.buffer, span.end() - len.min(span.len), span.end())
+    }
+
+    /// The node that follows the subtree of `id` in wire order.
+    pub fn after(&self, id: NodeId) -> Option<NodeId> {
+        let end = self.subtree_end(id);
+        ((end as usize) < self.entries.len()).then_some(NodeId(end))
+    }
+
+    /// The number of ancestors of a node.
+    pub fn depth(&self, id: NodeId) -> usize {
+        self.ancestors(id).count()
+    }
+
+    /// The innermost node that contains byte `at` of `buffer`.
+    pub fn at(&self, buffer: BufferId, at: usize) -> Option<NodeId> {
+        let root = self
+            .entries
+            .iter()
+            .position(|entry| entry.span.contains(buffer, at))?;
+        let mut id = NodeId(root as u32);
+        loop {
+            let inner = self
+                .children(id)
+                .find(|&child| self.span(child).contains(buffer, at));
+            match inner {
+                Some(child) => id = child,
+                None => return Some(id),
+            }
+        }
+    }
+
+    /// All buffers. The first is the message itself.
+    pub fn buffers(&self) -> &[Buffer] {
+        &self.buffers
+    }
+
+    /// The bytes of a span; empty if it exceeds its buffer.
+    pub fn bytes(&self, span: Span) -> &[u8] {
+        self.buffers
+            .get(usize::from(span.buffer.0))
+            .and_then(|buffer| buffer.bytes.get(span.at..span.end()))
+            .unwrap_or_default()
+    }
+
+    /// The bytes of a [`Shape::Content`] node after its length prefix; empty for other nodes.
+    pub fn content(&self, id: NodeId) -> &[u8] {
+        let Some(Shape::Content { len, .. }) = self.node(id).map(|node| node.shape) else {
+            return &[];
+        };
+        let bytes = self.bytes(self.span(id));
+        let from = bytes.len().saturating_sub(len);
+        bytes.get(from..).unwrap_or_default()
+    }
+
+    /// Sets whether secrets are shown. They are masked by default.
+    pub fn set_secrecy(&mut self, secrecy: Secrecy) {
+        self.secrecy = secrecy;
+    }
+
+    /// Whether outputs mask secrets.
+    pub(crate) fn secrecy(&self) -> Secrecy {
+        self.secrecy
+    }
+
+    /// The byte ranges that outputs must mask.
+    pub fn hidden(&self) -> &[Span] {
+        match self.secrecy {
+            Secrecy::Hide => &self.secrets,
+            Secrecy::Show => &[],
+        }
+    }
+
+    /// Whether byte `at` of `buffer` must be masked.
+    pub fn hides(&self, buffer: BufferId, at: usize) -> bool {
+        // The hex grid calls this for every byte; the ranges are sorted and disjoint.
+        let hidden = self.hidden();
+        let idx = hidden.partition_point(|span| (span.buffer.0, span.end()) <= (buffer.0, at));
+        hidden
+            .get(idx)
+            .is_some_and(|span| span.contains(buffer, at))
+    }
+
+    /// Whether a node is a leaf that outputs must mask.
+    pub fn is_hidden(&self, id: NodeId) -> bool {
+        let span = self.span(id);
+        span.len > 0 && self.hides(span.buffer, span.end() - 1) && self.value(id).is_some()
+    }
+
+    /// The bytes of `span`, with an asterisk for each hidden one.
+    pub(crate) fn masked(&self, span: Span) -> Cow<'_, [u8]> {
+        let bytes = self.bytes(span);
+        if self.hidden().is_empty() {
+            return bytes.into();
+        }
+        let mask = |(at, &byte)| {
+            if self.hides(span.buffer, at) {
+                b'*'
+            } else {
+                byte
+            }
+        };
+        (span.at..).zip(bytes).map(mask).collect()
+    }
+
+    /// The uncaptured range that contains byte `at`; `None` if that byte was captured.
+    pub fn gap_at(&self, buffer: BufferId, at: usize) -> Option<Span> {
+        // Gaps are sorted and occur only in the first buffer.
+        let idx = self.gaps.partition_point(|gap| gap.end() <= at);
+        let gap = self.gaps.get(idx).copied();
+        gap.filter(|gap| gap.contains(buffer, at))
+    }
+
+    /// Whether any byte of `span` was not captured.
+    pub fn overlaps_gap(&self, span: Span) -> bool {
+        let idx = self.gaps.partition_point(|gap| gap.end() <= span.at);
+        self.gaps
+            .get(idx)
+            .is_some_and(|gap| gap.buffer == span.buffer && gap.at < span.end())
+    }
+
+    /// Whether any byte of the message was not captured.
+    pub fn has_gaps(&self) -> bool {
+        !self.gaps.is_empty()
+    }
+
+    /// The topic names and broker addresses known for this message.
+    pub fn cluster(&self) -> ClusterLookup<'_> {
+        ClusterLookup {
+            here: Some(&self.own_cluster),
+            elsewhere: self.capture_cluster.as_deref(),
+        }
+    }
+
+    pub(crate) fn notes(&self) -> &[String] {
+        &self.notes
+    }
+
+    pub(crate) fn add_note(&mut self, note: String) {
+        self.notes.push(note);
+    }
+
+    /// All problems, in wire order.
+    pub fn problems(&self) -> &[NodeProblem] {
+        &self.problems
+    }
+
+    /// Whether the message violates the protocol. Errors inside records do not count: a bad batch
+    /// checksum does not make the enclosing message malformed.
+    pub fn has_errors(&self) -> bool {
+        self.problems.iter().any(|found| {
+            found.problem.severity == Severity::Error && !self.is_in_records(found.node)
+        })
+    }
+
+    /// Whether there is any error, or any problem in an embedded structure. Unlike
+    /// [`Tree::has_errors`], this includes records.
+    pub fn needs_diagnosis(&self) -> bool {
+        self.problems.iter().any(|found| {
+            found.problem.severity == Severity::Error || found.problem.code == Code::Embedded
+        })
+    }
+
+    fn is_in_records(&self, id: NodeId) -> bool {
+        std::iter::successors(Some(id), |&id| self.parent(id))
+            .any(|id| self.node(id).is_some_and(|node| node.role == Role::Records))
+    }
+
+    /// Adds a problem that concerns the whole message.
+    pub fn add_problem(&mut self, problem: Problem) {
+        self.problems.push(NodeProblem {
+            problem,
+            node: NodeId::ROOT,
+        });
+    }
+
+    fn entry(&self, id: NodeId) -> Option<&Entry> {
+        self.entries.get(id.idx())
+    }
+
+    fn subtree_end(&self, id: NodeId) -> u32 {
+        self.entry(id).map_or(id.0 + 1, |entry| entry.end)
+    }
+}

@@ -1,0 +1,83 @@
+//! Field paths such as `Topics[0].Partitions[2].Index`.
+
+use std::fmt::Write;
+
+use super::{NodeId, NodeProblem, Tree};
+use crate::protocol::event::{FieldRef, Role, Shape};
+
+impl Tree {
+    /// The path of a node. Paths of body fields start inside the body, those of header fields with
+    /// the header's name. The root has the empty path.
+    pub fn path(&self, id: NodeId) -> String {
+        let mut chain: Vec<NodeId> =
+            std::iter::successors(Some(id), |&id| self.parent(id)).collect();
+        chain.reverse();
+        let mut path = String::new();
+        for &step in &chain {
+            let Some(node) = self.node(step) else {
+                continue;
+            };
+            if let Some(index) = node.index {
+                // An array element is named by its array.
+                if !self.is_list(self.parent(step)) {
+                    join(&mut path, self.name(step));
+                }
+                let _ = write!(path, "[{index}]");
+                continue;
+            }
+            // Decompressed content is named by the field that held the compressed bytes.
+            let parent = self.parent(step).map(|parent| self.span(parent).buffer);
+            if parent.is_some_and(|parent| parent != self.span(step).buffer) {
+                continue;
+            }
+            match node.shape {
+                // The wrappers around a known tagged field do not appear in its path.
+                Shape::Message { .. } | Shape::Body { .. } => continue,
+                Shape::TaggedFields { .. } | Shape::TaggedField { .. } if step != id => continue,
+                _ => join(&mut path, self.name(step)),
+            }
+        }
+        path
+    }
+
+    fn is_list(&self, id: Option<NodeId>) -> bool {
+        let node = id.and_then(|id| self.node(id));
+        node.is_some_and(|node| {
+            matches!(node.shape, Shape::Array { .. }) || node.role == Role::Records
+        })
+    }
+
+    /// The path of the field that a problem refers to.
+    pub fn problem_path(&self, found: &NodeProblem) -> String {
+        let is_tag_wrapper = |id: NodeId| {
+            self.node(id).is_some_and(|node| {
+                matches!(
+                    node.shape,
+                    Shape::TaggedFields { .. } | Shape::TaggedField { .. }
+                )
+            })
+        };
+        let mut path = self.path(found.node);
+        match found.problem.place {
+            FieldRef::Here => {}
+            FieldRef::Element(index) => {
+                let _ = write!(path, "[{index}]");
+            }
+            FieldRef::Field(name) => {
+                // Skip the wrappers around a tagged field, as `path` does.
+                let owner = std::iter::successors(Some(found.node), |&id| self.parent(id))
+                    .find(|&id| !is_tag_wrapper(id));
+                path = owner.map_or(String::new(), |id| self.path(id));
+                join(&mut path, name);
+            }
+        }
+        path
+    }
+}
+
+fn join(path: &mut String, name: &str) {
+    if !path.is_empty() {
+        path.push('.');
+    }
+    path.push_str(name);
+}

@@ -1,0 +1,249 @@
+//! Replaces the keys and values of records with their fields (see `value_format`).
+//!
+//! This is a separate pass, so that only outputs that show the fields pay for them. It adds no
+//! problems: a value that cannot be decoded is not a protocol violation.
+
+mod splicer;
+
+use serde_json::Value as Json;
+
+use super::{Builder, Entry, NodeId, Stored, Tree};
+use crate::protocol::event::{Prefix, Role, Section, Shape, Value, Walker};
+use crate::protocol::records::Payload;
+use crate::protocol::value_format::{
+    self, Decoded, Field, Header, MAX_FIELDS_PER_MESSAGE, MAX_INFLATED_PER_MESSAGE, SchemaId,
+};
+use crate::protocol::wire::{BufferId, Cursor};
+use splicer::{Splicer, node};
+
+/// The state and results of [`Tree::decode_payloads`].
+#[derive(Clone, Debug, Default)]
+pub(super) struct Payloads {
+    /// Whether the pass has run, or must not.
+    is_final: bool,
+    /// The topic of records that follow no topic field.
+    topic: Option<String>,
+    /// Sorted by node.
+    details: Vec<(NodeId, Detail)>,
+    /// Sorted by node.
+    values: Vec<(NodeId, PayloadValue)>,
+}
+
+/// The parts of a node that are computed from the data, and so cannot be in a [`Node`].
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Detail {
+    name: Option<Box<str>>,
+    remark: Option<Box<str>>,
+    /// The value of a [`Stored::Text`] leaf.
+    pub text: Option<Box<str>>,
+}
+
+/// A decoded key or value as a whole.
+#[derive(Clone, Debug)]
+pub(crate) struct PayloadValue {
+    pub schema_id: Option<SchemaId>,
+    pub is_guess: bool,
+    /// The value, or the reason why there is none.
+    pub json: Result<Json, String>,
+}
+
+impl Tree {
+    /// Decodes the keys and values that have a known format. This renumbers the nodes.
+    pub(crate) fn decode_payloads(&mut self) {
+        if std::mem::replace(&mut self.payloads.is_final, true) {
+            return;
+        }
+        let found = find(self);
+        if !found.is_empty() {
+            self.splice(found, Splicer::record_payload);
+        }
+    }
+
+    /// The tree after [`Tree::decode_payloads`].
+    pub(crate) fn with_payloads(mut self) -> Tree {
+        self.decode_payloads();
+        self
+    }
+
+    /// The tree of a key or value outside a record: its framing, and then `data`.
+    pub(crate) fn of_value(name: &'static str, bytes: &[u8], decoded: Decoded) -> Tree {
+        let (ty, len) = ("bytes", bytes.len());
+        let root = node(name, Shape::Content { ty, len }, Role::Plain, "");
+        let data = node("data", Shape::Leaf { ty }, Role::Payload, "");
+        let (mut tree, _) = Builder::build(bytes.to_vec(), |bytes, sink| {
+            let mut cursor = Cursor::new(bytes, BufferId::FRAME);
+            Walker::new(sink).compound(&root, &mut cursor, |walker, cursor| {
+                cursor.finish();
+                walker.value(&data, Value::Bytes(bytes, Prefix::None), cursor.since(0));
+                Ok(())
+            })
+        });
+        let found = tree.nodes().next_back().map(|id| (id, decoded));
+        tree.splice(found.into_iter().collect(), Splicer::standalone_payload);
+        tree
+    }
+
+    /// Names the topic of a log segment's records, which selects their schemas.
+    pub(crate) fn set_topic(&mut self, topic: Option<&str>) {
+        self.payloads.topic = topic.map(str::to_owned);
+    }
+
+    /// Makes [`Tree::decode_payloads`] do nothing.
+    pub(crate) fn keep_payloads_opaque(&mut self) {
+        self.payloads.is_final = true;
+    }
+
+    /// The name of a node. One that comes from the data is escaped.
+    pub(crate) fn name(&self, id: NodeId) -> &str {
+        let own = self.detail(id).and_then(|detail| detail.name.as_deref());
+        own.or(self.node(id).map(|node| node.name))
+            .unwrap_or_default()
+    }
+
+    /// Escaped text about this particular node, such as the reason why it was not decoded.
+    pub(crate) fn remark(&self, id: NodeId) -> Option<&str> {
+        self.detail(id)?.remark.as_deref()
+    }
+
+    /// The value of a decoded key or value.
+    pub(crate) fn payload_value(&self, id: NodeId) -> Option<&PayloadValue> {
+        lookup(&self.payloads.values, id)
+    }
+
+    pub(super) fn detail(&self, id: NodeId) -> Option<&Detail> {
+        lookup(&self.payloads.details, id)
+    }
+
+    /// Rebuilds the arena with each leaf in `found` replaced by the nodes that `expand` adds.
+    fn splice(
+        &mut self,
+        found: Vec<(NodeId, Decoded)>,
+        expand: fn(&mut Splicer, Entry, Decoded, &[u8]),
+    ) {
+        let mut splicer = Splicer::new(self.buffers.len());
+        let mut found = found.into_iter().peekable();
+        // The new index of each old node, and of the end.
+        let mut moved: Vec<u32> = Vec::with_capacity(self.len() + 1);
+        let new_id = |moved: &[u32], old: usize| NodeId(moved.get(old).copied().unwrap_or(0));
+        let mut compounds = Vec::new();
+        for (id, entry) in self.nodes().zip(&self.entries) {
+            moved.push(splicer.next_id().0);
+            let parent = new_id(&moved, entry.parent.idx());
+            let entry = Entry { parent, ..*entry };
+            match found.next_if(|(leaf, _)| *leaf == id) {
+                Some((_, decoded)) => {
+                    let bytes = self.text_or_bytes(id).unwrap_or_default();
+                    expand(&mut splicer, entry, decoded, bytes);
+                }
+                None => {
+                    let new = splicer.push(entry, Detail::default());
+                    compounds.extend(
+                        matches!(entry.stored, Stored::Compound).then_some((new, entry.end)),
+                    );
+                }
+            }
+        }
+        moved.push(splicer.next_id().0);
+        for (id, old_end) in compounds {
+            splicer.close(id, new_id(&moved, old_end as usize));
+        }
+        for problem in &mut self.problems {
+            problem.node = new_id(&moved, problem.node.idx());
+        }
+        for buffer in &mut self.buffers {
+            let [start, end] =
+                [buffer.nodes.start, buffer.nodes.end].map(|old| new_id(&moved, old as usize).0);
+            buffer.nodes = start..end;
+        }
+        self.buffers.append(&mut splicer.buffers);
+        self.entries = splicer.entries;
+        self.payloads.details = splicer.details;
+        self.payloads.values = splicer.values;
+        self.payloads.is_final = true;
+    }
+}
+
+fn lookup<T>(sorted: &[(NodeId, T)], id: NodeId) -> Option<&T> {
+    let idx = sorted.binary_search_by_key(&id, |(id, _)| *id).ok()?;
+    sorted.get(idx).map(|(_, found)| found)
+}
+
+/// Decodes the keys and values of data records, in wire order.
+fn find(tree: &Tree) -> Vec<(NodeId, Decoded)> {
+    let mut found = Vec::new();
+    let (mut n_fields, mut n_inflated, mut n_buffers) = (0, 0, tree.buffers.len());
+    let mut topic = tree.payloads.topic.as_deref();
+    for (id, Entry { node, .. }) in tree.nodes().zip(&tree.entries) {
+        match (node.role, tree.value(id)) {
+            (Role::TopicName | Role::TopicId, _) if node.section == Section::Record => {}
+            (Role::TopicName, Some(Value::String(name, _))) => topic = str::from_utf8(name).ok(),
+            (Role::TopicId, Some(Value::Uuid(uuid))) if !uuid.is_nil() => {
+                topic = tree.cluster().topic(uuid);
+            }
+            (Role::Payload, Some(Value::Bytes(bytes, _))) => {
+                let Some((record, payload)) = data_record(tree, id) else {
+                    continue;
+                };
+                if n_inflated > MAX_INFLATED_PER_MESSAGE || n_buffers > u16::MAX.into() {
+                    let why = "the message exceeds the limit on decompressed data";
+                    let mut refused = Decoded::refused(why.to_owned());
+                    refused.is_guess = true;
+                    found.push((id, refused));
+                    continue;
+                }
+                let Some(mut decoded) =
+                    value_format::decode(topic, payload, bytes, headers(tree, record))
+                else {
+                    continue;
+                };
+                if n_fields > MAX_FIELDS_PER_MESSAGE {
+                    let why =
+                        format!("the message exceeds the limit of {MAX_FIELDS_PER_MESSAGE} fields");
+                    decoded.data = Err(why);
+                }
+                n_fields += decoded.data.as_ref().map_or(0, Field::n_fields);
+                if let Some(inflated) = &decoded.inflated {
+                    (n_inflated, n_buffers) = (n_inflated + inflated.len(), n_buffers + 1);
+                }
+                found.push((id, decoded));
+            }
+            _ => {}
+        }
+    }
+    found
+}
+
+/// The record whose key or value `id` is, unless it is secret or one of Kafka's own.
+fn data_record(tree: &Tree, id: NodeId) -> Option<(NodeId, Payload)> {
+    let record = tree.parent(id)?;
+    let span = tree.span(id);
+    let is_secret = tree
+        .secrets
+        .binary_search_by_key(&(span.buffer, span.end()), |secret| {
+            (secret.buffer, secret.end())
+        });
+    let is_record = matches!(tree.node(record)?.role, Role::Record | Role::Message);
+    // The keys of control records and internal topics have been decoded already.
+    let key = tree
+        .field(record, "key")
+        .filter(|&key| tree.value(key).is_some())?;
+    let payload = if key == id {
+        Payload::Key
+    } else {
+        Payload::Value
+    };
+    (is_record && is_secret.is_err() && !tree.overlaps_gap(span)).then_some((record, payload))
+}
+
+fn headers(tree: &Tree, record: NodeId) -> impl Iterator<Item = Header<'_>> {
+    let headers = tree.field(record, "headers").into_iter();
+    headers
+        .flat_map(move |array| tree.children(array))
+        .filter_map(move |header| {
+            let part = |name| {
+                tree.field(header, name)
+                    .and_then(|id| tree.text_or_bytes(id))
+            };
+            Some((part("key")?, part("value")))
+        })
+}

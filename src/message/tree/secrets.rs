@@ -1,0 +1,111 @@
+//! Finds the bytes of a decoded message that outputs must mask.
+
+use uuid::Uuid;
+
+use super::{NodeId, Tree};
+use crate::protocol::event::{Role, Section, Severity, Shape, Value};
+use crate::protocol::schema::secrets::{
+    Sensitivity, is_credential_config, is_public_config, is_secret_metadata_record, secret_fields,
+};
+use crate::protocol::wire::Span;
+
+const METADATA_TOPIC: &[u8] = b"__cluster_metadata";
+const METADATA_TOPIC_ID: Uuid = Uuid::from_u128(1);
+
+/// The secret bytes, sorted by buffer and offset. Length prefixes are not included.
+pub(super) fn find(tree: &Tree) -> Vec<Span> {
+    let mut leaves = Vec::new();
+    let mut in_metadata_log = false;
+    for (id, entry) in tree.nodes().zip(&tree.entries) {
+        let node = &entry.node;
+        match (node.role, node.shape) {
+            (Role::Secret, _) => leaves.push(id),
+            (Role::Payload, _)
+                if tree
+                    .text_or_bytes(id)
+                    .is_some_and(is_secret_metadata_record) =>
+            {
+                leaves.push(id);
+            }
+            (Role::TopicName | Role::TopicId, _) if node.section != Section::Record => {
+                in_metadata_log = tree.text_or_bytes(id) == Some(METADATA_TOPIC)
+                    || tree.value(id) == Some(Value::Uuid(METADATA_TOPIC_ID));
+            }
+            (Role::Undecoded | Role::Payload, Shape::Leaf { .. }) if in_metadata_log => {
+                leaves.push(id)
+            }
+            (_, Shape::Message { .. } | Shape::Body { .. }) => in_message(tree, id, &mut leaves),
+            _ => {}
+        }
+    }
+    let mut spans: Vec<Span> = leaves.into_iter().map(|id| tree.value_span(id)).collect();
+    spans.retain(|span| span.len > 0);
+    // Compressed bytes reveal what they decompress to. Inner buffers have higher numbers.
+    for (number, buffer) in tree.buffers.iter().enumerate().rev() {
+        if spans
+            .iter()
+            .any(|span| usize::from(span.buffer.0) == number)
+        {
+            spans.extend(buffer.source);
+        }
+    }
+    spans.sort_unstable_by_key(|span| (span.buffer, span.at));
+    spans.dedup();
+    spans
+}
+
+fn in_message(tree: &Tree, message: NodeId, leaves: &mut Vec<NodeId>) {
+    let Some((fields, sensitivity)) = tree.node(message).and_then(|node| secret_fields(node.name))
+    else {
+        return;
+    };
+    let carries_secrets = sensitivity != Sensitivity::IfSensitiveConfig;
+    // After a wrong length, a secret can end up in any variable-length field.
+    let is_misaligned = carries_secrets && is_malformed(tree, message);
+    for id in tree.descendants(message) {
+        let Some(node) = tree.node(id).filter(|_| tree.text_or_bytes(id).is_some()) else {
+            continue;
+        };
+        let is_secret = match node.role {
+            Role::NotCaptured | Role::Encoding => false,
+            Role::Undecoded => carries_secrets,
+            _ if is_misaligned && node.section != Section::Header => true,
+            _ => fields.contains(&node.name) && applies(tree, id, sensitivity),
+        };
+        if is_secret {
+            leaves.push(id);
+        }
+    }
+}
+
+fn is_malformed(tree: &Tree, message: NodeId) -> bool {
+    let nodes = message.0..tree.subtree_end(message);
+    let mut problems = tree.problems.iter();
+    problems.any(|found| found.problem.severity == Severity::Error && nodes.contains(&found.node.0))
+}
+
+fn applies(tree: &Tree, id: NodeId, sensitivity: Sensitivity) -> bool {
+    match sensitivity {
+        Sensitivity::Always | Sensitivity::IfUndecoded => true,
+        Sensitivity::UnlessPublicConfig => !tree.config_name(id).is_some_and(is_public_config),
+        Sensitivity::IfSensitiveConfig => {
+            // The flag of a config also covers its synonyms.
+            let flag = tree
+                .ancestors(id)
+                .find_map(|id| tree.field(id, "IsSensitive"));
+            flag.and_then(|flag| tree.value(flag)) == Some(Value::Bool(true))
+                || tree.config_name(id).is_some_and(is_credential_config)
+        }
+    }
+}
+
+impl Tree {
+    /// The name that belongs to the config value `id`.
+    pub(crate) fn config_name(&self, id: NodeId) -> Option<&[u8]> {
+        let config = self.parent(id)?;
+        self.text_or_bytes(
+            self.field(config, "Name")
+                .or_else(|| self.field(config, "Key"))?,
+        )
+    }
+}

@@ -1,0 +1,96 @@
+//! The table of exchanges, and the heading of each exchange's section.
+
+use std::fmt;
+
+use super::facts;
+use crate::output::render::{document::section::Fact, text::Markup};
+
+/// A longer cell may wrap, so that it does not push the last columns out of view.
+const MAX_UNWRAPPED_LEN: usize = 18;
+
+/// Writes a table of exchanges. Each row holds the exchange number, whether the page includes its
+/// messages (making the row a link), and the cells.
+pub fn exchange_list(
+    out: &mut dyn fmt::Write,
+    headings: &[String],
+    rows: &mut dyn Iterator<Item = (usize, bool, Vec<String>)>,
+) -> fmt::Result {
+    let mut rows = rows.map(|(n, has_messages, cells)| ListRow {
+        n,
+        has_messages,
+        has_error: false,
+        cells,
+    });
+    exchange_table(out, headings, &mut rows)
+}
+
+/// A row of the exchange list.
+pub(crate) struct ListRow {
+    pub(crate) n: usize,
+    /// Whether the document includes the exchange's messages.
+    pub(crate) has_messages: bool,
+    /// Whether the response has an error code.
+    pub(crate) has_error: bool,
+    pub(crate) cells: Vec<String>,
+}
+
+/// The id of an exchange's row in the table.
+pub(crate) fn row_anchor(n: usize) -> String {
+    format!("row{n}")
+}
+
+/// Like [`exchange_list`], with failed exchanges marked.
+pub(crate) fn exchange_table(
+    out: &mut dyn fmt::Write,
+    headings: &[String],
+    rows: &mut dyn Iterator<Item = ListRow>,
+) -> fmt::Result {
+    write!(
+        out,
+        "<section class=\"exchanges\" aria-label=\"Exchanges\"><div class=\"scroll\" \
+         tabindex=\"0\" role=\"region\" aria-label=\"List of exchanges\">\
+         <table><thead><tr>"
+    )?;
+    for head in headings {
+        write!(out, "<th scope=\"col\">{}</th>", Markup(head))?;
+    }
+    writeln!(out, "</tr></thead><tbody>")?;
+    for row in rows {
+        let n = row.n;
+        let class = if row.has_error {
+            " class=\"failed\""
+        } else {
+            ""
+        };
+        write!(out, "<tr id=\"{}\"{class}>", row_anchor(n))?;
+        for (idx, cell) in row.cells.iter().enumerate() {
+            match idx {
+                0 if row.has_messages => {
+                    write!(out, "<td><a href=\"#x{n}\">{}</a></td>", Markup(cell))?;
+                }
+                _ if cell.len() > MAX_UNWRAPPED_LEN => {
+                    write!(out, "<td class=\"long\">{}</td>", Markup(cell))?;
+                }
+                _ => write!(out, "<td>{}</td>", Markup(cell))?,
+            }
+        }
+        writeln!(out, "</tr>")?;
+    }
+    writeln!(out, "</tbody></table></div></section>")
+}
+
+/// Opens the section of exchange `n`. The caller closes it with `</section>`.
+pub fn exchange_open(
+    out: &mut dyn fmt::Write,
+    n: usize,
+    title: &str,
+    about: &[Fact],
+) -> fmt::Result {
+    writeln!(
+        out,
+        "<section class=\"exchange\" id=\"x{n}\"><h2><a class=\"number\" href=\"#x{n}\">#{n}</a> \
+         {}</h2>",
+        Markup(title)
+    )?;
+    facts(out, about)
+}

@@ -1,0 +1,115 @@
+//! One message as HTML: metadata, problems, and the hex grids beside the object tree.
+
+use std::fmt;
+
+use super::{
+    Ids, facts,
+    grid::grid,
+    problems::problems,
+    tree::{n_rows, tree},
+};
+use crate::analysis::model::{Truncation, range};
+use crate::output::render::{document::section::MessageSection, text::Markup};
+use crate::protocol::wire::BufferId;
+
+/// Bytes shown per buffer without `--wide`. A row of HTML is ten times the size of its bytes.
+const MAX_GRID_BYTES: usize = 64 << 10;
+
+/// Buffers shown without `--wide`. A message can hold thousands of compressed batches.
+const MAX_BUFFERS: usize = 64;
+
+/// Writes a message with a heading of the given `level` (1 to 6).
+pub fn message(
+    out: &mut dyn fmt::Write,
+    message_section: &MessageSection<'_>,
+    level: u8,
+) -> fmt::Result {
+    let ids = Ids {
+        prefix: &message_section.anchor,
+    };
+    let (rows, max_bytes, buffers) = match message_section.cut {
+        Truncation::Short | Truncation::Fit(_) => (
+            n_rows(message_section.tree, message_section.cut),
+            MAX_GRID_BYTES,
+            MAX_BUFFERS,
+        ),
+        Truncation::Wide => (message_section.tree.len(), usize::MAX, usize::MAX),
+    };
+    // A lone message has no title of its own; the page title names it.
+    let tag = match message_section.title.is_empty() {
+        true => "div",
+        false => "article",
+    };
+    write!(out, "<{tag} class=\"message\"")?;
+    if !message_section.anchor.is_empty() {
+        write!(
+            out,
+            " id=\"{0}\" data-prefix=\"{0}-\"",
+            Markup(&message_section.anchor)
+        )?;
+    }
+    writeln!(out, ">")?;
+    if !message_section.title.is_empty() {
+        let level = level.clamp(1, 6);
+        writeln!(
+            out,
+            "<h{level}>{}</h{level}>",
+            Markup(&message_section.title)
+        )?;
+    }
+    facts(out, &message_section.facts)?;
+    problems(out, message_section, rows, &ids)?;
+    writeln!(out, "<div class=\"panes\"><div class=\"bytes\">")?;
+    for (number, buffer) in (0..).zip(message_section.tree.buffers().iter().take(buffers)) {
+        if let Some(source) = buffer.source {
+            writeln!(
+                out,
+                "<p class=\"buffer\">Buffer {number}: {} bytes, decompressed from {}</p>",
+                buffer.bytes.len(),
+                Markup(range(source))
+            )?;
+        }
+        grid(
+            out,
+            message_section.tree,
+            BufferId(number),
+            max_bytes,
+            rows,
+            &ids,
+        )?;
+        if let Some(more) = buffer
+            .bytes
+            .len()
+            .checked_sub(max_bytes)
+            .filter(|&more| more > 0)
+        {
+            omitted(out, more, "bytes")?;
+        }
+    }
+    if let Some(more) = message_section
+        .tree
+        .buffers()
+        .len()
+        .checked_sub(buffers)
+        .filter(|&more| more > 0)
+    {
+        omitted(out, more, "buffers")?;
+    }
+    writeln!(out, "</div><div class=\"fields\">")?;
+    tree(
+        out,
+        message_section.tree,
+        message_section.wording,
+        message_section.cut,
+        max_bytes,
+        &ids,
+    )?;
+    writeln!(out, "</div></div></{tag}>")
+}
+
+fn omitted(out: &mut dyn fmt::Write, more: usize, unit: &str) -> fmt::Result {
+    writeln!(
+        out,
+        "<p class=\"more\">{more} more {unit} omitted; use <code>--wide</code> to include them.</p>"
+    )
+}

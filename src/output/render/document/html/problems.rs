@@ -1,0 +1,93 @@
+//! Lists a message's problems and error codes, each linked to its tree node.
+
+use std::fmt;
+
+use super::{Ids, severity_class, tree::node_of};
+use crate::analysis::model::{ErrorNote, error_notes, range};
+use crate::message::tree::NodeId;
+use crate::output::render::{document::section::MessageSection, text::Markup};
+use crate::protocol::event::Severity;
+
+/// Problems listed per message. JSON output has all of them.
+const MAX_PROBLEMS: usize = 1_000;
+
+/// Writes the list, if it is not empty. Only the first `n_rows` nodes have a row to link to.
+pub(super) fn problems(
+    out: &mut dyn fmt::Write,
+    message_section: &MessageSection<'_>,
+    n_rows: usize,
+    ids: &Ids<'_>,
+) -> fmt::Result {
+    let tree = message_section.tree;
+    let notes = error_notes(tree);
+    if tree.problems().is_empty() && notes.is_empty() {
+        return Ok(());
+    }
+    writeln!(out, "<ul class=\"problems\">")?;
+    for found in tree.problems().iter().take(MAX_PROBLEMS) {
+        let problem = &found.problem;
+        open_item(out, problem.severity, problem.code.name())?;
+        range_link(out, node_of(tree, found), &range(problem.span), n_rows, ids)?;
+        let path = tree.problem_path(found);
+        if !path.is_empty() {
+            write!(out, "<code>{}</code> ", Markup(path))?;
+        }
+        write!(out, "{}", Markup(&problem.message))?;
+        if let Some(source) = message_section.source(found) {
+            write!(out, " <span class=\"source\">({})</span>", Markup(source))?;
+        }
+        writeln!(out, "</li>")?;
+    }
+    let more = tree.problems().len().saturating_sub(MAX_PROBLEMS);
+    if more > 0 {
+        writeln!(out, "<li class=\"has-note\">{more} more problems</li>")?;
+    }
+    for ErrorNote { code, node, count } in notes {
+        open_item(out, Severity::Note, &format!("error {}", code.0))?;
+        range_link(out, node, &range(tree.span(node)), n_rows, ids)?;
+        write!(out, "<code>{}</code> ", Markup(tree.path(node)))?;
+        if count > 1 {
+            write!(out, "and {} more ", count - 1)?;
+        }
+        let retriable = match code.is_retriable() {
+            Some(true) => "retriable",
+            _ => "not retriable",
+        };
+        writeln!(
+            out,
+            "<strong>{}</strong> ({retriable}). {} {}</li>",
+            Markup(code.to_string()),
+            Markup(code.meaning().unwrap_or_default()),
+            Markup(code.advice().unwrap_or_default())
+        )?;
+    }
+    writeln!(out, "</ul>")
+}
+
+fn open_item(out: &mut dyn fmt::Write, severity: Severity, label: &str) -> fmt::Result {
+    write!(
+        out,
+        "<li class=\"{}\"><strong class=\"severity\">{}</strong> <span class=\"code\">{}</span> ",
+        severity_class(severity),
+        severity.name(),
+        Markup(label)
+    )
+}
+
+fn range_link(
+    out: &mut dyn fmt::Write,
+    node: NodeId,
+    range: &str,
+    n_rows: usize,
+    ids: &Ids<'_>,
+) -> fmt::Result {
+    match node.idx() < n_rows {
+        true => write!(
+            out,
+            "<a class=\"range\" href=\"#{}\">{}</a> ",
+            ids.node(node),
+            Markup(range)
+        ),
+        false => write!(out, "<span class=\"range\">{}</span> ", Markup(range)),
+    }
+}

@@ -1,0 +1,192 @@
+//! The object tree as an HTML table with one row per node, indented by depth.
+//!
+//! The table works without JavaScript. The script collapses rows using `data-end`, which is one
+//! past the number of a node's last descendant.
+
+use std::{collections::HashMap, fmt};
+
+use super::{Ids, grid::first_run, section_class, severity_class};
+use crate::analysis::model::{NodeText, Truncation, Wording, full_meaning, node_text};
+use crate::message::tree::{NodeId, NodeProblem, Tree};
+use crate::output::render::text::Markup;
+use crate::protocol::event::{FieldRef, Severity};
+
+/// Rows shown without `--wide`; browsers are slow to lay out more.
+const MAX_ROWS: usize = 10_000;
+
+/// Deeper nodes are not indented further.
+const MAX_INDENT_DEPTH: usize = 24;
+
+/// The number of nodes that have a row.
+pub(super) fn n_rows(tree: &Tree, truncation: Truncation) -> usize {
+    match truncation {
+        Truncation::Short | Truncation::Fit(_) => tree.len().min(MAX_ROWS),
+        Truncation::Wide => tree.len(),
+    }
+}
+
+/// Writes the table. Only the first `n_bytes` of each buffer are in a grid and can be linked to.
+pub(super) fn tree(
+    out: &mut dyn fmt::Write,
+    tree: &Tree,
+    wording: Wording,
+    truncation: Truncation,
+    n_bytes: usize,
+    ids: &Ids<'_>,
+) -> fmt::Result {
+    if tree.is_empty() {
+        return Ok(());
+    }
+    let severities = severities(tree);
+    writeln!(
+        out,
+        "<table class=\"tree\"><thead><tr><th scope=\"col\">Name</th><th scope=\"col\">Type</th>\
+         <th scope=\"col\">Value</th><th scope=\"col\">Bytes</th><th scope=\"col\">Meaning</th>\
+         </tr></thead><tbody>"
+    )?;
+    let shown = n_rows(tree, truncation);
+    let mut open: Vec<usize> = Vec::new();
+    for id in tree.nodes().take(shown) {
+        let Some(columns) = node_text(tree, id, wording, truncation) else {
+            continue;
+        };
+        while open.last().is_some_and(|&end| end <= id.idx()) {
+            open.pop();
+        }
+        let row = TreeRow {
+            tree,
+            id,
+            depth: open.len().min(MAX_INDENT_DEPTH),
+            severity_mark: severities.get(&id).copied(),
+            columns,
+        };
+        row.start(out, ids)?;
+        row.name(out)?;
+        row.value(out)?;
+        row.range(out, n_bytes, ids)?;
+        // HTML wraps long lines, so the meaning is not truncated.
+        let meaning = full_meaning(tree, id, wording).unwrap_or_default();
+        writeln!(out, "<td class=\"about\">{}</td></tr>", Markup(&meaning))?;
+        if row.is_compound() {
+            open.push(row.end());
+        }
+    }
+    writeln!(out, "</tbody></table>")?;
+    match tree.len() - shown {
+        0 => Ok(()),
+        more => writeln!(
+            out,
+            "<p class=\"more\">{more} more nodes omitted; use <code>--wide</code> to include them.</p>"
+        ),
+    }
+}
+
+/// One row of the table.
+struct TreeRow<'a> {
+    tree: &'a Tree,
+    id: NodeId,
+    depth: usize,
+    /// The severity of the node's worst problem.
+    severity_mark: Option<Severity>,
+    columns: NodeText,
+}
+
+impl TreeRow<'_> {
+    fn is_compound(&self) -> bool {
+        self.tree.value(self.id).is_none()
+    }
+
+    /// One past the index of the node's last descendant.
+    fn end(&self) -> usize {
+        let after = self.tree.after(self.id);
+        after.map_or(self.tree.len(), NodeId::idx)
+    }
+
+    fn start(&self, out: &mut dyn fmt::Write, ids: &Ids<'_>) -> fmt::Result {
+        let node = self.tree.node(self.id);
+        let section = node.map(|node| node.section).unwrap_or_default();
+        write!(
+            out,
+            "<tr id=\"{}\" class=\"d{} {}",
+            ids.node(self.id),
+            self.depth,
+            section_class(section)
+        )?;
+        if let Some(severity) = self.severity_mark {
+            write!(out, " {}", severity_class(severity))?;
+        }
+        if self.is_compound() {
+            write!(out, " c")?;
+        }
+        write!(out, "\"")?;
+        let end = self.end();
+        if end > self.id.idx() + 1 {
+            write!(out, " data-end=\"{end}\"")?;
+        }
+        write!(out, ">")
+    }
+
+    fn name(&self, out: &mut dyn fmt::Write) -> fmt::Result {
+        write!(
+            out,
+            "<th scope=\"row\"><span class=\"name\">{}</span>",
+            Markup(&self.columns.name)
+        )?;
+        if let Some(severity) = self.severity_mark {
+            write!(out, " <em class=\"badge\">{}</em>", severity.name())?;
+        }
+        write!(out, "</th>")
+    }
+
+    fn value(&self, out: &mut dyn fmt::Write) -> fmt::Result {
+        write!(
+            out,
+            "<td class=\"type\">{}</td><td class=\"value\">{}</td>",
+            Markup(&self.columns.ty),
+            Markup(self.columns.value.as_deref().unwrap_or_default()),
+        )
+    }
+
+    /// Writes the byte range, linked to the grid if its first byte is shown there.
+    fn range(&self, out: &mut dyn fmt::Write, n_bytes: usize, ids: &Ids<'_>) -> fmt::Result {
+        let is_in_grid = self.tree.span(self.id).at < n_bytes;
+        let range = Markup(&self.columns.range);
+        write!(out, "<td class=\"range\">")?;
+        match first_run(self.tree, self.id).filter(|_| is_in_grid) {
+            Some(run) => write!(out, "<a href=\"#{}\">{range}</a>", ids.bytes(run))?,
+            None => write!(out, "{range}")?,
+        }
+        write!(out, "</td>")
+    }
+}
+
+/// The worst severity for each node that has problems.
+fn severities(tree: &Tree) -> HashMap<NodeId, Severity> {
+    let mut severities: HashMap<NodeId, Severity> = HashMap::new();
+    for found in tree.problems() {
+        let worst = severities
+            .entry(node_of(tree, found))
+            .or_insert(found.problem.severity);
+        *worst = found.problem.severity.max(*worst);
+    }
+    severities
+}
+
+/// The node that a problem refers to: the field or element it names if present, else the parent.
+pub(super) fn node_of(tree: &Tree, found: &NodeProblem) -> NodeId {
+    let is_target = |&child: &NodeId| {
+        let node = tree.node(child);
+        node.is_some_and(|node| match found.problem.place {
+            FieldRef::Here => false,
+            FieldRef::Field(name) => node.index.is_none() && node.name == name,
+            FieldRef::Element(index) => node.index == Some(index),
+        })
+    };
+    match found.problem.place {
+        FieldRef::Here => found.node,
+        _ => tree
+            .children(found.node)
+            .find(is_target)
+            .unwrap_or(found.node),
+    }
+}

@@ -1,0 +1,127 @@
+//! GitHub-flavoured Markdown for issues and READMEs.
+//!
+//! Text from the wire appears only in code spans and blocks, so it cannot become markup or a
+//! mention.
+
+mod compat;
+
+pub use compat::*;
+
+use std::fmt::{self, Write};
+
+use super::section::{Fact, MessageSection};
+use crate::output::render::{
+    message::{Parts, message as message_text},
+    text::{Palette, markdown_block, markdown_cell, markdown_code},
+};
+
+/// GitHub's limit on the length of an issue or comment, in characters.
+pub const MAX_ISSUE_CHARS: usize = 65_536;
+
+/// Writes a heading with the facts below it; `level` counts from 1.
+pub fn heading(out: &mut dyn Write, level: usize, title: &str, facts: &[Fact]) -> fmt::Result {
+    if !title.is_empty() {
+        writeln!(
+            out,
+            "{} {}\n",
+            "#".repeat(level.clamp(1, 6)),
+            title_text(title)
+        )?;
+    }
+    if facts.is_empty() {
+        return Ok(());
+    }
+    let facts: Vec<String> = facts
+        .iter()
+        .map(|fact| format!("{}: {}", fact.name, markdown_code(&fact.value)))
+        .collect();
+    writeln!(out, "{}\n", facts.join(" · "))
+}
+
+/// Writes a table of exchanges.
+pub fn exchange_list(
+    out: &mut dyn Write,
+    headings: &[String],
+    rows: &mut dyn Iterator<Item = Vec<String>>,
+) -> fmt::Result {
+    writeln!(out, "| {} |", headings.join(" | "))?;
+    writeln!(out, "|{}", " --- |".repeat(headings.len()))?;
+    for cells in rows {
+        let cells: Vec<String> = cells.iter().map(|cell| cell_text(cell)).collect();
+        writeln!(out, "| {} |", cells.join(" | "))?;
+    }
+    writeln!(out)
+}
+
+/// Writes a message: its heading, facts, tree, problems and grids.
+pub fn message(
+    out: &mut dyn Write,
+    message_section: &MessageSection<'_>,
+    level: usize,
+) -> fmt::Result {
+    heading(out, level, &message_section.title, &message_section.facts)?;
+    let mut text = String::new();
+    message_text(
+        &mut text,
+        message_section.tree,
+        Parts::All,
+        message_section.cut,
+        Palette::Plain,
+        |found| message_section.source(found),
+    )?;
+    markdown_block(out, &text)?;
+    writeln!(out)
+}
+
+/// A title as plain text if it cannot be mistaken for markup, otherwise as code.
+fn title_text(title: &str) -> String {
+    match title
+        .chars()
+        .all(|c| c.is_alphanumeric() || " .:-/()".contains(c))
+        && !may_be_linked(title)
+    {
+        true => title.to_owned(),
+        false => markdown_code(title),
+    }
+}
+
+/// Numbers, times and simple names as plain text; everything else as code.
+fn cell_text(cell: &str) -> String {
+    match cell
+        .chars()
+        .all(|c| c.is_ascii_alphanumeric() || " .:/".contains(c))
+        && !may_be_linked(cell)
+    {
+        true => cell.to_owned(),
+        false => markdown_cell(cell),
+    }
+}
+
+/// Whether text may hold an extended autolink (GFM section 6.9) other than an email address.
+fn may_be_linked(text: &str) -> bool {
+    text.contains("://") || text.to_ascii_lowercase().contains("www.")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn cells_and_titles_hold_no_markup() {
+        let mut text = String::new();
+        let headings = ["n".to_owned(), "topics".to_owned()];
+        let rows = ["a|b", "<i>", "@me", "![x](y)", "orders", "10:00:00.1"];
+        let mut rows = rows
+            .into_iter()
+            .map(|cell| vec!["1".to_owned(), cell.to_owned()]);
+        exchange_list(&mut text, &headings, &mut rows).unwrap();
+        assert_eq!(
+            text,
+            "| n | topics |\n| --- | --- |\n| 1 | `a\\|b` |\n| 1 | `<i>` |\n| 1 | `@me` |\n\
+             | 1 | `![x](y)` |\n| 1 | orders |\n| 1 | 10:00:00.1 |\n\n"
+        );
+        text.clear();
+        heading(&mut text, 2, "a *b*", &[Fact::new("Client id", "`c`")]).unwrap();
+        assert_eq!(text, "## `a *b*`\n\nClient id: `` `c` ``\n\n");
+    }
+}

@@ -1,0 +1,133 @@
+//! Lays out a message's problems, hex grids and legends as SVG text lines.
+
+use super::{SvgImage, TextSpan};
+use crate::analysis::model::{ErrorNote, error_notes, escape_str, range};
+use crate::message::tree::Tree;
+use crate::output::render::{
+    document::{html::section_class, section::MessageSection},
+    message::{BYTES_PER_ROW, ByteRun, GridRow, grid_rows, label_width, legend_sections},
+};
+use crate::protocol::event::Severity;
+use crate::protocol::wire::BufferId;
+
+/// The limit on listed problems, and separately on error codes.
+const MAX_PROBLEMS: usize = 12;
+
+/// Buffers shown without `--wide`.
+const MAX_BUFFERS: usize = 8;
+
+/// Adds the problems and the meanings of error codes.
+pub(super) fn problems(image: &mut SvgImage, message_section: &MessageSection<'_>) {
+    let tree = message_section.tree;
+    for found in tree.problems().iter().take(MAX_PROBLEMS) {
+        let problem = &found.problem;
+        let path = tree.problem_path(found);
+        image.wrapped(
+            problem.severity.name(),
+            &format!(
+                "{} [{}] {} {path}: {}",
+                problem.severity.name(),
+                problem.code,
+                range(problem.span),
+                escape_str(&problem.message)
+            ),
+        );
+    }
+    let more = tree.problems().len().saturating_sub(MAX_PROBLEMS);
+    if more > 0 {
+        image.wrapped("soft", &format!("{more} more problems"));
+    }
+    for ErrorNote { code, node, .. } in error_notes(tree).into_iter().take(MAX_PROBLEMS) {
+        let path = tree.path(node);
+        let meaning = code.meaning().unwrap_or_default();
+        image.wrapped(
+            Severity::Note.name(),
+            &format!("error {} {path}: {code}. {meaning}", code.0),
+        );
+    }
+}
+
+/// Adds the grids of all buffers, with at most `max_rows` rows in total.
+pub(super) fn grids(image: &mut SvgImage, tree: &Tree, max_rows: usize) {
+    let mut left = max_rows;
+    for (number, buffer) in (0..).zip(tree.buffers()) {
+        let id = BufferId(number);
+        image.lines.push(Vec::new());
+        if usize::from(number) >= MAX_BUFFERS && max_rows != usize::MAX {
+            let more = tree.buffers().len() - MAX_BUFFERS;
+            image.wrapped("soft", &format!("{more} more buffers"));
+            break;
+        }
+        if let Some(source) = buffer.source {
+            let (len, source) = (buffer.bytes.len(), range(source));
+            image.wrapped(
+                "soft",
+                &format!("buffer {number}: {len} bytes, decompressed from {source}"),
+            );
+        }
+        legend(image, tree, id);
+        let width = label_width(buffer.bytes.len());
+        let ruler: String = (0..BYTES_PER_ROW)
+            .map(|column| format!("  {column:X}"))
+            .collect();
+        let ruler = format!("{:width$} {ruler}", "");
+        image.lines.push(vec![TextSpan::new("soft", ruler)]);
+        let shown = grid_rows(tree, id, left.saturating_mul(BYTES_PER_ROW));
+        left = left.saturating_sub(shown.len());
+        for row in &shown {
+            image.lines.push(grid_row(row, width));
+        }
+        let n_shown: usize = shown.iter().map(row_len).sum();
+        let more = buffer.bytes.len().saturating_sub(n_shown);
+        if more > 0 {
+            image.wrapped("soft", &format!("{more} more bytes"));
+        }
+    }
+}
+
+fn row_len(row: &GridRow) -> usize {
+    match row {
+        GridRow::Bytes { runs, .. } => runs.iter().map(|run| run.len).sum(),
+        GridRow::Gap { len, .. } => *len,
+    }
+}
+
+fn grid_row(row: &GridRow, width: usize) -> Vec<TextSpan> {
+    match row {
+        GridRow::Gap { at, len } => {
+            let text = format!("{at:0width$x}  {len} bytes were not captured");
+            vec![TextSpan::new("soft", text)]
+        }
+        GridRow::Bytes { at, runs } => {
+            let mut line = vec![TextSpan::new("soft", format!("{at:0width$x} "))];
+            for run in runs {
+                line.push(TextSpan::new("soft", " "));
+                line.push(TextSpan::new(run_class(run), run.hex.as_str()));
+            }
+            let gap = 3 * BYTES_PER_ROW.saturating_sub(row_len(row)) + 2;
+            line.push(TextSpan::new("soft", " ".repeat(gap)));
+            line.extend(
+                runs.iter()
+                    .map(|run| TextSpan::new(run_class(run), run.text.as_str())),
+            );
+            line
+        }
+    }
+}
+
+fn run_class(run: &ByteRun) -> &'static str {
+    match run.problem {
+        Some(Severity::Warning | Severity::Error) => "wrong",
+        _ => section_class(run.section),
+    }
+}
+
+fn legend(image: &mut SvgImage, tree: &Tree, buffer: BufferId) {
+    let mut line = Vec::new();
+    for section in legend_sections(tree, buffer) {
+        let gap = if line.is_empty() { "" } else { "  " };
+        let text = format!("{gap}■ {}", tree.section_name(section));
+        line.push(TextSpan::new(section_class(section), text));
+    }
+    image.lines.push(line);
+}

@@ -1,0 +1,97 @@
+//! Lays out the object tree as SVG text lines, with name, type, value and range in aligned columns.
+
+use unicode_width::UnicodeWidthStr;
+
+use super::{SvgImage, TextSpan, Truncation};
+use crate::analysis::model::node_text;
+use crate::message::tree::{NodeId, Tree};
+use crate::output::render::{
+    document::{html::section_class, section::MessageSection},
+    text::cut_to_width,
+};
+use crate::protocol::event::Section;
+
+/// Maximum column widths; the name's includes its tree-drawing prefix.
+const MAX_NAME_WIDTH: usize = 44;
+const MAX_TYPE_WIDTH: usize = 24;
+const MAX_VALUE_WIDTH: usize = 44;
+
+/// The cells of one line.
+struct TreeRow {
+    section: Section,
+    branch: String,
+    name: String,
+    ty: String,
+    value: String,
+    range: String,
+}
+
+/// Adds the first `max_rows` rows of the tree.
+pub(super) fn tree(image: &mut SvgImage, message_section: &MessageSection<'_>, max_rows: usize) {
+    let rows = rows(message_section, max_rows);
+    let widest = |width: &dyn Fn(&TreeRow) -> usize| rows.iter().map(width).max().unwrap_or(0);
+    let name_width = widest(&|row| row.branch.width() + row.name.width());
+    let type_width = widest(&|row| row.ty.width());
+    let value_width = widest(&|row| row.value.width());
+    let pad = |used: usize, width: usize| " ".repeat(width.saturating_sub(used) + 2);
+    image.lines.push(Vec::new());
+    for row in rows {
+        let name_pad = pad(row.branch.width() + row.name.width(), name_width);
+        let type_pad = pad(row.ty.width(), type_width);
+        let value_pad = pad(row.value.width(), value_width);
+        image.lines.push(vec![
+            TextSpan::new("soft", row.branch),
+            TextSpan::new(section_class(row.section), row.name),
+            TextSpan::new("soft", format!("{name_pad}{}{type_pad}", row.ty)),
+            TextSpan::new("ink", row.value),
+            TextSpan::new("soft", format!("{value_pad}{}", row.range)),
+        ]);
+    }
+    let more = message_section.tree.len().saturating_sub(max_rows);
+    if more > 0 {
+        image.wrapped("soft", &format!("{more} more nodes"));
+    }
+}
+
+fn rows(message_section: &MessageSection<'_>, max_rows: usize) -> Vec<TreeRow> {
+    let tree = message_section.tree;
+    let mut open: Vec<usize> = Vec::new();
+    let row = |id: NodeId| {
+        let columns = node_text(tree, id, message_section.wording, Truncation::Short)?;
+        let branch = branch(tree, id, &mut open);
+        let available = MAX_NAME_WIDTH.saturating_sub(branch.width());
+        let value = columns.value.map(|value| format!("= {value}"));
+        Some(TreeRow {
+            section: tree.node(id).map(|node| node.section).unwrap_or_default(),
+            name: cut_to_width(&columns.name, available),
+            branch,
+            ty: cut_to_width(&columns.ty, MAX_TYPE_WIDTH),
+            value: cut_to_width(&value.unwrap_or_default(), MAX_VALUE_WIDTH),
+            range: columns.range,
+        })
+    };
+    tree.nodes().take(max_rows).filter_map(row).collect()
+}
+
+/// The tree-drawing prefix of a node. `open` is the stack of its ancestors' end indexes, and is
+/// updated for the next node.
+fn branch(tree: &Tree, id: NodeId, open: &mut Vec<usize>) -> String {
+    while open.last().is_some_and(|&end| end <= id.idx()) {
+        open.pop();
+    }
+    let end = tree.after(id).map_or(tree.len(), NodeId::idx);
+    // A vertical line continues where an ancestor has later siblings.
+    let mut branch: String = open
+        .iter()
+        .skip(1)
+        .zip(open.iter())
+        .map(|(inner, outer)| if inner < outer { "│  " } else { "   " })
+        .collect();
+    if let Some(&outer) = open.last() {
+        branch.push_str(if end < outer { "├─ " } else { "└─ " });
+    }
+    if end > id.idx() + 1 {
+        open.push(end);
+    }
+    branch
+}

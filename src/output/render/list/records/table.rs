@@ -1,0 +1,182 @@
+//! Writes records as an aligned text table, laid out like a table of exchanges.
+
+use std::io::Write;
+
+use crate::analysis::model::{
+    RecordField as F, RecordRow, RecordValue, escape_unquoted, is_plain, timestamp,
+};
+use crate::analysis::query::{ListColumn, RecordColumn};
+use crate::output::render::{
+    list::{
+        cells::push_joined,
+        table::{GAP, MAX_COLUMN_WIDTH, Spacing, drop_columns, fit},
+    },
+    text::{push_integer, push_json, push_spaces, push_time_of_day, width_of},
+};
+use crate::source::record_scan::OwnedRecord;
+
+/// Default columns to drop, in this order, when the table does not fit.
+const DROPPABLE_COLUMNS: [F; 4] = [F::Time, F::Batch, F::RecordTime, F::Exchange];
+
+/// A table of records.
+#[derive(Clone, Debug)]
+pub(crate) struct RecordTable {
+    columns: Vec<RecordColumn>,
+    /// The widest cell measured in each column.
+    measured: Vec<usize>,
+    /// The same, fitted to the maximum width.
+    widths: Vec<usize>,
+    spacing: Spacing,
+    /// False if the user chose the columns, and once they have been measured.
+    may_drop: bool,
+    omitted: Vec<String>,
+}
+
+impl RecordTable {
+    /// A table with lines of at most `max_width`. Unless the user has chosen the columns, some may
+    /// be dropped.
+    pub(crate) fn new(
+        columns: Vec<RecordColumn>,
+        is_chosen: bool,
+        max_width: Option<usize>,
+    ) -> RecordTable {
+        let heading = |column: &RecordColumn| width_of(column.heading().as_bytes());
+        let measured: Vec<usize> = columns.iter().map(heading).collect();
+        RecordTable {
+            columns,
+            widths: measured.clone(),
+            measured,
+            spacing: Spacing {
+                max_width,
+                gap: GAP,
+            },
+            may_drop: !is_chosen,
+            omitted: Vec::new(),
+        }
+    }
+
+    /// Widens the columns for `records`, as far as the maximum width allows.
+    pub(crate) fn measure(&mut self, records: &[OwnedRecord]) {
+        let max_width = self.spacing.max_width;
+        let widest = max_width.unwrap_or(MAX_COLUMN_WIDTH);
+        let mut cell = Vec::new();
+        for record in records.iter().map(OwnedRecord::as_record) {
+            let row = RecordRow::new(&record);
+            for (width, column) in self.measured.iter_mut().zip(&self.columns) {
+                cell.clear();
+                push_cell(&mut cell, column, &row);
+                *width = width_of(&cell).min(widest).max(*width);
+            }
+        }
+        if let Some(max_width) = max_width
+            && std::mem::take(&mut self.may_drop)
+        {
+            let droppable = DROPPABLE_COLUMNS.map(F::name);
+            self.omitted =
+                drop_columns(&mut self.columns, &mut self.measured, &droppable, max_width);
+        }
+        self.widths.clone_from(&self.measured);
+        if let Some(max_width) = max_width {
+            self.spacing.gap = fit(&mut self.widths, &self.columns, max_width);
+        }
+    }
+
+    /// The headings of the columns that were dropped to fit the width.
+    pub(crate) fn omitted_columns(&self) -> &[String] {
+        &self.omitted
+    }
+
+    pub(super) fn head(&self, out: &mut Vec<u8>) {
+        self.line(out, |out, column| push_text(out, column.heading()));
+    }
+
+    pub(super) fn row(&self, out: &mut Vec<u8>, row: &RecordRow<'_>) {
+        self.line(out, |out, column| push_cell(out, column, row));
+    }
+
+    #[inline]
+    fn line(&self, out: &mut Vec<u8>, push: impl Fn(&mut Vec<u8>, &RecordColumn)) {
+        let start = out.len();
+        for (idx, (column, &width)) in self.columns.iter().zip(&self.widths).enumerate() {
+            let (from, is_last) = (out.len(), idx + 1 == self.columns.len());
+            push(out, column);
+            // The last column may use the rest of the line.
+            if !is_last || column.is_number() {
+                self.spacing.align(out, from, column, width, is_last);
+                push_spaces(out, self.spacing.gap);
+            }
+        }
+        self.spacing.end_line(out, start);
+    }
+}
+
+#[inline]
+fn push_cell(out: &mut Vec<u8>, column: &RecordColumn, row: &RecordRow<'_>) {
+    match column.value(row) {
+        RecordValue::Time(nanos) if column.field() == Some(F::Time) => push_time_of_day(out, nanos),
+        value => push_value(out, value),
+    }
+}
+
+/// Appends a value as escaped text; nothing for null.
+#[inline]
+pub(super) fn push_value(out: &mut Vec<u8>, value: RecordValue<'_>) {
+    match value {
+        RecordValue::Null => {}
+        RecordValue::Bool(true) => out.extend_from_slice(b"true"),
+        RecordValue::Bool(false) => out.extend_from_slice(b"false"),
+        RecordValue::Int(number) => push_integer(out, number),
+        RecordValue::Time(nanos) => push_date_and_time(out, nanos),
+        RecordValue::Text(text) => push_text(out, &text),
+        RecordValue::Bytes(bytes) => push_bytes(out, bytes),
+        RecordValue::Marks(marks) => push_joined(out, marks.names(), b',', push_text),
+        RecordValue::Headers(headers) => {
+            push_joined(out, headers.iter(), b',', |out, (key, value)| {
+                push_bytes(out, key);
+                if let Some(value) = value {
+                    out.push(b'=');
+                    push_bytes(out, value);
+                }
+            });
+        }
+        RecordValue::Json(json) => match json.as_str() {
+            Some(text) => push_text(out, text),
+            None => push_json(out, json),
+        },
+    }
+}
+
+/// Appends a time such as `2026-11-01T10:00:00.250Z`.
+fn push_date_and_time(out: &mut Vec<u8>, nanos: i64) {
+    let date = jiff::tz::Offset::UTC.to_datetime(timestamp(nanos)).date();
+    push_integer(out, date.year());
+    for part in [date.month(), date.day()].map(i8::unsigned_abs) {
+        out.extend_from_slice(&[b'-', b'0' + part / 10, b'0' + part % 10]);
+    }
+    out.push(b'T');
+    push_time_of_day(out, nanos);
+    out.truncate(out.len() - 3);
+    out.push(b'Z');
+}
+
+#[inline]
+fn push_text(out: &mut Vec<u8>, text: &str) {
+    // No early exit, so that the loop is vectorised.
+    let is_printable = |all: bool, byte: u8| all & matches!(byte, b' '..=b'~') & (byte != b'\\');
+    match is_plain(text) || text.bytes().fold(true, is_printable) {
+        true => out.extend_from_slice(text.as_bytes()),
+        false => out.extend_from_slice(escape_unquoted(text).as_bytes()),
+    }
+}
+
+/// Appends text as it is, and each byte of binary data that is not printable ASCII as `\xNN`.
+#[inline]
+fn push_bytes(out: &mut Vec<u8>, bytes: &[u8]) {
+    match std::str::from_utf8(bytes) {
+        Ok(text) if memchr::memchr(0, bytes).is_none() => push_text(out, text),
+        _ => {
+            // Writing to memory cannot fail.
+            let _ = write!(out, "{}", bytes.escape_ascii());
+        }
+    }
+}

@@ -1,0 +1,126 @@
+//! The default cells of one exchange as owned strings, for the TUI and for titles.
+
+use super::cells::push_cell;
+use crate::analysis::model::{DEFAULT_COLUMNS, ExchangeField};
+use crate::analysis::stats::Stalls;
+use crate::source::session::{Exchange, Index};
+
+use ExchangeField as F;
+
+/// The escaped cells of one exchange.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ExchangeRow {
+    /// One cell for each default column.
+    cells: [String; DEFAULT_COLUMNS.len()],
+    /// The cells of a row that stands for a stored batch instead.
+    batch_cells: Vec<String>,
+    /// The TLS version and cipher suite in parentheses, or empty for a plaintext connection.
+    pub tls: String,
+    /// Whether the request was captured.
+    pub has_request: bool,
+    /// Whether the response was captured.
+    pub has_response: bool,
+    /// The time of the first byte; `None` for a batch.
+    pub(crate) time: Option<i64>,
+    /// Nanoseconds to the last byte of the response.
+    pub(crate) latency_to_last: Option<i64>,
+    /// Whether the response stalled after its first byte.
+    pub(crate) is_stalled: bool,
+    has_error_code: bool,
+}
+
+impl ExchangeRow {
+    /// Formats the cells of `exchange`.
+    pub fn new(index: &Index, exchange: &Exchange) -> ExchangeRow {
+        let mut row = ExchangeRow::default();
+        row.fill(index, exchange);
+        row
+    }
+
+    /// The row of a batch of a log segment.
+    pub(crate) fn of_batch(batch_cells: Vec<String>) -> ExchangeRow {
+        ExchangeRow {
+            batch_cells,
+            has_request: true,
+            ..ExchangeRow::default()
+        }
+    }
+
+    /// Whether the response has a non-zero error code.
+    pub(crate) fn has_error_code(&self) -> bool {
+        self.has_error_code
+    }
+
+    /// A cell passed to [`Self::of_batch`].
+    pub(crate) fn batch_cell(&self, idx: usize) -> &str {
+        self.batch_cells.get(idx).map_or("", String::as_str)
+    }
+
+    /// Replaces the cells with those of `exchange`, reusing their allocations.
+    pub fn fill(&mut self, index: &Index, exchange: &Exchange) {
+        let connection = index.connection(exchange.connection);
+        set(&mut self.tls, |out| {
+            if let Some(tls) = connection.and_then(|connection| connection.tls) {
+                out.extend_from_slice(format!(" ({tls})").as_bytes());
+            }
+        });
+        self.has_request = exchange.request.is_some();
+        self.has_response = exchange.response.is_some();
+        self.time = Some(exchange.time());
+        let mut stalls = Stalls::default();
+        stalls.add(exchange);
+        self.is_stalled = stalls.longest.is_some();
+        self.latency_to_last = exchange.latency_to_last();
+        self.has_error_code = !index.errors(exchange).is_empty();
+        for (cell, field) in self.cells.iter_mut().zip(DEFAULT_COLUMNS) {
+            set(cell, |out| push_cell(out, field, index, exchange));
+        }
+    }
+
+    /// The cell of a default column; empty for any other field.
+    pub fn text(&self, field: ExchangeField) -> &str {
+        let idx = DEFAULT_COLUMNS.iter().position(|column| *column == field);
+        idx.and_then(|idx| self.cells.get(idx))
+            .map_or("", String::as_str)
+    }
+
+    /// Replaces the cell of a default column.
+    pub fn with(mut self, field: ExchangeField, text: &str) -> ExchangeRow {
+        for (cell, column) in self.cells.iter_mut().zip(DEFAULT_COLUMNS) {
+            if column == field {
+                *cell = text.to_owned();
+            }
+        }
+        self
+    }
+
+    /// A one-line description of the exchange.
+    pub fn title(&self) -> String {
+        let version = self.text(F::Version);
+        let mut title = format!(
+            "exchange {}: {}{}{version}, {} -> {}{}, {}",
+            self.text(F::N),
+            self.text(F::Api),
+            if version.is_empty() { "" } else { " " },
+            self.text(F::Client),
+            self.text(F::Server),
+            self.tls,
+            self.text(F::Time),
+        );
+        let latency = self.text(F::LatencyMs);
+        if !latency.is_empty() {
+            title.push_str(", answered after ");
+            title.push_str(latency);
+        }
+        title
+    }
+}
+
+/// Overwrites `cell` with the output of `push`, reusing its allocation.
+fn set(cell: &mut String, push: impl FnOnce(&mut Vec<u8>)) {
+    let mut bytes = std::mem::take(cell).into_bytes();
+    bytes.clear();
+    push(&mut bytes);
+    // Cells are valid UTF-8, because invalid bytes have been escaped.
+    *cell = String::from_utf8(bytes).unwrap_or_default();
+}

@@ -1,0 +1,498 @@
+//! Writes exchanges as an aligned text table.
+//!
+//! Column widths are measured on a sample of the rows. With a maximum width, the widest text columns
+//! shrink to fit and truncated cells end in `…`. Without one, nothing is truncated.
+
+use std::io;
+
+use unicode_width::UnicodeWidthStr;
+
+use super::{
+    cache::{ColumnGroup, table_key},
+    cells::{RowCells, push_exchange_latency, push_exchange_number, push_sizes},
+};
+use crate::analysis::model::ExchangeField as F;
+use crate::analysis::query::{Column, ListColumn, dated_columns, default_columns};
+use crate::output::render::text::{cut_to_width, indent, push_spaces, push_time_of_day, width_of};
+use crate::source::session::{Exchange, Index, Session};
+
+/// Rows sampled to measure the columns. A wider cell elsewhere shifts its row, or is truncated.
+const MAX_SAMPLED_ROWS: usize = 4_000;
+
+/// The smaller sample used when a column requires decoding.
+const MAX_DECODED_ROWS: usize = 200;
+
+/// The widest column when nothing is truncated. A longer cell shifts the rest of its own row only.
+pub(super) const MAX_COLUMN_WIDTH: usize = 60;
+
+/// Text columns are never shrunk below this.
+const MIN_TEXT_WIDTH: usize = 6;
+
+/// Default columns are dropped rather than shrinking text columns below this.
+const LEGIBLE_WIDTH: usize = 12;
+
+/// Default columns to drop, in this order, when the table does not fit. Their content can mostly be
+/// inferred from the rest of the row, or seen with `show`.
+const DROPPABLE_COLUMNS: [F; 7] = [
+    F::Client,
+    F::Server,
+    F::Connection,
+    F::Bytes,
+    F::ClientId,
+    F::Date,
+    F::Time,
+];
+
+/// Spaces between columns, normally and when the table does not fit otherwise.
+pub(super) const GAP: usize = 2;
+const NARROW_GAP: usize = 1;
+
+const TIME_WIDTH: usize = "00:00:00.000000".len();
+
+/// A table of exchanges.
+#[derive(Clone, Debug)]
+pub struct ColumnTable {
+    columns: Vec<Column>,
+    widths: Vec<usize>,
+    groups: Vec<ColumnGroup>,
+    spacing: Spacing,
+    /// Whether the user chose the columns, in which case none is dropped.
+    is_chosen: bool,
+    /// The headings of the dropped columns.
+    omitted: Vec<String>,
+}
+
+impl ColumnTable {
+    /// A table of `columns`, or of the default columns, with lines of at most `max_width`.
+    pub fn new(columns: Option<Vec<Column>>, max_width: Option<usize>) -> ColumnTable {
+        let is_chosen = columns.is_some();
+        let columns = columns.unwrap_or_else(default_columns);
+        ColumnTable {
+            widths: columns.iter().map(|c| c.heading.width()).collect(),
+            groups: ColumnGroup::partition(&columns),
+            columns,
+            spacing: Spacing {
+                max_width,
+                gap: GAP,
+            },
+            is_chosen,
+            omitted: Vec::new(),
+        }
+    }
+
+    /// A table of the default columns with the date before the time.
+    pub fn dated(max_width: Option<usize>) -> ColumnTable {
+        ColumnTable {
+            is_chosen: false,
+            ..ColumnTable::new(Some(dated_columns()), max_width)
+        }
+    }
+
+    /// The headings of the columns that were dropped to fit the width, in table order.
+    pub fn omitted_columns(&self) -> &[String] {
+        &self.omitted
+    }
+
+    /// Whether the table has a date column.
+    pub fn shows_days(&self) -> bool {
+        self.shows(F::Date)
+    }
+
+    pub(crate) fn shows(&self, field: F) -> bool {
+        self.columns.iter().any(|c| c.field() == Some(field))
+    }
+
+    /// Sizes the columns for `len` exchanges, which `nth` returns by position.
+    pub fn measure(
+        &mut self,
+        session: &Session,
+        index: &Index,
+        len: usize,
+        nth: impl Fn(usize) -> Option<Exchange>,
+    ) {
+        self.measure_sample(Some(session), index, len, nth);
+    }
+
+    /// Writes the header row.
+    pub fn head(&mut self, out: &mut impl io::Write) -> io::Result<()> {
+        out.write_all(&self.header())
+    }
+
+    /// Appends the row of `exchange`.
+    pub fn row(
+        &mut self,
+        out: &mut Vec<u8>,
+        session: &Session,
+        index: &Index,
+        exchange: &Exchange,
+    ) {
+        let mut cells = RowCells::new(Some(session), index, exchange);
+        self.push_row(out, index, exchange, |out, column| cells.push(out, column));
+    }
+
+    fn measure_sample(
+        &mut self,
+        session: Option<&Session>,
+        index: &Index,
+        len: usize,
+        nth: impl Fn(usize) -> Option<Exchange>,
+    ) {
+        let max_rows = match self.columns.iter().any(Column::is_decoded) {
+            true => MAX_DECODED_ROWS,
+            false => MAX_SAMPLED_ROWS,
+        };
+        let widest = self
+            .spacing
+            .max_width
+            .map_or(MAX_COLUMN_WIDTH, |_| usize::MAX);
+        let mut cell = Vec::new();
+        for exchange in (0..len).step_by(len / max_rows + 1).filter_map(nth) {
+            let mut row = RowCells::new(session, index, &exchange);
+            for (width, column) in self.widths.iter_mut().zip(&self.columns) {
+                cell.clear();
+                row.push(&mut cell, column);
+                *width = width_of(&cell).min(widest).max(*width);
+            }
+        }
+        if let Some(max_width) = self.spacing.max_width {
+            self.drop_columns(max_width);
+            self.spacing.gap = fit(&mut self.widths, &self.columns, max_width);
+        }
+        // Cached cells are padded to the old widths.
+        self.groups = ColumnGroup::partition(&self.columns);
+    }
+
+    /// Drops default columns until the remaining ones can be legible in `max_width`.
+    fn drop_columns(&mut self, max_width: usize) {
+        if !self.is_chosen {
+            let droppable = DROPPABLE_COLUMNS.map(F::name);
+            self.omitted = drop_columns(&mut self.columns, &mut self.widths, &droppable, max_width);
+        }
+    }
+
+    fn header(&self) -> Vec<u8> {
+        let mut line = Vec::new();
+        for (column, &width) in self.columns.iter().zip(&self.widths) {
+            let from = line.len();
+            line.extend_from_slice(column.heading.as_bytes());
+            self.spacing.align(&mut line, from, column, width, false);
+            push_spaces(&mut line, self.spacing.gap);
+        }
+        self.spacing.end_line(&mut line, 0);
+        line
+    }
+
+    /// Appends a row. `push_cell` formats the cells that are neither cached nor written here.
+    #[inline(always)]
+    fn push_row(
+        &mut self,
+        out: &mut Vec<u8>,
+        index: &Index,
+        exchange: &Exchange,
+        mut push_cell: impl FnMut(&mut Vec<u8>, &Column),
+    ) {
+        let (start, spacing) = (out.len(), self.spacing);
+        for group in &mut self.groups {
+            let columns = self.columns.get(group.columns.clone()).unwrap_or_default();
+            let widths = self.widths.get(group.columns.clone()).unwrap_or_default();
+            if let ([column], &[width]) = (columns, widths)
+                && spacing.try_push_aligned(out, exchange, column, width)
+            {
+                continue;
+            }
+            let key = table_key(group.decided_by, index, exchange);
+            let n_remaining = self.columns.len() - group.columns.start;
+            group.cache.push(out, key, |out| {
+                for (idx, (column, &width)) in columns.iter().zip(widths).enumerate() {
+                    let (from, is_last) = (out.len(), idx + 1 == n_remaining);
+                    push_cell(out, column);
+                    spacing.align(out, from, column, width, is_last);
+                    push_spaces(out, if is_last { 0 } else { spacing.gap });
+                }
+            });
+        }
+        spacing.end_line(out, start);
+    }
+}
+
+/// A [`ColumnTable`] of the default columns with no maximum width. It needs no [`Session`].
+#[derive(Clone, Debug)]
+pub struct ExchangeTable(ColumnTable);
+
+impl Default for ExchangeTable {
+    fn default() -> Self {
+        ExchangeTable::new()
+    }
+}
+
+impl ExchangeTable {
+    /// A table whose columns are as wide as their headings.
+    pub fn new() -> ExchangeTable {
+        ExchangeTable(ColumnTable::new(None, None))
+    }
+
+    /// Sizes the columns for all exchanges in `index`.
+    pub fn measure(&mut self, index: &Index) {
+        self.measure_these(index, index.len(), |idx| index.exchange(idx + 1));
+    }
+
+    /// Sizes the columns for `len` exchanges, which `nth` returns by position.
+    pub fn measure_these(
+        &mut self,
+        index: &Index,
+        len: usize,
+        nth: impl Fn(usize) -> Option<Exchange>,
+    ) {
+        self.0.measure_sample(None, index, len, nth);
+    }
+
+    /// Writes the header row.
+    pub fn head(&self, out: &mut impl io::Write) -> io::Result<()> {
+        out.write_all(&self.0.header())
+    }
+
+    /// Appends the row of exchange `n`, if it exists.
+    pub fn row(&mut self, out: &mut Vec<u8>, index: &Index, n: usize) {
+        if let Some(exchange) = &index.exchange_inlined(n) {
+            // Cache misses load the exchange again, so that the compiler can omit the fields that
+            // the common case does not read.
+            self.0.push_row(out, index, exchange, |out, column| {
+                if let Some(exchange) = &index.exchange(n) {
+                    RowCells::new(None, index, exchange).push(out, column);
+                }
+            });
+        }
+    }
+}
+
+/// Pads, separates and truncates cells.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Spacing {
+    pub(super) max_width: Option<usize>,
+    pub(super) gap: usize,
+}
+
+impl Spacing {
+    /// Appends one of the default cells that differ in every row, and the gap after it. Writing
+    /// them already aligned is faster than shifting them afterwards. Returns `false` for others.
+    #[inline(always)]
+    fn try_push_aligned(
+        self,
+        out: &mut Vec<u8>,
+        exchange: &Exchange,
+        column: &Column,
+        width: usize,
+    ) -> bool {
+        match column.field() {
+            Some(F::N) => push_exchange_number(out, exchange, width),
+            Some(F::Bytes) => push_sizes(out, exchange, width),
+            Some(F::LatencyMs) => push_exchange_latency(out, exchange, width),
+            Some(F::Time) if width == TIME_WIDTH => push_time_of_day(out, exchange.time()),
+            _ => return false,
+        }
+        push_spaces(out, self.gap);
+        true
+    }
+
+    /// Pads or truncates `out[from..]` to `width`. Text in the last column needs no padding.
+    pub(super) fn align(
+        self,
+        out: &mut Vec<u8>,
+        from: usize,
+        column: &impl ListColumn,
+        width: usize,
+        is_last: bool,
+    ) {
+        if self.max_width.is_some() && !column.is_number() {
+            truncate(out, from, width);
+        }
+        let n_spaces = width.saturating_sub(width_of(out.get(from..).unwrap_or_default()));
+        if column.is_number() {
+            indent(out, from, n_spaces);
+        } else if !is_last {
+            push_spaces(out, n_spaces);
+        }
+    }
+
+    /// Ends the line that began at `start`.
+    #[inline(always)]
+    pub(super) fn end_line(self, out: &mut Vec<u8>, start: usize) {
+        out.truncate(start + out.get(start..).unwrap_or_default().trim_ascii_end().len());
+        // Numeric columns never shrink, so the line can still be too long.
+        if let Some(max_width) = self.max_width {
+            truncate(out, start, max_width);
+        }
+        out.push(b'\n');
+    }
+}
+
+/// Truncates `out[from..]` to a display width of `width`.
+fn truncate(out: &mut Vec<u8>, from: usize, width: usize) {
+    let text = out.get(from..).unwrap_or_default();
+    if width_of(text) > width {
+        let short = cut_to_width(&String::from_utf8_lossy(text), width);
+        out.truncate(from);
+        out.extend_from_slice(short.as_bytes());
+    }
+}
+
+/// Removes the `droppable` members, in that order, until the remaining columns can be legible in
+/// `max_width`. Returns the headings of those removed, in table order.
+pub(super) fn drop_columns<C: ListColumn + Clone>(
+    columns: &mut Vec<C>,
+    widths: &mut Vec<usize>,
+    droppable: &[&str],
+    max_width: usize,
+) -> Vec<String> {
+    let before = columns.clone();
+    let min_width = |(column, &width): (&C, &usize)| match column.is_number() || column.is_time() {
+        true => width,
+        false => width.min(LEGIBLE_WIDTH),
+    };
+    for member in droppable {
+        let cells = columns.iter().zip(widths.iter()).map(min_width);
+        if cells.sum::<usize>() + widths.len().saturating_sub(1) * GAP <= max_width {
+            break;
+        }
+        if let Some(idx) = columns.iter().position(|c| c.member() == *member) {
+            columns.remove(idx);
+            widths.remove(idx);
+        }
+    }
+    let is_dropped = |old: &&C| columns.iter().all(|c| c.member() != old.member());
+    let dropped = before.iter().filter(is_dropped);
+    dropped.map(|c| c.heading().to_owned()).collect()
+}
+
+/// Shrinks the table to `max_width` and returns the gap to use. Text columns shrink first, then the
+/// gaps, then times.
+pub(super) fn fit<C: ListColumn>(widths: &mut [usize], columns: &[C], max_width: usize) -> usize {
+    let is_text = |column: &C| !column.is_time();
+    if shrink(widths, columns, max_width, GAP, is_text) {
+        return GAP;
+    }
+    if !shrink(widths, columns, max_width, NARROW_GAP, is_text) {
+        shrink(widths, columns, max_width, NARROW_GAP, |_| true);
+    }
+    NARROW_GAP
+}
+
+/// Repeatedly narrows the widest non-numeric column that `may_shrink`. Returns whether the table fits.
+fn shrink<C: ListColumn>(
+    widths: &mut [usize],
+    columns: &[C],
+    max_width: usize,
+    gap: usize,
+    may_shrink: impl Fn(&C) -> bool,
+) -> bool {
+    let gaps = widths.len().saturating_sub(1) * gap;
+    while widths.iter().sum::<usize>() + gaps > max_width {
+        let candidates = widths
+            .iter_mut()
+            .zip(columns)
+            .filter(|(_, column)| !column.is_number() && may_shrink(column))
+            .map(|(width, _)| width);
+        match candidates.max_by_key(|width| **width) {
+            Some(width) if *width > MIN_TEXT_WIDTH => *width -= 1,
+            _ => return false,
+        }
+    }
+    true
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::output::render::list::push_cell;
+    use crate::protocol::schema::Catalogue;
+    use crate::source::session::{Input, Options, SchemaSummariser};
+
+    #[test]
+    fn drops_only_default_columns_to_stay_legible() {
+        let members = |chosen: Option<&str>, max_width| {
+            let columns = chosen.map(|list| crate::analysis::query::columns(list).unwrap());
+            let mut table = ColumnTable::new(columns, Some(max_width));
+            table.widths.iter_mut().for_each(|width| *width = 20);
+            table.drop_columns(max_width);
+            assert_eq!(table.widths.len(), table.columns.len());
+            let columns = table.columns.iter();
+            columns
+                .map(|column| column.member.clone())
+                .collect::<Vec<_>>()
+        };
+        assert_eq!(members(None, 500).len(), default_columns().len());
+        let narrow = members(None, 80);
+        assert!(!narrow.iter().any(|member| member == "client"));
+        for member in ["n", "api", "topics", "errors"] {
+            assert!(narrow.iter().any(|other| other == member), "{narrow:?}");
+        }
+        assert_eq!(members(Some("n,client,server,topics"), 10).len(), 4);
+        let mut table = ColumnTable::dated(Some(80));
+        assert!(table.shows_days() && table.omitted_columns().is_empty());
+        table.widths.iter_mut().for_each(|width| *width = 20);
+        table.drop_columns(80);
+        assert!(!table.shows_days());
+        let expected = [
+            "date",
+            "time",
+            "conn",
+            "client",
+            "server",
+            "client id",
+            "bytes",
+        ];
+        assert_eq!(table.omitted_columns(), expected);
+    }
+
+    #[test]
+    fn shrinks_the_widest_text_column_first() {
+        let columns = crate::analysis::query::columns("n,client,topics").unwrap();
+        let mut widths = vec![5, 15, 40];
+        assert_eq!(fit(&mut widths, &columns, 40), GAP);
+        assert_eq!(widths, [5, 15, 16]);
+        assert_eq!(fit(&mut widths, &columns, 20), NARROW_GAP);
+        assert_eq!(widths, [5, MIN_TEXT_WIDTH, MIN_TEXT_WIDTH]);
+        let columns = crate::analysis::query::columns("n,time,topics").unwrap();
+        let mut widths = vec![2, 15, 30];
+        assert_eq!(fit(&mut widths, &columns, 40), GAP);
+        assert_eq!(widths, [2, 15, 19]);
+        assert_eq!(fit(&mut widths, &columns, 20), NARROW_GAP);
+        assert_eq!(widths, [2, 10, MIN_TEXT_WIDTH]);
+    }
+
+    /// Formats a row with `format!`, bypassing the cache and the pre-aligned cells.
+    fn reference_row(table: &ColumnTable, index: &Index, exchange: &Exchange) -> String {
+        let mut row = String::new();
+        for (column, &width) in table.columns.iter().zip(&table.widths) {
+            let mut cell = Vec::new();
+            push_cell(&mut cell, column.field().unwrap(), index, exchange);
+            let cell = String::from_utf8(cell).unwrap();
+            row += &match column.is_number {
+                false => format!("{cell:<width$}  "),
+                true => format!("{cell:>width$}  "),
+            };
+        }
+        row.trim_end_matches(' ').to_owned() + "\n"
+    }
+
+    #[test]
+    fn cached_rows_match_plain_formatting() {
+        for sample in ["topics.pcap", "malformed.pcap", "workload.pcap.zst"] {
+            let file = format!("{}/samples/{sample}", env!("CARGO_MANIFEST_DIR"));
+            let session = Session::open(&[Input::named(file)], Options::default()).unwrap();
+            session.run(&mut SchemaSummariser::new(Catalogue::current()));
+            let index = session.index();
+            let unmeasured = ExchangeTable::new();
+            let mut measured = ExchangeTable::new();
+            measured.measure(&index);
+            for mut table in [unmeasured, measured] {
+                for exchange in index.exchanges() {
+                    let mut row = Vec::new();
+                    table.row(&mut row, &index, exchange.n as usize);
+                    let row = String::from_utf8(row).unwrap();
+                    assert_eq!(row, reference_row(&table.0, &index, &exchange));
+                }
+            }
+        }
+    }
+}

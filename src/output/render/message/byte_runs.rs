@@ -1,0 +1,201 @@
+//! Splits a buffer into grid rows of byte runs, for HTML and SVG. A run is a sequence of adjacent
+//! bytes in one row with the same node, section and problem severity.
+//!
+//! Invariant: the runs and gaps cover the displayed bytes exactly once.
+
+use super::grid::{BYTES_PER_ROW, MIN_COLLAPSED_GAP, UNCAPTURED_BYTE, ascii};
+use crate::message::tree::{NodeId, Tree};
+use crate::protocol::event::{Section, Severity};
+use crate::protocol::wire::BufferId;
+
+/// A row of a grid.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(in crate::output::render) enum GridRow {
+    /// Up to sixteen bytes starting at `at`.
+    Bytes { at: usize, runs: Vec<ByteRun> },
+    /// `len` bytes that were not captured.
+    Gap { at: usize, len: usize },
+}
+
+/// Adjacent bytes that are styled alike.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(in crate::output::render) struct ByteRun {
+    /// The innermost node that contains the bytes.
+    pub(in crate::output::render) node: NodeId,
+    pub(in crate::output::render) section: Section,
+    /// The worst severity among the problems that cover the bytes.
+    pub(in crate::output::render) problem: Option<Severity>,
+    /// The bytes as space-separated hex.
+    pub(in crate::output::render) hex: String,
+    /// The bytes as ASCII.
+    pub(in crate::output::render) text: String,
+    pub(in crate::output::render) len: usize,
+}
+
+/// The attributes that all bytes of a run share.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+struct ByteStyle {
+    node: Option<NodeId>,
+    section: Section,
+    problem: Option<Severity>,
+}
+
+/// The rows of the first `max_bytes` bytes of a buffer.
+pub(in crate::output::render) fn grid_rows(
+    tree: &Tree,
+    buffer: BufferId,
+    max_bytes: usize,
+) -> Vec<GridRow> {
+    let Some(bytes) = tree.buffers().get(usize::from(buffer.0)) else {
+        return Vec::new();
+    };
+    let bytes = bytes.bytes.get(..max_bytes).unwrap_or(&bytes.bytes);
+    let styles = styles(tree, buffer, bytes.len());
+    let mut rows = Vec::new();
+    let mut shown_from = 0;
+    for (row, chunk) in bytes.chunks(BYTES_PER_ROW).enumerate() {
+        let at = row * BYTES_PER_ROW;
+        if at < shown_from {
+            continue;
+        }
+        if let Some(gap) = tree.gap_at(buffer, at)
+            && gap.end().min(bytes.len()) - at >= MIN_COLLAPSED_GAP
+        {
+            let n_rows = (gap.end().min(bytes.len()) - at) / BYTES_PER_ROW;
+            let len = n_rows * BYTES_PER_ROW;
+            shown_from = at + len;
+            rows.push(GridRow::Gap { at, len });
+            continue;
+        }
+        let mut runs: Vec<ByteRun> = Vec::new();
+        let mut last = None;
+        for (byte_at, (byte, style)) in (at..).zip(chunk.iter().zip(styles.iter().skip(at))) {
+            let (hex, text) = display_byte(tree, buffer, byte_at, *byte);
+            match runs.last_mut() {
+                Some(run) if last == Some(style) => {
+                    run.hex.push(' ');
+                    run.hex.push_str(&hex);
+                    run.text.push(text);
+                    run.len += 1;
+                }
+                _ => runs.push(ByteRun {
+                    node: style.node.unwrap_or(NodeId::ROOT),
+                    section: style.section,
+                    problem: style.problem,
+                    hex,
+                    text: text.into(),
+                    len: 1,
+                }),
+            }
+            last = Some(style);
+        }
+        rows.push(GridRow::Bytes { at, runs });
+    }
+    rows
+}
+
+/// A byte in hex and ASCII, or placeholders if it is uncaptured or secret.
+fn display_byte(tree: &Tree, buffer: BufferId, at: usize, byte: u8) -> (String, char) {
+    if tree.gap_at(buffer, at).is_some() {
+        (UNCAPTURED_BYTE.to_owned(), ' ')
+    } else if tree.hides(buffer, at) {
+        ("**".to_owned(), '*')
+    } else {
+        (format!("{byte:02x}"), ascii(byte))
+    }
+}
+
+fn styles(tree: &Tree, buffer: BufferId, len: usize) -> Vec<ByteStyle> {
+    let mut styles = vec![ByteStyle::default(); len];
+    for id in tree.nodes_in(buffer) {
+        let span = tree.span(id);
+        let (Some(node), Some(run)) = (
+            tree.node(id),
+            styles.get_mut(span.at.min(len)..span.end().min(len)),
+        ) else {
+            continue;
+        };
+        // Children follow their parents, so the innermost node wins.
+        run.fill(ByteStyle {
+            node: Some(id),
+            section: node.section,
+            problem: None,
+        });
+    }
+    for found in tree.problems() {
+        let span = found.problem.span;
+        if span.buffer != buffer || span.len == 0 || covers_buffer(tree, buffer, span.len) {
+            continue;
+        }
+        let run = styles.get_mut(span.at.min(len)..span.end().min(len));
+        for style in run.unwrap_or_default() {
+            style.problem = style.problem.max(Some(found.problem.severity));
+        }
+    }
+    styles
+}
+
+/// Whether a problem covers the whole buffer, in which case highlighting it would not help.
+fn covers_buffer(tree: &Tree, buffer: BufferId, len: usize) -> bool {
+    let buffer = tree.buffers().get(usize::from(buffer.0));
+    buffer.is_some_and(|buffer| len >= buffer.bytes.len())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::message::tree::Builder;
+    use crate::protocol::decode::{Framing, request};
+    use crate::protocol::event::{Code, FieldRef, Problem};
+    use crate::protocol::schema::Catalogue;
+    use crate::protocol::wire::Span;
+
+    fn heartbeat() -> Tree {
+        let bytes = [
+            0, 0, 0, 19, 0, 12, 0, 4, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 1, 0, 0,
+        ];
+        let (tree, _) = Builder::build(bytes.to_vec(), |bytes, sink| {
+            request(Catalogue::current(), Framing::Sized, bytes, sink)
+        });
+        tree
+    }
+
+    fn lens(rows: &[GridRow]) -> Vec<Vec<usize>> {
+        let runs = rows.iter().map(|row| match row {
+            GridRow::Bytes { runs, .. } => runs.iter().map(|run| run.len).collect(),
+            GridRow::Gap { len, .. } => vec![*len],
+        });
+        runs.collect()
+    }
+
+    #[test]
+    fn runs_end_at_field_and_row_boundaries() {
+        let rows = grid_rows(&heartbeat(), BufferId::FRAME, usize::MAX);
+        assert_eq!(lens(&rows), [vec![4, 2, 2, 4, 2, 1, 1], vec![4, 1, 1, 1]]);
+        let GridRow::Bytes { runs, .. } = &rows[0] else {
+            panic!("{rows:?}");
+        };
+        assert_eq!(
+            (runs[0].hex.as_str(), runs[0].text.as_str()),
+            ("00 00 00 13", "....")
+        );
+    }
+
+    #[test]
+    fn problems_mark_only_their_own_bytes() {
+        let mut tree = heartbeat();
+        tree.add_problem(Problem {
+            severity: Severity::Error,
+            code: Code::Short,
+            span: Span::new(BufferId::FRAME, 17, 19),
+            place: FieldRef::Here,
+            message: String::new(),
+        });
+        let rows = grid_rows(&tree, BufferId::FRAME, 19);
+        assert_eq!(lens(&rows)[1], [1, 2]);
+        let GridRow::Bytes { runs, .. } = &rows[1] else {
+            panic!("{rows:?}");
+        };
+        assert_eq!(runs[1].problem, Some(Severity::Error));
+    }
+}

@@ -1,0 +1,152 @@
+//! The hex grid: sixteen bytes per row, coloured by section, with an ASCII column. Secret bytes are
+//! shown as asterisks.
+
+use std::fmt;
+
+use crate::analysis::model::Truncation;
+use crate::message::tree::Tree;
+use crate::output::render::text::{Palette, fitted_width};
+use crate::protocol::event::Section;
+use crate::protocol::wire::BufferId;
+
+/// Bytes in a full row.
+pub const BYTES_PER_ROW: usize = 16;
+
+/// The number of hex digits in the offset labels of a `len`-byte buffer; at least four.
+pub fn label_width(len: usize) -> usize {
+    let digits = format!("{:x}", len.saturating_sub(1)).len();
+    digits.max(4)
+}
+
+/// The character that the ASCII column shows for a byte.
+pub fn ascii(byte: u8) -> char {
+    match byte {
+        b' '..=b'~' => char::from(byte),
+        _ => '.',
+    }
+}
+
+/// Writes one buffer of `tree`: a header row, then one row per sixteen bytes.
+pub fn grid(
+    out: &mut impl fmt::Write,
+    tree: &Tree,
+    buffer: BufferId,
+    palette: Palette,
+) -> fmt::Result {
+    grid_up_to(out, tree, buffer, usize::MAX, Truncation::Wide, palette)
+}
+
+/// Writes the grid of the frame, without the ASCII column if that does not fit the terminal.
+pub(crate) fn fitted_grid(
+    out: &mut impl fmt::Write,
+    tree: &Tree,
+    truncation: Truncation,
+    palette: Palette,
+) -> fmt::Result {
+    grid_up_to(out, tree, BufferId::FRAME, usize::MAX, truncation, palette)
+}
+
+/// Like [`grid`], but limited to the first `max_bytes` bytes.
+pub(super) fn grid_up_to(
+    out: &mut impl fmt::Write,
+    tree: &Tree,
+    buffer: BufferId,
+    max_bytes: usize,
+    truncation: Truncation,
+    palette: Palette,
+) -> fmt::Result {
+    let Some(bytes) = tree.buffers().get(usize::from(buffer.0)) else {
+        return Ok(());
+    };
+    let bytes = bytes.bytes.as_slice();
+    let bytes = bytes.get(..max_bytes).unwrap_or(bytes);
+    let sections = sections_up_to(tree, buffer, bytes.len());
+    let width = label_width(bytes.len());
+    let full_width = width + 1 + 4 * BYTES_PER_ROW + "  ||".len();
+    let has_ascii = fitted_width(truncation).is_none_or(|columns| columns >= full_width);
+    let dim = palette.dim();
+    write!(out, "{dim}{:width$} ", "")?;
+    for column in 0..BYTES_PER_ROW {
+        write!(out, "  {column:X}")?;
+    }
+    writeln!(out, "{dim:#}")?;
+    let mut shown_from = 0;
+    for (row, chunk) in bytes.chunks(BYTES_PER_ROW).enumerate() {
+        let at = row * BYTES_PER_ROW;
+        if at < shown_from {
+            continue;
+        }
+        if let Some(gap) = tree.gap_at(buffer, at)
+            && gap.end() - at >= MIN_COLLAPSED_GAP
+        {
+            let rows = (gap.end() - at) / BYTES_PER_ROW;
+            shown_from = at + rows * BYTES_PER_ROW;
+            writeln!(
+                out,
+                "{dim}{at:0width$x}  {} bytes were not captured{dim:#}",
+                shown_from - at
+            )?;
+            continue;
+        }
+        let styles = sections.get(at..).unwrap_or_default();
+        write!(out, "{dim}{at:0width$x}{dim:#} ")?;
+        let is_uncaptured = |column: usize| tree.gap_at(buffer, at + column).is_some();
+        for (column, (byte, section)) in chunk.iter().zip(styles).enumerate() {
+            let style = palette.section(*section);
+            if is_uncaptured(column) {
+                write!(out, " {dim}{UNCAPTURED_BYTE}{dim:#}")?;
+            } else if tree.hides(buffer, at + column) {
+                write!(out, " {style}**{style:#}")?;
+            } else {
+                write!(out, " {style}{byte:02x}{style:#}")?;
+            }
+        }
+        if !has_ascii {
+            out.write_char('\n')?;
+            continue;
+        }
+        for _ in chunk.len()..BYTES_PER_ROW {
+            out.write_str("   ")?;
+        }
+        out.write_str("  |")?;
+        for (column, (byte, section)) in chunk.iter().zip(styles).enumerate() {
+            let style = palette.section(*section);
+            let shown = match *byte {
+                _ if is_uncaptured(column) => ' ',
+                _ if tree.hides(buffer, at + column) => '*',
+                byte => ascii(byte),
+            };
+            write!(out, "{style}{shown}{style:#}")?;
+        }
+        out.write_str("|\n")?;
+    }
+    Ok(())
+}
+
+/// A capture gap of at least this many bytes is collapsed into one line.
+pub(super) const MIN_COLLAPSED_GAP: usize = 4 * BYTES_PER_ROW;
+
+/// The placeholder for a byte that was not captured.
+pub const UNCAPTURED_BYTE: &str = "--";
+
+/// The section of every byte of one buffer.
+pub fn sections(tree: &Tree, buffer: BufferId) -> Vec<Section> {
+    let buffers = tree.buffers();
+    let len = buffers
+        .get(usize::from(buffer.0))
+        .map_or(0, |buffer| buffer.bytes.len());
+    sections_up_to(tree, buffer, len)
+}
+
+fn sections_up_to(tree: &Tree, buffer: BufferId, len: usize) -> Vec<Section> {
+    let mut sections = vec![Section::default(); len];
+    for id in tree.nodes_in(buffer) {
+        let span = tree.span(id);
+        let end = span.end().min(len);
+        if let (Some(node), Some(run)) = (tree.node(id), sections.get_mut(span.at..end)) {
+            // Children follow their parents, so the innermost node wins.
+            run.fill(node.section);
+        }
+    }
+    sections
+}

@@ -1,0 +1,117 @@
+//! One decoded message as text: object tree, problems, error notes and hex grids.
+
+mod byte_runs;
+mod error_notes;
+mod grid;
+mod legend;
+mod object_tree;
+mod problems;
+pub mod provenance;
+mod tree_columns;
+
+pub(super) use byte_runs::{ByteRun, GridRow, grid_rows};
+pub use error_notes::notes;
+pub(crate) use grid::fitted_grid;
+pub use grid::{BYTES_PER_ROW, UNCAPTURED_BYTE, ascii, grid, label_width, sections};
+pub(super) use legend::legend_sections;
+pub use legend::{LEGEND, legend};
+pub use object_tree::object_tree;
+pub use problems::problems;
+
+use std::fmt::{self, Write};
+
+use crate::analysis::model::{Truncation, Wording, range};
+use crate::message::tree::{NodeProblem, Tree};
+use crate::output::render::text::{Palette, fitted_width, reflowed};
+use crate::protocol::event::n_bytes;
+use crate::protocol::wire::BufferId;
+
+/// Which parts of a message to print.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Parts {
+    All,
+    /// The object tree, with problems and error notes.
+    Tree,
+    /// The grids, with their legends.
+    Grid,
+}
+
+/// The largest decompressed buffer shown without `--wide`.
+const MAX_GRID_BYTES: usize = 64 << 10;
+
+/// With `--wide`, the budget of decompressed bytes per message is this base plus a multiple of the
+/// message size. A grid is seven times the size of its bytes, so without a limit one compressed
+/// kilobyte could produce a gigabyte of output.
+const WIDE_BUDGET_BASE: usize = 4 << 20;
+const WIDE_BUDGET_PER_BYTE: usize = 4;
+
+/// Writes a message. `source` describes where a problem's first byte came from, if known.
+pub fn message(
+    out: &mut impl Write,
+    tree: &Tree,
+    parts: Parts,
+    truncation: Truncation,
+    palette: Palette,
+    source: impl Fn(&NodeProblem) -> Option<String>,
+) -> fmt::Result {
+    reflowed(out, truncation, |out| {
+        if parts != Parts::Grid {
+            object_tree(out, tree, Wording::Counted, truncation, palette)?;
+            problems::fitted_problems(out, tree, fitted_width(truncation), palette, source)?;
+            notes(out, tree, palette)?;
+        }
+        if parts == Parts::All {
+            writeln!(out)?;
+        }
+        if parts != Parts::Tree {
+            fitted_grid(out, tree, truncation, palette)?;
+            let legend = legend(tree, BufferId::FRAME, palette);
+            if !legend.is_empty() {
+                writeln!(out, "{legend}")?;
+            }
+            decompressed(out, tree, truncation, palette)?;
+        }
+        Ok(())
+    })
+}
+
+/// Writes the grids of the decompressed buffers.
+fn decompressed(
+    out: &mut impl Write,
+    tree: &Tree,
+    truncation: Truncation,
+    palette: Palette,
+) -> fmt::Result {
+    let frame = tree.buffers().first();
+    let frame = frame.map_or(0, |buffer| buffer.bytes.len());
+    let mut budget = WIDE_BUDGET_BASE + WIDE_BUDGET_PER_BYTE * frame;
+    for (number, buffer) in (0..).zip(tree.buffers()) {
+        let Some(source) = buffer.source else {
+            continue;
+        };
+        let (id, size) = (BufferId(number), buffer.bytes.len());
+        let source = range(source);
+        writeln!(
+            out,
+            "\nbuffer {number}: {size} bytes, decompressed from {source}"
+        )?;
+        if size > MAX_GRID_BYTES && truncation != Truncation::Wide {
+            writeln!(
+                out,
+                "more than {MAX_GRID_BYTES} bytes; use --wide to show them"
+            )?;
+            continue;
+        }
+        let shown = size.min(budget);
+        budget -= shown;
+        if shown > 0 {
+            grid::grid_up_to(out, tree, id, shown, truncation, palette)?;
+            writeln!(out, "{}", legend(tree, id, palette))?;
+        }
+        if shown < size {
+            let rest = n_bytes((size - shown) as u64);
+            writeln!(out, "{rest} more omitted; use --json to see them")?;
+        }
+    }
+    Ok(())
+}

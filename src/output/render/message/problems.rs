@@ -1,0 +1,93 @@
+//! Prints a message's decoding problems, one per line.
+
+use std::fmt::{self, Write};
+
+use super::grid::UNCAPTURED_BYTE;
+use crate::analysis::model::{escape_str, range};
+use crate::message::tree::{NodeProblem, Tree};
+use crate::output::render::text::Palette;
+use crate::protocol::event::Code;
+use crate::protocol::wire::Span;
+
+/// Writes the problems in `tree`. `source` describes where a problem's first byte came from, if
+/// known.
+pub fn problems(
+    out: &mut impl Write,
+    tree: &Tree,
+    palette: Palette,
+    source: impl Fn(&NodeProblem) -> Option<String>,
+) -> fmt::Result {
+    fitted_problems(out, tree, None, palette, source)
+}
+
+/// Like [`problems`], showing only as many bytes around a diagnosis as fit in `columns`.
+pub(super) fn fitted_problems(
+    out: &mut impl Write,
+    tree: &Tree,
+    columns: Option<usize>,
+    palette: Palette,
+    source: impl Fn(&NodeProblem) -> Option<String>,
+) -> fmt::Result {
+    for found in tree.problems() {
+        let problem = &found.problem;
+        let style = palette.severity(problem.severity);
+        let path = tree.problem_path(found);
+        write!(
+            out,
+            "{style}{}{style:#} [{}] {}",
+            problem.severity.name(),
+            problem.code,
+            range(problem.span),
+        )?;
+        if let Some(source) = source(found) {
+            write!(out, " ({source})")?;
+        }
+        if !path.is_empty() {
+            write!(out, " {path}")?;
+        }
+        writeln!(out, ": {}", escape_str(&problem.message))?;
+        if problem.code == Code::Diagnosis {
+            caret(out, tree, problem.span, columns)?;
+        }
+    }
+    Ok(())
+}
+
+/// Bytes shown on each side of a diagnosed span.
+const CONTEXT_BYTES: usize = 8;
+/// Bytes of the span itself that are shown.
+const MAX_MARKED_BYTES: usize = 16;
+/// The width of the offset before the bytes, at most.
+const LABEL_WIDTH: usize = 12;
+
+/// Writes the bytes around `span` with carets under it. An empty span, which marks missing bytes,
+/// gets one caret between two bytes.
+fn caret(out: &mut impl Write, tree: &Tree, span: Span, columns: Option<usize>) -> fmt::Result {
+    let Some(buffer) = tree.buffers().get(usize::from(span.buffer.0)) else {
+        return Ok(());
+    };
+    let n_fitting = columns.map_or(usize::MAX, |columns| {
+        columns.saturating_sub(LABEL_WIDTH) / 3
+    });
+    let context = CONTEXT_BYTES.min(n_fitting / 4);
+    let from = span.at.saturating_sub(context);
+    let marked = span.len.min(MAX_MARKED_BYTES).min(n_fitting - 2 * context);
+    let end = (span.at + marked + context).min(buffer.bytes.len());
+    let bytes = buffer.bytes.get(from..end).unwrap_or_default();
+    let hex: Vec<String> = (from..)
+        .zip(bytes)
+        .map(|(at, byte)| match tree.gap_at(span.buffer, at) {
+            Some(_) => UNCAPTURED_BYTE.to_owned(),
+            None if tree.hides(span.buffer, at) => "**".to_owned(),
+            None => format!("{byte:02x}"),
+        })
+        .collect();
+    writeln!(out, "  {from:04x}  {}", hex.join(" "))?;
+    let start = 3 * (span.at - from);
+    let carets = match marked {
+        // One column to the left of the byte that follows.
+        0 => format!("{}^", " ".repeat(start.saturating_sub(1))),
+        n => format!("{}{}", " ".repeat(start), "^".repeat(3 * n - 1)),
+    };
+    writeln!(out, "        {carets}")
+}

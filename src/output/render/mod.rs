@@ -1,0 +1,59 @@
+//! All output formats: terminal text, JSON, CSV, Parquet, HTML, SVG and Markdown.
+//!
+//! Invariant: text from the wire passes through [`escape`] or a format's own quoting before it is
+//! shown, so no byte of a capture can control a terminal or inject markup.
+
+mod compat;
+mod document;
+mod list;
+mod message;
+mod reference;
+mod report;
+mod text;
+
+pub use compat::*;
+pub use document::{
+    Fact, MessageSection, exchange_facts, exchange_title, html, markdown, message_facts, svg,
+};
+pub use list::{
+    CellCache, ColumnCells, ColumnCsv, ColumnLine, ColumnTable, ExchangeJson, ExchangeRow,
+    ExchangeTable, ParquetColumns, ParquetFile, ParquetRows, batch_head, batch_json, batch_row,
+    cell_cache_key, push_cell,
+};
+pub(crate) use list::{RecordParquet, RecordTable, RecordText};
+pub(crate) use list::{batch_cells, index_json, index_table};
+pub(crate) use message::fitted_grid;
+pub use message::{
+    BYTES_PER_ROW, LEGEND, Parts, UNCAPTURED_BYTE, ascii, grid, label_width, legend, message,
+    notes, object_tree, problems, provenance, sections,
+};
+pub(crate) use reference::{Nesting, Prose, wire_text};
+pub use reference::{
+    PlanPair, VersionDiff, VersionDiffPart, WireDiagram, WireField, WireGroup, definition_text,
+    framed_tree, layout, layout_facts, layout_intro, notations, schema_notation, schema_text,
+    smallest_frame, smallest_tree, value_notation, version_fact, wire,
+};
+pub use report::{
+    Glyphs, LineWidth, RowLimit, StatsLine, changes_text, differences_text, encoding_changes,
+    encoding_text, encrypted_json, encrypted_text, facts_text, finding_json, findings_summary,
+    findings_text, group_json, group_text, row_json, segment_json, segment_text, side_by_side_text,
+    stats_lines, stats_text, total_json, transactions_json, transactions_text,
+};
+pub(crate) use report::{TimelineStyle, groups_text, wording};
+pub(crate) use report::{
+    entity_table_json, entity_table_text, stalls_text, table_json, table_text, total_text,
+};
+pub(crate) use report::{
+    entries_summary, entries_text, entry_details, entry_json, partitions_text,
+};
+pub use text::{
+    Markup, Palette, csv_text, cut_to_width, indent, latency_text, push_json, push_name,
+    push_spaces, time_of_day, width_of, wrap, write_json,
+};
+pub(crate) use text::{fitted_width, reflowed};
+
+// `model` is private, so its public items are exported here and in `compat`.
+pub use crate::analysis::model::{
+    DEFAULT_COLUMNS, DecodedAs, ExchangeFields, NodeText, PROBLEM_MEMBERS, Presence, Truncation,
+    escape_unquoted, escape_user_input, node_text, problem_position,
+};

@@ -1,0 +1,171 @@
+//! The compact notation of a message: a JSON-like object with a type or value for each field.
+//!
+//! A trailing `?` marks a nullable type. An example has values in place of the types, so the two
+//! line up.
+
+use std::fmt::{self, Write};
+
+use serde_json::Value as Json;
+
+use crate::output::render::text::{Palette, compact_json};
+use crate::protocol::encode::example;
+use crate::protocol::schema::{FieldPlan, Plan, StructPlan, TypePlan};
+
+/// Writes the schema and an example, each under a heading.
+pub fn notations(out: &mut impl Write, plan: &'static Plan, palette: Palette) -> fmt::Result {
+    let title = palette.title();
+    writeln!(out, "{title}Schema{title:#}")?;
+    schema_notation(out, plan)?;
+    writeln!(out, "{title}Example{title:#}")?;
+    value_notation(out, plan, &example(plan))
+}
+
+/// Writes the fields and types of one message version.
+pub fn schema_notation(out: &mut impl Write, plan: &'static Plan) -> fmt::Result {
+    structure(out, &plan.body, None, TOP)?;
+    writeln!(out)
+}
+
+/// Writes `value`, a body keyed by field name, in the same layout.
+pub fn value_notation(out: &mut impl Write, plan: &'static Plan, value: &Json) -> fmt::Result {
+    structure(out, &plan.body, Some(value), TOP)?;
+    writeln!(out)
+}
+
+/// The indentation of a struct's fields and of its closing brace.
+#[derive(Clone, Copy)]
+struct Indent {
+    fields: usize,
+    close: usize,
+}
+
+const TOP: Indent = Indent {
+    fields: 2,
+    close: 0,
+};
+
+impl Indent {
+    /// The indentation of a nested struct.
+    fn inner(self) -> Indent {
+        Indent {
+            fields: self.fields + 4,
+            close: self.fields,
+        }
+    }
+}
+
+fn structure(
+    out: &mut impl Write,
+    plan: &'static StructPlan,
+    value: Option<&Json>,
+    indent: Indent,
+) -> fmt::Result {
+    let fields: Vec<&FieldPlan> = plan
+        .in_order()
+        .into_iter()
+        .map(|(field, _)| field)
+        // An example omits tagged fields that have their default value.
+        .filter(|field| value.is_none_or(|value| value.get(field.node.name).is_some()))
+        .collect();
+    writeln!(out, "{{")?;
+    for (idx, plan) in fields.iter().enumerate() {
+        let name = plan.node.name;
+        write!(out, "{:width$}\"{name}\": ", "", width = indent.fields)?;
+        let value = value.and_then(|value| value.get(name));
+        field(out, plan, value, indent.inner())?;
+        let comma = if idx + 1 < fields.len() { "," } else { "" };
+        writeln!(out, "{comma}")?;
+    }
+    write!(out, "{:width$}}}", "", width = indent.close)
+}
+
+/// Writes the type or value of a field; nested structs use `indent`.
+fn field(
+    out: &mut impl Write,
+    plan: &'static FieldPlan,
+    value: Option<&Json>,
+    indent: Indent,
+) -> fmt::Result {
+    match (&plan.ty, value) {
+        (TypePlan::Struct(inner), Some(Json::Object(_)) | None) => {
+            structure(out, inner, value, indent)?;
+        }
+        (TypePlan::Array(element), None) => {
+            write!(out, "[")?;
+            match &element.ty {
+                TypePlan::Struct(inner) => structure(out, inner, None, indent)?,
+                ty => write!(out, "{}", ty.name())?,
+            }
+            write!(out, "]")?;
+        }
+        (TypePlan::Array(element), Some(Json::Array(items))) => {
+            write!(out, "[")?;
+            for (idx, item) in items.iter().enumerate() {
+                if idx > 0 {
+                    write!(out, ", ")?;
+                }
+                match &element.ty {
+                    TypePlan::Struct(inner) => structure(out, inner, Some(item), indent)?,
+                    _ => out.write_str(&compact_json(item))?,
+                }
+            }
+            write!(out, "]")?;
+        }
+        (ty, None) => write!(out, "{}", ty.name())?,
+        (_, Some(value)) => out.write_str(&compact_json(value))?,
+    }
+    match value {
+        None if plan.nullable => write!(out, "?"),
+        _ => Ok(()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::protocol::schema::{ApiKey, Catalogue, Direction};
+
+    #[test]
+    fn value_notation_parses_back_to_the_example() {
+        let catalogue = Catalogue::current();
+        for api in ApiKey::all() {
+            for direction in [Direction::Request, Direction::Response] {
+                let newest = catalogue.api(api, direction).unwrap().newest();
+                let plan = catalogue.api_plan(api, direction, newest).unwrap();
+                let value = example(plan);
+                let mut text = String::new();
+                value_notation(&mut text, plan, &value).unwrap();
+                assert_eq!(
+                    serde_json::from_str::<Json>(&text).unwrap(),
+                    value,
+                    "{text}"
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn marks_nullable_fields() {
+        let api = ApiKey::parse("CreatePartitions").unwrap();
+        let plan = Catalogue::current()
+            .api_plan(api, Direction::Request, 3)
+            .unwrap();
+        let mut text = String::new();
+        schema_notation(&mut text, plan).unwrap();
+        assert_eq!(
+            text,
+            r#"{
+  "Topics": [{
+      "Name": string,
+      "Count": int32,
+      "Assignments": [{
+          "BrokerIds": [int32]
+      }]?
+  }],
+  "TimeoutMs": int32,
+  "ValidateOnly": bool
+}
+"#
+        );
+    }
+}

@@ -1,0 +1,213 @@
+//! The format-independent content of a wire diagram: the header and structs of a message, with the
+//! type and size of each field.
+//!
+//! Fields are in definition order, and nested structs follow their parent. `?` marks a nullable
+//! field and `tagged` represents a struct's tagged fields.
+
+use crate::protocol::event::Section;
+use crate::protocol::schema::{
+    ApiKey, Catalogue, Direction, FieldPlan, Kind, Plan, StructPlan, TypePlan,
+    request_header_version, response_header_version,
+};
+
+/// A wire diagram, ready to be drawn.
+#[derive(Debug, Default)]
+pub struct WireDiagram {
+    pub groups: Vec<WireGroup>,
+    /// Notes on tagged fields and special cases, without a final full stop.
+    pub remarks: Vec<String>,
+}
+
+/// The consecutive fields of one struct.
+#[derive(Debug)]
+pub struct WireGroup {
+    /// The heading; `None` for a nested struct.
+    pub title: Option<String>,
+    /// The name of the struct.
+    pub name: &'static str,
+    /// The nesting depth.
+    pub depth: usize,
+    pub fields: Vec<WireField>,
+}
+
+/// One field.
+#[derive(Debug)]
+pub struct WireField {
+    pub section: Section,
+    pub name: String,
+    /// The type and size, e.g. `int32 · 4B`.
+    pub ty: String,
+}
+
+impl WireDiagram {
+    /// The diagram of a request or response with its header, or `None` if the version does not
+    /// exist.
+    pub fn of_message(
+        catalogue: &'static Catalogue,
+        api: ApiKey,
+        direction: Direction,
+        version: i16,
+    ) -> Option<WireDiagram> {
+        let definition = catalogue.api(api, direction)?;
+        let plan = catalogue.api_plan(api, direction, version)?;
+        let header = match direction {
+            Direction::Request => request_header_version(definition, version),
+            Direction::Response => response_header_version(definition, version),
+        };
+        let mut diagram = WireDiagram::default();
+        diagram.header(direction, header);
+        let section = match direction {
+            Direction::Request => Section::Request,
+            Direction::Response => Section::Response,
+        };
+        diagram.body(plan, section);
+        if plan.body.flexible && direction == Direction::Response && header == 0 {
+            diagram.remarks.push(
+                "the header is not flexible although the body is, so that clients can read it \
+                 before they know which versions the broker supports (KIP-511)"
+                    .to_owned(),
+            );
+        }
+        Some(diagram)
+    }
+
+    /// The diagram of a standalone structure.
+    pub fn of_structure(plan: &'static Plan) -> WireDiagram {
+        let section = match plan.kind {
+            Kind::Header => Section::Header,
+            _ => Section::Response,
+        };
+        let mut diagram = WireDiagram::default();
+        diagram.body(plan, section);
+        diagram
+    }
+
+    fn header(&mut self, direction: Direction, version: i16) {
+        let (name, is_flexible) = match direction {
+            Direction::Request => ("Request", version >= 2),
+            Direction::Response => ("Response", version >= 1),
+        };
+        let suffix = if is_flexible { " · flexible" } else { "" };
+        let mut fields = vec![WireField::new(Section::Frame, "message_size", "int32 · 4B")];
+        let mut add = |name, ty| fields.push(WireField::new(Section::Header, name, ty));
+        if direction == Direction::Request {
+            add("api_key", "int16 · 2B");
+            add("api_version", "int16 · 2B");
+        }
+        add("correlation_id", "int32 · 4B");
+        if direction == Direction::Request && version >= 1 {
+            add("client_id?", "string");
+        }
+        if is_flexible {
+            fields.push(WireField::tagged());
+        }
+        self.groups.push(WireGroup {
+            title: Some(format!("{name} Header{suffix}")),
+            name: match direction {
+                Direction::Request => "RequestHeader",
+                Direction::Response => "ResponseHeader",
+            },
+            depth: 0,
+            fields,
+        });
+    }
+
+    fn body(&mut self, plan: &'static Plan, section: Section) {
+        let title = format!("{} v{}", plan.name, plan.version);
+        self.structure(&plan.body, section, 0, Some(title));
+    }
+
+    /// Adds the fields of a struct, then its nested structs.
+    fn structure(
+        &mut self,
+        plan: &'static StructPlan,
+        section: Section,
+        depth: usize,
+        title: Option<String>,
+    ) {
+        let mut fields = Vec::new();
+        let mut inner = Vec::new();
+        for (field, tag) in plan.in_order() {
+            let section = match tag {
+                Some(tag) => {
+                    self.remarks.push(format!(
+                        "{} of {} is a tagged field (tag {tag}), sent only if it differs from its \
+                         default",
+                        field.node.name, plan.name
+                    ));
+                    Section::TaggedFields
+                }
+                None => section,
+            };
+            let mark = if field.nullable { "?" } else { "" };
+            let name = format!("{}{mark}", field.node.name);
+            fields.push(WireField::new(section, &name, &type_label(field)));
+            let element = match &field.ty {
+                TypePlan::Array(element) => &element.ty,
+                ty => ty,
+            };
+            if let TypePlan::Struct(plan) = element {
+                inner.push((plan, section));
+            }
+        }
+        if plan.flexible {
+            fields.push(WireField::tagged());
+        }
+        self.groups.push(WireGroup {
+            title,
+            name: plan.name,
+            depth,
+            fields,
+        });
+        for (plan, section) in inner {
+            self.structure(plan, section, depth + 1, None);
+        }
+    }
+}
+
+impl WireField {
+    fn new(section: Section, name: &str, ty: &str) -> WireField {
+        WireField {
+            section,
+            name: name.to_owned(),
+            ty: ty.to_owned(),
+        }
+    }
+
+    /// The tagged fields at the end of a flexible struct.
+    fn tagged() -> WireField {
+        WireField::new(Section::TaggedFields, "tagged", "var")
+    }
+}
+
+/// The type of a field with its size or length encoding.
+fn type_label(field: &FieldPlan) -> String {
+    match &field.ty {
+        TypePlan::Array(element) => match &element.ty {
+            TypePlan::Struct(_) => "array".to_owned(),
+            _ => format!("array of {}", type_label(element)),
+        },
+        TypePlan::Struct(_) => "struct".to_owned(),
+        TypePlan::String | TypePlan::Bytes | TypePlan::Records => {
+            let compact = if field.compact { " (compact)" } else { "" };
+            format!("{}{compact}", field.ty.name())
+        }
+        ty => format!("{} · {}B", ty.name(), fixed_size(ty)),
+    }
+}
+
+/// The size of a fixed-size type; 0 for other types.
+fn fixed_size(ty: &TypePlan) -> usize {
+    match ty {
+        TypePlan::Bool | TypePlan::Int8 => 1,
+        TypePlan::Int16 | TypePlan::Uint16 => 2,
+        TypePlan::Int32 | TypePlan::Uint32 => 4,
+        TypePlan::Int64 | TypePlan::Float64 => 8,
+        TypePlan::Uuid => 16,
+        TypePlan::String
+        | TypePlan::Bytes
+        | TypePlan::Records
+        | TypePlan::Struct(_)
+        | TypePlan::Array(_) => 0,
+    }
+}

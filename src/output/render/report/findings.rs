@@ -1,0 +1,223 @@
+//! Formats the findings of `check` as text and JSON.
+
+use std::fmt::{self, Write};
+
+use serde_json::{Value as Json, json};
+
+use crate::analysis::check::{ClientUsage, Extent, Finding, Occurrence, RemovedVersions, Severity};
+use crate::analysis::model::{escape_str, escape_unquoted, timestamp};
+use crate::output::render::text::{Palette, time_of_day};
+use crate::protocol::event::counted;
+
+/// Writes one line per finding, or one per occurrence with [`Extent::All`].
+pub fn findings_text(
+    out: &mut impl Write,
+    findings: &[Finding],
+    palette: Palette,
+    extent: Extent,
+) -> fmt::Result {
+    for finding in findings {
+        match extent {
+            Extent::First(_) => {
+                let text = format!(
+                    "{}: {}{}",
+                    escape_str(&finding.subject),
+                    escape_unquoted(&finding.detail),
+                    locations(&finding.occurrences, finding.count)
+                );
+                line(out, finding, palette, &text)?;
+            }
+            Extent::All => {
+                for occurrence in &finding.occurrences {
+                    let text = occurrence_text(&finding.subject, &finding.detail, occurrence);
+                    line(out, finding, palette, &text)?;
+                }
+            }
+        }
+    }
+    Ok(())
+}
+
+fn line(out: &mut impl Write, finding: &Finding, palette: Palette, text: &str) -> fmt::Result {
+    let style = palette.severity(finding.severity);
+    writeln!(
+        out,
+        "{style}{}{style:#} [{}] {text}",
+        finding.severity.name(),
+        finding.kind.name()
+    )
+}
+
+/// Describes one occurrence, with `detail` if it has none of its own.
+pub(super) fn occurrence_text(subject: &str, detail: &str, occurrence: &Occurrence) -> String {
+    let mut text = String::new();
+    if let Some(time) = occurrence.time {
+        text.push_str(&time_of_day(time));
+        text.push_str(", ");
+    }
+    if let Some(batch) = occurrence.batch {
+        let _ = write!(text, "batch {batch}, ");
+    }
+    match (occurrence.n, occurrence.connection) {
+        (Some(n), _) => {
+            let _ = write!(text, "exchange {n}, ");
+        }
+        (None, Some(connection)) => {
+            let _ = write!(text, "connection {connection}, ");
+        }
+        (None, None) => {}
+    }
+    text.push_str(&escape_str(subject));
+    let detail = match occurrence.detail.as_str() {
+        "" => detail,
+        own => own,
+    };
+    if !detail.is_empty() {
+        text.push_str(": ");
+        text.push_str(&escape_unquoted(detail));
+    }
+    text
+}
+
+/// Summarises where a finding occurred, e.g. ` (3 times: exchanges 7, 9, 12)`.
+pub(super) fn locations(occurrences: &[Occurrence], count: u64) -> String {
+    let numbers = |number: fn(&Occurrence) -> Option<u64>| {
+        let mut numbers: Vec<u64> = occurrences.iter().filter_map(number).collect();
+        numbers.dedup();
+        numbers
+    };
+    let by_kind = [
+        ("batch", "batches", numbers(|seen| seen.batch)),
+        (
+            "exchange",
+            "exchanges",
+            numbers(|seen| seen.n.map(u64::from)),
+        ),
+        (
+            "connection",
+            "connections",
+            numbers(|seen| seen.connection.map(u64::from)),
+        ),
+    ];
+    let first_nonempty = by_kind
+        .into_iter()
+        .find(|(.., numbers)| !numbers.is_empty());
+    let (singular, plural, numbers) = first_nonempty.unwrap_or_default();
+    let texts: Vec<String> = numbers.iter().map(u64::to_string).collect();
+    let is_truncated = count > occurrences.len() as u64;
+    let location = match texts.as_slice() {
+        [] => String::new(),
+        [only] if !is_truncated => format!("{singular} {only}"),
+        texts if is_truncated => format!("first in {plural} {}", texts.join(", ")),
+        texts => format!("{plural} {}", texts.join(", ")),
+    };
+    match (count, location.is_empty()) {
+        (1, true) => String::new(),
+        (1, false) => format!(" ({location})"),
+        (n, true) => format!(" ({n} times)"),
+        (n, false) => format!(" ({n} times: {location})"),
+    }
+}
+
+/// Counts findings by severity, e.g. `1 error, 2 warnings`.
+pub fn findings_summary(findings: &[Finding]) -> String {
+    severity_counts(findings.iter().map(|finding| finding.severity))
+}
+
+pub(super) fn severity_counts(severities: impl Iterator<Item = Severity> + Clone) -> String {
+    let counts = [Severity::Error, Severity::Warning, Severity::Note].map(|severity| {
+        let of = severities.clone().filter(|&other| other == severity);
+        (of.count(), severity.name())
+    });
+    let texts: Vec<String> = counts
+        .into_iter()
+        .filter(|&(n, _)| n > 0)
+        .map(|(n, name)| counted(n, name))
+        .collect();
+    texts.join(", ")
+}
+
+/// The JSON lines of a finding (see docs/JSON.md): one, or one per occurrence.
+pub fn finding_json(finding: &Finding, extent: Extent) -> Vec<Json> {
+    let base = |occurrences: &[Occurrence], count: u64, message: &str| {
+        let class = (finding.severity, finding.kind.name());
+        occurrences_json(class, &finding.subject, message, count, occurrences)
+    };
+    match extent {
+        Extent::First(_) => {
+            let mut line = base(&finding.occurrences, finding.count, &finding.detail);
+            if let (Some(removed), Some(line)) = (&finding.removed, line.as_object_mut()) {
+                line.insert("versions".to_owned(), versions_json(removed));
+                line.insert("clients".to_owned(), clients_json(removed));
+            }
+            vec![line]
+        }
+        Extent::All => {
+            let each = finding.occurrences.iter().map(|occurrence| {
+                let message = match occurrence.detail.as_str() {
+                    "" => &finding.detail,
+                    detail => detail,
+                };
+                base(std::slice::from_ref(occurrence), 1, message)
+            });
+            each.collect()
+        }
+    }
+}
+
+/// The members that every finding has.
+pub(super) fn occurrences_json(
+    (severity, kind): (Severity, &str),
+    subject: &str,
+    message: &str,
+    count: u64,
+    occurrences: &[Occurrence],
+) -> Json {
+    let of = |number: fn(&Occurrence) -> Option<u32>| {
+        let mut numbers: Vec<u32> = occurrences.iter().filter_map(number).collect();
+        numbers.dedup();
+        numbers
+    };
+    let time = occurrences.first().and_then(|first| first.time);
+    let mut batches: Vec<u64> = occurrences.iter().filter_map(|seen| seen.batch).collect();
+    batches.dedup();
+    let mut line = json!({
+        "type": "finding",
+        "severity": severity.name(),
+        "kind": kind,
+        "subject": subject,
+        "message": message,
+        "count": count,
+        "exchanges": of(|seen| seen.n),
+        "connections": of(|seen| seen.connection),
+        "time": time.map(|time| format!("{:.6}", timestamp(time))),
+    });
+    // Findings in a log segment refer to batches instead of exchanges.
+    if let (false, Some(line)) = (batches.is_empty(), line.as_object_mut()) {
+        line.shift_remove("exchanges");
+        line.shift_remove("connections");
+        line.insert("batches".to_owned(), batches.into());
+    }
+    line
+}
+
+fn versions_json(removed: &RemovedVersions) -> Json {
+    let versions = removed.versions.iter();
+    let each = versions.map(|&(api, version, count)| {
+        json!({"api_key": api.0, "api": api.name(), "version": version, "count": count})
+    });
+    each.collect()
+}
+
+fn clients_json(removed: &RemovedVersions) -> Json {
+    let each = removed.users.iter().map(|ClientUsage { client, count }| {
+        let software = client.software.as_ref();
+        json!({
+            "client_id": client.client_id,
+            "software": software.map(|s| json!({"name": s.name, "version": s.version})),
+            "address": client.address,
+            "count": count,
+        })
+    });
+    each.collect()
+}

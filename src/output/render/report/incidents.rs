@@ -1,0 +1,208 @@
+//! Formats the outcome of `check` on a capture, incidents included, as text and JSON.
+
+use std::fmt::{self, Write};
+
+use serde_json::{Map, Value as Json, json};
+
+use super::findings::{
+    finding_json, findings_text, locations, occurrence_text, occurrences_json, severity_counts,
+};
+use crate::analysis::check::{Entry, Extent, Incident, Kind, Root, Scope, Severity};
+use crate::analysis::model::{DetailLabel, escape_str, escape_unquoted, timestamp};
+use crate::output::render::text::{Palette, time_of_day, wrap};
+
+/// The exchanges or connections that a line of text lists.
+const LISTED_EVIDENCE: usize = 5;
+
+/// Writes the entries. Incidents are wrapped to `width`, if there is one.
+pub(crate) fn entries_text(
+    out: &mut impl Write,
+    entries: &[Entry],
+    palette: Palette,
+    extent: Extent,
+    width: Option<usize>,
+) -> fmt::Result {
+    for entry in entries {
+        let mut incidents = Vec::new();
+        match &entry.root {
+            Root::Incident(incident) => {
+                let (name, style) = (entry.severity().name(), palette.severity(entry.severity()));
+                let headline = format!("[{}] {}", entry.kind(), headline(incident));
+                let label = format!("{style}{name}{style:#} ");
+                paragraph(out, &label, name.len() + 1, &headline, width)?;
+                incidents.extend(std::iter::once(&**incident).chain(&incident.symptoms));
+            }
+            Root::Finding(finding) => {
+                findings_text(out, std::slice::from_ref(finding), palette, extent)?;
+            }
+        }
+        let dim = palette.dim();
+        for (label, text) in entry_details(entry) {
+            let name = label.name();
+            let label = format!("  {dim}{:<9}{dim:#} ", format!("{name}:"));
+            paragraph(out, &label, 12, &text, width)?;
+        }
+        if extent == Extent::All {
+            for incident in incidents {
+                for seen in &incident.evidence {
+                    let text = occurrence_text(&incident.subject, "", seen);
+                    writeln!(out, "  [{}] {text}", incident.kind.name())?;
+                }
+            }
+            for finding in &entry.findings {
+                for seen in &finding.occurrences {
+                    let text = occurrence_text(&finding.subject, &finding.detail, seen);
+                    writeln!(out, "  [{}] {text}", finding.kind.name())?;
+                }
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Writes `text` after a label that is `indent` columns wide, with a hanging indent.
+fn paragraph(
+    out: &mut impl Write,
+    label: &str,
+    indent: usize,
+    text: &str,
+    width: Option<usize>,
+) -> fmt::Result {
+    let lines = match width {
+        Some(width) => wrap(text, width.saturating_sub(indent)),
+        None => vec![text.to_owned()],
+    };
+    let separator = format!("\n{:indent$}", "");
+    writeln!(out, "{label}{}", lines.join(&separator))
+}
+
+fn headline(incident: &Incident) -> String {
+    let subject = escape_str(&incident.subject);
+    format!("{subject}: {}", escape_unquoted(&incident.summary))
+}
+
+/// The labelled, escaped lines under an entry's headline.
+pub(crate) fn entry_details(entry: &Entry) -> Vec<(DetailLabel, String)> {
+    let findings = entry.findings.iter().map(|finding| {
+        let (kind, subject) = (finding.kind.name(), escape_str(&finding.subject));
+        let all = finding.occurrences.as_slice();
+        let locations = locations(all.get(..LISTED_EVIDENCE).unwrap_or(all), finding.count);
+        // The description of an error code is long and adds nothing to its cause.
+        let text = match finding.kind {
+            Kind::ErrorResponse => format!("[{kind}] {subject}{locations}"),
+            _ => format!(
+                "[{kind}] {subject}: {}{locations}",
+                escape_unquoted(&finding.detail)
+            ),
+        };
+        (DetailLabel::Symptom, text)
+    });
+    let Root::Incident(incident) = &entry.root else {
+        return findings.collect();
+    };
+    let mut details = Vec::new();
+    details.extend(incident.period().map(|(start, end)| match start == end {
+        true => (DetailLabel::When, time_of_day(start)),
+        false => (
+            DetailLabel::When,
+            format!("{} to {}", time_of_day(start), time_of_day(end)),
+        ),
+    }));
+    details.push((DetailLabel::Evidence, evidence_text(incident)));
+    for symptom in &incident.symptoms {
+        let text = format!("[{}] {}", symptom.kind.name(), headline(symptom));
+        details.push((DetailLabel::Symptom, text));
+    }
+    details.extend(findings);
+    details.push((
+        DetailLabel::Fix,
+        escape_unquoted(&incident.advice).to_string(),
+    ));
+    details
+}
+
+/// Lists the first exchanges or else connections, e.g. `exchanges 7, 9 and 40 more`.
+fn evidence_text(incident: &Incident) -> String {
+    let evidence = incident.evidence.iter();
+    let exchanges: Vec<u32> = evidence.clone().filter_map(|seen| seen.n).collect();
+    let connections = evidence.filter(|seen| seen.n.is_none());
+    let connections: Vec<u32> = connections.filter_map(|seen| seen.connection).collect();
+    let lists = [("exchange", exchanges), ("connection", connections)];
+    let texts = lists.into_iter().filter_map(|(noun, mut numbers)| {
+        numbers.dedup();
+        let first = numbers.iter().take(LISTED_EVIDENCE);
+        let first: Vec<String> = first.map(u32::to_string).collect();
+        match (numbers.len(), numbers.len() - first.len()) {
+            (0, _) => None,
+            (1, _) => Some(format!("{noun} {}", first.concat())),
+            (_, 0) => Some(format!("{noun}s {}", first.join(", "))),
+            (_, more) => Some(format!("{noun}s {} and {more} more", first.join(", "))),
+        }
+    });
+    texts.collect::<Vec<_>>().join("; ")
+}
+
+/// Counts entries by severity, e.g. `1 error, 2 warnings`.
+pub(crate) fn entries_summary(entries: &[Entry]) -> String {
+    severity_counts(entries.iter().map(Entry::severity))
+}
+
+/// The JSON lines of an entry (see docs/JSON.md). The findings that it caused follow it
+/// as notes, so that a program that looks for their kinds still sees them.
+pub(crate) fn entry_json(entry: &Entry, extent: Extent) -> Vec<Json> {
+    let mut lines = match &entry.root {
+        Root::Incident(incident) => vec![incident_json(incident, extent)],
+        Root::Finding(finding) => finding_json(finding, extent),
+    };
+    for mut line in (entry.findings.iter()).flat_map(|finding| finding_json(finding, extent)) {
+        if let Some(members) = line.as_object_mut() {
+            members.insert("severity".to_owned(), Severity::Note.name().into());
+            members.insert("cause".to_owned(), entry.kind().into());
+        }
+        lines.push(line);
+    }
+    lines
+}
+
+fn incident_json(incident: &Incident, extent: Extent) -> Json {
+    let evidence = incident.evidence.as_slice();
+    let kept = match extent {
+        Extent::First(limit) => evidence.get(..limit).unwrap_or(evidence),
+        Extent::All => evidence,
+    };
+    let mut line = occurrences_json(
+        (incident.kind.severity(), incident.kind.name()),
+        &incident.subject,
+        &incident.summary,
+        evidence.len() as u64,
+        kept,
+    );
+    let Scope {
+        client_ids,
+        topics,
+        groups,
+        transactional_ids,
+        brokers,
+    } = &incident.scope;
+    let figures = incident.figures.iter();
+    let figures: Map<String, Json> = figures
+        .map(|&(name, value)| (name.to_owned(), value.into()))
+        .collect();
+    let symptoms = incident.symptoms.iter();
+    let symptoms: Vec<Json> = symptoms.map(|seen| incident_json(seen, extent)).collect();
+    let more = json!({
+        "end_time": incident.period().map(|(_, end)| format!("{:.6}", timestamp(end))),
+        "advice": incident.advice,
+        "client_ids": client_ids,
+        "topics": topics,
+        "groups": groups,
+        "transactional_ids": transactional_ids,
+        "brokers": brokers,
+        "figures": figures,
+        "symptoms": symptoms,
+    });
+    if let (Some(members), Json::Object(more)) = (line.as_object_mut(), more) {
+        members.extend(more);
+    }
+    line
+}

@@ -1,0 +1,175 @@
+//! A horizontal bar chart of exchanges over time, with the share of errors highlighted.
+
+use std::fmt::{self, Write};
+
+use super::{date, time_of_day};
+use crate::analysis::stats::{Key, Table};
+use crate::output::render::text::Palette;
+use crate::protocol::event::{DAY, Severity, counted};
+
+/// The character set for bars and ellipses.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Glyphs {
+    /// Block elements, with a resolution of an eighth of a column.
+    Unicode,
+    Ascii,
+}
+
+impl Glyphs {
+    /// The line below a truncated table.
+    pub(super) fn and_more(self, n: usize) -> String {
+        match self {
+            Glyphs::Unicode => format!("… and {n} more"),
+            Glyphs::Ascii => format!("... and {n} more"),
+        }
+    }
+}
+
+/// The minimum width of the bar area, however narrow the terminal.
+const MIN_BAR_WIDTH: usize = 10;
+
+/// The maximum width of the bar area; longer bars are harder to compare.
+const MAX_BAR_WIDTH: usize = 60;
+
+/// Draws a table of time buckets in lines of at most `width` columns.
+pub(super) fn chart(
+    out: &mut impl Write,
+    table: &Table,
+    palette: Palette,
+    glyphs: Glyphs,
+    width: usize,
+) -> fmt::Result {
+    let highest = table.rows.iter().map(|row| row.tally.exchanges).max();
+    let highest = highest.unwrap_or(0).max(1);
+    let digits = highest.to_string().len();
+    let labels: Vec<String> = labels(table);
+    let label_width = labels.iter().map(String::len).max().unwrap_or(0);
+    let has_errors = table.rows.iter().any(|row| row.tally.errors > 0);
+    let suffix_width = if has_errors { digits + 11 } else { 0 };
+    let bar_width = width
+        .saturating_sub(label_width + digits + suffix_width + 6)
+        .clamp(MIN_BAR_WIDTH, MAX_BAR_WIDTH);
+    let (red, dim) = (palette.severity(Severity::Error), palette.dim());
+    for (row, label) in table.rows.iter().zip(labels) {
+        let tally = &row.tally;
+        let (good, bad) = bar(tally.exchanges, tally.errors, highest, bar_width, glyphs);
+        write!(out, "  {dim}{label:<label_width$}{dim:#}")?;
+        if tally.exchanges > 0 {
+            write!(out, "  {:>digits$}", tally.exchanges)?;
+        }
+        if !good.is_empty() || !bad.is_empty() {
+            write!(out, "  {good}")?;
+        }
+        if !bad.is_empty() {
+            write!(out, "{red}{bad}{red:#}")?;
+        }
+        if tally.errors > 0 {
+            write!(out, "  {}", counted(tally.errors, "error"))?;
+        }
+        writeln!(out)?;
+    }
+    Ok(())
+}
+
+/// The chart title.
+pub(super) fn title(table: &Table) -> String {
+    format!("exchanges per {}", bucket_width(table.width))
+}
+
+/// Formats a bucket width in the largest unit that divides it.
+fn bucket_width(nanos: i64) -> String {
+    const UNITS: [(i64, &str); 6] = [
+        (DAY, "d"),
+        (3_600_000_000_000, "h"),
+        (60_000_000_000, "min"),
+        (1_000_000_000, "s"),
+        (1_000_000, "ms"),
+        (1_000, "µs"),
+    ];
+    let fits = |&&(unit, _): &&(i64, &str)| nanos > 0 && nanos % unit == 0;
+    match UNITS.iter().find(fits) {
+        Some((unit, name)) => format!("{} {name}", nanos / unit),
+        None => format!("{nanos} ns"),
+    }
+}
+
+/// The bucket start times, at the precision of the bucket width. They include the date if the chart
+/// spans several days.
+fn labels(table: &Table) -> Vec<String> {
+    let starts: Vec<i64> = table
+        .rows
+        .iter()
+        .filter_map(|row| match row.key {
+            Key::Time(start) => Some(start),
+            _ => None,
+        })
+        .collect();
+    let day = |time: Option<&i64>| time.map(|time| time.div_euclid(DAY));
+    let is_one_day = day(starts.first()) == day(starts.last());
+    // HH:MM:SS.mmmuuu
+    let len = match table.width {
+        0..1_000_000 => 15,
+        1_000_000..1_000_000_000 => 12,
+        1_000_000_000..60_000_000_000 => 8,
+        _ => 5,
+    };
+    let label = |start: &i64| {
+        let mut time = time_of_day(*start);
+        time.truncate(len);
+        match is_one_day {
+            true => time,
+            false => format!("{} {time}", date(*start)),
+        }
+    };
+    starts.iter().map(label).collect()
+}
+
+/// The error-free and error parts of a bar. Any non-zero count is visible.
+fn bar(n: u64, n_errors: u64, highest: u64, width: usize, glyphs: Glyphs) -> (String, String) {
+    // One to seven eighths of a column.
+    const PARTS: [char; 7] = ['▏', '▎', '▍', '▌', '▋', '▊', '▉'];
+    // Counts are far below the range that an `f64` represents exactly.
+    let length = |n: u64| n as f64 / highest as f64 * width as f64;
+    if n == 0 {
+        return (String::new(), String::new());
+    }
+    let (full, shade) = match glyphs {
+        Glyphs::Unicode => ('█', '▒'),
+        Glyphs::Ascii => ('#', 'x'),
+    };
+    if n_errors == 0 && glyphs == Glyphs::Unicode {
+        let eighths = (length(n) * 8.0).round().max(1.0) as usize;
+        let mut good: String = std::iter::repeat_n(full, eighths / 8).collect();
+        good.extend(PARTS.get((eighths % 8).wrapping_sub(1)));
+        return (good, String::new());
+    }
+    let all = length(n).round().max(1.0) as usize;
+    let bad = match n_errors {
+        0 => 0,
+        n_errors => (length(n_errors).round().max(1.0) as usize).min(all),
+    };
+    (
+        std::iter::repeat_n(full, all - bad).collect(),
+        std::iter::repeat_n(shade, bad).collect(),
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn bars_are_proportional_and_mark_errors() {
+        let both = |n, errors, glyphs| {
+            let (good, bad) = bar(n, errors, 100, 20, glyphs);
+            format!("{good}{bad}")
+        };
+        assert_eq!(both(100, 0, Glyphs::Unicode), "█".repeat(20));
+        assert_eq!(both(12, 0, Glyphs::Unicode), "██▍");
+        assert_eq!(both(1, 0, Glyphs::Unicode), "▎");
+        assert_eq!(both(50, 25, Glyphs::Unicode), "█████▒▒▒▒▒");
+        assert_eq!(both(50, 1, Glyphs::Ascii), "#########x");
+        assert_eq!(both(1, 1, Glyphs::Ascii), "x");
+        assert_eq!(both(0, 0, Glyphs::Ascii), "");
+    }
+}

@@ -1,0 +1,171 @@
+//! Statistics tables as JSON, as specified in docs/JSON.md.
+
+use serde_json::{Map, Value as Json, json};
+
+use super::{ms, rfc3339};
+use crate::analysis::stats::{
+    Attributions, EntityTable, Key, Quantiles, Row, Software, Stats, Table, Tally,
+};
+use crate::protocol::explain::ErrorCode;
+use crate::protocol::schema::ApiKey;
+
+/// The JSON lines of a table's rows.
+pub(crate) fn table_json(table: &Table, attributions: &Attributions) -> impl Iterator<Item = Json> {
+    table.rows.iter().map(move |row| {
+        let mut line = row_json(table, row);
+        if let (Json::Object(line), Some(of)) = (&mut line, attributions.get(&row.key)) {
+            let members = [
+                ("shared_exchanges", of.shared_exchanges),
+                ("shared_bytes", of.shared_bytes),
+                ("records_accepted", of.accepted),
+                ("records_failed", of.failed),
+            ];
+            line.extend(members.map(|(name, n)| (name.to_owned(), n.into())));
+        }
+        line
+    })
+}
+
+/// The JSON lines of the table of groups or transactional ids.
+pub(crate) fn entity_table_json(table: &EntityTable) -> impl Iterator<Item = Json> {
+    let name = table.entity.name();
+    table.rows.iter().map(move |row| {
+        let mut line = start(name);
+        line.insert(name.into(), row.id.as_str().into());
+        totals(&mut line, &row.tally);
+        line.insert("shared_exchanges".into(), row.shared_exchanges.into());
+        Json::Object(line)
+    })
+}
+
+/// The JSON line with the totals over all exchanges.
+pub fn total_json(stats: &Stats) -> Json {
+    let mut line = start("total");
+    let at = |end: fn((i64, i64)) -> i64| stats.span.map(|span| rfc3339(end(span)));
+    line.insert("from".into(), at(|span| span.0).into());
+    line.insert("to".into(), at(|span| span.1).into());
+    line.insert("connections".into(), stats.n_connections.into());
+    totals(&mut line, &stats.total);
+    Json::Object(line)
+}
+
+/// The JSON line of one row of `table`.
+pub fn row_json(table: &Table, row: &Row) -> Json {
+    let mut line = start(table.by.name());
+    let mut put = |name: &str, value: Json| line.insert(name.into(), value);
+    match &row.key {
+        Key::Api { key, version } => {
+            put("kind", "api".into());
+            put("api_key", (*key).into());
+            put("api", ApiKey(*key).name().into());
+            put("version", (*version).into());
+        }
+        Key::SaslToken | Key::Orphan => {
+            let kind = match row.key {
+                Key::Orphan => "orphan",
+                _ => "sasl-token",
+            };
+            put("kind", kind.into());
+            for name in ["api_key", "api", "version"] {
+                put(name, Json::Null);
+            }
+        }
+        Key::Client {
+            client_id,
+            software,
+        } => {
+            put("client_id", client_id.as_deref().into());
+            put("software", software_json(software.as_ref()));
+            let hosts: Vec<String> = row.hosts.iter().map(ToString::to_string).collect();
+            put("addresses", hosts.into());
+        }
+        Key::Topic(topic) => {
+            put("topic", topic.as_ref().into());
+        }
+        Key::Partition(topic, partition) => {
+            put("topic", topic.as_ref().into());
+            put("partition", (*partition).into());
+            put("record_bytes", row.record_bytes.into());
+        }
+        Key::Connection(n) => {
+            put("connection", (*n).into());
+            put(
+                "client",
+                row.ends.map(|(client, _)| client.to_string()).into(),
+            );
+            put(
+                "server",
+                row.ends.map(|(_, server)| server.to_string()).into(),
+            );
+        }
+        Key::Server(server) => {
+            put("server", server.to_string().into());
+            put("node", row.node.into());
+        }
+        Key::Error { code, api } => {
+            put("error_code", (*code).into());
+            put("error", ErrorCode(*code).to_string().into());
+            put("api_key", (*api).into());
+            put("api", api.and_then(|api| ApiKey(api).name()).into());
+        }
+        Key::Time(start) => {
+            put("from", rfc3339(*start).into());
+            put("width_ms", ms(table.width).into());
+        }
+    }
+    totals(&mut line, &row.tally);
+    Json::Object(line)
+}
+
+fn start(by: &str) -> Map<String, Json> {
+    let mut line = Map::new();
+    line.insert("type".into(), "stats".into());
+    line.insert("by".into(), by.into());
+    line
+}
+
+/// Name and version, or null.
+fn software_json(software: Option<&Software>) -> Json {
+    software.map_or(
+        Json::Null,
+        |software| json!({"name": software.name, "version": software.version}),
+    )
+}
+
+fn totals(line: &mut Map<String, Json>, tally: &Tally) {
+    let totals = json!({
+        "exchanges": tally.exchanges,
+        "request_bytes": tally.request_bytes,
+        "response_bytes": tally.response_bytes,
+        "records_produced": tally.produced,
+        "records_fetched": tally.fetched,
+        "unanswered": tally.unanswered,
+        "errors": tally.errors,
+        "malformed": tally.malformed,
+        "first": (tally.exchanges > 0).then_some(tally.first),
+        "last": (tally.exchanges > 0).then_some(tally.last),
+        "latency_ms": latency_json(tally.latency.quantiles()),
+        "intended_waits": tally.latency.waits().map(|(_, n)| n).sum::<u64>(),
+        "latency_without_waits_ms": latency_json(tally.latency.without_waits()),
+        "stalled_responses": tally.latency.stalls().count,
+    });
+    if let Json::Object(totals) = totals {
+        line.extend(totals);
+    }
+}
+
+/// Latency quantiles in milliseconds, or null if no exchange has a latency.
+fn latency_json(quantiles: Option<Quantiles>) -> Json {
+    let Some(quantiles) = quantiles else {
+        return Json::Null;
+    };
+    let ms = |nanos: u64| nanos as f64 / 1e6;
+    json!({
+        "count": quantiles.count,
+        "p50": ms(quantiles.p50),
+        "p90": ms(quantiles.p90),
+        "p99": ms(quantiles.p99),
+        "max": ms(quantiles.max),
+        "exact": quantiles.exact,
+    })
+}

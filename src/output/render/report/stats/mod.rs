@@ -1,0 +1,115 @@
+//! Statistics as text and JSON: tables, the rate chart, and group and transaction timelines.
+
+mod chart;
+mod compat;
+mod encrypted;
+mod failure;
+mod group_loops;
+mod group_table;
+mod groups;
+mod groups_json;
+mod headline;
+mod json;
+mod segment;
+mod tables;
+mod text_table;
+mod transactions;
+mod transactions_json;
+pub(crate) mod wording;
+
+pub use chart::Glyphs;
+pub use compat::*;
+pub use encrypted::{encrypted_json, encrypted_text};
+pub(crate) use group_table::groups_text;
+pub(crate) use groups::TimelineStyle;
+pub use groups_json::group_json;
+pub(crate) use headline::{stalls_text, total_text};
+pub(crate) use json::{entity_table_json, table_json};
+pub use json::{row_json, total_json};
+pub(crate) use segment::partitions_text;
+pub use segment::{segment_json, segment_text};
+pub use tables::RowLimit;
+pub(crate) use tables::{entity_table_text, table_text};
+pub use text_table::LineWidth;
+pub use transactions::transactions_text;
+pub use transactions_json::transactions_json;
+
+use crate::analysis::model::{date, timestamp};
+use crate::output::render::text::{latency_text, time_of_day};
+
+/// Formats a byte count: exact up to five digits, then with an SI prefix.
+pub(crate) fn bytes(n: u64) -> String {
+    const UNITS: [&str; 5] = ["kB", "MB", "GB", "TB", "PB"];
+    if n < 100_000 {
+        return n.to_string();
+    }
+    let mut value = n as f64;
+    let mut unit = "";
+    for next in UNITS {
+        if value < 1000.0 {
+            break;
+        }
+        value /= 1000.0;
+        unit = next;
+    }
+    match value {
+        value if value < 10.0 => format!("{value:.2} {unit}"),
+        value if value < 100.0 => format!("{value:.1} {unit}"),
+        _ => format!("{value:.0} {unit}"),
+    }
+}
+
+/// Formats a count, leaving zero blank.
+fn count(n: u64) -> String {
+    match n {
+        0 => String::new(),
+        n => n.to_string(),
+    }
+}
+
+/// Formats a latency given in nanoseconds.
+pub(crate) fn latency(nanos: u64) -> String {
+    latency_text(i64::try_from(nanos).unwrap_or(i64::MAX))
+}
+
+/// Formats a duration given in nanoseconds.
+pub(crate) fn duration(nanos: i64) -> String {
+    let seconds = nanos / 1_000_000_000;
+    match seconds {
+        0..120 => latency_text(nanos),
+        120..7_200 => format!("{} min {} s", seconds / 60, seconds % 60),
+        7_200..172_800 => format!("{} h {} min", seconds / 3_600, seconds / 60 % 60),
+        _ => format!("{} d {} h", seconds / 86_400, seconds / 3_600 % 24),
+    }
+}
+
+/// `2026-11-01 10:00:00.000250`, in UTC.
+pub(crate) fn date_time(nanos: i64) -> String {
+    format!("{} {}", date(nanos), time_of_day(nanos))
+}
+
+/// `2026-11-01T10:00:00.000250Z`, the timestamp format of all JSON output.
+fn rfc3339(nanos: i64) -> String {
+    format!("{:.6}", timestamp(nanos))
+}
+
+/// Nanoseconds as milliseconds.
+fn ms(nanos: i64) -> f64 {
+    nanos as f64 / 1e6
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn formats_sizes_durations_and_plurals() {
+        assert_eq!(bytes(99_999), "99999");
+        assert_eq!(bytes(123_456), "123 kB");
+        assert_eq!(bytes(1_234_567), "1.23 MB");
+        assert_eq!(bytes(45_600_000_000), "45.6 GB");
+        assert_eq!(duration(1_500_000), "1.500 ms");
+        assert_eq!(duration(121_000_000_000), "2 min 1 s");
+        assert_eq!(duration(90_061_000_000_000), "25 h 1 min");
+    }
+}

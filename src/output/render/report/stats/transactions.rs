@@ -1,0 +1,330 @@
+//! Transaction timelines and producer sequences as text.
+
+use std::{
+    collections::BTreeSet,
+    fmt::{self, Write},
+};
+
+use super::{Glyphs, RowLimit, duration, failure::failure, groups::ranges, time_of_day};
+use crate::analysis::model::escape_str;
+use crate::analysis::stats::{
+    Fault, FaultKind, Outcome, Producer, Transaction, TransactionEvent as Event,
+    TransactionEventKind as What, Transactional, Transactions,
+};
+use crate::output::render::text::Palette;
+use crate::protocol::event::{Severity, counted};
+use crate::protocol::explain::ErrorCode;
+
+/// Topic-partition pairs.
+pub(super) type Partitions = BTreeSet<(Box<str>, i32)>;
+
+/// Writes each transactional id, then the producers, with at most `row_limit` lines per list.
+pub fn transactions_text(
+    out: &mut impl Write,
+    found: &Transactions,
+    palette: Palette,
+    glyphs: Glyphs,
+    row_limit: RowLimit,
+) -> fmt::Result {
+    for (nth, id) in found.ids.iter().enumerate() {
+        if nth > 0 {
+            writeln!(out)?;
+        }
+        timeline(out, id, palette, glyphs, row_limit)?;
+    }
+    // A transactional producer is listed separately only if its sequences have faults.
+    let shown = found
+        .producers
+        .iter()
+        .filter(|producer| producer.transactional_id.is_none() || !producer.faults.is_empty());
+    for (nth, producer) in shown.enumerate() {
+        if nth > 0 || !found.ids.is_empty() {
+            writeln!(out)?;
+        }
+        sequences(out, producer, palette, glyphs, row_limit)?;
+    }
+    Ok(())
+}
+
+fn timeline(
+    out: &mut impl Write,
+    id: &Transactional,
+    palette: Palette,
+    glyphs: Glyphs,
+    row_limit: RowLimit,
+) -> fmt::Result {
+    let (bold, dim) = (palette.title(), palette.dim());
+    let mut parts = Vec::new();
+    parts.extend(clients(&id.clients));
+    if let Some(timeout) = id.timeout_ms {
+        parts.push(format!(
+            "timeout {}",
+            duration(timeout.saturating_mul(1_000_000))
+        ));
+    }
+    parts.push(counted(id.transactions.len(), "transaction"));
+    writeln!(
+        out,
+        "{bold}transactional id {}{bold:#}: {}",
+        escape_str(&id.id),
+        parts.join(", ")
+    )?;
+    for (at, transaction) in id.transactions.iter().enumerate() {
+        let style = match transaction.outcome {
+            Outcome::Fenced => palette.severity(Severity::Error),
+            Outcome::Replaced | Outcome::Ending | Outcome::Unknown => {
+                palette.severity(Severity::Warning)
+            }
+            _ => Palette::Plain.dim(),
+        };
+        writeln!(
+            out,
+            "  transaction {}  {style}{}{style:#}{}",
+            at + 1,
+            transaction.outcome.name(),
+            transaction_details(transaction)
+        )?;
+    }
+    let n_width = id.events.iter().map(|event| event.n).max();
+    let n_width = n_width.unwrap_or(0).to_string().len();
+    let shown = row_limit.of(id.events.len());
+    for event in id.events.iter().take(shown) {
+        let style = match event.what {
+            What::Failed(_) => palette.severity(Severity::Error),
+            What::Ended { .. } => bold,
+            _ => Palette::Plain.dim(),
+        };
+        let of = match event.transaction {
+            Some(at) => format!("[{}] ", at + 1),
+            None => String::new(),
+        };
+        writeln!(
+            out,
+            "  {dim}{}  {:>n_width$}{dim:#}  {of}{style}{}{style:#}",
+            time_of_day(event.time),
+            event.n,
+            event_text(event)
+        )?;
+    }
+    write_omitted(out, glyphs, id.events.len() - shown)
+}
+
+/// Lists the client ids, if there are any.
+pub(crate) fn clients(ids: &BTreeSet<Box<str>>) -> Option<String> {
+    let ids: Vec<String> = ids.iter().map(|id| escape_str(id)).collect();
+    (!ids.is_empty()).then(|| format!("client {}", ids.join(", ")))
+}
+
+fn write_omitted(out: &mut impl Write, glyphs: Glyphs, more: usize) -> fmt::Result {
+    match more {
+        0 => Ok(()),
+        more => writeln!(out, "  {}", glyphs.and_more(more)),
+    }
+}
+
+pub(crate) fn transaction_details(transaction: &Transaction) -> String {
+    let mut text = String::new();
+    if transaction.outcome == Outcome::Unknown {
+        text.push_str(" (its end may not have been captured)");
+    }
+    match (transaction.duration(), transaction.begun) {
+        (Some(nanos), _) => {
+            let _ = write!(text, " after {}", duration(nanos));
+        }
+        (None, Some(begun)) => {
+            let _ = write!(text, ", begun at {}", time_of_day(begun));
+        }
+        (None, None) => text.push_str(", empty or with an unknown start"),
+    }
+    let _ = write!(
+        text,
+        ", producer {} epoch {}",
+        transaction.producer_id, transaction.epoch
+    );
+    if transaction.batches > 0 {
+        let _ = write!(
+            text,
+            ", {} in {}",
+            counted(transaction.records, "record"),
+            counted(transaction.batches, "batch")
+        );
+    }
+    if !transaction.partitions.is_empty() {
+        let _ = write!(text, ", {}", partitions(&transaction.partitions));
+    }
+    for group in &transaction.groups {
+        let _ = write!(text, ", offsets of group {}", escape_str(group));
+    }
+    let _ = write!(
+        text,
+        ", exchanges {}-{}",
+        transaction.first, transaction.last
+    );
+    text
+}
+
+pub(crate) fn event_text(event: &Event) -> String {
+    match &event.what {
+        What::Initialised { producer_id, epoch } => {
+            format!("initialised: producer {producer_id}, epoch {epoch}")
+        }
+        What::Partitions(found) => format!("adds {}", partitions(found)),
+        What::Group(group) => format!("adds the offsets of group {}", escape_str(group)),
+        What::Offsets {
+            group,
+            partitions: found,
+        } => format!(
+            "commits offsets of group {} for {}",
+            escape_str(group),
+            partitions(found)
+        ),
+        What::Produced {
+            partitions: found,
+            records,
+            requests,
+            last_time,
+            ..
+        } => {
+            let mut text = format!(
+                "writes {} to {}",
+                counted(*records, "record"),
+                partitions(found)
+            );
+            if *requests > 1 {
+                let until = time_of_day(*last_time);
+                let _ = write!(text, ", in {requests} requests until {until}");
+            }
+            text
+        }
+        What::Ended {
+            commits,
+            is_answered,
+        } => {
+            let what = if *commits { "COMMIT" } else { "ABORT" };
+            match is_answered {
+                true => format!("ends with {what}"),
+                false => format!("requests {what}; no response captured"),
+            }
+        }
+        What::MarkersWritten {
+            commits,
+            partitions: found,
+        } => format!("{} markers for {}", marker(*commits), partitions(found)),
+        What::MarkerFetched {
+            commits,
+            topic,
+            partition,
+            offset,
+        } => format!(
+            "{} marker fetched from {} {partition} at offset {offset}",
+            marker(*commits),
+            escape_str(topic)
+        ),
+        What::Failed(failed) => failure(failed),
+    }
+}
+
+fn marker(commits: bool) -> &'static str {
+    if commits { "COMMIT" } else { "ABORT" }
+}
+
+/// Formats partitions, e.g. `orders 0-2; payments 1`.
+pub(crate) fn partitions(found: &Partitions) -> String {
+    let mut topics: Vec<(&str, Vec<i32>)> = Vec::new();
+    for (topic, partition) in found {
+        match topics.last_mut() {
+            Some((last, partitions)) if *last == &**topic => partitions.push(*partition),
+            _ => topics.push((topic, vec![*partition])),
+        }
+    }
+    let texts = topics.iter();
+    let texts: Vec<String> = texts
+        .map(|(topic, partitions)| format!("{} {}", escape_str(topic), ranges(partitions)))
+        .collect();
+    match texts.is_empty() {
+        true => "no partitions".to_owned(),
+        false => texts.join("; "),
+    }
+}
+
+/// The summary line of a producer.
+pub(crate) fn heading(producer: &Producer) -> String {
+    let mut parts = Vec::new();
+    parts.push(match &producer.transactional_id {
+        Some(id) => format!("transactional id {}", escape_str(id)),
+        None if !producer.sequences.is_empty() || !producer.clients.is_empty() => {
+            "idempotent".to_owned()
+        }
+        None => "no requests captured".to_owned(),
+    });
+    parts.extend(clients(&producer.clients));
+    let n_faults = producer.faults.len() as u64;
+    if n_faults > 0 {
+        parts.push(format!("{} in its sequences", counted(n_faults, "fault")));
+    }
+    if producer.markers > 0 {
+        let markers = counted(producer.markers, "marker");
+        parts.push(format!("{markers} of its transactions fetched"));
+    }
+    parts.join(", ")
+}
+
+fn sequences(
+    out: &mut impl Write,
+    producer: &Producer,
+    palette: Palette,
+    glyphs: Glyphs,
+    row_limit: RowLimit,
+) -> fmt::Result {
+    let (bold, dim) = (palette.title(), palette.dim());
+    writeln!(
+        out,
+        "{bold}producer {}{bold:#}: {}",
+        producer.producer_id,
+        heading(producer)
+    )?;
+    let shown = row_limit.of(producer.sequences.len());
+    for sequence in producer.sequences.iter().take(shown) {
+        writeln!(
+            out,
+            "  {} {}  epoch {}, sequence {} to {}, {} in {}",
+            escape_str(&sequence.topic),
+            sequence.partition,
+            sequence.epoch,
+            sequence.first,
+            sequence.last,
+            counted(sequence.records, "record"),
+            counted(sequence.batches, "batch")
+        )?;
+    }
+    write_omitted(out, glyphs, producer.sequences.len() - shown)?;
+    let shown = row_limit.of(producer.faults.len());
+    for fault in producer.faults.iter().take(shown) {
+        let style = palette.severity(match fault.trouble {
+            FaultKind::Again { .. } => Severity::Note,
+            _ => Severity::Warning,
+        });
+        writeln!(
+            out,
+            "  {dim}{}  {}{dim:#}  {style}{}{style:#}",
+            time_of_day(fault.time),
+            fault.n,
+            fault_text(fault)
+        )?;
+    }
+    write_omitted(out, glyphs, producer.faults.len() - shown)
+}
+
+pub(crate) fn fault_text(fault: &Fault) -> String {
+    let partition = format!("{} {}", escape_str(&fault.topic), fault.partition);
+    match fault.trouble {
+        FaultKind::Gap { expected, found } => format!(
+            "{partition}: sequence continues at {found}, expected {expected}; batches were rejected, not \
+             sent or not captured"
+        ),
+        FaultKind::Again { first, last } => {
+            format!("{partition}: sequence {first} to {last} is resent")
+        }
+        FaultKind::Refused { code } => format!("{partition}: {}", ErrorCode(code)),
+    }
+}

@@ -1,0 +1,164 @@
+//! Describes the structures embedded in a message's bytes fields, with links to their pages.
+
+use std::fmt::{self, Write};
+
+use super::map::{SiteMap, TYPES};
+use crate::output::render::Markup;
+use crate::protocol::schema::{FieldContent, FieldPlan, Plan, StructPlan, TypePlan};
+
+/// Writes a sentence for each field that contains records or an embedded structure.
+pub(super) fn embedded_fields(out: &mut String, map: &SiteMap, plan: &Plan) -> fmt::Result {
+    let mut fields = Vec::new();
+    collect_fields(&plan.body, "", &mut fields);
+    if fields.is_empty() {
+        return Ok(());
+    }
+    write!(out, "<ul class=\"prose\">")?;
+    for (path, content) in fields {
+        write!(out, "<li><code>{}</code> contains ", Markup(path))?;
+        match content {
+            Content::Records => {
+                write!(out, "<a href=\"{TYPES}#records\">record batches</a>")?;
+            }
+            Content::Inside(kind) => {
+                let (description, names) = describe(kind);
+                write!(out, "{description}")?;
+                let pages = names.iter().filter_map(|name| map.structure(name));
+                for (idx, entry) in pages.enumerate() {
+                    let separator = if idx == 0 { ": " } else { ", " };
+                    let name = Markup(&entry.definition.name);
+                    write!(out, "{separator}<a href=\"{}\">{name}</a>", entry.page())?;
+                }
+            }
+        }
+        write!(out, ".</li>")?;
+    }
+    writeln!(out, "</ul>")
+}
+
+/// The content of a bytes or records field.
+#[derive(Clone, Copy)]
+enum Content {
+    Records,
+    Inside(FieldContent),
+}
+
+fn collect_fields(plan: &StructPlan, path: &str, fields: &mut Vec<(String, Content)>) {
+    for (field, _) in plan.in_order() {
+        let path = match path {
+            "" => field.node.name.to_owned(),
+            path => format!("{path}.{}", field.node.name),
+        };
+        match content(field) {
+            Some(content) => fields.push((path, content)),
+            None => match &field.ty {
+                TypePlan::Struct(inner) => collect_fields(inner, &path, fields),
+                TypePlan::Array(element) => {
+                    if let TypePlan::Struct(inner) = &element.ty {
+                        collect_fields(inner, &format!("{path}[]"), fields);
+                    }
+                }
+                _ => {}
+            },
+        }
+    }
+}
+
+fn content(field: &FieldPlan) -> Option<Content> {
+    match (field.inside, &field.ty) {
+        (Some(kind), _) => Some(Content::Inside(kind)),
+        (None, TypePlan::Records) => Some(Content::Records),
+        (None, _) => None,
+    }
+}
+
+/// Returns a description of the embedded content and the names of its possible definitions.
+fn describe(kind: FieldContent) -> (&'static str, &'static [&'static str]) {
+    match kind {
+        FieldContent::Subscription => (
+            "the member's subscription metadata",
+            &["ConsumerProtocolSubscription", "ConnectProtocolMetadata"],
+        ),
+        FieldContent::Assignment => (
+            "the member's assignment",
+            &["ConsumerProtocolAssignment", "ConnectProtocolAssignment"],
+        ),
+        FieldContent::SubscriptionUserData => (
+            "assignor-specific user data",
+            &[
+                "StickyAssignorUserData",
+                "CooperativeStickyAssignorUserData",
+                "SubscriptionInfoData",
+            ],
+        ),
+        FieldContent::AssignmentUserData => {
+            ("assignor-specific user data", &["StreamsAssignmentInfo"])
+        }
+        FieldContent::Allocation => (
+            "the worker's previous assignment, prefixed with its version",
+            &["ConnectProtocolAssignment"],
+        ),
+        FieldContent::Request => ("a request with its header but no size prefix", &[]),
+        FieldContent::Response => ("a response with its header but no size prefix", &[]),
+        FieldContent::Principal => (
+            "the principal that sent the forwarded request, prefixed with its version",
+            &["DefaultPrincipalData"],
+        ),
+        FieldContent::Sasl => ("a SASL token", &[]),
+        FieldContent::Telemetry => ("compressed OpenTelemetry metrics", &[]),
+        FieldContent::MetadataLog => ("a chunk of a metadata log snapshot, as record batches", &[]),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::protocol::schema::{ApiKey, Catalogue, Direction};
+
+    #[test]
+    fn every_linked_definition_has_a_page() {
+        let map = SiteMap::new(Catalogue::current());
+        for kind in [
+            FieldContent::Subscription,
+            FieldContent::Assignment,
+            FieldContent::SubscriptionUserData,
+            FieldContent::Allocation,
+            FieldContent::Principal,
+        ] {
+            let (_, names) = describe(kind);
+            assert!(!names.is_empty());
+            for name in names {
+                assert!(map.structure(name).is_some(), "{name}");
+            }
+        }
+    }
+
+    #[test]
+    fn fields_are_named_by_their_path() {
+        let catalogue = Catalogue::current();
+        let map = SiteMap::new(catalogue);
+        let text = |name: &str, direction| {
+            let api = ApiKey::parse(name).unwrap();
+            let newest = catalogue.api(api, direction).unwrap().newest();
+            let mut out = String::new();
+            let plan = catalogue.api_plan(api, direction, newest).unwrap();
+            embedded_fields(&mut out, &map, plan).unwrap();
+            out
+        };
+        let joins = text("JoinGroup", Direction::Request);
+        assert!(
+            joins.contains("<code>Protocols[].Metadata</code> contains the member"),
+            "{joins}"
+        );
+        assert!(
+            joins.contains("href=\"ConsumerProtocolSubscription.html\""),
+            "{joins}"
+        );
+        let fetched = text("Fetch", Direction::Response);
+        assert!(
+            fetched.contains("Responses[].Partitions[].Records"),
+            "{fetched}"
+        );
+        assert_eq!(text("Heartbeat", Direction::Request), "");
+    }
+}

@@ -1,0 +1,418 @@
+//! Tries alternative interpretations of a message: different framing, another version, another API,
+//! or several concatenated messages.
+
+use std::collections::BTreeMap;
+
+use super::{Case, Repair, Subject};
+use crate::protocol::decode::{
+    DecodeAs, FrameRange, Framing,
+    candidates::version_list,
+    framing::request_body,
+    limits, split_messages,
+    trial::{Ending, Fitness, Interpretation, Outcome},
+};
+use crate::protocol::event::{counted, n_bytes};
+use crate::protocol::schema::{ApiKey, Definition, Direction, Kind, Plan};
+use crate::protocol::wire::{BufferId, Span};
+
+// Base costs, to which the penalty for implausible values is added.
+const START_COST: u32 = 6;
+/// A different start despite a correct size prefix: less likely than a mistake in the body.
+const START_AGAINST_SIZE_COST: u32 = 34;
+/// A missing header after a correct size prefix: slightly more likely than a missing field.
+const HEADER_MISSING_COST: u32 = 20;
+const TRAILING_DATA_COST: u32 = 5;
+const FRAMED_TWICE_COST: u32 = 2;
+const VERSION_COST: u32 = 10;
+const API_COST: u32 = 26;
+/// Added if the expected API accounts for all the text, and the other only for the trailing bytes.
+const NO_MORE_TEXT_COST: u32 = 4;
+
+impl Case<'_> {
+    /// Checks whether all or part of the size prefix, or the response header, is missing.
+    pub(super) fn other_starts(&self) -> Vec<Repair> {
+        let Subject::Message(decode_as, _) = self.subject else {
+            return Vec::new();
+        };
+        let len = self.bytes.len();
+        let cost = self.start_cost();
+        let mut repairs = Vec::new();
+        let mut push =
+            |interpretation: Option<Interpretation>, span: (usize, usize), text: String| {
+                let outcome = interpretation
+                    .filter(|interpretation| interpretation.start < len)
+                    .map(|interpretation| interpretation.walk(self.bytes, &[]));
+                if let Some(outcome) = outcome.filter(|outcome| outcome.ending == Ending::Exact) {
+                    repairs.push(Repair {
+                        span: Span::new(BufferId::FRAME, span.0, span.1),
+                        message: text,
+                        cost: cost + outcome.penalty(),
+                    });
+                }
+            };
+        for start in (0..=4).filter(|&start| start != self.start) {
+            let interpretation = match decode_as {
+                DecodeAs::Requests => self
+                    .int16(start)
+                    .zip(self.int16(start + 2))
+                    .and_then(|(api, version)| self.interpretation(ApiKey(api), version, start)),
+                DecodeAs::Responses { api, version } => self.interpretation(api, version, start),
+            };
+            let correct = len - start.min(len);
+            let text = match start {
+                0 => format!(
+                    "the size prefix is missing: expected 4 bytes with the value {correct} \
+                     (0x{correct:x}) before the header"
+                ),
+                4 => format!(
+                    "the size prefix is {}, expected {correct} (0x{correct:x})",
+                    self.size().unwrap_or_default()
+                ),
+                _ => format!(
+                    "the size prefix has only {start} of its 4 bytes, expected the value {correct} \
+                     (0x{correct:x})"
+                ),
+            };
+            push(interpretation, (0, start), text);
+        }
+        repairs.extend(self.missing_header());
+        repairs
+    }
+
+    /// Checks for two consecutive size prefixes.
+    pub(super) fn framed_twice(&self) -> Option<Repair> {
+        const HEADER_AT: usize = 8;
+        let Subject::Message(decode_as, _) = self.subject else {
+            return None;
+        };
+        let inner = self.bytes.get(4..)?.first_chunk().copied();
+        let inner = i64::from(i32::from_be_bytes(inner?));
+        let correct = self.bytes.len() as i64 - HEADER_AT as i64;
+        let interpretation = match decode_as {
+            DecodeAs::Requests => {
+                let (api, version) = (self.int16(HEADER_AT)?, self.int16(HEADER_AT + 2)?);
+                self.interpretation(ApiKey(api), version, HEADER_AT)
+            }
+            DecodeAs::Responses { api, version } => self.interpretation(api, version, HEADER_AT),
+        };
+        let outcome = interpretation
+            .filter(|_| inner == correct)?
+            .walk(self.bytes, &[]);
+        (outcome.ending == Ending::Exact).then(|| Repair {
+            span: Span::new(BufferId::FRAME, 0, 4),
+            message: format!(
+                "the message has two size prefixes: these 4 bytes are followed by the real \
+                 size, {inner} (0x{inner:x})"
+            ),
+            cost: FRAMED_TWICE_COST + outcome.penalty(),
+        })
+    }
+
+    fn start_cost(&self) -> u32 {
+        match self.has_correct_size() {
+            true => START_AGAINST_SIZE_COST,
+            false => START_COST,
+        }
+    }
+
+    pub(super) fn has_correct_size(&self) -> bool {
+        self.start == 4 && self.size() == Some(self.bytes.len() as i64 - 4)
+    }
+
+    /// Checks for a response body of any version without its header, and possibly without its size
+    /// prefix.
+    fn missing_header(&self) -> Option<Repair> {
+        let expected = self
+            .expected
+            .filter(|_| self.direction == Direction::Response)?;
+        let starts = if self.start > 0 {
+            &[4, 0][..]
+        } else {
+            &[0][..]
+        };
+        starts.iter().find_map(|&start| {
+            let mut fitting = self.bodies(start);
+            let version_mismatch = |version: i16| u32::from(version != expected.body.version);
+            fitting.sort_by_key(|&(version, implausibility)| {
+                (implausibility, version_mismatch(version))
+            });
+            let &(version, implausibility) = fitting.first()?;
+            let what = match (self.start, start) {
+                (4, 0) => "the size prefix and the response header are",
+                _ => "the response header is",
+            };
+            let body = match version_mismatch(version) {
+                0 => "a valid body".to_owned(),
+                _ => {
+                    let mut versions: Vec<i16> = fitting
+                        .iter()
+                        .filter(|&&(_, other)| other == implausibility)
+                        .map(|&(version, _)| version)
+                        .collect();
+                    versions.sort_unstable();
+                    format!("a valid body of version {}", version_list(&versions))
+                }
+            };
+            Some(Repair {
+                span: Span::new(BufferId::FRAME, start, start),
+                message: format!("{what} missing: the bytes are {body}"),
+                cost: match start {
+                    0 => self.start_cost(),
+                    _ if self.has_correct_size() => HEADER_MISSING_COST,
+                    _ => START_COST,
+                } + 2 * version_mismatch(version)
+                    + implausibility,
+            })
+        })
+    }
+
+    /// The versions whose body exactly matches the bytes from `start`, each with its penalty.
+    fn bodies(&self, start: usize) -> Vec<(i16, u32)> {
+        let Some(definition) = self.catalogue.api(self.api, self.direction) else {
+            return Vec::new();
+        };
+        definition
+            .ever
+            .iter()
+            .filter_map(|version| {
+                let interpretation = Interpretation {
+                    start,
+                    header: None,
+                    body: self.catalogue.api_plan(self.api, self.direction, version)?,
+                };
+                let outcome = interpretation.walk(self.bytes, &[]);
+                let is_exact = outcome.ending == Ending::Exact;
+                is_exact.then(|| (version, outcome.penalty()))
+            })
+            .collect()
+    }
+
+    /// Checks whether the body belongs to another version.
+    pub(super) fn other_versions(&self) -> Vec<Repair> {
+        let (name, start) = match (self.subject, self.expected) {
+            (_, Some(expected)) => (expected.body.name, expected.start),
+            (Subject::Message(..), None) => match self.catalogue.api(self.api, self.direction) {
+                Some(definition) => (definition.name.as_str(), self.start),
+                None => return Vec::new(),
+            },
+            _ => return Vec::new(),
+        };
+        let Some(Ok(definition)) = self.catalogue.definition(name) else {
+            return Vec::new();
+        };
+        let mut fitting: Vec<(u32, i16, Outcome)> = definition
+            .ever
+            .iter()
+            .filter(|&version| version != self.version)
+            .filter_map(|version| {
+                let outcome = self
+                    .version(definition, version, start)?
+                    .walk(self.bytes, &[]);
+                let is_exact = outcome.ending == Ending::Exact;
+                is_exact.then_some((outcome.penalty(), version, outcome))
+            })
+            .collect();
+        let distance = |version: i16| u32::from(version.abs_diff(self.version));
+        fitting.sort_by_key(|&(implausibility, version, _)| (implausibility, distance(version)));
+        let Some(&(implausibility, closest, ref outcome)) = fitting.first() else {
+            return Vec::new();
+        };
+        let mut versions: Vec<i16> = fitting
+            .iter()
+            .filter(|&&(other, ..)| other == implausibility)
+            .map(|&(_, version, _)| version)
+            .collect();
+        versions.sort_unstable();
+        let span = match (self.direction, self.subject) {
+            (Direction::Request, Subject::Message(..)) => (self.start + 2, self.start + 4),
+            _ => (outcome.body.unwrap_or(self.start), self.bytes.len()),
+        };
+        vec![Repair {
+            span: Span::new(BufferId::FRAME, span.0, span.1),
+            message: format!(
+                "the bytes are a valid {name} version {}, not version {}",
+                version_list(&versions),
+                self.version
+            ),
+            cost: VERSION_COST + distance(closest).min(10) + implausibility,
+        }]
+    }
+
+    /// The interpretation as another version of the same message or structure.
+    fn version(
+        &self,
+        definition: &Definition,
+        version: i16,
+        start: usize,
+    ) -> Option<Interpretation> {
+        match self.subject {
+            Subject::Message(..) => self.interpretation(self.api, version, start),
+            Subject::Structure(_) => Some(Interpretation {
+                start,
+                header: None,
+                body: self.catalogue.plan(&definition.name, version)?,
+            }),
+        }
+    }
+
+    /// Checks whether the bytes belong to another API or structure, as happens with a wrong API key
+    /// or a response matched to the wrong request.
+    pub(super) fn other_apis(&self) -> Vec<Repair> {
+        let mut found: BTreeMap<(u32, usize, String), Vec<i16>> = BTreeMap::new();
+        let complete = self.baseline.as_ref().filter(|_| self.is_complete());
+        let mut consider = |interpretation: Option<Interpretation>| {
+            // Most interpretations fail within a few bytes, so trying them all is cheap.
+            let outcome = interpretation
+                .map(|interpretation| (interpretation, interpretation.walk(self.bytes, &[])));
+            if let Some((interpretation, outcome)) = outcome
+                && outcome.ending == Ending::Exact
+                && outcome.implausibility == 0
+                // The client id reads the same for every API, so it is not evidence for any.
+                && outcome.text - outcome.header_text >= limits::MIN_TEXT_EVIDENCE
+            {
+                let cost = match complete {
+                    Some(baseline) if baseline.text >= outcome.text => API_COST + NO_MORE_TEXT_COST,
+                    _ => API_COST,
+                };
+                let text_rank = usize::MAX - outcome.text;
+                let key = (cost, text_rank, interpretation.body.name.to_owned());
+                found
+                    .entry(key)
+                    .or_default()
+                    .push(interpretation.body.version);
+            }
+        };
+        match self.subject {
+            Subject::Message(..) => self.other_messages(&mut consider),
+            Subject::Structure(plan) => self.other_structures(plan, &mut consider),
+        }
+        let span = match (self.direction, self.subject) {
+            (Direction::Request, Subject::Message(..)) => (self.start, self.start + 2),
+            _ => (self.start, self.bytes.len()),
+        };
+        let why = match (self.direction, self.subject) {
+            (_, Subject::Structure(_)) => "",
+            (Direction::Request, _) => "; the API key may be wrong",
+            (Direction::Response, _) => "; it may be the response to a different request",
+        };
+        found
+            .into_iter()
+            .take(limits::MAX_REPAIRS)
+            .map(|((cost, _, name), versions)| Repair {
+                span: Span::new(BufferId::FRAME, span.0, span.1),
+                message: format!(
+                    "the bytes are a valid {name} version {}{why}",
+                    version_list(&versions)
+                ),
+                cost,
+            })
+            .collect()
+    }
+
+    /// Calls `consider` with the interpretation for every other API.
+    fn other_messages(&self, consider: &mut impl FnMut(Option<Interpretation>)) {
+        for api in ApiKey::all().filter(|&api| api != self.api) {
+            let Some(definition) = self.catalogue.api(api, self.direction) else {
+                continue;
+            };
+            match self.direction {
+                // Assume that the version in the header is correct.
+                Direction::Request => consider(self.interpretation(api, self.version, self.start)),
+                Direction::Response => {
+                    for version in definition.ever.iter() {
+                        consider(self.interpretation(api, version, self.start));
+                    }
+                }
+            }
+        }
+    }
+
+    /// Calls `consider` with every other structure of the same kind.
+    fn other_structures(&self, plan: &Plan, consider: &mut impl FnMut(Option<Interpretation>)) {
+        for name in self.catalogue.names().filter(|&name| name != plan.name) {
+            let Some(Ok(definition)) = self.catalogue.definition(name) else {
+                continue;
+            };
+            if definition.kind != plan.kind || plan.kind == Kind::Header {
+                continue;
+            }
+            for version in definition.ever.iter() {
+                consider(self.version(definition, version, self.start));
+            }
+        }
+    }
+
+    /// Checks for a complete message followed by unrelated bytes or further messages.
+    pub(super) fn trailing_data(&self) -> Option<Repair> {
+        let Subject::Message(decode_as, framing) = self.subject else {
+            return None;
+        };
+        let baseline = self.baseline.as_ref()?;
+        let end = match baseline.ending {
+            Ending::Trailing => baseline.at,
+            _ => return None,
+        };
+        let tail = self.bytes.get(end..).filter(|tail| !tail.is_empty())?;
+        let repair = |message| Repair {
+            span: Span::new(BufferId::FRAME, end, self.bytes.len()),
+            message,
+            cost: TRAILING_DATA_COST + baseline.penalty(),
+        };
+        if let b"\n" | b"\r\n" = tail {
+            return Some(repair(format!(
+                "the message ends at 0x{end:04x} and is followed by a newline, as added by \
+                 `echo` or println"
+            )));
+        }
+        let tail_len = n_bytes(tail.len() as u64);
+        let size = tail.first_chunk().copied().map(i32::from_be_bytes);
+        let is_framed =
+            size.is_some_and(|size| size >= 4 && i64::from(size) <= tail.len() as i64 - 4);
+        if is_framed {
+            let frames = split_messages(self.catalogue, decode_as, tail);
+            let is_message = frames
+                .iter()
+                .all(|FrameRange { range, framing }| *framing == Framing::Sized && range.len() > 8);
+            if is_message {
+                let more = counted(frames.len(), "more message");
+                return Some(repair(format!(
+                    "the message ends at 0x{end:04x} and is followed by {more} ({tail_len})"
+                )));
+            }
+        }
+        if let Some(name) = self.bare_request(end) {
+            return Some(repair(format!(
+                "the message ends at 0x{end:04x} and is followed by a valid {name} without a \
+                 size prefix ({tail_len})"
+            )));
+        }
+        // The size prefix agrees with the end of the last field.
+        let is_sized = framing == Framing::Sized && self.size() == Some(end as i64 - 4);
+        is_sized.then(|| {
+            repair(match size {
+                Some(size) => format!(
+                    "the message matches its size prefix and is followed by {tail_len} that \
+                     cannot be another message (its size would be {size})"
+                ),
+                None => format!(
+                    "the message matches its size prefix and is followed by {tail_len} of \
+                     unrelated data"
+                ),
+            })
+        })
+    }
+
+    /// The name and version of the unframed request that fills the bytes from `at`, if any.
+    fn bare_request(&self, at: usize) -> Option<String> {
+        let (api, version, _) = request_body(self.catalogue, self.bytes.get(at..)?)?;
+        let interpretation =
+            Interpretation::for_api(self.catalogue, Direction::Request, api, version, at)?;
+        let Fitness {
+            implausibility,
+            text,
+            ..
+        } = interpretation.fitness(self.bytes)?;
+        let is_likely = implausibility == 0 && text >= limits::MIN_TEXT_EVIDENCE;
+        is_likely.then(|| format!("{} version {version}", interpretation.body.name))
+    }
+}

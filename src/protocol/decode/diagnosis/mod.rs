@@ -1,0 +1,416 @@
+//! Explains why a message does not parse, by trying known encoder mistakes until one accounts for
+//! every byte.
+//!
+//! The result is a list of repairs, most likely first. The input is never modified. If no small set
+//! of mistakes explains it, the closest match is reported as such, or nothing is.
+
+mod alternatives;
+mod batch;
+mod closest;
+mod embedded;
+mod field_order;
+mod misidentified;
+mod search;
+mod surplus;
+mod text_mode;
+
+use search::{Attempt, Budget, SearchResult, search};
+
+use super::{
+    DecodeAs, Framing, StructurePrefix, limits,
+    trial::{Ending, Interpretation, Outcome},
+};
+use crate::protocol::event::{Code, FieldRef, Problem, Section, Severity};
+use crate::protocol::schema::{ApiKey, Catalogue, Direction, Plan};
+use crate::protocol::wire::{BufferId, Cursor, Span};
+
+/// A mistake that would explain a malformed message, and its location.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Repair {
+    /// The incorrect bytes; empty if bytes are missing.
+    pub span: Span,
+    /// What was found and what was expected, in one sentence without a full stop.
+    pub message: String,
+    /// A lower cost means a more likely explanation.
+    cost: u32,
+}
+
+impl Repair {
+    /// Whether the repair explains every byte and is unlikely to do so by chance.
+    pub fn is_confident(&self) -> bool {
+        self.cost <= limits::MAX_CONFIDENT_COST
+    }
+
+    /// The repair as a note that outputs can display.
+    pub fn problem(&self) -> Problem {
+        Problem {
+            severity: Severity::Note,
+            code: Code::Diagnosis,
+            span: self.span,
+            place: FieldRef::Here,
+            message: self.message.clone(),
+        }
+    }
+}
+
+/// Converts repairs to at most two notes: the most likely repair, then a list of the others.
+pub fn repair_notes(repairs: &[Repair]) -> Vec<Problem> {
+    let Some((best, others)) = repairs.split_first() else {
+        return Vec::new();
+    };
+    let mut problems = vec![best.problem()];
+    if let Some(next) = others.first() {
+        let texts: Vec<String> = others
+            .iter()
+            .take(limits::MAX_ALTERNATIVES)
+            .map(|other| format!("{} (at 0x{:04x})", other.message, other.span.at))
+            .collect();
+        let more = match others.len().saturating_sub(limits::MAX_ALTERNATIVES) {
+            0 => String::new(),
+            more => format!("; and {more} more"),
+        };
+        problems.push(Problem {
+            message: format!("also possible: {}{more}", texts.join("; or ")),
+            ..next.problem()
+        });
+    }
+    problems
+}
+
+/// What the bytes to be diagnosed are supposed to be.
+#[derive(Clone, Copy, Debug)]
+pub enum Subject {
+    /// A message with its header.
+    Message(DecodeAs, Framing<'static>),
+    /// A body or data structure without a header.
+    Structure(&'static Plan),
+}
+
+/// Returns the repairs for `bytes`, most likely first. The result is empty if the bytes are valid
+/// or no known mistake explains them.
+pub fn diagnose(catalogue: &'static Catalogue, subject: Subject, bytes: &[u8]) -> Vec<Repair> {
+    let mut budget = Budget::of(limits::MAX_TRIAL_BYTES);
+    diagnose_within(catalogue, subject, bytes, &mut budget)
+}
+
+/// What is known about the bytes beyond their [`Subject`].
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Premises {
+    /// The length of the version or type prefix before a structure.
+    pub prefix_len: usize,
+    /// Whether the peer's valid response shows that the request has the right API key.
+    pub is_api_confirmed: bool,
+}
+
+impl Premises {
+    /// For a structure that starts with `lead`; `None` if `bytes` end inside that prefix.
+    pub(crate) fn with_prefix(lead: StructurePrefix, bytes: &[u8]) -> Option<Premises> {
+        let (n_fixed_bytes, n_varints) = match lead {
+            StructurePrefix::None => (0, 0),
+            StructurePrefix::Int16 { .. } => (2, 0),
+            StructurePrefix::TypeAndVersion => (0, 2),
+            StructurePrefix::Framed => (0, 3),
+        };
+        let mut cursor = Cursor::new(bytes, BufferId::FRAME);
+        cursor.take(n_fixed_bytes).ok()?;
+        for _ in 0..n_varints {
+            cursor.uvarint().ok()?;
+        }
+        Some(Premises {
+            prefix_len: cursor.at(),
+            ..Premises::default()
+        })
+    }
+}
+
+/// The result of diagnosing a message and the content of its fields.
+#[derive(Debug)]
+pub(crate) struct Diagnosis {
+    /// Alternative explanations, most likely first.
+    pub repairs: Vec<Repair>,
+    /// Alternative explanations of a further mistake, inside a field before the first error.
+    pub content_repairs: Vec<Repair>,
+}
+
+/// Like [`diagnose`], but uses `premises` and also diagnoses the content of a malformed message.
+pub(crate) fn diagnose_fully(
+    catalogue: &'static Catalogue,
+    subject: Subject,
+    premises: Premises,
+    bytes: &[u8],
+) -> Diagnosis {
+    let mut budget = Budget::of(limits::MAX_TRIAL_BYTES);
+    let case = Case::with_premises(catalogue, subject, premises, bytes);
+    let repairs = find_repairs(&case, &mut budget);
+    let mut content_repairs = Vec::new();
+    if !case.fits() {
+        content_repairs = case.embedded_repairs(&mut budget);
+        if content_repairs.is_empty() {
+            content_repairs.extend(case.foreign_records());
+        }
+        // Fields after a mistake are probably misaligned.
+        let valid_end = repairs.first().map_or(bytes.len(), |best| best.span.at);
+        content_repairs.retain(|repair| repair.span.end() <= valid_end);
+    }
+    Diagnosis {
+        repairs,
+        content_repairs,
+    }
+}
+
+/// Like [`diagnose`], with a budget that embedded messages share with the enclosing one.
+fn diagnose_within(
+    catalogue: &'static Catalogue,
+    subject: Subject,
+    bytes: &[u8],
+    budget: &mut Budget,
+) -> Vec<Repair> {
+    find_repairs(&Case::new(catalogue, subject, bytes), budget)
+}
+
+fn find_repairs(case: &Case<'_>, budget: &mut Budget) -> Vec<Repair> {
+    if case.fits() {
+        let mut repairs: Vec<Repair> = case.wrong_size().into_iter().collect();
+        if !repairs.is_empty()
+            && let Some(text_mode_damage) = case.text_mode_damage()
+        {
+            return vec![text_mode_damage];
+        }
+        repairs.extend(case.embedded_repairs(budget));
+        repairs.extend(case.without_size_prefix(budget));
+        return repairs;
+    }
+    let mut repairs = case.other_starts();
+    repairs.extend(case.framed_twice());
+    repairs.extend(case.text_mode_damage());
+    if repairs.is_empty() && case.is_truncated() {
+        return repairs;
+    }
+    repairs.extend(case.misidentifications());
+    let trailing_data = case.trailing_data();
+    let surplus = case.trailing_surplus().filter(|_| trailing_data.is_none());
+    repairs.extend(trailing_data);
+    let mut found = case.search(budget);
+    let moved_field = case.moved_field();
+    if moved_field.is_some() {
+        // In a two-field struct, the moved field and a swap are the same mistake.
+        found.exact.retain(|attempt| !attempt.is_swap());
+    }
+    repairs.extend(explanations(case, &found.exact));
+    repairs.extend(surplus);
+    repairs.extend(moved_field);
+    repairs.extend(case.other_versions());
+    if !case.is_api_confirmed && !repairs.iter().any(Repair::is_confident) {
+        repairs.extend(case.other_apis());
+        repairs.extend(case.is_response());
+    }
+    if repairs.is_empty() {
+        repairs.extend(case.closest(&found.partial).map(|closest| Repair {
+            cost: closest.cost + limits::PARTIAL_MATCH_COST,
+            ..closest
+        }));
+    }
+    repairs.sort_by_key(|repair| repair.cost);
+    repairs.dedup_by(|a, b| a.message == b.message);
+    // Repairs that are much more expensive than the best one probably fit by chance.
+    let likeliest = repairs.first().map_or(0, |repair| repair.cost);
+    repairs.retain(|repair| repair.cost <= likeliest + limits::MAX_COST_SPREAD);
+    repairs.truncate(limits::MAX_REPAIRS);
+    repairs
+}
+
+/// Converts attempts to repairs, merging those that differ only in position.
+fn explanations(case: &Case<'_>, exact: &[Attempt]) -> Vec<Repair> {
+    let mut sorted: Vec<&Attempt> = exact.iter().collect();
+    let text_rank = |attempt: &Attempt| usize::MAX - attempt.outcome.text;
+    sorted.sort_by_cached_key(|attempt| {
+        let repair = case.explanation(attempt);
+        (repair.cost, text_rank(attempt), repair.span.at)
+    });
+    let mut kinds: Vec<Vec<_>> = Vec::new();
+    let mut repairs = Vec::new();
+    for attempt in sorted {
+        let kind = attempt.kind();
+        // Skip an arbitrary adjustment where a more likely mistake is already reported.
+        let at = attempt.span().at;
+        let is_reported = attempt.is_forced_fit()
+            && repairs
+                .iter()
+                .any(|reported: &Repair| reported.span.at == at);
+        if is_reported || kinds.contains(&kind) {
+            continue;
+        }
+        kinds.push(kind);
+        repairs.push(case.explanation(attempt));
+    }
+    repairs
+}
+
+/// The bytes under diagnosis, with the API and version that they are supposed to have.
+struct Case<'a> {
+    catalogue: &'static Catalogue,
+    subject: Subject,
+    bytes: &'a [u8],
+    /// Offset of the header.
+    start: usize,
+    direction: Direction,
+    api: ApiKey,
+    version: i16,
+    /// The expected interpretation; `None` if the API or version is unknown.
+    expected: Option<Interpretation>,
+    /// The result of decoding it without tolerating any mistake.
+    baseline: Option<Outcome>,
+    is_api_confirmed: bool,
+}
+
+impl<'a> Case<'a> {
+    fn new(catalogue: &'static Catalogue, subject: Subject, bytes: &'a [u8]) -> Case<'a> {
+        Case::with_premises(catalogue, subject, Premises::default(), bytes)
+    }
+
+    fn with_premises(
+        catalogue: &'static Catalogue,
+        subject: Subject,
+        premises: Premises,
+        bytes: &'a [u8],
+    ) -> Case<'a> {
+        let start = match subject {
+            Subject::Message(_, Framing::Sized | Framing::Cut { .. }) => bytes.len().min(4),
+            Subject::Message(_, Framing::Bare) => 0,
+            Subject::Structure(_) => bytes.len().min(premises.prefix_len),
+        };
+        let mut case = Case {
+            catalogue,
+            subject,
+            bytes,
+            start,
+            direction: Direction::Request,
+            api: ApiKey::UNKNOWN,
+            version: -1,
+            expected: None,
+            baseline: None,
+            is_api_confirmed: premises.is_api_confirmed,
+        };
+        match subject {
+            Subject::Message(DecodeAs::Requests, _) => {
+                case.api = ApiKey(case.int16(start).unwrap_or(-1));
+                case.version = case.int16(start + 2).unwrap_or(-1);
+                case.expected = case.interpretation(case.api, case.version, start);
+            }
+            Subject::Message(DecodeAs::Responses { api, version }, _) => {
+                case.direction = Direction::Response;
+                case.api = api;
+                case.version = version;
+                case.expected = case.interpretation(api, version, start);
+            }
+            Subject::Structure(plan) => {
+                case.version = plan.version;
+                case.expected = Some(Interpretation {
+                    start,
+                    header: None,
+                    body: plan,
+                });
+            }
+        }
+        case.baseline = case
+            .expected
+            .map(|interpretation| interpretation.trace(bytes, &[]));
+        case
+    }
+
+    fn int16(&self, at: usize) -> Option<i16> {
+        let bytes = self.bytes.get(at..)?.first_chunk()?;
+        Some(i16::from_be_bytes(*bytes))
+    }
+
+    /// The first four bytes of a message as a size prefix.
+    fn size(&self) -> Option<i64> {
+        let is_message = matches!(self.subject, Subject::Message(..));
+        let bytes = self.bytes.first_chunk().filter(|_| is_message)?;
+        Some(i64::from(i32::from_be_bytes(*bytes)))
+    }
+
+    /// The interpretation as the header and body of `api` and `version`, starting at `start`.
+    fn interpretation(&self, api: ApiKey, version: i16, start: usize) -> Option<Interpretation> {
+        Interpretation::for_api(self.catalogue, self.direction, api, version, start)
+    }
+
+    fn fits(&self) -> bool {
+        let baseline = self.baseline.as_ref();
+        baseline.is_some_and(|baseline| baseline.ending == Ending::Exact)
+    }
+
+    fn search(&self, budget: &mut Budget) -> SearchResult {
+        match self.expected.zip(self.baseline.as_ref()) {
+            Some((interpretation, baseline)) => {
+                search(interpretation, self.bytes, baseline, budget)
+            }
+            None => SearchResult::default(),
+        }
+    }
+
+    /// Reads a size prefix that is far from the length as the correlation id of a response without
+    /// one. A body with four extra bytes at its start is indistinguishable from a wrong size.
+    fn without_size_prefix(&self, budget: &mut Budget) -> Vec<Repair> {
+        let (Subject::Message(decode_as @ DecodeAs::Responses { .. }, Framing::Sized), Some(size)) =
+            (self.subject, self.size())
+        else {
+            return Vec::new();
+        };
+        let actual = self.bytes.len() as i64 - 4;
+        if size.abs_diff(actual) <= 4 || i64::from((size as i32).swap_bytes()) == actual {
+            return Vec::new();
+        }
+        let subject = Subject::Message(decode_as, Framing::Bare);
+        let bare = Case::new(self.catalogue, subject, self.bytes);
+        if bare.fits() {
+            return Vec::new();
+        }
+        let mut exact = bare.search(budget).exact;
+        exact.retain(|attempt| {
+            let insertion = attempt.insertion();
+            insertion.is_some_and(|(field, _)| field.node.section != Section::Header)
+        });
+        let mistakes = explanations(&bare, &exact);
+        let repairs = bare.other_versions().into_iter();
+        repairs
+            .chain(mistakes.into_iter().take(1))
+            .map(|repair| Repair {
+                message: format!(
+                    "no size prefix and correlation id {size}, in which case: {}",
+                    repair.message
+                ),
+                ..repair
+            })
+            .collect()
+    }
+
+    /// Diagnoses a wrong size prefix on an otherwise valid message.
+    fn wrong_size(&self) -> Option<Repair> {
+        let size = self.size().filter(|_| self.start == 4)?;
+        let actual = self.bytes.len() as i64 - 4;
+        if size == actual {
+            return None;
+        }
+        let message = if size == actual + 4 {
+            format!(
+                "the size prefix is {size}, expected {actual} (0x{actual:x}): it includes its \
+                 own 4 bytes"
+            )
+        } else if i64::from((size as i32).swap_bytes()) == actual {
+            format!(
+                "the size prefix is little-endian, expected {actual} (0x{actual:x}) in big-endian"
+            )
+        } else {
+            format!(
+                "the size prefix is {size}, expected {actual} (0x{actual:x}); the rest of the \
+                 message is valid"
+            )
+        };
+        Some(Repair {
+            span: Span::new(BufferId::FRAME, 0, 4),
+            message,
+            cost: 0,
+        })
+    }
+}

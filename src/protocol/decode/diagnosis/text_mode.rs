@@ -1,0 +1,180 @@
+//! Diagnoses binary data that was corrupted by being handled as text: newline conversion, or
+//! decoding as Latin-1, UTF-8 or ASCII. Each conversion is undone and the result is checked.
+
+use super::{Case, Repair, Subject};
+use crate::protocol::decode::Framing;
+use crate::protocol::event::counted;
+use crate::protocol::wire::{BufferId, Span};
+
+/// Base cost when the restored bytes are a valid message.
+const COST: u32 = 4;
+
+/// Cost when the only evidence is that the restored size prefix is correct.
+const SIZE_ONLY_COST: u32 = 12;
+
+/// Cost when the only evidence is repeated U+FFFD, which real messages do not contain.
+const REPLACEMENT_ONLY_COST: u32 = 20;
+
+/// Larger messages are not copied and restored.
+const MAX_LEN: usize = 1 << 22;
+
+/// U+FFFD in UTF-8.
+const REPLACEMENT: &[u8] = b"\xef\xbf\xbd";
+
+/// Substitute for a byte that cannot be recovered. Null lengths consist of it.
+const LOST: u8 = 0xff;
+
+/// The effect of one text conversion.
+struct Damage {
+    /// Length of the sequence that replaced each original byte.
+    len: usize,
+    /// Offsets of the replacements.
+    offsets: Vec<usize>,
+    /// The original message, as far as it can be restored.
+    restored: Vec<u8>,
+    text: &'static str,
+    /// Whether the original bytes can be restored exactly.
+    is_reversible: bool,
+}
+
+impl Case<'_> {
+    /// Returns the most likely text conversion that corrupted the bytes.
+    pub(super) fn text_mode_damage(&self) -> Option<Repair> {
+        let bytes = Some(self.bytes).filter(|bytes| bytes.len() <= MAX_LEN)?;
+        [line_feeds, latin_1, replaced, ascii]
+            .into_iter()
+            .filter_map(|undo| undo(bytes))
+            .find_map(|damage| self.repair(&damage))
+    }
+
+    fn repair(&self, damage: &Damage) -> Option<Repair> {
+        let cost = match self.fitness(&damage.restored) {
+            Some(implausibility) => COST + implausibility,
+            None if damage.is_reversible || damage.len == 1 => return None,
+            None if is_sized(&damage.restored) => SIZE_ONLY_COST,
+            None if damage.offsets.len() > 1 => REPLACEMENT_ONLY_COST,
+            None => return None,
+        };
+        let first = damage.offsets.first().copied()?;
+        let n_occurrences = counted(damage.offsets.len(), "place");
+        Some(Repair {
+            span: Span::new(BufferId::FRAME, first, first + damage.len),
+            message: format!("{} (in {n_occurrences})", damage.text),
+            cost,
+        })
+    }
+
+    /// The penalty of the restored message, if it is valid with or without a size prefix.
+    fn fitness(&self, restored: &[u8]) -> Option<u32> {
+        let framings = [Framing::Sized, Framing::Bare];
+        let subjects = framings.map(|framing| match self.subject {
+            Subject::Message(decode_as, _) => Subject::Message(decode_as, framing),
+            structure => structure,
+        });
+        subjects.into_iter().find_map(|subject| {
+            let case = Case::new(self.catalogue, subject, restored);
+            let is_correct = case.fits() && (case.start == 0 || may_be_sized(restored));
+            let baseline = case.baseline.as_ref().filter(|_| is_correct)?;
+            Some(baseline.penalty())
+        })
+    }
+}
+
+/// Whether the size prefix matches the length, treating lost bytes as wildcards.
+fn may_be_sized(bytes: &[u8]) -> bool {
+    let size = (bytes.len() as u32).saturating_sub(4).to_be_bytes();
+    let mut digits = size.iter().zip(bytes);
+    digits.all(|(correct, digit)| digit == correct || *digit == LOST && *correct >= 0x80)
+}
+
+fn is_sized(bytes: &[u8]) -> bool {
+    let size = bytes.first_chunk().copied().map(i32::from_be_bytes);
+    size.is_some_and(|size| i64::from(size) == bytes.len() as i64 - 4)
+}
+
+/// Replaces each `len`-byte sequence that `undo` recognises with the byte that it returns. Returns
+/// the offsets of the sequences and the restored bytes.
+fn restore(
+    bytes: &[u8],
+    len: usize,
+    undo: impl Fn(&[u8]) -> Option<u8>,
+) -> Option<(Vec<usize>, Vec<u8>)> {
+    let mut offsets = Vec::new();
+    let mut restored = Vec::with_capacity(bytes.len());
+    let mut at = 0;
+    while let Some(rest @ [first, ..]) = bytes.get(at..) {
+        match undo(rest) {
+            Some(byte) => {
+                offsets.push(at);
+                restored.push(byte);
+                at += len;
+            }
+            None => {
+                restored.push(*first);
+                at += 1;
+            }
+        }
+    }
+    (!offsets.is_empty()).then_some((offsets, restored))
+}
+
+/// Undoes the conversion of LF to CRLF.
+fn line_feeds(bytes: &[u8]) -> Option<Damage> {
+    let (offsets, restored) = restore(bytes, 2, |rest| rest.starts_with(b"\r\n").then_some(b'\n'))?;
+    let n_line_feeds = memchr::memchr_iter(b'\n', bytes).count();
+    (n_line_feeds == offsets.len()).then_some(Damage {
+        len: 2,
+        offsets,
+        restored,
+        text: "LF (0a) was converted to CRLF (0d 0a), as happens to files opened in text mode",
+        is_reversible: true,
+    })
+}
+
+/// Undoes the conversion of Latin-1 to UTF-8.
+fn latin_1(bytes: &[u8]) -> Option<Damage> {
+    std::str::from_utf8(bytes).ok()?;
+    let (offsets, restored) = restore(bytes, 2, |rest| match rest {
+        [high @ 0xc2..=0xc3, low @ 0x80..=0xbf, ..] => Some(high << 6 | low & 0x3f),
+        _ => None,
+    })?;
+    Some(Damage {
+        len: 2,
+        offsets,
+        restored,
+        text: "the data was written as text: bytes of 0x80 and above became two-byte UTF-8 \
+             sequences, such as c3 bf for ff",
+        is_reversible: true,
+    })
+}
+
+/// Undoes the replacement of invalid UTF-8 with U+FFFD.
+fn replaced(bytes: &[u8]) -> Option<Damage> {
+    let (offsets, restored) = restore(bytes, REPLACEMENT.len(), |rest| {
+        rest.starts_with(REPLACEMENT).then_some(LOST)
+    })?;
+    Some(Damage {
+        len: REPLACEMENT.len(),
+        offsets,
+        restored,
+        text: "the data was decoded as UTF-8: bytes of 0x80 and above became ef bf bd (U+FFFD) \
+             and cannot be recovered",
+        is_reversible: false,
+    })
+}
+
+/// Undoes the replacement of non-ASCII bytes with question marks.
+fn ascii(bytes: &[u8]) -> Option<Damage> {
+    if !bytes.is_ascii() {
+        return None;
+    }
+    let (offsets, restored) = restore(bytes, 1, |rest| rest.starts_with(b"?").then_some(LOST))?;
+    Some(Damage {
+        len: 1,
+        offsets,
+        restored,
+        text: "the data was converted to ASCII: bytes of 0x80 and above became 3f (`?`) and \
+             cannot be recovered",
+        is_reversible: false,
+    })
+}

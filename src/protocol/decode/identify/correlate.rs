@@ -1,0 +1,531 @@
+//! Correlates the messages of a paste. A response is identified by an earlier request, a raw SASL
+//! token by the handshake, and anything else by trying every response schema.
+
+use std::net::SocketAddr;
+use std::ops::Range;
+
+use super::{FrameRange, split_messages};
+use crate::protocol::decode::{
+    Candidate, DecodeAs, Framing,
+    framing::{fits_exactly, has_client_id, request_body, size, strip_size_prefix},
+    limits, response_candidates,
+    trial::Interpretation,
+};
+use crate::protocol::schema::{ApiKey, Catalogue, Direction, fallback_version};
+
+/// One message of a paste: its position, what to decode it as (`claim`) and why (`known`).
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct IdentifiedMessage {
+    pub range: Range<usize>,
+    pub framing: Framing<'static>,
+    pub claim: DecodeAs,
+    pub known: Identification,
+}
+
+/// How a message was identified.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Identification {
+    /// By its request header, or by default.
+    Header,
+    /// By the correlation id of an earlier request.
+    Paired,
+    /// As the empty token that ends authentication after SaslHandshake version 0.
+    EmptyToken,
+    /// By trial decoding: it is not a valid request, but matches these responses. The first is
+    /// used.
+    Guessed(Vec<Candidate>),
+}
+
+/// Identifies pasted messages, remembering requests so that later responses can be matched.
+#[derive(Debug)]
+pub struct PasteCorrelator {
+    catalogue: &'static Catalogue,
+    requests: Vec<SeenRequest>,
+    /// The endpoints of the current input, if known.
+    endpoints: Option<Endpoints>,
+    /// How many more messages may be tried against every response schema.
+    guesses_left: usize,
+}
+
+/// A request that a later response may match.
+#[derive(Debug)]
+struct SeenRequest {
+    correlation_id: i32,
+    api: ApiKey,
+    version: i16,
+    endpoints: Option<Endpoints>,
+}
+
+/// The source and destination of a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Endpoints(SocketAddr, SocketAddr);
+
+impl Endpoints {
+    fn reversed(self) -> Endpoints {
+        Endpoints(self.1, self.0)
+    }
+}
+
+impl PasteCorrelator {
+    /// Creates a correlator that has seen no requests.
+    pub fn new(catalogue: &'static Catalogue) -> PasteCorrelator {
+        PasteCorrelator {
+            catalogue,
+            requests: Vec::new(),
+            endpoints: None,
+            guesses_left: limits::MAX_GUESSED_MESSAGES,
+        }
+    }
+
+    /// Sets the source and destination of the following input, if it comes from packets.
+    /// Correlation ids are unique only within a connection.
+    pub fn set_endpoints(&mut self, endpoints: Option<(SocketAddr, SocketAddr)>) {
+        self.endpoints = endpoints.map(|(from, to)| Endpoints(from, to));
+    }
+
+    /// Splits unlabelled `bytes` into messages and identifies each. The result is empty only if
+    /// `bytes` is.
+    pub fn identify(&mut self, bytes: &[u8]) -> Vec<IdentifiedMessage> {
+        if let Some(messages) = self.conversation(bytes) {
+            return messages;
+        }
+        split_messages(self.catalogue, DecodeAs::Requests, bytes)
+            .into_iter()
+            .map(|frame_range| self.identify_frame(frame_range, bytes))
+            .collect()
+    }
+
+    /// Whether any message in `bytes` is identified by more than its header.
+    pub fn recognises(&mut self, bytes: &[u8]) -> bool {
+        let n_requests = self.requests.len();
+        let messages = self.identify(bytes);
+        self.requests.truncate(n_requests);
+        messages
+            .iter()
+            .any(|message| message.known != Identification::Header)
+    }
+
+    /// Finds the first offset after a gap from which identifiable messages fill the rest of `bytes`
+    /// exactly.
+    pub fn find_resume_offset(&mut self, bytes: &[u8]) -> Option<usize> {
+        let n_requests = self.requests.len();
+        (0..bytes.len()).find(|&at| {
+            let rest = bytes.get(at..).unwrap_or_default();
+            let messages = self.frames(rest).unwrap_or_default();
+            self.requests.truncate(n_requests);
+            let last = messages
+                .last()
+                .and_then(|message| rest.get(message.range.clone()));
+            last.is_some_and(|frame| size(frame) == frame.len().checked_sub(4))
+        })
+    }
+
+    /// Parses `bytes` as size-prefixed requests and responses, with at least one matched pair.
+    fn conversation(&mut self, bytes: &[u8]) -> Option<Vec<IdentifiedMessage>> {
+        let n_requests = self.requests.len();
+        let messages = self.frames(bytes).filter(|messages| {
+            (messages.len() > 1 || self.endpoints.is_some())
+                && messages
+                    .iter()
+                    .any(|message| message.known == Identification::Paired)
+        });
+        if messages.is_none() {
+            self.requests.truncate(n_requests);
+        }
+        messages
+    }
+
+    fn frames(&mut self, bytes: &[u8]) -> Option<Vec<IdentifiedMessage>> {
+        let mut messages = Vec::new();
+        let mut at = 0;
+        while at < bytes.len() {
+            let rest = bytes.get(at..)?;
+            let size = size(rest).filter(|&size| size >= 4)?;
+            let end = at + 4 + size.min(rest.len().checked_sub(4)?);
+            let content = bytes.get(at + 4..end)?;
+            let is_truncated = content.len() < size;
+            let (decode_as, known) =
+                if let Some(decode_as) = self.match_response(content, is_truncated) {
+                    (decode_as, Identification::Paired)
+                } else if self.record_request(content, is_truncated) {
+                    (DecodeAs::Requests, Identification::Header)
+                } else {
+                    return None;
+                };
+            messages.push(IdentifiedMessage {
+                range: at..end,
+                framing: Framing::Sized,
+                claim: decode_as,
+                known,
+            });
+            at = end;
+        }
+        Some(messages)
+    }
+
+    fn is_request(&self, content: &[u8]) -> bool {
+        fits_exactly(self.catalogue, DecodeAs::Requests, content)
+    }
+
+    /// Records `content` as a request if it is a valid one or, when truncated, starts like one.
+    fn record_request(&mut self, content: &[u8], is_truncated: bool) -> bool {
+        let Some((api, version, _)) = request_body(self.catalogue, content) else {
+            return false;
+        };
+        let is_request = is_truncated || self.is_request(content);
+        if is_request && let Some(correlation_id) = int32(content, 4) {
+            self.requests.push(SeenRequest {
+                correlation_id,
+                api,
+                version,
+                endpoints: self.endpoints,
+            });
+        }
+        is_request
+    }
+
+    /// Matches `content` to an earlier request. It must be a valid response unless it is truncated.
+    fn match_response(&self, content: &[u8], is_truncated: bool) -> Option<DecodeAs> {
+        let decode_as = self.expected_response(int32(content, 0)?)?;
+        let fits = |decode_as| fits_exactly(self.catalogue, decode_as, content);
+        (is_truncated || fits(decode_as) || fallback(decode_as).is_some_and(fits))
+            .then_some(decode_as)
+    }
+
+    /// The response expected for the latest request with this correlation id in the opposite
+    /// direction.
+    fn expected_response(&self, correlation_id: i32) -> Option<DecodeAs> {
+        let is_match =
+            |seen: &&SeenRequest| seen.correlation_id == correlation_id && self.is_reply_to(seen);
+        let mut seen = self.requests.iter().rev();
+        seen.find(is_match).map(|seen| DecodeAs::Responses {
+            api: seen.api,
+            version: seen.version,
+        })
+    }
+
+    /// The responses that `content` probably is, given that its correlation id matches no request.
+    /// The response that a recent request expects needs no further evidence than valid values.
+    fn likely_responses(&self, content: &[u8]) -> Vec<Candidate> {
+        let mut found = response_candidates(self.catalogue, Framing::Bare, content);
+        let recent = self.requests.iter().rev();
+        let expected = recent
+            .filter(|seen| self.is_reply_to(seen))
+            .take(limits::MAX_MISMATCHED_REQUESTS)
+            .find_map(|seen| {
+                found.iter().position(|candidate| {
+                    (candidate.api, candidate.version) == (seen.api, seen.version)
+                        && candidate.has_valid_values()
+                })
+            });
+        if let Some(idx) = expected {
+            return vec![found.swap_remove(idx)];
+        }
+        found.retain(|candidate| candidate.is_likely());
+        found
+    }
+
+    /// Whether the current input may flow in the opposite direction to `seen`.
+    fn is_reply_to(&self, seen: &SeenRequest) -> bool {
+        let both = seen.endpoints.zip(self.endpoints);
+        both.is_none_or(|(seen, reply)| seen.reversed() == reply)
+    }
+
+    /// Whether SASL tokens are sent without a Kafka header, as after SaslHandshake version 0.
+    pub(crate) fn has_raw_tokens(&self) -> bool {
+        let is_handshake =
+            |seen: &SeenRequest| seen.api == ApiKey::SASL_HANDSHAKE && seen.version == 0;
+        self.requests.iter().any(is_handshake)
+    }
+
+    /// The offset up to which `content` is valid as the given response.
+    fn valid_response_len(&self, decode_as: DecodeAs, content: &[u8]) -> usize {
+        let DecodeAs::Responses { api, version } = decode_as else {
+            return 0;
+        };
+        let interpretation =
+            Interpretation::for_api(self.catalogue, Direction::Response, api, version, 0);
+        interpretation.map_or(0, |interpretation| interpretation.valid_end(content))
+    }
+
+    /// The offset up to which `content` is valid as the request that its header names.
+    fn valid_request_len(&self, content: &[u8]) -> usize {
+        let interpretation = request_body(self.catalogue, content).and_then(|(api, version, _)| {
+            Interpretation::for_api(self.catalogue, Direction::Request, api, version, 0)
+        });
+        interpretation.map_or(0, |interpretation| interpretation.valid_end(content))
+    }
+
+    fn identify_frame(&mut self, frame_range: FrameRange, bytes: &[u8]) -> IdentifiedMessage {
+        let frame = bytes.get(frame_range.range.clone()).unwrap_or_default();
+        let message = |framing, decode_as, known| IdentifiedMessage {
+            range: frame_range.range.clone(),
+            framing,
+            claim: decode_as,
+            known,
+        };
+        if frame == [0; 4] && self.has_raw_tokens() {
+            return message(
+                Framing::Sized,
+                DecodeAs::Requests,
+                Identification::EmptyToken,
+            );
+        }
+        let content = strip_size_prefix(frame_range.framing, frame).unwrap_or_default();
+        // Prefer an expected response to a request that the bytes may match by chance.
+        if let Some(decode_as) = self.match_response(content, false) {
+            return message(frame_range.framing, decode_as, Identification::Paired);
+        }
+        if self.record_request(content, false) {
+            return message(
+                frame_range.framing,
+                DecodeAs::Requests,
+                Identification::Header,
+            );
+        }
+        // A size prefix much smaller than the frame is not a size prefix of this message.
+        let sized = size(frame).filter(|&size| size >= 4 && size + 8 >= frame.len());
+        let framings: &[Framing<'static>] = match sized {
+            Some(_) => &[Framing::Sized, Framing::Bare],
+            None => &[Framing::Bare],
+        };
+        // Bytes that start like a request are a malformed request, unless they decode further as a
+        // response.
+        let is_like_request = request_body(self.catalogue, content).is_some();
+        for &framing in framings {
+            let content = strip_size_prefix(framing, frame).unwrap_or_default();
+            let decode_as = int32(content, 0).and_then(|id| self.expected_response(id));
+            if let Some(decode_as) = decode_as
+                && (!is_like_request
+                    || self.valid_response_len(decode_as, content)
+                        > self.valid_request_len(content))
+            {
+                return message(framing, decode_as, Identification::Paired);
+            }
+        }
+        // A known API and version with a readable client id does not occur by chance.
+        let has_client = is_like_request && has_client_id(content);
+        if !has_client && self.guesses_left > 0 {
+            self.guesses_left -= 1;
+            for &framing in framings {
+                // Ignore the size prefix, which may be wrong.
+                let content = strip_size_prefix(framing, frame).unwrap_or_default();
+                let found = self.likely_responses(content);
+                if let Some(&Candidate { api, version, .. }) = found.first() {
+                    let decode_as = DecodeAs::Responses { api, version };
+                    return message(framing, decode_as, Identification::Guessed(found));
+                }
+            }
+        }
+        // A request with a malformed body can still receive a response.
+        self.record_request(content, true);
+        message(
+            frame_range.framing,
+            DecodeAs::Requests,
+            Identification::Header,
+        )
+    }
+}
+
+fn int32(content: &[u8], at: usize) -> Option<i32> {
+    let bytes = content.get(at..)?.first_chunk()?;
+    Some(i32::from_be_bytes(*bytes))
+}
+
+/// The response that a broker sends if it does not support the requested version.
+fn fallback(decode_as: DecodeAs) -> Option<DecodeAs> {
+    match decode_as {
+        DecodeAs::Requests => None,
+        DecodeAs::Responses { api, .. } => {
+            fallback_version(api).map(|version| DecodeAs::Responses { api, version })
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::protocol::encode::{request_frame, response_frame, smallest};
+
+    fn frames(api: ApiKey, version: i16, correlation_id: i32) -> (Vec<u8>, Vec<u8>) {
+        let catalogue = Catalogue::current();
+        let body = |direction| smallest(catalogue.api_plan(api, direction, version).unwrap());
+        let seen = body(Direction::Request);
+        let reply_body = body(Direction::Response);
+        (
+            request_frame(catalogue, api, version, correlation_id, Some("c"), &seen),
+            response_frame(catalogue, api, version, correlation_id, &reply_body),
+        )
+    }
+
+    fn known(correlator: &mut PasteCorrelator, bytes: &[u8]) -> Vec<(DecodeAs, bool)> {
+        let messages = correlator.identify(bytes);
+        messages
+            .into_iter()
+            .map(|message| (message.claim, message.known == Identification::Paired))
+            .collect()
+    }
+
+    /// Tests every API and version, pasted together and separately, with one correlation id that
+    /// looks like the start of a request header and one that does not.
+    #[test]
+    fn matches_a_response_to_the_preceding_request() {
+        let catalogue = Catalogue::current();
+        for api in ApiKey::all() {
+            let ever = catalogue.api(api, Direction::Response).unwrap().ever;
+            for (version, id) in ever
+                .iter()
+                .flat_map(|version| [(version, 3), (version, 1 << 30)])
+            {
+                let (request, response) = frames(api, version, id);
+                let decode_as = DecodeAs::Responses { api, version };
+                let both = [(DecodeAs::Requests, false), (decode_as, true)];
+                let mut correlator = PasteCorrelator::new(catalogue);
+                assert_eq!(
+                    known(&mut correlator, &request),
+                    both[..1],
+                    "{api} {version}"
+                );
+                assert_eq!(
+                    known(&mut correlator, &response),
+                    both[1..],
+                    "{api} {version}"
+                );
+                let mut correlator = PasteCorrelator::new(catalogue);
+                let together = [request, response].concat();
+                assert_eq!(known(&mut correlator, &together), both, "{api} {version}");
+            }
+        }
+    }
+
+    #[test]
+    fn matches_a_response_on_the_connection_of_its_request() {
+        let (first, reply) = frames(ApiKey(3), 1, 7);
+        let (second, _) = frames(ApiKey(20), 1, 7);
+        let mut correlator = PasteCorrelator::new(Catalogue::current());
+        let feed = |correlator: &mut PasteCorrelator,
+                    endpoints: Option<(SocketAddr, SocketAddr)>,
+                    bytes: &[u8]| {
+            correlator.set_endpoints(endpoints);
+            known(correlator, bytes)
+        };
+        let client = |port: u16| SocketAddr::from(([10, 0, 0, 1], port));
+        let server = SocketAddr::from(([10, 0, 0, 2], 9092));
+        let outbound = |port: u16| Some((client(port), server));
+        let reversed = |port: u16| Some((server, client(port)));
+        feed(&mut correlator, outbound(1000), &first);
+        feed(&mut correlator, outbound(1001), &second);
+        let decode_as = DecodeAs::Responses {
+            api: ApiKey(3),
+            version: 1,
+        };
+        let paired = [(decode_as, true)];
+        assert_eq!(feed(&mut correlator, reversed(1000), &reply), paired);
+        assert_ne!(feed(&mut correlator, reversed(1001), &reply), paired);
+        // Without endpoints, the latest request wins.
+        feed(&mut correlator, None, &first);
+        assert_eq!(feed(&mut correlator, None, &reply), paired);
+    }
+
+    /// This RenewDelegationToken version 2 request is missing a byte. It also parses as a Metadata
+    /// version 8 response whose strings are parts of the client id.
+    #[test]
+    fn malformed_request_with_a_client_id_is_not_a_response() {
+        let request =
+            b"\0\0\0\x1f\0\x27\0\x02\0\0\0\0\0\x09my-client\0\x03\0\x01\0\0\0\0\0\0\x01\0";
+        let candidates = response_candidates(Catalogue::current(), Framing::Bare, request);
+        assert!(candidates.iter().any(|candidate| candidate.is_likely()));
+        let mut correlator = PasteCorrelator::new(Catalogue::current());
+        assert_eq!(
+            known(&mut correlator, request),
+            [(DecodeAs::Requests, false)]
+        );
+    }
+
+    #[test]
+    fn guesses_an_unmatched_response_with_readable_text() {
+        let mut correlator = PasteCorrelator::new(Catalogue::current());
+        // ListGroups 0: no error, one group.
+        let response = b"\0\0\0\x14\0\x77\0\x07\0\0\0\0\0\x01\0\x02g1\0\x04type";
+        let messages = correlator.identify(response);
+        let Some(IdentifiedMessage {
+            known: Identification::Guessed(candidates),
+            ..
+        }) = messages.first()
+        else {
+            panic!("{messages:?}");
+        };
+        assert_eq!(candidates.first().unwrap().api, ApiKey(16));
+        assert_eq!(
+            messages.first().unwrap().claim,
+            DecodeAs::Responses {
+                api: ApiKey(16),
+                version: 0
+            }
+        );
+    }
+
+    #[test]
+    fn malformed_response_does_not_prevent_matching() {
+        let catalogue = Catalogue::current();
+        let (request, response) = frames(ApiKey::API_VERSIONS, 3, 7);
+        let (next, reply) = frames(ApiKey(12), 4, 8);
+        let mut malformed = [response.as_slice(), &[0, 0, 1]].concat();
+        malformed[3] += 3;
+        let decode_as = |api, version| (DecodeAs::Responses { api, version }, true);
+        let seen = (DecodeAs::Requests, false);
+        let all = [
+            seen,
+            decode_as(ApiKey::API_VERSIONS, 3),
+            seen,
+            decode_as(ApiKey(12), 4),
+        ];
+        let bytes = [request, malformed, next, reply];
+        for n in 2..=all.len() {
+            let mut correlator = PasteCorrelator::new(catalogue);
+            let found = known(&mut correlator, &bytes[..n].concat());
+            assert_eq!(found, all[..n], "{n}");
+        }
+    }
+
+    /// The size prefixes delimit the message even though its content is unknown.
+    #[test]
+    fn request_with_unknown_api_or_version_is_not_a_response() {
+        let catalogue = Catalogue::current();
+        for (at, number) in [(4, 999), (6, 99)] {
+            let (request, response) = frames(ApiKey(3), 1, 7);
+            let mut unknown = request.clone();
+            unknown[at..at + 2].copy_from_slice(&i16::to_be_bytes(number));
+            let bytes = [unknown.as_slice(), &request, &unknown, &response].concat();
+            let found = known(&mut PasteCorrelator::new(catalogue), &bytes);
+            let decode_as = DecodeAs::Responses {
+                api: ApiKey(3),
+                version: 1,
+            };
+            let seen = (DecodeAs::Requests, false);
+            assert_eq!(found, [seen, seen, seen, (decode_as, true)]);
+        }
+    }
+
+    #[test]
+    fn finds_complete_messages_after_a_gap() {
+        let catalogue = Catalogue::current();
+        let (request, response) = frames(ApiKey(3), 1, 7);
+        let rest = b"the rest of a message\0\0\0\x10\0\x03";
+        let mut correlator = PasteCorrelator::new(catalogue);
+        for messages in [
+            request.clone(),
+            [request.clone(), response.clone()].concat(),
+        ] {
+            let bytes = [rest, messages.as_slice()].concat();
+            assert_eq!(correlator.find_resume_offset(&bytes), Some(rest.len()));
+        }
+        // No message, a truncated message, and a response without a request.
+        assert_eq!(correlator.find_resume_offset(rest), None);
+        assert_eq!(
+            correlator.find_resume_offset(&request[..request.len() - 1]),
+            None
+        );
+        assert_eq!(correlator.find_resume_offset(&response), None);
+    }
+}

@@ -1,0 +1,31 @@
+//! Schema-driven decoding of Kafka messages into [`Sink`](crate::protocol::event::Sink) events, with
+//! identification of unlabelled bytes and diagnosis of malformed ones.
+//!
+//! Leaf spans tile the input: bytes that cannot be decoded become leaves too, and every deviation
+//! from the schema is reported as a problem with a span. Decoding never fails or panics.
+
+mod candidates;
+mod compat;
+mod diagnosis;
+mod framing;
+mod identify;
+mod limits;
+mod message;
+mod trial;
+
+pub use crate::protocol::payload::StructurePrefix;
+pub(crate) use candidates::{COMMON_APIS, Coverage, LayoutMatch, structure_plans, version_list};
+pub use candidates::{CONTROL_KEY, Candidate, VERSIONED, only_response, response_candidates};
+pub use compat::*;
+pub(crate) use diagnosis::{Premises, diagnose_fully};
+pub use diagnosis::{Repair, Subject, diagnose, repair_notes};
+pub use framing::{DecodeAs, Framing};
+pub use identify::{
+    FrameRange, Identification, IdentifiedMessage, PasteCorrelator, split_messages,
+};
+pub use message::{
+    Decoded, broker_rejects_records, content, count_records, count_records_in_pieces,
+    envelope_response, log, metadata_log, record_set, request, request_as, response, sasl_token,
+    structure, structure_from, undecoded, wrapped_request,
+};
+pub(crate) use message::{control_value_format, topic_log};

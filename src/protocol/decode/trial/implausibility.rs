@@ -1,0 +1,167 @@
+//! Scores how implausible a value is for its field. Interpretations that fit by chance contain many
+//! implausible values, which distinguishes them from the correct one.
+
+use uuid::Uuid;
+
+use crate::protocol::event::{Meaning, Names, Node, Role, Section};
+use crate::protocol::schema::{ApiKey, FieldContent, error_codes::PLAUSIBLE_CODES};
+
+/// Score of a value that does not occur in real messages.
+pub(in crate::protocol::decode) const IMPLAUSIBLE: u32 = 8;
+
+/// Score of a value that occurs mainly in hand-made messages.
+const UNUSUAL: u32 = 4;
+
+/// Score of a value that is legitimate but rare.
+const RARE: u32 = 2;
+
+/// The highest error code that a Kafka release defines.
+const NEWEST_ERROR: i64 = 136;
+
+/// The start of the years 2000 and 2200, in milliseconds since the Unix epoch.
+const YEAR_2000: i64 = 946_684_800_000;
+const YEAR_2200: i64 = 7_258_118_400_000;
+
+/// The longest plausible throttle time, in milliseconds.
+const MAX_THROTTLE_MS: i64 = 3_600_000;
+
+/// Scores an integer of `size` bytes for implausibility.
+pub(super) fn number(node: &Node, size: usize, value: i64) -> u32 {
+    match node.role {
+        Role::ErrorCode => return unless(PLAUSIBLE_CODES.contains(&(value as i16)), IMPLAUSIBLE),
+        Role::ApiKey => {
+            let key = i16::try_from(value).map(ApiKey);
+            return unless(key.is_ok_and(|key| key.name().is_some()), IMPLAUSIBLE);
+        }
+        Role::BrokerId => return unless((-10..1 << 24).contains(&value), IMPLAUSIBLE),
+        _ => {}
+    }
+    // Correlation ids are arbitrary.
+    if node.section == Section::Header {
+        return 0;
+    }
+    match node.meaning {
+        Meaning::Choice(_) => unless((-3..=255).contains(&value), IMPLAUSIBLE),
+        Meaning::Duration(_) | Meaning::Size(_) => unless(value >= -2, IMPLAUSIBLE),
+        Meaning::Time(_) => unless((-10..YEAR_2200).contains(&value), IMPLAUSIBLE),
+        Meaning::Bits(_) => 0,
+        _ if size == 8 => unless((-10..1 << 52).contains(&value), RARE),
+        _ if size == 4 => unless(
+            (-10..1 << 30).contains(&value) || value == i64::from(i32::MAX),
+            RARE,
+        ),
+        _ => unless(value >= -10, RARE),
+    }
+}
+
+/// Scores a possible but unusual integer. This score only ranks interpretations that all fit.
+pub(super) fn unusual(node: &Node, size: usize, value: i64) -> u32 {
+    match node.role {
+        Role::Port => return unless((-1..1 << 16).contains(&value), IMPLAUSIBLE),
+        Role::Partition => return unless((-1..1 << 20).contains(&value), IMPLAUSIBLE),
+        Role::Throttle => {
+            return match value {
+                0 => 0,
+                1..=MAX_THROTTLE_MS => UNUSUAL,
+                _ => IMPLAUSIBLE,
+            };
+        }
+        Role::ErrorCode => return unless(value <= NEWEST_ERROR, UNUSUAL),
+        Role::ApiKey | Role::BrokerId => return 0,
+        _ if node.section == Section::Header => return 0,
+        _ => {}
+    }
+    match node.meaning {
+        Meaning::Time(_) => unless(value <= 0 || value >= YEAR_2000, RARE),
+        Meaning::Bits(Names::AclOperations) => {
+            let is_set = value == i64::from(i32::MIN) || (0..1 << 20).contains(&value);
+            unless(is_set, IMPLAUSIBLE)
+        }
+        Meaning::Choice(_) | Meaning::Duration(_) | Meaning::Size(_) | Meaning::Bits(_) => 0,
+        _ if node.name.ends_with("Epoch") => unless((-2..1 << 32).contains(&value), UNUSUAL),
+        _ if size == 8 => long(value),
+        _ if size == 4 => int(value),
+        _ => 0,
+    }
+}
+
+/// Scores a general int64. Few exceed 2^40, and two int32 values read as one int64 have a small
+/// number in each half.
+fn long(value: i64) -> u32 {
+    match (value >> 32, value & 0xffff_ffff) {
+        _ if value == i64::MAX => 0,
+        (1.., low) if low < 1 << 16 => RARE,
+        (0x100.., _) => 1,
+        _ => 0,
+    }
+}
+
+/// Scores a general int32. A misaligned one ends in zeros, and one read from a string is all ASCII.
+fn int(value: i64) -> u32 {
+    let bytes = (value as i32).to_be_bytes();
+    if value == i64::from(i32::MAX) {
+        0
+    } else if bytes.iter().all(u8::is_ascii_graphic) {
+        UNUSUAL
+    } else {
+        unless(value <= 0xffff || value & 0xffff != 0, 1)
+    }
+}
+
+/// Scores a float. Unrelated bytes usually read as a very small or very large number.
+pub(super) fn float(value: f64) -> u32 {
+    let is_common = value == 0.0 || (1e-6..1e15).contains(&value.abs());
+    unless(is_common, UNUSUAL)
+}
+
+/// Scores a UUID. Kafka generates random ones (RFC 9562, version 4) and reserves small values.
+pub(super) fn id(id: Uuid) -> u32 {
+    let is_random = id.get_version_num() == 4 && id.get_variant() == uuid::Variant::RFC4122;
+    unless(is_random || id.as_u128() < 1 << 16, UNUSUAL)
+}
+
+/// Scores a string for implausibility.
+pub(super) fn text(node: &Node, text: &str) -> u32 {
+    let is_legal = match node.role {
+        Role::TopicName => {
+            let legal = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '_' | '-');
+            text.len() <= 249 && text.chars().all(legal)
+        }
+        _ => !text.contains(|c: char| c.is_control()),
+    };
+    unless(is_legal, IMPLAUSIBLE)
+}
+
+/// Scores a possible but unusual string: a host is empty only when there is no node.
+pub(super) fn unusual_text(node: &Node, text: &str) -> u32 {
+    unless(node.role != Role::Host || !text.is_empty(), RARE)
+}
+
+/// Scores the content of a bytes field: subscriptions and assignments start with a small version.
+pub(super) fn content(inside: FieldContent, bytes: &[u8]) -> u32 {
+    match inside {
+        FieldContent::Subscription | FieldContent::Assignment if !bytes.is_empty() => {
+            let version = bytes.first_chunk().copied().map(i16::from_be_bytes);
+            unless(
+                version.is_some_and(|version| (0..16).contains(&version)),
+                UNUSUAL,
+            )
+        }
+        _ => 0,
+    }
+}
+
+fn unless(is_plausible: bool, implausibility: u32) -> u32 {
+    if is_plausible { 0 } else { implausibility }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::protocol::explain::ErrorCode;
+
+    #[test]
+    fn newest_error_matches_the_error_table() {
+        let newest = ErrorCode::all().map(|error| i64::from(error.0)).max();
+        assert_eq!(newest, Some(super::NEWEST_ERROR));
+    }
+}

@@ -1,0 +1,82 @@
+//! Reads the tagged fields at the end of a struct in a trial decode.
+
+use super::{Stop, TrialWalker};
+use crate::protocol::decode::trial::{
+    implausibility,
+    mistake::{Mistake, Site},
+    wording,
+};
+use crate::protocol::schema::{FieldPlan, StructPlan};
+use crate::protocol::wire::Span;
+
+impl TrialWalker<'_> {
+    /// Reads the end of a struct, applying any tolerated mistake.
+    pub(super) fn tagged_fields(&mut self, plan: &'static StructPlan) -> Result<(), Stop> {
+        match self.decide(Site::End(plan)) {
+            Some((idx, Mistake::TagsMissing)) => {
+                let span = self.here(0);
+                self.record_use(idx, span, || wording::tags_missing(plan));
+                return Ok(());
+            }
+            Some((idx, Mistake::TagCount)) => {
+                let span = self.here(1);
+                let count = self.cursor.u8().map_err(|_| Stop::Truncated)?;
+                if count != 0 {
+                    self.record_use(idx, span, || wording::tag_count(plan, count));
+                }
+                return Ok(());
+            }
+            Some((idx, _)) if self.cursor.rest().first() == Some(&0) => {
+                let span = self.here(1);
+                self.record_use(idx, span, || wording::tags_extra(plan));
+                self.take(1)?;
+            }
+            Some(_) => return Err(Stop::Invalid),
+            None => {}
+        }
+        if !plan.flexible {
+            return Ok(());
+        }
+        let mut lowest = 0;
+        for _ in 0..self.uvarint()? {
+            let tag = self.uvarint()?;
+            if tag < lowest {
+                return Err(Stop::Invalid);
+            }
+            lowest = tag.saturating_add(1);
+            let from = self.cursor.at();
+            let size = self.uvarint()? as usize;
+            let span = self.cursor.since(from);
+            match plan.tagged.iter().find(|&&(known, _)| known == tag) {
+                Some((_, field)) => self.tagged_field(field, plan.name, size, span)?,
+                None => {
+                    self.take(size)?;
+                    // Unknown tags come from future releases and are rare in malformed messages.
+                    self.unusual += implausibility::IMPLAUSIBLE;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn tagged_field(
+        &mut self,
+        field: &'static FieldPlan,
+        owner: &str,
+        size: usize,
+        span: Span,
+    ) -> Result<(), Stop> {
+        let wrong = self.decide(Site::Field(field));
+        let from = self.cursor.at();
+        self.content(field, owner, None)?;
+        let taken = self.cursor.at() - from;
+        match wrong {
+            Some((idx, Mistake::TagSize)) if taken != size => {
+                self.record_use(idx, span, || wording::tag_size(field, size, taken));
+                Ok(())
+            }
+            None if taken == size => Ok(()),
+            _ => Err(Stop::Invalid),
+        }
+    }
+}

@@ -1,0 +1,196 @@
+//! Reads and scores leaf values in a trial decode.
+
+use uuid::Uuid;
+
+use super::{Stop, TrialWalker};
+use crate::protocol::decode::trial::{
+    implausibility, mistake::Mistake, trace::EmbeddedContent, wording,
+};
+use crate::protocol::records::{Extent, MAGIC_AT, looks_like_records};
+use crate::protocol::schema::{FieldPlan, TypePlan};
+
+impl TrialWalker<'_> {
+    pub(super) fn number(
+        &mut self,
+        plan: &'static FieldPlan,
+        size: usize,
+        wrong: Option<(usize, Mistake)>,
+    ) -> Result<(), Stop> {
+        let from = self.cursor.at();
+        let value = match wrong {
+            Some((idx, Mistake::Width(width))) => {
+                self.of_width(idx, width, || wording::width(plan, width, size))?
+            }
+            Some((idx, Mistake::Reversed)) => {
+                let value = self.int(size)?;
+                let reversed = reversed(value, size);
+                let span = self.cursor.since(from);
+                if reversed != value {
+                    self.record_use(idx, span, || wording::reversed(plan, reversed));
+                }
+                reversed
+            }
+            _ => self.int(size)?,
+        };
+        self.implausibility += implausibility::number(&plan.node, size, value);
+        self.unusual += implausibility::unusual(&plan.node, size, value);
+        Ok(())
+    }
+
+    /// Reads a length-prefixed string, or a NUL-terminated one if that is tolerated.
+    pub(super) fn text(
+        &mut self,
+        plan: &'static FieldPlan,
+        wrong: Option<(usize, Mistake)>,
+    ) -> Result<(), Stop> {
+        match wrong {
+            Some((idx, Mistake::NulTerminated)) => {
+                let len = memchr::memchr(0, self.cursor.rest()).filter(|&len| len > 0);
+                let len = len.ok_or(Stop::Invalid)?;
+                let span = self.here(len + 1);
+                self.string(plan, len)?;
+                self.take(1)?;
+                self.record_use(idx, span, || wording::nul_terminated(plan, len));
+            }
+            Some((idx, Mistake::ExtraNul)) => {
+                let length = self.length(plan, 2, None)?;
+                self.string(plan, length)?;
+                // Only non-empty strings are assumed to have a terminator.
+                if length > 0 {
+                    let span = self.here(1);
+                    match self.take(1)? {
+                        [0] => self.record_use(idx, span, || wording::extra_nul(plan)),
+                        _ => return Err(Stop::Invalid),
+                    }
+                }
+            }
+            _ => {
+                let length = self.length(plan, 2, wrong)?;
+                self.string(plan, length)?;
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) fn string(&mut self, plan: &FieldPlan, length: usize) -> Result<(), Stop> {
+        let bytes = self.take(length)?;
+        match std::str::from_utf8(bytes) {
+            Ok(text) => {
+                let score = implausibility::text(&plan.node, text);
+                let unusual = implausibility::unusual_text(&plan.node, text);
+                self.implausibility += score;
+                self.unusual += unusual;
+                self.text += length;
+                Ok(())
+            }
+            Err(_) => Err(Stop::Invalid),
+        }
+    }
+
+    pub(super) fn float(&mut self) -> Result<(), Stop> {
+        let value = self.cursor.f64().map_err(|_| Stop::Truncated)?;
+        self.unusual += implausibility::float(value);
+        Ok(())
+    }
+
+    /// Reads an integer that was written with the wrong width.
+    fn of_width(
+        &mut self,
+        idx: usize,
+        width: usize,
+        text: impl FnOnce() -> String,
+    ) -> Result<i64, Stop> {
+        let from = self.cursor.at();
+        let value = self.int(width)?;
+        let span = self.cursor.since(from);
+        self.record_use(idx, span, text);
+        Ok(value)
+    }
+
+    pub(super) fn bool(
+        &mut self,
+        plan: &FieldPlan,
+        wrong: Option<(usize, Mistake)>,
+    ) -> Result<(), Stop> {
+        let value = match wrong {
+            Some((idx, Mistake::Width(width))) => {
+                self.of_width(idx, width, || wording::wide_bool(plan, width))?
+            }
+            _ => self.int(1)?,
+        };
+        // Any other value suggests that the interpretation fits only by chance.
+        match value {
+            0 | 1 => Ok(()),
+            _ => Err(Stop::Invalid),
+        }
+    }
+
+    pub(super) fn id(
+        &mut self,
+        plan: &FieldPlan,
+        wrong: Option<(usize, Mistake)>,
+    ) -> Result<(), Stop> {
+        if let Some((idx, Mistake::UuidAsText)) = wrong {
+            let len = uuid_as_text(self.cursor.rest()).ok_or(Stop::Invalid)?;
+            let span = self.here(len);
+            self.take(len)?;
+            self.record_use(idx, span, || wording::uuid_as_text(plan));
+            return Ok(());
+        }
+        let id = self.cursor.array().map_err(|_| Stop::Truncated)?;
+        self.unusual += implausibility::id(Uuid::from_bytes(id));
+        Ok(())
+    }
+
+    /// Returns the length of a record batch that has no length prefix.
+    pub(super) fn batch(&mut self, plan: &FieldPlan, idx: usize) -> Result<usize, Stop> {
+        let len = batch(self.cursor.rest()).ok_or(Stop::Invalid)?;
+        let span = self.here(0);
+        self.record_use(idx, span, || wording::length_missing(plan, len));
+        Ok(len)
+    }
+
+    pub(super) fn bytes(&mut self, plan: &'static FieldPlan, length: usize) -> Result<(), Stop> {
+        let from = self.cursor.at();
+        let bytes = self.cursor.take(length).map_err(|_| Stop::Truncated)?;
+        let is_records = matches!(plan.ty, TypePlan::Records) && length > 0;
+        if is_records && !looks_like_records(bytes) {
+            self.implausibility += implausibility::IMPLAUSIBLE;
+        }
+        if let Some(inside) = plan.inside {
+            self.unusual += implausibility::content(inside, bytes);
+        }
+        let span = self.cursor.since(from);
+        if let Some(trace) = &mut self.trace {
+            trace.note_content(EmbeddedContent { span, plan });
+        }
+        Ok(())
+    }
+}
+
+/// Reverses the byte order of a `size`-byte integer.
+pub(super) fn reversed(value: i64, size: usize) -> i64 {
+    // The arithmetic shift preserves the sign.
+    value.swap_bytes() >> (64 - 8 * size as u32)
+}
+
+/// The length of a textual UUID at the start of `bytes`, including a length prefix of zero, one or
+/// two bytes.
+fn uuid_as_text(bytes: &[u8]) -> Option<usize> {
+    const LEN: usize = 36;
+    let lengths: [&[u8]; 4] = [&[LEN as u8 + 1], &[LEN as u8], &[0, LEN as u8], &[]];
+    lengths.into_iter().find_map(|length| {
+        let text = bytes.strip_prefix(length)?.get(..LEN)?;
+        Uuid::try_parse_ascii(text)
+            .is_ok()
+            .then_some(length.len() + LEN)
+    })
+}
+
+/// The length of the record batch (magic 2) at the start of `bytes`, if it is complete.
+fn batch(bytes: &[u8]) -> Option<usize> {
+    match (bytes.get(MAGIC_AT), Extent::of(bytes)) {
+        (Some(2), Extent::Whole(len)) if looks_like_records(bytes) => Some(len),
+        _ => None,
+    }
+}

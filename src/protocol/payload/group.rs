@@ -1,0 +1,167 @@
+//! Identifies the data that group members exchange through the coordinator: the consumer protocol
+//! (KIP-429), the Connect protocol (KIP-415) and assignor user data.
+//!
+//! Clients encode this data themselves, so trailing fields may be missing and versions may be newer
+//! than any known one; readers must tolerate both. A mismatch is reported only for a known version.
+
+use super::{
+    ContentFormat, catalogue,
+    prefixed::{Structure, StructurePrefix, exactly, int16, mismatch_reason},
+};
+use crate::protocol::event::{Assignor, Context, GroupType};
+use crate::protocol::schema::Plan;
+use crate::protocol::wire::{BufferId, Cursor};
+
+/// Identifies a member's subscription metadata.
+pub(super) fn subscription(context: Context, bytes: &[u8]) -> ContentFormat {
+    by_type(
+        context,
+        "ConsumerProtocolSubscription",
+        "ConnectProtocolMetadata",
+        bytes,
+    )
+}
+
+/// Identifies a member's assignment.
+pub(super) fn assignment(context: Context, bytes: &[u8]) -> ContentFormat {
+    by_type(
+        context,
+        "ConsumerProtocolAssignment",
+        "ConnectProtocolAssignment",
+        bytes,
+    )
+}
+
+/// Identifies a Connect worker's current assignment.
+pub(super) fn allocation(bytes: &[u8]) -> ContentFormat {
+    structure("ConnectProtocolAssignment", bytes)
+}
+
+fn by_type(context: Context, consumer: &str, connect: &str, bytes: &[u8]) -> ContentFormat {
+    match context.group {
+        GroupType::Consumer => structure(consumer, bytes),
+        GroupType::Connect => structure(connect, bytes),
+        GroupType::Other => ContentFormat::Opaque,
+        GroupType::Unknown => match structure(consumer, bytes) {
+            ContentFormat::Structure(found) => ContentFormat::Structure(found),
+            _ => match structure(connect, bytes) {
+                ContentFormat::Structure(found) => ContentFormat::Structure(found),
+                // One of Kafka's own assignors implies a consumer group.
+                _ => match context.assignor {
+                    Assignor::Unknown | Assignor::Other => ContentFormat::Opaque,
+                    _ => structure(consumer, bytes),
+                },
+            },
+        },
+    }
+}
+
+/// Identifies the version-prefixed structure `name`, tolerating known client deviations.
+pub(super) fn structure(name: &str, bytes: &[u8]) -> ContentFormat {
+    let Some((version, body)) = int16(bytes) else {
+        return ContentFormat::Opaque;
+    };
+    let newest = catalogue()
+        .definition(name)
+        .and_then(Result::ok)
+        .map_or(0, |definition| definition.newest());
+    let Some(plan) = catalogue().plan(name, version.min(newest)) else {
+        return ContentFormat::Opaque;
+    };
+    if version > newest {
+        return newer(plan, version, body);
+    }
+    if plan.fits(body) {
+        return ContentFormat::Structure(Structure::complete(plan, StructurePrefix::VERSION));
+    }
+    match plan.body.count_leading_fields(body) {
+        Some(n_fields) => ContentFormat::Structure(Structure {
+            plan,
+            lead: StructurePrefix::VERSION,
+            n_fields,
+            remark: Some(missing(plan, n_fields)),
+        }),
+        None => ContentFormat::Doubtful(mismatch_reason(plan, body)),
+    }
+}
+
+/// Reads a future version as the newest known one, since new fields are only ever appended.
+fn newer(plan: &'static Plan, version: i16, body: &[u8]) -> ContentFormat {
+    let mut cursor = Cursor::new(body, BufferId::FRAME);
+    let newest = plan.version;
+    if plan.measure(&mut cursor).is_none() {
+        return ContentFormat::Opaque;
+    }
+    ContentFormat::Structure(Structure {
+        remark: Some(format!(
+            "unknown version {version}, decoded as the newest known version, {newest}"
+        )),
+        ..Structure::complete(plan, StructurePrefix::VERSION)
+    })
+}
+
+fn missing(plan: &Plan, n_fields: usize) -> String {
+    let names: Vec<&str> = plan
+        .body
+        .fields
+        .iter()
+        .skip(n_fields)
+        .map(|field| field.node.name)
+        .collect();
+    format!(
+        "version {} without {}, as some clients write it",
+        plan.version,
+        names.join(" and ")
+    )
+}
+
+/// Identifies the assignor's user data in a subscription.
+pub(super) fn user_data(context: Context, bytes: &[u8]) -> ContentFormat {
+    let plan = |name, version| catalogue().plan(name, version);
+    let sticky = || {
+        // The data has no version field; version 0 is version 1 without its last field.
+        [1, 0]
+            .into_iter()
+            .filter_map(|version| plan("StickyAssignorUserData", version))
+            .find(|plan| plan.fits(bytes))
+            .map(|plan| ContentFormat::Structure(Structure::complete(plan, StructurePrefix::None)))
+    };
+    let read = match context.assignor {
+        Assignor::Sticky => sticky(),
+        // Without an assignor name, accept only data too long to match by chance.
+        Assignor::Unknown if bytes.len() > 12 => sticky(),
+        // Java writes only the generation; librdkafka writes the layout of the sticky assignor.
+        Assignor::CooperativeSticky if bytes.len() > size_of::<i32>() => sticky(),
+        Assignor::CooperativeSticky => plan("CooperativeStickyAssignorUserData", 0)
+            .map(|plan| exactly(plan, StructurePrefix::None, bytes)),
+        Assignor::Streams => streams("SubscriptionInfoData", bytes),
+        Assignor::Unknown | Assignor::Other => return ContentFormat::Opaque,
+    };
+    match (read, context.assignor) {
+        (Some(read), _) => read,
+        (None, Assignor::Unknown) => ContentFormat::Opaque,
+        (None, _) => ContentFormat::Doubtful(format!(
+            "not decoded: the {} bytes do not match this assignor's format",
+            bytes.len()
+        )),
+    }
+}
+
+/// Identifies the assignor's user data in an assignment. Only Kafka Streams is known to use it.
+pub(super) fn assignment_user_data(context: Context, bytes: &[u8]) -> ContentFormat {
+    match context.assignor {
+        Assignor::Streams => streams("StreamsAssignmentInfo", bytes).unwrap_or_else(|| {
+            ContentFormat::Doubtful(
+                "not decoded: unknown version of StreamsAssignmentInfo".to_owned(),
+            )
+        }),
+        _ => ContentFormat::Opaque,
+    }
+}
+
+/// Identifies a Kafka Streams structure, whose first field is its version as an int32.
+fn streams(name: &str, bytes: &[u8]) -> Option<ContentFormat> {
+    let version = i32::from_be_bytes(*bytes.first_chunk()?);
+    let plan = catalogue().plan(name, i16::try_from(version).ok()?)?;
+    Some(exactly(plan, StructurePrefix::None, bytes))
+}

@@ -1,0 +1,138 @@
+//! Decompresses Kafka's four codecs, including the variants that real clients and brokers write.
+//!
+//! The result is as much output as could be recovered within a limit, plus any problems. Output is
+//! produced incrementally; memory is never reserved for a size that the input merely declares.
+
+mod gzip;
+mod lz4;
+mod snappy;
+mod zstd;
+
+use std::{
+    fmt,
+    io::{self, Read},
+    ops::Range,
+};
+
+use crate::protocol::event::{Code, Severity, n_bytes};
+
+/// The compression codec of a batch or message set.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Codec {
+    Gzip,
+    Snappy,
+    Lz4,
+    /// Since magic 2 (KIP-110).
+    Zstd,
+}
+
+impl Codec {
+    /// The name as in the `compression.type` setting.
+    pub fn name(self) -> &'static str {
+        match self {
+            Codec::Gzip => "gzip",
+            Codec::Snappy => "snappy",
+            Codec::Lz4 => "lz4",
+            Codec::Zstd => "zstd",
+        }
+    }
+}
+
+impl fmt::Display for Codec {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.name())
+    }
+}
+
+/// A problem found in compressed data.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct CodecProblem {
+    pub severity: Severity,
+    pub code: Code,
+    /// The affected range of the compressed input.
+    pub range: Range<usize>,
+    pub message: String,
+}
+
+/// The output of a decompression and the problems found.
+#[derive(Debug, Default)]
+pub(super) struct Decompressed {
+    pub bytes: Vec<u8>,
+    pub problems: Vec<CodecProblem>,
+    /// The number of empty members, frames or blocks so far.
+    empty: u32,
+}
+
+/// Decompresses `input` to at most `limit` bytes. `magic` is the enclosing record format, which
+/// determines the severity of legacy quirks.
+pub(super) fn decompress(codec: Codec, magic: i8, input: &[u8], limit: usize) -> Decompressed {
+    let mut out = Decompressed::default();
+    match codec {
+        Codec::Gzip => gzip::decompress_into(input, limit, &mut out),
+        Codec::Snappy => snappy::decompress_into(input, limit, &mut out),
+        Codec::Lz4 => lz4::decompress_into(magic, input, limit, &mut out),
+        Codec::Zstd => zstd::decompress_into(input, limit, &mut out),
+    }
+    out
+}
+
+/// Decompression has stopped, and the reason has been recorded.
+#[derive(Debug)]
+struct Stopped;
+
+impl Decompressed {
+    /// Whether the output may be incomplete.
+    pub(super) fn is_partial(&self) -> bool {
+        let mut codes = self.problems.iter().map(|problem| problem.code);
+        codes.any(|code| matches!(code, Code::Decompression | Code::Bound))
+    }
+
+    fn report(&mut self, severity: Severity, code: Code, range: Range<usize>, message: String) {
+        self.problems.push(CodecProblem {
+            severity,
+            code,
+            range,
+            message,
+        });
+    }
+
+    /// Records that the bytes in `range` are invalid.
+    fn invalid(&mut self, range: Range<usize>, message: String) -> Stopped {
+        self.report(Severity::Error, Code::Decompression, range, message);
+        Stopped
+    }
+
+    /// Records that the output limit was reached.
+    fn limit_reached(&mut self, range: Range<usize>, limit: usize) -> Stopped {
+        let message = format!(
+            "decompression stopped after {}: the limit for one message was reached",
+            n_bytes(limit as u64)
+        );
+        self.report(Severity::Warning, Code::Bound, range, message);
+        Stopped
+    }
+
+    /// Counts an empty part, and stops if there are too many.
+    fn count_empty_part(&mut self, range: Range<usize>) -> Result<(), Stopped> {
+        self.empty += 1;
+        if self.empty <= super::limits::MAX_EMPTY_PARTS {
+            return Ok(());
+        }
+        let message = format!("decompression stopped after {} empty parts", self.empty - 1);
+        self.report(Severity::Warning, Code::Bound, range, message);
+        Err(Stopped)
+    }
+
+    /// Appends the output of `reader`, and returns whether `limit` was reached. Output read before
+    /// an error is kept.
+    fn read(&mut self, reader: impl Read, limit: usize) -> io::Result<bool> {
+        let capacity = limit.saturating_sub(self.bytes.len());
+        reader
+            .take(capacity as u64 + 1)
+            .read_to_end(&mut self.bytes)
+            .inspect_err(|_| self.bytes.truncate(limit))?;
+        let is_over_limit = self.bytes.len() > limit;
+        self.bytes.truncate(limit);
+        Ok(is_over_limit)
+    }
+}

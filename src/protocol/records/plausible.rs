@@ -1,0 +1,84 @@
+//! Heuristics for whether bytes are records.
+//!
+//! Tests and proxies put arbitrary bytes in `records` fields, yet a real batch with one corrupt
+//! field must still be shown as a batch. Two independent indicators are therefore required.
+
+use super::{
+    checksum::Polynomial,
+    header::{ATTRIBUTES_AT, BATCH_HEADER_LEN, CRC_AT, LOG_OVERHEAD, MAGIC_AT},
+};
+use crate::protocol::event::n_bytes;
+use crate::protocol::wire::{BufferId, Cursor};
+
+/// Length of a message of magic 0 with a null or empty key and value.
+pub(super) const MIN_MESSAGE_V0_LEN: usize = 26;
+/// The same for magic 1, which adds a timestamp.
+pub(super) const MIN_MESSAGE_V1_LEN: usize = 34;
+
+/// The minimum value of the size field; `None` for an unknown magic.
+pub(super) fn min_size(magic: i8) -> Option<usize> {
+    let min_len = match magic {
+        0 => MIN_MESSAGE_V0_LEN,
+        1 => MIN_MESSAGE_V1_LEN,
+        2 => BATCH_HEADER_LEN,
+        _ => return None,
+    };
+    Some(min_len - LOG_OVERHEAD)
+}
+
+/// Whether `offset` is plausible in a log. No partition reaches 2^48 records, whereas random bytes
+/// almost always exceed that. A log never contains the placeholder -1.
+pub fn is_plausible_offset(offset: i64) -> bool {
+    (0..1 << 48).contains(&offset)
+}
+
+/// Whether `bytes` start with a record batch or message set entry, possibly truncated or corrupt.
+pub fn looks_like_records(bytes: &[u8]) -> bool {
+    let mut cursor = Cursor::new(bytes, BufferId::FRAME);
+    let (Ok(offset), Ok(size)) = (cursor.i64(), cursor.i32()) else {
+        return false;
+    };
+    // A producer does not know the final offsets and may send -1.
+    let is_plausible_offset = is_plausible_offset(offset) || offset == -1;
+    let size = usize::try_from(size).unwrap_or(0);
+    let fits = size <= cursor.left();
+    let magic = bytes.get(MAGIC_AT).map(|&magic| magic.cast_signed());
+    let Some(magic) = magic else {
+        // Too short to include the magic, so only the size can indicate a truncated entry.
+        return is_plausible_offset && !fits && size >= MIN_MESSAGE_V0_LEN - LOG_OVERHEAD;
+    };
+    let min_size_field = min_size(magic);
+    let is_size = size >= min_size_field.unwrap_or(MIN_MESSAGE_V0_LEN - LOG_OVERHEAD);
+    if fits && is_size && (is_plausible_offset || min_size_field.is_some()) {
+        return true;
+    }
+    let has_attributes = match magic {
+        2 => matches!(bytes.get(ATTRIBUTES_AT..), Some(&[0, low, ..]) if low < 0x80),
+        _ => matches!(bytes.get(17), Some(&low) if low < 0x10),
+    };
+    if min_size_field.is_some() && is_plausible_offset && (is_size || has_attributes && size > 0) {
+        return true;
+    }
+    // The checksum is the only remaining evidence.
+    has_valid_checksum(bytes)
+}
+
+/// Says what rules out `bytes`, which do not look like records.
+pub(crate) fn why_not_records(bytes: &[u8]) -> String {
+    let why = match bytes.get(MAGIC_AT).map(|&magic| magic.cast_signed()) {
+        None => format!("the content is only {}", n_bytes(bytes.len() as u64)),
+        Some(0..=2) => "the offset or length is implausible".to_owned(),
+        Some(magic) => format!("the magic byte would be {magic}, not 0, 1 or 2"),
+    };
+    format!("expected a record batch or message set, but {why}")
+}
+
+/// Whether the entry's stored checksum matches all the bytes after it.
+pub(super) fn has_valid_checksum(entry: &[u8]) -> bool {
+    let (polynomial, at) = match entry.get(MAGIC_AT) {
+        Some(2) => (Polynomial::Crc32c, CRC_AT),
+        _ => (Polynomial::Crc32, LOG_OVERHEAD),
+    };
+    let stored = entry.get(at..).and_then(|rest| rest.split_first_chunk());
+    stored.is_some_and(|(stored, covered)| polynomial.of(covered) == u32::from_be_bytes(*stored))
+}

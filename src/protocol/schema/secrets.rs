@@ -1,0 +1,114 @@
+//! The fields that hold credentials. Kafka's message definitions do not mark them; this table
+//! follows what Kafka redacts in its own request and metadata logs.
+
+use std::{collections::HashSet, sync::LazyLock};
+
+use super::{ApiKey, Catalogue, Direction};
+
+/// When a field is secret.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Sensitivity {
+    Always,
+    /// A config value that is secret unless [`is_public_config`] holds for its name.
+    UnlessPublicConfig,
+    /// A config value that is secret if it is flagged `IsSensitive` or named like a credential.
+    IfSensitiveConfig,
+    /// A forwarded message, which is secret when it cannot be decoded and masked field by field.
+    IfUndecoded,
+}
+
+use Sensitivity::{Always, IfSensitiveConfig, IfUndecoded, UnlessPublicConfig};
+
+/// Message, fields (at any depth) and condition.
+#[rustfmt::skip]
+const SECRET_FIELDS: &[(&str, &[&str], Sensitivity)] = &[
+    ("SaslAuthenticateRequest", &["AuthBytes"], Always),
+    ("SaslAuthenticateResponse", &["AuthBytes"], Always),
+    ("AlterUserScramCredentialsRequest", &["Salt", "SaltedPassword"], Always),
+    ("UserScramCredentialRecord", &["Salt", "StoredKey", "ServerKey"], Always),
+    ("CreateDelegationTokenResponse", &["TokenId", "Hmac"], Always),
+    ("DescribeDelegationTokenResponse", &["TokenId", "Hmac"], Always),
+    ("RenewDelegationTokenRequest", &["Hmac"], Always),
+    ("ExpireDelegationTokenRequest", &["Hmac"], Always),
+    ("AlterConfigsRequest", &["Value"], UnlessPublicConfig),
+    ("IncrementalAlterConfigsRequest", &["Value"], UnlessPublicConfig),
+    ("ConfigRecord", &["Value"], UnlessPublicConfig),
+    ("CreateTopicsRequest", &["Value"], IfSensitiveConfig),
+    ("CreateTopicsResponse", &["Value"], IfSensitiveConfig),
+    ("DescribeConfigsResponse", &["Value"], IfSensitiveConfig),
+    ("EnvelopeRequest", &["RequestData"], IfUndecoded),
+    ("EnvelopeResponse", &["ResponseData"], IfUndecoded),
+    ("FetchSnapshotResponse", &["UnalignedRecords"], IfUndecoded),
+];
+
+/// The secret fields of a message, and when they are secret.
+pub(crate) fn secret_fields(message: &str) -> Option<(&'static [&'static str], Sensitivity)> {
+    let row = SECRET_FIELDS.iter().find(|row| row.0 == message)?;
+    Some((row.1, row.2))
+}
+
+/// Whether messages of an API carry credentials in normal use, in any version.
+pub(crate) fn carries_secrets(api: ApiKey, direction: Direction) -> bool {
+    let definition = Catalogue::current().api(api, direction);
+    let fields = definition.and_then(|definition| secret_fields(&definition.name));
+    fields.is_some_and(|(_, sensitivity)| sensitivity != IfSensitiveConfig)
+}
+
+/// Whether Kafka defines a broker, topic, group or client-metrics config of this name whose type
+/// is not `PASSWORD`. Like Kafka, we treat an unknown name as sensitive: it may belong to a plugin.
+pub(crate) fn is_public_config(name: &[u8]) -> bool {
+    static NAMES: LazyLock<HashSet<&[u8]>> = LazyLock::new(|| {
+        let names = include_str!("public_configs.txt").lines();
+        names.map(str::as_bytes).collect()
+    });
+    NAMES.contains(name)
+}
+
+/// Whether a config name suggests a credential.
+pub(crate) fn is_credential_config(name: &[u8]) -> bool {
+    const WORDS: [&str; 6] = [
+        "password",
+        "passphrase",
+        "secret",
+        "jaas",
+        "credential",
+        "keystore.key",
+    ];
+    let lowercase = String::from_utf8_lossy(name).to_lowercase();
+    !is_public_config(name) && WORDS.iter().any(|word| lowercase.contains(word))
+}
+
+/// Whether a record value is a metadata record with secret fields. This protects the metadata log
+/// where the topic is unknown and the value is therefore not decoded.
+pub(crate) fn is_secret_metadata_record(value: &[u8]) -> bool {
+    // Frame version, record type, record version.
+    let (name, version, body) = match value {
+        [1, 4, version, body @ ..] => ("ConfigRecord", version, body),
+        [1, 11, version, body @ ..] => ("UserScramCredentialRecord", version, body),
+        _ => return false,
+    };
+    let plan = Catalogue::current().plan(name, (*version).into());
+    plan.is_some_and(|plan| plan.fits(body))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::protocol::schema::Field;
+
+    fn contains(fields: &[Field], name: &str) -> bool {
+        fields
+            .iter()
+            .any(|field| field.name == name || contains(&field.fields, name))
+    }
+
+    #[test]
+    fn every_secret_field_exists() {
+        for (message, fields, _) in SECRET_FIELDS {
+            let definition = Catalogue::current().definition(message).unwrap().unwrap();
+            for field in *fields {
+                assert!(contains(&definition.fields, field), "{message}.{field}");
+            }
+        }
+    }
+}

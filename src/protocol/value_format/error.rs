@@ -1,0 +1,106 @@
+//! The error that ends a walk, and the budget that bounds one.
+
+use std::fmt;
+
+use super::limits;
+use crate::protocol::event::{n_bytes, only_n_remain};
+use crate::protocol::wire::{Cursor, Fault};
+
+/// Why the data does not match its format.
+#[derive(Debug)]
+pub(super) struct WalkError {
+    /// Offset in the key or value.
+    at: usize,
+    /// Path of the field, with a leading dot.
+    path: String,
+    message: String,
+}
+
+impl WalkError {
+    pub(super) fn new(at: usize, message: impl Into<String>) -> WalkError {
+        WalkError {
+            at,
+            path: String::new(),
+            message: message.into(),
+        }
+    }
+
+    /// Prepends the name of an enclosing field to the path.
+    pub(super) fn in_field(mut self, name: &str) -> WalkError {
+        self.path = format!(".{name}{}", self.path);
+        self
+    }
+
+    /// Prepends the index of an enclosing element to the path.
+    pub(super) fn in_element(mut self, idx: usize) -> WalkError {
+        self.path = format!("[{idx}]{}", self.path);
+        self
+    }
+}
+
+impl fmt::Display for WalkError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        const MAX_PATH_CHARS: usize = 100;
+        write!(f, "{} at byte {}", self.message, self.at)?;
+        match self.path.strip_prefix('.').unwrap_or(&self.path) {
+            "" => Ok(()),
+            path if path.chars().count() <= MAX_PATH_CHARS => write!(f, " ({path})"),
+            path => write!(f, " ({path:.MAX_PATH_CHARS$}...)"),
+        }
+    }
+}
+
+/// Reads a value of type `ty`.
+pub(super) fn read<'a, T>(
+    cursor: &mut Cursor<'a>,
+    ty: &str,
+    read: impl FnOnce(&mut Cursor<'a>) -> Result<T, Fault>,
+) -> Result<T, WalkError> {
+    let at = cursor.at();
+    read(cursor).map_err(|fault| {
+        let message = match fault {
+            Fault::Short { needed, found } => {
+                let (needed, found) = (n_bytes(needed), only_n_remain(found));
+                format!("{ty} needs {needed}, but {found}")
+            }
+            Fault::LongVarint { limit } => format!("{ty} is longer than {limit} bytes"),
+        };
+        WalkError::new(at, message)
+    })
+}
+
+/// Validates text that ends at offset `end`.
+pub(super) fn utf8(bytes: &[u8], end: usize) -> Result<&str, WalkError> {
+    str::from_utf8(bytes).map_err(|error| {
+        let at = end - bytes.len() + error.valid_up_to();
+        WalkError::new(at, "string is not valid UTF-8")
+    })
+}
+
+/// Counts the fields of one walk.
+pub(super) struct Budget {
+    max_fields: usize,
+    n_fields: usize,
+}
+
+impl Budget {
+    pub(super) fn new(cursor: &Cursor<'_>) -> Budget {
+        Budget {
+            max_fields: limits::max_fields(cursor.left()),
+            n_fields: 0,
+        }
+    }
+
+    /// Accounts for a field at offset `at`, nested `depth` levels deep.
+    pub(super) fn spend(&mut self, depth: u32, at: usize) -> Result<(), WalkError> {
+        self.n_fields += 1;
+        let message = if depth > limits::MAX_DEPTH {
+            format!("nesting exceeds the limit of {} levels", limits::MAX_DEPTH)
+        } else if self.n_fields > self.max_fields {
+            format!("data exceeds the limit of {} fields", self.max_fields)
+        } else {
+            return Ok(());
+        };
+        Err(WalkError::new(at, message))
+    }
+}

@@ -1,0 +1,220 @@
+//! The fields that a walker finds in a key or value, and their JSON form.
+
+use std::{borrow::Cow, ops::Range};
+
+use jiff::Timestamp;
+use serde_json::{Map, Value as Json};
+
+use crate::protocol::event::DAY;
+
+/// A decoded field. Its children lie within its range, in order and without overlap; any bytes
+/// between them are encoding overhead.
+#[derive(Debug)]
+pub(crate) struct Field {
+    /// Borrowed from a schema, or owned if it comes from the data.
+    pub name: Cow<'static, str>,
+    pub slot: Slot,
+    /// The type; for an array, that of its elements.
+    pub ty: &'static str,
+    pub about: &'static str,
+    /// Offsets in the key or value, including any tag, length, union branch or member name.
+    pub range: Range<usize>,
+    pub content: Content,
+}
+
+/// How a field contributes to the JSON value of its parent.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Slot {
+    /// As the member of its name.
+    Member,
+    /// As that member, replacing the other members of its `oneof`.
+    OneOf(&'static [String]),
+    /// As an element of an array or a repeated field, with its index.
+    Element(usize),
+    /// As several elements of a repeated field.
+    Packed,
+    /// As an entry of a Protobuf map, with its index.
+    Entry(usize),
+}
+
+/// The value of a field.
+#[derive(Debug)]
+pub(crate) enum Content {
+    Null,
+    Bool(bool),
+    Int(i64),
+    Uint(u64),
+    Float(f64),
+    /// The digits of a number that may not fit any of the above.
+    Decimal(String),
+    Time(i64, TimeUnit),
+    Text(String),
+    /// The last bytes of the field's range.
+    Bytes(Vec<u8>),
+    Array(Vec<Field>),
+    Object(Vec<Field>),
+    /// A Protobuf message: the values of absent fields, and the fields present. A second occurrence
+    /// is merged into the first.
+    Message(&'static [(String, Json)], Vec<Field>),
+}
+
+/// What the integer of a date or time counts. The numbers are nanoseconds per unit.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum TimeUnit {
+    Days,
+    SinceMidnight(i64),
+    SinceEpoch(i64),
+    /// Since the epoch in an unspecified time zone.
+    Local(i64),
+}
+
+impl TimeUnit {
+    /// Formats `count` units as in ISO 8601; `None` if it is out of range.
+    pub(crate) fn format(self, count: i64) -> Option<String> {
+        let unit = match self {
+            TimeUnit::Days => DAY,
+            TimeUnit::SinceMidnight(unit) | TimeUnit::SinceEpoch(unit) | TimeUnit::Local(unit) => {
+                unit
+            }
+        };
+        let nanos = i128::from(count) * i128::from(unit);
+        let seconds = i64::try_from(nanos.div_euclid(1_000_000_000)).ok()?;
+        let time = Timestamp::new(seconds, nanos.rem_euclid(1_000_000_000) as i32).ok()?;
+        let civil = jiff::tz::Offset::UTC.to_datetime(time);
+        match self {
+            TimeUnit::Days => Some(civil.date().to_string()),
+            TimeUnit::SinceMidnight(_) => (0..i128::from(DAY))
+                .contains(&nanos)
+                .then(|| civil.time().to_string()),
+            TimeUnit::SinceEpoch(_) => Some(time.to_string()),
+            TimeUnit::Local(_) => Some(civil.to_string()),
+        }
+    }
+}
+
+impl Content {
+    /// A single-precision number, widened to the double with the same shortest digits.
+    pub(super) fn float(value: f32) -> Content {
+        Content::Float(value.to_string().parse().unwrap_or(value.into()))
+    }
+
+    pub(super) fn into_json(self) -> Json {
+        match self {
+            Content::Null => Json::Null,
+            Content::Bool(value) => value.into(),
+            Content::Int(value) | Content::Time(value, _) => value.into(),
+            Content::Uint(value) => value.into(),
+            Content::Float(value) if value.is_finite() => value.into(),
+            // JSON cannot represent infinities or NaN.
+            Content::Float(value) => value.to_string().into(),
+            Content::Decimal(digits) => decimal_json(digits),
+            Content::Text(text) => text.into(),
+            Content::Bytes(bytes) => hex(&bytes).into(),
+            Content::Array(fields) => fields.into_iter().map(Field::into_json).collect(),
+            Content::Object(fields) => object(Map::new(), &[], fields),
+            Content::Message(defaults, fields) => object(Map::new(), defaults, fields),
+        }
+    }
+}
+
+impl Field {
+    /// A field that its parent has yet to name.
+    pub(super) fn new(ty: &'static str, range: Range<usize>, content: Content) -> Field {
+        Field {
+            name: Cow::Borrowed(ty),
+            slot: Slot::Member,
+            ty,
+            about: "",
+            range,
+            content,
+        }
+    }
+
+    pub(super) fn named(self, name: impl Into<Cow<'static, str>>) -> Field {
+        let name = name.into();
+        Field { name, ..self }
+    }
+
+    pub(super) fn at_index(self, idx: usize) -> Field {
+        let slot = Slot::Element(idx);
+        Field { slot, ..self }
+    }
+
+    /// The number of fields in this subtree.
+    pub(crate) fn n_fields(&self) -> usize {
+        match &self.content {
+            Content::Array(fields) | Content::Object(fields) | Content::Message(_, fields) => {
+                1 + fields.iter().map(Field::n_fields).sum::<usize>()
+            }
+            _ => 1,
+        }
+    }
+
+    pub(crate) fn into_json(self) -> Json {
+        self.content.into_json()
+    }
+}
+
+/// Adds `fields` to `members`, after any `defaults` that are missing.
+fn object(mut members: Map<String, Json>, defaults: &[(String, Json)], fields: Vec<Field>) -> Json {
+    for (name, value) in defaults {
+        members.entry(name).or_insert_with(|| value.clone());
+    }
+    for field in fields {
+        if let Slot::OneOf(names) = field.slot {
+            for other in names.iter().filter(|other| **other != field.name) {
+                members.shift_remove(other);
+            }
+        }
+        let member = members.entry(field.name).or_insert(Json::Null);
+        *member = match (field.slot, member.take(), field.content) {
+            (Slot::Element(_), Json::Array(mut elements), content) => {
+                elements.push(content.into_json());
+                elements.into()
+            }
+            (Slot::Element(_), _, content) => vec![content.into_json()].into(),
+            (Slot::Packed, Json::Array(mut elements), Content::Array(more)) => {
+                elements.extend(more.into_iter().map(Field::into_json));
+                elements.into()
+            }
+            (Slot::Entry(_), Json::Object(mut entries), content) => {
+                let mut entry = content.into_json();
+                let mut take = |name: &str| entry.get_mut(name).map(Json::take).unwrap_or_default();
+                let key = match take("key") {
+                    Json::String(key) => key,
+                    key => key.to_string(),
+                };
+                entries.insert(key, take("value"));
+                entries.into()
+            }
+            (_, Json::Object(earlier), Content::Message(defaults, fields)) => {
+                object(earlier, defaults, fields)
+            }
+            (_, _, content) => content.into_json(),
+        };
+    }
+    members.into()
+}
+
+/// A number, so that filters can compare it, unless that would lose digits.
+fn decimal_json(digits: String) -> Json {
+    if let Ok(integer) = digits.parse::<i64>() {
+        return integer.into();
+    }
+    let mantissa = digits.split('e').next().unwrap_or_default();
+    let significant = mantissa.trim_matches(['-', '0', '.']);
+    let n_digits = significant.bytes().filter(u8::is_ascii_digit).count();
+    match digits.parse::<f64>() {
+        Ok(number) if n_digits == 0 || number.is_normal() && n_digits <= f64::DIGITS as usize => {
+            number.into()
+        }
+        _ => digits.into(),
+    }
+}
+
+fn hex(bytes: &[u8]) -> String {
+    let nibbles = bytes.iter().flat_map(|byte| [byte >> 4, byte & 0xf]);
+    nibbles
+        .filter_map(|nibble| char::from_digit(nibble.into(), 16))
+        .collect()
+}

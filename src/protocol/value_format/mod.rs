@@ -1,0 +1,50 @@
+//! Decodes the keys and values that applications write: Avro, Protobuf and JSON.
+//!
+//! `select` chooses a framing and a format from the configured [`Sources`] and the bytes. That
+//! format's walker returns [`Field`]s with byte ranges, from which both the object tree and the JSON
+//! value are derived. Schemas are compiled once and live as long as the process.
+
+mod avro;
+mod comments;
+mod cost;
+mod error;
+mod field;
+mod framing;
+mod json;
+mod limits;
+mod protobuf;
+mod reading;
+mod registry;
+mod schema;
+mod schema_file;
+mod select;
+
+pub(crate) use field::{Content, Field, Slot};
+pub(crate) use framing::{Framing, FramingKind, SchemaId};
+pub(crate) use limits::{MAX_FIELDS_PER_MESSAGE, MAX_INFLATED_PER_MESSAGE};
+pub(crate) use protobuf::{WireValue, is_plausible as is_plausible_protobuf, next_field};
+pub(crate) use reading::Decoded;
+pub(crate) use registry::{Registry, RegistryOptions};
+pub(crate) use schema::Format;
+pub(crate) use select::{Arguments, Sources};
+
+use crate::protocol::records::Payload;
+
+/// The key and value of a record header.
+pub(crate) type Header<'a> = (&'a [u8], Option<&'a [u8]>);
+
+/// Decodes a key or value with the installed [`Sources`]. Returns `None` if it has no known format.
+pub(crate) fn decode<'h>(
+    topic: Option<&str>,
+    payload: Payload,
+    bytes: &[u8],
+    headers: impl IntoIterator<Item = Header<'h>>,
+) -> Option<Decoded> {
+    Sources::current().decode(select::Subject {
+        topic,
+        payload,
+        bytes,
+        in_header: Framing::of_headers(payload, headers),
+        framing: None,
+    })
+}

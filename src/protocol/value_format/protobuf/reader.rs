@@ -1,0 +1,98 @@
+//! Reads the tags and values of the Protobuf wire format.
+
+use crate::protocol::value_format::error::{WalkError, read};
+use crate::protocol::wire::{BufferId, Cursor};
+
+/// A value, by wire type.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum WireValue<'a> {
+    Varint(u64),
+    I64(u64),
+    /// A string, bytes or message; the cursor covers its content.
+    Len(Cursor<'a>),
+    I32,
+}
+
+/// Reads a field's number and value; `None` if it is malformed or a group.
+pub(crate) fn next_field<'a>(cursor: &mut Cursor<'a>) -> Option<(u32, WireValue<'a>)> {
+    let (field_number, wire_type) = tag(cursor).ok()?;
+    let value = match wire_type {
+        WireType::Varint => number(cursor, wire_type).map(WireValue::Varint),
+        WireType::I64 => number(cursor, wire_type).map(WireValue::I64),
+        WireType::Len => delimited(cursor, "len").map(WireValue::Len),
+        WireType::I32 => number(cursor, wire_type).map(|_| WireValue::I32),
+        WireType::Group | WireType::EndGroup => return None,
+    };
+    Some((field_number, value.ok()?))
+}
+
+/// Whether `bytes` are a non-empty message with ordinary field numbers and no groups.
+pub(crate) fn is_plausible(bytes: &[u8]) -> bool {
+    const MAX_USUAL_NUMBER: u32 = 20_000;
+    let mut cursor = Cursor::new(bytes, BufferId::FRAME);
+    while cursor.left() > 0 {
+        if !matches!(next_field(&mut cursor), Some((..MAX_USUAL_NUMBER, _))) {
+            return false;
+        }
+    }
+    !bytes.is_empty()
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum WireType {
+    Varint,
+    I64,
+    Len,
+    Group,
+    EndGroup,
+    I32,
+}
+
+impl WireType {
+    pub(super) fn name(self) -> &'static str {
+        match self {
+            WireType::Varint => "varint",
+            WireType::I64 => "i64",
+            WireType::Len => "len",
+            WireType::Group => "sgroup",
+            WireType::EndGroup => "egroup",
+            WireType::I32 => "i32",
+        }
+    }
+}
+
+/// A field number and wire type.
+pub(super) type Tag = (u32, WireType);
+
+pub(super) fn tag(cursor: &mut Cursor<'_>) -> Result<Tag, WalkError> {
+    let at = cursor.at();
+    let tag = read(cursor, "tag", Cursor::uvarlong)?;
+    let wire_type = match tag & 7 {
+        0 => WireType::Varint,
+        1 => WireType::I64,
+        2 => WireType::Len,
+        3 => WireType::Group,
+        4 => WireType::EndGroup,
+        5 => WireType::I32,
+        other => return Err(WalkError::new(at, format!("invalid wire type {other}"))),
+    };
+    match tag >> 3 {
+        number @ 1..0x2000_0000 => Ok((number as u32, wire_type)),
+        number => Err(WalkError::new(at, format!("invalid field number {number}"))),
+    }
+}
+
+pub(super) fn delimited<'a>(cursor: &mut Cursor<'a>, ty: &str) -> Result<Cursor<'a>, WalkError> {
+    let len = read(cursor, "length", Cursor::uvarlong)?;
+    let len = usize::try_from(len).unwrap_or(usize::MAX);
+    read(cursor, ty, |cursor| cursor.window(len))
+}
+
+/// Reads the bits of a fixed-size value or varint.
+pub(super) fn number(cursor: &mut Cursor<'_>, wire_type: WireType) -> Result<u64, WalkError> {
+    read(cursor, wire_type.name(), |cursor| match wire_type {
+        WireType::I32 => cursor.array().map(u32::from_le_bytes).map(u64::from),
+        WireType::I64 => cursor.array().map(u64::from_le_bytes),
+        _ => cursor.uvarlong(),
+    })
+}

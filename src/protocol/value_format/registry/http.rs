@@ -1,0 +1,176 @@
+//! HTTP requests to a registry. No message contains the credentials.
+
+use std::{net::IpAddr, sync::Arc, thread, time::Duration};
+
+use base64::{Engine, engine::general_purpose::STANDARD};
+use serde::de::DeserializeOwned;
+use ureq::{
+    Agent, Body,
+    http::{Response, Uri},
+    tls::{RootCerts, TlsConfig},
+};
+
+use crate::protocol::value_format::limits;
+
+pub(super) struct Client {
+    agent: Agent,
+    /// Without credentials and trailing slash.
+    base_url: String,
+    authorization: Option<String>,
+    timeout: Duration,
+    /// The latest requests that have all failed despite their retries.
+    n_failed_retries: u32,
+}
+
+pub(super) enum Failure {
+    NotFound,
+    /// This request failed, but others may succeed.
+    Request(String),
+    /// Further requests would fail in the same way.
+    Registry(String),
+}
+
+impl Client {
+    /// `credentials` are `USER:PASSWORD`; those in the URL take precedence.
+    pub(super) fn new(
+        url: &str,
+        credentials: Option<&str>,
+        timeout: Duration,
+    ) -> Result<Client, String> {
+        let invalid = || "expected http[s]://[USER:PASSWORD@]HOST[:PORT][/PATH]".to_owned();
+        let (scheme, rest) = url.split_once("://").ok_or_else(invalid)?;
+        // The last `@`, because API secrets often contain an unescaped slash.
+        let (credentials, location) = match rest.rsplit_once('@') {
+            Some((user_info, location)) => (Some(percent_decode(user_info)), location),
+            None => (credentials.map(|text| text.as_bytes().to_vec()), rest),
+        };
+        let base_url = format!("{scheme}://{}", location.trim_end_matches('/'));
+        let uri: Uri = base_url.parse().map_err(|_| invalid())?;
+        let host = uri
+            .host()
+            .filter(|host| !host.is_empty())
+            .ok_or_else(invalid)?;
+        let has_bad_port =
+            uri.port().is_none() && uri.authority().is_some_and(|all| all.as_str() != host);
+        if !matches!(uri.scheme_str(), Some("http" | "https"))
+            || has_bad_port
+            || location.contains(['?', '#'])
+        {
+            return Err(invalid());
+        }
+        #[allow(deprecated, reason = "ring lacks only post-quantum key exchange")]
+        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let tls = TlsConfig::builder()
+            .root_certs(RootCerts::PlatformVerifier)
+            .unversioned_rustls_crypto_provider(provider)
+            .build();
+        let mut config = Agent::config_builder()
+            .tls_config(tls)
+            .timeout_global(Some(timeout))
+            .http_status_as_error(false)
+            // Only the host that the user named is contacted.
+            .max_redirects(0)
+            .user_agent(concat!("kafscope/", env!("CARGO_PKG_VERSION")))
+            .accept("application/vnd.schemaregistry.v1+json, application/json");
+        if is_loopback(host) {
+            config = config.proxy(None);
+        }
+        Ok(Client {
+            agent: config.build().new_agent(),
+            base_url,
+            authorization: credentials.map(|bytes| format!("Basic {}", STANDARD.encode(bytes))),
+            timeout,
+            n_failed_retries: 0,
+        })
+    }
+
+    pub(super) fn url(&self) -> &str {
+        &self.base_url
+    }
+
+    pub(super) fn get<T: DeserializeOwned>(&mut self, path: &str) -> Result<T, Failure> {
+        let mut response = self.send(path)?;
+        for delay in limits::RETRY_DELAYS {
+            if !is_transient(&response) {
+                break;
+            }
+            let asked = retry_after(&response).unwrap_or_default();
+            thread::sleep(asked.min(self.timeout).max(delay));
+            response = self.send(path)?;
+        }
+        self.n_failed_retries = match is_transient(&response) {
+            true => self.n_failed_retries + 1,
+            false => 0,
+        };
+        let is_down = self.n_failed_retries >= limits::MAX_FAILED_RETRIES;
+        let status = response.status();
+        let body = response.body_mut().with_config();
+        let body = body.limit(limits::MAX_RESPONSE_BYTES).read_to_vec();
+        match status.as_u16() {
+            200 => serde_json::from_slice(&body.map_err(|error| self.failure(error))?)
+                .map_err(|_| Failure::Request("the response is not a schema".to_owned())),
+            404 => Err(Failure::NotFound),
+            300..=399 | 401 | 407 => Err(Failure::Registry(format!("HTTP {status}"))),
+            _ if is_down => Err(Failure::Registry(format!("HTTP {status}"))),
+            _ => Err(Failure::Request(format!("HTTP {status}"))),
+        }
+    }
+
+    fn send(&self, path: &str) -> Result<Response<Body>, Failure> {
+        let mut request = self.agent.get(format!("{}{path}", self.base_url));
+        if let Some(authorization) = &self.authorization {
+            request = request.header("Authorization", authorization.as_str());
+        }
+        request.call().map_err(|error| self.failure(error))
+    }
+
+    fn failure(&self, error: ureq::Error) -> Failure {
+        match error {
+            ureq::Error::Timeout(_) => {
+                Failure::Registry(format!("timed out after {:?}", self.timeout))
+            }
+            ureq::Error::BodyExceedsLimit(_) => Failure::Request(error.to_string()),
+            ureq::Error::Io(error) => Failure::Registry(error.to_string()),
+            error => Failure::Registry(error.to_string()),
+        }
+    }
+}
+
+/// Whether the status is one that Confluent's clients retry.
+fn is_transient(response: &Response<Body>) -> bool {
+    matches!(response.status().as_u16(), 408 | 429 | 500 | 502..=504)
+}
+
+fn retry_after(response: &Response<Body>) -> Option<Duration> {
+    let seconds = response.headers().get("Retry-After")?.to_str().ok()?;
+    seconds.parse().ok().map(Duration::from_secs)
+}
+
+fn is_loopback(host: &str) -> bool {
+    let address = host.trim_matches(['[', ']']).parse::<IpAddr>();
+    host == "localhost" || address.is_ok_and(|address| address.is_loopback())
+}
+
+/// Escapes a path segment (RFC 3986).
+pub(super) fn percent_encode(segment: &str) -> String {
+    let escape = |byte: u8| match byte.is_ascii_alphanumeric() || b"-._~".contains(&byte) {
+        true => char::from(byte).to_string(),
+        false => format!("%{byte:02X}"),
+    };
+    segment.bytes().map(escape).collect()
+}
+
+fn percent_decode(text: &str) -> Vec<u8> {
+    let mut parts = text.split('%');
+    let mut bytes = parts.next().unwrap_or_default().as_bytes().to_vec();
+    for part in parts {
+        let digits = part.get(..2).filter(|digits| !digits.starts_with('+'));
+        let (byte, rest) = match digits.and_then(|digits| u8::from_str_radix(digits, 16).ok()) {
+            Some(byte) => (byte, part.get(2..).unwrap_or_default()),
+            None => (b'%', part),
+        };
+        bytes.push(byte);
+        bytes.extend(rest.bytes());
+    }
+    bytes
+}

@@ -1,0 +1,105 @@
+//! A compiled schema of any format, and the dispatch to that format's walker.
+
+use serde_json::Value as Json;
+
+use super::{
+    avro::{self, AvroSchema},
+    comments::without_comments,
+    field::Field,
+    framing::{Framing, FramingKind, SchemaId},
+    json,
+    protobuf::{self, Message, ProtoSchema, Selector},
+};
+use crate::protocol::wire::Cursor;
+
+/// A serialisation format.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Format {
+    Avro,
+    Protobuf,
+    Json,
+}
+
+impl Format {
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Format::Avro => "Avro",
+            Format::Protobuf => "Protobuf",
+            Format::Json => "JSON",
+        }
+    }
+
+    /// The format that a schema describes, judging by its text.
+    pub(super) fn of_schema(text: &str) -> Format {
+        let text = without_comments(text);
+        if !text.trim_start().starts_with(['{', '[', '"']) {
+            return Format::Protobuf;
+        }
+        let json: Json = serde_json::from_str(&text).unwrap_or_default();
+        let keywords = ["$schema", "$ref", "properties", "oneOf", "anyOf", "allOf"];
+        let is_json_schema = match json.get("type").and_then(Json::as_str) {
+            Some("object") => true,
+            Some("record" | "error" | "enum" | "fixed") => false,
+            _ => keywords.iter().any(|name| json.get(name).is_some()),
+        };
+        match is_json_schema {
+            true => Format::Json,
+            false => Format::Avro,
+        }
+    }
+}
+
+/// What is known about the layout of some data.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Schema {
+    Avro(&'static AvroSchema),
+    /// With the message type, if the user named one.
+    Protobuf(&'static ProtoSchema, Option<&'static Message>),
+    /// Protobuf without a definition.
+    ProtobufWire,
+    Json,
+}
+
+impl Schema {
+    pub(super) fn format(self) -> Format {
+        match self {
+            Schema::Avro(_) => Format::Avro,
+            Schema::Protobuf(..) | Schema::ProtobufWire => Format::Protobuf,
+            Schema::Json => Format::Json,
+        }
+    }
+
+    /// Walks the entire window. `selector` names the type of a Protobuf message.
+    pub(super) fn walk(
+        self,
+        framing: Option<Framing<'_>>,
+        selector: &Selector,
+        data: Cursor<'_>,
+    ) -> Result<Field, String> {
+        if let Some(found @ SchemaId::Fingerprint(_)) = framing.map(|framing| framing.id) {
+            let Schema::Avro(schema) = self else {
+                return Err("the single-object encoding needs an Avro schema".to_owned());
+            };
+            let expected = SchemaId::Fingerprint(schema.fingerprint);
+            if found != expected {
+                return Err(format!("the fingerprint is {found}, expected {expected}"));
+            }
+        }
+        let is_confluent = framing.is_some_and(|framing| framing.kind == FramingKind::Confluent);
+        let walked = match self {
+            Schema::Avro(schema) => avro::walk(schema, is_confluent, data),
+            Schema::Protobuf(schema, message) => {
+                let message = message.map_or_else(|| schema.select(selector), Ok)?;
+                protobuf::walk(Some((schema, message)), data)
+            }
+            Schema::ProtobufWire => protobuf::walk(None, data),
+            Schema::Json => json::walk(data),
+        };
+        walked.map_err(|error| error.to_string())
+    }
+}
+
+/// Keeps a schema for the rest of the process, because tree nodes borrow its names.
+pub(super) fn retain<T>(schema: T) -> &'static T {
+    Box::leak(Box::new(schema))
+}

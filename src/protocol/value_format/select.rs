@@ -1,0 +1,336 @@
+//! Chooses the framing and schema of a key or value: from the registry, from a file, or by the look
+//! of the data. The choice depends only on the record and the user's flags.
+
+use std::{
+    path::PathBuf,
+    sync::{
+        OnceLock,
+        atomic::{AtomicBool, Ordering},
+    },
+};
+
+use super::{
+    framing::{Framing, FramingKind, SchemaId},
+    reading::{Decoded, Reading},
+    registry::Registry,
+    schema::{Format, retain},
+    schema_file::SchemaFile,
+};
+use crate::protocol::event::Topic;
+use crate::protocol::records::Payload;
+
+/// The schemas that the user has supplied.
+#[derive(Default)]
+pub(crate) struct Sources {
+    keys: Rules,
+    values: Rules,
+    registry: Option<Registry>,
+    /// Whether a key or value has matched its schema both with and without framing.
+    has_met_ambiguity: AtomicBool,
+}
+
+/// The arguments for keys, or those for values.
+#[derive(Clone, Copy)]
+pub(crate) struct Arguments<'a> {
+    /// Each is `[TOPIC=]FILE[:MESSAGE]`.
+    pub schemas: &'a [String],
+    /// Each is `[TOPIC=]FRAMING`.
+    pub framings: &'a [String],
+}
+
+/// What the user has said about keys, or about values.
+#[derive(Default)]
+struct Rules {
+    files: Vec<SchemaFile>,
+    /// With the topic, or `None` for all others.
+    framings: Vec<(Option<String>, Option<FramingKind>)>,
+}
+
+/// A key or value with its context.
+#[derive(Clone, Copy)]
+pub(super) struct Subject<'a> {
+    pub topic: Option<&'a str>,
+    pub payload: Payload,
+    pub bytes: &'a [u8],
+    pub in_header: Option<Framing<'a>>,
+    /// The framing, unless the user states one.
+    pub framing: Option<FramingKind>,
+}
+
+static INSTALLED: OnceLock<Sources> = OnceLock::new();
+
+impl Sources {
+    pub(crate) fn load(
+        keys: Arguments<'_>,
+        values: Arguments<'_>,
+        registry: Option<Registry>,
+    ) -> Result<Sources, String> {
+        let all = keys.schemas.iter().chain(values.schemas);
+        let all: Vec<&str> = all.map(String::as_str).collect();
+        Ok(Sources {
+            keys: Rules::load(keys, &all)?,
+            values: Rules::load(values, &all)?,
+            registry,
+            ..Sources::default()
+        })
+    }
+
+    /// Sources with one schema for values, which last as long as the process.
+    #[cfg(feature = "fuzzing")]
+    pub(crate) fn of_text(schema: &str) -> Result<&'static Sources, String> {
+        let mut sources = Sources::default();
+        sources.values.files.push(SchemaFile::of_text(schema)?);
+        Ok(retain(sources))
+    }
+
+    /// Makes these the sources of the process. Has no effect once anything has been decoded.
+    pub(crate) fn install(self) {
+        let _ = INSTALLED.set(self);
+    }
+
+    /// The schema files and their imports, which are inputs that no output may overwrite.
+    pub(crate) fn paths(&self) -> impl Iterator<Item = PathBuf> {
+        let files = self.keys.files.iter().chain(&self.values.files);
+        let paths = files.flat_map(|file| &file.paths);
+        paths.filter(|path| path.is_file()).cloned()
+    }
+
+    pub(crate) fn current() -> &'static Sources {
+        INSTALLED.get_or_init(Sources::default)
+    }
+
+    /// A warning if a framing was guessed, because not every output can mark a guess.
+    pub(crate) fn ambiguity_warning(&self) -> Option<&'static str> {
+        self.has_met_ambiguity.load(Ordering::Relaxed).then_some(
+            "some keys or values match their schema with and without framing, so the likelier \
+             reading was used; state the framing with --key-framing or --value-framing",
+        )
+    }
+
+    pub(crate) fn has_registry(&self) -> bool {
+        self.registry.is_some()
+    }
+
+    /// Decodes a key or value that is outside a record, so that the rules of any topic may apply.
+    /// With `is_framed`, a prefix is not taken for data.
+    pub(crate) fn decode_standalone(&'static self, bytes: &[u8], is_framed: bool) -> Decoded {
+        let prefix = Framing::of_prefix(bytes);
+        let subject = |payload, topic| Subject {
+            topic,
+            payload,
+            bytes,
+            in_header: None,
+            framing: prefix.filter(|_| is_framed).map(|prefix| prefix.kind),
+        };
+        let mut subjects = Vec::new();
+        for payload in [Payload::Value, Payload::Key] {
+            let topics = self.rules(payload).topics();
+            subjects.extend(topics.into_iter().map(|topic| subject(payload, topic)));
+        }
+        if subjects.is_empty() {
+            subjects.push(subject(Payload::Value, None));
+        }
+        let outcomes = subjects.into_iter().filter_map(|one| self.decode(one));
+        first_match(outcomes).unwrap_or_else(|| {
+            let reading = Reading::new(bytes, prefix.filter(|_| is_framed), false);
+            reading.missing_schema(Payload::Value)
+        })
+    }
+
+    /// Returns `None` if the key or value has no known format.
+    pub(super) fn decode(&'static self, subject: Subject<'_>) -> Option<Decoded> {
+        let topic = subject.topic;
+        let rules = self.rules(subject.payload);
+        let has_own = |topic: &&str| {
+            let mut files = rules.files.iter();
+            files.any(|file| file.topic.as_deref() == Some(*topic))
+        };
+        let scope = topic.filter(has_own);
+        let files = rules.files.iter();
+        let files = files.filter(|file| file.topic.as_deref() == scope);
+        let is_internal = Topic::named(topic.unwrap_or_default().as_bytes()) != Topic::Ordinary;
+        if is_internal && scope.is_none() || files.clone().any(|file| file.schema.is_none()) {
+            return None;
+        }
+        let (framed, bare) = match readings(subject, rules.framing(topic).or(subject.framing)) {
+            Ok(readings) => readings,
+            Err(why) => return Some(Decoded::refused(why)),
+        };
+        let from_files = |reading: &Reading<'_>| {
+            let decode =
+                |file: &'static SchemaFile| Some(reading.decode(file.schema?, Some(&file.name)));
+            first_match(files.clone().filter_map(decode))
+        };
+
+        let registered = framed.as_ref().and_then(|framed| self.look_up(framed));
+        let is_registered = registered.is_some();
+        let has_writer_schema = registered.as_ref().is_some_and(|found| found.has_schema);
+        let with_prefix = match registered {
+            // Only a schema for this very topic competes with the registry's.
+            Some(found) if found.data.is_ok() && !found.is_guess && scope.is_none() => {
+                return Some(found);
+            }
+            Some(found) if has_writer_schema && !found.is_guess => Some(found),
+            Some(found) if found.data.is_ok() => {
+                let own = framed.as_ref().and_then(from_files);
+                first_match(own.into_iter().chain([found]))
+            }
+            found => first_match(
+                found
+                    .into_iter()
+                    .chain(framed.as_ref().and_then(from_files)),
+            ),
+        };
+        let found = match (with_prefix, bare.as_ref().and_then(from_files)) {
+            (Some(framed), Some(bare)) => Some(self.likelier(framed, bare, is_registered)),
+            (framed, bare) => framed.or(bare),
+        };
+        // A schema for all topics meets other formats; one for this topic should have matched.
+        let is_match = found.as_ref().is_some_and(|found| found.data.is_ok());
+        if is_match || has_writer_schema || scope.is_some() {
+            return found;
+        }
+        match (framed.or(bare)?.guess(subject.payload), found) {
+            (Some(guess), None) => Some(guess),
+            (Some(guess), Some(_)) if guess.data.is_ok() && guess.format == Some(Format::Json) => {
+                Some(guess)
+            }
+            // Field numbers are still of use if the registry could not supply the names.
+            (Some(guess), Some(failure)) if guess.data.is_ok() && failure.format.is_none() => {
+                Some(guess)
+            }
+            (_, failure) => failure,
+        }
+    }
+
+    /// Chooses between the outcomes with and without a prefix, because data can start like one.
+    fn likelier(&self, framed: Decoded, bare: Decoded, is_registered: bool) -> Decoded {
+        let (is_framed, is_ambiguous) = match (&framed.data, &bare.data, framed.schema_id) {
+            (Ok(_), Err(_), _) | (Ok(_), _, Some(SchemaId::Fingerprint(_))) => (true, false),
+            (Ok(_), Ok(_), _) => (framed.cost() <= bare.cost(), true),
+            (Err(_), Ok(_), _) => (false, false),
+            (Err(_), Err(_), id) => (
+                is_registered || id.is_some_and(SchemaId::is_plausible),
+                false,
+            ),
+        };
+        if is_ambiguous {
+            self.has_met_ambiguity.store(true, Ordering::Relaxed);
+        }
+        let mut chosen = if is_framed { framed } else { bare };
+        chosen.is_guess |= is_ambiguous;
+        chosen
+    }
+
+    fn rules(&self, payload: Payload) -> &Rules {
+        match payload {
+            Payload::Key => &self.keys,
+            Payload::Value => &self.values,
+        }
+    }
+
+    /// Decodes with the registry's schema; `None` if no registry can have it.
+    fn look_up(&self, reading: &Reading<'_>) -> Option<Decoded> {
+        let registry = self.registry.as_ref()?;
+        let (id, may_be_other) = match reading.framing?.id {
+            id @ (SchemaId::Number(_) | SchemaId::Guid(_)) => (id, false),
+            // Apicurio's compatible API takes a global id only in its legacy id mode.
+            SchemaId::Long(id) if reading.is_stated || registry.is_apicurio() => {
+                (SchemaId::Number(id), true)
+            }
+            _ => return None,
+        };
+        let decoded = match registry.schema(id) {
+            Ok(schema) => reading.decode(schema, None),
+            Err(why) => reading.failure(why),
+        };
+        let is_guess = match decoded.data {
+            Ok(_) => may_be_other,
+            Err(_) => reading.may_be_unframed() || may_be_other && decoded.has_schema,
+        };
+        Some(Decoded {
+            is_guess,
+            ..decoded
+        })
+    }
+}
+
+impl Rules {
+    fn load(arguments: Arguments<'_>, all_schemas: &[&str]) -> Result<Rules, String> {
+        let framing = |argument: &String| {
+            let split = argument.split_once('=');
+            let name = split.map_or(argument.as_str(), |(_, name)| name);
+            match FramingKind::NAMES.iter().find(|(known, _)| *known == name) {
+                Some(&(_, kind)) => Ok((split.map(|(topic, _)| topic.to_owned()), kind)),
+                None => {
+                    let names = FramingKind::NAMES.map(|(name, _)| name).join(", ");
+                    Err(format!(
+                        "unknown framing '{name}', expected one of: {names}"
+                    ))
+                }
+            }
+        };
+        let files = arguments.schemas.iter();
+        let files = files.map(|argument| SchemaFile::load(argument, all_schemas));
+        let framings = arguments.framings.iter().map(framing);
+        Ok(Rules {
+            files: files.collect::<Result<_, _>>()?,
+            framings: framings.collect::<Result<_, _>>()?,
+        })
+    }
+
+    /// The last framing stated for `topic`, or else for all topics.
+    fn framing(&self, topic: Option<&str>) -> Option<FramingKind> {
+        let stated = |topic| {
+            let mut framings = self.framings.iter();
+            framings.rfind(|(own, _)| own.as_deref() == topic)
+        };
+        stated(topic).or_else(|| stated(None))?.1
+    }
+
+    /// The topics that have a rule; `None` stands for all others.
+    fn topics(&self) -> Vec<Option<&str>> {
+        let of_files = self.files.iter().map(|file| &file.topic);
+        let all = of_files.chain(self.framings.iter().map(|(topic, _)| topic));
+        let mut topics: Vec<_> = all.map(Option::as_deref).collect();
+        topics.sort_unstable();
+        topics.dedup();
+        topics
+    }
+}
+
+/// The possible readings with and without framing.
+fn readings(
+    subject: Subject<'_>,
+    stated: Option<FramingKind>,
+) -> Result<(Option<Reading<'_>>, Option<Reading<'_>>), String> {
+    let reading = |framing, is_stated| Some(Reading::new(subject.bytes, framing, is_stated));
+    let (in_header, prefix) = (subject.in_header, Framing::of_prefix(subject.bytes));
+    Ok(match stated {
+        None if in_header.is_some() => (reading(in_header, true), None),
+        None => (
+            prefix.and_then(|_| reading(prefix, false)),
+            reading(None, false),
+        ),
+        Some(FramingKind::None) => (None, reading(None, true)),
+        Some(kind) => {
+            let mut found = in_header.into_iter().chain(prefix);
+            match found.find_map(|framing| framing.as_kind(kind)) {
+                None => return Err(format!("expected {}", kind.describe())),
+                framing => (reading(framing, true), None),
+            }
+        }
+    })
+}
+
+/// The first success, or else the first failure, which is that of the most authoritative schema.
+fn first_match(outcomes: impl Iterator<Item = Decoded>) -> Option<Decoded> {
+    let mut failure = None;
+    for decoded in outcomes {
+        if decoded.data.is_ok() {
+            return Some(decoded);
+        }
+        failure.get_or_insert(decoded);
+    }
+    failure
+}

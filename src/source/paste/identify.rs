@@ -1,0 +1,500 @@
+//! Scores every reading of a run of bytes on one scale and ranks them.
+//!
+//! A score is the evidence in the decoded values (see [`super::evidence`]), plus the evidence of
+//! the framing and the surrounding paste, minus the cost of choosing among many layouts.
+
+use super::{
+    evidence::{CONVINCING, Evidence, READABLE_STRINGS, Score, small_number_bits},
+    raw_evidence::{
+        SIGNATURE, add_request_header, avro_string_bits, int16, is_size_prefixed, token_score,
+    },
+    reading::Reading,
+    signatures,
+    standalone::{RECORD_VALUE, value_reading},
+};
+use crate::protocol::decode::{
+    COMMON_APIS, Coverage, DecodeAs, Framing, LayoutMatch, Repair, StructurePrefix, Subject,
+    VERSIONED, content, diagnose, log, request, response, structure, structure_plans,
+};
+use crate::protocol::event::DynSink;
+use crate::protocol::payload::{ContentFormat, named_content};
+use crate::protocol::records::{Codec, MAGIC_AT, decompressed, looks_like_records};
+use crate::protocol::schema::{ApiKey, Catalogue, Direction, Kind};
+use crate::protocol::value_format::{self, SchemaId};
+use crate::source::log_segment::Segment;
+use crate::traffic::capture::Format;
+
+/// Zeros appended to truncated bytes, so that the decoder accepts their array counts.
+const PADDING: usize = 512;
+
+/// Bytes that a guessed layout must decode to be scored at all, unless it matches exactly.
+const MIN_PARTIAL_BYTES: usize = 12;
+
+/// Bytes that are decompressed to see what a block contains.
+const MAX_PROBE_BYTES: usize = 1 << 20;
+
+/// By how much a reading that is truncated or malformed must beat one that explains every byte.
+const EXACT_MARGIN: f32 = 16.0;
+
+/// What the rest of the paste says about the bytes.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Surroundings<'a> {
+    /// The framing under which the bytes come closest to a request.
+    pub request_framing: Framing<'static>,
+    /// The response to an earlier request whose correlation id the bytes have.
+    pub paired: Option<(ApiKey, i16, Framing<'static>)>,
+    /// The API and version of the preceding item, if it is a request.
+    pub previous_request: Option<(ApiKey, i16)>,
+    /// The text before the bytes.
+    pub label: Option<&'a str>,
+    /// Whether the paste omits the bytes that follow.
+    pub ends_at_gap: bool,
+    /// Whether the bytes are one of several consecutive frames.
+    pub is_in_stream: bool,
+    /// Whether SASL tokens are sent without a header, as after SaslHandshake version 0.
+    pub has_raw_tokens: bool,
+    /// False once the budget for trying every layout is spent.
+    pub may_search: bool,
+}
+
+/// A reading with its score.
+#[derive(Clone, Debug)]
+pub(super) struct Scored {
+    pub reading: Reading,
+    pub score: Score,
+}
+
+/// Returns the readings of `bytes`, best first. A request is always among them.
+pub(super) fn rank_readings(
+    catalogue: &'static Catalogue,
+    bytes: &[u8],
+    surroundings: Surroundings<'_>,
+) -> Vec<Scored> {
+    let label = surroundings.label.unwrap_or_default().chars();
+    let label = label.filter(char::is_ascii_alphanumeric);
+    let mut ranking = Ranking {
+        catalogue,
+        bytes,
+        padded: [bytes, &[0; PADDING]].concat(),
+        label: label.map(|c| c.to_ascii_lowercase()).collect(),
+        surroundings,
+        found: Vec::new(),
+    };
+    ranking.signatures();
+    ranking.sasl_tokens();
+    ranking.records();
+    ranking.registry_value();
+    if let Some((api, version, framing)) = surroundings.paired {
+        ranking.response(api, version, framing, true);
+    }
+    // Every Kafka layout has a length, count or tag that is a control character.
+    let is_text = |byte: &u8| *byte >= b' ' || byte.is_ascii_whitespace();
+    if surroundings.may_search && !bytes.iter().all(is_text) {
+        ranking.responses();
+        ranking.structures();
+        ranking.contents();
+    }
+    ranking.request();
+    ranking.prefer_exact();
+    // The sort is stable, so ties keep responses before bodies and the newest version first.
+    let mut found = ranking.found;
+    found.sort_by(|a, b| b.score.bits.total_cmp(&a.score.bits));
+    found
+}
+
+struct Ranking<'a> {
+    catalogue: &'static Catalogue,
+    bytes: &'a [u8],
+    padded: Vec<u8>,
+    /// The label in lower case, without separators.
+    label: String,
+    surroundings: Surroundings<'a>,
+    found: Vec<Scored>,
+}
+
+impl Ranking<'_> {
+    fn push(&mut self, reading: Reading, score: Score) {
+        self.found.push(Scored { reading, score });
+    }
+
+    fn signatures(&mut self) {
+        let bytes = self.bytes;
+        let signature = || Score::of(SIGNATURE, "its signature");
+        if bytes == [0; 4] {
+            self.push(Reading::EmptyFrame, Score::of(CONVINCING, "a size of 0"));
+        }
+        if let Some(name) = signatures::foreign(bytes) {
+            self.push(Reading::Foreign(name), signature());
+        }
+        let codec = signatures::codec(bytes);
+        let content = decompressed(codec.unwrap_or(Codec::Snappy), bytes, MAX_PROBE_BYTES);
+        match codec {
+            Some(_) if Format::detect(&content).is_some() => {
+                self.push(Reading::Foreign("compressed packet capture"), signature());
+            }
+            Some(codec) => self.push(Reading::Compressed(codec), signature()),
+            None if Segment::starts_with_valid_batch(&content) => {
+                let score = Score::of(SIGNATURE, "a valid checksum");
+                self.push(Reading::Compressed(Codec::Snappy), score);
+            }
+            None => {}
+        }
+    }
+
+    fn sasl_tokens(&mut self) {
+        let bytes = self.bytes;
+        if let Some(score) = token_score(bytes) {
+            self.push(Reading::SaslToken(Framing::Bare), score);
+        }
+        let Some(([0, 0, _, _], token)) = bytes.split_first_chunk() else {
+            return;
+        };
+        let is_expected = self.surroundings.has_raw_tokens;
+        let expected = is_expected.then(|| Score::of(CONVINCING, "SaslHandshake version 0"));
+        if let Some(mut score) = token_score(token).or(expected) {
+            score.add_size_prefix(bytes);
+            // A token with a wrong size must still be masked.
+            score.bits = score.bits.max(CONVINCING + 1.0);
+            self.push(Reading::SaslToken(Framing::Sized), score);
+        }
+    }
+
+    fn records(&mut self) {
+        let bytes = self.bytes;
+        if !looks_like_records(bytes) {
+            return;
+        }
+        let mut evidence = Evidence::new(bytes, bytes.len(), None);
+        log(bytes, &mut DynSink(&mut evidence));
+        let coverage = evidence.reported;
+        let mut score = evidence.finish(coverage);
+        let offset = bytes.first_chunk().copied().map(i64::from_be_bytes);
+        let size = int32(bytes, 8).unwrap_or(0);
+        if offset.is_some_and(|offset| offset < 1 << 36) && size < 1 << 24 {
+            // Magic 0 is only a zero, so a null or readable key must support it.
+            let is_marked = match bytes.get(MAGIC_AT..) {
+                Some([1 | 2, ..] | [0, _, 0xff, 0xff, 0xff, 0xff, ..]) => true,
+                Some([0, _, 0, 0, 0, 1..=0xff, key, ..]) => key.is_ascii_graphic(),
+                _ => false,
+            };
+            let bits = if is_marked { 16.0 } else { 4.0 };
+            score.add(bits, "a plausible batch header");
+        }
+        score.bits -= match coverage {
+            Coverage::Malformed => 12.0,
+            _ => 0.0,
+        };
+        self.push(Reading::Records, score);
+    }
+
+    fn registry_value(&mut self) {
+        if let Some((id, score)) = value_reading(self.bytes) {
+            let registry = id.map(|schema_id| Reading::RegistryValue { schema_id });
+            return self.push(registry.unwrap_or(Reading::Content(RECORD_VALUE)), score);
+        }
+        let Some(framing) = value_format::Framing::parse(self.bytes) else {
+            return;
+        };
+        // Any bytes can be a GUID, so that framing needs `--as`.
+        let (SchemaId::Number(schema_id), data @ [_, ..]) = (framing.id, framing.rest.rest())
+        else {
+            return;
+        };
+        if !framing.id.is_plausible() {
+            return;
+        }
+        // A small int32 followed by a zero, as at the start of most frames, reads as a multiple of 256.
+        let is_usual = schema_id < 1 << 18 && schema_id % 256 != 0;
+        let bits = if is_usual { 12.0 } else { 2.0 };
+        let mut score = Score::of(bits, "a plausible schema id");
+        let is_container = matches!(data, [b'{' | b'[', ..]);
+        if is_container && serde_json::from_slice::<serde::de::IgnoredAny>(data).is_ok() {
+            score.add(48.0, "valid JSON");
+        } else if let Some((_, data)) = framing.as_protobuf() {
+            score.add(2.0 * data.len().min(12) as f32, "valid protobuf");
+        } else {
+            score.add(avro_string_bits(data), "Avro strings");
+        }
+        self.push(Reading::RegistryValue { schema_id }, score);
+    }
+
+    fn responses(&mut self) {
+        for api in ApiKey::all() {
+            let Some(definition) = self.catalogue.api(api, Direction::Response) else {
+                continue;
+            };
+            for version in definition.ever.iter().rev() {
+                self.response(api, version, Framing::Sized, false);
+                self.response(api, version, Framing::Bare, false);
+            }
+        }
+    }
+
+    fn response(&mut self, api: ApiKey, version: i16, framing: Framing<'static>, is_paired: bool) {
+        let (catalogue, start) = (self.catalogue, start(framing));
+        let content = self.bytes.get(start..).unwrap_or_default();
+        let layout = (Direction::Response, api, version);
+        let matched = LayoutMatch::message(catalogue, layout, content);
+        let Some(matched) =
+            matched.filter(|&matched| is_paired || is_worth_scoring(matched, Some(api)))
+        else {
+            return;
+        };
+        let mut score = self.layout_score(start, matched, Some(api), |bytes, sink| {
+            response(catalogue, Framing::Bare, bytes, api, version, sink);
+        });
+        if is_paired {
+            // Values after a mistake are expected to be implausible.
+            score.bits = score.bits.max(0.0);
+            score.add(40.0, "the correlation id of an earlier request");
+        } else {
+            score.bits -= 8.0 + self.guess_cost(matched, Some(api));
+            let is_expected = self.surroundings.previous_request == Some((api, version));
+            if is_expected {
+                let is_exact = matched.coverage == Coverage::Exact;
+                score.add(if is_exact { 32.0 } else { 16.0 }, "the preceding request");
+            }
+            // A broker rejects an unknown ApiVersions version in the layout of version 0 (KIP-511).
+            if (api, version, content.get(4..6)) == (ApiKey::API_VERSIONS, 0, Some(&[0, 35])) {
+                score.add(12.0, "an error code of this API");
+            }
+        }
+        if (framing, matched.coverage) == (Framing::Bare, Coverage::Exact) {
+            // Otherwise a body would win by counting the same bytes as its throttle time.
+            let id = int32(content, 0).filter(|&id| id > 0).unwrap_or(-1);
+            score.add(small_number_bits(id.into(), 4), "plausible numbers");
+        }
+        self.add_framing(&mut score, framing);
+        self.add_label(&mut score, Some(Direction::Response), api.name());
+        let reading = Reading::Response {
+            api,
+            version,
+            framing,
+            is_paired,
+        };
+        self.push(reading, score);
+    }
+
+    fn structures(&mut self) {
+        for (name, lead, plans) in structure_plans(self.catalogue, self.bytes) {
+            for plan in plans.into_iter().rev() {
+                let (cost, direction) = match plan.kind {
+                    Kind::Header => continue,
+                    Kind::Request => (10.0, Some(Direction::Request)),
+                    Kind::Response => (10.0, Some(Direction::Response)),
+                    // The prefix has already selected the version.
+                    _ if is_often_pasted(name) => (-2.0, None),
+                    _ if lead != StructurePrefix::None => (6.0, None),
+                    _ => (14.0, None),
+                };
+                let matched = LayoutMatch::structure(plan, lead, self.bytes);
+                let api = direction.and(plan.api_key).map(ApiKey);
+                if !is_worth_scoring(matched, api) {
+                    continue;
+                }
+                let mut score = self.layout_score(0, matched, api, |bytes, sink| {
+                    structure(plan, lead, bytes, sink);
+                });
+                score.bits -= cost + self.guess_cost(matched, api);
+                let name = api.and_then(ApiKey::name).unwrap_or(name);
+                self.add_label(&mut score, direction, Some(name));
+                self.push(Reading::Structure(plan, lead), score);
+            }
+        }
+    }
+
+    /// Scores metadata records, and group protocol structures that lack their last fields.
+    fn contents(&mut self) {
+        let framed = ["MetadataRecord", "RemoteLogMetadataRecord"];
+        for name in framed.into_iter().chain(VERSIONED) {
+            let Some(ContentFormat::Structure(found)) = named_content(name, self.bytes) else {
+                continue;
+            };
+            let bits = match found.lead {
+                StructurePrefix::Framed if self.bytes.first() == Some(&1) => 8.0,
+                _ if found.is_complete() => continue,
+                _ => -10.0,
+            };
+            let mut evidence = Evidence::new(self.bytes, self.bytes.len(), None);
+            let format = ContentFormat::Structure(found);
+            content(name, format, self.bytes, &mut DynSink(&mut evidence));
+            let mut score = evidence.finish(Coverage::Exact);
+            score.add(bits, "a known record type");
+            self.push(Reading::Content(name), score);
+        }
+    }
+
+    /// Scores the request. It must come last, because it is diagnosed only if that can make it win.
+    fn request(&mut self) {
+        let (catalogue, framing) = (self.catalogue, self.surroundings.request_framing);
+        let start = start(framing);
+        let content = self.bytes.get(start..).unwrap_or_default();
+        let api = ApiKey(int16(content, 0).unwrap_or(-1));
+        let layout = (Direction::Request, api, int16(content, 2).unwrap_or(-1));
+        let mut matched = LayoutMatch::message(catalogue, layout, content).unwrap_or(LayoutMatch {
+            coverage: Coverage::Malformed,
+            end: 8,
+            penalty: 0,
+            has_text: false,
+            ends_in_records: false,
+        });
+        // Values after a mistake are expected to be implausible.
+        matched.penalty = matched.penalty.min(4);
+        let mut score = self.layout_score(start, matched, Some(api), |bytes, sink| {
+            request(catalogue, Framing::Bare, bytes, sink);
+        });
+        let names_layout = add_request_header(catalogue, content, &mut score);
+        self.add_framing(&mut score, framing);
+        self.add_label(&mut score, Some(Direction::Request), api.name());
+        if self.surroundings.is_in_stream {
+            score.add(16.0, "the adjacent frames");
+        }
+
+        // A diagnosis makes the request convincing, and more so with a known key after a size.
+        let is_sized_key = framing != Framing::Bare && api.0 != 0 && api.name().is_some();
+        let diagnosed = CONVINCING + if is_sized_key { 20.0 } else { 4.0 };
+        let others = self.found.iter().map(|other| other.score.bits);
+        if others.fold(score.bits, f32::max) < diagnosed
+            // Nothing needs a mistake to explain it if a better reading has none.
+            && self.best_exact().is_none_or(|exact| exact < score.bits)
+            && self.surroundings.may_search
+            // Runs of zeros are a Produce request with almost any mistake.
+            && !content.starts_with(&[0; 4])
+        {
+            let subject = Subject::Message(DecodeAs::Requests, framing);
+            let repairs = diagnose(catalogue, subject, self.bytes);
+            let best = repairs.first();
+            if best.is_some_and(Repair::is_confident) || best.is_some() && names_layout {
+                score.add(diagnosed - score.bits, "a known encoding mistake");
+            }
+        }
+        self.push(Reading::Request(framing), score);
+    }
+
+    /// Ranks a convincing exact reading above the inexact ones that are not much better.
+    fn prefer_exact(&mut self) {
+        let Some(exact) = self.best_exact().filter(|&bits| bits >= CONVINCING) else {
+            return;
+        };
+        // The paste says that the bytes are incomplete, or their size says that they are a frame.
+        if self.surroundings.ends_at_gap || is_size_prefixed(self.bytes) {
+            return;
+        }
+        for Scored { score, .. } in &mut self.found {
+            if score.coverage != Coverage::Exact && score.bits < exact + EXACT_MARGIN {
+                score.bits = score.bits.min(exact - 1.0);
+            }
+        }
+    }
+
+    /// The best score of a layout that explains every byte. Without text, many do so by chance.
+    fn best_exact(&self) -> Option<f32> {
+        let exact = self.found.iter().filter(|Scored { reading, score }| {
+            let is_sized = reading
+                .message()
+                .is_some_and(|(_, framing)| framing != Framing::Bare);
+            score.coverage == Coverage::Exact
+                && score.reasons.contains(&READABLE_STRINGS)
+                && (!is_sized || is_size_prefixed(self.bytes))
+        });
+        exact.map(|found| found.score.bits).reduce(f32::max)
+    }
+
+    /// The score of the values that `decode` finds from `start`.
+    fn layout_score(
+        &self,
+        start: usize,
+        matched: LayoutMatch,
+        api: Option<ApiKey>,
+        decode: impl FnOnce(&[u8], &mut DynSink<'_>),
+    ) -> Score {
+        let content = self.bytes.get(start..).unwrap_or_default();
+        let mut evidence = Evidence::new(content, matched.end, api);
+        match matched.coverage {
+            Coverage::Exact => decode(content, &mut DynSink(&mut evidence)),
+            _ => decode(
+                self.padded.get(start..).unwrap_or_default(),
+                &mut DynSink(&mut evidence),
+            ),
+        }
+        let mut score = evidence.finish(matched.coverage);
+        score.bits -= matched.penalty as f32;
+        if matched.ends_in_records {
+            score.add(16.0, "a plausible batch header");
+        }
+        score
+    }
+
+    /// The cost of a layout that nothing in the bytes names. Many layouts match the start of any
+    /// input, and rare APIs lose ties.
+    fn guess_cost(&self, matched: LayoutMatch, api: Option<ApiKey>) -> f32 {
+        let rank = |api: ApiKey| COMMON_APIS.iter().position(|&key| key == api);
+        let rarity = match api.map(rank) {
+            Some(Some(rank)) => rank as f32 / 64.0,
+            Some(None) if api != Some(ApiKey::API_VERSIONS) => 2.0,
+            _ => 0.25,
+        };
+        rarity
+            + match matched.coverage {
+                Coverage::Exact => 0.0,
+                Coverage::Truncated if self.surroundings.ends_at_gap => 2.0,
+                Coverage::Truncated => 12.0,
+                Coverage::Malformed => 32.0,
+            }
+    }
+
+    fn add_framing(&self, score: &mut Score, framing: Framing<'_>) {
+        match framing {
+            Framing::Bare => score.bits -= 2.0,
+            _ => score.add_size_prefix(self.bytes),
+        }
+    }
+
+    /// Adds the evidence of a label that names a direction or the type.
+    fn add_label(&self, score: &mut Score, direction: Option<Direction>, name: Option<&str>) {
+        const REASON: &str = "the label";
+        let label = &self.label;
+        if label.is_empty() {
+            return;
+        }
+        let labelled = match (label.contains("request"), label.contains("response")) {
+            (true, false) => Some(Direction::Request),
+            (false, true) => Some(Direction::Response),
+            _ => None,
+        };
+        if let Some((labelled, direction)) = labelled.zip(direction) {
+            score.add(if labelled == direction { 6.0 } else { -6.0 }, REASON);
+        }
+        if name.is_some_and(|name| label.contains(&name.to_ascii_lowercase())) {
+            score.add(10.0, REASON);
+        }
+    }
+}
+
+/// Whether the structure is one that clients log or that users read from `__consumer_offsets`.
+fn is_often_pasted(name: &str) -> bool {
+    let families = [
+        "ConsumerProtocol",
+        "ControlRecord",
+        "OffsetCommit",
+        "GroupMetadata",
+    ];
+    families.iter().any(|family| name.starts_with(family))
+}
+
+/// Whether a guessed layout could become convincing. Scoring costs far more than a trial decode, and
+/// a partial match needs text, records or the API keys of ApiVersions.
+fn is_worth_scoring(matched: LayoutMatch, api: Option<ApiKey>) -> bool {
+    let has_evidence =
+        matched.has_text || matched.ends_in_records || api == Some(ApiKey::API_VERSIONS);
+    matched.coverage == Coverage::Exact || has_evidence && matched.end >= MIN_PARTIAL_BYTES
+}
+
+/// The offset of the header.
+fn start(framing: Framing<'_>) -> usize {
+    if framing == Framing::Bare { 0 } else { 4 }
+}
+
+fn int32(bytes: &[u8], at: usize) -> Option<i32> {
+    Some(i32::from_be_bytes(*bytes.get(at..)?.first_chunk()?))
+}

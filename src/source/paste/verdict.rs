@@ -1,0 +1,274 @@
+//! Explains a ranking to the user: the chosen reading, its reason and the close alternatives.
+
+use serde::Serialize;
+
+use super::{
+    evidence::{CONVINCING, POSSIBLE},
+    identify::Scored,
+    raw_evidence::KNOWN_VERSION,
+    reading::Reading,
+};
+use crate::message::tree::{NodeId, Tree};
+use crate::protocol::decode::Coverage;
+use crate::protocol::wire::{BufferId, Cursor};
+use crate::traffic::capture::with_article;
+
+/// How far below the winner an alternative may score and still be named.
+const CLOSE: f32 = 10.0;
+
+/// How far apart two versions of one type may score and still count as matching equally.
+const TIE: f32 = 1.0;
+
+const MAX_ALTERNATIVES: usize = 4;
+const MAX_STRINGS: usize = 8;
+const STRING_LENGTHS: std::ops::RangeInclusive<usize> = 5..=48;
+
+/// The outcome of ranking the readings of one item. It is `identification` in the JSON output.
+#[derive(Clone, Debug, Serialize)]
+pub(crate) struct Verdict {
+    /// False if the bytes are of another format, or no reading is convincing.
+    pub recognised: bool,
+    /// `None` if no reading is convincing.
+    pub chosen: Option<Alternative>,
+    /// The runners-up, or the closest readings if none was chosen.
+    pub alternatives: Vec<Alternative>,
+    /// The number of further runners-up.
+    pub more_alternatives: usize,
+    /// Readable text in bytes that are not recognised, without any that is masked.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub strings: Vec<String>,
+}
+
+/// One reading, with all its versions that match equally.
+#[derive(Clone, Debug, Serialize)]
+pub(crate) struct Alternative {
+    pub what: String,
+    /// The `decode` flags that select it.
+    pub flags: Option<String>,
+    pub score: i32,
+    /// `exact`, `truncated` or `malformed`.
+    pub fit: &'static str,
+    pub evidence: Vec<&'static str>,
+}
+
+impl Verdict {
+    /// Summarises `ranking`, which is sorted best first.
+    pub(super) fn new(ranking: &[Scored]) -> Verdict {
+        let winner = winner(ranking);
+        let best = ranking.first().map_or(0.0, |best| best.score.bits);
+        let floor = match winner.map(|winner| winner.reading) {
+            // Four zeros are little evidence for anything.
+            Some(Reading::EmptyFrame) => POSSIBLE,
+            _ => POSSIBLE.max(best - CLOSE),
+        };
+        let is_doubtful = winner.is_some_and(|Scored { reading, score }| {
+            matches!(reading, Reading::Request(_)) && !score.reasons.contains(&KNOWN_VERSION)
+        });
+        let close = ranking.iter().filter(|Scored { reading, score }| {
+            let is_exact_layout = reading.version().is_some() && score.coverage == Coverage::Exact;
+            score.bits >= floor || is_doubtful && is_exact_layout && score.bits >= POSSIBLE
+        });
+        let mut types: Vec<&Scored> = Vec::new();
+        for scored in close {
+            let mut seen = types.iter();
+            // A type that does not fit is not an alternative to one that does.
+            let is_outclassed = winner.is_some_and(|winner| {
+                winner.score.coverage == Coverage::Exact
+                    && scored.score.coverage != Coverage::Exact
+                    && scored.reading.version().is_some()
+            });
+            if !is_outclassed && !seen.any(|seen| seen.reading.is_same_type(scored.reading)) {
+                types.push(scored);
+            }
+        }
+        let mut described = types.iter().map(|scored| describe(scored, ranking));
+        let chosen = winner.and_then(|_| described.next());
+        let alternatives = described.by_ref().take(MAX_ALTERNATIVES).collect();
+        Verdict {
+            recognised: winner.is_some_and(|found| !matches!(found.reading, Reading::Foreign(_))),
+            chosen,
+            alternatives,
+            more_alternatives: described.len(),
+            strings: Vec::new(),
+        }
+    }
+
+    /// Collects the readable text of `tree`.
+    pub(super) fn add_strings(&mut self, tree: &Tree) {
+        let bytes = public_bytes(tree);
+        let runs = bytes.split(|byte| !matches!(byte, b' '..=b'~'));
+        let runs = runs.map(<[u8]>::trim_ascii).filter(|run| {
+            let n_letters = run.iter().filter(|byte| byte.is_ascii_alphanumeric());
+            run.len() >= *STRING_LENGTHS.start() && 3 * n_letters.count() >= 2 * run.len()
+        });
+        let shorten = |run: &[u8]| match run.split_at_checked(*STRING_LENGTHS.end()) {
+            Some((start, [_, ..])) => format!("{}...", String::from_utf8_lossy(start)),
+            _ => String::from_utf8_lossy(run).into_owned(),
+        };
+        self.strings = runs.take(MAX_STRINGS).map(shorten).collect();
+    }
+
+    /// The notes for the item `tree`, which was decoded as `reading`.
+    pub(super) fn hints(&self, reading: Option<Reading>, tree: &Tree) -> Vec<String> {
+        let Some((chosen, reading)) = self.chosen.as_ref().zip(reading) else {
+            return self.unrecognised_hints(tree);
+        };
+        let what = &chosen.what;
+        let mut hint = match reading {
+            // The tree already shows the header that identifies it.
+            Reading::Request(_) if self.alternatives.is_empty() => return Vec::new(),
+            Reading::Response {
+                api,
+                is_paired: true,
+                ..
+            } => paired_response(api),
+            Reading::Foreign(_) => format!(
+                "not recognised as Kafka: the signature is that of {}",
+                with_article(what)
+            ),
+            Reading::EmptyFrame => format!("these bytes are {what}"),
+            Reading::Compressed(_) if !self.recognised => format!(
+                "not recognised as Kafka: {what} whose content is not record batches or a message set"
+            ),
+            _ => {
+                let fit = match (reading, chosen.fit) {
+                    (Reading::Compressed(_) | Reading::RegistryValue { .. }, _)
+                    | (Reading::SaslToken(_), _) => "",
+                    (_, "exact") => ", which matches exactly",
+                    (_, "truncated") => ", which matches until the bytes end",
+                    _ => ", which matches in part",
+                };
+                let mut hint = format!("decoded as {what}{fit}{}", flags(chosen));
+                if !chosen.evidence.is_empty() {
+                    hint += &format!("; evidence: {}", chosen.evidence.join(", "));
+                }
+                hint
+            }
+        };
+        if let Some(next) = self.alternatives.first() {
+            let how = match next.score + 2 >= chosen.score {
+                true => "about as likely",
+                false => "also possible",
+            };
+            hint += &format!("; {how}: {}", self.alternative_list());
+        }
+        [hint].into_iter().chain(self.strings_hint()).collect()
+    }
+
+    /// Names the best readings of bytes of which only a part was decoded.
+    pub(super) fn closest_hint(&self) -> Option<String> {
+        let closest = match &self.chosen {
+            Some(chosen) => chosen.what.clone() + &flags(chosen),
+            None if self.alternatives.is_empty() => return None,
+            None => self.alternative_list(),
+        };
+        Some(format!("as a whole, the bytes come closest to {closest}"))
+    }
+
+    fn unrecognised_hints(&self, tree: &Tree) -> Vec<String> {
+        let bytes = public_bytes(tree);
+        let mut hint = "not recognised as Kafka: no message or structure is convincing".to_owned();
+        if !self.alternatives.is_empty() {
+            hint += &format!("; closest: {}", self.alternative_list());
+        }
+        let numbers = as_numbers(bytes);
+        if !tree.hidden().is_empty() {
+            hint += "; bytes that may be a credential are masked (--show-secrets)";
+        } else if !numbers.is_empty() {
+            hint += &format!("; as a number these bytes are {}", numbers.join(" or "));
+        }
+        let advice = "if you know the type, name it with --request, --response --api API --version \
+                      N or --as NAME to see where decoding fails";
+        let hints = [hint].into_iter().chain(self.strings_hint());
+        hints.chain([advice.to_owned()]).collect()
+    }
+
+    fn strings_hint(&self) -> Option<String> {
+        let quoted: Vec<_> = self
+            .strings
+            .iter()
+            .map(|text| format!("{text:?}"))
+            .collect();
+        (!quoted.is_empty()).then(|| format!("readable strings: {}", quoted.join(", ")))
+    }
+
+    fn alternative_list(&self) -> String {
+        let names = self.alternatives.iter();
+        let names: Vec<_> = names
+            .map(|found| found.what.clone() + &flags(found))
+            .collect();
+        match self.more_alternatives {
+            0 => names.join(", "),
+            more => format!("{} and {more} more", names.join(", ")),
+        }
+    }
+}
+
+/// The best reading, if it is convincing.
+pub(super) fn winner(ranking: &[Scored]) -> Option<&Scored> {
+    ranking.first().filter(|best| best.score.bits >= CONVINCING)
+}
+
+pub(super) fn paired_response(api: crate::protocol::schema::ApiKey) -> String {
+    format!("decoded as the response to the earlier {api} request with the same correlation id")
+}
+
+fn describe(scored: &Scored, ranking: &[Scored]) -> Alternative {
+    let Scored { reading, score } = scored;
+    let ties = ranking.iter().filter(|other| {
+        other.reading.is_same_type(*reading) && score.bits - other.score.bits <= TIE
+    });
+    let mut versions: Vec<i16> = ties.filter_map(|tie| tie.reading.version()).collect();
+    versions.sort_unstable();
+    versions.dedup();
+    Alternative {
+        what: reading.describe(&versions),
+        flags: reading.flags(),
+        score: score.bits.round() as i32,
+        fit: match score.coverage {
+            Coverage::Exact => "exact",
+            Coverage::Truncated => "truncated",
+            Coverage::Malformed => "malformed",
+        },
+        evidence: score.reasons.clone(),
+    }
+}
+
+fn flags(alternative: &Alternative) -> String {
+    let flags = alternative.flags.as_ref();
+    flags.map(|flags| format!(" ({flags})")).unwrap_or_default()
+}
+
+/// The bytes of `tree` before the first that is masked.
+fn public_bytes(tree: &Tree) -> &[u8] {
+    let bytes = tree.bytes(tree.span(NodeId::ROOT));
+    let end = tree.hidden().first().map_or(bytes.len(), |span| span.at);
+    bytes.get(..end).unwrap_or_default()
+}
+
+/// Describes `bytes` in every integer encoding that consumes them exactly.
+fn as_numbers(bytes: &[u8]) -> Vec<String> {
+    let mut numbers = Vec::new();
+    if let Ok(bytes) = bytes.try_into() {
+        numbers.push(format!("int16 {}", i16::from_be_bytes(bytes)));
+    }
+    if let Ok(bytes) = bytes.try_into() {
+        numbers.push(format!("int32 {}", i32::from_be_bytes(bytes)));
+    }
+    if let Ok(bytes) = bytes.try_into() {
+        numbers.push(format!("int64 {}", i64::from_be_bytes(bytes)));
+    }
+    let mut unsigned = Cursor::new(bytes, BufferId::FRAME);
+    if let Ok(number) = unsigned.uvarint()
+        && unsigned.left() == 0
+    {
+        numbers.push(format!("unsigned varint {number}"));
+    }
+    let mut signed = Cursor::new(bytes, BufferId::FRAME);
+    if let Ok(number) = signed.varlong()
+        && signed.left() == 0
+    {
+        numbers.push(format!("varlong (zigzag) {number}"));
+    }
+    numbers
+}

@@ -1,0 +1,108 @@
+//! Finds the time from which a producer's requests to its transaction coordinator are all captured.
+
+use std::net::IpAddr;
+
+use foldhash::{HashMap, HashSet};
+
+use crate::protocol::schema::ApiKey;
+use crate::source::session::{Connection, Exchange, Index, NameId, Status};
+
+/// The EndTxn version from which every transaction has its own epoch (KIP-890).
+const FIRST_EPOCH_BUMP_VERSION: i16 = 5;
+
+/// When a request was sent. The exchange number breaks ties.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Moment {
+    pub(super) time: i64,
+    pub(super) exchange: u32,
+}
+
+impl Moment {
+    const EARLIEST: Moment = Moment {
+        time: i64::MIN,
+        exchange: 0,
+    };
+
+    pub(super) fn of(exchange: &Exchange) -> Moment {
+        Moment {
+            time: exchange.time(),
+            exchange: exchange.n,
+        }
+    }
+}
+
+/// The gaps in the requests of each connection. Exchanges are read only when an abort needs them.
+#[derive(Debug, Default)]
+pub(super) struct RequestGaps {
+    n_read: u32,
+    streams: HashMap<u32, Stream>,
+    /// The first AddPartitionsToTxn request of each client.
+    first_transactions: HashMap<(IpAddr, Option<NameId>), Moment>,
+    /// The clients that have a connection with missing bytes.
+    lossy_clients: HashSet<(IpAddr, Option<NameId>)>,
+}
+
+/// The requests of one connection.
+#[derive(Debug)]
+struct Stream {
+    /// The TCP sequence number after the latest request.
+    next_seq: Option<u32>,
+    complete_since: Moment,
+}
+
+impl RequestGaps {
+    /// The moment from which no EndTxn request before `end_txn` can be missing.
+    pub(super) fn complete_since(&mut self, index: &Index, end_txn: &Exchange) -> Moment {
+        if matches!(end_txn.api, Some((_, FIRST_EPOCH_BUMP_VERSION..))) {
+            return Moment::EARLIEST;
+        }
+        while self.n_read < end_txn.n {
+            self.n_read += 1;
+            if let Some(exchange) = index.exchange(self.n_read as usize)
+                && let Some(connection) = index.connection(exchange.connection)
+            {
+                self.add(connection, &exchange);
+            }
+        }
+        let stream = self.streams.get(&end_txn.connection);
+        stream.map_or(Moment::of(end_txn), |stream| stream.complete_since)
+    }
+
+    fn add(&mut self, connection: &Connection, exchange: &Exchange) {
+        let (now, client) = (
+            Moment::of(exchange),
+            (connection.client.addr, exchange.client_id),
+        );
+        let is_lossy = connection.counts.a.lost > 0;
+        let stream = self.streams.entry(exchange.connection);
+        let stream = stream.or_insert_with(|| Stream {
+            next_seq: None,
+            // Before a new connection, the coordinator may have been a broker that is not captured.
+            complete_since: match self.first_transactions.get(&client) {
+                _ if !connection.from_start => Moment::EARLIEST,
+                Some(&first) if !self.lossy_clients.contains(&client) => first,
+                _ => now,
+            },
+        });
+        let api = exchange.api.map(|(key, _)| key);
+        let follows_gap = match exchange.request {
+            Some(request) => {
+                let next_seq = request.seq.wrapping_add(request.size);
+                let expected = stream.next_seq.replace(next_seq);
+                is_lossy && expected != Some(request.seq)
+                    || api == Some(ApiKey::END_TXN.0) && !request.is_fully_captured()
+            }
+            None => exchange.status == Status::RequestNotCaptured,
+        };
+        if follows_gap {
+            stream.complete_since = now;
+        }
+        if is_lossy {
+            self.lossy_clients.insert(client);
+        }
+        // It starts a transaction, unless each transaction has its own epoch.
+        if exchange.api_key() == ApiKey::ADD_PARTITIONS_TO_TXN {
+            self.first_transactions.entry(client).or_insert(now);
+        }
+    }
+}

@@ -1,0 +1,348 @@
+//! Collects what other exchanges say about a batch: that it is a retry, that its transaction was
+//! aborted, or the offset at which its fetch session asked for it.
+//!
+//! A batch is marked only on evidence: one whose transaction ends outside the input is not.
+
+use std::{collections::VecDeque, ops::ControlFlow, sync::Arc};
+
+use foldhash::{HashMap, HashSet};
+
+use super::{
+    coordinator::{Moment, RequestGaps},
+    fetch_sessions::{FIRST_SESSION_VERSION, FetchSessions, SessionKey},
+    record::{Flow, Mark, Outcome, Provenance, Record},
+    scan::Scan,
+    sink::BatchMarks,
+    transactions::{Abort, End, Produced, Transactions, Writer},
+    visitor::{BatchStart, Visitor},
+};
+use crate::message::tree::Secrecy;
+use crate::protocol::event::{Node, Scope, Value};
+use crate::protocol::records::{ControlType, Overview};
+use crate::protocol::schema::{ApiKey, Direction};
+use crate::source::log_segment::Batch;
+use crate::source::session::{Exchange, Index, Session};
+
+/// The batches remembered for each producer and partition. An idempotent producer has at most five
+/// in flight.
+const MAX_RECENT_BATCHES: usize = 16;
+
+/// Reads only what the history needs.
+const HEADERS_ONLY: Scan<'static> = Scan {
+    marks: None,
+    secrecy: Secrecy::Show,
+};
+
+type Partition = (Option<Arc<str>>, Option<i32>);
+
+/// The retries and aborts among the exchanges or stored batches added so far.
+#[derive(Debug, Default)]
+pub(crate) struct History {
+    /// The exchange number and position of each batch that was sent before.
+    retries: HashSet<(u32, usize)>,
+    recent: HashMap<(Partition, Sender), VecDeque<Attempt>>,
+    transactions: Transactions,
+    request_gaps: RequestGaps,
+    fetch_sessions: FetchSessions,
+    /// The fetch offset of each batch that starts before it, if only the session gives it. The key
+    /// is that of `retries`.
+    fetch_offsets: HashMap<(u32, usize), i64>,
+    /// The fetch session of the exchange being added.
+    fetch_session: Option<SessionKey>,
+    /// Each connection's reading of a partition, while it has open transactions.
+    readers: HashMap<(Partition, Option<u32>), Reader>,
+    /// When the response of the exchange being added arrived.
+    response_time: Option<i64>,
+}
+
+#[derive(Debug, PartialEq, Eq, Hash)]
+enum Sender {
+    ProducerId(i64),
+    ClientId(Option<Arc<str>>),
+}
+
+/// A batch in a Produce request.
+#[derive(Debug)]
+struct Attempt {
+    overview: Overview,
+    crc: u32,
+    connection: Option<u32>,
+    outcome: Option<Outcome>,
+    response_time: Option<i64>,
+}
+
+/// Consecutive batches of a partition.
+#[derive(Debug, Default)]
+struct Reader {
+    next_offset: i64,
+    /// The transaction of each producer id since its last marker.
+    open: HashMap<i64, OpenTransaction>,
+}
+
+#[derive(Debug, Default)]
+struct OpenTransaction {
+    base_offsets: Vec<i64>,
+    /// The offset of a marker whose type could not be read yet.
+    marker: Option<i64>,
+}
+
+impl History {
+    /// The history of all exchanges.
+    pub(crate) fn of(session: &Session, index: &Index) -> History {
+        let mut history = History::default();
+        for exchange in index.exchanges() {
+            history.add_exchange(session, index, &exchange);
+        }
+        history
+    }
+
+    /// Adds the next exchange.
+    pub(crate) fn add_exchange(&mut self, session: &Session, index: &Index, exchange: &Exchange) {
+        self.fetch_session = match exchange.api {
+            Some((key, FIRST_SESSION_VERSION..)) if ApiKey(key) == ApiKey::FETCH => {
+                self.fetch_sessions.add(session, exchange)
+            }
+            _ => None,
+        };
+        match exchange.api {
+            Some((key, _)) if ApiKey(key) == ApiKey::END_TXN => {
+                self.end_txn(session, index, exchange)
+            }
+            Some(_) if exchange.is_complete() && exchange.records == 0 => {}
+            _ => {
+                self.response_time = exchange.response.map(|response| response.time);
+                let _ = HEADERS_ONLY.exchange(session, index, exchange, self);
+            }
+        }
+    }
+
+    /// Adds the next stored batch, which consists of `bytes`.
+    pub(crate) fn add_batch(&mut self, provenance: &Arc<Provenance>, batch: &Batch, bytes: &[u8]) {
+        let attributes = batch.overview.map(|overview| overview.attributes);
+        if !self.readers.is_empty() || attributes.is_some_and(|bits| bits.is_transactional()) {
+            let _ = HEADERS_ONLY.batch(provenance, batch, bytes, self);
+        }
+    }
+
+    fn end_txn(&mut self, session: &Session, index: &Index, exchange: &Exchange) {
+        if !index.errors(exchange).is_empty() {
+            return;
+        }
+        let (mut id, mut epoch, mut is_committed) = (None, None, None);
+        let mut read = |node: &Node, value: Value<'_>, _| match (node.name, value) {
+            ("ProducerId", Value::Int64(int)) => id = Some(int),
+            ("ProducerEpoch", Value::Int16(int)) => epoch = Some(int),
+            ("Committed", Value::Bool(flag)) => is_committed = Some(flag),
+            _ => {}
+        };
+        session.visit_fields(exchange, Direction::Request, Scope::SCALARS, &mut read);
+        let Some(producer) = id.zip(epoch) else {
+            return;
+        };
+        let end = match is_committed {
+            Some(false) => End::Abort {
+                complete_since: self.request_gaps.complete_since(index, exchange),
+            },
+            _ => End::Commit,
+        };
+        self.transactions
+            .add_end(producer, Moment::of(exchange), end);
+    }
+
+    fn add_produced(&mut self, start: &BatchStart<'_>) {
+        let (provenance, overview) = (start.provenance, start.overview);
+        let producer = overview.batch.filter(|batch| batch.producer_id >= 0);
+        let sender = match producer {
+            Some(batch) => Sender::ProducerId(batch.producer_id),
+            None => Sender::ClientId(provenance.client_id.clone()),
+        };
+        let recent = self.recent.entry((partition(provenance), sender));
+        let recent = recent.or_default();
+        let verdict = recent
+            .iter()
+            .find_map(|attempt| attempt.is_repeated_by(start));
+        if verdict == Some(true) {
+            let n = provenance.exchange.unwrap_or_default();
+            self.retries.insert((n, start.at));
+        }
+        recent.truncate(MAX_RECENT_BATCHES - 1);
+        recent.push_front(Attempt {
+            overview,
+            crc: start.crc,
+            connection: provenance.connection,
+            outcome: start.outcome,
+            response_time: self.response_time,
+        });
+        if let Some((batch, offset)) = producer.zip(start.base_offset)
+            && overview.attributes.is_transactional()
+        {
+            let produced = Produced {
+                sent: Moment {
+                    time: provenance.time.unwrap_or_default(),
+                    exchange: provenance.exchange.unwrap_or_default(),
+                },
+                epoch: batch.producer_epoch,
+                next_offset: offset.saturating_add(batch.records_count.max(1).into()),
+            };
+            let writer = writer(provenance, batch.producer_id);
+            self.transactions.add_produced(writer, offset, produced);
+        }
+    }
+
+    /// Keeps the fetch offset of a batch whose request omits the partition.
+    fn add_session_offset(&mut self, start: &BatchStart<'_>) {
+        if start.fetch_offset.is_none()
+            && let Some((key, n)) = self.fetch_session.zip(start.provenance.exchange)
+            && let Some(offset) = self.fetch_sessions.offset(key, start.provenance)
+            && start.base_offset < Some(offset)
+        {
+            self.fetch_offsets.insert((n, start.at), offset);
+        }
+    }
+
+    /// Adds a fetched or stored batch, and returns whether it holds a transaction marker.
+    fn add_read(&mut self, start: &BatchStart<'_>) -> bool {
+        let overview = start.overview;
+        let is_transactional = overview.attributes.is_transactional();
+        let Some((batch, base_offset)) = overview.batch.zip(start.base_offset) else {
+            return false;
+        };
+        let key = || (partition(start.provenance), start.provenance.connection);
+        let reader = match is_transactional {
+            true => self.readers.entry(key()).or_default(),
+            false if self.readers.is_empty() => return false,
+            false => match self.readers.get_mut(&key()) {
+                Some(reader) => reader,
+                None => return false,
+            },
+        };
+        if base_offset > reader.next_offset {
+            // The offsets that were skipped may hold a marker.
+            reader.open.clear();
+        }
+        reader.next_offset = overview.last_offset.saturating_add(1);
+        if !is_transactional {
+            return false;
+        }
+        let is_marker = start.marks.has(Mark::Control);
+        let open = reader.open.entry(batch.producer_id).or_default();
+        // A marker that the fetch size limit cut off is fetched again; any other has ended them.
+        if open.marker.is_some_and(|offset| offset != base_offset) {
+            open.base_offsets.clear();
+        }
+        open.marker = is_marker.then_some(base_offset);
+        if start.marks.has(Mark::Aborted) {
+            let writer = writer(start.provenance, batch.producer_id);
+            self.transactions.add_aborted(writer, base_offset);
+        } else if !is_marker {
+            open.base_offsets.push(base_offset);
+        }
+        is_marker
+    }
+}
+
+impl Attempt {
+    /// Whether `later`, from the same sender to the same partition, sends these records again;
+    /// `None` if it has other records.
+    fn is_repeated_by(&self, later: &BatchStart<'_>) -> Option<bool> {
+        let (old, new) = (self.overview, later.overview);
+        let has_failed = matches!(self.outcome, Some(Outcome::Failed(_)));
+        let has_same_times =
+            (old.base_timestamp, old.max_timestamp) == (new.base_timestamp, new.max_timestamp);
+        match old.batch.zip(new.batch) {
+            Some((old_batch, new_batch)) if new_batch.producer_id >= 0 => {
+                if old_batch.producer_epoch != new_batch.producer_epoch {
+                    // A new epoch renumbers the batches that are in flight.
+                    let is_same =
+                        has_same_times && old_batch.records_count == new_batch.records_count;
+                    return is_same.then_some(self.outcome != Some(Outcome::Acknowledged));
+                }
+                // A batch that was too large is split. After other failures, newer records may
+                // reuse its sequence numbers.
+                let distance = new_batch
+                    .base_sequence
+                    .wrapping_sub(old_batch.base_sequence);
+                let overlaps =
+                    new_batch.base_sequence >= 0 && distance & i32::MAX < old_batch.records_count;
+                overlaps.then_some(!has_failed || new.max_timestamp <= old.max_timestamp)
+            }
+            // Without sequence numbers, equal batches are distinct unless the first one failed.
+            _ if self.crc != later.crc || !has_same_times => None,
+            _ if has_failed => Some(self.response_time <= later.provenance.time),
+            _ => Some(
+                self.outcome == Some(Outcome::Unknown)
+                    && self.connection != later.provenance.connection,
+            ),
+        }
+    }
+}
+
+fn partition(provenance: &Provenance) -> Partition {
+    (provenance.topic.clone(), provenance.partition)
+}
+
+fn writer(provenance: &Provenance, producer_id: i64) -> Writer {
+    (provenance.topic.clone(), provenance.partition, producer_id)
+}
+
+impl Visitor for History {
+    fn batch(&mut self, start: &BatchStart<'_>) -> bool {
+        if start.provenance.direction == Flow::Produced {
+            self.add_produced(start);
+            return false;
+        }
+        self.add_session_offset(start);
+        self.add_read(start)
+    }
+
+    /// Ends a transaction at its marker.
+    fn record(&mut self, marker: &Record<'_>) -> ControlFlow<()> {
+        let key = (partition(marker.provenance), marker.provenance.connection);
+        if marker.marks.has(Mark::Control)
+            && let Some(reader) = self.readers.get_mut(&key)
+            && let Some((producer, end)) = marker.producer.zip(marker.offset)
+        {
+            let open = reader.open.remove(&producer.id).unwrap_or_default();
+            // A consumer that seeks backwards has also read batches after this marker.
+            let offsets = open.base_offsets.into_iter().filter(|&offset| offset < end);
+            let writer = writer(marker.provenance, producer.id);
+            match marker.key.and_then(ControlType::of_key) {
+                Some(ControlType(0)) => {
+                    for offset in offsets {
+                        self.transactions.add_aborted(writer.clone(), offset);
+                    }
+                }
+                Some(ControlType(1)) if marker.provenance.direction == Flow::Fetched => {
+                    let first = offsets.min().unwrap_or(end);
+                    self.transactions.add_commit_marker(&writer, first, end);
+                }
+                _ => {}
+            }
+            if reader.open.is_empty() {
+                self.readers.remove(&key);
+            }
+        }
+        ControlFlow::Continue(())
+    }
+}
+
+impl BatchMarks for History {
+    fn add_marks(&self, start: &mut BatchStart<'_>) {
+        if let Some(n) = start.provenance.exchange {
+            let key = (n, start.at);
+            start.marks.add_if(Mark::Retry, self.retries.contains(&key));
+            let session_offset = || self.fetch_offsets.get(&key).copied();
+            start.fetch_offset = start.fetch_offset.or_else(session_offset);
+        }
+        if start.overview.attributes.is_transactional()
+            && let Some((batch, offset)) = start.overview.batch.zip(start.base_offset)
+        {
+            let writer = writer(start.provenance, batch.producer_id);
+            match self.transactions.abort(writer, offset) {
+                Some(Abort::Certain) => start.marks.add_if(Mark::Aborted, true),
+                Some(Abort::Possible(n)) => start.possible_abort = Some(n),
+                None => {}
+            }
+        }
+    }
+}

@@ -1,0 +1,179 @@
+//! The index's description of a TCP connection.
+
+use std::fmt;
+use std::net::SocketAddr;
+
+use crate::protocol::schema::Direction;
+use crate::traffic::flow::{Both, Close, End, Endpoint, StreamStats};
+use crate::traffic::kafka::{Protocol, Side};
+use crate::traffic::tls::{DecryptionFailure, Suite, Version};
+
+/// A TCP connection, Kafka or not.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Connection {
+    /// The endpoint that sends requests. Until that is known, it is the endpoint that opened the
+    /// connection, or a guess based on the ports.
+    pub client: Endpoint,
+    pub server: Endpoint,
+    /// Confidence that the protocol is Kafka, in percent; 0 if it is not, or is still undecided.
+    pub confidence: u8,
+    /// The protocol, if it is not Kafka; `None` for Kafka and while undecided.
+    pub protocol: Option<Protocol>,
+    /// The first four bytes of a connection that is not Kafka.
+    pub first: Option<FirstBytes>,
+    /// TLS details; `None` for plaintext, or if the start of the connection was not captured.
+    pub tls: Option<TlsFacts>,
+    /// Whether the start of the connection was captured.
+    pub from_start: bool,
+    /// Number of exchanges.
+    pub n_exchanges: u32,
+    /// Bytes, losses and retransmissions of the client (`a`) and the server (`b`).
+    pub counts: Both<StreamStats>,
+    client_side: Side,
+    /// The side that closed first.
+    closed_by: Option<Side>,
+}
+
+impl Connection {
+    /// A connection on which nothing has been sent yet.
+    pub(crate) fn new(ends: Both<Endpoint>, client: Side, from_start: bool) -> Connection {
+        let mut connection = Connection {
+            client: ends.a,
+            server: ends.b,
+            confidence: 0,
+            protocol: None,
+            first: None,
+            tls: None,
+            from_start,
+            n_exchanges: 0,
+            counts: Both::default(),
+            client_side: Side::A,
+            closed_by: None,
+        };
+        connection.set_client_side(client);
+        connection
+    }
+
+    /// Whether the server closed the connection first.
+    pub fn is_closed_by_server(&self) -> bool {
+        self.closed_by == Some(self.client_side.other())
+    }
+
+    /// Whether the client closed the connection first.
+    pub fn is_closed_by_client(&self) -> bool {
+        self.closed_by == Some(self.client_side)
+    }
+
+    /// Which of the two endpoints, ordered by address, is considered the client.
+    pub fn client_side(&self) -> Side {
+        self.client_side
+    }
+
+    /// The client's end in the connection's timeline.
+    pub(crate) fn client_end(&self) -> End {
+        match self.client_side {
+            Side::A => End::A,
+            Side::B => End::B,
+        }
+    }
+
+    pub(crate) fn set_client_side(&mut self, client: Side) {
+        if self.client_side != client {
+            std::mem::swap(&mut self.client, &mut self.server);
+            self.client_side = client;
+        }
+    }
+
+    pub(crate) fn record_close(&mut self, side: Side) {
+        self.closed_by.get_or_insert(side);
+    }
+
+    /// Stores the final counts, which the flow layer orders by address instead of by role.
+    pub(crate) fn set_counts(&mut self, counts: Both<StreamStats>) {
+        self.counts = match self.client_side {
+            Side::A => counts,
+            Side::B => Both {
+                a: counts.b,
+                b: counts.a,
+            },
+        };
+    }
+
+    /// How a direction ended; `None` if it is still open, has uncaptured bytes or uses TLS.
+    pub(super) fn termination(&self, direction: Direction) -> Option<Termination> {
+        let Both { a, b } = &self.counts;
+        let (sender, receiver) = match direction {
+            Direction::Request => (a, b),
+            Direction::Response => (b, a),
+        };
+        if sender.lost > 0 || self.tls.is_some() {
+            return None;
+        }
+        match (sender.close, receiver.close) {
+            (Some(Close::Fin), _) => Some(Termination::Closed),
+            (_, Some(Close::Reset)) => Some(Termination::Refused),
+            (Some(Close::Reset), _) => Some(Termination::Aborted),
+            (None, _) => None,
+        }
+    }
+}
+
+/// How a connection ended in the middle of a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Termination {
+    /// The sender of the message closed the connection (FIN).
+    Closed,
+    /// The sender of the message reset the connection (RST).
+    Aborted,
+    /// The receiver of the message reset the connection (RST).
+    Refused,
+}
+
+/// The first four bytes sent on a connection that is not Kafka.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct FirstBytes {
+    /// The bytes as a broker would read them: as a frame size.
+    pub size: i32,
+    /// Whether the client sent them.
+    pub is_clients: bool,
+}
+
+impl FirstBytes {
+    /// The endpoint of `connection` that sent them.
+    pub fn sender(self, connection: &Connection) -> Endpoint {
+        match self.is_clients {
+            true => connection.client,
+            false => connection.server,
+        }
+    }
+}
+
+/// The TLS parameters and decryption status of a connection.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct TlsFacts {
+    /// Version and cipher suite, from the ServerHello or inferred from the records.
+    pub chosen: Option<(Version, Suite)>,
+    /// Whether any record was decrypted.
+    pub is_decrypted: bool,
+    /// Why the connection, or one of its directions, is not decrypted.
+    pub refusal: Option<DecryptionFailure>,
+}
+
+impl fmt::Display for TlsFacts {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.chosen {
+            Some((version, suite)) => write!(f, "{version}, {suite}"),
+            None => f.write_str("TLS"),
+        }
+    }
+}
+
+/// The PROXY protocol header at the start of a connection.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ProxyHeader {
+    /// The original client; `None` if it is unknown or the connection is the proxy's own, as in a
+    /// health check.
+    pub client: Option<SocketAddr>,
+    /// The first four bytes as a broker would read them: as a frame size.
+    pub size: i32,
+}

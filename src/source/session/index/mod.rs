@@ -1,0 +1,416 @@
+//! The index of a capture: its exchanges, connections and notes, without any payload.
+//!
+//! A message costs 48 bytes, and 16 more if it spans several packets.
+
+mod connection;
+mod exchange;
+mod extent;
+mod names;
+mod note;
+mod packed;
+mod row;
+mod summaries;
+mod table;
+mod throttle;
+mod topic_sets;
+
+pub use connection::{Connection, FirstBytes, ProxyHeader, Termination, TlsFacts};
+pub use exchange::{Exchange, Kind, Message, Status};
+pub(super) use extent::{Extent, MAX_UNCAPTURED_BYTES};
+pub(super) use names::{Dictionary, Interner};
+pub use names::{ListId, NameId};
+pub use note::{Disorder, Note, Subject};
+pub(super) use row::{IndexRow, RowFlags};
+pub(super) use summaries::{MessageSummary, Summaries};
+
+use std::{collections::HashMap, net::SocketAddr, sync::Arc};
+
+use crate::protocol::schema::Direction;
+use crate::traffic::flow::{Endpoint, FlowId, Timeline};
+use crate::traffic::kafka::Side;
+use packed::{ExtentPacker, PackedExtent};
+use table::Table;
+use throttle::Throttles;
+use topic_sets::TopicSets;
+
+/// Notes beyond this number are counted but not stored.
+const MAX_NOTES: usize = 10_000;
+
+/// The exchanges, connections and notes of a capture.
+#[derive(Clone, Debug, Default)]
+pub struct Index {
+    rows: Table<IndexRow>,
+    /// The earliest and the latest row timestamp.
+    times: Option<(i64, i64)>,
+    extents: ExtentPacker,
+    connections: Vec<Connection>,
+    /// Indexed like `connections`; empty until the connection has finished.
+    timelines: Vec<Timeline>,
+    /// TLS server names (SNI), by connection number.
+    server_names: HashMap<u32, Box<str>>,
+    /// PROXY protocol headers, by connection number.
+    proxy_headers: HashMap<u32, ProxyHeader>,
+    /// ClientHello randoms, which identify sessions in a key log, by connection number.
+    client_randoms: HashMap<u32, [u8; 32]>,
+    names: Vec<Arc<str>>,
+    topics: TopicSets,
+    /// Maps the summary worker's topic set numbers to those of `topics`.
+    topic_set_numbers: Vec<u32>,
+    errors: Vec<Arc<[i16]>>,
+    throttles: Throttles,
+    notes: Vec<Note>,
+    n_notes: usize,
+    n_packets: u64,
+    /// Incremented on every change, so that readers know when to refresh.
+    revision: u64,
+}
+
+impl Index {
+    /// Number of exchanges.
+    pub fn len(&self) -> usize {
+        self.rows.len()
+    }
+
+    /// Whether there are no exchanges.
+    pub fn is_empty(&self) -> bool {
+        self.rows.is_empty()
+    }
+
+    /// Exchange `n`, counting from 1.
+    pub fn exchange(&self, n: usize) -> Option<Exchange> {
+        self.exchange_inlined(n)
+    }
+
+    /// Like [`Index::exchange`], but always inlined, for loops that read a few fields of millions
+    /// of exchanges.
+    #[inline(always)]
+    pub fn exchange_inlined(&self, n: usize) -> Option<Exchange> {
+        let row = self.rows.get(n.checked_sub(1)?)?;
+        let connection = self.connections.get(row.connection as usize)?;
+        let has = |flag| row.flags.has(flag);
+        Some(Exchange {
+            n: n as u32,
+            connection: row.connection + 1,
+            kind: if has(RowFlags::TOKEN) {
+                Kind::SaslToken
+            } else {
+                Kind::Api
+            },
+            api: has(RowFlags::API).then_some((row.api_key, row.version)),
+            response_version: has(RowFlags::VERSION_FALLBACK).then_some(0),
+            correlation_id: row.correlation_id,
+            client_id: row.client_id.checked_sub(1).map(NameId),
+            request: Message::new(
+                self.extents.unpack(&row.request),
+                connection,
+                Direction::Request,
+            ),
+            response: Message::new(
+                self.extents.unpack(&row.response),
+                connection,
+                Direction::Response,
+            ),
+            answered: !has(RowFlags::NO_RESPONSE_EXPECTED),
+            is_looked_into: !row.flags.has_pending_summary(),
+            status: row.status(connection),
+            topics: ListId(self.topics.current(row.topics)),
+            topics_cut: has(RowFlags::TOPICS_TRUNCATED),
+            errors: ListId(row.errors),
+            records: row.records,
+            problems: row.problems.into(),
+        })
+    }
+
+    /// All exchanges.
+    pub fn exchanges(&self) -> impl DoubleEndedIterator<Item = Exchange> {
+        (1..=self.rows.len()).filter_map(|n| self.exchange(n))
+    }
+
+    /// All exchanges in chronological order, keeping the order within each connection. This can
+    /// differ from their numbering, because messages that follow a lost segment are numbered late.
+    pub fn exchanges_by_time(&self) -> impl Iterator<Item = Exchange> {
+        let mut latest = vec![i64::MIN; self.connections.len()];
+        let timed = (0..self.rows.len()).filter_map(|idx| {
+            let row = self.rows.get(idx)?;
+            let time = latest.get_mut(row.connection as usize)?;
+            *time = row.time().max(*time);
+            Some((*time, idx + 1))
+        });
+        let mut order: Vec<(i64, usize)> = timed.collect();
+        order.sort_unstable();
+        order.into_iter().filter_map(|(_, n)| self.exchange(n))
+    }
+
+    /// The start times of the earliest and the latest exchange, in nanoseconds since the Unix
+    /// epoch.
+    pub fn times(&self) -> Option<(i64, i64)> {
+        self.times
+    }
+
+    /// Connection `n`, counting from 1.
+    #[inline]
+    pub fn connection(&self, n: u32) -> Option<&Connection> {
+        self.connections.get(n.checked_sub(1)? as usize)
+    }
+
+    /// All TCP connections that carried data, Kafka or not.
+    pub fn connections(&self) -> &[Connection] {
+        &self.connections
+    }
+
+    /// The TCP events of the connections, in their order; complete once indexing has finished.
+    pub(crate) fn timelines(&self) -> &[Timeline] {
+        &self.timelines
+    }
+
+    /// The server name (SNI) in the ClientHello of connection `n`.
+    pub fn server_name(&self, n: u32) -> Option<&str> {
+        self.server_names.get(&n).map(AsRef::as_ref)
+    }
+
+    /// The original client according to the PROXY protocol header of connection `n`. The
+    /// connection's own client is then the proxy.
+    pub fn proxied_client(&self, n: u32) -> Option<SocketAddr> {
+        self.proxy_header(n)?.client
+    }
+
+    /// The PROXY protocol header of connection `n`.
+    pub fn proxy_header(&self, n: u32) -> Option<ProxyHeader> {
+        self.proxy_headers.get(&n).copied()
+    }
+
+    /// The name of a client or topic.
+    pub fn name(&self, id: NameId) -> &str {
+        self.names.get(id.0 as usize).map_or("", AsRef::as_ref)
+    }
+
+    /// Replaces the client ids and topic names for which `is_private` holds.
+    pub(super) fn mask_names(&mut self, is_private: impl Fn(&str) -> bool) {
+        let private = self.names.iter_mut().filter(|name| is_private(name));
+        private.for_each(|name| *name = "***".into());
+    }
+
+    /// All client ids and topic names, for example for filter completion.
+    pub fn names(&self) -> impl Iterator<Item = &str> {
+        self.names.iter().map(AsRef::as_ref)
+    }
+
+    /// The topics of an exchange: names, or ids in base64 where the name is unknown.
+    pub fn topics(&self, exchange: &Exchange) -> impl Iterator<Item = &str> {
+        let ids = self.topics.get(exchange.topics.0);
+        ids.iter().map(|&id| self.name(id))
+    }
+
+    /// Whether any topic of an exchange is listed by its id.
+    pub(crate) fn has_unresolved_topic(&self, exchange: &Exchange) -> bool {
+        let (ids, unresolved) = (self.topics.get(exchange.topics.0), self.topics.unresolved());
+        !unresolved.is_empty() && ids.iter().any(|id| unresolved.contains(id))
+    }
+
+    /// The topic ids without a name, in base64.
+    pub(crate) fn unresolved_topic_ids(&self) -> impl ExactSizeIterator<Item = &str> {
+        self.topics.unresolved().iter().map(|&id| self.name(id))
+    }
+
+    /// Changes whenever exchanges that were listed under a topic id get the name.
+    pub(crate) fn topics_revision(&self) -> usize {
+        self.topics.n_resolved()
+    }
+
+    /// The non-zero error codes of an exchange.
+    pub fn errors(&self, exchange: &Exchange) -> &[i16] {
+        let list = exchange.errors.0.checked_sub(1);
+        list.and_then(|list| self.errors.get(list as usize))
+            .map_or(&[], AsRef::as_ref)
+    }
+
+    /// Notes about problems with the capture.
+    pub fn notes(&self) -> &[Note] {
+        &self.notes
+    }
+
+    /// The number of notes that exceeded the limit and were dropped.
+    pub fn n_more_notes(&self) -> usize {
+        self.n_notes - self.notes.len()
+    }
+
+    /// Number of packets that were read.
+    pub fn n_packets(&self) -> u64 {
+        self.n_packets
+    }
+
+    /// Changes whenever the index does.
+    pub fn revision(&self) -> u64 {
+        self.revision
+    }
+
+    /// Empties the index. Exchange and connection numbers will be reused.
+    pub(super) fn clear(&mut self) {
+        *self = Index {
+            revision: self.revision + 1,
+            ..Index::default()
+        };
+    }
+
+    /// Records that more packets were indexed.
+    pub(super) fn record_progress(&mut self, n_packets: u64) {
+        self.n_packets = n_packets;
+        self.revision += 1;
+    }
+
+    /// Adds a note about the capture as a whole.
+    pub(super) fn add_capture_note(&mut self, subject: Subject) {
+        self.add_note(None, || subject);
+    }
+
+    /// Adds a note about the connection with the zero-based index `idx`.
+    pub(super) fn add_connection_note(&mut self, idx: u32, subject: Subject) {
+        self.add_note(Some(idx + 1), || subject);
+    }
+
+    /// Adds a note about the data that `side` sent; `subject` receives the sender's address.
+    pub(super) fn add_sender_note(
+        &mut self,
+        idx: u32,
+        side: Side,
+        subject: impl FnOnce(String) -> Subject,
+    ) {
+        let sender = self.endpoint(idx, side);
+        self.add_note(Some(idx + 1), || {
+            subject(sender.map(|sender| sender.to_string()).unwrap_or_default())
+        });
+    }
+
+    fn add_note(&mut self, connection: Option<u32>, subject: impl FnOnce() -> Subject) {
+        self.n_notes += 1;
+        if self.notes.len() < MAX_NOTES {
+            let subject = subject();
+            self.notes.push(Note {
+                connection,
+                subject,
+            });
+        }
+    }
+
+    /// Packs an extent for storage in a row.
+    #[inline(always)]
+    pub(super) fn pack(&mut self, extent: &Extent) -> PackedExtent {
+        self.extents.pack(extent)
+    }
+
+    /// Adds a row; returns its index.
+    #[inline(always)]
+    pub(super) fn push(&mut self, row: IndexRow) -> u32 {
+        if let Some(connection) = self.connections.get_mut(row.connection as usize) {
+            connection.n_exchanges += 1;
+        }
+        let time = row.time();
+        let (first, last) = self.times.get_or_insert((time, time));
+        *first = time.min(*first);
+        *last = time.max(*last);
+        self.rows.push(row);
+        self.rows.len() as u32 - 1
+    }
+
+    #[inline(always)]
+    pub(super) fn row_mut(&mut self, idx: u32) -> Option<&mut IndexRow> {
+        self.rows.get_mut(idx as usize)
+    }
+
+    /// Adds a connection; returns its zero-based index.
+    pub(super) fn add_connection(&mut self, connection: Connection) -> u32 {
+        if self.connections.len() == self.connections.capacity() {
+            // Grow by a quarter instead of doubling: there may be many thousands.
+            self.connections
+                .reserve_exact(self.connections.len() / 4 + 16);
+        }
+        self.connections.push(connection);
+        self.connections.len() as u32 - 1
+    }
+
+    /// Stores the timelines of finished flows, which are numbered like the connections.
+    pub(super) fn add_timelines(&mut self, finished: Vec<(FlowId, Timeline)>) {
+        self.timelines
+            .resize_with(self.connections.len(), Timeline::default);
+        for (flow, timeline) in finished {
+            if let Some(slot) = self.timelines.get_mut(flow.idx()) {
+                *slot = timeline;
+            }
+        }
+    }
+
+    pub(super) fn set_client_random(&mut self, n: u32, random: [u8; 32]) {
+        self.client_randoms.insert(n, random);
+    }
+
+    /// The ClientHello random of connection `n`, if it was captured.
+    pub(super) fn client_random(&self, n: u32) -> Option<[u8; 32]> {
+        self.client_randoms.get(&n).copied()
+    }
+
+    /// Sets the server name of connection `n`, unless it already has one.
+    pub(super) fn set_server_name(&mut self, n: u32, name: &str) {
+        self.server_names.entry(n).or_insert_with(|| name.into());
+    }
+
+    pub(super) fn set_proxy_header(&mut self, n: u32, header: ProxyHeader) {
+        self.proxy_headers.insert(n, header);
+    }
+
+    pub(super) fn connection_mut(&mut self, idx: u32) -> Option<&mut Connection> {
+        self.connections.get_mut(idx as usize)
+    }
+
+    /// The address of one side of the connection with the zero-based index `idx`.
+    pub(super) fn endpoint(&self, idx: u32, side: Side) -> Option<Endpoint> {
+        let connection = self.connections.get(idx as usize)?;
+        Some(match side == connection.client_side() {
+            true => connection.client,
+            false => connection.server,
+        })
+    }
+
+    /// Merges message summaries into their rows.
+    pub(super) fn apply_summaries(&mut self, summaries: Summaries) {
+        self.names.extend(summaries.names);
+        self.errors.extend(summaries.errors);
+        self.topics.add_placeholders(&summaries.placeholders);
+        self.topics.resolve(&summaries.resolved);
+        for set in summaries.topics {
+            self.topic_set_numbers.push(self.topics.add(&set));
+        }
+        for summary in &summaries.messages {
+            self.apply_summary(summary);
+        }
+    }
+
+    fn apply_summary(&mut self, summary: &MessageSummary) {
+        let set = summary.topics.checked_sub(1);
+        let set = set
+            .and_then(|set| self.topic_set_numbers.get(set as usize))
+            .copied();
+        let Some(row) = self.rows.get_mut(summary.row as usize) else {
+            return;
+        };
+        row.flags.remove_pending_summary();
+        if summary.client_id > 0 {
+            row.client_id = summary.client_id;
+        }
+        row.records = row.records.saturating_add(summary.records);
+        self.throttles.insert(summary.row, summary.throttle_ms);
+        let problems = u16::try_from(summary.problems).unwrap_or(u16::MAX);
+        row.problems = row.problems.saturating_add(problems);
+        if summary.topics_truncated {
+            row.flags.set(RowFlags::TOPICS_TRUNCATED);
+        }
+        if summary.errors > 0 {
+            row.errors = summary.errors;
+        }
+        match (row.topics, set) {
+            (_, None) => {}
+            (0, Some(set)) => row.topics = set,
+            (before, Some(set)) if before == set => {}
+            (before, Some(set)) => row.topics = self.topics.union(before, set),
+        }
+    }
+}

@@ -1,0 +1,117 @@
+//! The work of the indexing thread: feeds batches of segments through TCP reassembly, TLS
+//! decryption and Kafka framing into the index.
+
+use std::mem;
+use std::time::{Duration, Instant};
+
+use super::Options;
+use super::connection::{ConnectionTable, FlowReceiver, RowWriter};
+use super::index::{Index, Subject};
+use super::pipeline::{MorePackets, SegmentBatch, SummaryQueue};
+use super::tls::{DecryptedRecords, TlsStage};
+use crate::traffic::capture::Capture;
+use crate::traffic::flow::{NextBatch, Reassembler};
+use crate::traffic::kafka::Rules;
+
+/// The accumulated time without packets after which a live capture counts as paused.
+const IDLE_TIMEOUT: Duration = Duration::from_millis(1500);
+
+/// Owns the stages that run on the indexing thread.
+pub(super) struct Indexer<'s, 'a> {
+    capture: &'a Capture,
+    flows: Reassembler,
+    connections: ConnectionTable<'a>,
+    tls: TlsStage<'a>,
+    summaries: SummaryQueue<'s, 'a>,
+    packets_read: u64,
+    last_batch_at: Instant,
+    /// Time spent without packets since the last pause.
+    idle: Duration,
+    is_nat_reported: bool,
+}
+
+impl<'s, 'a> Indexer<'s, 'a> {
+    pub(super) fn new(
+        capture: &'a Capture,
+        options: &'a Options,
+        rules: Rules,
+        decrypted: &'a DecryptedRecords,
+        summaries: SummaryQueue<'s, 'a>,
+    ) -> Self {
+        Indexer {
+            capture,
+            flows: Reassembler::new(),
+            connections: ConnectionTable::new(options, rules),
+            tls: TlsStage::new(capture, options.keylog.as_ref(), decrypted),
+            summaries,
+            packets_read: 0,
+            last_batch_at: Instant::now(),
+            idle: Duration::ZERO,
+            is_nat_reported: false,
+        }
+    }
+
+    /// Indexes a batch of segments.
+    pub(super) fn process(&mut self, batch: &mut SegmentBatch, index: &mut Index) {
+        // Disorder causes many other notes, and only the first few are shown, so it goes first.
+        if let Some(disorder) = batch.disorder.take() {
+            index.add_capture_note(Subject::Disorder(disorder));
+        }
+        if let Some(&first) = batch.translations.first()
+            && !mem::replace(&mut self.is_nat_reported, true)
+        {
+            index.add_capture_note(Subject::Translated(Box::new(first)));
+        }
+        let rows = RowWriter::new(self.capture, index, &mut self.summaries);
+        let mut receiver = FlowReceiver::new(&mut self.connections, &mut self.tls, rows);
+        let next = match batch.more {
+            MorePackets::Yes => NextBatch::AtOnce,
+            MorePackets::Later | MorePackets::No => NextBatch::Unknown,
+        };
+        self.flows
+            .push_all(&batch.segments, &batch.senders, next, &mut receiver);
+        let previous_batch_at = mem::replace(&mut self.last_batch_at, Instant::now());
+        if batch.packets_read == self.packets_read && self.capture.is_live() {
+            self.idle += self.last_batch_at - previous_batch_at;
+        }
+        if self.idle >= IDLE_TIMEOUT {
+            self.idle = Duration::ZERO;
+            self.flows.pause(&mut receiver);
+        }
+        index.add_timelines(self.flows.take_timelines());
+        for note in batch.notes.drain(..) {
+            let input = self.capture.name(note.place).to_owned();
+            index.add_capture_note(Subject::Capture { input, note });
+        }
+        for unread in batch.unread.drain(..) {
+            index.add_capture_note(Subject::Unread(unread));
+        }
+        // Readers may briefly see rows without their summary, but not while the input is idle.
+        match batch.more {
+            MorePackets::Yes => self.summaries.apply_ready(index),
+            MorePackets::Later | MorePackets::No => self.summaries.flush(index),
+        }
+        self.packets_read = batch.packets_read;
+        index.record_progress(self.packets_read);
+    }
+
+    /// Treats this point as the end of the capture and finishes all open connections.
+    pub(super) fn finish(&mut self, index: &mut Index) {
+        let rows = RowWriter::new(self.capture, index, &mut self.summaries);
+        let mut receiver = FlowReceiver::new(&mut self.connections, &mut self.tls, rows);
+        self.flows.finish_all(&mut receiver);
+        index.add_timelines(self.flows.take_timelines());
+        self.tls.report_keys(index);
+        self.flush(index);
+    }
+
+    /// Completes the existing rows and leaves the open connections unfinished.
+    pub(super) fn abandon(&mut self, index: &mut Index) {
+        self.flush(index);
+    }
+
+    fn flush(&mut self, index: &mut Index) {
+        self.summaries.flush(index);
+        index.record_progress(self.packets_read);
+    }
+}

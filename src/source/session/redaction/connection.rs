@@ -1,0 +1,297 @@
+//! Rewrites the segments of one TCP connection.
+
+use std::{
+    collections::HashMap,
+    io::{self, Read, Seek, SeekFrom, Write},
+    ops::Range,
+};
+
+use tempfile::SpooledTempFile;
+
+use super::{
+    packet::{PacketWriter, Payload, tcp_header},
+    segments::Original,
+    skeleton::Skeleton,
+    stream::StreamMap,
+};
+use crate::message::redact::{Serialized, serialize};
+use crate::source::session::{DecodedMessage, Direction, Exchange, Timeline};
+use crate::traffic::capture::{Capture, Packet};
+use crate::traffic::net::{Ends, Flags, Segment};
+
+/// Bounds the uncaptured length that one segment may claim; above any offloaded segment.
+const MAX_MISSING: usize = 1 << 20;
+
+pub(super) struct Connection {
+    /// Client and server.
+    pub(super) ends: Ends,
+    /// The time of the first packet or, while that is unknown, of the first message.
+    pub(super) start: i64,
+    /// False while the connection is open.
+    pub(super) is_start_known: bool,
+    pub(super) is_decrypted: bool,
+    pub(super) is_kept: bool,
+    pub(super) has_unselected: bool,
+    requests: Stream,
+    responses: Stream,
+}
+
+#[derive(Default)]
+struct Stream {
+    map: StreamMap,
+    /// The highest redacted position written so far.
+    sent: i64,
+    /// For TLS, the plaintext of the records that each packet completes.
+    plaintext: HashMap<u64, Vec<Range<i64>>>,
+    /// Present if the stream has no messages.
+    skeleton: Option<Skeleton>,
+}
+
+/// Where a segment lies in the redacted stream.
+struct Placement {
+    start: i64,
+    captured: Vec<Range<i64>>,
+    /// The end, including bytes that the snap length cut off.
+    end: i64,
+}
+
+impl Connection {
+    pub(super) fn new(
+        info: &crate::source::session::Connection,
+        timeline: Option<&Timeline>,
+    ) -> Connection {
+        let is_decrypted = info.tls.is_some() && info.n_exchanges > 0;
+        let protocol = info.protocol.filter(|_| info.from_start);
+        let stream = |lost| Stream {
+            map: StreamMap::new(lost),
+            skeleton: (!is_decrypted).then(|| Skeleton::new(protocol)),
+            ..Stream::default()
+        };
+        let start = (timeline.filter(|&it| *it != Timeline::default())).map(|it| it.start);
+        Connection {
+            ends: (info.client, info.server),
+            start: start.unwrap_or(i64::MAX),
+            is_start_known: start.is_some(),
+            is_decrypted,
+            is_kept: false,
+            has_unselected: false,
+            requests: stream(info.counts.a.lost),
+            responses: stream(info.counts.b.lost),
+        }
+    }
+
+    /// Call this after all messages have been located and added.
+    pub(super) fn finish(&mut self) {
+        for stream in [&mut self.requests, &mut self.responses] {
+            match stream.skeleton {
+                Some(_) => stream.map = StreamMap::identity(),
+                None => stream.map.finish(),
+            }
+        }
+    }
+
+    /// The stream of a direction, and the opposite one.
+    fn streams(&mut self, direction: Direction) -> (&mut Stream, &mut Stream) {
+        match direction {
+            Direction::Request => (&mut self.requests, &mut self.responses),
+            Direction::Response => (&mut self.responses, &mut self.requests),
+        }
+    }
+
+    /// The position of a message in its stream.
+    pub(super) fn locate(&mut self, exchange: &Exchange, direction: Direction) -> Option<i64> {
+        let message = exchange.message(direction)?;
+        self.start = self.start.min(message.time);
+        let (stream, _) = self.streams(direction);
+        stream.skeleton = None;
+        Some(stream.map.advance(message.seq))
+    }
+
+    /// Spools a redacted message that replaces the original at `start`.
+    pub(super) fn add(
+        &mut self,
+        direction: Direction,
+        start: i64,
+        message: &DecodedMessage,
+        spool: &mut SpooledTempFile,
+    ) -> io::Result<()> {
+        let is_decrypted = self.is_decrypted;
+        let (stream, _) = self.streams(direction);
+        let in_stream = |range: Range<usize>| start + range.start as i64..start + range.end as i64;
+        let origins = &message.gathered.origins;
+        for origin in origins.iter().filter(|_| is_decrypted) {
+            stream
+                .plaintext
+                .entry(origin.packet)
+                .or_default()
+                .push(in_stream(origin.range.clone()));
+        }
+        let Serialized { bytes, resized } = serialize(&message.tree)?;
+        let captured_end = origins.last().map_or(0, |origin| origin.range.end);
+        let spool_start = spool.stream_position()?;
+        let (mut read, mut written) = (0, 0);
+        for (range, new_len) in resized.into_iter().chain([(captured_end..captured_end, 0)]) {
+            let unchanged = read..range.start;
+            read = range.end;
+            for (len, range) in [(unchanged.len(), unchanged), (new_len, range)] {
+                stream
+                    .map
+                    .replace(in_stream(range), len, spool_start + written as u64);
+                written += len;
+            }
+        }
+        let captured = bytes.get(..written);
+        spool
+            .write_all(captured.ok_or_else(|| io::Error::other("a redacted message is too short"))?)
+    }
+
+    /// Writes the counterpart of a segment. Returns whether it has one.
+    pub(super) fn write(
+        &mut self,
+        capture: &Capture,
+        original: &Original<'_>,
+        spool: &mut SpooledTempFile,
+        writer: &mut PacketWriter<impl Write>,
+    ) -> io::Result<bool> {
+        let Original {
+            packet,
+            segment,
+            is_nat_copy,
+        } = original;
+        let (is_decrypted, keeps_acks) = (
+            self.is_decrypted,
+            !self.is_decrypted && !self.has_unselected,
+        );
+        let (stream, peer) = self.streams(match segment.ends() == self.ends {
+            true => Direction::Request,
+            false => Direction::Response,
+        });
+        let placement = match is_decrypted {
+            true => stream.place_plaintext(segment),
+            false => stream.place(segment),
+        };
+        let mut tcp = tcp_header(packet, segment)?;
+        if tcp.ack {
+            let acknowledged = if is_decrypted {
+                peer.sent
+            } else {
+                let position = peer.map.position(segment.ack);
+                peer.map.translate(position)
+            };
+            tcp.acknowledgment_number = peer.map.seq(acknowledged);
+        }
+        if *is_nat_copy && !is_decrypted && placement.end <= stream.sent {
+            return Ok(false);
+        }
+        let is_ack = segment.payload.len == 0 && segment.missing == 0;
+        let mut payloads = match &mut stream.skeleton {
+            Some(skeleton) if !is_ack && !tcp.rst => {
+                let bytes = capture.bytes(segment.payload.place, segment.payload.len as usize);
+                let payload = Payload {
+                    bytes: skeleton.redact(placement.start, bytes),
+                    missing: MAX_MISSING.min(segment.missing as usize),
+                };
+                vec![(placement.start, payload)]
+            }
+            _ => stream.read(&placement, spool)?,
+        };
+        if payloads.is_empty() && (tcp.syn || tcp.fin || tcp.rst || is_ack && keeps_acks) {
+            let position = if tcp.fin {
+                placement.end
+            } else {
+                placement.start
+            };
+            payloads.push((position, Payload::default()));
+        }
+        let (count, has_fin) = (payloads.len(), tcp.fin);
+        for (nth, (position, payload)) in (1..).zip(payloads) {
+            tcp.sequence_number = stream.map.seq(position - i64::from(tcp.syn));
+            tcp.fin = has_fin && nth == count;
+            writer.write(
+                &Packet {
+                    time: segment.payload.time,
+                    ..*packet
+                },
+                segment.ends(),
+                &tcp,
+                payload,
+            )?;
+        }
+        stream.sent = stream.sent.max(placement.end);
+        Ok(count > 0)
+    }
+}
+
+impl Stream {
+    fn place(&mut self, segment: &Segment) -> Placement {
+        let start = match segment.flags.has(Flags::SYN) {
+            // A SYN may belong to an earlier attempt with unrelated sequence numbers.
+            true => self.map.position(segment.seq.wrapping_add(1)).min(0),
+            false if segment.flags.has(Flags::RST) => self.map.position(segment.seq),
+            false => self.map.advance(segment.seq),
+        };
+        let captured_end = start + i64::from(segment.payload.len);
+        let end = captured_end + i64::from(segment.missing);
+        if segment.flags.has(Flags::FIN) {
+            self.map.set_fin(end);
+        }
+        let [start, captured_end, end] =
+            [start, captured_end, end].map(|at| self.map.translate(at));
+        Placement {
+            start,
+            captured: std::iter::once(start..captured_end).collect(),
+            end,
+        }
+    }
+
+    fn place_plaintext(&mut self, segment: &Segment) -> Placement {
+        let mut captured = self
+            .plaintext
+            .remove(&segment.payload.packet)
+            .unwrap_or_default();
+        captured.sort_by_key(|range| range.start);
+        for range in &mut captured {
+            *range = self.map.translate(range.start)..self.map.translate(range.end);
+        }
+        Placement {
+            start: if segment.flags.has(Flags::SYN) {
+                0
+            } else {
+                self.sent
+            },
+            end: captured.last().map_or(self.sent, |range| range.end),
+            captured,
+        }
+    }
+
+    /// The contiguous payloads of a segment, each with its position.
+    fn read(
+        &self,
+        placement: &Placement,
+        spool: &mut SpooledTempFile,
+    ) -> io::Result<Vec<(i64, Payload)>> {
+        let mut payloads: Vec<(i64, Payload)> = Vec::new();
+        let mut end = None;
+        let parts = placement
+            .captured
+            .iter()
+            .flat_map(|range| self.map.content(range.clone()));
+        for (part, offset) in parts {
+            let mut bytes = vec![0; (part.end - part.start) as usize];
+            spool.seek(SeekFrom::Start(offset))?;
+            spool.read_exact(&mut bytes)?;
+            match payloads.last_mut() {
+                Some((_, last)) if end == Some(part.start) => last.bytes.extend(bytes),
+                _ => payloads.push((part.start, Payload { bytes, missing: 0 })),
+            }
+            end = Some(part.end);
+        }
+        // What remains of the segment is written as cut off by the snap length.
+        if let (Some((_, last)), Some(end)) = (payloads.last_mut(), end) {
+            last.missing = usize::try_from(placement.end - end)
+                .unwrap_or(0)
+                .min(MAX_MISSING);
+        }
+        Ok(payloads)
+    }
+}

@@ -1,0 +1,54 @@
+//! A redacted capture in a temporary file, indexed like any other, so that what is derived from it
+//! cannot hold redacted data.
+
+use std::{
+    fs::File,
+    io::{self, BufWriter, Seek, Write},
+};
+
+use super::capture::{RedactedCapture, Selection, write_redacted_capture};
+use crate::files;
+use crate::source::session::{Capture, Options, Session, WriteOptions};
+
+pub(crate) struct RedactedCopy {
+    pub(crate) session: Session,
+    pub(crate) written: RedactedCapture,
+    file: File,
+}
+
+impl RedactedCopy {
+    pub(crate) fn new(
+        original: &Session,
+        selection: &Selection,
+        options: WriteOptions<'_>,
+    ) -> io::Result<RedactedCopy> {
+        let file = files::temporary_file()?;
+        let mut out = BufWriter::new(&file);
+        let written = write_redacted_capture(original, selection, &mut out, options)
+            .and_then(|written| out.flush().map(|()| written))
+            .map_err(|error| match error.kind() {
+                // A message could not be redacted.
+                io::ErrorKind::Other => error,
+                _ => files::in_temporary_directory(error),
+            })?;
+        drop(out);
+        let capture = Capture::from_file("redacted capture", &file).map_err(io::Error::other)?;
+        let options = Options {
+            keylog: None,
+            ..original.options.clone()
+        };
+        let session = Session::new(capture, options);
+        session.run(&mut session.summariser());
+        Ok(RedactedCopy {
+            session,
+            written,
+            file,
+        })
+    }
+
+    pub(crate) fn write_to(&self, mut out: impl Write) -> io::Result<()> {
+        let mut file = &self.file;
+        file.rewind()?;
+        io::copy(&mut file, &mut out).map(drop)
+    }
+}

@@ -1,0 +1,137 @@
+//! Builds the packets of a redacted capture from header fields. No original header is copied:
+//! checksums, padding, options and tunnel headers can all reveal payload.
+
+use std::{io, net::IpAddr};
+
+use etherparse::{PacketBuilder, TcpHeader, TcpHeaderSlice, TcpOptionElement};
+
+use crate::traffic::capture::{CaptureWriter, Format, LinkType, Packet, WriterProfile};
+use crate::traffic::net::{Ends, Flags, Segment};
+
+const ETHERNET: LinkType = LinkType(1);
+const HOP_LIMIT: u8 = 64;
+
+/// The largest payload that fits in an IPv4 packet whatever the TCP options.
+const MAX_PAYLOAD: usize = u16::MAX as usize - 20 - TcpHeader::MAX_LEN;
+
+/// The payload of an outgoing segment.
+#[derive(Default)]
+pub(super) struct Payload {
+    pub(super) bytes: Vec<u8>,
+    /// Further bytes that the snap length cut off.
+    pub(super) missing: usize,
+}
+
+pub(super) struct PacketWriter<W>(CaptureWriter<W>);
+
+impl<W: io::Write> PacketWriter<W> {
+    /// Starts a file whose timestamp resolution suits the `originals`.
+    pub(super) fn new<'a>(
+        out: W,
+        originals: impl Iterator<Item = Packet<'a>>,
+        format: Format,
+    ) -> io::Result<Self> {
+        let mut survey = WriterProfile::default().prefer(format);
+        originals.for_each(|packet| {
+            survey.observe(&Packet {
+                link: ETHERNET,
+                ..packet
+            })
+        });
+        CaptureWriter::new(out, survey, &[]).map(PacketWriter)
+    }
+
+    /// Writes a segment with the timestamp of `original`, in several packets if it is too large.
+    pub(super) fn write(
+        &mut self,
+        original: &Packet<'_>,
+        ends: Ends,
+        tcp: &TcpHeader,
+        payload: Payload,
+    ) -> io::Result<()> {
+        let Payload { mut bytes, missing } = payload;
+        let captured = bytes.len();
+        bytes.resize(captured + missing, 0);
+        for start in (0..bytes.len().max(1)).step_by(MAX_PAYLOAD) {
+            let end = bytes.len().min(start + MAX_PAYLOAD);
+            let header = TcpHeader {
+                sequence_number: tcp.sequence_number.wrapping_add(start as u32),
+                fin: tcp.fin && end == bytes.len(),
+                ..tcp.clone()
+            };
+            let mut frame = frame(ends, header, bytes.get(start..end).unwrap_or_default())?;
+            let original_len = frame.len() as u32;
+            frame.truncate(frame.len() - (end - captured.clamp(start, end)));
+            self.0.packet(&Packet {
+                link: ETHERNET,
+                bytes: &frame,
+                original_len,
+                ..*original
+            })?;
+        }
+        Ok(())
+    }
+
+    pub(super) fn finish(self) -> io::Result<()> {
+        self.0.finish()
+    }
+}
+
+fn frame((source, destination): Ends, tcp: TcpHeader, payload: &[u8]) -> io::Result<Vec<u8>> {
+    let ethernet = PacketBuilder::ethernet2([0; 6], [0; 6]);
+    let ip = match (source.addr, destination.addr) {
+        (IpAddr::V4(from), IpAddr::V4(to)) => ethernet.ipv4(from.octets(), to.octets(), HOP_LIMIT),
+        (IpAddr::V6(from), IpAddr::V6(to)) => ethernet.ipv6(from.octets(), to.octets(), HOP_LIMIT),
+        _ => {
+            return Err(io::Error::other(
+                "a connection mixes IPv4 and IPv6 addresses",
+            ));
+        }
+    };
+    let mut frame = Vec::new();
+    ip.tcp_header(tcp)
+        .write(&mut frame, payload)
+        .map_err(io::Error::other)?;
+    Ok(frame)
+}
+
+/// A header with the ports, flags, window, MSS and window scale of `segment`.
+pub(super) fn tcp_header(packet: &Packet<'_>, segment: &Segment) -> io::Result<TcpHeader> {
+    let original = original_header(packet, segment);
+    let window = original
+        .as_ref()
+        .map_or(u16::MAX, TcpHeaderSlice::window_size);
+    let mut header = TcpHeader::new(segment.source.port, segment.destination.port, 0, window);
+    [header.syn, header.ack, header.psh, header.fin, header.rst] =
+        [Flags::SYN, Flags::ACK, Flags::PSH, Flags::FIN, Flags::RST]
+            .map(|flag| segment.flags.has(flag));
+    let options: Vec<_> = original
+        .iter()
+        .flat_map(|original| original.options_iterator().flatten())
+        .filter(|option| {
+            matches!(
+                option,
+                TcpOptionElement::MaximumSegmentSize(_) | TcpOptionElement::WindowScale(_)
+            )
+        })
+        .collect();
+    header.set_options(&options).map_err(io::Error::other)?;
+    Ok(header)
+}
+
+/// The TCP header that ends where the payload starts. An IP fragment may have none.
+fn original_header<'a>(packet: &Packet<'a>, segment: &Segment) -> Option<TcpHeaderSlice<'a>> {
+    let end = segment
+        .payload
+        .place
+        .offset()
+        .checked_sub(packet.place.offset())? as usize;
+    (TcpHeader::MIN_LEN..=TcpHeader::MAX_LEN)
+        .step_by(4)
+        .find_map(|len| {
+            let header =
+                TcpHeaderSlice::from_slice(packet.bytes.get(end.checked_sub(len)?..end)?).ok()?;
+            (header.slice().len() == len && header.sequence_number() == segment.seq)
+                .then_some(header)
+        })
+}

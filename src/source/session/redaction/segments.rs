@@ -1,0 +1,41 @@
+//! Reads the TCP segments of a capture again, with the addresses that the index has for them.
+
+use std::iter;
+
+use crate::source::session::{Session, packet_scan::PacketScan};
+use crate::traffic::capture::Packet;
+use crate::traffic::flow::{EndpointPairs, Nat};
+use crate::traffic::net::{Hop, Segment, SegmentParser};
+
+/// A segment of the original capture.
+pub(super) struct Original<'a> {
+    pub(super) packet: Packet<'a>,
+    pub(super) segment: Segment,
+    /// Whether it was already captured on the other side of address translation.
+    pub(super) is_nat_copy: bool,
+}
+
+pub(super) fn segments<'s>(
+    session: &'s Session,
+    scan: PacketScan<'s>,
+    stop: &dyn Fn() -> bool,
+) -> impl Iterator<Item = Original<'s>> {
+    let mut parser = SegmentParser::new();
+    let (mut pairs, mut nat) = (EndpointPairs::default(), Nat::default());
+    let packets = scan.packets().take_while(move |_| !stop());
+    packets.flat_map(move |packet| {
+        let first = parser.read(&packet);
+        (first.into_iter().chain(iter::from_fn(|| parser.released())))
+            .filter(|segment| segment.matches_ports(&session.options.ports))
+            .map(|mut segment| {
+                let mut sender = pairs.sender(&segment);
+                let alias = nat.undo(&mut segment, &mut sender, Hop::of(&packet));
+                Original {
+                    packet,
+                    segment,
+                    is_nat_copy: alias.is_some(),
+                }
+            })
+            .collect::<Vec<_>>()
+    })
+}

@@ -1,0 +1,55 @@
+//! Decodes a message into the caller's sink without building a tree, for callers that need a few
+//! fields of many messages. Malformed messages are not diagnosed.
+
+use crate::protocol::decode::{Decoded, request, response};
+use crate::protocol::event::{DynSink, FieldSink, OnField, Scope, Sink};
+use crate::protocol::schema::{ApiKey, Catalogue};
+use crate::source::session::{Direction, Exchange, Kind, Session};
+
+impl Session {
+    /// Decodes one direction of an exchange into `sink`. Returns `None` and emits nothing if the
+    /// message was not captured or has no known API, as for a raw SASL token or a response without
+    /// its request.
+    pub fn decode_into<S: Sink>(
+        &self,
+        catalogue: &'static Catalogue,
+        exchange: &Exchange,
+        direction: Direction,
+        sink: &mut S,
+    ) -> Option<Decoded> {
+        let message = exchange.message(direction)?;
+        let (api, version) = exchange.api.filter(|_| exchange.kind == Kind::Api)?;
+        let frame = self.frame(message);
+        let (framing, bytes) = (frame.framing(), &frame.bytes);
+        Some(match direction {
+            Direction::Request => request(catalogue, framing, bytes, sink),
+            Direction::Response => response(catalogue, framing, bytes, ApiKey(api), version, sink),
+        })
+    }
+
+    /// Like [`Self::decode_into`], for a sink that is not worth its own copy of the decoder.
+    pub(crate) fn decode_dyn(
+        &self,
+        exchange: &Exchange,
+        direction: Direction,
+        sink: &mut dyn Sink,
+    ) -> Option<Decoded> {
+        self.decode_into(
+            Catalogue::current(),
+            exchange,
+            direction,
+            &mut DynSink(sink),
+        )
+    }
+
+    /// Passes the leaves in `scope` of one direction of an exchange to `on_field`.
+    pub(crate) fn visit_fields(
+        &self,
+        exchange: &Exchange,
+        direction: Direction,
+        scope: Scope,
+        on_field: OnField<'_>,
+    ) {
+        self.decode_dyn(exchange, direction, &mut FieldSink(scope, on_field));
+    }
+}

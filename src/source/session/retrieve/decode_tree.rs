@@ -1,0 +1,267 @@
+//! Decodes a message of a capture into a tree, as the API and version that its exchange specifies.
+
+use std::ops::Range;
+
+use super::reassembly::ReassembledMessage;
+use crate::message::annotate::{add_diagnosis_given, is_suspect};
+use crate::message::redact::RedactionReport;
+use crate::message::tree::{Builder, Tree};
+use crate::protocol::decode::{
+    DecodeAs, Decoded, Framing, Premises, Subject, envelope_response, request, response,
+    response_candidates, sasl_token, wrapped_request,
+};
+use crate::protocol::event::{Code, FieldRef, Problem, Severity};
+use crate::protocol::schema::{ApiKey, Catalogue, Direction};
+use crate::protocol::wire::{BufferId, Span};
+use crate::source::session::{Exchange, Kind, Message, Session, Termination};
+
+/// The number of candidate APIs listed for a response without its request.
+const MAX_LISTED_CANDIDATES: usize = 6;
+
+/// A decoded message and its captured bytes.
+#[derive(Debug)]
+pub struct DecodedMessage {
+    /// The decoded fields and problems.
+    pub tree: Tree,
+    /// The header fields; `None` for a raw SASL token.
+    pub decoded: Option<Decoded>,
+    /// The captured bytes and the packets that they came from.
+    pub gathered: ReassembledMessage,
+}
+
+impl Session {
+    /// Decodes one direction of an exchange, and diagnoses it if it is malformed. Returns `None` if
+    /// the message was not captured.
+    pub fn open_message(
+        &self,
+        catalogue: &'static Catalogue,
+        exchange: &Exchange,
+        direction: Direction,
+    ) -> Option<DecodedMessage> {
+        let mut message = self.decode_message(catalogue, exchange, direction)?;
+        if !self.is_redacting
+            && exchange.api.is_some()
+            && let Some(subject) = diagnosis_subject(exchange, direction)
+            && is_suspect(message.gathered.framing(), &message.tree)
+        {
+            let premises = Premises {
+                is_api_confirmed: direction == Direction::Request
+                    && self.has_valid_response(catalogue, exchange),
+                ..Premises::default()
+            };
+            let bytes = &message.gathered.bytes;
+            add_diagnosis_given(catalogue, subject, premises, bytes, &mut message.tree);
+        }
+        Some(message)
+    }
+
+    /// Whether the broker responded in the API that the request's header names.
+    fn has_valid_response(&self, catalogue: &'static Catalogue, exchange: &Exchange) -> bool {
+        self.decode_original(catalogue, exchange, Direction::Response)
+            .is_some_and(|response| !response.tree.has_errors())
+    }
+
+    /// Like [`Session::open_message`], without the diagnosis.
+    pub fn decode_message(
+        &self,
+        catalogue: &'static Catalogue,
+        exchange: &Exchange,
+        direction: Direction,
+    ) -> Option<DecodedMessage> {
+        match self.is_redacting {
+            true => self.redacted_message(exchange, direction, &mut RedactionReport::default()),
+            false => self.decode_original(catalogue, exchange, direction),
+        }
+    }
+
+    /// Decodes a message without redacting it.
+    pub(super) fn decode_original(
+        &self,
+        catalogue: &'static Catalogue,
+        exchange: &Exchange,
+        direction: Direction,
+    ) -> Option<DecodedMessage> {
+        let message = exchange.message(direction)?;
+        let gathered = self.bytes(message);
+        let framing = gathered.framing();
+        let bytes = gathered.bytes.clone();
+        let (mut tree, decoded) = self.decode_bytes(catalogue, exchange, direction, framing, bytes);
+        if let Some(first_gap) = gathered.missing.first() {
+            tree.add_problem(gap_problem(message, direction, &gathered, first_gap));
+        }
+        Some(DecodedMessage {
+            tree,
+            decoded,
+            gathered,
+        })
+    }
+
+    /// Decodes `bytes` as one direction of an exchange.
+    pub(super) fn decode_bytes(
+        &self,
+        catalogue: &'static Catalogue,
+        exchange: &Exchange,
+        direction: Direction,
+        framing: Framing<'_>,
+        bytes: Vec<u8>,
+    ) -> (Tree, Option<Decoded>) {
+        let builder = Builder::with_cluster(self.cluster());
+        match (exchange.kind, exchange.api, direction) {
+            (Kind::SaslToken, _, _) => {
+                let (tree, ()) = builder.decode(bytes, |bytes, sink| {
+                    sasl_token(framing, bytes, sink);
+                });
+                (tree, None)
+            }
+            (_, None, _) => decode_orphan(catalogue, framing, bytes, builder),
+            (_, Some(_), Direction::Request) => {
+                let (tree, decoded) = builder.decode(bytes, |bytes, sink| {
+                    request(catalogue, framing, bytes, sink)
+                });
+                (tree, Some(decoded))
+            }
+            (_, Some((key, version)), Direction::Response) if ApiKey(key) == ApiKey::ENVELOPE => {
+                let wrapped = self.wrapped_request(catalogue, exchange);
+                let (tree, decoded) = builder.decode(bytes, |bytes, sink| {
+                    envelope_response(catalogue, framing, bytes, version, wrapped, sink)
+                });
+                (tree, Some(decoded))
+            }
+            (_, Some((key, version)), Direction::Response) => {
+                let (tree, decoded) = builder.decode(bytes, |bytes, sink| {
+                    response(catalogue, framing, bytes, ApiKey(key), version, sink)
+                });
+                (tree, Some(decoded))
+            }
+        }
+    }
+
+    /// The API key and version of the request inside an Envelope request.
+    fn wrapped_request(
+        &self,
+        catalogue: &'static Catalogue,
+        exchange: &Exchange,
+    ) -> Option<(i16, i16)> {
+        let gathered = self.bytes(exchange.request.as_ref()?);
+        let framing = Framing::Cut {
+            holes: &gathered.missing,
+        };
+        wrapped_request(catalogue, framing, &gathered.bytes)
+    }
+}
+
+/// What to diagnose a message as; `None` for a response whose API is unknown.
+pub(super) fn diagnosis_subject(exchange: &Exchange, direction: Direction) -> Option<Subject> {
+    let claim = match direction {
+        Direction::Request => DecodeAs::Requests,
+        Direction::Response => {
+            let (key, version) = exchange.api?;
+            let api = ApiKey(key);
+            DecodeAs::Responses { api, version }
+        }
+    };
+    Some(Subject::Message(claim, Framing::Sized))
+}
+
+/// Decodes a response without its request as the first API and version that consumes exactly its
+/// bytes, and lists the alternatives in a note. No guess is made if bytes are missing.
+fn decode_orphan(
+    catalogue: &'static Catalogue,
+    framing: Framing<'_>,
+    bytes: Vec<u8>,
+    builder: Builder,
+) -> (Tree, Option<Decoded>) {
+    let candidates = match framing {
+        Framing::Cut { .. } => Vec::new(),
+        _ => response_candidates(catalogue, framing, &bytes),
+    };
+    let (api, version) = candidates
+        .first()
+        .map_or((ApiKey::UNKNOWN, -1), |candidate| {
+            (candidate.api, candidate.version)
+        });
+    let (mut tree, decoded) = builder.decode(bytes, |bytes, sink| {
+        response(catalogue, framing, bytes, api, version, sink)
+    });
+    let names: Vec<String> = candidates
+        .iter()
+        .take(MAX_LISTED_CANDIDATES)
+        .map(|candidate| format!("{} {}", candidate.api, candidate.version))
+        .collect();
+    let message = match (names.as_slice(), candidates.len()) {
+        ([], _) if matches!(framing, Framing::Cut { .. }) => {
+            "the request was not captured, and the API cannot be inferred because bytes are missing"
+                .to_owned()
+        }
+        ([], _) => {
+            "the request was not captured, and the response matches no API exactly".to_owned()
+        }
+        ([_], _) => {
+            "the request was not captured; the response matches only this API exactly".to_owned()
+        }
+        (names, n) if n > names.len() => format!(
+            "the request was not captured; the response could be {} or {} more",
+            names.join(", "),
+            n - names.len()
+        ),
+        (names, _) => format!(
+            "the request was not captured; the response could be {}",
+            names.join(", ")
+        ),
+    };
+    tree.add_problem(Problem {
+        severity: Severity::Note,
+        code: Code::Orphan,
+        span: Span::default(),
+        place: FieldRef::Here,
+        message,
+    });
+    (tree, Some(decoded))
+}
+
+/// The problem that reports uncaptured bytes. It counts them from the size prefix, because the
+/// reassembled buffer is capped and may be shorter.
+fn gap_problem(
+    message: &Message,
+    direction: Direction,
+    gathered: &ReassembledMessage,
+    first: &Range<usize>,
+) -> Problem {
+    let captured: usize = gathered
+        .origins
+        .iter()
+        .map(|origin| origin.range.len())
+        .sum();
+    let lost = (message.size as usize).saturating_sub(captured);
+    let after_gap = captured.saturating_sub(first.start);
+    Problem {
+        severity: Severity::Error,
+        code: Code::Gap,
+        span: Span::new(BufferId::FRAME, first.start, first.end),
+        place: FieldRef::Here,
+        message: match (after_gap, message.ended) {
+            (0, Some(ended)) => {
+                let cause = describe_termination(ended, direction);
+                let size = message.size;
+                format!("the connection ended after {captured} of {size} bytes: {cause}")
+            }
+            (0, None) => format!("the last {lost} bytes were not captured"),
+            _ => format!(
+                "{lost} bytes were not captured; {after_gap} bytes after the first gap were \
+                 captured"
+            ),
+        },
+    }
+}
+
+/// Describes which side ended the connection, and how.
+fn describe_termination(ended: Termination, direction: Direction) -> &'static str {
+    match (ended, direction) {
+        (Termination::Closed, Direction::Request) => "the client closed it",
+        (Termination::Closed, Direction::Response) => "the broker closed it",
+        (Termination::Aborted, Direction::Request)
+        | (Termination::Refused, Direction::Response) => "the client aborted it",
+        (Termination::Aborted, Direction::Response)
+        | (Termination::Refused, Direction::Request) => "the broker aborted it",
+    }
+}

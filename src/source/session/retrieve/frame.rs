@@ -1,0 +1,54 @@
+//! The bytes of a message without the packets that they came from, for passes over many messages.
+
+use std::{borrow::Cow, iter, ops::Range};
+
+use crate::protocol::decode::Framing;
+use crate::source::session::{Message, Session};
+
+/// A message, starting with its size prefix.
+pub(crate) struct Frame<'s> {
+    /// Uncaptured bytes are zero.
+    pub(crate) bytes: Cow<'s, [u8]>,
+    /// Ranges of `bytes` that were not captured, in order.
+    pub(crate) missing: Vec<Range<usize>>,
+}
+
+impl Frame<'_> {
+    pub(crate) fn framing(&self) -> Framing<'_> {
+        framing(&self.missing)
+    }
+}
+
+/// The framing with which to decode a message that lacks the `missing` ranges.
+pub(super) fn framing(missing: &[Range<usize>]) -> Framing<'_> {
+    match missing {
+        [] => Framing::Sized,
+        holes => Framing::Cut { holes },
+    }
+}
+
+impl Session {
+    /// Like [`Session::bytes`], but borrows a message that lies within one packet.
+    pub(crate) fn frame(&self, message: &Message) -> Frame<'_> {
+        let (bytes, missing) = match self.contiguous(message) {
+            Some(bytes) => (Cow::Borrowed(bytes), Vec::new()),
+            None => {
+                let reassembled = self.bytes(message);
+                (Cow::Owned(reassembled.bytes), reassembled.missing)
+            }
+        };
+        Frame { bytes, missing }
+    }
+
+    fn contiguous(&self, message: &Message) -> Option<&[u8]> {
+        let (place, size) = (message.place, message.size as usize);
+        if place.is_derived() || !message.is_in_one_packet() || !message.is_fully_captured() {
+            return None;
+        }
+        self.capture.before_reread();
+        self.capture
+            .after_reread(iter::once((place.file(), place.offset())));
+        // The file may have been truncated since it was indexed.
+        Some(self.capture.bytes(place, size)).filter(|bytes| bytes.len() == size)
+    }
+}

@@ -1,0 +1,387 @@
+//! Reads what a message says about each of its partitions, without building a tree.
+
+use std::sync::Arc;
+
+use foldhash::{HashMap, HashSet};
+use uuid::Uuid;
+
+use crate::protocol::event::{Descend, Node, Problem, Role, Severity, Shape, Sink, Value};
+use crate::protocol::explain::Cluster;
+use crate::protocol::schema::{Catalogue, Direction};
+use crate::protocol::wire::{BufferId, Span};
+use crate::source::session::{Exchange, Session};
+
+/// The rules in which the users of a [`PartitionReader`] differ.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct PartitionRules {
+    /// Whether to ignore everything after a gap or an error. A conclusion should not rest on it, but
+    /// a listing should not lose it.
+    pub(crate) stops_at_damage: bool,
+    /// Whether a bare index in an array is a row, as in AddPartitionsToTxn or a forgotten topic.
+    pub(crate) has_bare_indexes: bool,
+    /// Whether to read batch headers for [`PartitionRow::n_records`].
+    pub(crate) counts_records: bool,
+}
+
+/// A partition. Its topic is a number that [`PartitionReader::topic_name`] resolves.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) struct Partition {
+    pub(crate) topic: usize,
+    pub(crate) index: i32,
+}
+
+/// The topic of a partition whose topic was not captured.
+const NO_TOPIC: usize = usize::MAX;
+
+/// The fields of one message. Offsets, times and limits that are negative are `None`.
+#[derive(Debug, Default)]
+pub(crate) struct PartitionedBody {
+    /// The sender, if it is a broker or controller that replicates the partitions.
+    pub(crate) replica_id: Option<i32>,
+    pub(crate) is_read_committed: bool,
+    pub(crate) max_wait_ms: Option<i64>,
+    pub(crate) min_bytes: Option<i64>,
+    pub(crate) session_id: Option<i32>,
+    pub(crate) session_epoch: Option<i32>,
+    pub(crate) group: String,
+    pub(crate) transactional_id: Option<Arc<str>>,
+    pub(crate) has_records: bool,
+    /// In wire order.
+    pub(crate) rows: Vec<PartitionRow>,
+}
+
+/// The fields of one partition in a message.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct PartitionRow {
+    pub(crate) partition: Partition,
+    /// The first code that is not 0, if there are several.
+    pub(crate) error: Option<i16>,
+    pub(crate) fetch_offset: Option<i64>,
+    pub(crate) committed_offset: Option<i64>,
+    /// The offset assigned to a produced batch.
+    pub(crate) base_offset: Option<i64>,
+    pub(crate) append_time: Option<i64>,
+    pub(crate) high_watermark: Option<i64>,
+    pub(crate) last_stable_offset: Option<i64>,
+    pub(crate) leader: Option<i64>,
+    pub(crate) leader_epoch: Option<i64>,
+    /// A compressed message set counts as one record, to avoid decompressing it.
+    pub(crate) n_records: u64,
+    /// The size of its batches on the wire.
+    pub(crate) record_bytes: u64,
+    /// The producer id and first offset of each aborted transaction.
+    pub(crate) aborted: Vec<(i64, i64)>,
+    /// The first offset, last offset and delivery count of each range that a share consumer acquired.
+    pub(crate) acquired: Vec<(i64, i64, i16)>,
+}
+
+/// A sink for messages that name partitions. In all messages that it reads, a topic has the same
+/// number, whether they give its name or its id.
+#[derive(Debug)]
+pub(crate) struct PartitionReader<'s> {
+    session: &'s Session,
+    cluster: Arc<Cluster>,
+    rules: PartitionRules,
+    names: Vec<Arc<str>>,
+    by_name: HashMap<Arc<str>, usize>,
+    by_id: HashMap<Uuid, usize>,
+    /// The topics that are known only by their id.
+    unnamed: HashSet<usize>,
+    pub(crate) body: PartitionedBody,
+    position: Position,
+}
+
+/// The state within one message.
+#[derive(Debug, Default)]
+struct Position {
+    topic: Option<usize>,
+    /// Whether the previous field was a topic name, which a nil id does not replace.
+    follows_name: bool,
+    depth: usize,
+    /// The depth of the last row's struct, while it is open.
+    row_depth: Option<usize>,
+    /// The first fields of an aborted transaction or acquired range.
+    producer_id: Option<i64>,
+    first_offset: i64,
+    last_offset: i64,
+    is_damaged: bool,
+}
+
+impl<'s> PartitionReader<'s> {
+    pub(crate) fn new(session: &'s Session, rules: PartitionRules) -> PartitionReader<'s> {
+        PartitionReader {
+            session,
+            cluster: session.cluster(),
+            rules,
+            names: Vec::new(),
+            by_name: HashMap::default(),
+            by_id: HashMap::default(),
+            unnamed: HashSet::default(),
+            body: PartitionedBody::default(),
+            position: Position::default(),
+        }
+    }
+
+    /// Reads one message. The body is empty if it was not captured.
+    pub(crate) fn read(&mut self, exchange: &Exchange, direction: Direction) -> &PartitionedBody {
+        let mut rows = std::mem::take(&mut self.body).rows;
+        rows.clear();
+        (self.body.rows, self.position) = (rows, Position::default());
+        let session = self.session;
+        session.decode_into(Catalogue::current(), exchange, direction, self);
+        &self.body
+    }
+
+    /// The name of a partition's topic, or else its id in base64; `None` if neither was captured.
+    pub(crate) fn topic_name(&self, partition: Partition) -> Option<&Arc<str>> {
+        self.names.get(partition.topic)
+    }
+
+    /// Like [`Self::topic_name`], but empty in place of `None`.
+    pub(crate) fn topic(&self, partition: Partition) -> &str {
+        self.topic_name(partition).map_or("", AsRef::as_ref)
+    }
+
+    /// The partition with this topic name and index, if a message has named the topic.
+    pub(crate) fn partition(&self, topic: Option<&str>, index: i32) -> Option<Partition> {
+        let topic = topic.map_or(Some(NO_TOPIC), |name| self.by_name.get(name).copied())?;
+        Some(Partition { topic, index })
+    }
+
+    /// A partition as Kafka writes it, e.g. `orders-0`.
+    pub(crate) fn label(&self, partition: Partition) -> String {
+        format!("{}-{}", self.topic(partition), partition.index)
+    }
+
+    /// Whether the topic is known only by its id.
+    pub(crate) fn is_unnamed(&self, topic: usize) -> bool {
+        self.unnamed.contains(&topic)
+    }
+
+    /// Gives the topic `unnamed` the name of the topic `named`, whose number is no longer used.
+    pub(crate) fn merge_topics(&mut self, unnamed: usize, named: usize) {
+        if let Some(name) = self.names.get(named).cloned()
+            && let Some(slot) = self.names.get_mut(unnamed)
+        {
+            self.by_name.insert(Arc::clone(&name), unnamed);
+            *slot = name;
+        }
+    }
+
+    fn number_of_name(&mut self, name: &str) -> usize {
+        if let Some(&number) = self.by_name.get(name) {
+            return number;
+        }
+        let name = Arc::<str>::from(name);
+        self.by_name.insert(Arc::clone(&name), self.names.len());
+        self.names.push(name);
+        self.names.len() - 1
+    }
+
+    fn number_of_id(&mut self, id: Uuid) -> usize {
+        if let Some(&number) = self.by_id.get(&id) {
+            return number;
+        }
+        let number = self.number_of_name(&self.cluster.topic_or_id(id));
+        self.by_id.insert(id, number);
+        if self.cluster.topic(id).is_none() {
+            self.unnamed.insert(number);
+        }
+        number
+    }
+
+    fn row(&mut self) -> Option<&mut PartitionRow> {
+        let is_ignored = self.rules.stops_at_damage && self.position.is_damaged;
+        let is_open = self.position.row_depth.is_some() && !is_ignored;
+        self.body.rows.last_mut().filter(|_| is_open)
+    }
+
+    fn integer(&mut self, name: &str, int: i64) {
+        let known = (int >= 0).then_some(int);
+        let (body, position) = (&mut self.body, &mut self.position);
+        match (name, position.row_depth.and(body.rows.last_mut())) {
+            ("FetchOffset", Some(row)) => row.fetch_offset = known,
+            ("CommittedOffset", Some(row)) => row.committed_offset = known,
+            ("BaseOffset", Some(row)) => row.base_offset = known,
+            ("LogAppendTimeMs", Some(row)) => row.append_time = known,
+            ("HighWatermark", Some(row)) => row.high_watermark = known,
+            ("LastStableOffset", Some(row)) => row.last_stable_offset = known,
+            ("LeaderId", Some(row)) => row.leader = known,
+            ("LeaderEpoch", Some(row)) => row.leader_epoch = known,
+            ("ProducerId", Some(_)) => position.producer_id = Some(int),
+            ("FirstOffset", Some(row)) => {
+                position.first_offset = int;
+                let aborted = position.producer_id.take().map(|id| (id, int));
+                row.aborted.extend(aborted);
+            }
+            ("LastOffset", Some(_)) => position.last_offset = int,
+            ("DeliveryCount", Some(row)) => {
+                let range = (position.first_offset, position.last_offset, int as i16);
+                row.acquired.push(range);
+            }
+            ("ReplicaId", None) => body.replica_id = known.map(|id| id as i32),
+            ("IsolationLevel", None) => body.is_read_committed = int == 1,
+            ("MaxWaitMs", None) => body.max_wait_ms = known,
+            ("MinBytes", None) => body.min_bytes = known,
+            ("SessionId", None) => body.session_id = Some(int as i32),
+            ("SessionEpoch", None) => body.session_epoch = Some(int as i32),
+            _ => {}
+        }
+    }
+}
+
+impl Sink for PartitionReader<'_> {
+    fn enter(&mut self, node: &Node, _: BufferId, _: usize) -> Descend {
+        self.position.depth += 1;
+        let is_wanted = match (node.role, node.shape) {
+            (Role::Records, Shape::Content { len, .. }) => {
+                self.body.has_records |= len > 0;
+                if let Some(row) = self.row() {
+                    row.record_bytes += len as u64;
+                }
+                self.rules.counts_records
+            }
+            (Role::Batch, _) => true,
+            (Role::Message, _) => {
+                if let Some(row) = self.row() {
+                    row.n_records += 1;
+                }
+                false
+            }
+            (_, Shape::Array { of: "int32", .. }) => self.rules.has_bare_indexes,
+            (_, Shape::Array { of: "Record", .. }) => false,
+            (_, Shape::Frame | Shape::Header { .. } | Shape::Content { .. }) => false,
+            _ => true,
+        };
+        match is_wanted {
+            true => Descend::Into,
+            false => Descend::Skip,
+        }
+    }
+
+    fn value(&mut self, node: &Node, value: Value<'_>, _: Span) {
+        let follows_name = std::mem::take(&mut self.position.follows_name);
+        match (node.role, value) {
+            _ if self.rules.stops_at_damage && self.position.is_damaged => {}
+            (Role::NotCaptured | Role::Undecoded, _) => self.position.is_damaged = true,
+            (Role::Length { .. } | Role::Encoding, _) => {}
+            (Role::TopicName, Value::String(name, _)) => {
+                self.position.topic = Some(self.number_of_name(&String::from_utf8_lossy(name)));
+                self.position.follows_name = true;
+            }
+            (Role::TopicId, Value::Uuid(id)) if !(id.is_nil() && follows_name) => {
+                self.position.topic = Some(self.number_of_id(id));
+            }
+            (Role::GroupId, Value::String(group, _)) => {
+                self.body.group.push_str(&String::from_utf8_lossy(group));
+            }
+            (Role::TransactionalId, Value::String(id, _)) if !id.is_empty() => {
+                self.body.transactional_id = Some(String::from_utf8_lossy(id).into());
+            }
+            (Role::Partition, Value::Int32(index)) => {
+                let topic = self.position.topic.unwrap_or(NO_TOPIC);
+                self.position.row_depth = Some(self.position.depth);
+                self.body.rows.push(PartitionRow {
+                    partition: Partition { topic, index },
+                    ..PartitionRow::default()
+                });
+            }
+            (Role::ErrorCode, Value::Int16(code)) => {
+                if let Some(row) = self.row().filter(|row| !row.has_error()) {
+                    row.error = Some(code);
+                }
+            }
+            (Role::RecordsCount, Value::Int32(count)) => {
+                if let Some(row) = self.row() {
+                    row.n_records += u64::try_from(count).unwrap_or(0);
+                }
+            }
+            (_, Value::Bytes([_, ..], _)) if node.name == "Records" => self.body.has_records = true,
+            (_, Value::Int8(int)) => self.integer(node.name, int.into()),
+            (_, Value::Int16(int)) => self.integer(node.name, int.into()),
+            (_, Value::Int32(int)) => self.integer(node.name, int.into()),
+            (_, Value::Int64(int)) => self.integer(node.name, int),
+            _ => {}
+        }
+    }
+
+    fn leave(&mut self, _: usize) {
+        let position = &mut self.position;
+        position.depth = position.depth.saturating_sub(1);
+        position.row_depth = position.row_depth.filter(|&depth| depth <= position.depth);
+    }
+
+    // Embedded structures do not refer to this exchange's partitions.
+    fn wants_content(&self) -> bool {
+        false
+    }
+
+    fn problem(&mut self, problem: Problem) {
+        self.position.is_damaged |= problem.severity == Severity::Error;
+    }
+}
+
+impl PartitionRow {
+    pub(crate) fn has_error(&self) -> bool {
+        self.error.is_some_and(|code| code != 0)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value as Json, json};
+
+    use super::*;
+    use crate::protocol::decode::{Framing, request};
+    use crate::protocol::encode::{self, request_frame};
+    use crate::protocol::schema::ApiKey;
+    use crate::source::session::{Capture, Options};
+
+    fn frame(api: ApiKey, version: i16, values: &Json) -> Vec<u8> {
+        let catalogue = Catalogue::current();
+        let plan = catalogue.api_plan(api, Direction::Request, version);
+        let body = encode::body(plan.unwrap(), values).unwrap();
+        request_frame(catalogue, api, version, 1, None, &body)
+    }
+
+    /// The label and number of records of each row.
+    fn rows(frame: &[u8], rules: PartitionRules) -> Vec<String> {
+        let file = include_bytes!(concat!(env!("CARGO_MANIFEST_DIR"), "/samples/topics.pcap"));
+        let capture = Capture::from_bytes(vec![file.to_vec()]).unwrap();
+        let session = Session::new(capture, Options::default());
+        let mut reader = PartitionReader::new(&session, rules);
+        request(Catalogue::current(), Framing::Sized, frame, &mut reader);
+        let text =
+            |row: &PartitionRow| format!("{}:{}", reader.label(row.partition), row.n_records);
+        reader.body.rows.iter().map(text).collect()
+    }
+
+    #[test]
+    fn forgotten_partitions_are_rows_only_with_bare_indexes() {
+        let values = json!({
+            "Topics": [{"Topic": "a", "Partitions": [{"Partition": 1}]}],
+            "ForgottenTopicsData": [{"Topic": "b", "Partitions": [2]}],
+        });
+        let fetch = frame(ApiKey::FETCH, 11, &values);
+        let mut rules = PartitionRules::default();
+        assert_eq!(rows(&fetch, rules), ["a-1:0"]);
+        rules.has_bare_indexes = true;
+        assert_eq!(rows(&fetch, rules), ["a-1:0", "b-2:0"]);
+    }
+
+    #[test]
+    fn records_are_counted_and_damage_ends_a_message_only_on_request() {
+        let batches = json!([{"records": [{"value": "ee"}, {"value": "ff"}]}]);
+        let partitions = [0, 1].map(|index| json!({"Index": index, "Records": batches}));
+        let values = json!({"TopicData": [{"Name": "a", "PartitionData": partitions}]});
+        let mut produce = frame(ApiKey::PRODUCE, 7, &values);
+        // The CRC of the first batch no longer matches.
+        *produce.iter_mut().find(|byte| **byte == 0xee).unwrap() = 0;
+        let mut rules = PartitionRules::default();
+        assert_eq!(rows(&produce, rules), ["a-0:0", "a-1:0"]);
+        rules.counts_records = true;
+        assert_eq!(rows(&produce, rules), ["a-0:2", "a-1:2"]);
+        rules.stops_at_damage = true;
+        assert_eq!(rows(&produce, rules).len(), 1);
+    }
+}

@@ -1,0 +1,101 @@
+//! Applies redaction to the decoded messages of a capture.
+
+use super::decode_tree::DecodedMessage;
+use crate::message::redact::{
+    Identification, RedactionReport, is_public_text, redact, redact_header,
+};
+use crate::message::tree::{Builder, NodeId, Tree};
+use crate::protocol::decode::{Framing, response, response_candidates};
+use crate::protocol::event::Shape;
+use crate::protocol::schema::{Catalogue, Direction};
+use crate::source::session::{Exchange, Kind, Session};
+
+impl Session {
+    /// Redacts every message that is decoded from now on, so that no output can bypass it.
+    pub(crate) fn enable_redaction(&mut self) {
+        self.is_redacting = true;
+        self.index_mut()
+            .mask_names(|name| !is_public_text(name.as_bytes()));
+        let malformed: Vec<Exchange> =
+            (self.index().exchanges().filter(|it| it.problems > 0)).collect();
+        for exchange in &malformed {
+            self.redact_summary(exchange, Direction::Request);
+            self.redact_summary(exchange, Direction::Response);
+        }
+    }
+
+    /// Removes from the index what was read from a header or body that redaction discards.
+    fn redact_summary(&self, exchange: &Exchange, direction: Direction) {
+        let Some(message) = self.decode_message(self.options.catalogue, exchange, direction) else {
+            return;
+        };
+        let mut index = self.index_mut();
+        let Some(row) = index.row_mut(exchange.n - 1) else {
+            return;
+        };
+        let tree = &message.tree;
+        let mut parts = tree.children(NodeId::ROOT).filter_map(|id| tree.node(id));
+        if !parts.any(|node| matches!(node.shape, Shape::Body { .. })) {
+            (row.topics, row.records) = (0, 0);
+            match direction {
+                Direction::Request if message.decoded.is_none() => row.client_id = 0,
+                Direction::Request => {}
+                Direction::Response => row.errors = 0,
+            }
+        }
+    }
+
+    /// Decodes and redacts one message, and adds what was removed to `report`.
+    pub(crate) fn redacted_message(
+        &self,
+        exchange: &Exchange,
+        direction: Direction,
+        report: &mut RedactionReport,
+    ) -> Option<DecodedMessage> {
+        let catalogue = self.options.catalogue;
+        let mut message = self.decode_original(catalogue, exchange, direction)?;
+        let identification = match (exchange.kind, exchange.api) {
+            (Kind::Api, None) => identify_orphan(catalogue, &message.gathered.bytes),
+            _ => Identification::Certain,
+        };
+        message.tree = redact(&message.tree, identification, report);
+        message.decoded = message
+            .decoded
+            .and_then(|decoded| redact_header(&decoded, &message.tree));
+        message.gathered.bytes = frame(&message.tree).to_vec();
+        Some(message)
+    }
+}
+
+/// The API of a response without its request is a guess. The guess is harmless if every API that
+/// fits leads to the same redacted bytes.
+fn identify_orphan(catalogue: &'static Catalogue, bytes: &[u8]) -> Identification {
+    let candidates = response_candidates(catalogue, Framing::Sized, bytes);
+    let mut results = candidates.iter().map(|candidate| {
+        let (tree, _) = Builder::build(bytes.to_vec(), |bytes, sink| {
+            response(
+                catalogue,
+                Framing::Sized,
+                bytes,
+                candidate.api,
+                candidate.version,
+                sink,
+            )
+        });
+        redact(
+            &tree,
+            Identification::Certain,
+            &mut RedactionReport::default(),
+        )
+    });
+    match results.next() {
+        Some(first) if results.all(|other| frame(&other) == frame(&first)) => {
+            Identification::Certain
+        }
+        _ => Identification::Ambiguous,
+    }
+}
+
+fn frame(tree: &Tree) -> &[u8] {
+    tree.bytes(tree.span(NodeId::ROOT))
+}

@@ -1,0 +1,42 @@
+//! Decodes a message again, with edited bytes or under a different interpretation. The capture and
+//! the index are not modified.
+
+use super::decode_tree::diagnosis_subject;
+use crate::message::annotate::{Annotated, Interpretation, annotate_with, diagnose_if_suspect};
+use crate::message::tree::Builder;
+use crate::protocol::schema::{Catalogue, Direction};
+use crate::source::session::{Exchange, Session};
+
+impl Session {
+    /// Decodes `bytes` in place of one message of the exchange. Returns `None` if `interpretation`
+    /// names an unknown structure.
+    pub fn reread(
+        &self,
+        catalogue: &'static Catalogue,
+        exchange: &Exchange,
+        direction: Direction,
+        bytes: &[u8],
+        interpretation: &Interpretation,
+    ) -> Option<Annotated> {
+        // Uncaptured ranges still apply as long as the length is unchanged.
+        let missing = exchange
+            .message(direction)
+            .map(|message| self.bytes(message))
+            .filter(|original| original.bytes.len() == bytes.len())
+            .map(|original| original.missing)
+            .unwrap_or_default();
+        let framing = super::frame::framing(&missing);
+        if *interpretation != Interpretation::Captured {
+            let builder = Builder::with_cluster(self.cluster());
+            return annotate_with(catalogue, builder, framing, bytes, interpretation);
+        }
+        let (mut tree, decoded) =
+            self.decode_bytes(catalogue, exchange, direction, framing, bytes.to_vec());
+        if decoded.is_some()
+            && let Some(subject) = diagnosis_subject(exchange, direction)
+        {
+            diagnose_if_suspect(catalogue, subject, framing, bytes, &mut tree);
+        }
+        Some(Annotated { tree, decoded })
+    }
+}

@@ -1,0 +1,165 @@
+//! Memory-maps a file that is not a capture, such as a log segment, decompressing it if necessary.
+
+use std::{
+    fs::File,
+    io::{self, Read, Seek, SeekFrom, Write},
+    path::Path,
+};
+
+use super::{
+    batch_framing::BatchFraming,
+    limits,
+    map::Map,
+    resync::is_zero,
+    spool::{CHUNK_LEN, SPOOL_ADDRESS_SPACE, SpoolQuota, SpoolScheduler, create_spool},
+};
+use crate::files::in_temporary_directory;
+use crate::traffic::capture::{
+    Error,
+    format::{Codec, SNIFF_LEN},
+};
+
+/// The memory-mapped, decompressed content of a file.
+#[derive(Debug)]
+pub struct MappedFile {
+    map: Map,
+    /// Number of valid bytes in `map`.
+    len: usize,
+}
+
+/// Pages are released in chunks of this size, which is a few milliseconds of reading.
+const RELEASE_CHUNK_LEN: usize = 16 << 20;
+
+impl MappedFile {
+    /// Reads the first `len` decompressed bytes of a file.
+    ///
+    /// # Errors
+    /// The file cannot be opened, read or decompressed.
+    pub fn read_prefix(path: &Path, len: u64) -> io::Result<Vec<u8>> {
+        let mut prefix = Vec::new();
+        match MappedFile::decoder(path)?
+            .take(len)
+            .read_to_end(&mut prefix)
+        {
+            // Later damage is reported when the file is opened.
+            Err(error) if prefix.is_empty() => Err(error),
+            _ => Ok(prefix),
+        }
+    }
+
+    /// Reads a file sequentially, decompressing it if necessary.
+    pub(crate) fn decoder(path: &Path) -> io::Result<Box<dyn Read + Send>> {
+        let mut file = File::open(path)?;
+        let mut prefix = Vec::new();
+        (&mut file).take(SNIFF_LEN).read_to_end(&mut prefix)?;
+        let codec = Codec::detect(&prefix);
+        let all = io::Cursor::new(prefix).chain(file);
+        match codec {
+            Some(codec) => codec.decoder(all),
+            None => Ok(Box::new(all)),
+        }
+    }
+
+    /// Maps a regular file, decompressing it if necessary.
+    ///
+    /// # Errors
+    /// The path is not a regular file, or cannot be opened, decompressed or mapped.
+    pub fn open(path: &Path) -> Result<MappedFile, Error> {
+        let name = path.display().to_string();
+        let failed = |source| Error::Open {
+            name: name.clone(),
+            source,
+        };
+        let file = File::open(path).map_err(failed)?;
+        let metadata = file.metadata().map_err(failed)?;
+        if !metadata.is_file() {
+            return Err(Error::Directory { name });
+        }
+        let map = Map::new(&file, metadata.len()).map_err(failed)?;
+        match Codec::detect(map.bytes()) {
+            Some(codec) => MappedFile::decompress(&name, file, codec),
+            None => Ok(MappedFile {
+                len: map.bytes().len(),
+                map,
+            }),
+        }
+    }
+
+    /// Decompresses a log segment into a temporary file, up to its end or a limit.
+    fn decompress(name: &str, file: File, codec: Codec) -> Result<MappedFile, Error> {
+        let spooling = |source| Error::Spool {
+            name: name.to_owned(),
+            source,
+        };
+        let decompressing = |source| Error::Decompress {
+            name: name.to_owned(),
+            kind: codec.name(),
+            source,
+        };
+        let (mut spool, map) = create_spool(SPOOL_ADDRESS_SPACE).map_err(spooling)?;
+        let mut quota = SpoolQuota::new("compressed input is", &map, &SpoolScheduler::new(1))
+            .map_err(spooling)?;
+        let mut framing = BatchFraming::new(limits::INVALID_BYTES.configured().map_err(spooling)?);
+        let mut from = codec.decoder(file).map_err(decompressing)?;
+        let mut chunk = vec![0; CHUNK_LEN];
+        let mut len = 0;
+        loop {
+            let bytes = match from.read(quota.clamp(&mut chunk)) {
+                Ok(0) => break,
+                Ok(n) => chunk.get(..n).unwrap_or_default(),
+                Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
+                Err(error) => return Err(decompressing(error)),
+            };
+            if let Err(error) = quota
+                .reserve(&spool, bytes.len())
+                .and_then(|()| append_sparse(&mut spool, bytes).map_err(in_temporary_directory))
+            {
+                limits::report(name, &error);
+                break;
+            }
+            len += bytes.len() as u64;
+            framing.push(bytes);
+            if let Some((valid_len, message)) = framing.exceeded() {
+                limits::report(name, &message);
+                len = valid_len;
+                break;
+            }
+        }
+        spool.set_len(len).map_err(spooling)?;
+        Ok(MappedFile {
+            len: usize::try_from(len).unwrap_or(usize::MAX),
+            // The address space has room for only a few maps of the spool's maximum size.
+            map: Map::new(&spool, len).map_err(spooling)?,
+        })
+    }
+
+    /// The content of the file.
+    pub fn bytes(&self) -> &[u8] {
+        let bytes = self.map.bytes();
+        bytes.get(..self.len).unwrap_or(bytes)
+    }
+
+    /// Releases all pages, once a reader has reached the end.
+    pub(crate) fn release_all_pages(&self) {
+        self.map.release(0, self.bytes().len());
+    }
+
+    /// Releases the pages that a sequential reader has passed in moving from `before` to `at`.
+    pub fn release_pages(&self, before: usize, at: usize) {
+        let chunk_of = |at: usize| at / RELEASE_CHUNK_LEN;
+        if chunk_of(before) < chunk_of(at) {
+            let from = chunk_of(before) * RELEASE_CHUNK_LEN;
+            self.map
+                .release(from, chunk_of(at) * RELEASE_CHUNK_LEN - from);
+        }
+    }
+}
+
+/// Appends `bytes`, leaving a sparse region if they are all zero, as most of a preallocated segment
+/// is.
+fn append_sparse(file: &mut File, bytes: &[u8]) -> io::Result<()> {
+    match is_zero(bytes) {
+        true => file.seek(SeekFrom::Current(bytes.len() as i64)).map(drop),
+        false => file.write_all(bytes),
+    }
+}

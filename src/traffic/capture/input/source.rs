@@ -1,0 +1,334 @@
+//! One open capture file, and the state that its readers share.
+
+use std::collections::HashMap;
+use std::fs::File;
+use std::io;
+use std::net::IpAddr;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use super::content::Content;
+use super::followed_file::FollowedFile;
+use super::limits;
+use super::map::Map;
+use super::readahead::SharedReadahead;
+use super::resync::Resync;
+use super::spool::{READ_AHEAD, SpoolEnd, SpoolFailure, SpoolProgress, SpoolScheduler};
+use crate::traffic::capture::{
+    CaptureWarning, Compression, Error, FileOffset, Format,
+    format::{Codec, pcapng::Section},
+};
+
+/// The location of decryption secrets embedded in a pcapng file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Secret {
+    /// The pcapng secrets type: `0x544c534b` for a TLS key log.
+    pub kind: u32,
+    /// Offset of the first byte.
+    pub place: FileOffset,
+    /// Number of bytes.
+    pub len: u32,
+}
+
+/// Host names from name resolution blocks.
+#[derive(Debug, Default)]
+struct Hosts {
+    names: HashMap<IpAddr, String>,
+    /// Offset of the last block that contributed a name.
+    last: u64,
+}
+
+/// Host names kept per input. More would not help a human reader.
+const MAX_HOSTS: usize = 10_000;
+
+/// The largest decompressed size that is worth waiting for: a tenth of a second of work.
+const MAX_SETTLED_LEN: u64 = 64 << 20;
+
+// The size has to settle before a reader requests more.
+const _: () = assert!(MAX_SETTLED_LEN <= READ_AHEAD);
+
+/// One opened input.
+#[derive(Debug)]
+pub(crate) struct Source {
+    name: String,
+    map: Map,
+    readahead: SharedReadahead,
+    resync: Resync,
+    progress: Arc<SpoolProgress>,
+    format: Format,
+    codec: Option<Codec>,
+    is_live: bool,
+    is_spooled: bool,
+    /// The mapped file, if another process may truncate it.
+    file: Option<File>,
+    /// The file being followed, if any.
+    followed: Option<Arc<FollowedFile>>,
+    /// Time of the first packet, if it has been determined.
+    first_time: Option<i64>,
+    sections: Mutex<Vec<Arc<Section>>>,
+    secrets: Mutex<Vec<Secret>>,
+    hosts: Mutex<Hosts>,
+}
+
+impl Source {
+    /// Opens content as a capture.
+    pub(crate) fn new(content: Content) -> Result<Source, Error> {
+        let Some(format) = Format::detect(content.available()) else {
+            return Err(content.reject());
+        };
+        let resync = match limits::INVALID_BYTES.configured() {
+            Ok(limit) => Resync::new(limit),
+            Err(source) => {
+                content.progress.abandon();
+                let name = content.name;
+                return Err(Error::Open { name, source });
+            }
+        };
+        Ok(Source {
+            resync,
+            name: content.name,
+            map: content.map,
+            readahead: SharedReadahead::default(),
+            progress: content.progress,
+            format,
+            codec: content.codec,
+            is_live: content.is_live,
+            is_spooled: content.is_spooled,
+            file: content.file,
+            followed: None,
+            first_time: None,
+            sections: Mutex::default(),
+            secrets: Mutex::default(),
+            hosts: Mutex::default(),
+        })
+    }
+
+    /// Opens a file that is still being written.
+    pub(crate) fn follow(
+        followed: &Arc<FollowedFile>,
+        scheduler: &Arc<SpoolScheduler>,
+    ) -> Result<Source, Error> {
+        let name = followed.name();
+        let reader = followed.reader().map_err(|source| Error::Open {
+            name: name.clone(),
+            source,
+        })?;
+        let mut source = Source::new(Content::live(name.clone(), reader, scheduler)?)?;
+        source.followed = Some(Arc::clone(followed));
+        match source.codec {
+            Some(codec) => Err(Error::FollowCompressed {
+                name,
+                kind: codec.name(),
+            }),
+            None => Ok(source),
+        }
+    }
+
+    pub(crate) fn name(&self) -> &str {
+        &self.name
+    }
+
+    /// Whether the input is a pipe or a followed file.
+    pub(crate) fn is_live(&self) -> bool {
+        self.is_live
+    }
+
+    pub(crate) fn format(&self) -> Format {
+        self.format
+    }
+
+    pub(crate) fn compression(&self) -> Option<Compression> {
+        self.codec?.compression()
+    }
+
+    /// Time of the first packet; `None` for inputs that are read after all others.
+    pub(crate) fn first_time(&self) -> Option<i64> {
+        self.first_time
+    }
+
+    pub(crate) fn set_first_time(&mut self, time: Option<i64>) {
+        self.first_time = time;
+    }
+
+    /// Number of bytes available, and whether the input is complete.
+    pub(crate) fn filled(&self) -> (u64, bool) {
+        // The order matters: bytes that arrive between the two loads are seen by the next call.
+        let done = self.progress.is_complete();
+        (self.progress.filled(), done)
+    }
+
+    /// The final size, `Some(None)` if it is too large to wait for, or `None` while it is unknown.
+    pub(crate) fn settled(&self) -> Option<Option<u64>> {
+        let (filled, complete) = self.filled();
+        if self.is_spooled && filled > MAX_SETTLED_LEN {
+            return Some(None);
+        }
+        complete.then_some(Some(filled))
+    }
+
+    /// Why the input ended prematurely, if it did.
+    pub(crate) fn failure(&self) -> Option<CaptureWarning> {
+        match &*self.progress.end() {
+            Some(SpoolEnd::Failed(SpoolFailure::Decompress(error))) => {
+                Some(CaptureWarning::Decompression {
+                    message: error.to_string(),
+                })
+            }
+            Some(SpoolEnd::Failed(SpoolFailure::Read(error) | SpoolFailure::Spool(error))) => {
+                Some(CaptureWarning::Read {
+                    message: error.to_string(),
+                })
+            }
+            _ => None,
+        }
+    }
+
+    /// Signals that a reader has consumed the first `filled` bytes and needs more.
+    pub(crate) fn request_more(&self, filled: u64) {
+        self.progress.request_more(filled);
+    }
+
+    /// Stops spooling once a reader can go no further, and reports it if the spool ran out of
+    /// space.
+    pub(crate) fn finish(&self) {
+        self.progress.abandon();
+        if let Some(SpoolEnd::Failed(SpoolFailure::Spool(error))) = &*self.progress.end() {
+            limits::report(&self.name, error);
+        }
+    }
+
+    pub(crate) fn resync(&self) -> &Resync {
+        &self.resync
+    }
+
+    /// Waits for more bytes or until the timeout.
+    pub(crate) fn wait(&self, timeout: Duration) {
+        self.progress.wait(timeout);
+    }
+
+    /// The available bytes from `offset` on.
+    pub(crate) fn bytes_from(&self, offset: u64) -> &[u8] {
+        let filled = self.progress.filled() as usize;
+        let bytes = self.map.bytes();
+        let available = bytes.get(..filled).unwrap_or(bytes);
+        usize::try_from(offset)
+            .ok()
+            .and_then(|offset| available.get(offset..))
+            .unwrap_or_default()
+    }
+
+    /// Detects that another process has truncated the file, since pages past the new end must not
+    /// be accessed. Call it periodically before reading. A truncation between the check and the
+    /// access still terminates the program.
+    pub(crate) fn check_length(&self) {
+        let Some(Ok(metadata)) = self.file.as_ref().map(File::metadata) else {
+            return;
+        };
+        if metadata.len() < self.progress.filled() {
+            let error = io::Error::other("the file was truncated while being read");
+            self.progress.shrink(metadata.len(), error);
+        }
+    }
+
+    /// Removes the input from the resident set. It stays readable.
+    pub(crate) fn release_pages(&self) {
+        self.map.release(0, self.bytes_from(0).len());
+    }
+
+    pub(crate) fn map(&self) -> &Map {
+        &self.map
+    }
+
+    pub(crate) fn readahead(&self) -> &SharedReadahead {
+        &self.readahead
+    }
+
+    /// The pcapng sections read so far, sorted by offset.
+    pub(crate) fn sections(&self) -> MutexGuard<'_, Vec<Arc<Section>>> {
+        self.sections.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The section that contains offset `at`, if it has been read.
+    pub(crate) fn section(&self, at: u64) -> Option<Arc<Section>> {
+        let sections = self.sections();
+        let after = sections.partition_point(|section| section.at <= at);
+        sections.get(after.checked_sub(1)?).map(Arc::clone)
+    }
+
+    /// Adds a host name from the block at `at`.
+    pub(crate) fn add_host(&self, at: u64, address: IpAddr, name: String) {
+        let mut hosts = self.hosts();
+        // Earlier blocks have been read before. One block may add several names.
+        if at < hosts.last || hosts.names.len() >= MAX_HOSTS {
+            return;
+        }
+        hosts.last = at;
+        hosts.names.entry(address).or_insert(name);
+    }
+
+    pub(crate) fn host(&self, address: IpAddr) -> Option<String> {
+        // Called for every listed exchange, so avoid the lock for formats without names.
+        if self.format != Format::Pcapng {
+            return None;
+        }
+        self.hosts().names.get(&address).cloned()
+    }
+
+    fn hosts(&self) -> MutexGuard<'_, Hosts> {
+        self.hosts.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(crate) fn add_secret(&self, secret: Secret) {
+        let mut secrets = self.secrets.lock().unwrap_or_else(PoisonError::into_inner);
+        if secrets.last().is_none_or(|last| last.place < secret.place) {
+            secrets.push(secret);
+        }
+    }
+
+    /// Discards the secrets found so far; the next reader adds them again.
+    pub(crate) fn forget_secrets(&self) {
+        let mut secrets = self.secrets.lock().unwrap_or_else(PoisonError::into_inner);
+        secrets.clear();
+    }
+
+    pub(crate) fn secrets(&self) -> Vec<Secret> {
+        let secrets = self.secrets.lock().unwrap_or_else(PoisonError::into_inner);
+        secrets.clone()
+    }
+}
+
+impl Drop for Source {
+    fn drop(&mut self) {
+        self.progress.abandon();
+        if let Some(followed) = &self.followed {
+            followed.end();
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::traffic::capture::Input;
+    use std::io::Write;
+
+    #[test]
+    fn reads_a_truncated_file_up_to_its_new_end() {
+        let mut file = tempfile::NamedTempFile::new().unwrap();
+        let head = [0xd4, 0xc3, 0xb2, 0xa1, 2, 0, 4, 0];
+        file.write_all(&head).unwrap();
+        file.write_all(&[0; 100_000]).unwrap();
+        let input = Input::File(file.path().to_owned());
+        let source =
+            Source::new(Content::open(&input, 0, &SpoolScheduler::new(1)).unwrap()).unwrap();
+        source.check_length();
+        assert_eq!(source.filled().0, 100_008);
+        file.as_file().set_len(5000).unwrap();
+        source.check_length();
+        assert_eq!(source.bytes_from(4990).len(), 10);
+        assert!(matches!(
+            source.failure(),
+            Some(CaptureWarning::Read { .. })
+        ));
+    }
+}

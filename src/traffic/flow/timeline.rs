@@ -1,0 +1,259 @@
+//! Records when a connection was opened and closed, and when TCP itself delayed its data.
+//!
+//! Invariant: every fact rests on captured packets, so packet loss in the capture can hide a stall
+//! but cannot cause one.
+
+use super::half_stream::seq_precedes;
+use super::{Both, Close, End, FileOffset, Receiver};
+use crate::traffic::net::{Flags, Segment};
+
+/// Below the shortest delayed-ACK timer (40 ms in Linux), allowing for timer granularity.
+const MIN_ACK_DELAY: i64 = 30_000_000;
+
+/// The shortest retransmission timeout (`TCP_RTO_MIN` in Linux). Earlier copies are tail-loss
+/// probes, fast retransmissions or duplicates from another interface.
+const MIN_RTO: i64 = 200_000_000;
+
+/// Just below the initial retransmission timeout of one second (RFC 6298 section 2.1).
+const MIN_SYN_TIMEOUT: i64 = 900_000_000;
+
+/// One Ethernet segment. The congestion window never holds back a sender with less in flight.
+const MAX_SMALL_FLIGHT: u32 = 1460;
+
+/// Stalls recorded per connection, which is minutes of continuous stalling.
+pub(crate) const MAX_STALLS: usize = 4096;
+
+/// The TCP events of one connection. Times are nanoseconds since 1970.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Timeline {
+    /// Time of the first packet.
+    pub(crate) start: i64,
+    /// Time of the last packet.
+    pub(crate) end: i64,
+    pub(crate) handshake: Handshake,
+    /// The first FIN or RST.
+    pub(crate) close: Option<(i64, End, Close)>,
+    /// When each end last sent new data.
+    pub(crate) last_data: Both<Option<i64>>,
+    /// The first bytes of each stream, if its start was captured.
+    pub(crate) head: Both<Option<[u8; 3]>>,
+    /// In order of their end.
+    pub(crate) stalls: Vec<Stall>,
+}
+
+/// How far the three-way handshake got.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Handshake {
+    #[default]
+    NotCaptured,
+    /// A SYN, with nothing to show what became of it.
+    Sent,
+    /// The SYN was retransmitted and nothing followed.
+    TimedOut,
+    /// A RST answered the SYN.
+    Refused,
+    Completed,
+}
+
+/// A period in which TCP held back the data of `sender`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Stall {
+    pub(crate) cause: StallCause,
+    pub(crate) sender: End,
+    pub(crate) start: i64,
+    pub(crate) end: i64,
+    /// The first unacknowledged sequence number.
+    seq: u32,
+}
+
+/// Why a sender could not make progress.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum StallCause {
+    /// A segment was lost, and sent again after a timeout.
+    Retransmission,
+    /// The receiver's buffer was full.
+    ZeroWindow,
+    /// Data followed at once on a late acknowledgment of a small segment, as with Nagle's algorithm.
+    DelayedAck,
+}
+
+/// Builds the [`Timeline`] of an open connection.
+#[derive(Debug, Default)]
+pub(super) struct TimelineRecorder {
+    timeline: Timeline,
+    senders: Both<SenderState>,
+}
+
+#[derive(Debug, Default)]
+struct SenderState {
+    /// The sequence number after the highest one sent.
+    next: Option<u32>,
+    /// The sequence number up to which the peer has acknowledged.
+    acked: Option<u32>,
+    /// Its SYN was captured, and no data yet.
+    is_at_start: bool,
+    /// When a late acknowledgment of all its data arrived, if it has sent nothing since.
+    released: Option<i64>,
+    /// Its last segment, if that had no payload: time, acknowledgment number and end of the header.
+    bare_ack: Option<(i64, u32, FileOffset)>,
+}
+
+impl TimelineRecorder {
+    /// A recorder for a connection whose first packet was captured at `start`.
+    pub(super) fn new(start: i64) -> TimelineRecorder {
+        let mut recorder = TimelineRecorder::default();
+        recorder.timeline.start = start;
+        recorder
+    }
+
+    pub(super) fn finish(&mut self) -> Timeline {
+        std::mem::take(&mut self.timeline)
+    }
+
+    /// Records any segment.
+    pub(super) fn record(&mut self, segment: &Segment, from: End, capture: &impl Receiver) {
+        let (flags, time) = (segment.flags, segment.payload.time);
+        let timeline = &mut self.timeline;
+        timeline.end = time;
+        let is_opening = matches!(timeline.handshake, Handshake::Sent | Handshake::TimedOut);
+        if flags.has(Flags::RST) {
+            if is_opening && !self.senders.of(from).is_at_start {
+                timeline.handshake = Handshake::Refused;
+            }
+            timeline.close.get_or_insert((time, from, Close::Reset));
+        } else if flags.has(Flags::SYN) {
+            self.record_syn(segment, from);
+        } else {
+            if is_opening {
+                timeline.handshake = Handshake::Completed;
+            }
+            if flags.has(Flags::FIN) {
+                timeline.close.get_or_insert((time, from, Close::Fin));
+            }
+            if flags.has(Flags::ACK) {
+                self.record_established(segment, from, capture);
+            }
+        }
+    }
+
+    fn record_syn(&mut self, segment: &Segment, from: End) {
+        let (time, start) = (segment.payload.time, self.timeline.start);
+        let sender = self.senders.of_mut(from);
+        if sender.next.is_none() {
+            sender.next = Some(segment.seq.wrapping_add(1));
+            sender.is_at_start = true;
+        }
+        let before = self.timeline.handshake;
+        self.timeline.handshake = match before {
+            _ if segment.flags.has(Flags::ACK) => Handshake::Completed,
+            Handshake::NotCaptured => Handshake::Sent,
+            Handshake::Sent if time.saturating_sub(start) >= MIN_SYN_TIMEOUT => Handshake::TimedOut,
+            _ => before,
+        };
+        if segment.flags.has(Flags::ACK) {
+            self.senders
+                .of_mut(from.other())
+                .acked
+                .get_or_insert(segment.ack);
+            if before == Handshake::TimedOut {
+                self.add_stall(StallCause::Retransmission, from.other(), start, time);
+            }
+        }
+    }
+
+    /// Records a segment that has ACK set, and neither SYN nor RST.
+    #[inline(always)]
+    pub(super) fn record_established(
+        &mut self,
+        segment: &Segment,
+        from: End,
+        capture: &impl Receiver,
+    ) {
+        self.timeline.end = segment.payload.time;
+        match segment.payload.len.saturating_add(segment.missing) {
+            0 => self.record_bare_ack(segment, from, capture),
+            len => self.record_data(segment, len, from, capture),
+        }
+        let acked = &mut self.senders.of_mut(from.other()).acked;
+        if acked.is_none_or(|acked| seq_precedes(acked, segment.ack)) {
+            *acked = Some(segment.ack);
+        }
+    }
+
+    #[inline(always)]
+    fn record_bare_ack(&mut self, segment: &Segment, from: End, capture: &impl Receiver) {
+        let (time, ack) = (segment.payload.time, segment.ack);
+        let current = (time, ack, segment.payload.place);
+        let previous = self.senders.of_mut(from).bare_ack.replace(current);
+        // Only a window update or the reply to a probe repeats an acknowledgment this late, so the
+        // earlier header is rarely read.
+        if let Some((then, previous_ack, place)) = previous
+            && previous_ack == ack
+            && time.saturating_sub(then) >= MIN_ACK_DELAY
+            && capture.window(place, ack) == Some(0)
+        {
+            self.add_stall(StallCause::ZeroWindow, from.other(), then, time);
+        }
+        let peer = self.senders.of_mut(from.other());
+        if let (Some(sent), Some(acked)) = (*self.timeline.last_data.of(from.other()), peer.acked)
+            && time.saturating_sub(sent) >= MIN_ACK_DELAY
+            && peer.next == Some(ack)
+            && (1..=MAX_SMALL_FLIGHT).contains(&ack.wrapping_sub(acked))
+        {
+            peer.released = Some(time);
+        }
+    }
+
+    #[inline(always)]
+    fn record_data(&mut self, segment: &Segment, len: u32, from: End, capture: &impl Receiver) {
+        let (time, end) = (segment.payload.time, segment.seq.wrapping_add(len));
+        let last_data = *self.timeline.last_data.of(from);
+        let sender = self.senders.of_mut(from);
+        sender.bare_ack = None;
+        if sender.next.is_some_and(|next| !seq_precedes(next, end)) {
+            // Keep-alive and window probes have one byte.
+            if let Some(sent) = last_data
+                && time.saturating_sub(sent) >= MIN_RTO
+                && len > 1
+                && sender.acked.is_some_and(|acked| seq_precedes(acked, end))
+            {
+                self.add_stall(StallCause::Retransmission, from, sent, time);
+            }
+            return;
+        }
+        let is_in_order = sender.next.replace(end) == Some(segment.seq);
+        *self.timeline.last_data.of_mut(from) = Some(time);
+        if std::mem::take(&mut sender.is_at_start) && is_in_order {
+            let bytes = capture.bytes(segment.payload.place, segment.payload.len);
+            *self.timeline.head.of_mut(from) = bytes.first_chunk().copied();
+        }
+        // At the receiver, the data arrives a round trip after the acknowledgment left.
+        if let (Some(released), Some(sent)) = (sender.released.take(), last_data)
+            && is_in_order
+            && time.saturating_sub(released) <= released.saturating_sub(sent) / 4
+        {
+            self.add_stall(StallCause::DelayedAck, from, sent, time);
+        }
+    }
+
+    /// Adds a stall, or extends the last one if the sender has made no progress since.
+    #[cold]
+    fn add_stall(&mut self, cause: StallCause, sender: End, start: i64, end: i64) {
+        let seq = self.senders.of(sender).acked.unwrap_or_default();
+        let stalls = &mut self.timeline.stalls;
+        if let Some(last) = stalls.last_mut()
+            && (last.cause, last.sender) == (cause, sender)
+            && (last.seq == seq || last.start == start)
+        {
+            last.end = end;
+        } else if stalls.len() < MAX_STALLS {
+            stalls.push(Stall {
+                cause,
+                sender,
+                start,
+                end,
+                seq,
+            });
+        }
+    }
+}

@@ -1,0 +1,8 @@
+//! Packets to Kafka frames: capture files, TCP reassembly, TLS decryption and framing.
+//! Files and pipes enter, and requests matched with their responses leave.
+
+pub mod capture;
+pub mod flow;
+pub mod kafka;
+pub mod net;
+pub mod tls;
