@@ -110,7 +110,8 @@ impl<'a> RunParser<'a> {
                 self.words += 1;
                 self.last_end = end;
                 end
-            } else if let Some(end) = endpoints.end(at) {
+            } else if let Some(end) = endpoints.end(at).filter(|_| here != b' ') {
+                // One in a log prefix has been blanked out, and is not a label.
                 self.close(at, true);
                 self.words += 1;
                 self.last_end = end;
