@@ -40,6 +40,8 @@ PUBLIC_PATHS = [
     (r"^ratatui_core::terminal::\w+::", "ratatui::"),
     (r"^ratatui_core::(\w+)::(.*::)?", r"ratatui::\1::"),
 ]
+# The placeholder for a type that has no public path.
+UNNAMEABLE = re.compile(r"(?<![\w'])_\b")
 UNSTABLE_TRAITS = {"Freeze", "StructuralPartialEq", "UnsafeUnpin", "TrivialClone", "Drop"}
 
 
@@ -62,7 +64,9 @@ class Generator:
             name = item["name"]
             if use := item["inner"].get("use"):
                 name, item = use["name"], self.item(use["id"])
-            if "module" in item["inner"]:
+            if use and use["is_glob"]:
+                yield from self.walk(item, prefix)
+            elif "module" in item["inner"]:
                 yield from self.walk(item, f"{prefix}::{name}")
             else:
                 yield f"{prefix}::{name}", item
@@ -159,7 +163,7 @@ class Generator:
         generics, where = self.generics(*outer, function["generics"])
         inputs, output = function["sig"]["inputs"], function["sig"]["output"]
         parameters = ", ".join(f"a{n}: {self.type(each)}" for n, (_, each) in enumerate(inputs))
-        if re.search(r"(?<![\w'])_\b", parameters):
+        if UNNAMEABLE.search(parameters):
             return f"const _: () = {{ fn f() {{ let _ = {path}; }} }};"
         call = f"{path}({', '.join(f'a{n}' for n in range(len(inputs)))})"
         result = self.type(output) if output else "()"
@@ -170,7 +174,7 @@ class Generator:
         const = "const " * function["header"]["is_const"]
         return f"const _: () = {{ {const}fn f{generics}({parameters}){where} {{ {body} }} }};"
 
-    def arm(self, path: str, kind: Json) -> str:
+    def arm(self, path: str, kind: Json, *, is_exhaustive: bool = True) -> str:
         """A match arm that names every field, exhaustively unless some are private."""
         if isinstance(kind, str):
             return f"{path} => {{}}"
@@ -178,7 +182,7 @@ class Generator:
         ids = named["fields"] if named else kind["tuple"]
         fields = [self.item(each) for each in ids if each is not None]
         patterns = [f"{field['name']}: f{n}" for n, field in enumerate(fields)]
-        if None in ids or (named and named["has_stripped_fields"]):
+        if not is_exhaustive or None in ids or (named and named["has_stripped_fields"]):
             patterns.append("..")
         types = [self.type(field["inner"]["struct_field"]) for field in fields]
         checks = "".join(f"let _: &{each} = f{n}; " for n, each in enumerate(types))
@@ -192,10 +196,9 @@ class Generator:
                 self.arm(f"{path}::{variant['name']}", variant["inner"]["variant"]["kind"])
                 for variant in variants
             ]
+            arms += [] if is_exhaustive else ["_ => {}"]
         else:
-            arms = [self.arm(path, definition["kind"])]
-        if not is_exhaustive:
-            arms.append("_ => {}")
+            arms = [self.arm(path, definition["kind"], is_exhaustive=is_exhaustive)]
         generics, where = self.generics(definition["generics"])
         names = [parameter["name"] for parameter in definition["generics"]["params"]]
         value = f"{path}<{', '.join(names)}>" if names else path
@@ -249,7 +252,8 @@ class Generator:
                     inputs = (f"{n}: {self.type(t)}" for n, t in function["sig"]["inputs"])
                     result = self.returns(function["sig"]["output"])
                     signature = f"{generics}({', '.join(inputs)}){result}{where}"
-                    yield f"    fn {member['name']}{signature} {{ loop {{}} }}"
+                    if not UNNAMEABLE.search(signature):
+                        yield f"    fn {member['name']}{signature} {{ loop {{}} }}"
             yield "} };"
 
     def lines(self) -> Iterator[str]:
