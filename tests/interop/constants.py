@@ -16,7 +16,9 @@ def compare(release: Release, kafscope: Kafscope) -> Iterator[Difference]:
     apis = kafscope.lines("apis", "--json")
     errors = [line for error in kafka["errors"] for line in kafscope.error(error["code"])]
     yield from _compare_table("src/protocol/schema/api.rs", "api_key", kafka["apis"], apis)
-    yield from _compare_table("src/protocol/explain/error_table.rs", "code", kafka["errors"], errors)
+    yield from _compare_table(
+        "src/protocol/explain/error_table.rs", "code", kafka["errors"], errors
+    )
 
 
 def _compare_table(

@@ -4,15 +4,13 @@
 use std::ops::Range;
 
 use super::non_data::{self, LineContext};
-use crate::source::hextext::{
-    dump::ascii_column::{self, ColumnMatch},
-    lex::{
-        bytes::{byte, hex_pair, slice},
-        ellipsis,
-        endpoint::Endpoints,
-        hex::{self, Cell},
-        timestamp,
-    },
+use crate::source::hextext::dump::ascii_column::{self, ColumnMatch};
+use crate::source::hextext::lex::{
+    bytes::{byte, hex_pair, slice},
+    ellipsis,
+    endpoint::Endpoints,
+    hex::{self, Cell},
+    timestamp,
 };
 
 /// Maximum bytes in a row with an ASCII column.
