@@ -17,7 +17,7 @@ pub(crate) fn counted(n: impl Display, noun: &str) -> String {
     match noun.strip_suffix('y') {
         _ if n == "1" => format!("1 {noun}"),
         Some(stem) if !stem.ends_with(['a', 'e', 'o', 'u']) => format!("{n} {stem}ies"),
-        _ if noun.ends_with("ch") => format!("{n} {noun}es"),
+        _ if noun.ends_with("tch") => format!("{n} {noun}es"),
         _ => format!("{n} {noun}s"),
     }
 }
@@ -50,5 +50,6 @@ mod tests {
         assert_eq!(counted(1, "entry"), "1 entry");
         let plurals = ["exchange", "batch", "entry", "key"].map(|noun| counted(0, noun));
         assert_eq!(plurals, ["0 exchanges", "0 batches", "0 entries", "0 keys"]);
+        assert_eq!(counted(2, "epoch"), "2 epochs");
     }
 }

@@ -13,7 +13,7 @@ use super::{
     framing::{Framing, FramingKind, SchemaId},
     reading::{Decoded, Reading},
     registry::Registry,
-    schema::{Format, retain},
+    schema::Format,
     schema_file::SchemaFile,
 };
 use crate::protocol::event::Topic;
@@ -80,7 +80,7 @@ impl Sources {
     pub(crate) fn of_text(schema: &str) -> Result<&'static Sources, String> {
         let mut sources = Sources::default();
         sources.values.files.push(SchemaFile::of_text(schema)?);
-        Ok(retain(sources))
+        Ok(super::schema::retain(sources))
     }
 
     /// Makes these the sources of the process. Has no effect once anything has been decoded.
