@@ -23,7 +23,9 @@ impl Session<SessionSource<'static>> {
     /// The text of each list row, starting at screen column `x`.
     fn texts_from(&self, x: usize) -> Vec<String> {
         let screen = self.screen(140, 40).replace(['⟦', '⟧'], "");
-        let rows = screen.lines().skip(4).take(13);
+        let rows = screen.lines().skip(4);
+        let rows =
+            rows.take_while(|row| row.trim_start().starts_with(|c: char| c.is_ascii_digit()));
         rows.map(|row| row.chars().skip(x).collect()).collect()
     }
 }

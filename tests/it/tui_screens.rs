@@ -453,12 +453,11 @@ fn tree_and_grid_selections_are_linked() {
 #[test]
 fn a_click_selects_the_field_under_it() {
     let mut session = Session::new(200, 50);
-    session.press("|");
     let screen = session.screen(200, 50);
     let (row, line) = screen
         .lines()
         .enumerate()
-        .find(|(_, line)| line.contains("  correlation_id  "))
+        .find(|(_, line)| line.contains("+-- correlation_id  "))
         .unwrap();
     let column = line.chars().position(|c| c == 'c').unwrap();
     session.click(column as u16, row as u16);
@@ -540,7 +539,7 @@ fn the_inspector_fits_at_every_size() {
 #[test]
 fn shows_request_and_response_side_by_side() {
     let mut session = Session::new(200, 50);
-    session.press("j <enter>");
+    session.press("| j <enter>");
     insta::assert_snapshot!("pair_200x50", session.screen(200, 50));
     // Each side keeps its selection when the focus moves.
     session.press("g j j j j j");

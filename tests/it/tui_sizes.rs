@@ -151,11 +151,11 @@ fn the_selected_exchange_and_field_are_visible_at_every_size() {
     let mut seed = 0;
     for (keys, text) in [
         ("i", "23 "),
-        ("<enter> g i", "▾ Pro"),
-        ("<enter> g z i", "▾ Pro"),
+        ("<enter> g i", "Pro"),
+        ("<enter> g z i", "Pro"),
         ("", "23 "),
-        ("<enter> g", "▾ Pro"),
-        ("<enter> g z", "▾ Pro"),
+        ("<enter> g", "Pro"),
+        ("<enter> g z", "Pro"),
     ] {
         seed += 1;
         let live = SessionSource::new(capture(), Catalogue::current());

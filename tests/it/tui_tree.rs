@@ -82,20 +82,80 @@ impl Tui {
     }
 }
 
+/// The rows of the tree, without the scrollbar.
+fn tree_rows(tui: &Tui) -> Vec<String> {
+    let text = tui.text();
+    let rows = text
+        .lines()
+        .filter(|line| line.contains("+-") || line.contains("+▸"));
+    Vec::from_iter(rows.map(|row| row.trim_end_matches(['│', '┃', '!', '╪', ' ']).to_owned()))
+}
+
 #[test]
-fn values_get_their_width_before_other_columns() {
-    for width in (64..=200).step_by(4) {
-        let mut tui = Tui::open(&shop(), width, 40);
-        let line = tui.run("5").press("<enter> z").line(ERROR);
-        // A column is whole or absent.
-        let rest = line.split_once(ERROR).unwrap().1;
-        let words: Vec<&str> = rest.split_whitespace().collect();
-        assert!(words.iter().take(5).all(|it| !it.contains('…')), "{line}");
+fn the_tree_has_the_rows_and_columns_of_printed_output() {
+    let mut traffic = Traffic::new();
+    let request = json!({"Topics": [{"Name": "orders"}], "TimeoutMs": 30000});
+    traffic.exchange(1, "c", ("DeleteTopics", 6), &request, &json!({}));
+    let printed = traffic
+        .run(&[
+            "show",
+            "--filter=true",
+            "--request",
+            "--only",
+            "tree",
+            "--wide",
+        ])
+        .stdout;
+    let printed = Vec::from_iter(printed.lines().filter(|line| line.contains("+-- ")));
+    let shown = tree_rows(&Tui::open(&traffic, 200, 50));
+    assert_eq!(shown.len(), printed.len());
+    for (shown, printed) in shown.iter().zip(printed) {
+        // Every cell appears, in the same order. The TUI adds summaries, also in place of `= struct`.
+        let mut rest = shown.as_str();
+        let cells = printed.split("  ").map(str::trim);
+        for cell in cells.filter(|&cell| cell != "= struct") {
+            let at = rest.find(cell);
+            rest = &rest[at.unwrap_or_else(|| panic!("{cell}\n{shown}")) + cell.len()..];
+        }
     }
-    let mut tui = Tui::open(&shop(), 200, 40);
-    let line = tui.run("5").press("<enter> z").line(r#""orders""#);
-    assert!(line.contains("(compact, len+1=7)"), "{line}");
-    assert!(line.contains("string") && line.contains("[0x"), "{line}");
+}
+
+#[test]
+fn a_wider_terminal_never_shows_fewer_columns() {
+    let mut n_columns = 0;
+    for width in (60..=340).step_by(2) {
+        let mut tui = Tui::open(&shop(), width, 90);
+        tui.run("5").press("<enter> g");
+        let rows = tree_rows(&tui);
+        assert!(
+            rows.len() > 10 && rows.iter().all(|row| row.contains("B]")),
+            "{}",
+            tui.text()
+        );
+        let has = |text: &str| rows.iter().any(|row| row.contains(text));
+        let (has_types, has_descriptions) = (has(" int16 "), has("length-delimited"));
+        assert!(
+            (has_types || width < 130) && (has_descriptions || width < 160),
+            "{}",
+            tui.text()
+        );
+        let n = usize::from(has_types) + usize::from(has_descriptions);
+        assert!(n >= n_columns, "{}", tui.text());
+        n_columns = n;
+    }
+}
+
+#[test]
+fn the_description_key_has_an_effect_at_every_width() {
+    for width in [60, 80, 120, 200] {
+        let mut tui = Tui::open(&shop(), width, 40);
+        let is_described = |tui: &Tui| tui.line("Frame  ").contains("length-delimited");
+        let at_first = is_described(tui.press("<enter> g"));
+        assert_eq!(at_first, width == 200);
+        assert_eq!(is_described(tui.press("m")), !at_first, "{}", tui.text());
+        assert!(tree_rows(&tui).iter().all(|row| row.contains("B]")));
+        assert_eq!(is_described(tui.press("m")), at_first, "{}", tui.text());
+    }
 }
 
 #[test]
@@ -143,7 +203,7 @@ fn summaries_name_topics_by_id_and_count_errors() {
     let partitions: Vec<_> = partitions.collect();
     let response = json!({"Responses": [{"TopicId": id, "Partitions": partitions}]});
     traffic.exchange(1, "c", ("Fetch", 13), &json!({}), &response);
-    let mut tui = Tui::open(&traffic, 120, 40);
+    let mut tui = Tui::open(&traffic, 200, 40);
     tui.press("j <enter>").assert_selected(ERROR);
     assert!(tui.line("▸ PartitionData[496]").contains(" orders-496"));
     let summary = "500 elements: orders-497 NOT_LEADER_OR_FOLLOWER (+2 more)";
@@ -157,7 +217,7 @@ fn summaries_mask_secrets() {
     let config = json!({"Name": "ssl.key.password", "Value": "hunter2"});
     let request = json!({"Resources": [{"ResourceName": "1", "Configs": [config]}]});
     traffic.exchange(1, "c", ("AlterConfigs", 2), &request, &json!({}));
-    let mut tui = Tui::open(&traffic, 150, 40);
+    let mut tui = Tui::open(&traffic, 200, 40);
     tui.press("<enter> z").run("path Configs[0]").press("h");
     tui.find(r#"Name="ssl.key.password" Value=***"#);
     tui.lacks("hunter2");
@@ -210,6 +270,7 @@ fn a_search_hit_is_centred_even_in_the_request_of_a_failed_exchange() {
 #[test]
 fn a_wide_screen_has_a_grid_for_each_side() {
     let mut tui = Tui::open(&shop(), 200, 50);
+    tui.press("|");
     let (left, right) = (tui.find("request body"), tui.find("response body"));
     assert!(left.0 < 100 && right.0 > 100 && left.1 == right.1);
     // A click in the other grid selects its byte, which can be inspected and edited.
@@ -227,6 +288,7 @@ fn a_wide_screen_has_a_grid_for_each_side() {
 #[test]
 fn the_sides_of_a_pair_stay_in_place_around_a_failed_exchange() {
     let mut tui = Tui::open(&shop(), 200, 50);
+    tui.press("|");
     for (key, api) in [("G", "Produce"), ("k", "Fetch"), ("j", "Produce")] {
         assert!(tui.press(key).find(&format!("request: {api}")).0 < 100);
         assert!(tui.find(&format!("response: {api}")).0 >= 100);

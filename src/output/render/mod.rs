@@ -22,11 +22,11 @@ pub use list::{
 };
 pub(crate) use list::{RecordParquet, RecordTable, RecordText};
 pub(crate) use list::{batch_cells, index_json, index_table};
-pub(crate) use message::fitted_grid;
 pub use message::{
     BYTES_PER_ROW, LEGEND, Parts, UNCAPTURED_BYTE, ascii, grid, label_width, legend, message,
     notes, object_tree, problems, provenance, sections,
 };
+pub(crate) use message::{fitted_grid, tree_columns};
 pub(crate) use reference::{Nesting, Prose, wire_text};
 pub use reference::{
     PlanPair, VersionDiff, VersionDiffPart, WireDiagram, WireField, WireGroup, definition_text,

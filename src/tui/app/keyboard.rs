@@ -300,7 +300,7 @@ impl App {
                     "side by side needs at least {MIN_PAIR_WIDTH} columns"
                 ));
             }
-            Action::BothSides => self.layout.side_by_side ^= true,
+            Action::BothSides => self.layout.side_by_side = Some(!self.layout.wants_pair()),
             Action::Taller => self.layout.resize_focused(&self.areas(), 1),
             Action::Lower => self.layout.resize_focused(&self.areas(), -1),
             Action::BorderLeft | Action::BorderRight => {
@@ -322,7 +322,10 @@ impl App {
         match (action, self.panes.message()) {
             (Action::Undo, _) => return self.step_edits(OpenMessage::undo, "nothing to undo"),
             (Action::Redo, _) => return self.step_edits(OpenMessage::redo, "nothing to redo"),
-            (Action::Meanings, _) => self.panes.tree_options.show_descriptions ^= true,
+            (Action::Meanings, _) => {
+                let areas = self.areas();
+                self.panes.toggle_descriptions(&areas);
+            }
             (Action::Secrets, _) => {
                 let notice = self.panes.toggle_secrets();
                 self.notify(notice);

@@ -3,12 +3,13 @@
 use ratatui::layout::{Constraint, Layout, Position, Rect};
 
 use super::{
-    GRID_HEADER_ROWS, LIST_HEADER_ROWS, LayoutContent, Pane, ScreenLayout, TREE_HEADER_ROWS,
+    FULL_TREE_WIDTH, GRID_HEADER_ROWS, LIST_HEADER_ROWS, LayoutContent, Pane, ScreenLayout,
+    TREE_HEADER_ROWS,
 };
 use crate::tui::Side;
 
-/// From this width, the grid is beside the tree rather than below it.
-const GRID_BESIDE_TREE_WIDTH: u16 = 132;
+/// From this width, the widest grid fits beside a tree that keeps its columns.
+const GRID_BESIDE_TREE_WIDTH: u16 = FULL_TREE_WIDTH + 82;
 
 /// The area of each part of the screen; empty for a part that is hidden.
 #[derive(Clone, Copy, Debug, Default)]
@@ -372,7 +373,8 @@ mod tests {
             for pane in [Pane::Exchanges, Pane::Tree, Pane::Grid] {
                 for (splits, paired) in splits.iter().zip([false, true, false]) {
                     let mut layout = ScreenLayout::new(width, height);
-                    (layout.focus, layout.splits, layout.side_by_side) = (pane, *splits, paired);
+                    (layout.focus, layout.splits, layout.side_by_side) =
+                        (pane, *splits, Some(paired));
                     check(&layout, pane);
                     layout.zoomed = true;
                     check(&layout, pane);

@@ -18,6 +18,9 @@ pub(super) const GRID_HEADER_ROWS: usize = 2;
 /// Minimum screen width for showing request and response side by side.
 pub(super) const MIN_PAIR_WIDTH: u16 = 160;
 
+/// The width in which a tree has all its columns, even that of a Fetch response with records.
+const FULL_TREE_WIDTH: u16 = 160;
+
 /// Cells by which one key press moves a divider.
 const DIVIDER_STEP: i32 = 2;
 
@@ -43,8 +46,8 @@ pub(super) struct ScreenLayout {
     /// Whether the focused pane fills the screen.
     pub zoomed: bool,
     pub show_inspector: bool,
-    /// Whether the user wants request and response side by side.
-    pub side_by_side: bool,
+    /// Whether the user wants request and response side by side; `None` if they have not said.
+    pub side_by_side: Option<bool>,
     splits: Splits,
 }
 
@@ -93,7 +96,6 @@ impl ScreenLayout {
     pub(super) fn new(width: u16, height: u16) -> ScreenLayout {
         ScreenLayout {
             size: (width, height),
-            side_by_side: true,
             ..ScreenLayout::default()
         }
     }
@@ -120,7 +122,13 @@ impl ScreenLayout {
 
     /// Whether side-by-side display is both enabled and possible.
     pub(super) fn allows_pair(&self) -> bool {
-        self.side_by_side && self.size.0 >= MIN_PAIR_WIDTH && !self.zoomed
+        self.wants_pair() && self.size.0 >= MIN_PAIR_WIDTH && !self.zoomed
+    }
+
+    /// The user's choice, or else whether both trees of a pair would keep their columns.
+    pub(super) fn wants_pair(&self) -> bool {
+        self.side_by_side
+            .unwrap_or(self.size.0 > 2 * FULL_TREE_WIDTH)
     }
 
     /// Moves the focus to `pane` if it is on the list.

@@ -55,6 +55,15 @@ impl MessagePanes {
         max > 0
     }
 
+    /// Hides the descriptions if the active tree shows them, and otherwise makes room for them.
+    pub(crate) fn toggle_descriptions(&mut self, areas: &Areas) {
+        let options = &self.tree_options;
+        let shows = |message| draw_tree::has_descriptions(options, message, areas.tree);
+        let are_shown =
+            options.show_descriptions == Some(true) || self.message().is_some_and(shows);
+        self.tree_options.show_descriptions = Some(!are_shown);
+    }
+
     /// Scrolls every pane so that its cursor is visible.
     pub(crate) fn scroll_to_cursor(&mut self, areas: &Areas) {
         let scroll = |message: Option<&mut OpenMessage>, tree: Rect, grid| {

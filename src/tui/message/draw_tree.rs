@@ -5,7 +5,7 @@ use ratatui::{buffer::Buffer, layout::Rect};
 use super::{
     open_message::OpenMessage,
     scroll_marks::ScrollMarks,
-    tree_lines::{TreeOptions, lines},
+    tree_lines::{TreeLines, TreeOptions},
 };
 use crate::analysis::model::{Truncation, Wording, node_text};
 use crate::message::annotate::Interpretation;
@@ -111,12 +111,27 @@ pub(crate) fn overflow(
     message: &OpenMessage,
     area: Rect,
 ) -> usize {
-    let area = content_area(Rect {
+    let area = rows_area(area);
+    let lines = TreeLines::new(options, message, None, usize::from(area.height));
+    excess(&lines.segments(ui.theme), area)
+}
+
+/// Whether a pane that occupies `area` shows descriptions.
+pub(super) fn has_descriptions(options: &TreeOptions, message: &OpenMessage, area: Rect) -> bool {
+    visible_lines(options, message, rows_area(area)).has_descriptions()
+}
+
+fn visible_lines<'m>(options: &TreeOptions, message: &'m OpenMessage, area: Rect) -> TreeLines<'m> {
+    let width = (message.hscroll == 0).then_some(usize::from(area.width));
+    TreeLines::new(options, message, width, usize::from(area.height))
+}
+
+/// The pane without its title and scrollbar.
+fn rows_area(area: Rect) -> Rect {
+    content_area(Rect {
         height: area.height.saturating_sub(TREE_HEADER_ROWS as u16),
         ..area
-    });
-    let lines = lines(ui.theme, options, message, None, usize::from(area.height));
-    excess(&lines, area)
+    })
 }
 
 fn excess(lines: &[Vec<Segment>], area: Rect) -> usize {
@@ -140,8 +155,7 @@ fn draw_rows(
     area: Rect,
     buffer: &mut Buffer,
 ) {
-    let width = (message.hscroll == 0).then_some(usize::from(area.width));
-    let lines = lines(ui.theme, options, message, width, usize::from(area.height));
+    let lines = visible_lines(options, message, area).segments(ui.theme);
     // Vertical scrolling may have brought shorter rows into view.
     let skip = message.hscroll.min(excess(&lines, area));
     for (y, segments) in (0..area.height).zip(&lines) {

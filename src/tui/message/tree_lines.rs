@@ -1,29 +1,22 @@
-//! Lays out the visible rows of the object tree in columns.
-//!
-//! Names and values get their width first, then the location. Any other column is shown only if it
-//! fits as a whole. A value that is longer than its column covers the next cells of its own row.
+//! The visible rows of the object tree, in the documented layout that `render` measures.
 
 use ratatui::style::Style;
-use unicode_width::UnicodeWidthStr;
 
 use super::{open_message::OpenMessage, value_cell::ValueCell};
-use crate::analysis::model::{NodeText, Truncation, Wording, node_text};
-use crate::message::tree::NodeId;
-use crate::output::render::cut_to_width;
-use crate::protocol::event::Shape;
+use crate::analysis::model::{Truncation, Wording, node_text};
+use crate::message::tree::{NodeId, Tree};
+use crate::output::render::tree_columns::{Fit, GAP, TreeRow, Widths};
 use crate::tui::{Theme, widgets::scrolled_line::Segment};
 
-/// Cells between two columns.
-const GAP: usize = 2;
+/// A longer value is shortened before a column is dropped; the status line and `v` have all of it.
+const VALUE_WIDTH: usize = 32;
 
-/// The location is shown if it leaves this much for values.
-const MIN_VALUE_WIDTH: usize = 20;
+/// In a narrower pane, these columns would leave nothing of the names.
+const MIN_WIDTH_FOR_VALUE: usize = 28;
+const MIN_WIDTH_FOR_PLACE: usize = 44;
 
-/// The type is shown if it leaves this much for values.
-const COMFORTABLE_VALUE_WIDTH: usize = 40;
-
-/// A description that is cut shorter than this says too little to be shown.
-const MIN_MEANING_WIDTH: usize = 32;
+/// The start of a value, as in `= 42`.
+const EQUALS: &str = "= ";
 
 /// A column of the object tree.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,8 +34,8 @@ impl TreeColumn {
     /// All columns in their default order.
     pub(crate) const ALL: [TreeColumn; 5] = [
         TreeColumn::Name,
-        TreeColumn::Value,
         TreeColumn::Type,
+        TreeColumn::Value,
         TreeColumn::Place,
         TreeColumn::Meaning,
     ];
@@ -63,212 +56,184 @@ impl TreeColumn {
 #[derive(Clone, Debug)]
 pub(crate) struct TreeOptions {
     pub columns: Vec<TreeColumn>,
-    pub show_descriptions: bool,
+    /// The user's choice; `None` shows descriptions if they fit.
+    pub show_descriptions: Option<bool>,
 }
 
 impl Default for TreeOptions {
     fn default() -> TreeOptions {
         TreeOptions {
             columns: TreeColumn::ALL.to_vec(),
-            show_descriptions: true,
+            show_descriptions: None,
         }
     }
 }
 
-/// The segments of the first `height` visible rows. They fit in `width` cells; without a width,
-/// every column is as wide as its text.
-pub(super) fn lines(
-    theme: Theme,
-    options: &TreeOptions,
-    message: &OpenMessage,
-    width: Option<usize>,
-    height: usize,
-) -> Vec<Vec<Segment>> {
-    let visible = message.rows().iter().skip(message.scroll).take(height);
-    let rows: Vec<Row> = visible.filter_map(|&id| Row::new(message, id)).collect();
-    let mut columns = options.columns.clone();
-    columns.retain(|&column| column != TreeColumn::Meaning || options.show_descriptions);
-    let widths = match width {
-        Some(width) => fit(&columns, &rows, width),
-        None => Widths::of(&columns, |column| widest(&rows, |row| row.width(column))),
-    };
-    let line = |row: &Row| row.segments(theme, message, &columns, &widths);
-    rows.iter().map(line).collect()
+/// The first rows of a message that are visible, with the widths of their columns.
+pub(super) struct TreeLines<'m> {
+    message: &'m OpenMessage,
+    columns: Vec<TreeColumn>,
+    rows: Vec<TreeRow>,
+    values: Vec<ValueCell>,
+    widths: Widths,
 }
 
-/// The text of one row.
-struct Row {
-    id: NodeId,
-    /// The name, indented by depth and prefixed with its fold marker.
-    label: String,
-    value: ValueCell,
-    text: NodeText,
-}
-
-impl Row {
-    fn new(message: &OpenMessage, id: NodeId) -> Option<Row> {
-        let mut text = node_text(&message.tree, id, Wording::Counted, Truncation::Short)?;
-        // An element is named after its type, which would only widen the column.
-        let tree = &message.tree;
-        let is_struct = |id| {
-            let node = tree.node(id);
-            node.is_some_and(|it| matches!(it.shape, Shape::Struct { ty, .. } if ty == it.name))
-        };
-        let is_array = matches!(
-            tree.node(id)?.shape,
-            Shape::Array { .. } | Shape::TaggedFields { .. }
-        );
-        if is_struct(id) {
-            text.ty = "struct".into();
-        } else if is_array && tree.children(id).take(2).any(is_struct) {
-            text.ty = "[]struct".into();
+impl<'m> TreeLines<'m> {
+    /// Fits `height` rows in `width` cells; without a width, every column is as wide as its text.
+    pub(super) fn new(
+        options: &TreeOptions,
+        message: &'m OpenMessage,
+        width: Option<usize>,
+        height: usize,
+    ) -> TreeLines<'m> {
+        let mut columns = options.columns.clone();
+        match options.show_descriptions {
+            Some(false) => columns.retain(|&column| column != TreeColumn::Meaning),
+            Some(true) if !columns.contains(&TreeColumn::Meaning) => {
+                columns.push(TreeColumn::Meaning);
+            }
+            _ => {}
         }
-        let marker = match (message.has_children(id), message.is_unfolded(id)) {
-            (false, _) => "  ",
-            (true, true) => "▾ ",
-            (true, false) => "▸ ",
-        };
-        let indent = "  ".repeat(message.tree.depth(id));
-        Some(Row {
-            id,
-            label: format!("{indent}{marker}{}", text.name),
-            value: ValueCell::new(message, id, text.value.as_deref().unwrap_or_default()),
-            text,
-        })
-    }
-
-    /// The width of the full text in `column`.
-    fn width(&self, column: TreeColumn) -> usize {
-        match column {
-            TreeColumn::Name => self.label.width(),
-            TreeColumn::Value => self.value.full_width(),
-            TreeColumn::Type => self.text.ty.width(),
-            TreeColumn::Place => self.text.range.width(),
-            TreeColumn::Meaning => self.text.meaning.width(),
+        match width {
+            Some(..MIN_WIDTH_FOR_VALUE) => columns.retain(|&it| it == TreeColumn::Name),
+            Some(..MIN_WIDTH_FOR_PLACE) => columns.retain(|&it| it != TreeColumn::Place),
+            _ => {}
+        }
+        let visible = message.rows().iter().skip(message.scroll).take(height);
+        let rows = visible.filter_map(|&id| row(message, id, &columns, width));
+        let (rows, values): (Vec<_>, _) = rows.unzip();
+        let fit = width.map(|width| Fit {
+            width,
+            value_width: VALUE_WIDTH,
+            keeps_meaning: options.show_descriptions == Some(true),
+        });
+        TreeLines {
+            widths: Widths::measure(&rows, fit),
+            message,
+            columns,
+            rows,
+            values,
         }
     }
 
-    fn segments(
+    pub(super) fn has_descriptions(&self) -> bool {
+        self.widths.meaning(&self.rows) > 0
+    }
+
+    pub(super) fn segments(&self, theme: Theme) -> Vec<Vec<Segment>> {
+        let meaning_width = self.widths.meaning(&self.rows);
+        let rows = self.rows.iter().zip(&self.values);
+        rows.map(|(row, value)| self.line(theme, row, value, meaning_width))
+            .collect()
+    }
+
+    fn line(
         &self,
         theme: Theme,
-        message: &OpenMessage,
-        columns: &[TreeColumn],
-        widths: &Widths,
+        row: &TreeRow,
+        value: &ValueCell,
+        meaning_width: usize,
     ) -> Vec<Segment> {
-        let section = message.tree.node(self.id).map(|node| node.section);
-        let mut segments: Vec<Segment> = Vec::new();
-        let (mut x, mut previous) = (0, None);
-        let shown = columns.iter().copied().filter(|&it| widths.get(it) > 0);
-        let mut shown = shown.peekable();
-        while let Some(column) = shown.next() {
-            let mut width = widths.get(column);
-            while column == TreeColumn::Value
-                && width < self.value.claim
-                && let Some(next) = shown.next_if(|&next| next != TreeColumn::Name)
-            {
-                width += GAP + widths.get(next);
+        let (message, id) = (self.message, row.id);
+        let cells = self.widths.cells(row);
+        let (mut segments, mut x) = (Vec::new(), 0);
+        for column in &self.columns {
+            let (text, width, style) = match column {
+                TreeColumn::Name => {
+                    let mut text = cells.branch.to_string();
+                    if message.has_children(id)
+                        && !message.is_unfolded(id)
+                        && let Some(at) = text.rfind('-')
+                    {
+                        text.replace_range(at..=at, "▸");
+                    }
+                    segments.push(Segment {
+                        x,
+                        text,
+                        style: theme.dim(),
+                    });
+                    x += cells.branch.len();
+                    let section = message.tree.node(id).map(|node| node.section);
+                    let style = match message.leaves.is_error(id) {
+                        true => theme.error(),
+                        false => theme.section(section.unwrap_or_default()),
+                    };
+                    (cells.name.0.to_string(), cells.name.1, style)
+                }
+                TreeColumn::Type => (cells.ty.0.to_owned(), cells.ty.1, theme.dim()),
+                TreeColumn::Value => {
+                    let width = cells.value.1;
+                    let text = match (&row.columns.value, value.is_summary) {
+                        (None, _) => cells.value.0.clone(),
+                        (_, true) => value.text(width),
+                        (_, false) if width <= EQUALS.len() => value.text(width),
+                        (_, false) => format!("{EQUALS}{}", value.text(width - EQUALS.len())),
+                    };
+                    (
+                        text,
+                        width,
+                        if value.has_error {
+                            theme.error()
+                        } else {
+                            Style::new()
+                        },
+                    )
+                }
+                TreeColumn::Place => (cells.range.0.to_owned(), cells.range.1, theme.dim()),
+                TreeColumn::Meaning => (cells.meaning.to_string(), meaning_width, theme.dim()),
+            };
+            if width > 0 {
+                segments.push(Segment { x, text, style });
+                x += width + GAP;
             }
-            // A value that is too long for its column starts in the space after a short name.
-            let spare = match (column, previous) {
-                (TreeColumn::Value, Some(TreeColumn::Name)) => {
-                    let name = widths.get(TreeColumn::Name);
-                    let excess = self.value.min_width().saturating_sub(width);
-                    name.saturating_sub(self.label.width()).min(excess)
-                }
-                _ => 0,
-            };
-            let cut = |text: &str| cut_to_width(text, width);
-            let (text, style) = match column {
-                TreeColumn::Name if message.leaves.is_error(self.id) => {
-                    (cut(&self.label), theme.error())
-                }
-                TreeColumn::Name => (cut(&self.label), theme.section(section.unwrap_or_default())),
-                TreeColumn::Value if self.value.has_error => {
-                    (self.value.text(width + spare), theme.error())
-                }
-                TreeColumn::Value => (self.value.text(width + spare), Style::new()),
-                TreeColumn::Type => (cut(&self.text.ty), theme.dim()),
-                TreeColumn::Place => (cut(&self.text.range), theme.dim()),
-                TreeColumn::Meaning => (cut(&self.text.meaning), theme.dim()),
-            };
-            segments.push(Segment {
-                x: x - spare,
-                text,
-                style,
-            });
-            (x, previous) = (x + width + GAP, Some(column));
         }
         segments
     }
 }
 
-/// The width of each column; zero for one that is not shown.
-#[derive(Default)]
-struct Widths([usize; TreeColumn::ALL.len()]);
-
-impl Widths {
-    fn of(columns: &[TreeColumn], width: impl Fn(TreeColumn) -> usize) -> Widths {
-        let mut widths = Widths::default();
-        for &column in columns {
-            widths.set(column, width(column));
+/// The text of a node. A column that is not among `columns` is left empty, so it takes no room.
+fn row(
+    message: &OpenMessage,
+    id: NodeId,
+    columns: &[TreeColumn],
+    width: Option<usize>,
+) -> Option<(TreeRow, ValueCell)> {
+    let truncation = width.map_or(Truncation::Short, Truncation::Fit);
+    let mut text = node_text(&message.tree, id, Wording::Counted, truncation)?;
+    let value = ValueCell::new(message, id, text.value.as_deref());
+    let shown = value.text(width.map_or(usize::MAX, |_| value.wish));
+    text.value = Some(shown).filter(|shown| !shown.is_empty());
+    let mut branch = branch(&message.tree, id);
+    for column in TreeColumn::ALL.iter().filter(|it| !columns.contains(it)) {
+        match column {
+            TreeColumn::Name => (branch, text.name) = Default::default(),
+            TreeColumn::Type => text.ty = "".into(),
+            TreeColumn::Value => text.value = None,
+            TreeColumn::Place => text.range.clear(),
+            TreeColumn::Meaning => text.meaning.clear(),
         }
-        widths
     }
-
-    fn get(&self, column: TreeColumn) -> usize {
-        self.0.get(column as usize).copied().unwrap_or(0)
-    }
-
-    fn set(&mut self, column: TreeColumn, width: usize) {
-        if let Some(slot) = self.0.get_mut(column as usize) {
-            *slot = width;
-        }
-    }
-
-    /// The width that the other columns leave for `column`, out of `available` cells.
-    fn room_for(&self, column: TreeColumn, available: usize) -> usize {
-        let others = TreeColumn::ALL.into_iter().filter(|&other| other != column);
-        let shown = others.map(|other| self.get(other)).filter(|&it| it > 0);
-        available.saturating_sub(shown.map(|width| width + GAP).sum())
-    }
+    let row = TreeRow {
+        branch,
+        columns: text,
+        length_note_len: 0,
+        id,
+    };
+    Some((row, value))
 }
 
-/// Divides `available` cells among `columns`, in order of importance.
-fn fit(columns: &[TreeColumn], rows: &[Row], available: usize) -> Widths {
-    use TreeColumn::{Meaning, Name, Place, Type, Value};
-    let full = Widths::of(columns, |column| widest(rows, |row| row.width(column)));
-    let value =
-        |width: fn(&ValueCell) -> usize| widest(rows, |row| width(&row.value)).min(full.get(Value));
-    let (claim, wish) = (value(|cell| cell.claim), value(|cell| cell.wish));
-    let mut widths = Widths::default();
-    let max_name = (available * 3 / 5).max(available.saturating_sub(claim + GAP));
-    widths.set(Name, full.get(Name).min(max_name));
-    for (column, min_value) in [(Place, MIN_VALUE_WIDTH), (Type, COMFORTABLE_VALUE_WIDTH)] {
-        let width = claim.min(min_value);
-        widths.set(Value, width.min(widths.room_for(Value, available)));
-        if full.get(column) <= widths.room_for(column, available) {
-            widths.set(column, full.get(column));
-        }
+/// The guide lines before a name, such as `|   +-- `.
+fn branch(tree: &Tree, id: NodeId) -> String {
+    let Some(parent) = tree.parent(id) else {
+        return String::new();
+    };
+    let mut levels = vec!["+-- "];
+    let mut ancestor = parent;
+    while let Some(above) = tree.parent(ancestor) {
+        let next = tree.after(ancestor);
+        let is_last = next.is_none_or(|next| tree.parent(next) != Some(above));
+        levels.push(if is_last { "    " } else { "|   " });
+        ancestor = above;
     }
-    widths.set(Value, claim.min(widths.room_for(Value, available)));
-    let min_meaning = full.get(Meaning).min(MIN_MEANING_WIDTH).min(available);
-    if min_meaning <= widths.room_for(Meaning, available) {
-        widths.set(Meaning, min_meaning);
-    }
-    // What is left goes to length prefixes and details, then descriptions, then the longest values.
-    for (column, wanted) in [
-        (Value, wish),
-        (Meaning, full.get(Meaning)),
-        (Value, full.get(Value)),
-    ] {
-        if column == Value || widths.get(column) > 0 {
-            let width = wanted.min(widths.room_for(column, available));
-            widths.set(column, width.max(widths.get(column)));
-        }
-    }
-    widths
-}
-
-fn widest(rows: &[Row], width: impl Fn(&Row) -> usize) -> usize {
-    rows.iter().map(width).max().unwrap_or(0)
+    levels.into_iter().rev().collect()
 }

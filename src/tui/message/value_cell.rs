@@ -8,14 +8,14 @@ use crate::message::tree::NodeId;
 use crate::output::render::cut_to_width;
 use crate::protocol::event::{Shape, Value};
 
-/// The most that one value takes from the other columns.
-const MAX_CLAIM: usize = 100;
+/// The most that one value widens its column.
+const MAX_WIDTH: usize = 100;
 
-/// The width up to which the details of a folded node take precedence over the other columns.
-const FOLDED_CLAIM: usize = 56;
+/// The width up to which the summary of a folded node gains details.
+const FOLDED_WIDTH: usize = 56;
 
 /// The most that the summary of an unfolded node takes, since the rows below it repeat it.
-const UNFOLDED_CLAIM: usize = 32;
+const UNFOLDED_WIDTH: usize = 32;
 
 /// Number of bytes shown of a text value.
 const MAX_TEXT_BYTES: usize = 256;
@@ -24,19 +24,19 @@ const MAX_TEXT_BYTES: usize = 256;
 pub(super) struct ValueCell {
     /// The shortest form first. Later ones add a length prefix or details.
     forms: Vec<String>,
-    /// The width that the cell gets before any other column does.
-    pub claim: usize,
     /// The width that it gets if there is space to spare.
     pub wish: usize,
     pub has_error: bool,
+    /// Whether the node has no value of its own, so that the text describes its content.
+    pub is_summary: bool,
 }
 
 impl ValueCell {
     /// The cell of node `id`, for which other outputs print `printed`.
-    pub(super) fn new(message: &OpenMessage, id: NodeId, printed: &str) -> ValueCell {
+    pub(super) fn new(message: &OpenMessage, id: NodeId, printed: Option<&str>) -> ValueCell {
         match message.has_children(id) {
             true => ValueCell::of_compound(message, id, printed),
-            false => ValueCell::of_leaf(message, id, printed),
+            false => ValueCell::of_leaf(message, id, printed.unwrap_or_default()),
         }
     }
 
@@ -45,16 +45,6 @@ impl ValueCell {
         let fitting = self.forms.iter().rfind(|form| form.width() <= width);
         let form = fitting.or(self.forms.first());
         cut_to_width(form.map_or("", String::as_str), width)
-    }
-
-    /// The width of the longest form.
-    pub(super) fn full_width(&self) -> usize {
-        self.forms.last().map_or(0, |form| form.width())
-    }
-
-    /// The width of the shortest form.
-    pub(super) fn min_width(&self) -> usize {
-        self.forms.first().map_or(0, |form| form.width())
     }
 
     fn of_leaf(message: &OpenMessage, id: NodeId, printed: &str) -> ValueCell {
@@ -79,21 +69,20 @@ impl ValueCell {
             }
             _ => vec![printed.to_owned()],
         };
-        let width = |form: Option<&String>| form.map_or(0, |form| form.width().min(MAX_CLAIM));
         ValueCell {
-            claim: width(forms.first()),
-            wish: width(forms.last()),
+            wish: forms.last().map_or(0, |form| form.width().min(MAX_WIDTH)),
+            is_summary: false,
             has_error: message.leaves.is_error(id),
             forms,
         }
     }
 
-    fn of_compound(message: &OpenMessage, id: NodeId, printed: &str) -> ValueCell {
+    fn of_compound(message: &OpenMessage, id: NodeId, printed: Option<&str>) -> ValueCell {
         let (tree, leaves) = (message.tree.as_ref(), &message.leaves);
         let is_folded = !message.is_unfolded(id);
         let size = match tree.node(id).map(|node| node.shape) {
             Some(Shape::Struct { .. }) => "",
-            _ => printed,
+            _ => printed.unwrap_or_default(),
         };
         let summary = Summariser { tree, leaves }.summary(id, size, is_folded);
         let essence = summary.essence.width();
@@ -106,15 +95,15 @@ impl ValueCell {
             forms.push(format!("{text}{}", if is_cut { " …" } else { "" }));
         }
         let widths = forms.iter().map(|form| form.width());
-        let detailed = widths.filter(|&width| width <= FOLDED_CLAIM).max();
-        let detailed = detailed.unwrap_or(essence).min(MAX_CLAIM);
+        let detailed = widths.filter(|&width| width <= FOLDED_WIDTH).max();
+        let detailed = detailed.unwrap_or(essence).min(MAX_WIDTH);
         ValueCell {
-            claim: match (is_folded, summary.has_error) {
+            wish: match (is_folded, summary.has_error) {
                 (true, _) => detailed,
-                (false, true) => essence.min(FOLDED_CLAIM),
-                (false, false) => essence.min(UNFOLDED_CLAIM),
+                (false, true) => essence.min(FOLDED_WIDTH),
+                (false, false) => essence.min(UNFOLDED_WIDTH),
             },
-            wish: detailed,
+            is_summary: size.is_empty(),
             has_error: summary.has_error,
             forms,
         }

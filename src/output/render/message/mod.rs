@@ -7,7 +7,7 @@ mod legend;
 mod object_tree;
 mod problems;
 pub mod provenance;
-mod tree_columns;
+pub(crate) mod tree_columns;
 
 pub(super) use byte_runs::{ByteRun, GridRow, grid_rows};
 pub use error_notes::notes;

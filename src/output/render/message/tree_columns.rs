@@ -1,7 +1,8 @@
-//! Lays out the rows of an object tree in columns, and fits them to a terminal.
+//! Lays out the rows of an object tree in columns, for text output and for the TUI.
 //!
-//! Invariant: a fitted row is one line with a name, a value and a range. Space is taken from the
-//! meaning, the type, the indentation and the end of the value, in that order.
+//! Invariants: a fitted row is one line with a name, a value and a range, and a greater width never
+//! has fewer columns. Space is taken from long values, the meaning, the type, the indentation and
+//! the other values, in that order.
 
 use std::borrow::Cow;
 
@@ -12,7 +13,7 @@ use crate::message::tree::NodeId;
 use crate::output::render::text::cut_to_width;
 
 /// Spaces between columns.
-pub(super) const GAP: usize = 2;
+pub(crate) const GAP: usize = 2;
 
 /// The widest value that other rows are padded to. Without truncation, a value can be megabytes
 /// long.
@@ -20,6 +21,9 @@ const MAX_ALIGNED_VALUE_WIDTH: usize = 160;
 
 /// Less of a meaning than this says nothing.
 const MIN_MEANING_WIDTH: usize = 20;
+
+/// A long value does not grow into the room for this much of a meaning.
+const COMFORTABLE_MEANING_WIDTH: usize = 32;
 
 /// A name is shortened before its value gets less than this.
 const MIN_VALUE_WIDTH: usize = 12;
@@ -31,42 +35,70 @@ const MIN_NAME_WIDTH: usize = 14;
 const LEVEL_WIDTH: usize = 4;
 const COMPACT_LEVEL_WIDTH: usize = 2;
 
+/// The width that rows must fit, and what to keep if they do not.
+#[derive(Clone, Copy)]
+pub(crate) struct Fit {
+    pub(crate) width: usize,
+    /// A longer value is shortened to this before any column is dropped.
+    pub(crate) value_width: usize,
+    /// Whether the meaning is shown at the expense of all other columns.
+    pub(crate) keeps_meaning: bool,
+}
+
 /// One node of the tree.
-pub(super) struct TreeRow {
+pub(crate) struct TreeRow {
     /// The tree-drawing prefix, in ASCII.
-    pub(super) branch: String,
-    pub(super) columns: NodeText,
+    pub(crate) branch: String,
+    pub(crate) columns: NodeText,
     /// The bytes at the end of the value, such as ` (int16 len=7)`, that are dropped first.
-    pub(super) length_note_len: usize,
-    pub(super) id: NodeId,
+    pub(crate) length_note_len: usize,
+    pub(crate) id: NodeId,
 }
 
 /// The text of a row. Each cell is paired with the width to pad it to; 0 omits the column.
-pub(super) struct Cells<'r> {
-    pub(super) branch: Cow<'r, str>,
-    pub(super) name: (Cow<'r, str>, usize),
-    pub(super) ty: (&'r str, usize),
-    pub(super) value: (String, usize),
-    pub(super) range: (&'r str, usize),
-    pub(super) meaning: Cow<'r, str>,
+pub(crate) struct Cells<'r> {
+    pub(crate) branch: Cow<'r, str>,
+    pub(crate) name: (Cow<'r, str>, usize),
+    pub(crate) ty: (&'r str, usize),
+    pub(crate) value: (String, usize),
+    pub(crate) range: (&'r str, usize),
+    pub(crate) meaning: Cow<'r, str>,
 }
 
 /// The widths of the columns.
 #[derive(Clone, Copy)]
-pub(super) struct Widths {
+pub(crate) struct Widths {
     name: usize,
     /// `None` if the column is dropped.
     ty: Option<usize>,
     value: usize,
     range: usize,
     is_compact: bool,
-    /// The width of the terminal.
+    /// The width for the meaning; 0 if it is dropped.
+    meaning: usize,
+    /// The width for the other columns.
     limit: Option<usize>,
 }
 
 impl Widths {
-    /// The roomiest layout of `rows` that fits `limit`.
-    pub(super) fn measure(rows: &[TreeRow], limit: Option<usize>) -> Widths {
+    /// The roomiest layout of `rows` that fits.
+    pub(crate) fn measure(rows: &[TreeRow], fit: Option<Fit>) -> Widths {
+        let widths = Widths::within(rows, fit);
+        match fit {
+            Some(fit) if fit.keeps_meaning && !widths.has_meaning() => {
+                let reserved = (fit.width / 4).max(MIN_MEANING_WIDTH).min(fit.width / 2);
+                let width = fit.width.saturating_sub(reserved + GAP);
+                let others = Widths::within(rows, Some(Fit { width, ..fit }));
+                Widths {
+                    meaning: reserved + width.saturating_sub(others.total()),
+                    ..others
+                }
+            }
+            _ => widths,
+        }
+    }
+
+    fn within(rows: &[TreeRow], fit: Option<Fit>) -> Widths {
         let widest = |width: &dyn Fn(&TreeRow) -> usize| rows.iter().map(width).max().unwrap_or(0);
         let value = |has_type| {
             widest(&|row| value_text(row, has_type).width()).min(MAX_ALIGNED_VALUE_WIDTH)
@@ -77,16 +109,39 @@ impl Widths {
             value: value(true),
             range: widest(&|row| row.columns.range.len()),
             is_compact: false,
-            limit,
+            meaning: usize::MAX,
+            limit: fit.map(|fit| fit.width),
         };
+        let Some(fit) = fit else {
+            return widths;
+        };
+        widths.value = widths.value.min(fit.value_width);
         if widths.overflows() {
-            (widths.ty, widths.value) = (None, value(false));
+            (widths.ty, widths.value) = (None, value(false).min(fit.value_width));
         }
         if widths.overflows() {
             widths.is_compact = true;
             widths.name = widest(&|row| compact(&row.branch).len() + row.columns.name.width());
         }
+        let spare = fit.width.saturating_sub(widths.total());
+        let has_meaning = widths.ty.is_some()
+            && spare >= GAP + MIN_MEANING_WIDTH
+            && rows.iter().any(|row| !row.columns.meaning.is_empty());
+        let reserved = usize::from(has_meaning) * (GAP + COMFORTABLE_MEANING_WIDTH);
+        widths.value =
+            value(widths.ty.is_some()).min(widths.value + spare.saturating_sub(reserved));
+        widths.meaning = usize::from(has_meaning) * fit.width.saturating_sub(widths.total() + GAP);
         widths
+    }
+
+    pub(crate) fn has_meaning(self) -> bool {
+        self.meaning > 0
+    }
+
+    /// The width of the meanings of `rows`.
+    pub(crate) fn meaning(self, rows: &[TreeRow]) -> usize {
+        let widths = rows.iter().map(|row| row.columns.meaning.width());
+        widths.max().unwrap_or(0).min(self.meaning)
     }
 
     fn overflows(self) -> bool {
@@ -100,7 +155,7 @@ impl Widths {
         self.name + GAP + optional.sum::<usize>() + self.range
     }
 
-    pub(super) fn cells(self, row: &TreeRow) -> Cells<'_> {
+    pub(crate) fn cells(self, row: &TreeRow) -> Cells<'_> {
         let branch = match self.is_compact {
             true => Cow::Owned(compact(&row.branch)),
             false => Cow::Borrowed(row.branch.as_str()),
@@ -120,9 +175,9 @@ impl Widths {
         let Some(limit) = self.limit else {
             return cells;
         };
-        cells.meaning = match limit.saturating_sub(self.total() + GAP) {
-            available @ MIN_MEANING_WIDTH.. => cut_to_width(&text.meaning, available).into(),
-            _ => "".into(),
+        cells.meaning = match self.meaning {
+            0 => "".into(),
+            width => cut_to_width(&text.meaning, width).into(),
         };
         match self.overflows() {
             true => cells.squeeze(
