@@ -18,7 +18,6 @@
 mod command;
 #[path = "traffic/recording.rs"]
 mod recording;
-#[allow(dead_code, reason = "shared with other benchmarks")]
 mod traffic;
 
 use std::{env, fs};
@@ -49,10 +48,7 @@ const DUMP_CLASSES: [&str; 2] = [
 ];
 
 fn main() {
-    let megabytes = env::args()
-        .skip(1)
-        .find_map(|argument| argument.parse().ok())
-        .unwrap_or(100);
+    let megabytes = command::number_argument().unwrap_or(100);
     versus_list(megabytes);
     check_small_requests(megabytes);
     versus_dump_log_segments(megabytes);

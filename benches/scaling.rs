@@ -59,10 +59,7 @@ fn main() {
     if std::env::args().any(|argument| argument == "shapes") {
         return;
     }
-    let largest = std::env::args()
-        .skip(1)
-        .find_map(|argument| argument.parse().ok())
-        .unwrap_or(10_000);
+    let largest = command::number_argument().unwrap_or(10_000);
     for workload in Workload::ALL {
         println!(
             "\n{}\n{:>9} {:>12} {:>9} {:>12} {:>12} {:>12}",

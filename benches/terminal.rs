@@ -14,14 +14,13 @@
     unreachable_pub
 )]
 
+#[path = "traffic/command.rs"]
+mod command;
 #[path = "../tests/it/pty.rs"]
 mod pty;
 mod traffic;
 
-use std::{
-    fs,
-    time::{Duration, Instant},
-};
+use std::time::{Duration, Instant};
 
 use pty::Terminal;
 use traffic::Workload;
@@ -33,10 +32,7 @@ const SIZES: [(u16, u16); 3] = [(80, 24), (120, 40), (200, 50)];
 const KEYS: usize = 200;
 
 fn main() {
-    let megabytes = std::env::args()
-        .skip(1)
-        .find_map(|argument| argument.parse().ok())
-        .unwrap_or(1_000);
+    let megabytes = command::number_argument().unwrap_or(1_000);
     let file = Workload::SmallRequests.file(megabytes, megabytes * 1_000_000);
     for (columns, rows) in SIZES {
         let start = Instant::now();
@@ -53,10 +49,12 @@ fn main() {
         report("down", key_latencies(&mut terminal, "j"));
         report("up", key_latencies(&mut terminal, "k"));
         report("page down", key_latencies(&mut terminal, "\x1b[6~"));
-        let peak = peak(terminal.pid());
+        let peak = command::peak_memory(terminal.pid());
         terminal.send("q");
         assert!(terminal.end().success());
-        println!("  peak memory {peak}");
+        if let Some(peak) = peak {
+            println!("  peak memory {} MiB", peak >> 10);
+        }
     }
 }
 
@@ -96,11 +94,4 @@ fn report(label: &str, mut times: Vec<Duration>) {
 
 fn ms(time: Duration) -> String {
     format!("{:.1} ms", time.as_secs_f64() * 1e3)
-}
-
-/// The peak resident memory of a process.
-fn peak(pid: u32) -> String {
-    let status = fs::read_to_string(format!("/proc/{pid}/status")).unwrap_or_default();
-    let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:"));
-    line.map_or("unknown".to_owned(), |peak| peak.trim().to_owned())
 }

@@ -1,7 +1,8 @@
 //! Compares the time and peak memory of kafscope and tshark on the same generated captures.
 //!
-//! Run `cargo bench --bench versus_tshark [-- MEGABYTES]` with tshark installed. The captures are
-//! cached in `target/bench`.
+//! Run `cargo bench --bench versus_tshark [-- MEGABYTES [list]]`; `list` omits the slow comparisons
+//! of JSON output. `TSHARK` names the program, by default `tshark`. The captures are cached in
+//! `target/bench`.
 
 #![allow(
     clippy::expect_used,
@@ -15,12 +16,15 @@
 #[allow(dead_code, reason = "shared with other benchmarks")]
 #[path = "traffic/command.rs"]
 mod command;
+#[allow(dead_code, reason = "shared with other benchmarks")]
+#[path = "traffic/recording.rs"]
+mod recording;
 mod traffic;
 
-use std::fs;
+use std::{env, fs, process::Command};
 
-use command::{Measurement, measure};
-use traffic::Workload;
+use command::{Measurement, kafscope, measure};
+use traffic::{Workload, busy::Format};
 
 /// Runs per kafscope command. The fastest, which had the least interference, is reported.
 const RUNS: usize = 25;
@@ -31,37 +35,65 @@ const SHOW_RUNS: usize = 5;
 /// Runs per tshark command; each can take minutes.
 const TSHARK_RUNS: usize = 1;
 
+/// How much larger the capture of a busy broker is. It has few messages for its size.
+const BUSY_SCALE: u64 = 30;
+
+/// The ports of the brokers and controllers in the recording of a cluster.
+const CLUSTER_PORTS: &str = "21092-21195";
+
 fn main() {
-    let megabytes = std::env::args()
-        .skip(1)
-        .find_map(|argument| argument.parse().ok())
-        .unwrap_or(20);
-    let kafscope = &command::kafscope();
-    let start = measure(RUNS, kafscope, &["apis"]);
-    println!("start-up: kafscope apis {:.1} ms", start.ms());
+    let megabytes = command::number_argument().unwrap_or(20);
+    let Ok(version) = Command::new(tshark()).arg("--version").output() else {
+        println!("NOT MEASURED: {} is not installed", tshark());
+        return;
+    };
+    let version = String::from_utf8_lossy(&version.stdout);
+    println!("{}", version.lines().next().unwrap());
+    let ours = measure(RUNS, &kafscope(), &["apis"]).ms();
+    let theirs = measure(3, &tshark(), &["--version"]).ms();
+    println!("start-up: kafscope apis {ours:.1} ms, tshark --version {theirs:.1} ms");
+    let cluster = recording::cluster_capture(megabytes);
+    compare_list("cluster", &cluster, CLUSTER_PORTS);
+    let busy = Format::Json.capture(BUSY_SCALE * megabytes);
+    compare_list("busy", &busy, "9092");
     for workload in Workload::ALL {
         let file = workload.file(megabytes, megabytes << 20);
-        println!(
-            "\n{}: {} MB",
-            workload.name(),
-            fs::metadata(&file).unwrap().len() >> 20
-        );
-        let list = measure(RUNS, kafscope, &["list", &file]);
-        let tshark = |more: &[&str], runs| {
-            let args = ["-r", &file, "-d", "tcp.port==9092,kafka", "-Y", "kafka"];
-            measure(runs, "tshark", &[&args, more].concat())
-        };
-        let fields = tshark(&["-T", "fields", "-e", "kafka.api_key"], TSHARK_RUNS);
-        report("list", "tshark -T fields -e kafka.api_key", &list, &fields);
-        let chosen = measure(RUNS, kafscope, &["list", "--columns", "+date", &file]);
-        report("list --columns +date", "the same", &chosen, &fields);
-        let list = measure(RUNS, kafscope, &["list", "--json", &file]);
-        let json = tshark(&["-T", "json"], TSHARK_RUNS);
-        report("list --json", "tshark -T json", &list, &json);
-        let full = ["show", "--filter", "true", "--json", &file];
-        let full = measure(SHOW_RUNS, kafscope, &full);
-        report("show --filter true --json", "the same", &full, &json);
+        compare_list(workload.name(), &file, "9092");
+        if !env::args().any(|argument| argument == "list") {
+            compare_json(&file);
+        }
     }
+}
+
+fn compare_list(name: &str, file: &str, ports: &str) {
+    let megabytes = fs::metadata(file).unwrap().len() / 1_000_000;
+    println!("\n{name}: {megabytes} MB");
+    let list = measure(RUNS, &kafscope(), &["list", file]);
+    let fields = measure_tshark(file, ports, &["-T", "fields", "-e", "kafka.api_key"]);
+    report("list", "tshark -T fields -e kafka.api_key", &list, &fields);
+    let chosen = measure(RUNS, &kafscope(), &["list", "--columns", "+date", file]);
+    report("list --columns +date", "the same", &chosen, &fields);
+}
+
+fn compare_json(file: &str) {
+    let list = measure(RUNS, &kafscope(), &["list", "--json", file]);
+    let json = measure_tshark(file, "9092", &["-T", "json"]);
+    report("list --json", "tshark -T json", &list, &json);
+    let full = ["show", "--filter", "true", "--json", file];
+    let full = measure(SHOW_RUNS, &kafscope(), &full);
+    report("show --filter true --json", "the same", &full, &json);
+}
+
+fn measure_tshark(file: &str, ports: &str, output: &[&str]) -> Measurement {
+    let decode_as = format!("tcp.port=={ports},kafka");
+    let args = [&["-r", file, "-d", &decode_as, "-Y", "kafka"], output].concat();
+    let usage = measure(TSHARK_RUNS, &tshark(), &args);
+    assert!(usage.is_success, "tshark {args:?} failed");
+    usage
+}
+
+fn tshark() -> String {
+    env::var("TSHARK").unwrap_or_else(|_| "tshark".to_owned())
 }
 
 impl Measurement {

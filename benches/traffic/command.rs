@@ -21,6 +21,11 @@ pub fn kafscope() -> String {
     env::var("KAFSCOPE").unwrap_or_else(|_| env!("CARGO_BIN_EXE_kafscope").to_owned())
 }
 
+/// The first argument of the benchmark that is a number.
+pub fn number_argument() -> Option<u64> {
+    env::args().skip(1).find_map(|it| it.parse().ok())
+}
+
 /// Whether a program is installed and exits with status 0.
 pub fn succeeds(program: &str, args: &[&str]) -> bool {
     let output = Command::new(program).args(args).output();
@@ -73,16 +78,10 @@ fn spawn(program: &str, args: &[&str]) -> Child {
 fn run_polling_memory(program: &str, args: &[&str]) -> Measurement {
     let start = Instant::now();
     let mut child = spawn(program, args);
-    let status = format!("/proc/{}/status", child.id());
     let mut memory = 0;
     // The kernel keeps the peak for as long as the process lives.
     let exit = loop {
-        if let Some(peak) = fs::read_to_string(&status)
-            .ok()
-            .and_then(|text| peak(&text))
-        {
-            memory = peak;
-        }
+        memory = peak_memory(child.id()).unwrap_or(memory);
         if let Some(exit) = child.try_wait().unwrap() {
             break exit;
         }
@@ -96,7 +95,9 @@ fn run_polling_memory(program: &str, args: &[&str]) -> Measurement {
     }
 }
 
-fn peak(status: &str) -> Option<u64> {
+/// The peak resident memory of a running process, in KiB.
+pub fn peak_memory(pid: u32) -> Option<u64> {
+    let status = fs::read_to_string(format!("/proc/{pid}/status")).ok()?;
     let line = status.lines().find(|line| line.starts_with("VmHWM:"))?;
     line.split_whitespace().nth(1)?.parse().ok()
 }

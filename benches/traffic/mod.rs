@@ -1,7 +1,10 @@
 //! Generates deterministic synthetic Kafka captures of a given size.
 
-#[allow(dead_code, reason = "only the scaling benchmark uses it")]
+#![allow(dead_code, reason = "each benchmark uses a part")]
+
+pub mod busy;
 pub mod shapes;
+pub mod stream;
 
 use std::{
     collections::{HashMap, hash_map::Entry},
@@ -50,13 +53,7 @@ impl Workload {
     /// in `target/bench` on first use.
     pub fn file(self, megabytes: u64, size: u64) -> String {
         let file = format!("target/bench/{}-{megabytes}.pcap", self.name());
-        if !Path::new(&file).exists() {
-            fs::create_dir_all("target/bench").unwrap();
-            self.write(&file, size);
-            // Flush now, so that writeback does not disturb the measurement.
-            File::open(&file).unwrap().sync_all().unwrap();
-        }
-        file
+        cached(file, |file| self.write(file, size))
     }
 
     fn write(self, file: &str, size: u64) {
@@ -83,6 +80,28 @@ impl Workload {
             _ => vec![heartbeat(), commit(), produce(), fetch(600)],
         }
     }
+}
+
+/// Returns `path`, after `create` has made the file under another name unless it exists.
+fn cached(path: String, create: impl FnOnce(&str)) -> String {
+    if !Path::new(&path).exists() {
+        fs::create_dir_all(Path::new(&path).parent().unwrap()).unwrap();
+        let partial = format!("{path}.partial");
+        create(&partial);
+        // Flush now, so that writeback does not disturb the measurement.
+        File::open(&partial).unwrap().sync_all().unwrap();
+        fs::rename(partial, &path).unwrap();
+    }
+    path
+}
+
+/// Like [`cached`], for content that is written to a stream.
+pub fn write_cached(path: String, write: impl FnOnce(&mut BufWriter<File>)) -> String {
+    cached(path, |file| {
+        let mut out = BufWriter::new(File::create(file).unwrap());
+        write(&mut out);
+        out.flush().unwrap();
+    })
 }
 
 /// A request and its response, encoded once.
@@ -192,7 +211,9 @@ fn value(seed: usize, len: usize) -> String {
 
 /// A pcap file with connections between one server and many clients.
 struct Capture {
-    out: BufWriter<File>,
+    out: BufWriter<Box<dyn Write>>,
+    /// The most TCP payload bytes in a packet.
+    segment_bytes: usize,
     written: u64,
     /// Microseconds since the first packet.
     elapsed: u64,
@@ -202,13 +223,18 @@ struct Capture {
 
 impl Capture {
     fn create(file: &str) -> Capture {
-        let mut out = BufWriter::new(File::create(file).unwrap());
+        Capture::new(File::create(file).unwrap())
+    }
+
+    fn new(out: impl Write + 'static) -> Capture {
+        let mut out = BufWriter::new(Box::new(out) as Box<dyn Write>);
         // Little-endian, microseconds, version 2.4, 256 KiB snap length, Ethernet.
         for word in [0xa1b2_c3d4_u32, 0x0004_0002, 0, 0, 0x0004_0000, 1] {
             out.write_all(&word.to_le_bytes()).unwrap();
         }
         Capture {
             out,
+            segment_bytes: MAX_SEGMENT_BYTES,
             written: 24,
             elapsed: 0,
             next: HashMap::new(),
@@ -233,7 +259,7 @@ impl Capture {
                 &[],
             );
         }
-        for segment in message.chunks(MAX_SEGMENT_BYTES) {
+        for segment in message.chunks(self.segment_bytes) {
             let [client, server] = self.next[&connection];
             let ack = match direction {
                 Direction::Request => server,
@@ -252,6 +278,16 @@ impl Capture {
         }
     }
 
+    /// The client closes the connection.
+    fn close(&mut self, connection: usize) {
+        use Direction::{Request, Response};
+        let seq @ [_, server] = self.next.remove(&connection).unwrap();
+        self.packet(connection, Request, seq, |tcp| tcp.fin().ack(server), &[]);
+        let end @ [client, server] = seq.map(|seq| seq + 1);
+        self.packet(connection, Response, seq, |tcp| tcp.fin().ack(client), &[]);
+        self.packet(connection, Request, end, |tcp| tcp.ack(server), &[]);
+    }
+
     fn packet(
         &mut self,
         connection: usize,
@@ -262,7 +298,8 @@ impl Capture {
         ) -> etherparse::PacketBuilderStep<etherparse::TcpHeader>,
         payload: &[u8],
     ) {
-        let client = ([10, 0, (connection >> 8) as u8, connection as u8], 40_000);
+        let port = 40_000 + (connection >> 16) as u16;
+        let client = ([10, 0, (connection >> 8) as u8, connection as u8], port);
         let server = ([10, 1, 0, 1], 9092);
         let ((from, from_port), (to, to_port), seq) = match direction {
             Direction::Request => (client, server, client_seq),

@@ -1,14 +1,15 @@
 //! Repeats a recording of a real cluster, and a batch of small records, to files of a given size.
 
 use std::{
-    fs::{self, File},
-    io::{BufWriter, Read, Write},
-    path::Path,
+    fs::File,
+    io::{Read, Write},
 };
 
 use flate2::read::GzDecoder;
 use kafscope::encode::records;
 use serde_json::{Value, json};
+
+use crate::traffic::write_cached;
 
 /// Three brokers, with Java producers, consumers and admin clients. Little-endian pcap, Ethernet.
 const RECORDING: &str = "tests/data/apache/4.4.0/java.pcap.gz";
@@ -24,7 +25,7 @@ const RECORDS_PER_BATCH: u64 = 100;
 
 /// The path of a capture of about `megabytes`. Each repetition is later and has its own addresses.
 pub fn cluster_capture(megabytes: u64) -> String {
-    cached(format!("target/bench/cluster-{megabytes}.pcap"), |out| {
+    write_cached(format!("target/bench/cluster-{megabytes}.pcap"), |out| {
         let mut recording = Vec::new();
         GzDecoder::new(File::open(RECORDING).unwrap())
             .read_to_end(&mut recording)
@@ -56,7 +57,7 @@ pub fn cluster_capture(megabytes: u64) -> String {
 /// The path of a log segment of about `megabytes`, with uncompressed JSON values of about 60 bytes.
 pub fn log_segment(megabytes: u64) -> String {
     let path = format!("target/bench/segment-{megabytes}/orders-0/00000000000000000000.log");
-    cached(path, |out| {
+    write_cached(path, |out| {
         let hex = |text: String| String::from_iter(text.bytes().map(|byte| format!("{byte:02x}")));
         let record = |id| {
             let value = json!({"id": id, "customer": "c-1042", "amount": 19.99, "status": "paid"});
@@ -75,18 +76,4 @@ pub fn log_segment(megabytes: u64) -> String {
 
 fn word(bytes: &[u8], at: usize) -> u32 {
     u32::from_le_bytes(bytes[at..at + 4].try_into().unwrap())
-}
-
-/// Creates the file at `path` unless it exists.
-fn cached(path: String, write: impl FnOnce(&mut BufWriter<File>)) -> String {
-    if !Path::new(&path).exists() {
-        fs::create_dir_all(Path::new(&path).parent().unwrap()).unwrap();
-        let partial = format!("{path}.partial");
-        let mut out = BufWriter::new(File::create(&partial).unwrap());
-        write(&mut out);
-        // Flush now, so that writeback does not disturb the measurement.
-        out.into_inner().unwrap().sync_all().unwrap();
-        fs::rename(partial, &path).unwrap();
-    }
-    path
 }

@@ -17,7 +17,9 @@ pub fn is_walker() -> bool {
     let [WALK, file] = args.iter().map(String::as_str).collect::<Vec<_>>()[..] else {
         return false;
     };
-    println!("{} bytes of payload", payload(file));
+    let mut n_bytes = 0;
+    for_each_payload(file, |payload| n_bytes += payload.len());
+    println!("{n_bytes} bytes of payload");
     true
 }
 
@@ -27,10 +29,9 @@ pub fn bare_walk(file: &str) -> Duration {
     time(program.to_str().unwrap(), &[WALK, file])
 }
 
-/// The total number of TCP payload bytes in `file`.
-fn payload(file: &str) -> usize {
+/// Calls `visit` with the payload of each TCP segment in `file`.
+pub fn for_each_payload(file: &str, mut visit: impl FnMut(&[u8])) {
     let mut reader = LegacyPcapReader::new(1 << 20, File::open(file).unwrap()).unwrap();
-    let mut n_bytes = 0;
     loop {
         match reader.next() {
             Ok((used, block)) => {
@@ -38,12 +39,12 @@ fn payload(file: &str) -> usize {
                     && let Ok(packet) = SlicedPacket::from_ethernet(packet.data)
                     && let Some(TransportSlice::Tcp(tcp)) = packet.transport
                 {
-                    n_bytes += tcp.payload().len();
+                    visit(tcp.payload());
                 }
                 reader.consume(used);
             }
             Err(PcapError::Incomplete(_)) => reader.refill().unwrap(),
-            Err(PcapError::Eof) => return n_bytes,
+            Err(PcapError::Eof) => return,
             Err(error) => panic!("{error}"),
         }
     }

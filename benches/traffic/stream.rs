@@ -1,0 +1,110 @@
+//! Sends traffic at a given rate for a given time, over loopback or as a capture through a pipe.
+
+use std::{
+    io::{Read, Write},
+    net::{TcpListener, TcpStream},
+    thread,
+    time::{Duration, Instant},
+};
+
+use kafscope::schema::Direction::{Request, Response};
+
+use super::{Capture, Workload, busy::Format};
+
+/// Requests that await a response, as in a Java producer.
+const MAX_IN_FLIGHT: usize = 5;
+
+/// Requests and responses of the busy workload that are encoded in advance and then repeated, so
+/// that sending takes little CPU time.
+pub fn repeated_exchanges() -> (Vec<Vec<u8>>, Vec<Vec<u8>>) {
+    Format::Json.exchanges(20_000).map(|[a, b]| (a, b)).unzip()
+}
+
+#[derive(Clone, Copy)]
+pub struct Load {
+    pub bytes_per_second: u64,
+    pub duration: Duration,
+}
+
+#[derive(Default)]
+pub struct Sent {
+    pub n_bytes: u64,
+    pub n_exchanges: u64,
+    /// How often the first batch was sent, which has the keys from `k0`.
+    pub n_repetitions: u64,
+}
+
+impl Load {
+    /// Sends the requests in turn to a responder on `listener`.
+    pub fn produce(self, exchanges: (Vec<Vec<u8>>, Vec<Vec<u8>>), listener: TcpListener) -> Sent {
+        let (mut requests, responses) = exchanges;
+        let mut client = TcpStream::connect(listener.local_addr().unwrap()).unwrap();
+        client.set_nodelay(true).unwrap();
+        let mut response = responses[0].clone();
+        thread::spawn(move || respond(listener.accept().unwrap().0, responses));
+        let (start, mut sent, mut n_in_flight) = (Instant::now(), Sent::default(), 0);
+        while self.pace(start, sent.n_bytes) {
+            let idx = sent.n_exchanges as usize % requests.len();
+            let request = &mut requests[idx];
+            request[8..12].copy_from_slice(&(sent.n_exchanges as u32).to_be_bytes());
+            client.write_all(request).unwrap();
+            sent.n_bytes += request.len() as u64;
+            sent.n_exchanges += 1;
+            sent.n_repetitions += u64::from(idx == 0);
+            n_in_flight += 1;
+            if n_in_flight == MAX_IN_FLIGHT {
+                client.read_exact(&mut response).unwrap();
+                n_in_flight -= 1;
+            }
+        }
+        for _ in 0..n_in_flight {
+            client.read_exact(&mut response).unwrap();
+        }
+        sent
+    }
+
+    /// Writes a capture of connections that each close after four small exchanges.
+    pub fn short_connections(self, out: impl Write + 'static) -> Sent {
+        let exchanges = Workload::SmallRequests.exchanges();
+        let frames = exchanges.iter().zip(0..);
+        let frames = Vec::from_iter(frames.map(|(it, id)| [it.request(id), it.response(id)]));
+        let mut capture = Capture::new(out);
+        let (start, mut connection) = (Instant::now(), 0);
+        while self.pace(start, capture.written) {
+            for [request, response] in &frames {
+                capture.send(connection, Request, request);
+                capture.send(connection, Response, response);
+            }
+            capture.close(connection);
+            connection += 1;
+        }
+        Sent {
+            n_bytes: capture.written,
+            n_exchanges: (connection * frames.len()) as u64,
+            n_repetitions: 0,
+        }
+    }
+
+    /// Waits until the bytes after `n_bytes` are due. Returns whether any time is left.
+    fn pace(self, start: Instant, n_bytes: u64) -> bool {
+        let due = Duration::from_secs_f64(n_bytes as f64 / self.bytes_per_second as f64);
+        thread::sleep(due.saturating_sub(start.elapsed()));
+        start.elapsed() < self.duration
+    }
+}
+
+/// Answers each request with the next response, until the client disconnects.
+fn respond(mut socket: TcpStream, mut responses: Vec<Vec<u8>>) {
+    socket.set_nodelay(true).unwrap();
+    let (mut size, mut request) = ([0; 4], vec![0; 1 << 17]);
+    for idx in (0..responses.len()).cycle() {
+        if socket.read_exact(&mut size).is_err() {
+            return;
+        }
+        let request = &mut request[..u32::from_be_bytes(size) as usize];
+        socket.read_exact(request).unwrap();
+        // The correlation id.
+        responses[idx][4..8].copy_from_slice(&request[4..8]);
+        socket.write_all(&responses[idx]).unwrap();
+    }
+}
