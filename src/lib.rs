@@ -39,6 +39,7 @@ mod api;
 mod files;
 mod message;
 mod output;
+mod parallel;
 mod protocol;
 mod source;
 mod traffic;

@@ -8,12 +8,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use imports::{Crate, ModulePath};
 
 /// The top-level directories, lowest first, as in the first picture of `docs/ARCHITECTURE.md`.
-const GROUPS: &str = "files protocol message traffic source analysis output api tui cli";
+const GROUPS: &str = "files parallel protocol message traffic source analysis output api tui cli";
 
 /// The layers, lowest first, and the layers or whole groups that each may import.
 #[rustfmt::skip]
 const LAYERS: &[(&str, &str)] = &[
     ("files", ""),
+    ("parallel", ""),
     ("protocol/wire", ""),
     ("protocol/event", "wire"),
     ("protocol/schema", "files wire event"),
@@ -35,17 +36,17 @@ const LAYERS: &[(&str, &str)] = &[
     ("source/hextext", ""),
     ("source/log_segment", "files wire event records decode tree capture"),
     ("source/paste", "protocol tree annotate traffic hextext log_segment"),
-    ("source/session", "files wire event schema decode explain message traffic log_segment"),
+    ("source/session", "files parallel wire event schema decode explain message traffic log_segment"),
     ("source/record_scan", "wire event schema records payload decode tree log_segment session"),
     ("analysis/stats", "protocol tree log_segment session record_scan"),
-    ("analysis/check", "protocol tree log_segment session record_scan stats"),
+    ("analysis/check", "parallel protocol tree log_segment session record_scan stats"),
     ("analysis/model", "protocol tree source"),
-    ("analysis/query", "event schema explain tree session record_scan stats model"),
-    ("output/render", "protocol tree compare source analysis"),
+    ("analysis/query", "event schema records value_format explain tree session record_scan stats model"),
+    ("output/render", "parallel protocol tree compare source analysis"),
     ("output/site", "files event schema decode explain encode tree compare model render"),
     ("api", "wire event schema value_format decode explain tree capture source model query render"),
     ("tui", "files protocol tree compare annotate capture source analysis render"),
-    ("cli", "files protocol message capture source analysis output tui"),
+    ("cli", "files parallel protocol message capture source analysis output tui"),
 ];
 
 /// Files that are mostly one table, and so exempt from [`MAX_LINES`].

@@ -11,7 +11,6 @@ pub(super) mod input_kind;
 pub(super) mod interrupt;
 pub(super) mod live_input;
 pub(super) mod output;
-pub(super) mod parallel;
 pub(super) mod paste_input;
 mod progress;
 pub(super) mod screen;

@@ -21,7 +21,6 @@ use crate::cli::{
         filter::{note_no_match, selection, warn_unresolved},
         indexing,
         output::{self, Output},
-        parallel::write_in_order,
     },
 };
 use crate::files;
@@ -31,6 +30,7 @@ use crate::output::render::{
     ColumnCells, ColumnCsv, ColumnLine, ExchangeJson, Fact, MessageSection, ParquetColumns,
     exchange_facts, exchange_title, html::ListRow, message_facts, provenance, write_json,
 };
+use crate::parallel::write_in_order;
 use crate::protocol::event::counted;
 use crate::protocol::schema::{Catalogue, Direction};
 use crate::source::session::{DecodedMessage, Exchange, Index, Session, unconfirmed_exchanges};

@@ -1,8 +1,8 @@
 //! Exports exchanges as the rows of a Parquet file.
 
 use super::target::Target;
-use crate::cli::support::parallel::write_in_order;
 use crate::output::render::{ParquetColumns, ParquetFile, ParquetRows};
+use crate::parallel::write_in_order;
 use crate::source::session::Session;
 
 /// Rows built per parallel job.

@@ -11,11 +11,9 @@ use ratatui::crossterm::terminal;
 use crate::analysis::model::{ExchangeField, date};
 use crate::analysis::query::{Filter, Selection, columns};
 use crate::analysis::stats::Stalls;
-use crate::cli::{
-    args::ListArgs,
-    support::{output::Output, parallel::write_in_order},
-};
+use crate::cli::{args::ListArgs, support::output::Output};
 use crate::output::render::{ColumnLine, ColumnTable, ExchangeJson, ExchangeTable, stalls_text};
+use crate::parallel::write_in_order;
 use crate::source::session::{Exchange, Index, Session};
 
 /// Rows formatted per parallel job; small enough for their text to fit in the CPU cache.

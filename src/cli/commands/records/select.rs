@@ -8,7 +8,8 @@ use std::{io, ops::ControlFlow};
 use super::source::{Source, Window};
 use crate::analysis::model::RecordRow;
 use crate::analysis::query::{RecordFilter, RecordSort, SortKey};
-use crate::cli::support::{output::Output, parallel::write_in_order_on};
+use crate::cli::support::output::Output;
+use crate::parallel::write_in_order_on;
 use crate::source::record_scan::{Loss, Mark, OwnedRecord, Record, Visitor};
 
 /// The size at which a buffer of rows is full.

@@ -13,13 +13,11 @@ use crate::analysis::model::{DecodedAs, JsonLine, Truncation, escape_str};
 use crate::analysis::query::Filter;
 use crate::cli::{
     args::ShowArgs,
-    support::{
-        output::{Output, stream},
-        parallel::write_in_order_on,
-    },
+    support::output::{Output, stream},
 };
 use crate::message::tree::Secrecy;
 use crate::output::render::{ExchangeRow, Palette, message, provenance, reflowed, write_json};
+use crate::parallel::write_in_order_on;
 use crate::protocol::schema::{Catalogue, Direction};
 use crate::source::session::{DecodedMessage, Exchange, Index, MAX_SEGMENTS, Session, TcpSegment};
 

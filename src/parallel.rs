@@ -1,4 +1,4 @@
-//! Produces chunks of output on several threads and writes them in order.
+//! Produces results on several threads and hands them over in order, in bounded memory.
 
 use std::{
     collections::VecDeque,
@@ -14,6 +14,59 @@ const MAX_CHUNKS_PER_THREAD: usize = 3;
 /// Additional threads would only wait for the writer.
 const MAX_THREADS: usize = 4;
 
+/// Threads of [`map_in_order`]. Each may hold a whole decompressed message.
+const MAX_MAPPING_THREADS: usize = 16;
+
+/// Input per chunk of [`map_in_order`], enough to amortise handing it over.
+const CHUNK_BYTES: usize = 256 << 10;
+
+/// The fixed cost of an item, as bytes of input.
+const ITEM_BYTES: usize = 1 << 10;
+
+/// Chunks whose items are held at once.
+const WINDOW_CHUNKS: usize = 128;
+
+/// Calls `map` for each item in parallel, and `consume` with the item and its result in order. The
+/// work is divided by `size`, an item's bytes of input. Only `map` runs on other threads.
+///
+/// # Errors
+/// Returns the first error from `consume`.
+pub(crate) fn map_in_order<T: Sync, R: Send>(
+    items: impl Iterator<Item = T>,
+    size: impl Fn(&T) -> usize,
+    map: impl Fn(&T) -> R + Sync,
+    mut consume: impl FnMut(&T, R) -> io::Result<()>,
+) -> io::Result<()> {
+    let mut items = items.fuse();
+    let mut window: Vec<Vec<T>> = Vec::new();
+    window.resize_with(WINDOW_CHUNKS, Vec::new);
+    loop {
+        for chunk in &mut window {
+            chunk.clear();
+            let mut n_bytes = 0;
+            while n_bytes < CHUNK_BYTES
+                && let Some(item) = items.next()
+            {
+                n_bytes += ITEM_BYTES + size(&item);
+                chunk.push(item);
+            }
+        }
+        let n_chunks = window.partition_point(|chunk| !chunk.is_empty());
+        if n_chunks == 0 {
+            return Ok(());
+        }
+        let fill = |(): &mut (), chunk: usize, results: &mut Vec<R>| {
+            results.extend(window.get(chunk).into_iter().flatten().map(&map));
+        };
+        let mut pending = window.iter().flatten();
+        let write = |results: &mut Vec<R>| {
+            (results.drain(..).zip(&mut pending))
+                .try_for_each(|(result, item)| consume(item, result))
+        };
+        write_in_order_on(MAX_MAPPING_THREADS, n_chunks, || (), Vec::new, fill, write)?;
+    }
+}
+
 /// Calls `fill` for each chunk index in parallel and `write` for each result in order.
 ///
 /// Each thread has its own state. Buffers are reused, so `fill` must overwrite or clear any
@@ -22,7 +75,7 @@ const MAX_THREADS: usize = 4;
 ///
 /// # Errors
 /// Returns the first error from `write`; no further chunks are then scheduled.
-pub(in crate::cli) fn write_in_order<S, B: Send>(
+pub(crate) fn write_in_order<S, B: Send>(
     n_chunks: usize,
     new_state: impl Fn() -> S + Sync,
     new_buffer: impl Fn() -> B,
@@ -34,7 +87,7 @@ pub(in crate::cli) fn write_in_order<S, B: Send>(
 
 /// Like [`write_in_order`] with up to `max_threads` threads, for chunks that take much longer to
 /// fill than to write.
-pub(in crate::cli) fn write_in_order_on<S, B: Send>(
+pub(crate) fn write_in_order_on<S, B: Send>(
     max_threads: usize,
     n_chunks: usize,
     new_state: impl Fn() -> S + Sync,
