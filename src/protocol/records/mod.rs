@@ -25,7 +25,7 @@ pub use decompress::Codec;
 pub(crate) use header::{BATCH_HEADER_LEN, BatchHeader, LENGTH_AT, declared_len};
 pub use header::{LOG_OVERHEAD, MAGIC_AT};
 pub use overview::{BatchOverview, Overview};
-pub(crate) use plausible::why_not_records;
+pub(crate) use plausible::{has_valid_checksum, why_not_records};
 pub use plausible::{is_plausible_offset, looks_like_records};
 pub use reader::{
     ControlType, Extent, Interpreter, Opaque, Part, Payload, PayloadKind, RecordSetReader, Source,

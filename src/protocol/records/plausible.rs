@@ -74,7 +74,7 @@ pub(crate) fn why_not_records(bytes: &[u8]) -> String {
 }
 
 /// Whether the entry's stored checksum matches all the bytes after it.
-pub(super) fn has_valid_checksum(entry: &[u8]) -> bool {
+pub(crate) fn has_valid_checksum(entry: &[u8]) -> bool {
     let (polynomial, at) = match entry.get(MAGIC_AT) {
         Some(2) => (Polynomial::Crc32c, CRC_AT),
         _ => (Polynomial::Crc32, LOG_OVERHEAD),

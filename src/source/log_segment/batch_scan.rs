@@ -4,7 +4,8 @@ use std::ops::Range;
 
 use super::validate::n_problems;
 use crate::protocol::records::{
-    Extent, Overview, batch_crc_matches, is_plausible_offset, is_preallocated, looks_like_records,
+    Extent, Overview, batch_crc_matches, has_valid_checksum, is_plausible_offset, is_preallocated,
+    looks_like_records,
 };
 
 /// How far to search for the next batch: more than the largest batch that brokers usually accept.
@@ -48,11 +49,12 @@ impl BatchScanner {
         let Extent::Whole(len) = Extent::of(rest) else {
             return None;
         };
-        let overview = Overview::of(rest)?;
+        let (overview, batch) = (Overview::of(rest)?, rest.get(..len)?);
         if !is_plausible_offset(overview.last_offset) {
             return None;
         }
-        (self.spend(len) && n_problems(rest.get(..len)?) == 0).then_some(len)
+        // The decoder would compute a dozen more CRCs to explain a mismatch.
+        (self.spend(len) && has_valid_checksum(batch) && n_problems(batch) == 0).then_some(len)
     }
 
     /// Whether a batch has no problems. Returns true without checking if the budget is too small.

@@ -4,6 +4,8 @@
 //! before 0.10 included the magic number (KAFKA-3160), and brokers still do so in messages of magic
 //! 0, so such frames are accepted. Dictionaries are not supported, as Kafka does not use them.
 
+use std::cell::Cell;
+
 use lz4_flex::block;
 use twox_hash::XxHash32;
 
@@ -17,12 +19,17 @@ const SKIPPABLE: u32 = 0x184d_2a50;
 /// How far back a linked block can refer.
 const WINDOW: usize = 64 << 10;
 
+thread_local! {
+    /// The block buffer, of up to 4 MiB. Zeroing one takes longer than decompressing a small batch.
+    static SCRATCH: Cell<Vec<u8>> = const { Cell::new(Vec::new()) };
+}
+
 pub(super) fn decompress_into(magic: i8, input: &[u8], limit: usize, out: &mut Decompressed) {
     let mut frames = FrameReader {
         input: Cursor::new(input, BufferId::FRAME),
         magic,
         limit,
-        scratch: Vec::new(),
+        scratch: SCRATCH.take(),
     };
     if input.is_empty() {
         out.invalid(0..0, "lz4 data is empty".to_owned());
@@ -33,6 +40,7 @@ pub(super) fn decompress_into(magic: i8, input: &[u8], limit: usize, out: &mut D
             break;
         }
     }
+    SCRATCH.set(frames.scratch);
 }
 
 struct FrameReader<'a> {
@@ -40,7 +48,7 @@ struct FrameReader<'a> {
     /// Format version of the message or batch.
     magic: i8,
     limit: usize,
-    /// Buffer for one block, reused because hostile input can have many.
+    /// Buffer for one block.
     scratch: Vec<u8>,
 }
 

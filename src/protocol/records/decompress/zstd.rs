@@ -1,10 +1,20 @@
 //! Decompresses concatenated Zstandard frames (RFC 8878).
 
-use zstd::stream::read::Decoder;
+use std::cell::Cell;
+
+use zstd::{stream::read::Decoder, zstd_safe::DCtx};
 
 use super::Decompressed;
 
 const MAGIC: [u8; 4] = [0x28, 0xb5, 0x2f, 0xfd];
+
+/// A context that has grown beyond this size, for an unusually large window, is not kept.
+const MAX_KEPT_BYTES: usize = 10 << 20;
+
+thread_local! {
+    /// A context between two frames. A new one would allocate its tables and window per batch.
+    static CONTEXT: Cell<Option<DCtx<'static>>> = const { Cell::new(None) };
+}
 
 pub(super) fn decompress_into(input: &[u8], limit: usize, out: &mut Decompressed) {
     let all = 0..input.len();
@@ -12,12 +22,9 @@ pub(super) fn decompress_into(input: &[u8], limit: usize, out: &mut Decompressed
         out.invalid(all, "zstd data is empty".to_owned());
         return;
     }
-    let result = match Decoder::with_buffer(input) {
-        Ok(decoder) => out.read(decoder, limit),
-        Err(error) => Err(error),
-    };
-    match result {
-        Ok(false) => {}
+    let mut context = CONTEXT.take().unwrap_or_default();
+    match out.read(Decoder::with_context(input, &mut context), limit) {
+        Ok(false) => CONTEXT.set((context.sizeof() <= MAX_KEPT_BYTES).then_some(context)),
         Ok(true) => {
             out.limit_reached(all, limit);
         }
