@@ -11,6 +11,7 @@ use super::{
     tolerated::{self, Tolerated},
 };
 use crate::analysis::stats::ExchangeFilter;
+use crate::parallel::map_in_order;
 use crate::protocol::event::Code;
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
 use crate::source::session::{Exchange, Index, Session};
@@ -26,45 +27,55 @@ pub(super) fn check(
 ) {
     let mut n_diagnoses = 0;
     let mut tolerated = Tolerated::default();
-    let mut problems = ProblemCollector::default();
-    for exchange in index.exchanges().filter(|exchange| keep(exchange)) {
-        for direction in [Direction::Request, Direction::Response] {
-            let is_trivial = exchange.problems == 0 && !has_records(&exchange, direction);
-            if is_trivial || exchange.message(direction).is_none() {
-                continue;
-            }
-            let catalogue = Catalogue::current();
-            session.decode_into(catalogue, &exchange, direction, &mut problems);
-            let is_accepted = direction == Direction::Request
-                && tolerated.accepts(index, &exchange, &problems.list);
-            let has_defect = !is_accepted && move_cause_to_front(&mut problems.list);
-            let mut described = Vec::with_capacity(problems.list.len());
-            for problem in problems.list.drain(..) {
+    let messages = (index.exchanges().filter(|exchange| keep(exchange))).flat_map(|exchange| {
+        [Direction::Request, Direction::Response]
+            .into_iter()
+            .filter(move |&direction| exchange.problems > 0 || has_records(&exchange, direction))
+            .filter_map(move |direction| {
+                Some((exchange.n, direction, exchange.message(direction)?.captured))
+            })
+    });
+    let decode = |&(n, direction, _): &(u32, Direction, u32)| {
+        let mut problems = ProblemCollector::default();
+        if let Some(exchange) = index.exchange(n as usize) {
+            session.decode_into(Catalogue::current(), &exchange, direction, &mut problems);
+        }
+        problems.list
+    };
+    let report = |&(n, direction, _): &(u32, Direction, u32), mut problems: Vec<PathProblem>| {
+        if !problems.is_empty()
+            && let Some(exchange) = &index.exchange(n as usize)
+        {
+            let is_accepted =
+                direction == Direction::Request && tolerated.accepts(index, exchange, &problems);
+            let has_defect = !is_accepted && move_cause_to_front(&mut problems);
+            let mut described = Vec::with_capacity(problems.len());
+            for problem in problems {
                 let (severity, kind) = match is_accepted {
                     true => (Severity::Note, Kind::Irregular),
                     false => (problem.severity, problem.kind()),
                 };
                 let subject = match problem.path.is_empty() {
-                    true => message_name(&exchange, direction),
-                    false => format!("{} at {}", message_name(&exchange, direction), problem.path),
+                    true => message_name(exchange, direction),
+                    false => format!("{} at {}", message_name(exchange, direction), problem.path),
                 };
                 findings.describe(&subject, direction, None);
                 let is_new = !findings.has(severity, kind, &subject);
                 let occurrence = Occurrence {
                     detail: format!("[{}] {}", problem.code, problem.message),
-                    ..occurrence_at(&exchange)
+                    ..occurrence_at(exchange)
                 };
                 let mut detail = occurrence.detail.clone();
                 if is_new
                     && is_accepted
-                    && let Some(how) = tolerated::explanation(session, &exchange, &problem)
+                    && let Some(how) = tolerated::explanation(session, exchange, &problem)
                 {
                     detail = format!("{detail}; {how}");
                 }
                 let is_cause = has_defect && described.is_empty();
                 if is_new && is_cause && kind == Kind::Malformed && n_diagnoses < MAX_DIAGNOSES {
                     n_diagnoses += 1;
-                    if let Some(repair) = diagnosis(session, &exchange, direction) {
+                    if let Some(repair) = diagnosis(session, exchange, direction) {
                         detail = format!("{detail}; {repair}");
                     }
                 }
@@ -78,7 +89,10 @@ pub(super) fn check(
                 findings.add(severity, kind, subject, occurrence, || detail);
             }
         }
-    }
+        Ok(())
+    };
+    // Reporting cannot fail.
+    let _ = map_in_order(messages, |&(.., size)| size as usize, decode, report);
 }
 
 /// Only Produce requests and the responses of the fetch APIs contain records.

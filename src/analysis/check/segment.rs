@@ -8,13 +8,14 @@ use super::{
     findings::{Finding, Kind, Occurrence},
     problems::ProblemCollector,
 };
+use crate::parallel::map_in_order;
 use crate::protocol::event::n_bytes;
 use crate::source::log_segment::{Batch, Ending, Logs, StoredBatch};
 
 /// Checks all segments of each partition. Returns the findings, most severe first, and the number
 /// of batches. `proceed` receives the number of each batch and ends the check by returning false.
-pub(crate) fn check_logs(
-    logs: &Logs,
+pub(crate) fn check_logs<'l>(
+    logs: &'l Logs,
     extent: Extent,
     proceed: &mut dyn FnMut(u64) -> bool,
 ) -> (Vec<Finding>, u64) {
@@ -23,24 +24,34 @@ pub(crate) fn check_logs(
     // The first batch of each file.
     let mut starts: Vec<StoredBatch<'_>> = Vec::new();
     let mut n_batches = 0;
-    for stored in logs.batches().take_while(|stored| proceed(stored.batch.n)) {
-        if stored.batch.at == 0 {
-            if starts
-                .last()
-                .is_some_and(|last| !ptr::eq(last.partition, stored.partition))
-            {
-                mem::take(&mut order).finish(&mut findings);
+    let decode = |stored: &StoredBatch<'_>| {
+        let mut problems = ProblemCollector::default();
+        if stored.batch.ending.is_none() {
+            stored.decode_into(&mut problems);
+        }
+        problems.list
+    };
+    let report = |stored: &StoredBatch<'l>, problems| {
+        let Batch { at, len, n, .. } = stored.batch;
+        if at == 0 {
+            if let Some(last) = starts.last() {
+                last.file.content.release_all_pages();
+                if !ptr::eq(last.partition, stored.partition) {
+                    mem::take(&mut order).finish(&mut findings);
+                }
             }
-            starts.push(stored);
+            starts.push(*stored);
         }
         order.add_batch(&stored.batch, &mut findings);
-        check_batch(
-            &stored.batch,
-            |sink| stored.decode_into(sink),
-            &mut findings,
-        );
-        n_batches = stored.batch.n;
-    }
+        check_batch(&stored.batch, |sink| sink.list = problems, &mut findings);
+        // Decoding has mapped the pages again that the search for batches had released.
+        stored.file.content.release_pages(at, at + len);
+        n_batches = n;
+        Ok(())
+    };
+    let batches = logs.batches().take_while(|stored| proceed(stored.batch.n));
+    // Reporting cannot fail.
+    let _ = map_in_order(batches, |stored| stored.batch.len, decode, report);
     order.finish(&mut findings);
     let mut findings = findings.finish();
     if logs.has_several_files() {
