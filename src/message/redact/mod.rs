@@ -1,9 +1,9 @@
 //! Removes application data and credentials from a decoded message.
 //!
 //! [`redact`] builds a second tree with the same offsets, which every output format renders as
-//! usual. [`serialize`] turns that tree into valid wire bytes for a capture.
+//! usual. [`redact_to_wire`] gives the same content as valid wire bytes for a capture.
 //!
-//! Invariant: the new tree's buffers start as filler, and only the bytes that `policy` approves
+//! Invariant: the new buffers start as filler, and only the bytes that `policy` approves
 //! are copied into them.
 
 mod malformed;
@@ -15,7 +15,9 @@ mod serialize;
 pub(crate) use malformed::is_intact;
 pub(crate) use policy::is_public_text;
 pub(crate) use report::RedactionReport;
-pub(crate) use serialize::{Serialized, serialize};
+pub(crate) use serialize::Serialized;
+
+use std::io;
 
 use crate::message::tree::Tree;
 use crate::protocol::decode::Decoded;
@@ -39,13 +41,34 @@ pub(crate) fn redact(
     identification: Identification,
     report: &mut RedactionReport,
 ) -> Tree {
-    let untrusted = malformed::untrusted_nodes(tree, identification);
-    let actions = policy::actions(tree, &untrusted);
-    report.add(tree, &actions);
+    let actions = actions(tree, identification, report);
     let mut redacted = rebuild::rebuild(tree, &actions);
     // Filler can match a schema, and would show as made-up fields.
     redacted.keep_payloads_opaque();
     redacted
+}
+
+/// The wire bytes of what [`redact`] returns, without building that tree.
+pub(crate) fn redact_to_wire(
+    tree: &Tree,
+    identification: Identification,
+    report: &mut RedactionReport,
+) -> io::Result<Serialized> {
+    let actions = actions(tree, identification, report);
+    let mut buffers = rebuild::approved_bytes(tree, &actions);
+    rebuild::update_checksums(tree, &actions, &mut buffers);
+    serialize::serialize(tree, &actions, &buffers)
+}
+
+fn actions(
+    tree: &Tree,
+    identification: Identification,
+    report: &mut RedactionReport,
+) -> Vec<policy::Action> {
+    let untrusted = malformed::untrusted_nodes(tree, identification);
+    let actions = policy::actions(tree, &untrusted);
+    report.add(tree, &actions);
+    actions
 }
 
 /// The header values of `decoded` that remain in the `redacted` tree; `None` if it has no header.

@@ -36,7 +36,7 @@ pub(super) fn rebuild(tree: &Tree, actions: &[Action]) -> Tree {
     redacted
 }
 
-fn approved_bytes(tree: &Tree, actions: &[Action]) -> Vec<Vec<u8>> {
+pub(super) fn approved_bytes(tree: &Tree, actions: &[Action]) -> Vec<Vec<u8>> {
     let originals = tree.buffers().iter();
     let mut buffers: Vec<_> = originals
         .map(|buffer| vec![FILLER; buffer.bytes.len()])
@@ -64,15 +64,16 @@ fn slice_mut(buffers: &mut [Vec<u8>], span: Span) -> Option<&mut [u8]> {
 }
 
 /// Replaces every CRC, from which a short value could be guessed. Returns the new role and value.
-fn update_checksums(
+pub(super) fn update_checksums(
     tree: &Tree,
     actions: &[Action],
     buffers: &mut [Vec<u8>],
 ) -> HashMap<NodeId, (Role, u32)> {
+    let is_checksum = |node: &Node| matches!(node.role, Role::Checksum { .. });
     let kept = tree
         .nodes()
         .zip(actions)
-        .filter(|(_, action)| **action == Action::Keep);
+        .filter(|&(id, action)| *action == Action::Keep && tree.node(id).is_some_and(is_checksum));
     kept.filter_map(|(id, _)| {
         let field = tree.span(id);
         let to_batch_end = Span::new(field.buffer, field.at, tree.span(tree.parent(id)?).end());

@@ -18,6 +18,15 @@ pub(crate) struct RedactionReport {
 }
 
 impl RedactionReport {
+    pub(crate) fn merge(&mut self, other: &RedactionReport) {
+        self.record_keys += other.record_keys;
+        self.record_values += other.record_values;
+        self.header_values += other.header_values;
+        self.secrets += other.secrets;
+        self.opaque_fields += other.opaque_fields;
+        self.undecoded_bytes += other.undecoded_bytes;
+    }
+
     pub(super) fn add(&mut self, tree: &Tree, actions: &[Action]) {
         for (id, action) in tree.nodes().zip(actions) {
             let data = match *action {

@@ -1,8 +1,10 @@
-//! Writes a redacted tree as wire bytes: compresses batches again with their original codec and
-//! updates the lengths and CRCs that enclose them.
+//! Writes a redacted message as wire bytes: compresses batches again with their original codec and
+//! updates the lengths and CRCs that enclose them. The tree is the original and gives only the
+//! layout: all content comes from the redacted buffers.
 
-use std::{io, ops::Range};
+use std::{borrow::Cow, io, ops::Range};
 
+use super::policy::Action;
 use crate::message::tree::{NodeId, Tree};
 use crate::protocol::encode::Writer;
 use crate::protocol::event::{Role, Shape, Value};
@@ -16,12 +18,18 @@ pub(crate) struct Serialized {
     pub(crate) resized: Vec<(Range<usize>, usize)>,
 }
 
-pub(crate) fn serialize(tree: &Tree) -> io::Result<Serialized> {
+pub(super) fn serialize(
+    tree: &Tree,
+    actions: &[Action],
+    buffers: &[Vec<u8>],
+) -> io::Result<Serialized> {
     let mut serializer = Serializer {
         tree,
+        actions,
+        buffers,
         resized: Vec::new(),
     };
-    let bytes = serializer.node(NodeId::ROOT)?;
+    let bytes = serializer.node(NodeId::ROOT)?.into_owned();
     let mut resized = serializer.resized;
     resized.sort_unstable_by_key(|(range, _)| range.start);
     Ok(Serialized { bytes, resized })
@@ -48,26 +56,30 @@ pub(super) fn checksum(tree: &Tree, id: NodeId, bytes: &mut [u8]) -> Option<(Rol
 
 struct Serializer<'a> {
     tree: &'a Tree,
+    actions: &'a [Action],
+    buffers: &'a [Vec<u8>],
     resized: Vec<(Range<usize>, usize)>,
 }
 
-impl Serializer<'_> {
-    fn node(&mut self, id: NodeId) -> io::Result<Vec<u8>> {
+impl<'a> Serializer<'a> {
+    fn node(&mut self, id: NodeId) -> io::Result<Cow<'a, [u8]>> {
         let tree = self.tree;
         let span = tree.span(id);
         if tree
             .descendants(id)
-            .all(|inner| tree.span(inner).buffer == span.buffer)
+            .all(|inner| tree.span(inner).buffer == span.buffer || self.is(inner, Action::Skip))
         {
-            return Ok(tree.bytes(span).to_vec());
+            let buffer = self.buffers.get(usize::from(span.buffer.0));
+            let bytes = buffer.and_then(|buffer| buffer.get(span.at..span.end()));
+            return Ok(bytes.unwrap_or_default().into());
         }
-        let mut parts: Vec<(NodeId, Vec<u8>)> = Vec::new();
+        let mut parts: Vec<(NodeId, Cow<'a, [u8]>)> = Vec::new();
         for child in tree.children(id) {
             let bytes = self.node(child)?;
             match parts.last_mut() {
                 // Decompressed content follows the leaf that it came from.
                 Some((source, compressed)) if tree.span(child).buffer != span.buffer => {
-                    *compressed = compress(self.codec(id)?, &bytes)?;
+                    *compressed = compress(self.codec(id)?, &bytes)?.into();
                     self.record_size(*source, compressed.len());
                 }
                 _ => parts.push((child, bytes)),
@@ -78,13 +90,21 @@ impl Serializer<'_> {
         let mut bytes = Vec::with_capacity(len);
         let mut starts = Vec::new();
         for (child, part) in parts {
-            starts.push((child, bytes.len()));
-            bytes.extend(self.adjusted_length(child, growth).unwrap_or(part));
+            let mut length = None;
+            if self.is(child, Action::Keep) {
+                starts.push((child, bytes.len()));
+                length = self.adjusted_length(child, growth);
+            }
+            bytes.extend_from_slice(length.as_deref().unwrap_or(&part));
         }
         for (child, start) in starts {
             checksum(tree, child, bytes.get_mut(start..).unwrap_or_default());
         }
-        Ok(bytes)
+        Ok(bytes.into())
+    }
+
+    fn is(&self, id: NodeId, action: Action) -> bool {
+        self.actions.get(id.idx()) == Some(&action)
     }
 
     fn codec(&self, id: NodeId) -> io::Result<Codec> {

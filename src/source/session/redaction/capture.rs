@@ -14,8 +14,9 @@ use super::{
     segments::segments, topic_names::naming_exchanges,
 };
 use crate::message::redact::RedactionReport;
+use crate::parallel::map_in_order;
 use crate::source::session::{
-    Direction, Kind, Session,
+    Direction, Exchange, Kind, Session,
     packet_scan::{PacketScan, WriteOptions},
 };
 use crate::traffic::net::{Ends, Flags, Segment};
@@ -119,27 +120,39 @@ fn redact_messages(
     let tokens =
         exchanges().filter(|it| it.kind == Kind::SaslToken && selected.contains(&(it.n as usize)));
     let last_token: HashMap<u32, u32> = tokens.map(|token| (token.connection, token.n)).collect();
-    for exchange in exchanges() {
+    let is_selected = |exchange: &Exchange| {
+        selected.contains(&(exchange.n as usize))
+            || (last_token.get(&exchange.connection)).is_some_and(|&token| exchange.n < token)
+    };
+    let directions = [Direction::Request, Direction::Response];
+    let size = |exchange: &Exchange| {
+        let messages = exchange.request.iter().chain(&exchange.response);
+        messages.map(|message| message.captured as usize).sum()
+    };
+    let redact = |exchange: &Exchange| {
+        let is_written = is_selected(exchange) && !unconfirmed.contains(&(exchange.n as usize));
+        let mut report = RedactionReport::default();
+        let messages = directions.map(|direction| {
+            is_written.then(|| session.redacted_bytes(exchange, direction, &mut report))?
+        });
+        (messages, report)
+    };
+    map_in_order(exchanges(), size, redact, |exchange, (messages, report)| {
         let Some(connection) = connections.get_mut(exchange.connection as usize - 1) else {
-            continue;
+            return Ok(());
         };
-        let is_selected = selected.contains(&(exchange.n as usize))
-            || last_token
-                .get(&exchange.connection)
-                .is_some_and(|&token| exchange.n < token);
-        connection.is_kept |= is_selected;
-        connection.has_unselected |= !is_selected;
-        let is_written = is_selected && !unconfirmed.contains(&(exchange.n as usize));
-        for direction in [Direction::Request, Direction::Response] {
-            if let Some(start) = connection.locate(&exchange, direction)
-                && is_written
-                && let Some(message) =
-                    session.redacted_message(&exchange, direction, &mut result.report)
+        connection.is_kept |= is_selected(exchange);
+        connection.has_unselected |= !is_selected(exchange);
+        result.report.merge(&report);
+        for (direction, message) in directions.into_iter().zip(messages) {
+            if let Some(start) = connection.locate(exchange, direction)
+                && let Some((serialized, origins)) = message
             {
-                connection.add(direction, start, &message, spool)?;
+                connection.add(direction, start, serialized?, &origins, spool)?;
             }
         }
-    }
+        Ok(())
+    })?;
     Ok(connections)
 }
 

@@ -14,8 +14,8 @@ use super::{
     skeleton::Skeleton,
     stream::StreamMap,
 };
-use crate::message::redact::{Serialized, serialize};
-use crate::source::session::{DecodedMessage, Direction, Exchange, Timeline};
+use crate::message::redact::Serialized;
+use crate::source::session::{Direction, Exchange, Origin, Timeline};
 use crate::traffic::capture::{Capture, Packet};
 use crate::traffic::net::{Ends, Flags, Segment};
 
@@ -112,13 +112,13 @@ impl Connection {
         &mut self,
         direction: Direction,
         start: i64,
-        message: &DecodedMessage,
+        Serialized { bytes, resized }: Serialized,
+        origins: &[Origin],
         spool: &mut SpooledTempFile,
     ) -> io::Result<()> {
         let is_decrypted = self.is_decrypted;
         let (stream, _) = self.streams(direction);
         let in_stream = |range: Range<usize>| start + range.start as i64..start + range.end as i64;
-        let origins = &message.gathered.origins;
         for origin in origins.iter().filter(|_| is_decrypted) {
             stream
                 .plaintext
@@ -126,7 +126,6 @@ impl Connection {
                 .or_default()
                 .push(in_stream(origin.range.clone()));
         }
-        let Serialized { bytes, resized } = serialize(&message.tree)?;
         let captured_end = origins.last().map_or(0, |origin| origin.range.end);
         let spool_start = spool.stream_position()?;
         let (mut read, mut written) = (0, 0);

@@ -1,8 +1,11 @@
 //! Applies redaction to the decoded messages of a capture.
 
-use super::decode_tree::DecodedMessage;
+use std::io;
+
+use super::{decode_tree::DecodedMessage, reassembly::Origin};
 use crate::message::redact::{
-    Identification, RedactionReport, is_public_text, redact, redact_header,
+    Identification, RedactionReport, Serialized, is_public_text, redact, redact_header,
+    redact_to_wire,
 };
 use crate::message::tree::{Builder, NodeId, Tree};
 use crate::protocol::decode::{Framing, response, response_candidates};
@@ -54,10 +57,7 @@ impl Session {
     ) -> Option<DecodedMessage> {
         let catalogue = self.options.catalogue;
         let mut message = self.decode_original(catalogue, exchange, direction)?;
-        let identification = match (exchange.kind, exchange.api) {
-            (Kind::Api, None) => identify_orphan(catalogue, &message.gathered.bytes),
-            _ => Identification::Certain,
-        };
+        let identification = identify(catalogue, exchange, &message.gathered.bytes);
         message.tree = redact(&message.tree, identification, report);
         message.decoded = message
             .decoded
@@ -65,11 +65,28 @@ impl Session {
         message.gathered.bytes = frame(&message.tree).to_vec();
         Some(message)
     }
+
+    /// Like [`Session::redacted_message`], as wire bytes with the origins of the original ones.
+    pub(crate) fn redacted_bytes(
+        &self,
+        exchange: &Exchange,
+        direction: Direction,
+        report: &mut RedactionReport,
+    ) -> Option<(io::Result<Serialized>, Vec<Origin>)> {
+        let catalogue = self.options.catalogue;
+        let message = self.decode_original(catalogue, exchange, direction)?;
+        let identification = identify(catalogue, exchange, &message.gathered.bytes);
+        let serialized = redact_to_wire(&message.tree, identification, report);
+        Some((serialized, message.gathered.origins))
+    }
 }
 
 /// The API of a response without its request is a guess. The guess is harmless if every API that
 /// fits leads to the same redacted bytes.
-fn identify_orphan(catalogue: &'static Catalogue, bytes: &[u8]) -> Identification {
+fn identify(catalogue: &'static Catalogue, exchange: &Exchange, bytes: &[u8]) -> Identification {
+    if exchange.kind != Kind::Api || exchange.api.is_some() {
+        return Identification::Certain;
+    }
     let candidates = response_candidates(catalogue, Framing::Sized, bytes);
     let mut results = candidates.iter().map(|candidate| {
         let (tree, _) = Builder::build(bytes.to_vec(), |bytes, sink| {
