@@ -1,11 +1,21 @@
-//! Writes buffered rows to a Parquet file, one row group at a time.
+//! Writes buffered rows to a Parquet file, a few row groups at a time.
 
-use std::io::{self, Write};
+use std::{
+    io::{self, Write},
+    num::NonZero,
+    sync::{Arc, Mutex, PoisonError},
+    thread,
+};
 
+use bytes::Bytes;
 use parquet::{
     basic::{Compression, Encoding},
-    errors::ParquetError,
-    file::{properties::WriterProperties, writer::SerializedFileWriter},
+    column::writer::get_column_writer,
+    errors::{ParquetError, Result},
+    file::{
+        properties::WriterProperties,
+        writer::{SerializedFileWriter, SerializedPageWriter, TrackedWrite},
+    },
     schema::types::{ColumnPath, TypePtr},
 };
 
@@ -13,18 +23,23 @@ use super::{
     columns::ParquetColumns,
     rows::{Leaves, ParquetRows},
 };
+use crate::parallel::map_in_order;
 
 /// Large enough to amortise a reader's per-group overhead, small enough to hold in memory.
 const MAX_ROW_GROUP_ROWS: usize = 65_536;
 
 /// A row group is flushed early when its rows reach this size.
-const MAX_ROW_GROUP_BYTES: usize = 32 << 20;
+const MAX_ROW_GROUP_BYTES: usize = 16 << 20;
+
+/// Row groups that are buffered and then encoded in parallel, if there are as many cores.
+const MAX_BUFFERED_GROUPS: usize = 8;
 
 /// A Parquet writer. The file is not valid until [`ParquetFile::finish`] is called.
 pub struct ParquetFile<W: Write + Send> {
     writer: SerializedFileWriter<W>,
-    /// The rows of the next row group.
-    rows: Leaves,
+    /// The rows of the next row groups, of which the first `n_full` are complete.
+    groups: Vec<Leaves>,
+    n_full: usize,
 }
 
 impl<W: Write + Send> ParquetFile<W> {
@@ -40,7 +55,7 @@ impl<W: Write + Send> ParquetFile<W> {
     /// Starts a file whose rows have the leaf columns of the empty buffer `rows`.
     pub(super) fn with_schema(
         out: W,
-        schema: parquet::errors::Result<TypePtr>,
+        schema: Result<TypePtr>,
         delta_encoded: Vec<Vec<String>>,
         rows: Leaves,
     ) -> io::Result<ParquetFile<W>> {
@@ -55,9 +70,11 @@ impl<W: Write + Send> ParquetFile<W> {
         }
         let schema = schema.map_err(to_io_error)?;
         let writer = SerializedFileWriter::new(out, schema, properties.build().into());
+        let n_cores = thread::available_parallelism().map_or(1, NonZero::get);
         Ok(ParquetFile {
             writer: writer.map_err(to_io_error)?,
-            rows,
+            groups: vec![rows; n_cores.min(MAX_BUFFERED_GROUPS)],
+            n_full: 0,
         })
     }
 
@@ -70,9 +87,13 @@ impl<W: Write + Send> ParquetFile<W> {
     }
 
     pub(super) fn append_leaves(&mut self, rows: &mut Leaves) -> io::Result<()> {
-        self.rows.append(rows);
-        match self.rows.n_rows >= MAX_ROW_GROUP_ROWS || self.rows.size() >= MAX_ROW_GROUP_BYTES {
-            true => self.flush_row_group().map_err(to_io_error),
+        if let Some(group) = self.groups.get_mut(self.n_full) {
+            group.append(rows);
+            let is_full = group.n_rows >= MAX_ROW_GROUP_ROWS || group.size() >= MAX_ROW_GROUP_BYTES;
+            self.n_full += usize::from(is_full);
+        }
+        match self.n_full == self.groups.len() {
+            true => self.flush(),
             false => Ok(()),
         }
     }
@@ -82,25 +103,43 @@ impl<W: Write + Send> ParquetFile<W> {
     /// # Errors
     /// Any I/O error from the output.
     pub fn finish(mut self) -> io::Result<()> {
-        if self.rows.n_rows > 0 {
-            self.flush_row_group().map_err(to_io_error)?;
-        }
+        self.flush()?;
         self.writer.close().map_err(to_io_error)?;
         Ok(())
     }
 
-    fn flush_row_group(&mut self) -> parquet::errors::Result<()> {
-        let mut group = self.writer.next_row_group()?;
-        for leaf in &mut self.rows.columns {
-            let Some(mut column) = group.next_column()? else {
-                break;
-            };
-            leaf.write(&mut column)?;
-            column.close()?;
-        }
-        group.close()?;
-        self.rows.n_rows = 0;
-        Ok(())
+    /// Encodes each buffered row group on a thread of its own, and writes them.
+    fn flush(&mut self) -> io::Result<()> {
+        self.n_full = 0;
+        let columns = self.writer.schema_descr().columns().to_vec();
+        let properties = Arc::clone(self.writer.properties());
+        let encode = |rows: &Mutex<&mut Leaves>| -> Result<Vec<_>> {
+            let mut rows = rows.lock().unwrap_or_else(PoisonError::into_inner);
+            rows.n_rows = 0;
+            let chunks = rows.columns.iter_mut().zip(&columns).map(|(leaf, column)| {
+                let mut pages = TrackedWrite::new(Vec::with_capacity(leaf.size()));
+                let sink = Box::new(SerializedPageWriter::new(&mut pages));
+                let writer = get_column_writer(Arc::clone(column), Arc::clone(&properties), sink);
+                let chunk = leaf.write(writer)?;
+                Ok((Bytes::from(pages.into_inner()?), chunk))
+            });
+            chunks.collect()
+        };
+        let mut write = |chunks: Result<Vec<(Bytes, _)>>| {
+            let mut group = self.writer.next_row_group()?;
+            for (pages, chunk) in chunks? {
+                group.append_column(&pages, chunk)?;
+            }
+            group.close().map(drop)
+        };
+        let groups = self.groups.iter_mut().filter(|rows| rows.n_rows > 0);
+        let write = |_: &_, chunks| write(chunks).map_err(to_io_error);
+        map_in_order(
+            groups.map(Mutex::new),
+            |_| MAX_ROW_GROUP_BYTES,
+            encode,
+            write,
+        )
     }
 }
 

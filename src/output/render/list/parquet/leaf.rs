@@ -2,9 +2,9 @@
 
 use bytes::Bytes;
 use parquet::{
+    column::writer::{ColumnCloseResult, ColumnWriter, get_typed_column_writer_mut as typed},
     data_type::{BoolType, ByteArray, ByteArrayType, DoubleType, Int64Type},
     errors::Result,
-    file::writer::SerializedColumnWriter,
 };
 use serde_json::Value as Json;
 
@@ -155,6 +155,18 @@ impl LeafColumn {
         }
     }
 
+    /// Appends the last text again. The column must be outside any list.
+    pub(super) fn repeat_text(&mut self) {
+        match (&mut self.values, self.definitions.last()) {
+            (Values::Text(text, ends), Some(1)) => {
+                text.extend_from_within(ends.iter().nth_back(1).copied().unwrap_or(0)..);
+                ends.push(text.len());
+                self.definitions.push(1);
+            }
+            _ => self.null(Levels::CELL),
+        }
+    }
+
     fn push_levels(&mut self, levels: Levels, definition: i16) {
         self.definitions.push(definition);
         if self.in_list == InList::Yes {
@@ -181,7 +193,8 @@ impl LeafColumn {
     }
 
     /// Writes the buffer as a column chunk and clears it.
-    pub(super) fn write(&mut self, column: &mut SerializedColumnWriter<'_>) -> Result<()> {
+    pub(super) fn write(&mut self, mut writer: ColumnWriter<'_>) -> Result<ColumnCloseResult> {
+        let (column, mut shared) = (&mut writer, None);
         let definitions = Some(self.definitions.as_slice());
         let repetitions = match self.in_list {
             InList::No => None,
@@ -189,33 +202,39 @@ impl LeafColumn {
         };
         match &mut self.values {
             Values::Bool(values) => {
-                let column = column.typed::<BoolType>();
+                let column = typed::<BoolType>(column);
                 column.write_batch(values, definitions, repetitions)?;
                 values.clear();
             }
             Values::Int(values) => {
-                let column = column.typed::<Int64Type>();
+                let column = typed::<Int64Type>(column);
                 column.write_batch(values, definitions, repetitions)?;
                 values.clear();
             }
             Values::Double(values) => {
-                let column = column.typed::<DoubleType>();
+                let column = typed::<DoubleType>(column);
                 column.write_batch(values, definitions, repetitions)?;
                 values.clear();
             }
-            Values::Text(text, ends) => {
-                let text = Bytes::from(std::mem::take(text));
+            Values::Text(buffer, ends) => {
+                let text = Bytes::from(std::mem::take(buffer));
                 let mut from = 0;
                 let texts: Vec<ByteArray> = ends
                     .drain(..)
                     .map(|end| ByteArray::from(text.slice(std::mem::replace(&mut from, end)..end)))
                     .collect();
-                let column = column.typed::<ByteArrayType>();
-                column.write_batch(&texts, definitions, repetitions)?;
+                typed::<ByteArrayType>(column).write_batch(&texts, definitions, repetitions)?;
+                shared = Some((buffer, text));
             }
         }
         self.definitions.clear();
         self.repetitions.clear();
-        Ok(())
+        let chunk = writer.close()?;
+        // Fresh memory for each row group would cost a page fault per 4 KiB.
+        if let Some((buffer, text)) = shared {
+            *buffer = text.try_into_mut().map(Vec::from).unwrap_or_default();
+            buffer.clear();
+        }
+        Ok(chunk)
     }
 }

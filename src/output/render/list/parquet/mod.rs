@@ -1,7 +1,7 @@
 //! Writes exchanges or records as a Parquet file, with one row for each.
 //!
 //! Worker threads fill [`ParquetRows`] for the same [`ParquetColumns`]. One [`ParquetFile`]
-//! collects them and flushes a row group at a time, so memory use is bounded.
+//! collects them and flushes a few row groups at a time, so memory use is bounded.
 //!
 //! Invariant: a cell has the same value as in `list --json`, except that times are timestamps
 //! instead of strings.

@@ -14,6 +14,7 @@ use super::{
 };
 use crate::analysis::model::{RecordField as F, RecordRow, RecordType, RecordValue};
 use crate::analysis::query::{ListColumn, RecordColumn};
+use crate::source::record_scan::Provenance;
 
 /// Columns whose values increase in small steps.
 const DELTA_ENCODED: [F; 7] = [
@@ -31,6 +32,8 @@ const DELTA_ENCODED: [F; 7] = [
 pub(crate) struct RecordParquet {
     columns: Arc<[(RecordColumn, Shape)]>,
     leaves: Leaves,
+    /// The provenance of the last row.
+    provenance: Option<Arc<Provenance>>,
 }
 
 impl RecordParquet {
@@ -43,6 +46,7 @@ impl RecordParquet {
         RecordParquet {
             leaves: Leaves::new(columns.iter().map(|(_, shape)| shape)),
             columns,
+            provenance: None,
         }
     }
 
@@ -60,13 +64,27 @@ impl RecordParquet {
 
     /// Appends one record.
     pub(crate) fn push(&mut self, row: &RecordRow<'_>) {
+        let provenance = row.record.provenance;
+        let is_same_provenance = self.leaves.n_rows > 0
+            && (self.provenance.as_ref()).is_some_and(|last| Arc::ptr_eq(last, provenance));
+        if !is_same_provenance {
+            self.provenance = Some(Arc::clone(provenance));
+        }
         let mut rest = self.leaves.columns.as_mut_slice();
         for (column, shape) in self.columns.iter() {
             // The leaves were created from the same shapes, so this cannot fail.
             let Some((leaves, others)) = rest.split_at_mut_checked(shape.n_leaves()) else {
                 break;
             };
-            shred(leaves, column.value(row));
+            match (shape, leaves) {
+                // Formatting the addresses takes longer than the rest of the row.
+                (Shape::Text, [leaf])
+                    if is_same_provenance && column.field().is_some_and(F::is_shared) =>
+                {
+                    leaf.repeat_text()
+                }
+                (_, leaves) => shred(leaves, column.value(row)),
+            }
             rest = others;
         }
         self.leaves.n_rows += 1;
