@@ -3,6 +3,8 @@
 
 #[path = "value_formats/framings.rs"]
 mod framings;
+#[path = "value_formats/projection.rs"]
+mod projection;
 #[path = "value_formats/registry.rs"]
 mod registry;
 #[path = "value_formats/schemas.rs"]

@@ -1,5 +1,7 @@
 //! The columns of a list of records: fields, and paths into decoded keys and values.
 
+use std::sync::Arc;
+
 use serde_json::Value as Json;
 
 use super::{
@@ -8,6 +10,8 @@ use super::{
     types::HEADER_MAP,
 };
 use crate::analysis::model::{Presence, RecordField as F, RecordRow, RecordType, RecordValue};
+use crate::protocol::records::Payload;
+use crate::protocol::value_format::Projection;
 use crate::source::record_scan::{Mark, Outcome};
 
 /// A column of a list of records.
@@ -24,8 +28,8 @@ pub(crate) struct RecordColumn {
 #[derive(Clone, Debug)]
 enum Source {
     Field(F),
-    /// A member or element of `key_fields` or `value_fields`.
-    Path(F, Vec<String>),
+    /// A member or element of `key_fields` or `value_fields`, and the projection of all such columns.
+    Path(Payload, Vec<String>, Arc<Projection>),
     /// The last header with this key.
     Header(String),
     /// A key or value as its decoded fields (the second field), or else as bytes. A control record
@@ -57,7 +61,7 @@ impl RecordDefaults {
         let Some(list) = list else {
             return Ok(self.defaults());
         };
-        let mut columns = columns_from(list, || self.defaults())?;
+        let mut columns = columns_from(list, || self.defaults()).map(share_projection)?;
         // A default column that is also named is wanted for every record.
         let added = list
             .split(',')
@@ -136,7 +140,8 @@ impl RecordColumn {
     /// The list is invalid.
     pub(crate) fn list(list: Option<&str>, default: F) -> Result<Vec<RecordColumn>, QueryError> {
         let defaults = || vec![RecordColumn::of(default)];
-        list.map_or_else(|| Ok(defaults()), |list| columns_from(list, defaults))
+        let columns = list.map_or_else(|| Ok(defaults()), |list| columns_from(list, defaults));
+        columns.map(share_projection)
     }
 
     fn new(name: &str, source: Source) -> RecordColumn {
@@ -193,15 +198,15 @@ impl RecordColumn {
                 },
                 fields => fields,
             },
-            Source::Path(field, steps) => match field.value(row) {
-                RecordValue::Json(root) => {
+            Source::Path(payload, steps, kept) => match row.parts(*payload, kept) {
+                Some(root) => {
                     let found = steps.iter().try_fold(root, |json, step| match json {
                         Json::Array(elements) => elements.get(step.parse::<usize>().ok()?),
                         json => json.get(step),
                     });
                     found.map_or(RecordValue::Null, RecordValue::Json)
                 }
-                _ => RecordValue::Null,
+                None => RecordValue::Null,
             },
             Source::Header(name) => {
                 let mut headers = row.record.headers.iter();
@@ -224,12 +229,12 @@ impl ListColumn for RecordColumn {
         }
         let fail = |message| QueryError::new(text, at..at + name.chars().count(), message);
         let (root, path) = name.split_at(name.find(['.', '[']).unwrap_or(name.len()));
-        let field = match (root, path.strip_prefix('.')) {
+        let payload = match (root, path.strip_prefix('.')) {
             (HEADER_MAP, Some(key)) => {
                 return Ok(RecordColumn::new(name, Source::Header(key.to_owned())));
             }
-            ("key" | "key_fields", _) => F::KeyFields,
-            ("value" | "value_fields", _) => F::ValueFields,
+            ("key" | "key_fields", _) => Payload::Key,
+            ("value" | "value_fields", _) => Payload::Value,
             _ if name.is_empty() => {
                 let message = "missing column name; expected a list such as offset,key,value";
                 return Err(fail(message.to_owned()));
@@ -239,7 +244,9 @@ impl ListColumn for RecordColumn {
         let steps = steps(path).ok_or_else(|| {
             fail("expected a path such as value.customer.name or value.items[0]".to_owned())
         })?;
-        Ok(RecordColumn::new(name, Source::Path(field, steps)))
+        let source = Source::Path(payload, steps, Arc::default());
+        let [column] = share_projection([RecordColumn::new(name, source)]);
+        Ok(column)
     }
 
     fn member(&self) -> &str {
@@ -261,6 +268,22 @@ impl ListColumn for RecordColumn {
     fn is_time(&self) -> bool {
         self.ty() == RecordType::Time
     }
+}
+
+/// Gives all paths one projection, so that a row is decoded once for them.
+fn share_projection<C: AsMut<[RecordColumn]>>(mut columns: C) -> C {
+    let (mut root, mut users) = (Projection::default(), Vec::new());
+    for column in columns.as_mut() {
+        if let Source::Path(_, steps, kept) = &mut column.source {
+            // No value is nested this deeply, and dropping a projection recurses.
+            let steps = steps.iter().take(200);
+            steps.fold(&mut root, |all, step| all.keep(step)).is_whole = true;
+            users.push(kept);
+        }
+    }
+    let root = Arc::new(root);
+    users.into_iter().for_each(|kept| kept.clone_from(&root));
+    columns
 }
 
 /// Whether the format or framing of the key or value `bytes` is a guess.

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::limits;
+use super::limits::{self, MAX_DEPTH};
 use crate::protocol::event::{n_bytes, only_n_remain};
 use crate::protocol::wire::{Cursor, Fault};
 
@@ -51,6 +51,7 @@ impl fmt::Display for WalkError {
 }
 
 /// Reads a value of type `ty`.
+#[inline]
 pub(super) fn read<'a, T>(
     cursor: &mut Cursor<'a>,
     ty: &str,
@@ -77,7 +78,14 @@ pub(super) fn utf8(bytes: &[u8], end: usize) -> Result<&str, WalkError> {
     })
 }
 
+/// Most text is ASCII, which is quicker to check.
+#[inline]
+pub(super) fn is_utf8(bytes: &[u8]) -> bool {
+    bytes.is_ascii() || str::from_utf8(bytes).is_ok()
+}
+
 /// Counts the fields of one walk.
+#[derive(Clone, Copy)]
 pub(super) struct Budget {
     max_fields: usize,
     n_fields: usize,
@@ -93,14 +101,18 @@ impl Budget {
 
     /// Accounts for a field at offset `at`, nested `depth` levels deep.
     pub(super) fn spend(&mut self, depth: u32, at: usize) -> Result<(), WalkError> {
-        self.n_fields += 1;
-        let message = if depth > limits::MAX_DEPTH {
-            format!("nesting exceeds the limit of {} levels", limits::MAX_DEPTH)
-        } else if self.n_fields > self.max_fields {
-            format!("data exceeds the limit of {} fields", self.max_fields)
-        } else {
-            return Ok(());
+        let message = match self.try_spend(depth) {
+            Some(()) => return Ok(()),
+            None if depth > MAX_DEPTH => format!("nesting exceeds the limit of {MAX_DEPTH} levels"),
+            None => format!("data exceeds the limit of {} fields", self.max_fields),
         };
         Err(WalkError::new(at, message))
+    }
+
+    /// Like [`Budget::spend`], without the reason for a failure.
+    #[inline]
+    pub(super) fn try_spend(&mut self, depth: u32) -> Option<()> {
+        self.n_fields += 1;
+        (depth <= MAX_DEPTH && self.n_fields <= self.max_fields).then_some(())
     }
 }

@@ -55,7 +55,7 @@ pub(crate) enum Content {
     Object(Vec<Field>),
     /// A Protobuf message: the values of absent fields, and the fields present. A second occurrence
     /// is merged into the first.
-    Message(&'static [(String, Json)], Vec<Field>),
+    Message(Cow<'static, [(String, Json)]>, Vec<Field>),
 }
 
 /// What the integer of a date or time counts. The numbers are nanoseconds per unit.
@@ -110,9 +110,9 @@ impl Content {
             Content::Decimal(digits) => decimal_json(digits),
             Content::Text(text) => text.into(),
             Content::Bytes(bytes) => hex(&bytes).into(),
-            Content::Array(fields) => fields.into_iter().map(Field::into_json).collect(),
+            Content::Array(fields) => array(Vec::new(), slots(fields)),
             Content::Object(fields) => object(Map::new(), &[], fields),
-            Content::Message(defaults, fields) => object(Map::new(), defaults, fields),
+            Content::Message(defaults, fields) => object(Map::new(), &defaults, fields),
         }
     }
 }
@@ -155,6 +155,22 @@ impl Field {
     }
 }
 
+fn slots(fields: Vec<Field>) -> impl Iterator<Item = (Slot, Content)> {
+    fields.into_iter().map(|field| (field.slot, field.content))
+}
+
+/// Appends `fields` to `elements`, with a null for each one that a projection has omitted.
+fn array(mut elements: Vec<Json>, fields: impl IntoIterator<Item = (Slot, Content)>) -> Json {
+    for (slot, content) in fields {
+        if let Slot::Element(idx) = slot {
+            elements.reserve((idx + 1).saturating_sub(elements.len()));
+            elements.resize_with(idx.max(elements.len()), || Json::Null);
+        }
+        elements.push(content.into_json());
+    }
+    elements.into()
+}
+
 /// Adds `fields` to `members`, after any `defaults` that are missing.
 fn object(mut members: Map<String, Json>, defaults: &[(String, Json)], fields: Vec<Field>) -> Json {
     for (name, value) in defaults {
@@ -168,15 +184,9 @@ fn object(mut members: Map<String, Json>, defaults: &[(String, Json)], fields: V
         }
         let member = members.entry(field.name).or_insert(Json::Null);
         *member = match (field.slot, member.take(), field.content) {
-            (Slot::Element(_), Json::Array(mut elements), content) => {
-                elements.push(content.into_json());
-                elements.into()
-            }
-            (Slot::Element(_), _, content) => vec![content.into_json()].into(),
-            (Slot::Packed, Json::Array(mut elements), Content::Array(more)) => {
-                elements.extend(more.into_iter().map(Field::into_json));
-                elements.into()
-            }
+            (slot @ Slot::Element(_), Json::Array(all), content) => array(all, [(slot, content)]),
+            (slot @ Slot::Element(_), _, content) => array(Vec::new(), [(slot, content)]),
+            (Slot::Packed, Json::Array(all), Content::Array(more)) => array(all, slots(more)),
             (Slot::Entry(_), Json::Object(mut entries), content) => {
                 let mut entry = content.into_json();
                 let mut take = |name: &str| entry.get_mut(name).map(Json::take).unwrap_or_default();
@@ -188,7 +198,7 @@ fn object(mut members: Map<String, Json>, defaults: &[(String, Json)], fields: V
                 entries.into()
             }
             (_, Json::Object(earlier), Content::Message(defaults, fields)) => {
-                object(earlier, defaults, fields)
+                object(earlier, &defaults, fields)
             }
             (_, _, content) => content.into_json(),
         };

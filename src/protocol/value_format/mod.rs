@@ -12,6 +12,7 @@ mod field;
 mod framing;
 mod json;
 mod limits;
+mod projection;
 mod protobuf;
 mod reading;
 mod registry;
@@ -22,6 +23,7 @@ mod select;
 pub(crate) use field::{Content, Field, Slot};
 pub(crate) use framing::{Framing, FramingKind, SchemaId};
 pub(crate) use limits::{MAX_FIELDS_PER_MESSAGE, MAX_INFLATED_PER_MESSAGE};
+pub(crate) use projection::{Projection, WHOLE};
 pub(crate) use protobuf::{WireValue, is_plausible as is_plausible_protobuf, next_field};
 pub(crate) use reading::Decoded;
 pub(crate) use registry::{Registry, RegistryOptions};
@@ -39,12 +41,14 @@ pub(crate) fn decode<'h>(
     payload: Payload,
     bytes: &[u8],
     headers: impl IntoIterator<Item = Header<'h>>,
+    projection: &Projection,
 ) -> Option<Decoded> {
-    Sources::current().decode(select::Subject {
+    Sources::current().decode(reading::Subject {
         topic,
         payload,
         bytes,
         in_header: Framing::of_headers(payload, headers),
         framing: None,
+        projection,
     })
 }

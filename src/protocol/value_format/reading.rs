@@ -8,6 +8,7 @@ use super::{
     field::{Content, Field},
     framing::{Framing, FramingKind, SchemaId},
     json, limits,
+    projection::Projection,
     protobuf::{self, Selector},
     schema::{Format, Schema},
 };
@@ -83,20 +84,32 @@ impl Decoded {
     }
 }
 
+/// A key or value with its context.
+#[derive(Clone, Copy)]
+pub(super) struct Subject<'a> {
+    pub topic: Option<&'a str>,
+    pub payload: Payload,
+    pub bytes: &'a [u8],
+    pub in_header: Option<Framing<'a>>,
+    /// The framing, unless the user states one.
+    pub framing: Option<FramingKind>,
+    pub projection: &'a Projection,
+}
+
 /// A key or value, and the framing with which it is read.
 pub(super) struct Reading<'a> {
-    bytes: &'a [u8],
+    subject: Subject<'a>,
     pub framing: Option<Framing<'a>>,
     pub is_stated: bool,
     inflated: Result<Option<Arc<Vec<u8>>>, String>,
 }
 
 impl<'a> Reading<'a> {
-    pub(super) fn new(bytes: &'a [u8], framing: Option<Framing<'a>>, is_stated: bool) -> Self {
+    pub(super) fn new(subject: Subject<'a>, framing: Option<Framing<'a>>, is_stated: bool) -> Self {
         let compressed = framing.filter(|framing| framing.is_compressed);
         let inflated = compressed.map(|framing| inflate(framing.rest.rest()));
         Reading {
-            bytes,
+            subject,
             framing,
             is_stated,
             inflated: inflated.transpose(),
@@ -109,7 +122,7 @@ impl<'a> Reading<'a> {
             SchemaId::Long(_) => false,
             id => id.is_plausible(),
         });
-        !self.is_stated && (!is_plausible || self.bytes.len() == size_of::<i64>())
+        !self.is_stated && (!is_plausible || self.subject.bytes.len() == size_of::<i64>())
     }
 
     /// Decodes the data with `schema`, which comes from `file` or else from the registry.
@@ -133,14 +146,16 @@ impl<'a> Reading<'a> {
             decoded.data_at = data.at();
         }
         let selector = selector.map_err(|error| error.to_string());
-        let walked = selector.and_then(|selector| schema.walk(self.framing, &selector, data));
-        decoded.data = walked.map_err(|why| match (schema, file, self.framing) {
-            (Schema::Json | Schema::ProtobufWire, ..) | (_, None, None) => {
-                format!("invalid {}: {why}", format.name())
-            }
-            (_, Some(file), _) => format!("does not match {file}: {why}"),
-            (_, None, Some(framing)) => format!("does not match schema {}: {why}", framing.id),
-        });
+        let walk = |selector| schema.walk(self.framing, &selector, self.subject.projection, data);
+        decoded.data = selector
+            .and_then(walk)
+            .map_err(|why| match (schema, file, self.framing) {
+                (Schema::Json | Schema::ProtobufWire, ..) | (_, None, None) => {
+                    format!("invalid {}: {why}", format.name())
+                }
+                (_, Some(file), _) => format!("does not match {file}: {why}"),
+                (_, None, Some(framing)) => format!("does not match schema {}: {why}", framing.id),
+            });
         decoded
     }
 
@@ -231,7 +246,7 @@ impl<'a> Reading<'a> {
         match (&self.inflated, self.prefix()) {
             (Ok(Some(inflated)), _) => Cursor::new(inflated, BufferId::FRAME),
             (_, Some(prefix)) => prefix.rest,
-            (_, None) => Cursor::new(self.bytes, BufferId::FRAME),
+            (_, None) => Cursor::new(self.subject.bytes, BufferId::FRAME),
         }
     }
 }

@@ -8,6 +8,7 @@ use super::{
     field::Field,
     framing::{Framing, FramingKind, SchemaId},
     json,
+    projection::Projection,
     protobuf::{self, Message, ProtoSchema, Selector},
 };
 use crate::protocol::wire::Cursor;
@@ -74,6 +75,7 @@ impl Schema {
         self,
         framing: Option<Framing<'_>>,
         selector: &Selector,
+        kept: &Projection,
         data: Cursor<'_>,
     ) -> Result<Field, String> {
         if let Some(found @ SchemaId::Fingerprint(_)) = framing.map(|framing| framing.id) {
@@ -87,13 +89,13 @@ impl Schema {
         }
         let is_confluent = framing.is_some_and(|framing| framing.kind == FramingKind::Confluent);
         let walked = match self {
-            Schema::Avro(schema) => avro::walk(schema, is_confluent, data),
+            Schema::Avro(schema) => avro::walk(schema, is_confluent, kept, data),
             Schema::Protobuf(schema, message) => {
                 let message = message.map_or_else(|| schema.select(selector), Ok)?;
-                protobuf::walk(Some((schema, message)), data)
+                protobuf::walk(Some((schema, message)), kept, data)
             }
-            Schema::ProtobufWire => protobuf::walk(None, data),
-            Schema::Json => json::walk(data),
+            Schema::ProtobufWire => protobuf::walk(None, kept, data),
+            Schema::Json => json::walk(kept, data),
         };
         walked.map_err(|error| error.to_string())
     }

@@ -11,7 +11,8 @@ use std::{
 
 use super::{
     framing::{Framing, FramingKind, SchemaId},
-    reading::{Decoded, Reading},
+    projection::WHOLE,
+    reading::{Decoded, Reading, Subject},
     registry::Registry,
     schema::Format,
     schema_file::SchemaFile,
@@ -44,17 +45,6 @@ struct Rules {
     files: Vec<SchemaFile>,
     /// With the topic, or `None` for all others.
     framings: Vec<(Option<String>, Option<FramingKind>)>,
-}
-
-/// A key or value with its context.
-#[derive(Clone, Copy)]
-pub(super) struct Subject<'a> {
-    pub topic: Option<&'a str>,
-    pub payload: Payload,
-    pub bytes: &'a [u8],
-    pub in_header: Option<Framing<'a>>,
-    /// The framing, unless the user states one.
-    pub framing: Option<FramingKind>,
 }
 
 static INSTALLED: OnceLock<Sources> = OnceLock::new();
@@ -126,6 +116,7 @@ impl Sources {
             bytes,
             in_header: None,
             framing: prefix.filter(|_| is_framed).map(|prefix| prefix.kind),
+            projection: WHOLE,
         };
         let mut subjects = Vec::new();
         for payload in [Payload::Value, Payload::Key] {
@@ -137,13 +128,13 @@ impl Sources {
         }
         let outcomes = subjects.into_iter().filter_map(|one| self.decode(one));
         first_match(outcomes).unwrap_or_else(|| {
-            let reading = Reading::new(bytes, prefix.filter(|_| is_framed), false);
-            reading.missing_schema(Payload::Value)
+            let value = subject(Payload::Value, None);
+            Reading::new(value, prefix.filter(|_| is_framed), false).missing_schema(Payload::Value)
         })
     }
 
     /// Returns `None` if the key or value has no known format.
-    pub(super) fn decode(&'static self, subject: Subject<'_>) -> Option<Decoded> {
+    pub(super) fn decode(&'static self, mut subject: Subject<'_>) -> Option<Decoded> {
         let topic = subject.topic;
         let rules = self.rules(subject.payload);
         let has_own = |topic: &&str| {
@@ -187,6 +178,13 @@ impl Sources {
             ),
         };
         let found = match (with_prefix, bare.as_ref().and_then(from_files)) {
+            // The choice between two matches depends on all fields.
+            (Some(Decoded { data: Ok(_), .. }), Some(Decoded { data: Ok(_), .. }))
+                if !subject.projection.is_whole =>
+            {
+                subject.projection = WHOLE;
+                return self.decode(subject);
+            }
             (Some(framed), Some(bare)) => Some(self.likelier(framed, bare, is_registered)),
             (framed, bare) => framed.or(bare),
         };
@@ -309,7 +307,7 @@ fn readings(
     subject: Subject<'_>,
     stated: Option<FramingKind>,
 ) -> Result<(Option<Reading<'_>>, Option<Reading<'_>>), String> {
-    let reading = |framing, is_stated| Some(Reading::new(subject.bytes, framing, is_stated));
+    let reading = |framing, is_stated| Some(Reading::new(subject, framing, is_stated));
     let (in_header, prefix) = (subject.in_header, Framing::of_prefix(subject.bytes));
     Ok(match stated {
         None if in_header.is_some() => (reading(in_header, true), None),

@@ -10,7 +10,7 @@ use crate::protocol::decode::{control_value_format, structure};
 use crate::protocol::event::Topic;
 use crate::protocol::payload::{self, ContentFormat};
 use crate::protocol::records::{Part, Payload};
-use crate::protocol::value_format;
+use crate::protocol::value_format::{self, Projection, WHOLE};
 use crate::source::record_scan::{Mark, Record};
 
 /// A record and its decoded key and value.
@@ -19,6 +19,10 @@ pub(crate) struct RecordRow<'a> {
     pub(crate) record: &'a Record<'a>,
     key: OnceLock<Option<Box<Decoded>>>,
     value: OnceLock<Option<Box<Decoded>>>,
+    /// The parts of the key and the value that will be read.
+    projections: [&'a Projection; 2],
+    /// The key and value as [`RecordRow::parts`] first read them, and the address of the projection.
+    parts: [OnceLock<(usize, Option<Box<Decoded>>)>; 2],
 }
 
 /// A decoded key or value.
@@ -35,8 +39,15 @@ pub(super) type Decoded = Result<Value, String>;
 
 impl<'a> RecordRow<'a> {
     pub(crate) fn new(record: &'a Record<'a>) -> RecordRow<'a> {
+        RecordRow::projected(record, [WHOLE; 2])
+    }
+
+    /// A row whose key and value may lack the fields that their `projections` do not keep.
+    pub(crate) fn projected(record: &'a Record<'a>, projections: [&'a Projection; 2]) -> Self {
         RecordRow {
             record,
+            projections,
+            parts: Default::default(),
             key: OnceLock::new(),
             value: OnceLock::new(),
         }
@@ -78,6 +89,20 @@ impl<'a> RecordRow<'a> {
         Some(&self.decoded(payload)?.as_ref().ok()?.fields)
     }
 
+    /// Like [`RecordRow::fields`], but may omit what `kept` does not keep.
+    pub(crate) fn parts(&self, payload: Payload, kept: &Projection) -> Option<&Json> {
+        let (all, parts) = match (payload, &self.parts) {
+            (Payload::Key, [parts, _]) => (&self.key, parts),
+            (Payload::Value, [_, parts]) => (&self.value, parts),
+        };
+        let address = std::ptr::from_ref(kept).addr();
+        let decode = || (address, self.decode(payload, kept).map(Box::new));
+        match all.get().is_none().then(|| parts.get_or_init(decode)) {
+            Some((own, parts)) if *own == address => Some(&parts.as_deref()?.as_ref().ok()?.fields),
+            _ => self.fields(payload),
+        }
+    }
+
     /// Whether the fields of the key or value rest on a guess of its format or framing.
     pub(crate) fn is_guess(&self, payload: Payload) -> bool {
         matches!(self.decoded(payload), Some(Ok(found)) if found.is_guess)
@@ -85,11 +110,11 @@ impl<'a> RecordRow<'a> {
 
     /// `None` if the key or value is null or has no known format.
     pub(super) fn decoded(&self, payload: Payload) -> Option<&Decoded> {
-        let decoded = match payload {
-            Payload::Key => &self.key,
-            Payload::Value => &self.value,
+        let (decoded, kept) = match (payload, self.projections) {
+            (Payload::Key, [kept, _]) => (&self.key, kept),
+            (Payload::Value, [_, kept]) => (&self.value, kept),
         };
-        let decode = || self.decode(payload).map(Box::new);
+        let decode = || self.decode(payload, kept).map(Box::new);
         decoded.get_or_init(decode).as_deref()
     }
 
@@ -98,7 +123,7 @@ impl<'a> RecordRow<'a> {
         payload::topic(name.unwrap_or_default().as_bytes())
     }
 
-    fn decode(&self, payload: Payload) -> Option<Decoded> {
+    fn decode(&self, payload: Payload, kept: &Projection) -> Option<Decoded> {
         let record = self.record;
         let bytes = self.bytes(payload)?;
         let is_control = record.marks.has(Mark::Control);
@@ -113,7 +138,8 @@ impl<'a> RecordRow<'a> {
             }),
             (Topic::Ordinary, _) => {
                 let topic = record.provenance.topic.as_deref();
-                let decoded = value_format::decode(topic, payload, bytes, record.headers.iter())?;
+                let headers = record.headers.iter();
+                let decoded = value_format::decode(topic, payload, bytes, headers, kept)?;
                 return Some(decoded.data.map(|field| Value {
                     ty: field.ty,
                     fields: field.into_json(),

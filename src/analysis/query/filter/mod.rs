@@ -18,6 +18,7 @@ mod literal;
 mod objects;
 mod re2;
 mod record;
+mod record_paths;
 mod references;
 mod source_map;
 mod syntax;

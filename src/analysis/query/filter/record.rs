@@ -6,7 +6,7 @@ use cel::{
     Context, Env, IdedExpr,
     common::{
         ast::{Expr, LiteralValue, operators as op},
-        types::{CelBool, CelInt, CelList, CelMap, CelMapKey, CelNull, CelString, CelTimestamp},
+        types::{CelBool, CelInt, CelMap, CelMapKey, CelNull, CelString, CelTimestamp},
         value::{CowVal, Val},
     },
     context::VariableResolver,
@@ -20,9 +20,11 @@ use super::{
     correction::{Names, with_correction},
     evaluate,
     limits::{check_depth, with_evaluator_stack, with_parser_stack},
+    record_paths::RecordPaths,
     source_map::SourceMap,
     syntax::syntax_error,
     typecheck::check_with,
+    variables::list,
 };
 use crate::analysis::model::{RecordField, RecordRow, RecordValue};
 use crate::analysis::query::{
@@ -36,6 +38,7 @@ pub(crate) struct RecordFilter {
     expr: IdedExpr,
     depth: usize,
     context: Context<'static, 'static>,
+    paths: RecordPaths,
     warnings: Vec<QueryError>,
 }
 
@@ -65,10 +68,12 @@ impl RecordFilter {
         let mut context = Context::with_env(Arc::new(env));
         clock::rewrite(&mut expr, &dependencies.times_of_day, &mut context);
         fold(&mut expr, &SourceMap { text, info }, &mut context)?;
+        let paths = RecordPaths::extract(&mut expr);
         Ok(RecordFilter {
             expr,
             depth,
             context,
+            paths,
             warnings,
         })
     }
@@ -83,9 +88,13 @@ impl RecordFilter {
         self.matches_row(&RecordRow::new(record))
     }
 
-    /// Like [`RecordFilter::matches`], sharing the decoded key and value with other users of `row`.
+    /// Like [`RecordFilter::matches`], sharing a value that it reads whole with other users of `row`.
     pub(crate) fn matches_row(&self, row: &RecordRow<'_>) -> bool {
-        let decide = || evaluate(&self.expr, &self.context, &Variables(row)) == Some(true);
+        let RecordPaths { key, value, .. } = &self.paths;
+        let projected = RecordRow::projected(row.record, [key, value]);
+        let row = if value.is_whole { row } else { &projected };
+        let variables = Variables(row, &self.paths);
+        let decide = || evaluate(&self.expr, &self.context, &variables) == Some(true);
         with_evaluator_stack(self.depth, decide)
     }
 }
@@ -128,11 +137,14 @@ fn is_time(expr: &IdedExpr) -> bool {
     }
 }
 
-struct Variables<'r>(&'r RecordRow<'r>);
+struct Variables<'r>(&'r RecordRow<'r>, &'r RecordPaths);
 
 impl VariableResolver for Variables<'_> {
     fn resolve<'b>(&'b self, name: &str) -> Option<CowVal<'b, 'b>> {
         let row: &'b RecordRow<'b> = self.0;
+        if let Some(json) = self.1.value(name, row) {
+            return Some(CowVal::Owned(to_cel(json)));
+        }
         if name == HEADER_MAP {
             return Some(CowVal::owned(map(row.record.headers.iter())));
         }
@@ -150,7 +162,7 @@ impl VariableResolver for Variables<'_> {
             RecordValue::Headers(headers) => list(headers.iter().map(|(key, value)| {
                 map([(&b"key"[..], Some(key)), (&b"value"[..], value)].into_iter())
             })),
-            RecordValue::Json(json) => CowVal::Owned(to_cel(json.clone())),
+            RecordValue::Json(json) => CowVal::Owned(to_cel(json)),
         })
     }
 }
@@ -158,11 +170,6 @@ impl VariableResolver for Variables<'_> {
 /// Bytes as a string, so that text inside binary data can be searched for.
 fn text(bytes: &[u8]) -> CelString<'_> {
     CelString::from(String::from_utf8_lossy(bytes))
-}
-
-fn list<'b, T: Val + 'b>(items: impl Iterator<Item = T>) -> CowVal<'b, 'b> {
-    let boxed = items.map(|item| Box::new(item) as Box<dyn Val + 'b>);
-    CowVal::owned(CelList::from(boxed.collect::<Vec<_>>()))
 }
 
 /// A map of strings, in which the last of several equal keys wins.

@@ -6,6 +6,7 @@ use cel::{
     common::ast::{CallExpr, EntryExpr, Expr, LiteralValue, operators as op},
 };
 
+use crate::protocol::records::Payload::{self, Key, Value};
 use crate::source::session::Projection;
 
 /// What a filter reads of an exchange.
@@ -35,7 +36,7 @@ impl Reads {
 
     fn add(&mut self, reference: Reference, usage: Usage) {
         match reference {
-            Reference::Index => self.has_index_values = true,
+            Reference::Index | Reference::Payload(..) => self.has_index_values = true,
             Reference::Message if usage == Usage::Presence => self.has_index_values = true,
             Reference::Message => {
                 self.has_index_values = true;
@@ -65,6 +66,15 @@ pub(super) enum Reference {
     Embedded,
     /// The value at `path` in a body, or an element of it.
     Field { path: Vec<String>, is_element: bool },
+    /// A part of the key or value, in a filter of records.
+    Payload(Payload, Vec<Step>),
+}
+
+#[derive(Clone, PartialEq)]
+pub(super) enum Step {
+    Member(String),
+    Element(i64),
+    Any,
 }
 
 impl Reference {
@@ -74,6 +84,7 @@ impl Reference {
                 path: Vec::new(),
                 is_element: false,
             },
+            (owner @ Reference::Payload(..), _) => owner.element(Step::Member(name.to_owned())),
             (Reference::Message, "embedded") | (Reference::Embedded, _) => Reference::Embedded,
             (Reference::Message | Reference::Index, _) => Reference::Index,
             (Reference::Field { mut path, .. }, _) => {
@@ -86,12 +97,15 @@ impl Reference {
         }
     }
 
-    fn element(self) -> Reference {
+    fn element(self, step: Step) -> Reference {
         match self {
             Reference::Field { path, .. } => Reference::Field {
                 path,
                 is_element: true,
             },
+            Reference::Payload(payload, steps) => {
+                Reference::Payload(payload, [steps, vec![step]].concat())
+            }
             other => other,
         }
     }
@@ -119,6 +133,8 @@ impl Scopes {
             Expr::Ident(name) => match self.0.iter().rev().find(|(bound, _)| bound == name) {
                 Some((_, reference)) => reference.clone(),
                 None if matches!(name.as_str(), "request" | "response") => Some(Reference::Message),
+                None if name == "key_fields" => Some(Reference::Payload(Key, Vec::new())),
+                None if name == "value_fields" => Some(Reference::Payload(Value, Vec::new())),
                 None => Some(Reference::Message.select(name)),
             },
             Expr::Select(select) => Some(self.resolve(&select.operand)?.select(&select.field)),
@@ -130,7 +146,10 @@ impl Scopes {
                     Expr::Literal(LiteralValue::String(name)) => {
                         Some(self.resolve(owner)?.select(name.inner()))
                     }
-                    Expr::Literal(_) => Some(self.resolve(owner)?.element()),
+                    Expr::Literal(LiteralValue::Int(idx)) => {
+                        Some(self.resolve(owner)?.element(Step::Element(*idx.inner())))
+                    }
+                    Expr::Literal(_) => Some(self.resolve(owner)?.element(Step::Any)),
                     _ => None,
                 }
             }
@@ -182,13 +201,14 @@ impl Walk<'_> {
                 }
             }
             Expr::Comprehension(parts) => {
+                let range = self.scopes.resolve(&parts.iter_range);
+                let element = range.map(|range| range.element(Step::Any));
                 self.expr(&mut parts.iter_range, Usage::Entries);
                 self.expr(&mut parts.accu_init, Usage::Whole);
-                let range = self.scopes.resolve(&parts.iter_range);
                 let depth = self.scopes.0.len();
                 self.scopes.0.extend([
                     (parts.accu_var.clone(), None),
-                    (parts.iter_var.clone(), range.map(Reference::element)),
+                    (parts.iter_var.clone(), element),
                 ]);
                 self.expr(&mut parts.loop_cond, Usage::Whole);
                 self.expr(&mut parts.loop_step, Usage::Whole);

@@ -170,7 +170,7 @@ fn time(nanos: i64) -> CelTimestamp {
     CelTimestamp::from(chrono::DateTime::from_timestamp_nanos(nanos).fixed_offset())
 }
 
-fn list<'b, T: Val + 'b>(items: impl Iterator<Item = T>) -> CowVal<'b, 'b> {
+pub(super) fn list<'b, T: Val + 'b>(items: impl Iterator<Item = T>) -> CowVal<'b, 'b> {
     let boxed = items.map(|item| Box::new(item) as Box<dyn Val + 'b>);
     CowVal::owned(CelList::from(boxed.collect::<Vec<_>>()))
 }

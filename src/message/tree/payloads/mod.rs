@@ -11,7 +11,7 @@ use super::{Builder, Entry, NodeId, Stored, Tree};
 use crate::protocol::event::{Prefix, Role, Section, Shape, Value, Walker};
 use crate::protocol::records::Payload;
 use crate::protocol::value_format::{
-    self, Decoded, Field, Header, MAX_FIELDS_PER_MESSAGE, MAX_INFLATED_PER_MESSAGE, SchemaId,
+    self, Decoded, Field, Header, MAX_FIELDS_PER_MESSAGE, MAX_INFLATED_PER_MESSAGE, SchemaId, WHOLE,
 };
 use crate::protocol::wire::{BufferId, Cursor};
 use splicer::{Splicer, node};
@@ -191,8 +191,8 @@ fn find(tree: &Tree) -> Vec<(NodeId, Decoded)> {
                     found.push((id, refused));
                     continue;
                 }
-                let Some(mut decoded) =
-                    value_format::decode(topic, payload, bytes, headers(tree, record))
+                let headers = headers(tree, record);
+                let Some(mut decoded) = value_format::decode(topic, payload, bytes, headers, WHOLE)
                 else {
                     continue;
                 };

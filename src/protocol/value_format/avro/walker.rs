@@ -8,9 +8,10 @@ use super::{
 };
 use crate::protocol::event::n_trailing_bytes;
 use crate::protocol::value_format::{
-    error::{Budget, WalkError, read, utf8},
+    error::{Budget, WalkError, is_utf8, read, utf8},
     field::{Content, Field},
     limits,
+    projection::{Projection, WHOLE},
 };
 use crate::protocol::wire::Cursor;
 
@@ -19,6 +20,7 @@ use crate::protocol::wire::Cursor;
 pub(in crate::protocol::value_format) fn walk(
     schema: &'static AvroSchema,
     has_raw_bytes: bool,
+    projection: &Projection,
     mut cursor: Cursor<'_>,
 ) -> Result<Field, WalkError> {
     let mut walker = AvroWalker {
@@ -26,7 +28,7 @@ pub(in crate::protocol::value_format) fn walk(
         budget: Budget::new(&cursor),
         is_raw: has_raw_bytes && schema.get(schema.root).is_some_and(|ty| ty.base == "bytes"),
     };
-    let field = walker.datum(schema.root, 0, &mut cursor)?;
+    let field = walker.datum(schema.root, 0, projection, &mut cursor)?;
     match cursor.left() {
         0 => Ok(field),
         left => Err(WalkError::new(cursor.at(), n_trailing_bytes(left))),
@@ -45,6 +47,7 @@ impl AvroWalker {
         &mut self,
         idx: usize,
         depth: u32,
+        projection: &Projection,
         cursor: &mut Cursor<'_>,
     ) -> Result<Field, WalkError> {
         let (schema, from) = (self.schema, cursor.at());
@@ -68,7 +71,7 @@ impl AvroWalker {
             Kind::Long => Content::Int(read(cursor, name, Cursor::varlong)?),
             Kind::Float => Content::float(f32::from_le_bytes(read(cursor, name, Cursor::array)?)),
             Kind::Double => Content::Float(f64::from_le_bytes(read(cursor, name, Cursor::array)?)),
-            Kind::String => Content::Text(string(cursor)?),
+            Kind::String => Content::Text(string(cursor)?.to_owned()),
             &Kind::Bytes { size } => {
                 Content::Bytes(sized(cursor, name, size.or(raw))?.rest().to_vec())
             }
@@ -94,8 +97,8 @@ impl AvroWalker {
             &Kind::Array(item) => {
                 name = schema.get(item).map_or(name, |item| item.name.as_str());
                 Content::Array(blocks(cursor, |idx, cursor| {
-                    match self.datum(item, depth + 1, cursor) {
-                        Ok(element) => Ok(element.at_index(idx)),
+                    match self.child(item, depth, projection.element(idx), cursor) {
+                        Ok(element) => Ok(element.map(|element| element.at_index(idx))),
                         Err(error) => Err(error.in_element(idx)),
                     }
                 })?)
@@ -103,39 +106,79 @@ impl AvroWalker {
             &Kind::Map(value) => Content::Object(blocks(cursor, |_, cursor| {
                 let from = cursor.at();
                 let key = string(cursor)?;
-                let entry = self.datum(value, depth + 1, cursor);
-                let entry = entry.map_err(|error| error.in_field(&key))?.named(key);
+                let entry = self.child(value, depth, projection.member(key), cursor);
+                let entry = entry.map_err(|error| error.in_field(key))?;
                 let range = from..cursor.at();
-                Ok(Field { range, ..entry })
+                Ok(entry.map(|entry| Field { range, ..entry }.named(key.to_owned())))
             })?),
             Kind::Union(branches) => {
                 // Unions cannot nest directly, so this recursion needs no depth of its own.
                 let &branch = choose(cursor, "union branch", branches)?;
-                let field = self.datum(branch, depth, cursor)?;
+                let field = self.datum(branch, depth, projection, cursor)?;
                 let range = from..cursor.at();
                 return Ok(Field { range, ..field });
             }
             Kind::Record(fields) => {
-                let fields =
-                    fields
-                        .iter()
-                        .map(|(name, ty)| match self.datum(*ty, depth + 1, cursor) {
-                            Ok(field) => Ok(field.named(name.as_str())),
-                            Err(error) => Err(error.in_field(name)),
-                        });
-                Content::Object(fields.collect::<Result<_, _>>()?)
+                let mut kept = Vec::new();
+                for (name, ty) in fields {
+                    let field = self.child(*ty, depth, projection.member(name), cursor);
+                    let field = field.map_err(|error| error.in_field(name))?;
+                    kept.extend(field.map(|field| field.named(name.as_str())));
+                }
+                Content::Object(kept)
             }
         };
         Ok(Field::new(name, from..cursor.at(), content))
+    }
+
+    /// Skips a part that is not kept, unless it is malformed and the walk has to say why.
+    #[inline(always)]
+    fn child(
+        &mut self,
+        idx: usize,
+        depth: u32,
+        kept: Option<&Projection>,
+        cursor: &mut Cursor<'_>,
+    ) -> Result<Option<Field>, WalkError> {
+        let before = (*cursor, self.budget);
+        if kept.is_none() && self.skip(idx, depth + 1, cursor).is_some() {
+            return Ok(None);
+        }
+        (*cursor, self.budget) = before;
+        let kept = kept.unwrap_or(WHOLE);
+        self.datum(idx, depth + 1, kept, cursor).map(Some)
+    }
+
+    fn skip(&mut self, idx: usize, depth: u32, cursor: &mut Cursor<'_>) -> Option<()> {
+        let no_parts = Projection::default;
+        let mut size = || usize::try_from(cursor.varlong().ok()?).ok();
+        match &self.schema.get(idx)?.kind {
+            Kind::Null => {}
+            Kind::Int => _ = i32::try_from(cursor.varlong().ok()?).ok()?,
+            Kind::Long | Kind::Time(_) => _ = cursor.varlong().ok()?,
+            Kind::Float => _ = cursor.take(4).ok()?,
+            Kind::Double => _ = cursor.take(8).ok()?,
+            Kind::String => is_utf8(size().and_then(|len| cursor.take(len).ok())?).then_some(())?,
+            &Kind::Bytes { size } | &Kind::Uuid { size } => _ = sized(cursor, "", size).ok()?,
+            Kind::Enum(symbols) => _ = symbols.get(size()?)?,
+            Kind::Union(branches) => self.skip(*branches.get(size()?)?, depth, cursor)?,
+            // The depth is checked first, because a record may contain itself.
+            Kind::Record(fields) if depth < limits::MAX_DEPTH => {
+                let mut fields = fields.iter();
+                fields.try_for_each(|&(_, ty)| self.skip(ty, depth + 1, cursor))?;
+            }
+            _ => return self.datum(idx, depth, &no_parts(), cursor).ok().map(drop),
+        }
+        self.budget.try_spend(depth)
     }
 }
 
 /// Reads the items of an array or map, which end at an empty block.
 fn blocks<'a>(
     cursor: &mut Cursor<'a>,
-    mut item: impl FnMut(usize, &mut Cursor<'a>) -> Result<Field, WalkError>,
+    mut item: impl FnMut(usize, &mut Cursor<'a>) -> Result<Option<Field>, WalkError>,
 ) -> Result<Vec<Field>, WalkError> {
-    let mut items = Vec::new();
+    let (mut items, mut idx) = (Vec::new(), 0);
     loop {
         let count = read(cursor, "block count", Cursor::varlong)?;
         match count {
@@ -145,7 +188,11 @@ fn blocks<'a>(
             1.. => {}
         }
         for _ in 0..count.unsigned_abs() {
-            items.push(item(items.len(), cursor)?);
+            match item(idx, cursor) {
+                Ok(None) => {}
+                read => items.extend(read?),
+            }
+            idx += 1;
         }
     }
 }
@@ -178,9 +225,9 @@ fn sized<'a>(
     read(cursor, ty, |cursor| cursor.window(size))
 }
 
-fn string(cursor: &mut Cursor<'_>) -> Result<String, WalkError> {
+fn string<'a>(cursor: &mut Cursor<'a>) -> Result<&'a str, WalkError> {
     let text = sized(cursor, "string", None)?;
-    utf8(text.rest(), text.end()).map(str::to_owned)
+    utf8(text.rest(), text.end())
 }
 
 fn decimal(unscaled: Cursor<'_>, scale: i64) -> Result<Content, WalkError> {

@@ -64,6 +64,7 @@ impl WireType {
 /// A field number and wire type.
 pub(super) type Tag = (u32, WireType);
 
+#[inline]
 pub(super) fn tag(cursor: &mut Cursor<'_>) -> Result<Tag, WalkError> {
     let at = cursor.at();
     let tag = read(cursor, "tag", Cursor::uvarlong)?;
@@ -82,6 +83,7 @@ pub(super) fn tag(cursor: &mut Cursor<'_>) -> Result<Tag, WalkError> {
     }
 }
 
+#[inline]
 pub(super) fn delimited<'a>(cursor: &mut Cursor<'a>, ty: &str) -> Result<Cursor<'a>, WalkError> {
     let len = read(cursor, "length", Cursor::uvarlong)?;
     let len = usize::try_from(len).unwrap_or(usize::MAX);
@@ -89,6 +91,7 @@ pub(super) fn delimited<'a>(cursor: &mut Cursor<'a>, ty: &str) -> Result<Cursor<
 }
 
 /// Reads the bits of a fixed-size value or varint.
+#[inline]
 pub(super) fn number(cursor: &mut Cursor<'_>, wire_type: WireType) -> Result<u64, WalkError> {
     read(cursor, wire_type.name(), |cursor| match wire_type {
         WireType::I32 => cursor.array().map(u32::from_le_bytes).map(u64::from),

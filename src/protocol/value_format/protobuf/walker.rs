@@ -1,33 +1,46 @@
 //! Walks a Protobuf message. Fields that no schema declares are named by number and typed by wire
 //! type.
 
-use std::collections::HashMap;
+use foldhash::HashMap;
 
 use super::{
     plan::{Cardinality, FieldPlan, Message, ProtoSchema, Type},
     reader::{Tag, WireType, delimited, is_plausible, number, tag},
 };
 use crate::protocol::value_format::{
-    error::{Budget, WalkError, utf8},
+    error::{Budget, WalkError, is_utf8, utf8},
     field::{Content, Field, Slot, TimeUnit},
+    limits,
+    projection::{Projection, WHOLE},
 };
 use crate::protocol::wire::Cursor;
 
 /// Walks the entire window as one message, of the given type if it is known.
 pub(in crate::protocol::value_format) fn walk(
     ty: Option<(&'static ProtoSchema, &'static Message)>,
-    mut cursor: Cursor<'_>,
+    kept: &Projection,
+    cursor: Cursor<'_>,
 ) -> Result<Field, WalkError> {
     let (schema, message) = ty.unzip();
-    let (from, budget) = (cursor.at(), Budget::new(&cursor));
-    let content = ProtoWalker { schema, budget }.message(message, None, 0, &mut cursor)?;
+    let mut walker = ProtoWalker {
+        schema,
+        budget: Budget::new(&cursor),
+        has_merged: false,
+    };
+    let content = walker.message(message, None, 0, kept, &mut { cursor });
+    // Merging shifts the indexes of elements. Skipped fields are not counted, but each takes a byte.
+    if !kept.is_whole && (walker.has_merged || cursor.left() >= limits::max_fields(cursor.left())) {
+        return walk(ty, WHOLE, cursor);
+    }
     let name = message.map_or("message", |message| message.name.as_str());
-    Ok(Field::new(name, from..cursor.at(), content))
+    Ok(Field::new(name, cursor.at()..cursor.end(), content?))
 }
 
 struct ProtoWalker {
     schema: Option<&'static ProtoSchema>,
     budget: Budget,
+    /// Whether a singular field has occurred twice.
+    has_merged: bool,
 }
 
 impl ProtoWalker {
@@ -37,12 +50,12 @@ impl ProtoWalker {
         message: Option<&'static Message>,
         group: Option<u32>,
         depth: u32,
+        projection: &Projection,
         cursor: &mut Cursor<'_>,
     ) -> Result<Content, WalkError> {
-        let plans = message.map_or(&[][..], |message| message.fields.as_slice());
-        let mut fields: Vec<Field> = Vec::new();
-        // For each repeated or undeclared field: its first position in `fields`, and its count.
-        let mut seen: HashMap<u32, (usize, usize)> = HashMap::new();
+        let (mut fields, no_parts) = (Vec::<Field>::new(), Projection::default());
+        // For each field: its first position in `fields`, and its count.
+        let mut seen: HashMap<u32, (usize, usize)> = HashMap::default();
         while cursor.left() > 0 || group.is_some() {
             let from = cursor.at();
             self.budget.spend(depth, from)?;
@@ -50,19 +63,37 @@ impl ProtoWalker {
             if wire_type == WireType::EndGroup && group == Some(number) {
                 break;
             }
-            let plan = plans.binary_search_by_key(&number, |plan| plan.number).ok();
-            let field = match plan.and_then(|idx| plans.get(idx)) {
+            let field = match plan_of(message, number) {
                 Some(plan) => {
-                    let mut single = 0;
-                    let count = match plan.cardinality {
-                        Cardinality::Single | Cardinality::OneOf(_) => &mut single,
-                        _ => &mut seen.entry(number).or_default().1,
+                    let count = &mut seen.entry(number).or_default().1;
+                    let is_message = matches!(plan.ty, Type::Message(_));
+                    let kept = match (projection.member(&plan.name), &plan.cardinality) {
+                        // The first element makes the field present.
+                        (Some(all), Cardinality::Repeated) if is_message => {
+                            all.element(*count).or((*count == 0).then_some(&no_parts))
+                        }
+                        (Some(_), Cardinality::Repeated | Cardinality::Map) => Some(WHOLE),
+                        // It replaces the other members.
+                        (None, Cardinality::OneOf(_)) => Some(&no_parts),
+                        (kept, _) => {
+                            self.has_merged |= kept.is_some() && *count > 0;
+                            kept
+                        }
                     };
-                    let field = self.declared(plan, wire_type, count, depth, cursor);
+                    if kept.is_none() && self.skip(Some(plan), wire_type, depth, cursor).is_some() {
+                        *count += 1;
+                        continue;
+                    }
+                    let kept = kept.unwrap_or(WHOLE);
+                    let field = self.declared(plan, wire_type, count, depth, kept, cursor);
                     field.map_err(|error| error.in_field(&plan.name))?
                 }
                 None => {
                     let name = number.to_string();
+                    let is_kept = projection.member(&name).is_some();
+                    if !is_kept && self.skip(None, wire_type, depth, cursor).is_some() {
+                        continue;
+                    }
                     let field = self.undeclared(tag, depth, cursor);
                     let field = field.map_err(|error| error.in_field(&name))?.named(name);
                     let (first, count) = seen.entry(number).or_insert((fields.len(), 0));
@@ -80,10 +111,51 @@ impl ProtoWalker {
             let range = from..cursor.at();
             fields.push(Field { range, ..field });
         }
-        Ok(match message {
-            Some(message) => Content::Message(&message.defaults, fields),
-            None => Content::Object(fields),
-        })
+        let Some(Message { defaults, .. }) = message else {
+            return Ok(Content::Object(fields));
+        };
+        let is_kept = |(name, _): &&(String, _)| projection.member(name).is_some();
+        let defaults = match projection.is_whole {
+            true => defaults.into(),
+            false => defaults.iter().filter(is_kept).cloned().collect(),
+        };
+        Ok(Content::Message(defaults, fields))
+    }
+
+    /// Skips the value of a field. Does not advance if that is malformed or has a group.
+    fn skip(
+        &self,
+        plan: Option<&FieldPlan>,
+        wire_type: WireType,
+        depth: u32,
+        cursor: &mut Cursor<'_>,
+    ) -> Option<()> {
+        let expected = plan.map_or(wire_type, |plan| wire_type_of(&plan.ty));
+        let mut after = *cursor;
+        let mut content = match wire_type {
+            WireType::Len if depth < limits::MAX_DEPTH => delimited(&mut after, "").ok()?,
+            WireType::Varint | WireType::I32 | WireType::I64 if wire_type == expected => {
+                return number(cursor, wire_type).ok().map(drop);
+            }
+            _ => return None,
+        };
+        while let Some(plan) = plan.filter(|_| content.left() > 0 || expected != WireType::Len) {
+            match plan.ty {
+                Type::Bytes => break,
+                Type::String if is_utf8(content.rest()) => break,
+                Type::String => return None,
+                Type::Message(idx) => {
+                    let (number, wire_type) = tag(&mut content).ok()?;
+                    let plan = plan_of(self.schema?.get(idx), number);
+                    self.skip(plan, wire_type, depth + 1, &mut content)?;
+                }
+                _ if plan.cardinality != Cardinality::Repeated => return None,
+                _ if content.left() == 0 => break,
+                _ => _ = number(&mut content, expected).ok()?,
+            }
+        }
+        *cursor = after;
+        Some(())
     }
 
     /// Reads the value of a field that has had `count` elements so far.
@@ -93,6 +165,7 @@ impl ProtoWalker {
         wire_type: WireType,
         count: &mut usize,
         depth: u32,
+        kept: &Projection,
         cursor: &mut Cursor<'_>,
     ) -> Result<Field, WalkError> {
         let (from, ty) = (cursor.at(), plan.type_name.as_str());
@@ -108,9 +181,9 @@ impl ProtoWalker {
                 let message = self.schema.and_then(|schema| schema.get(idx));
                 match wire_type {
                     WireType::Len => {
-                        self.message(message, None, depth + 1, &mut delimited(cursor, ty)?)?
+                        self.message(message, None, depth + 1, kept, &mut delimited(cursor, ty)?)?
                     }
-                    _ => self.message(message, Some(plan.number), depth + 1, cursor)?,
+                    _ => self.message(message, Some(plan.number), depth + 1, kept, cursor)?,
                 }
             }
             (Type::String, WireType::Len) => {
@@ -161,7 +234,7 @@ impl ProtoWalker {
             WireType::I64 => (Content::Uint(number(cursor, wire_type)?), "wire type 1"),
             WireType::Len => self.guess_content(delimited(cursor, "len")?, depth),
             WireType::Group => {
-                let group = self.message(None, Some(field_number), depth + 1, cursor)?;
+                let group = self.message(None, Some(field_number), depth + 1, WHOLE, cursor)?;
                 (group, "wire type 3")
             }
             WireType::EndGroup => return Err(WalkError::new(from, "group ends without a start")),
@@ -180,7 +253,7 @@ impl ProtoWalker {
         // A line feed is also the tag of a length-delimited field 1.
         if text.is_none_or(|text| text.starts_with('\n'))
             && is_plausible(bytes)
-            && let Ok(message) = self.message(None, None, depth + 1, &mut content)
+            && let Ok(message) = self.message(None, None, depth + 1, WHOLE, &mut content)
         {
             return (message, "wire type 2; looks like a message");
         }
@@ -192,6 +265,12 @@ impl ProtoWalker {
             None => (Content::Bytes(bytes.to_vec()), "wire type 2"),
         }
     }
+}
+
+fn plan_of(message: Option<&Message>, number: u32) -> Option<&FieldPlan> {
+    let plans = &message?.fields;
+    let idx = plans.binary_search_by_key(&number, |plan| plan.number);
+    plans.get(idx.ok()?)
 }
 
 /// The wire type of an unpacked field of type `ty`.

@@ -1,0 +1,61 @@
+//! Finds the parts of the key and value that a record filter reads. Each constant path becomes a
+//! variable, so that only the value at its end is converted to CEL.
+
+use cel::{IdedExpr, common::ast::Expr};
+use serde_json::Value as Json;
+
+use super::references::{Reference, Step, Usage, visit};
+use crate::analysis::model::RecordRow;
+use crate::protocol::records::Payload;
+use crate::protocol::value_format::Projection;
+
+#[derive(Default)]
+pub(super) struct RecordPaths {
+    pub(super) key: Projection,
+    pub(super) value: Projection,
+    /// The paths of the variables `#0`, `#1` and so on, which cannot appear in source text.
+    variables: Vec<(Payload, Vec<Step>)>,
+}
+
+impl RecordPaths {
+    /// Analyses `expr`, and replaces its constant paths.
+    pub(super) fn extract(expr: &mut IdedExpr) -> RecordPaths {
+        let mut paths = RecordPaths::default();
+        visit(expr, &mut |expr, usage, scopes| {
+            let Some(Reference::Payload(payload, steps)) = scopes.resolve(expr) else {
+                return;
+            };
+            let root = match payload {
+                Payload::Key => &mut paths.key,
+                Payload::Value => &mut paths.value,
+            };
+            let kept = steps.iter().fold(root, |owner, step| match step {
+                Step::Member(name) => owner.keep(name),
+                Step::Element(idx) => owner.keep(&idx.to_string()),
+                Step::Any => owner.keep_elements(0..usize::MAX),
+            });
+            match usage {
+                Usage::Presence => return,
+                Usage::Entries => _ = kept.keep_elements(0..usize::MAX),
+                Usage::Whole => kept.is_whole = true,
+            }
+            if !steps.contains(&Step::Any) {
+                expr.expr = Expr::Ident(format!("#{}", paths.variables.len()));
+                paths.variables.push((payload, steps));
+            }
+        });
+        paths
+    }
+
+    /// The value of the variable `name`; `None` if it is not a path, or if `row` lacks that part.
+    pub(super) fn value<'r>(&self, name: &str, row: &'r RecordRow<'_>) -> Option<&'r Json> {
+        let idx: usize = name.strip_prefix('#')?.parse().ok()?;
+        let (payload, steps) = self.variables.get(idx)?;
+        let root = row.fields(*payload).unwrap_or(&Json::Null);
+        steps.iter().try_fold(root, |json, step| match step {
+            Step::Member(name) => json.get(name),
+            Step::Element(idx) => json.get(usize::try_from(*idx).ok()?),
+            Step::Any => None,
+        })
+    }
+}
