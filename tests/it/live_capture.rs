@@ -45,16 +45,20 @@ impl Programs {
         text.trim().to_owned()
     }
 
-    fn spawn(&self, line: &str) -> Child {
-        Command::new(env!("CARGO_BIN_EXE_kafscope"))
+    fn command(&self, line: &str) -> Command {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_kafscope"));
+        command
             .args(line.split(' '))
             .env("PATH", self.0.path())
             .current_dir(self.0.path())
             .stdin(Stdio::null())
             .stdout(Stdio::piped())
-            .stderr(Stdio::piped())
-            .spawn()
-            .unwrap()
+            .stderr(Stdio::piped());
+        command
+    }
+
+    fn spawn(&self, line: &str) -> Child {
+        self.command(line).spawn().unwrap()
     }
 
     fn run(&self, line: &str) -> Run {
@@ -251,6 +255,10 @@ fn invalid_arguments_start_no_program() {
         ("list -i lo old.pcap", "cannot be used with"),
         ("list old.pcap -w new.pcap", "--write"),
         ("-w new.pcap", "--interface"),
+        ("check old.pcap --duration 5", "cannot be used with"),
+        ("check -i lo --duration soon", "expected a positive time"),
+        ("list -i lo --rotate-size 1M", "--write"),
+        ("list -i lo --window 1M", "expected at least 4M"),
         ("list -i lo --filter nonsense", "--filter"),
         ("-i lo apis", "--interface must come after the command"),
     ] {
@@ -337,4 +345,96 @@ fn the_tui_protects_the_written_file_and_quits_without_asking() {
     terminal.send("\x03q");
     assert!(terminal.end().success());
     assert!(fs::read(programs.path("kept.pcap")).unwrap() == fs::read(TOPICS).unwrap());
+}
+
+#[test]
+fn check_and_stats_report_after_the_duration_or_an_interrupt() {
+    let programs = Programs::new(&[("dumpcap", &dumpcap(0))]);
+    for command in ["check", "stats"] {
+        let expected = programs.run(&format!("{command} {TOPICS} --json"));
+        let timed = programs.run(&format!("{command} -i lo --duration 1s --json"));
+        let mut child = programs.spawn(&format!("{command} -i lo --json"));
+        read_until(child.stderr.as_mut().unwrap(), "Ctrl-C stops");
+        thread::sleep(Duration::from_millis(300));
+        signal("INT", child.id());
+        for run in [timed, finish(child)] {
+            assert!(!run.stdout.is_empty() && run.stderr.contains("0 packets dropped"));
+            assert_eq!(
+                (run.status, &run.stdout),
+                (expected.status, &expected.stdout)
+            );
+        }
+    }
+}
+
+#[test]
+fn a_capture_filter_replaces_the_one_for_ports() {
+    let programs = Programs::new(&[("dumpcap", &dumpcap(0))]);
+    programs.run("list -i lo --port 19092 --capture-filter udp --limit 1");
+    assert_eq!(programs.read("dumpcap.args"), "-i lo -w - -q -B 64 -f udp");
+    let script = "echo \"tcpdump: can't parse filter expression: syntax error\" >&2; exit 1";
+    let run = Programs::new(&[("tcpdump", script)]).run("list -i lo --capture-filter (");
+    assert!(
+        run.stderr.contains("rejects the capture filter"),
+        "{}",
+        run.stderr
+    );
+}
+
+#[test]
+fn rotated_files_are_whole_captures_with_every_packet() {
+    let pcapng = Programs::new(&[]);
+    pcapng.run(&format!("export {TOPICS} -o k.pcapng"));
+    for original in [PathBuf::from(TOPICS), pcapng.path("k.pcapng")] {
+        let programs = Programs::new(&[("dumpcap", &format!("cat {}", original.display()))]);
+        let run = programs.run("list -i lo -w k.cap --rotate-size 2K");
+        assert!(
+            run.stderr.contains("files from k_00001.cap to k_0"),
+            "{}",
+            run.stderr
+        );
+        assert!(fs::metadata(programs.path("k_00002.cap")).unwrap().len() <= 2048);
+        let expected = programs.run(&format!("list {}", original.display())).stdout;
+        assert_eq!(programs.run("list k_*.cap").stdout, expected);
+
+        programs.run("list -i lo -w r.cap --rotate-size 2K --rotate-files 2");
+        let names = fs::read_dir(programs.0.path())
+            .unwrap()
+            .map(|it| it.unwrap().file_name());
+        let kept = names.filter(|name| name.to_str().unwrap().starts_with("r_"));
+        assert!(kept.count() == 2 && !programs.path("r_00001.cap").exists());
+    }
+}
+
+#[test]
+fn the_file_gets_every_packet_while_output_is_blocked() {
+    let sample = fs::read(TOPICS).unwrap();
+    let mut packet = [
+        &sample[24..32],
+        &60_000_u32.to_le_bytes(),
+        &60_000_u32.to_le_bytes(),
+    ]
+    .concat();
+    packet.resize(16 + 60_000, 0);
+    let programs = Programs::new(&[("dumpcap", "cat big.pcap; touch written")]);
+    let capture = [sample, packet.repeat(800)].concat();
+    fs::write(programs.path("big.pcap"), &capture).unwrap();
+    // A full pipe blocks the first row.
+    let (mut reader, mut writer) = std::io::pipe().unwrap();
+    std::io::Write::write_all(&mut writer, &[b'\n'; 1 << 16]).unwrap();
+    let mut command = programs.command("list -i lo -w kept.pcap --window 4M");
+    let child = command.stdout(writer).spawn().unwrap();
+    drop(command);
+    let deadline = Instant::now() + Duration::from_secs(30);
+    while !programs.path("written").exists() {
+        assert!(Instant::now() < deadline, "the capture program is blocked");
+        thread::sleep(Duration::from_millis(10));
+    }
+    reader.read_to_end(&mut Vec::new()).unwrap();
+    let stderr = finish(child).stderr;
+    assert!(
+        stderr.contains("packets only written to the file"),
+        "{stderr}"
+    );
+    assert!(fs::read(programs.path("kept.pcap")).unwrap() == capture);
 }

@@ -57,6 +57,7 @@ mod line_endings;
 mod list;
 #[cfg(target_os = "linux")]
 mod live_capture;
+mod live_window;
 mod log_segments;
 mod offset_flow;
 mod output_files;

@@ -20,7 +20,7 @@ pub(super) fn check(index: &Index, findings: &mut Findings) {
         .collect();
     let mut by_subject: HashMap<String, usize> = HashMap::new();
     let mut groups: Vec<ConnectionGroup> = Vec::new();
-    for (connection, n) in index.connections().iter().zip(1..) {
+    for (connection, n) in index.numbered_connections() {
         let Some(protocol) = connection.protocol else {
             continue;
         };

@@ -8,7 +8,7 @@ use super::{
 use crate::source::session::{Index, ProxyHeader};
 
 pub(super) fn check(index: &Index, findings: &mut Findings) {
-    for (connection, n) in index.connections().iter().zip(1..) {
+    for (connection, n) in index.numbered_connections() {
         let Some(ProxyHeader { client, size }) = index.proxy_header(n) else {
             continue;
         };

@@ -23,7 +23,7 @@ pub struct Encrypted {
 
 /// Returns the undecrypted TLS connections, ordered by connection number.
 pub fn encrypted(index: &Index) -> Vec<Encrypted> {
-    let numbered = (1..).zip(index.connections());
+    let numbered = index.numbered_connections().map(|(it, n)| (n, it));
     let is_tls = |tls: Option<Protocol>| matches!(tls, Some(Protocol::Tls | Protocol::TlsAlert));
     numbered
         .filter(|(_, connection)| match connection.tls {

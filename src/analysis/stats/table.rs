@@ -132,7 +132,8 @@ pub(crate) fn report(
         span = Some(span.map_or((time, time), |(first, last)| {
             (first.min(time), last.max(time))
         }));
-        if let Some(seen) = connections.get_mut(exchange.connection as usize - 1) {
+        let position = index.connection_position(exchange.connection);
+        if let Some(seen) = position.and_then(|it| connections.get_mut(it)) {
             *seen = true;
         }
     }

@@ -25,11 +25,14 @@ pub(in crate::cli) struct ListArgs {
 
     /// Keep reading files as they grow, and pick up new files in a directory or pattern, until
     /// interrupted
-    #[arg(long)]
+    #[arg(long, conflicts_with = "interface")]
     pub follow: bool,
 
     #[command(flatten)]
     pub live: super::live::LiveArgs,
+
+    #[command(flatten)]
+    pub window: super::live::WindowArg,
 
     /// Print one JSON object per exchange
     #[arg(long)]
@@ -76,11 +79,14 @@ pub(in crate::cli) struct StatsArgs {
 
     /// Captures (files, directories or patterns), merged by time; log segments or their
     /// directories; or - for standard input
-    #[arg(value_name = "INPUT", required = true)]
+    #[arg(value_name = "INPUT", required_unless_present = "interface")]
     pub inputs: Vec<PathBuf>,
 
     #[command(flatten)]
     pub input: InputArgs,
+
+    #[command(flatten)]
+    pub live: super::live::LiveArgs,
 
     #[command(flatten)]
     pub filter: FilterArg,
@@ -191,11 +197,14 @@ pub(in crate::cli) struct CheckArgs {
 
     /// Captures (files, directories or patterns), merged by time; log segments or their
     /// directories; one index file; or - for standard input
-    #[arg(value_name = "INPUT", required = true)]
+    #[arg(value_name = "INPUT", required_unless_present = "interface")]
     pub inputs: Vec<PathBuf>,
 
     #[command(flatten)]
     pub input: InputArgs,
+
+    #[command(flatten)]
+    pub live: super::live::LiveArgs,
 
     #[command(flatten)]
     pub filter: FilterArg,

@@ -34,7 +34,7 @@ pub(super) use export::{ExportArgs, ExportFormat};
 pub(super) use fail_on::FailOn;
 pub(super) use filter::FilterArg;
 pub(super) use input::InputArgs;
-pub(super) use live::LiveArgs;
+pub(super) use live::{LiveArgs, WindowArg};
 pub(super) use records::RecordsArgs;
 pub(super) use reference::{
     ApisArgs, DiffArgs, DiffPart, ErrorArgs, ExampleArgs, ExamplePart, LayoutArgs, LayoutPart,
@@ -65,11 +65,14 @@ pub(super) struct Args {
     pub input: InputArgs,
 
     /// Keep reading files as they grow, and pick up new files in a directory or pattern
-    #[arg(long)]
+    #[arg(long, conflicts_with = "interface")]
     pub follow: bool,
 
     #[command(flatten)]
     pub live: LiveArgs,
+
+    #[command(flatten)]
+    pub window: WindowArg,
 
     #[command(flatten)]
     pub filter: FilterArg,
@@ -138,6 +141,8 @@ impl Args {
             Some("--topic")
         } else if self.filter.filter.is_some() {
             Some("--filter, --since or --until")
+        } else if self.window.window.is_some() {
+            Some("--window")
         } else {
             self.follow.then_some("--follow").or(self.live.given())
         }

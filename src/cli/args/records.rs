@@ -22,11 +22,14 @@ pub(in crate::cli) struct RecordsArgs {
 
     /// Keep reading captures as they grow, and pick up new files in a directory or pattern, until
     /// interrupted
-    #[arg(long)]
+    #[arg(long, conflicts_with = "interface")]
     pub follow: bool,
 
     #[command(flatten)]
     pub live: super::live::LiveArgs,
+
+    #[command(flatten)]
+    pub window: super::live::WindowArg,
 
     /// Only records that match an expression, e.g. key == "order-17"
     ///

@@ -27,7 +27,7 @@ use crate::cli::{
         dump_input,
         filter::parse_filter,
         index_input,
-        indexing::{self, ReadUntil},
+        indexing::{self, Reading},
         input_kind::Input,
         live_input,
         output::Output,
@@ -102,6 +102,7 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
         input: args.input.clone(),
         follow: args.follow,
         live: args.live.clone(),
+        window: args.window,
         filter: FilterArg {
             filter: args.filter.filter.clone(),
         },
@@ -178,11 +179,15 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
     }
     parse_filter(&args.filter, output)?;
     live_input::scope(&args.live, output, |live, output| {
-        let until = ReadUntil::from_follow_flag(args.follow);
-        let session = match live.open(&args.input)? {
-            Some(session) => session,
-            None => indexing::open(&inputs, &args.input, until)?,
+        let reading = Reading {
+            follows: args.follow,
+            window: args.window.for_screen(),
         };
+        let session = match live.open(&args.input, reading.window)? {
+            Some(session) => session,
+            None => indexing::open(&inputs, &args.input, reading)?,
+        };
+        session.release_always();
         let launch = Launch {
             is_volatile: session.capture().is_live() && is_volatile(args, &inputs),
             live: live.monitor(),

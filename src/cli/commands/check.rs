@@ -12,8 +12,8 @@ use crate::cli::{
     support::{
         capture_notes,
         filter::{parse_filter, warn_unresolved},
-        indexing,
         input_kind::Input,
+        live_input::{self, LiveInput},
         output::Output,
         screen,
     },
@@ -38,13 +38,19 @@ pub(super) fn run(args: &CheckArgs, output: &mut Output) -> anyhow::Result<Outco
             print_file_findings(args, findings, &entries, output)
         }
         Input::Logs(logs) => run_on_logs(args, &logs, output),
-        Input::Traffic => run_on_capture(args, output),
+        Input::Traffic => live_input::scope(&args.live, output, |input, output| {
+            run_on_capture(args, input, output)
+        }),
     }
 }
 
-fn run_on_capture(args: &CheckArgs, output: &mut Output) -> anyhow::Result<Outcome> {
+fn run_on_capture(
+    args: &CheckArgs,
+    input: &mut LiveInput<'_>,
+    output: &mut Output,
+) -> anyhow::Result<Outcome> {
     let filter = parse_filter(&args.filter, output)?;
-    let session = indexing::index_quietly(&args.inputs, &args.input, output)?;
+    let session = input.index(&args.inputs, &args.input, output)?;
     capture_notes::print_skipped(&session, output);
     if filter.as_ref().is_some_and(Filter::uses_topics) {
         capture_notes::print_unresolved(&session.index(), output);

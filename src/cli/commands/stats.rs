@@ -13,10 +13,11 @@ use crate::cli::{
     Outcome,
     args::{StatsArgs, StatsBy, StatsSort},
     support::{
+        capture_notes,
         entity_selection::EntitySelection,
         filter::{note_no_match, parse_filter, warn_unresolved},
-        indexing,
         input_kind::Input,
+        live_input::{self, LiveInput},
         output::Output,
         screen,
     },
@@ -77,14 +78,21 @@ pub(super) fn run(args: &StatsArgs, output: &mut Output) -> anyhow::Result<Outco
             anyhow!("{}: a log segment only supports --by codec", logs.name),
         ),
         Input::Logs(logs) => segment::stats(args, &logs, output),
-        Input::Traffic => run_on_capture(args, output),
+        Input::Traffic => live_input::scope(&args.live, output, |input, output| {
+            run_on_capture(args, input, output)
+        }),
     }
 }
 
-fn run_on_capture(args: &StatsArgs, output: &mut Output) -> anyhow::Result<Outcome> {
+fn run_on_capture(
+    args: &StatsArgs,
+    input: &mut LiveInput<'_>,
+    output: &mut Output,
+) -> anyhow::Result<Outcome> {
     let by = sections(args.by.as_deref().unwrap_or(&DEFAULT_TABLES))?;
     let filter = parse_filter(&args.filter, output)?;
-    let session = indexing::index(&args.inputs, &args.input, output)?;
+    let session = input.index(&args.inputs, &args.input, output)?;
+    capture_notes::print(&session, output);
     warn_unresolved(filter.as_ref(), &session, output);
     let index = session.index();
     // Connections end even if they have no exchanges.

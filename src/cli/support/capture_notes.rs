@@ -14,6 +14,9 @@ const MAX_PER_KIND: usize = 2;
 /// Prints the notes to standard error.
 pub(in crate::cli) fn print(session: &Session, output: &mut Output) {
     print_skipped(session, output);
+    session
+        .window_warning()
+        .inspect(|warning| output.note(warning));
     let index = session.index();
     let lines = group_by_kind(index.notes());
     for line in lines.iter().take(MAX_PRINTED) {

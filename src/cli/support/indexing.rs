@@ -18,6 +18,7 @@ use crate::cli::args::InputArgs;
 use crate::source::session::{
     Capture, Exchange, Finder, Index, KeyLogFile, Options, Session, read_topic_ids,
 };
+use crate::traffic::capture::WindowSize;
 
 /// How often the progress bar is updated and signals are checked.
 const TICK_INTERVAL: Duration = Duration::from_millis(50);
@@ -29,31 +30,20 @@ const POLL_INTERVAL: Duration = Duration::from_millis(2);
 /// resolve the topic ids of earlier ones.
 const MAX_SMALL_CAPTURE_BYTES: u64 = 64 << 20;
 
-/// When to stop reading the inputs.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::cli) enum ReadUntil {
-    /// At their current end.
-    End,
-    /// On an interrupt. Until then, growing files are followed and new ones picked up.
-    Interrupt,
-}
-
-impl ReadUntil {
-    /// The mode selected by `--follow`.
-    pub(in crate::cli) fn from_follow_flag(follow: bool) -> ReadUntil {
-        if follow {
-            ReadUntil::Interrupt
-        } else {
-            ReadUntil::End
-        }
-    }
+/// How inputs that may grow are read.
+#[derive(Clone, Copy, Debug, Default)]
+pub(in crate::cli) struct Reading {
+    /// Whether growing files are followed, and new ones picked up, until an interrupt.
+    pub follows: bool,
+    /// `None` to keep all traffic.
+    pub window: Option<WindowSize>,
 }
 
 /// Opens files, directories and patterns without indexing them.
 pub(in crate::cli) fn open(
     paths: &[PathBuf],
     args: &InputArgs,
-    until: ReadUntil,
+    reading: Reading,
 ) -> anyhow::Result<Session> {
     if paths.iter().filter(|path| *path == Path::new("-")).count() > 1 {
         return Err(anyhow!(
@@ -63,9 +53,9 @@ pub(in crate::cli) fn open(
     args.auxiliary.input_files(paths, None).check_stdout()?;
     new_session(args, || {
         let finder = Finder::new(paths);
-        Ok(match until {
-            ReadUntil::End => Capture::open(finder.find()?)?,
-            ReadUntil::Interrupt => Capture::follow(finder)?,
+        Ok(match reading.follows {
+            false => Capture::open_within(finder.find()?, reading.window)?,
+            true => Capture::follow_within(finder, reading.window)?,
         })
     })
 }
@@ -74,10 +64,10 @@ pub(in crate::cli) fn open(
 pub(in crate::cli) fn open_capture_or_dump(
     paths: &[PathBuf],
     args: &InputArgs,
-    until: ReadUntil,
+    reading: Reading,
     output: &mut Output,
 ) -> anyhow::Result<Session> {
-    if let ([path], ReadUntil::End) = (paths, until)
+    if let ([path], false) = (paths, reading.follows)
         && let Some(capture) = dump_input::open(path, output)?
     {
         return new_session(args, || Ok(capture));
@@ -90,7 +80,7 @@ pub(in crate::cli) fn open_capture_or_dump(
             path.display()
         ));
     }
-    open(paths, args, until)
+    open(paths, args, reading)
 }
 
 /// Reads the auxiliary files first, since opening a pipe waits for its first bytes.
@@ -131,7 +121,7 @@ pub(in crate::cli) fn index_quietly(
     args: &InputArgs,
     output: &mut Output,
 ) -> anyhow::Result<Session> {
-    let session = open_capture_or_dump(paths, args, ReadUntil::End, output)?;
+    let session = open_capture_or_dump(paths, args, Reading::default(), output)?;
     match session.capture().is_live() {
         true => run_in_background(&session, |done| wait_for_end(&session, done))?,
         false => run_to_end(&session),
@@ -147,7 +137,7 @@ pub(in crate::cli) fn index_up_to(
     numbers: &[RangeInclusive<usize>],
     output: &mut Output,
 ) -> anyhow::Result<Session> {
-    let session = open_capture_or_dump(paths, args, ReadUntil::End, output)?;
+    let session = open_capture_or_dump(paths, args, Reading::default(), output)?;
     if !run_if_small(&session) {
         run_up_to(&session, numbers);
     }

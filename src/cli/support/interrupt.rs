@@ -71,8 +71,12 @@ impl Interrupt {
         }
     }
 
-    fn has_grace_period_passed(&mut self) -> bool {
+    pub(in crate::cli) fn is_signalled(&self) -> bool {
         self.is_signalled.load(Ordering::Relaxed)
+    }
+
+    fn has_grace_period_passed(&mut self) -> bool {
+        self.is_signalled()
             && self.first_seen.get_or_insert_with(Instant::now).elapsed() >= GRACE_PERIOD
     }
 }

@@ -1,7 +1,7 @@
 //! Runs a command on the traffic of `--interface`, and reports the packets that were dropped.
 
 use std::{
-    path::Path,
+    path::{Path, PathBuf},
     sync::mpsc::{self, RecvTimeoutError, Sender},
     thread::{self, JoinHandle},
     time::Duration,
@@ -9,13 +9,17 @@ use std::{
 
 use anyhow::anyhow;
 
-use super::{indexing, output::Output};
+use super::{indexing, interrupt::Interrupt, output::Output};
 use crate::cli::args::{ColorWhen, InputArgs, LiveArgs};
 use crate::source::session::Session;
-use crate::traffic::capture::{Capture, LiveCapture, LiveMonitor};
+use crate::traffic::capture::{
+    Capture, CopyOptions, LiveCapture, LiveMonitor, LiveOptions, WindowSize,
+};
 
 /// The least time between two warnings about dropped packets.
 const WARNING_INTERVAL: Duration = Duration::from_secs(2);
+
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// The capture program of one command. It is started on demand, after the arguments are checked.
 pub(in crate::cli) struct LiveInput<'a> {
@@ -55,15 +59,25 @@ pub(in crate::cli) fn scope<T>(
         }
         return Err(anyhow!(failure));
     }
-    if let Some(path) = &args.write {
-        output.report(&format!("wrote the packets to {}", path.display()));
+    match status.files {
+        Some((first, last)) if first != last => {
+            output.report(&format!(
+                "wrote the packets to the files from {first} to {last}"
+            ));
+        }
+        Some((only, _)) => output.report(&format!("wrote the packets to {only}")),
+        None => {}
     }
     result
 }
 
 impl LiveInput<'_> {
     /// Starts capturing, if `--interface` is given.
-    pub(in crate::cli) fn open(&mut self, args: &InputArgs) -> anyhow::Result<Option<Session>> {
+    pub(in crate::cli) fn open(
+        &mut self,
+        args: &InputArgs,
+        window: Option<WindowSize>,
+    ) -> anyhow::Result<Option<Session>> {
         let Some(interface) = &self.args.interface else {
             return Ok(None);
         };
@@ -72,12 +86,42 @@ impl LiveInput<'_> {
             return Err(anyhow!("--write needs a file, not standard output"));
         }
         let open = || {
-            let (capture, packets) = LiveCapture::start(interface, &args.port, copy)?;
+            let (capture, packets) = LiveCapture::start(LiveOptions {
+                interface,
+                filter: self.args.capture_filter.as_deref(),
+                ports: &args.port,
+                duration: self.args.duration,
+                copy: copy.map(|path| CopyOptions {
+                    path,
+                    max_len: self.args.rotate_size,
+                    max_files: self.args.rotate_files,
+                }),
+            })?;
             self.capture = Some(capture);
             let name = format!("interface {interface}");
-            Ok(Capture::from_pipe(name, packets)?)
+            Ok(Capture::from_pipe(name, packets, window)?)
         };
         indexing::new_session(args, open).map(Some)
+    }
+
+    /// Captures until an interrupt or the end of `--duration`, or else reads `paths`, and indexes
+    /// all of the traffic.
+    pub(in crate::cli) fn index(
+        &mut self,
+        paths: &[PathBuf],
+        args: &InputArgs,
+        output: &mut Output,
+    ) -> anyhow::Result<Session> {
+        let Some(session) = self.open(args, None)? else {
+            return indexing::index_quietly(paths, args, output);
+        };
+        let interrupt = Interrupt::register()?;
+        self.announce(output);
+        indexing::run_in_background(&session, |done| {
+            while !done.wait(POLL_INTERVAL) && !interrupt.is_signalled() {}
+            self.capture.iter().for_each(LiveCapture::stop);
+        });
+        Ok(session)
     }
 
     pub(in crate::cli) fn monitor(&self) -> Option<LiveMonitor> {

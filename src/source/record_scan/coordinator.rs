@@ -51,11 +51,16 @@ struct Stream {
 }
 
 impl RequestGaps {
+    pub(super) fn len(&self) -> usize {
+        self.streams.len()
+    }
+
     /// The moment from which no EndTxn request before `end_txn` can be missing.
     pub(super) fn complete_since(&mut self, index: &Index, end_txn: &Exchange) -> Moment {
         if matches!(end_txn.api, Some((_, FIRST_EPOCH_BUMP_VERSION..))) {
             return Moment::EARLIEST;
         }
+        self.n_read = self.n_read.max(index.n_discarded() as u32);
         while self.n_read < end_txn.n {
             self.n_read += 1;
             if let Some(exchange) = index.exchange(self.n_read as usize)

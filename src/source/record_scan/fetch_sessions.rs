@@ -24,6 +24,11 @@ struct FetchSession {
 }
 
 impl FetchSessions {
+    /// Number of sessions and offsets.
+    pub(super) fn len(&self) -> usize {
+        self.0.values().map(|it| it.offsets.len() + 1).sum()
+    }
+
     /// Applies the request of a Fetch exchange, and returns its session if it has one.
     pub(super) fn add(&mut self, session: &Session, exchange: &Exchange) -> Option<SessionKey> {
         let message = exchange.request?;

@@ -3,7 +3,7 @@
 //!
 //! A batch is marked only on evidence: one whose transaction ends outside the input is not.
 
-use std::{collections::VecDeque, ops::ControlFlow, sync::Arc};
+use std::{collections::VecDeque, mem, ops::ControlFlow, sync::Arc};
 
 use foldhash::{HashMap, HashSet};
 
@@ -26,6 +26,9 @@ use crate::source::session::{Exchange, Index, Session};
 /// The batches remembered for each producer and partition. An idempotent producer has at most five
 /// in flight.
 const MAX_RECENT_BATCHES: usize = 16;
+
+/// Bounds the history of live input to some tens of megabytes.
+const MAX_LIVE_FACTS: usize = 400_000;
 
 /// Reads only what the history needs.
 const HEADERS_ONLY: Scan<'static> = Scan {
@@ -113,6 +116,26 @@ impl History {
                 self.response_time = exchange.response.map(|response| response.time);
                 let _ = HEADERS_ONLY.exchange(session, index, exchange, self);
             }
+        }
+    }
+
+    /// Forgets the marks of the first `n` exchanges, which have left the window. Evidence that has
+    /// piled up is forgotten too, which can only cost marks.
+    pub(crate) fn discard(&mut self, n: usize) {
+        self.retries.retain(|&(exchange, _)| exchange as usize > n);
+        self.fetch_offsets
+            .retain(|&(exchange, _), _| exchange as usize > n);
+        let n_facts = self.recent.len() * MAX_RECENT_BATCHES
+            + self.readers.len()
+            + self.transactions.len()
+            + self.request_gaps.len()
+            + self.fetch_sessions.len();
+        if n_facts > MAX_LIVE_FACTS {
+            *self = History {
+                retries: mem::take(&mut self.retries),
+                fetch_offsets: mem::take(&mut self.fetch_offsets),
+                ..History::default()
+            };
         }
     }
 

@@ -54,6 +54,14 @@ pub(super) enum Abort {
 }
 
 impl Transactions {
+    /// Number of batches, markers and ends.
+    pub(super) fn len(&self) -> usize {
+        let produced = self.produced.values().map(BTreeMap::len);
+        let ends = self.ends.values().map(BTreeMap::len);
+        let commits = self.commits.values().map(BTreeMap::len);
+        self.aborted.len() + produced.chain(ends).chain(commits).sum::<usize>()
+    }
+
     pub(super) fn add_aborted(&mut self, writer: Writer, base_offset: i64) {
         self.aborted.insert((writer, base_offset));
     }

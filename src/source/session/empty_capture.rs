@@ -86,7 +86,8 @@ impl Session {
         };
         let (decrypted, cluster) = (DecryptedRecords::default(), Mutex::default());
         let (mut index, mut summariser) = (Index::default(), NoSummary);
-        let reader = SegmentReader::new(&self.capture, &[], OrderedPackets::in_file_order());
+        let reader =
+            SegmentReader::new(&self.capture, &[], OrderedPackets::in_window(&self.capture));
         let worker = SummaryWorker::new(&mut summariser, &cluster);
         let scheduler = Scheduler::new(reader, ReadAhead::Disabled, worker);
         let summaries = SummaryQueue::new(&scheduler);

@@ -28,6 +28,8 @@ pub(super) struct Indexer<'s, 'a> {
     /// Time spent without packets since the last pause.
     idle: Duration,
     is_nat_reported: bool,
+    /// The connections that have finished; `None` if none will be discarded.
+    finished: Option<Vec<u32>>,
 }
 
 impl<'s, 'a> Indexer<'s, 'a> {
@@ -48,6 +50,7 @@ impl<'s, 'a> Indexer<'s, 'a> {
             last_batch_at: Instant::now(),
             idle: Duration::ZERO,
             is_nat_reported: false,
+            finished: capture.window().map(|_| Vec::new()),
         }
     }
 
@@ -71,14 +74,21 @@ impl<'s, 'a> Indexer<'s, 'a> {
         self.flows
             .push_all(&batch.segments, &batch.senders, next, &mut receiver);
         let previous_batch_at = mem::replace(&mut self.last_batch_at, Instant::now());
-        if batch.packets_read == self.packets_read && self.capture.is_live() {
+        if batch.packets_read == self.packets_read
+            && self.capture.is_live()
+            && !self.capture.is_window_full()
+        {
             self.idle += self.last_batch_at - previous_batch_at;
         }
         if self.idle >= IDLE_TIMEOUT {
             self.idle = Duration::ZERO;
             self.flows.pause(&mut receiver);
         }
-        index.add_timelines(self.flows.take_timelines());
+        let timelines = self.flows.take_timelines();
+        if let Some(finished) = &mut self.finished {
+            finished.extend(timelines.iter().map(|(flow, _)| flow.0));
+        }
+        index.add_timelines(timelines);
         for note in batch.notes.drain(..) {
             let input = self.capture.name(note.place).to_owned();
             index.add_capture_note(Subject::Capture { input, note });
@@ -105,12 +115,19 @@ impl<'s, 'a> Indexer<'s, 'a> {
         self.flush(index);
     }
 
-    /// Completes the existing rows and leaves the open connections unfinished.
-    pub(super) fn abandon(&mut self, index: &mut Index) {
-        self.flush(index);
+    /// The indexes of the connections that have finished since the last call.
+    pub(super) fn take_finished(&mut self) -> Vec<u32> {
+        self.finished.as_mut().map(mem::take).unwrap_or_default()
     }
 
-    fn flush(&mut self, index: &mut Index) {
+    /// See [`ConnectionTable::discard_before`]. No summary may be pending.
+    pub(super) fn discard(&mut self, packet: u64, finished: &[u32]) -> u64 {
+        self.flows.forget(finished);
+        self.connections.discard_before(packet, finished)
+    }
+
+    /// Completes the existing rows.
+    pub(super) fn flush(&mut self, index: &mut Index) {
         self.summaries.flush(index);
         index.record_progress(self.packets_read);
     }

@@ -27,6 +27,7 @@ mod summary;
 mod tcp_segments;
 mod tls;
 mod topic_ids;
+mod window;
 
 #[cfg(test)]
 mod tests;
@@ -76,6 +77,7 @@ use pipeline::{
 use retrieve::NatAliases;
 use summary::SummaryWorker;
 use tls::DecryptedRecords;
+use window::{Marks, SharedWindow};
 
 /// Options for indexing a capture.
 #[derive(Clone, Debug)]
@@ -130,6 +132,7 @@ pub struct Session {
     packet_order: OnceLock<PacketOrder>,
     numbering_final: AtomicBool,
     is_redacting: bool,
+    window: SharedWindow,
 }
 
 /// How often to check for a stop request while waiting for the input size to become known.
@@ -162,6 +165,7 @@ impl Session {
             packet_order: OnceLock::new(),
             numbering_final: AtomicBool::new(false),
             is_redacting: false,
+            window: SharedWindow::default(),
         }
     }
 
@@ -221,8 +225,9 @@ impl Session {
 
     /// Indexes `packets`. Returns [`PacketOrder::Timestamp`] if indexing must restart, sorted.
     fn run_pass(&self, packets: OrderedPackets, summariser: &mut dyn Summariser) -> PacketOrder {
-        let reader =
-            SegmentReader::new(&self.capture, &self.options.ports, packets).with_rules(self.rules);
+        let reader = SegmentReader::new(&self.capture, &self.options.ports, packets)
+            .with_rules(self.rules)
+            .with_horizons();
         let read_ahead = match tls::waits_for_secrets(&self.capture) {
             // The secrets that a connection finds must not depend on thread timing.
             true => ReadAhead::Disabled,
@@ -252,6 +257,7 @@ impl Session {
         mut indexer: Indexer<'_, '_>,
         scheduler: &Scheduler<'_>,
     ) -> PacketOrder {
+        let (window, mut marks) = (self.capture.window(), Marks::default());
         while let Some(mut batch) = scheduler.next_segments() {
             if !batch.translations.is_empty() {
                 self.nat_aliases.add(&batch.translations);
@@ -269,6 +275,9 @@ impl Session {
             if batch.more == MorePackets::No || self.stopped.load(Ordering::Relaxed) {
                 break;
             }
+            if let Some(size) = window {
+                self.slide_window((&mut marks, &mut indexer), size, batch.horizon);
+            }
             scheduler.recycle(batch);
             // `RwLock` is not fair, so block until the waiting readers have acquired the index.
             drop(self.reader_gate.write());
@@ -276,7 +285,7 @@ impl Session {
         self.set_packet_order(PacketOrder::File);
         match self.was_abandoned() {
             false => indexer.finish(&mut self.index_mut()),
-            true => indexer.abandon(&mut self.index_mut()),
+            true => indexer.flush(&mut self.index_mut()),
         }
         PacketOrder::File
     }
@@ -332,6 +341,14 @@ impl Session {
 
     /// The bytes of a message, including its size prefix, with the packets that they came from.
     pub fn bytes(&self, message: &Message) -> ReassembledMessage {
+        let horizon = self.capture.window().map(|_| self.capture.horizon());
+        match horizon.as_ref().is_none_or(|it| it.precedes(message)) {
+            true => self.reassemble(message),
+            false => self.discarded_bytes(message),
+        }
+    }
+
+    fn reassemble(&self, message: &Message) -> ReassembledMessage {
         self.capture.before_reread();
         let reassembled =
             retrieve::reassemble(&self.capture, &self.decrypted, &self.nat_aliases, message);

@@ -46,7 +46,7 @@ impl<'s> PacketScan<'s> {
     }
 
     pub(super) fn packets(self) -> impl Iterator<Item = Packet<'s>> {
-        let (mut reader, mut number) = (PacketReader::new(), 0);
+        let (mut reader, mut number) = (PacketReader::at_horizon(self.capture), 0);
         std::iter::from_fn(move || {
             for _ in 0..MAX_POLLS {
                 match reader.next(self.capture) {
@@ -87,6 +87,8 @@ pub(crate) fn write_all_packets(
                 capture.bytes(secret.place, secret.len as usize),
             )
         })
+        // The window may have discarded the block.
+        .filter(|(_, bytes)| !bytes.is_empty())
         .collect();
     let mut writer = CaptureWriter::new(out, profile, &secrets)?;
     // Later packets may not fit the profile.

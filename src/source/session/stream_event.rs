@@ -17,6 +17,18 @@ pub(super) enum StreamEvent {
 }
 
 impl StreamEvent {
+    /// Turns data from a packet before `packet` into a gap.
+    pub(super) fn discard_before(&mut self, packet: u64) {
+        if let StreamEvent::Data { from, run } = *self
+            && run.piece.packet < packet
+        {
+            let len = run.piece.len.into();
+            *self = StreamEvent::Gap { from, len };
+        }
+    }
+}
+
+impl StreamEvent {
     pub(super) fn sender(&self) -> End {
         match *self {
             StreamEvent::Started { from, .. }

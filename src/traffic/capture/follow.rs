@@ -16,13 +16,10 @@ use super::input::{
     Content, Finder, FollowedFile, Input, Source, SpoolScheduler, ensure_followable, limits,
 };
 use super::reader::first_packet_time;
-use super::{Capture, Error};
+use super::{Capture, Error, WindowSize};
 
 /// How often to search for new files.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
-
-/// Address space is divided among this many files, which gives each 16 GiB.
-const ADDRESS_SPACE_SHARES: usize = 4096;
 
 /// Series followed concurrently. Each idle one briefly delays the others.
 const MAX_SERIES: usize = 16;
@@ -84,7 +81,7 @@ impl Follower {
     ///
     /// # Errors
     /// A file is unreadable or compressed, or there is none.
-    pub(super) fn open(mut finder: Finder) -> Result<Capture, Error> {
+    pub(super) fn open(mut finder: Finder, window: Option<WindowSize>) -> Result<Capture, Error> {
         // tcpdump creates its file immediately but writes only when its buffer is full.
         while matches!(finder.find(), Err(Error::NothingFound { .. })) && finder.has_empty_file() {
             thread::sleep(POLL_INTERVAL);
@@ -105,11 +102,7 @@ impl Follower {
                 skipped.push(error);
             }
         }
-        let scheduler = SpoolScheduler::new(if n_inputs == 1 {
-            64
-        } else {
-            ADDRESS_SPACE_SHARES
-        });
+        let scheduler = SpoolScheduler::new(MAX_INPUTS, window.map(WindowSize::halved));
         // Files without packets are new or empty, so they sort last.
         let mut paths = finder.new_files();
         if n_inputs > 1 {
@@ -179,13 +172,20 @@ impl Follower {
         }
         for path in state.finder.new_files() {
             let file = FollowedFile::new(path);
-            // A file that cannot be opened has been deleted again.
-            let Ok(source) = Source::follow(&file, &capture.scheduler) else {
-                continue;
-            };
             let n_sources = capture.n_sources();
             let Some(slot) = capture.sources.get(n_sources) else {
-                return;
+                return limits::report(
+                    &file.name(),
+                    &Error::TooManyInputs {
+                        found: n_sources + 1,
+                    },
+                );
+            };
+            let source = match Source::follow(&file, &capture.scheduler) {
+                Ok(source) => source,
+                Err(Error::Spool { name, source }) => return limits::report(&name, &source),
+                // The file has been deleted again.
+                Err(_) => continue,
             };
             if slot.set(Box::new(source)).is_ok() {
                 capture.n_sources.store(n_sources + 1, Ordering::Release);

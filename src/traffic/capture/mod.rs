@@ -5,7 +5,7 @@
 //! capture produces a [`Note`]; an [`Error`] means that an entire input is unusable.
 //!
 //! Invariant: the bytes at a [`FileOffset`] never change or move while the [`Capture`] lives, so
-//! higher layers store offsets instead of copies.
+//! higher layers store offsets instead of copies. With a window, old bytes cease to be readable.
 
 mod annotation;
 mod compat;
@@ -17,6 +17,7 @@ mod input;
 mod live;
 mod note;
 mod reader;
+mod window;
 mod writer;
 
 #[cfg(test)]
@@ -28,11 +29,13 @@ pub use error::Error;
 pub use file_offset::{FileOffset, Piece};
 pub(crate) use format::{Codec, SNIFF_LEN, file_type, with_article};
 pub use format::{Compression, Format, may_be_capture};
+pub(crate) use input::limits::{parse_size, report as report_limit, size_text, take_limit_error};
 pub use input::{BOOKMARKS_EXTENSION, Finder, FoundInputs, Input, MappedFile, Secret};
-pub(crate) use input::{InputFiles, limits::take_limit_error};
-pub(crate) use live::{LiveCapture, LiveMonitor, LiveStatus};
+pub(crate) use input::{InputFiles, WindowSize};
+pub(crate) use live::{CopyOptions, LiveCapture, LiveMonitor, LiveOptions, LiveStatus};
 pub use note::{CaptureWarning, Note};
 pub use reader::PacketReader;
+pub(crate) use window::Horizon;
 pub use writer::{CaptureWriter, WriterProfile};
 
 use std::fmt;
@@ -46,6 +49,7 @@ use std::time::Duration;
 use follow::Follower;
 use input::{Content, DerivedStore, Opened, Rereads, Source, SpoolScheduler, limits};
 use reader::{Checkpoints, first_packet_time};
+use window::Horizons;
 
 /// A link-layer header type, by its registered number (<https://www.tcpdump.org/linktypes.html>).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -117,6 +121,7 @@ pub struct Capture {
     follower: Option<Follower>,
     derived: DerivedStore,
     rereads: Rereads,
+    horizons: Horizons,
 }
 
 impl Capture {
@@ -128,12 +133,21 @@ impl Capture {
     /// An input is unreadable, or is neither pcap nor pcapng. Empty inputs are skipped unless all
     /// are empty.
     pub fn open(inputs: impl Into<FoundInputs>) -> Result<Capture, Error> {
+        Capture::open_within(inputs.into(), None)
+    }
+
+    /// Like [`Capture::open`]. If the only input is a pipe, reading it pauses at the size of
+    /// `window` until packets are discarded.
+    pub(crate) fn open_within(
+        inputs: FoundInputs,
+        window: Option<WindowSize>,
+    ) -> Result<Capture, Error> {
         let FoundInputs {
             inputs,
             left_out: mut skipped,
-        } = inputs.into();
+        } = inputs;
         limits::raise_file_limit(inputs.len());
-        let scheduler = SpoolScheduler::new(inputs.len());
+        let scheduler = SpoolScheduler::new(inputs.len(), window.filter(|_| inputs.len() == 1));
         let mut sources = Vec::new();
         for (rank, input) in inputs.iter().enumerate() {
             let content = Content::open(input, rank, &scheduler);
@@ -171,12 +185,24 @@ impl Capture {
     /// # Errors
     /// An input is unreadable, compressed, or neither pcap nor pcapng.
     pub fn follow(finder: Finder) -> Result<Capture, Error> {
-        Follower::open(finder)
+        Capture::follow_within(finder, None)
+    }
+
+    /// Like [`Capture::follow`], with a window as for [`Capture::open_within`].
+    pub(crate) fn follow_within(
+        finder: Finder,
+        window: Option<WindowSize>,
+    ) -> Result<Capture, Error> {
+        Follower::open(finder, window)
     }
 
     /// Opens a stream that is read like standard input.
-    pub(crate) fn from_pipe(name: String, pipe: io::PipeReader) -> Result<Capture, Error> {
-        let scheduler = SpoolScheduler::new(1);
+    pub(crate) fn from_pipe(
+        name: String,
+        pipe: impl io::Read + Send + 'static,
+        window: Option<WindowSize>,
+    ) -> Result<Capture, Error> {
+        let scheduler = SpoolScheduler::new(1, window);
         let source = Source::new(Content::live(name, pipe, &scheduler)?)?;
         Capture::from_sources(vec![source], scheduler)
     }
@@ -184,7 +210,7 @@ impl Capture {
     /// Opens a complete, uncompressed capture that no other process can change.
     pub(crate) fn from_file(name: &str, file: &std::fs::File) -> Result<Capture, Error> {
         let source = Source::new(Content::from_file(name.to_owned(), file)?)?;
-        Capture::from_sources(vec![source], SpoolScheduler::new(1))
+        Capture::from_sources(vec![source], SpoolScheduler::new(1, None))
     }
 
     /// Opens in-memory inputs.
@@ -192,7 +218,7 @@ impl Capture {
     /// # Errors
     /// An input is neither pcap nor pcapng.
     pub fn from_bytes(inputs: Vec<Vec<u8>>) -> Result<Capture, Error> {
-        let scheduler = SpoolScheduler::new(inputs.len());
+        let scheduler = SpoolScheduler::new(inputs.len(), None);
         let (mut sources, mut skipped) = (Vec::new(), Vec::new());
         for (number, bytes) in (1..).zip(inputs) {
             let content = Content::from_bytes(format!("input {number}"), bytes, &scheduler)?;
@@ -237,6 +263,7 @@ impl Capture {
             follower: None,
             derived: DerivedStore::default(),
             rereads: Rereads::default(),
+            horizons: Horizons::default(),
         })
     }
 
@@ -288,7 +315,7 @@ impl Capture {
     /// The temporary file cannot be created or written, or would exceed the spool limit.
     pub fn store_derived(&self, bytes: &[u8]) -> io::Result<FileOffset> {
         self.derived
-            .add(bytes, &self.scheduler)
+            .add(bytes, &self.scheduler, self.window())
             .inspect_err(|error| limits::report("TLS traffic", error))
     }
 

@@ -24,6 +24,7 @@ mod nat;
 mod pairs;
 mod pending;
 mod reassembler;
+mod sparse_vec;
 mod stream_start;
 mod timeline;
 
@@ -37,6 +38,7 @@ pub use half_stream::StreamStats;
 pub use nat::{Nat, Translation};
 pub use pairs::{EndpointPairs, Sender};
 pub use reassembler::{NextBatch, Reassembler};
+pub(crate) use sparse_vec::SparseVec;
 pub(crate) use timeline::{Handshake, MAX_STALLS, Stall, StallCause, Timeline};
 
 use crate::traffic::net::Segment;

@@ -10,7 +10,7 @@ use super::half_stream::{self, Syn};
 use super::history::History;
 use super::pairs::{self, Sender};
 use super::timeline::{Timeline, TimelineRecorder};
-use super::{Both, Close, End, FlowId, Receiver, limits, stream_start};
+use super::{Both, Close, End, FlowId, Receiver, SparseVec, limits, stream_start};
 use crate::protocol::wire::prefetch;
 use crate::traffic::net::{Flags, Segment};
 
@@ -25,7 +25,7 @@ const MAX_CACHED_FLOWS: usize = 128;
 pub struct Reassembler {
     /// The latest connection of each endpoint pair.
     current: Vec<Option<FlowId>>,
-    flows: Vec<Slot>,
+    flows: SparseVec<Slot>,
     history: History,
     /// The tail of the last batch, from a segment that starts a direction. It is deferred until any
     /// segments that it overtook have arrived.
@@ -71,6 +71,11 @@ impl Reassembler {
     /// Takes the timelines of the connections that have finished since the last call.
     pub(crate) fn take_timelines(&mut self) -> Vec<(FlowId, Timeline)> {
         mem::take(&mut self.timelines)
+    }
+
+    /// Forgets finished connections, given their sorted indexes.
+    pub(crate) fn forget(&mut self, finished: &[u32]) {
+        self.flows.remove(finished);
     }
 
     /// Processes a batch of segments in capture order. All `senders` must come from the same
@@ -141,7 +146,7 @@ impl Reassembler {
     #[inline(always)]
     fn prefetch_for(&self, segment: &Segment, sender: Sender, to: &mut impl Receiver) {
         to.expect_data(&segment.payload);
-        if self.flows.len() > MAX_CACHED_FLOWS
+        if self.flows.as_slice().len() > MAX_CACHED_FLOWS
             && let Some(id) = self.current(sender)
             && let Some(Slot::Live(flow)) = self.flows.get(id.idx())
         {
@@ -258,8 +263,8 @@ impl Reassembler {
     /// Signals that a live capture has been idle for a second or more. Without this, holes would
     /// stay open until their connections see more packets, which may be never.
     pub fn pause(&mut self, to: &mut impl Receiver) {
-        for (slot, id) in self.flows.iter_mut().zip((0..).map(FlowId)) {
-            if let Slot::Live(flow) = slot {
+        for id in self.flows.indexes().map(FlowId) {
+            if let Some(Slot::Live(flow)) = self.flows.get_mut(id.idx()) {
                 let pending_delta = flow.pause(&mut Outlet::new(id, to, &mut self.history));
                 self.n_pending = self.n_pending.saturating_add_signed(pending_delta);
             }
@@ -269,9 +274,12 @@ impl Reassembler {
     /// Delivers everything that is pending, at the end of the capture.
     pub fn finish_all(&mut self, to: &mut impl Receiver) {
         self.push_all(&[], &[], NextBatch::Unknown, to);
-        let mut idx = 0;
+        let mut idx = self.flows.next_idx();
+        self.flows
+            .indexes()
+            .for_each(|idx| self.finish(FlowId(idx), to));
         // Finishing a connection may open another one for its outlier.
-        while idx < self.flows.len() {
+        while idx < self.flows.next_idx() {
             self.finish(FlowId(idx as u32), to);
             idx += 1;
         }
@@ -388,7 +396,7 @@ impl Reassembler {
 
     fn open(&mut self, segment: &Segment, sender: Sender, to: &mut impl Receiver) -> FlowId {
         let from = sender.from;
-        let id = FlowId(self.flows.len() as u32);
+        let id = FlowId(self.flows.next_idx() as u32);
         let mut flow = Box::<Connection>::default();
         let time = segment.payload.time;
         flow.recorder = TimelineRecorder::new(time);

@@ -2,7 +2,8 @@
 
 use super::App;
 use crate::analysis::model::escape_unquoted;
-use crate::traffic::capture::LiveStatus;
+use crate::source::session::Session;
+use crate::traffic::capture::{LiveStatus, WindowSize, size_text};
 use crate::tui::{Effect, Launch, Pane, Side};
 
 /// The state that comes from a [`Launch`].
@@ -15,6 +16,9 @@ pub(super) struct LiveState {
     /// Whether the input is a pipe or a followed file, which may never end.
     pub(super) is_live: bool,
     status: Option<LiveStatus>,
+    /// The size of the window, and what it has cost.
+    window: Option<WindowSize>,
+    window_warning: Option<String>,
 }
 
 impl App {
@@ -69,10 +73,26 @@ impl App {
         has_changed
     }
 
-    /// Records that the input is live, and how many packets it has delivered.
-    pub(in crate::tui) fn set_live_packet_count(&mut self, n_packets: u64) {
+    /// Records how far a live input has come. Returns whether exchanges have been discarded.
+    pub(in crate::tui) fn follow_live_input(&mut self, session: &Session) -> bool {
+        let index = session.index();
         self.live.is_live = true;
-        self.saver.n_packets = n_packets;
+        self.live.window = session.capture().window();
+        self.live.window_warning = session.window_warning();
+        self.saver.n_packets =
+            index.n_packets() - session.capture().horizon().packet.saturating_sub(1);
+        let has_changed = self.list.discard(index.n_discarded());
+        if has_changed {
+            self.search.update_list_marks(&self.list);
+        }
+        has_changed
+    }
+
+    /// Says that the oldest exchanges are gone.
+    pub(super) fn discard_notice(&self) -> Option<String> {
+        let size = size_text(self.live.window?.bytes());
+        let n = Some(self.list.n_discarded()).filter(|&n| n > 0)?;
+        Some(format!("oldest {n} discarded (window {size})"))
     }
 }
 
@@ -88,7 +108,8 @@ impl LiveState {
     }
 
     pub(super) fn drop_warning(&self) -> Option<String> {
-        self.status.as_ref()?.drop_warning()
+        let dropped = self.status.as_ref().and_then(LiveStatus::drop_warning);
+        dropped.or_else(|| self.window_warning.clone())
     }
 
     /// What an empty list says while the capture program is running.

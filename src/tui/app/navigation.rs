@@ -150,6 +150,10 @@ impl App {
     }
 
     fn reveal(&mut self, location: JumpLocation) {
+        if location.idx < self.list.n_discarded() {
+            let n = location.idx + 1;
+            return self.notify(format!("exchange {n} was discarded; --window keeps more"));
+        }
         let had_filter = !self.list.query().filter.is_empty();
         if self.list.reveal(location.idx) {
             self.search.update_list_marks(&self.list);
@@ -168,7 +172,7 @@ impl App {
             side: self.wanted_side(),
             byte: message.map_or(0, |message| message.byte),
             buffer: message.map_or(0, |message| message.buffer().0),
-            members: self.list.members().cloned(),
+            members: self.list.listed(),
         }
     }
 }

@@ -116,7 +116,7 @@ impl App {
                 return Err(STILL_RUNNING);
             }
             Screen::Exchanges | Screen::Batches => {
-                let listed: Vec<usize> = match self.list.members() {
+                let listed: Vec<usize> = match self.list.listed() {
                     Some(members) => members.iter().map(|&idx| idx as usize).collect(),
                     None => (0..self.list.len()).collect(),
                 };

@@ -117,7 +117,7 @@ impl App {
     fn listed_exchanges(&self) -> ListedExchanges {
         ListedExchanges {
             members: self.list.members().cloned(),
-            total: self.status.len,
+            total: self.status.len.saturating_sub(self.list.n_discarded()),
             selected: self.list.selected_exchange(),
             is_complete: self.list.query_progress().is_none(),
         }

@@ -266,6 +266,7 @@ pub(super) fn draw_hints(app: &App, area: Rect, buffer: &mut Buffer) {
         state.push_str(if state.is_empty() { "" } else { ", " });
         state.push_str(&text);
     };
+    app.discard_notice().into_iter().for_each(&mut append);
     let traffic = app
         .traffic
         .traffic()

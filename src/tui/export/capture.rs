@@ -204,6 +204,8 @@ impl CaptureContent {
         stop: &dyn Fn() -> bool,
     ) -> io::Result<()> {
         let session = session.ok_or_else(|| io::Error::other("the input has no packets"))?;
+        // The packets are read several times.
+        let _hold = session.hold();
         let format = self.format;
         let options = WriteOptions { format, stop };
         if self.choice == CaptureChoice::default() {
@@ -219,10 +221,9 @@ impl CaptureContent {
         if !session.is_numbering_final() {
             return Err(io::Error::other("the capture is still being indexed"));
         }
-        let len = session.index().len();
         let numbers: Vec<usize> = match &self.members {
             Some(members) => members.iter().map(|&idx| idx as usize + 1).collect(),
-            None => (1..=len).collect(),
+            None => session.index().numbers().collect(),
         };
         if self.choice.is_redacted {
             let numbers = self.members.is_some().then_some(numbers.as_slice());

@@ -16,12 +16,33 @@ pub(crate) struct ActiveQuery {
     result: Option<QueryResult>,
     /// A label and the ascending indexes of a fixed set of exchanges, which replaces the filter.
     subset: Option<(String, Arc<Vec<u32>>)>,
+    /// Number of exchanges that have left the window.
+    n_discarded: usize,
 }
 
 impl ActiveQuery {
     /// Lists every exchange in capture order.
     pub(crate) fn clear(&mut self) {
-        *self = ActiveQuery::default();
+        *self = ActiveQuery {
+            n_discarded: self.n_discarded,
+            ..ActiveQuery::default()
+        };
+    }
+
+    pub(crate) fn n_discarded(&self) -> usize {
+        self.n_discarded
+    }
+
+    /// Stops listing the first `n` exchanges.
+    pub(crate) fn discard(&mut self, n: usize) {
+        self.n_discarded = n;
+        let is_kept = |idx: &u32| *idx as usize >= n;
+        if let Some(result) = &mut self.result
+            && n > 0
+            && !result.members.iter().all(is_kept)
+        {
+            Arc::make_mut(&mut result.members).retain(is_kept);
+        }
     }
 
     /// Replaces the query and discards the previous result.
@@ -55,6 +76,7 @@ impl ActiveQuery {
             done: true,
         });
         self.subset = Some((label, members));
+        self.discard(self.n_discarded);
     }
 
     pub(crate) fn subset_label(&self) -> Option<&str> {
@@ -78,6 +100,7 @@ impl ActiveQuery {
         }
         if self.result.is_some() {
             self.result = Some(result);
+            self.discard(self.n_discarded);
         }
     }
 
@@ -85,13 +108,15 @@ impl ActiveQuery {
     pub(crate) fn len(&self, total: usize) -> usize {
         self.result
             .as_ref()
-            .map_or(total, |result| result.members.len())
+            .map_or(total.saturating_sub(self.n_discarded), |result| {
+                result.members.len()
+            })
     }
 
     /// The exchange at a list position.
     pub(crate) fn exchange_at(&self, position: usize) -> Option<usize> {
         match &self.result {
-            None => Some(position),
+            None => Some(self.n_discarded + position),
             Some(result) => result.members.get(position).map(|&idx| idx as usize),
         }
     }
@@ -99,7 +124,7 @@ impl ActiveQuery {
     /// The list position of an exchange or, if it is filtered out, of the next one that is listed.
     pub(crate) fn position_of(&self, idx: usize) -> usize {
         let Some(result) = &self.result else {
-            return idx;
+            return idx.saturating_sub(self.n_discarded);
         };
         let wanted = u32::try_from(idx).unwrap_or(u32::MAX);
         if self.query.sort.is_empty() {

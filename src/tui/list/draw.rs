@@ -169,8 +169,11 @@ fn heading(list: &ExchangeList) -> String {
     match list.selected_exchange() {
         None if query.is_all() => text.push_str(list.unit.plural()),
         None => text.push_str(&format!("no {unit}")),
+        Some(idx) if idx < list.n_discarded() => {
+            text.push_str(&format!("{unit} {} (discarded)", idx + 1));
+        }
         Some(idx) if list.members().is_none() => {
-            text.push_str(&format!("{unit} {} of {}", idx + 1, list.len()));
+            text.push_str(&format!("{unit} {} of {}", idx + 1, list.total));
         }
         Some(idx) if query.filter.is_empty() && !list.hides_routine() => text.push_str(&format!(
             "{unit} {}, {} of {}",

@@ -11,6 +11,7 @@ mod draw;
 mod jump_list;
 mod scope;
 mod unit;
+mod window;
 
 use std::sync::Arc;
 
@@ -61,6 +62,8 @@ pub(super) struct ExchangeList {
     first_row: usize,
     /// The exchange to keep selected while a query delivers partial results.
     anchor: Option<usize>,
+    /// The selected exchange and its row, if it has left the window. Its message stays open.
+    discarded: Option<(usize, Option<Row>)>,
     /// Whether the selection moves to each newly indexed exchange.
     pub follows: bool,
     pub columns: Columns,
@@ -90,13 +93,19 @@ impl ExchangeList {
     }
 
     pub(super) fn selected_exchange(&self) -> Option<usize> {
+        if let Some((idx, _)) = self.discarded {
+            return Some(idx);
+        }
         let idx = self.query.exchange_at(self.selected)?;
         (self.selected < self.len() && idx < self.total).then_some(idx)
     }
 
     /// The row of the selected exchange, once it has been loaded.
     pub(super) fn selected_row(&self) -> Option<&Row> {
-        self.rows.get(self.selected.checked_sub(self.first_row)?)
+        match &self.discarded {
+            Some((_, row)) => row.as_ref(),
+            None => self.rows.get(self.selected.checked_sub(self.first_row)?),
+        }
     }
 
     /// The position of an exchange or, if it is filtered out, of the next one that is listed.
@@ -106,13 +115,13 @@ impl ExchangeList {
 
     /// Moves the selection and stops following.
     pub(super) fn move_selection(&mut self, by: isize) {
-        self.follows = false;
+        (self.follows, self.discarded) = (false, None);
         self.select(self.selected.saturating_add_signed(by));
     }
 
     /// Selects the `row`th visible row.
     pub(super) fn select_visible(&mut self, row: usize) {
-        self.follows = false;
+        (self.follows, self.discarded) = (false, None);
         self.select(self.scroll + row);
     }
 
@@ -122,13 +131,14 @@ impl ExchangeList {
         if is_hidden {
             self.query.clear();
         }
-        self.selected = self.position_of(idx);
+        (self.selected, self.discarded) = (self.position_of(idx), None);
         is_hidden
     }
 
     pub(super) fn toggle_follow(&mut self) {
         self.follows = !self.follows;
         if self.follows {
+            self.discarded = None;
             self.select(usize::MAX);
         }
     }
@@ -204,6 +214,7 @@ impl ExchangeList {
 
     /// Replaces the query. A new filter keeps the selection; a new sort order starts at the top.
     pub(super) fn set_query(&mut self, query: Query) -> Effect {
+        self.discarded = None;
         let selected = self.selected_exchange();
         // Only a change of the sort order keeps a subset.
         if let Some((label, members)) = self.query.take_subset()
@@ -218,7 +229,7 @@ impl ExchangeList {
         }
         if query.is_all() && !self.hides_routine() {
             self.query.clear();
-            self.selected = selected.unwrap_or(0);
+            self.selected = selected.map_or(0, |idx| self.position_of(idx));
             return Effect::Stop(Work::Looking);
         }
         let is_resorted = query.sort != self.query().sort && !query.sort.is_empty();
@@ -241,7 +252,7 @@ impl ExchangeList {
         selected: Option<u32>,
     ) -> Effect {
         self.query.set_subset(label, members);
-        (self.anchor, self.follows) = (None, false);
+        (self.anchor, self.follows, self.discarded) = (None, false, None);
         self.rows.clear();
         self.select(selected.map_or(0, |idx| self.position_of(idx as usize)));
         Effect::Stop(Work::Looking)

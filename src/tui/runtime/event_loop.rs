@@ -198,7 +198,7 @@ fn event_loop(
         changed |= bookmarks.advance(app);
         let session = exchanges.session();
         if let Some(session) = session.filter(|it| it.capture().is_live()) {
-            app.set_live_packet_count(session.index().n_packets());
+            changed |= app.follow_live_input(session);
         }
         changed |= app.set_live_status(launch.live.as_ref().map(LiveMonitor::status));
         if session.is_none_or(|it| it.is_numbering_final()) {

@@ -411,7 +411,7 @@ impl Job<'_> {
         let len = self.exchanges.status().len;
         let mut counted = MatchCount::default();
         let mut last_report = Instant::now();
-        for idx in from..len {
+        for idx in from.max(self.exchanges.n_discarded())..len {
             if (self.stop)() {
                 return;
             }

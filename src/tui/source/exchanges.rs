@@ -339,6 +339,13 @@ pub enum Step {
     Back,
 }
 
+impl dyn Exchanges + '_ {
+    /// Number of exchanges that have left the window of a live input. They are the first ones.
+    pub(crate) fn n_discarded(&self) -> usize {
+        self.session().map_or(0, |it| it.index().n_discarded())
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

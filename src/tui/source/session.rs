@@ -241,10 +241,14 @@ impl Exchanges for SessionSource<'_> {
             };
             return Some((exchange.n as usize - 1, side));
         }
-        let origin = index.exchange(from.idx + 1)?;
+        let origin = index.exchange(from.idx + 1).or_else(|| {
+            index
+                .exchange(index.n_discarded() + 1)
+                .filter(|_| target.is_problem())
+        })?;
         let others = match target {
             // A jump to a time always starts from the first exchange.
-            Target::TimeOfDay(_) => (0..index.len()).collect(),
+            Target::TimeOfDay(_) => (index.n_discarded()..index.len()).collect(),
             _ => from.others(index.len(), step),
         };
         others.into_iter().take_while(|_| !stop()).find_map(|idx| {
@@ -329,6 +333,7 @@ impl Exchanges for SessionSource<'_> {
             // Release the index lock between batches so that indexing and drawing can proceed.
             let index = self.session.index();
             let len = index.len();
+            examined = examined.max(index.n_discarded());
             let end = len.min(examined + batch);
             let mut numbers = selection.numbers_among(self.session, &index, &[examined + 1..=end]);
             examined = end;
@@ -363,6 +368,7 @@ impl Exchanges for SessionSource<'_> {
         let mut examined = 0;
         loop {
             let index = self.session.index();
+            examined = examined.max(index.n_discarded());
             let end = index.len().min(examined + QUERY_BATCH);
             let numbers = examined + 1..=end;
             for exchange in numbers.filter_map(|n| index.exchange(n)) {

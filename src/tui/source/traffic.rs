@@ -128,6 +128,12 @@ impl TrafficScan {
             *self = TrafficScan::default();
             self.was_numbering_final = is_final;
         }
+        let index = session.index();
+        self.examined = self.examined.max(index.n_discarded());
+        if self.followers.len() > 2 * index.connections().len() {
+            self.followers.clear();
+        }
+        drop(index);
         let pending = std::mem::take(&mut self.pending);
         let mut numbers = pending
             .into_iter()
@@ -141,7 +147,7 @@ impl TrafficScan {
                 }
             }
         }
-        self.examined = len;
+        self.examined = self.examined.max(len);
     }
 
     fn count(&mut self, session: &Session, index: &Index, exchange: &Exchange) {

@@ -33,7 +33,7 @@ impl<'a> Link<'a> {
         let link = |(connection, n): (&'a Connection, u32)| Link {
             n,
             connection,
-            tcp: index.timelines().get(n as usize - 1).unwrap_or(&UNFINISHED),
+            tcp: index.timeline(n).unwrap_or(&UNFINISHED),
             index,
             exchange_numbers: Vec::with_capacity(connection.n_exchanges as usize),
             is_kafka: connection.n_exchanges > 0
@@ -42,9 +42,10 @@ impl<'a> Link<'a> {
                         || is_kafka_address(index.server_name(n), connection.server.port)),
             ending: Ending::default(),
         };
-        let mut links = Vec::from_iter(index.connections().iter().zip(1..).map(link));
-        for exchange in (1..=index.len()).filter_map(|n| index.exchange_inlined(n)) {
-            if let Some(link) = links.get_mut(exchange.connection as usize - 1) {
+        let mut links = Vec::from_iter(index.numbered_connections().map(link));
+        for exchange in index.numbers().filter_map(|n| index.exchange_inlined(n)) {
+            let position = index.connection_position(exchange.connection);
+            if let Some(link) = position.and_then(|it| links.get_mut(it)) {
                 link.exchange_numbers.push(exchange.n);
             }
         }

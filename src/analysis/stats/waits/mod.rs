@@ -64,7 +64,7 @@ impl Wait {
     ) -> Option<Wait> {
         let request = exchange.request.filter(|request| request.time <= end)?;
         let connection = index.connection(exchange.connection)?;
-        let timeline = index.timelines().get(exchange.connection as usize - 1);
+        let timeline = index.timeline(exchange.connection);
         let acks = timeline.map(|timeline| timeline.acks.of(connection.client_end()));
         let acks = acks.filter(|acks| acks.is_measured || acks.has_bare);
         let mut split = Splitter {

@@ -1,7 +1,8 @@
 //! Prints `list` rows from a growing input as exchanges complete.
 //!
-//! Rows appear in exchange order. Each waits a bounded time for its response. If the response
-//! arrives later, the row is printed again, because slow exchanges matter most in a live capture.
+//! Rows appear in exchange order. Each waits for its response for a bounded time, and only while it
+//! is in the window. If the response arrives later,
+//! the row is printed again, because slow exchanges matter most in a live capture.
 
 use std::{
     collections::VecDeque,
@@ -16,7 +17,7 @@ use crate::source::session::{Exchange, Session, unresolved_note};
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// How often the index is checked for new rows.
-const POLL_INTERVAL: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// Maximum number of rows formatted before the index lock is released.
 const MAX_ROWS_PER_LOCK: usize = 1000;
@@ -39,9 +40,12 @@ pub(super) fn print_rows(
     let mut is_warning_pending = writer.filters_topics();
     loop {
         let ended = done.wait(POLL_INTERVAL);
+        let due = session.due();
         arrivals.record(session.index().len());
         let is_ready = |exchange: &Exchange| {
-            ended || exchange.is_complete() || arrivals.age(exchange.n as usize) >= RESPONSE_TIMEOUT
+            let n = exchange.n as usize;
+            let is_overdue = n <= due.n_exchanges || arrivals.age(n) >= RESPONSE_TIMEOUT;
+            ended || exchange.is_complete() || is_overdue
         };
         let result = overdue.print(session, writer, output).and_then(|()| {
             print_ready(
@@ -62,6 +66,7 @@ pub(super) fn print_rows(
             output.note(&warning);
             is_warning_pending = false;
         }
+        session.release(due);
         arrivals.forget(printed);
         interrupt.poll(session);
     }
@@ -76,11 +81,13 @@ fn print_ready(
     overdue: &mut OverdueRows,
     is_ready: impl Fn(&Exchange) -> bool,
 ) -> anyhow::Result<()> {
+    // Return in time to release them, however fast more arrive.
+    let len = session.index().len();
     loop {
         // Buffer the rows so that the lock is not held while writing to a slow reader.
         let mut text = Vec::new();
         let index = session.index();
-        let ready: Vec<Exchange> = (*printed + 1..=*printed + MAX_ROWS_PER_LOCK)
+        let ready: Vec<Exchange> = (*printed + 1..=len.min(*printed + MAX_ROWS_PER_LOCK))
             .map_while(|n| index.exchange(n))
             .take_while(|exchange| is_ready(exchange))
             .collect();
@@ -162,7 +169,7 @@ impl OverdueRows {
                     (row.is_printed, row.was_complete) = (is_printed, true);
                     !is_final
                 }
-                _ => true,
+                exchange => exchange.is_some(),
             });
         }
         writer.rewrite(session, &index, &reprinted, &mut text);

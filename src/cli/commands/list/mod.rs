@@ -13,7 +13,7 @@ use crate::cli::{
     support::{
         capture_notes,
         filter::{note_no_match, selection, warn_unresolved},
-        indexing::{self, ReadUntil},
+        indexing::{self, Reading},
         input_kind::Input,
         live_input::{self, LiveInput},
         output::Output,
@@ -43,14 +43,13 @@ fn list(
         Input::Logs(logs) => return segment::list(args, &logs, output),
         Input::Traffic => {}
     }
-    let session = match input.open(&args.input)? {
+    let reading = Reading {
+        follows: args.follow,
+        window: args.window.for_rows().filter(|_| selection.sort.is_none()),
+    };
+    let session = match input.open(&args.input, reading.window)? {
         Some(session) => session,
-        None => indexing::open_capture_or_dump(
-            &args.inputs,
-            &args.input,
-            ReadUntil::from_follow_flag(args.follow),
-            output,
-        )?,
+        None => indexing::open_capture_or_dump(&args.inputs, &args.input, reading, output)?,
     };
     input.announce(output);
     let chosen = args.columns.as_deref().and_then(|list| columns(list).ok());
@@ -70,7 +69,7 @@ fn list(
         indexing::run_to_end(&session);
     }
     capture_notes::print(&session, output);
-    if !rows.has_started() {
+    if !rows.has_started() && session.index().n_discarded() == 0 {
         rows.write_all(&session, output)?;
     }
     rows.note_hidden_columns(output);

@@ -5,6 +5,7 @@
 
 use std::{
     collections::VecDeque,
+    mem,
     ops::ControlFlow,
     time::{Duration, Instant},
 };
@@ -24,7 +25,7 @@ use crate::source::session::{Exchange, Index, Session, unresolved_note};
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// How often the index is checked for new exchanges.
-const POLL_INTERVAL: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// Maximum number of fetches that await a response. The oldest are given up first.
 const MAX_PENDING_FETCHES: usize = 10_000;
@@ -41,11 +42,12 @@ pub(super) fn print_rows(
     let mut interrupt = Interrupt::register()?;
     let (mut pending, mut history) = (Pending::default(), History::default());
     let mut totals = Totals::default();
-    let mut has_warned = false;
+    let (mut has_warned, mut n_released) = (false, 0);
     writer.expect_more();
     loop {
         let has_ended = done.wait(POLL_INTERVAL);
-        let exchanges = pending.take_ready(&session.index(), has_ended);
+        let due = session.due();
+        let exchanges = pending.take_ready(&session.index(), has_ended, due.n_exchanges);
         for exchange in &exchanges {
             history.add_exchange(session, &session.index(), exchange);
         }
@@ -72,6 +74,10 @@ pub(super) fn print_rows(
             output.note(&warning);
             has_warned = true;
         }
+        session.release(due);
+        if mem::replace(&mut n_released, due.n_exchanges) < due.n_exchanges {
+            history.discard(due.n_exchanges);
+        }
         interrupt.poll(session);
     }
 }
@@ -87,8 +93,9 @@ struct Pending {
 }
 
 impl Pending {
-    /// Removes the exchanges that are ready to print, in order.
-    fn take_ready(&mut self, index: &Index, has_ended: bool) -> Vec<Exchange> {
+    /// Removes the exchanges that are ready to print, in order. The first `n_due` are about to leave
+    /// the window.
+    fn take_ready(&mut self, index: &Index, has_ended: bool, n_due: usize) -> Vec<Exchange> {
         let now = Instant::now();
         for n in self.n_seen + 1..=index.len() {
             let api = index.exchange(n).and_then(|exchange| exchange.api);
@@ -103,15 +110,15 @@ impl Pending {
         let mut ready = Vec::new();
         while let Some(&(n, since)) = self.writes.front()
             && let Some(exchange) = index.exchange(n)
-            && (is_final(&exchange) || now - since >= RESPONSE_TIMEOUT)
+            && (is_final(&exchange) || n <= n_due || now - since >= RESPONSE_TIMEOUT)
         {
             ready.push(exchange);
             self.writes.pop_front();
         }
         self.reads.retain(|&n| {
-            let exchange = index.exchange(n).filter(is_final);
-            ready.extend(exchange);
-            exchange.is_none()
+            let exchange = index.exchange(n);
+            ready.extend(exchange.filter(is_final));
+            exchange.is_some_and(|exchange| !is_final(&exchange))
         });
         let n_excess = self.reads.len().saturating_sub(MAX_PENDING_FETCHES);
         let given_up = self.reads.drain(..n_excess);

@@ -16,7 +16,7 @@ use crate::cli::{
     support::{
         capture_notes,
         dump_input::{self, TextRecords},
-        indexing::{self, ReadUntil},
+        indexing::{self, Reading},
         live_input::{self, LiveInput},
         output::Output,
         segment_input,
@@ -147,10 +147,15 @@ fn write_capture(
             "--topic applies only to log segments; for a capture, use --filter 'topic == \"{topic}\"'"
         ));
     }
-    let until = ReadUntil::from_follow_flag(args.follow);
-    let session = match input.open(&args.input)?.or(opened) {
+    // The last row to arrive may sort first, and a Parquet file is unreadable until it ends.
+    let needs_end = args.rows.sort.is_some() || args.parquet.is_some();
+    let reading = Reading {
+        follows: args.follow,
+        window: args.window.for_rows().filter(|_| !needs_end),
+    };
+    let session = match input.open(&args.input, reading.window)?.or(opened) {
         Some(session) => session,
-        None => indexing::open_capture_or_dump(&args.inputs, &args.input, until, output)?,
+        None => indexing::open_capture_or_dump(&args.inputs, &args.input, reading, output)?,
     };
     // The file of `--write` exists only now.
     if let (Some(packets), Some(parquet)) = (&args.live.write, &args.parquet) {
@@ -165,10 +170,7 @@ fn write_capture(
     if session.capture().is_live() {
         printed = indexing::run_in_background(&session, |done| match done.wait(LIVE_THRESHOLD) {
             true => Ok(None),
-            // The last row to arrive may sort first, and a Parquet file is unreadable until it ends.
-            false if args.rows.sort.is_some() || args.parquet.is_some() => {
-                indexing::wait_for_end(&session, done).map(|()| None)
-            }
+            false if needs_end => indexing::wait_for_end(&session, done).map(|()| None),
             false => {
                 let printed = live::print_rows(&session, done, selection, secrecy, writer, output);
                 session.stop();

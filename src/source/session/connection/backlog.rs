@@ -186,6 +186,21 @@ impl Backlog {
         self.start = self.end;
     }
 
+    /// Treats the bytes from packets before `packet` as not captured, and returns their number.
+    pub(super) fn discard_before(&mut self, packet: u64) -> u64 {
+        let Some(PartList { parts, lost }) = self.queued.as_deref_mut() else {
+            return 0;
+        };
+        let mut n_bytes = 0;
+        lost.clear();
+        for part in parts {
+            let discarded = part.piece.take_if(|piece| piece.packet < packet);
+            n_bytes += discarded.map_or(0, |_| part.len);
+            lost.extend(part.piece.is_none().then(|| part.at..part.end()));
+        }
+        n_bytes
+    }
+
     fn release(&mut self, to: u64) {
         self.start = self.start.max(to.min(self.end));
         let Some(queued) = &mut self.queued else {

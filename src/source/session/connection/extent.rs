@@ -32,7 +32,7 @@ pub(super) fn in_segment(segment: &SegmentAt<'_>, frame: &Frame) -> Extent {
         last_time: piece.time,
         size: frame.len,
         captured: frame.had,
-        packet: u32::try_from(piece.packet).unwrap_or(u32::MAX),
+        packet: piece.packet,
         seq: segment.seq.wrapping_add((frame.at - segment.at) as u32),
     }
 }
@@ -58,7 +58,7 @@ fn across_parts(backlog: &Backlog, range: Range<u64>, size: u32) -> Extent {
             let leading_gap = from - range.start;
             let seq = part.seq.wrapping_add((from - part.at) as u32);
             extent.seq = seq.wrapping_sub(leading_gap as u32);
-            extent.packet = u32::try_from(piece.packet).unwrap_or(u32::MAX);
+            extent.packet = piece.packet;
             (extent.time, extent.last_time) = (piece.time, piece.time);
             is_single = leading_gap == 0;
             extent.place = if is_single { place } else { piece.record };

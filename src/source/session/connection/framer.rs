@@ -89,6 +89,18 @@ impl Framer {
         }
     }
 
+    /// Gives up the ended connections that have bytes in packets before `packet`, or are `finished`.
+    pub(super) fn discard_before(&mut self, packet: u64, finished: &[u32]) {
+        self.undecided.retain(|_, connections| {
+            connections.retain_mut(|(streams, _)| {
+                let is_finished = finished.binary_search(&streams.connection_idx).is_ok();
+                streams.discard_before(packet) == 0 && !is_finished
+            });
+            !connections.is_empty()
+        });
+        self.n_undecided = self.undecided.values().map(Vec::len).sum();
+    }
+
     /// Remembers a broker, and reconsiders the earlier connections to it.
     fn add_broker(&mut self, server: Endpoint, rows: &mut RowWriter<'_, '_, '_>) {
         if !self.brokers.insert(server) {

@@ -13,7 +13,7 @@ use crate::source::session::{
 };
 use crate::traffic::capture::{Capture, FileOffset, Piece};
 use crate::traffic::flow::{
-    Both, Close, End, Endpoint, FlowId, GapCause, Receiver, Run, StreamStats,
+    Both, Close, End, Endpoint, FlowId, GapCause, Receiver, Run, SparseVec, StreamStats,
 };
 use crate::traffic::kafka::{Conversation, Hints, Rules, Side};
 use crate::traffic::net::headers_ending_at;
@@ -26,8 +26,10 @@ pub(crate) struct ConnectionTable<'a> {
     options: &'a Options,
     rules: Rules,
     /// Indexed by flow id.
-    slots: Vec<Option<Box<OpenConnection>>>,
+    slots: SparseVec<Option<Box<OpenConnection>>>,
     framer: Framer,
+    /// Earlier packets have been discarded.
+    first_packet: u64,
 }
 
 struct OpenConnection {
@@ -40,9 +42,32 @@ impl<'a> ConnectionTable<'a> {
         ConnectionTable {
             options,
             rules,
-            slots: Vec::new(),
+            slots: SparseVec::default(),
             framer: Framer::default(),
+            first_packet: 0,
         }
+    }
+
+    /// Forgets the packets before `packet`, and the `finished` connections. Returns the number of
+    /// bytes that incomplete Kafka messages lose.
+    pub(crate) fn discard_before(&mut self, packet: u64, finished: &[u32]) -> u64 {
+        self.first_packet = packet;
+        self.slots.remove(finished);
+        self.framer.discard_before(packet, finished);
+        let mut n_bytes = 0;
+        for idx in self.slots.indexes() {
+            let Some(Some(connection)) = self.slots.get_mut(idx as usize) else {
+                continue;
+            };
+            if let Transport::Undetected(events) = &mut connection.transport {
+                events
+                    .iter_mut()
+                    .for_each(|event| event.discard_before(packet));
+            }
+            let is_kafka = connection.streams.conversation.client().is_some();
+            n_bytes += connection.streams.discard_before(packet) * u64::from(is_kafka);
+        }
+        n_bytes
     }
 
     /// The position of a flow's connection in the index.
@@ -85,7 +110,9 @@ impl<'w, 's, 'a> FlowReceiver<'w, 's, 'a> {
 
     /// The general path: passes an event through the connection's transport and backlog.
     #[inline(never)]
-    fn dispatch(&mut self, flow: FlowId, event: StreamEvent) {
+    fn dispatch(&mut self, flow: FlowId, mut event: StreamEvent) {
+        // Out-of-order data may have waited for longer than the window.
+        event.discard_before(self.connections.first_packet);
         let ConnectionTable { slots, framer, .. } = &mut *self.connections;
         if let Some(Some(connection)) = slots.get_mut(flow.idx()) {
             let OpenConnection { transport, streams } = &mut **connection;
@@ -98,7 +125,10 @@ impl<'w, 's, 'a> FlowReceiver<'w, 's, 'a> {
     fn try_fast_path(&mut self, flow: FlowId, from: End, run: &Run, skip: u32) -> Option<u32> {
         let slot = self.connections.slots.get_mut(flow.idx())?;
         let OpenConnection { transport, streams } = slot.as_deref_mut()?;
-        if !matches!(transport, Transport::Plaintext) || !streams.backlogs.of(from).is_empty() {
+        if !matches!(transport, Transport::Plaintext)
+            || !streams.backlogs.of(from).is_empty()
+            || run.piece.packet < self.connections.first_packet
+        {
             return None;
         }
         let payload = self.input.bytes(&run.piece, self.rows.capture)?;
@@ -147,8 +177,8 @@ impl Receiver for FlowReceiver<'_, '_, '_> {
             hints,
         };
         let slots = &mut self.connections.slots;
-        if slots.len() <= flow.idx() {
-            slots.resize_with(flow.idx() + 1, || None);
+        while slots.next_idx() <= flow.idx() {
+            slots.push(None);
         }
         if let Some(slot) = slots.get_mut(flow.idx()) {
             let transport = Transport::Undetected(Vec::new());

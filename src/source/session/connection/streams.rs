@@ -23,6 +23,11 @@ impl KafkaStreams {
         self.backlogs.of(end_of(side))
     }
 
+    /// See [`Backlog::discard_before`].
+    pub(super) fn discard_before(&mut self, packet: u64) -> u64 {
+        self.backlogs.a.discard_before(packet) + self.backlogs.b.discard_before(packet)
+    }
+
     /// Applies an event of an unencrypted connection.
     pub(super) fn apply(&mut self, event: StreamEvent) {
         match event {

@@ -200,7 +200,7 @@ impl Message {
             },
             time: extent.time,
             last_time: extent.last_time,
-            packet: extent.packet.into(),
+            packet: extent.packet,
             size: extent.size,
             captured: extent.captured,
             place: extent.place,

@@ -22,7 +22,7 @@ pub(crate) struct Extent {
     /// Number of bytes captured.
     pub(crate) captured: u32,
     /// Number of the packet that holds the first captured byte.
-    pub(crate) packet: u32,
+    pub(crate) packet: u64,
     /// TCP sequence number of the first byte.
     pub(crate) seq: u32,
 }

@@ -3,6 +3,7 @@
 //! A message costs 48 bytes, and 16 more if it spans several packets.
 
 mod connection;
+mod discard;
 mod exchange;
 mod extent;
 mod names;
@@ -16,6 +17,7 @@ mod throttle;
 mod topic_sets;
 
 pub use connection::{Connection, FirstBytes, ProxyHeader, Termination, TlsFacts};
+pub(super) use discard::IndexMark;
 pub use exchange::{Exchange, Kind, Message, Status};
 pub(super) use extent::{Extent, MAX_UNCAPTURED_BYTES};
 pub(super) use names::{Dictionary, Interner};
@@ -24,10 +26,11 @@ pub use note::{Disorder, Note, Subject};
 pub(super) use row::{IndexRow, RowFlags};
 pub(super) use summaries::{MessageSummary, Summaries};
 
-use std::{collections::HashMap, net::SocketAddr, sync::Arc};
+use std::collections::{BTreeMap, HashMap};
+use std::{net::SocketAddr, ops::RangeInclusive, sync::Arc};
 
 use crate::protocol::schema::Direction;
-use crate::traffic::flow::{Endpoint, FlowId, Timeline};
+use crate::traffic::flow::{Endpoint, FlowId, SparseVec, Timeline};
 use crate::traffic::kafka::Side;
 use crate::traffic::tls::Outline;
 use order::ServiceOrder;
@@ -43,12 +46,15 @@ const MAX_NOTES: usize = 10_000;
 #[derive(Clone, Debug, Default)]
 pub struct Index {
     rows: Table<IndexRow>,
+    /// The first rows have left the window, but some are kept by their index.
+    n_discarded: usize,
+    overdue: BTreeMap<u32, IndexRow>,
     /// The earliest and the latest row timestamp.
     times: Option<(i64, i64)>,
     extents: ExtentPacker,
-    connections: Vec<Connection>,
+    connections: SparseVec<Connection>,
     /// Indexed like `connections`; empty until the connection has finished.
-    timelines: Vec<Timeline>,
+    timelines: SparseVec<Timeline>,
     /// TLS server names (SNI), by connection number.
     server_names: HashMap<u32, Box<str>>,
     /// PROXY protocol headers, by connection number.
@@ -91,7 +97,7 @@ impl Index {
     /// of exchanges.
     #[inline(always)]
     pub fn exchange_inlined(&self, n: usize) -> Option<Exchange> {
-        let row = self.rows.get(n.checked_sub(1)?)?;
+        let row = self.row(n.checked_sub(1)?)?;
         let connection = self.connections.get(row.connection as usize)?;
         let has = |flag| row.flags.has(flag);
         Some(Exchange {
@@ -129,16 +135,21 @@ impl Index {
 
     /// All exchanges.
     pub fn exchanges(&self) -> impl DoubleEndedIterator<Item = Exchange> {
-        (1..=self.rows.len()).filter_map(|n| self.exchange(n))
+        self.numbers().filter_map(|n| self.exchange(n))
+    }
+
+    /// The numbers of all exchanges.
+    pub(crate) fn numbers(&self) -> RangeInclusive<usize> {
+        self.n_discarded + 1..=self.rows.len()
     }
 
     /// All exchanges in chronological order, keeping the order within each connection. This can
     /// differ from their numbering, because messages that follow a lost segment are numbered late.
     pub fn exchanges_by_time(&self) -> impl Iterator<Item = Exchange> {
-        let mut latest = vec![i64::MIN; self.connections.len()];
-        let timed = (0..self.rows.len()).filter_map(|idx| {
+        let mut latest = vec![i64::MIN; self.connections().len()];
+        let timed = (self.n_discarded..self.rows.len()).filter_map(|idx| {
             let row = self.rows.get(idx)?;
-            let time = latest.get_mut(row.connection as usize)?;
+            let time = latest.get_mut(self.connection_position(row.connection + 1)?)?;
             *time = row.time().max(*time);
             Some((*time, idx + 1))
         });
@@ -161,12 +172,23 @@ impl Index {
 
     /// All TCP connections that carried data, Kafka or not.
     pub fn connections(&self) -> &[Connection] {
-        &self.connections
+        self.connections.as_slice()
     }
 
-    /// The TCP events of the connections, in their order; complete once indexing has finished.
-    pub(crate) fn timelines(&self) -> &[Timeline] {
-        &self.timelines
+    /// The connections with their numbers.
+    pub(crate) fn numbered_connections(&self) -> impl Iterator<Item = (&Connection, u32)> {
+        let numbers = self.connections.indexes().map(|idx| idx + 1);
+        self.connections().iter().zip(numbers)
+    }
+
+    /// Where connection `n` is in [`Index::connections`].
+    pub(crate) fn connection_position(&self, n: u32) -> Option<usize> {
+        self.connections.position(n.checked_sub(1)? as usize)
+    }
+
+    /// The TCP events of connection `n`; empty until it has finished.
+    pub(crate) fn timeline(&self, n: u32) -> Option<&Timeline> {
+        self.timelines.get(n.checked_sub(1)? as usize)
     }
 
     /// The server name (SNI) in the ClientHello of connection `n`.
@@ -319,25 +341,32 @@ impl Index {
     }
 
     #[inline(always)]
+    fn row(&self, idx: usize) -> Option<&IndexRow> {
+        match idx >= self.n_discarded {
+            true => self.rows.get(idx),
+            false => self.overdue_row(idx),
+        }
+    }
+
+    #[inline(always)]
     pub(super) fn row_mut(&mut self, idx: u32) -> Option<&mut IndexRow> {
-        self.rows.get_mut(idx as usize)
+        match idx as usize >= self.n_discarded {
+            true => self.rows.get_mut(idx as usize),
+            false => self.overdue.get_mut(&idx),
+        }
     }
 
     /// Adds a connection; returns its zero-based index.
     pub(super) fn add_connection(&mut self, connection: Connection) -> u32 {
-        if self.connections.len() == self.connections.capacity() {
-            // Grow by a quarter instead of doubling: there may be many thousands.
-            self.connections
-                .reserve_exact(self.connections.len() / 4 + 16);
-        }
         self.connections.push(connection);
-        self.connections.len() as u32 - 1
+        self.connections.next_idx() as u32 - 1
     }
 
     /// Stores the timelines of finished flows, which are numbered like the connections.
     pub(super) fn add_timelines(&mut self, finished: Vec<(FlowId, Timeline)>) {
-        self.timelines
-            .resize_with(self.connections.len(), Timeline::default);
+        while self.timelines.next_idx() < self.connections.next_idx() {
+            self.timelines.push(Timeline::default());
+        }
         for (flow, timeline) in finished {
             if let Some(slot) = self.timelines.get_mut(flow.idx()) {
                 *slot = timeline;
@@ -404,7 +433,8 @@ impl Index {
         let set = set
             .and_then(|set| self.topic_set_numbers.get(set as usize))
             .copied();
-        let Some(row) = self.rows.get_mut(summary.row as usize) else {
+        self.throttles.insert(summary.row, summary.throttle_ms);
+        let Some(row) = self.row_mut(summary.row) else {
             return;
         };
         row.flags.remove_pending_summary();
@@ -412,7 +442,6 @@ impl Index {
             row.client_id = summary.client_id;
         }
         row.records = row.records.saturating_add(summary.records);
-        self.throttles.insert(summary.row, summary.throttle_ms);
         let problems = u16::try_from(summary.problems).unwrap_or(u16::MAX);
         row.problems = row.problems.saturating_add(problems);
         if summary.topics_truncated {
@@ -425,7 +454,12 @@ impl Index {
             (_, None) => {}
             (0, Some(set)) => row.topics = set,
             (before, Some(set)) if before == set => {}
-            (before, Some(set)) => row.topics = self.topics.union(before, set),
+            (before, Some(set)) => {
+                let union = self.topics.union(before, set);
+                self.row_mut(summary.row)
+                    .into_iter()
+                    .for_each(|row| row.topics = union);
+            }
         }
     }
 }

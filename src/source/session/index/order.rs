@@ -11,7 +11,7 @@ pub(super) type ServiceOrder = Arc<RwLock<Links>>;
 
 #[derive(Debug, Default)]
 pub(super) struct Links {
-    /// By row, the number of the previous request that expects a response; 0 for none.
+    /// By row in the window, the number of the previous request that expects a response; 0 for none.
     previous: Vec<u32>,
     /// By connection, the number of the latest such request.
     latest: HashMap<u32, u32>,
@@ -24,11 +24,13 @@ impl Index {
     /// The exchange whose response precedes, or would have to precede, that of `exchange`.
     pub(crate) fn served_before(&self, exchange: &Exchange) -> Option<Exchange> {
         let read = || self.order.read().unwrap_or_else(PoisonError::into_inner);
-        if read().previous.len() < self.len() {
+        if self.n_discarded + read().previous.len() < self.len() {
             self.link(&mut self.order.write().unwrap_or_else(PoisonError::into_inner));
         }
         let links = read();
-        let previous = links.previous.get((exchange.n as usize).checked_sub(1)?)?;
+        let previous = links
+            .previous
+            .get((exchange.n as usize).checked_sub(self.n_discarded + 1)?)?;
         let previous = self.exchange(*previous as usize);
         let responded = |seen: &Exchange| seen.response.map_or(i64::MAX, |it| it.time);
         let orphans = links.orphans.get(&exchange.connection);
@@ -40,8 +42,9 @@ impl Index {
     }
 
     fn link(&self, links: &mut Links) {
-        while let Some(row) = self.rows.get(links.previous.len()) {
-            let (n, connection) = (links.previous.len() as u32 + 1, row.connection + 1);
+        while let Some(row) = self.rows.get(self.n_discarded + links.previous.len()) {
+            let n = (self.n_discarded + links.previous.len()) as u32 + 1;
+            let connection = row.connection + 1;
             let latest = links.latest.entry(connection).or_default();
             links.previous.push(*latest);
             if !row.request.is_some() {

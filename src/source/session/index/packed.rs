@@ -45,7 +45,13 @@ impl EndCode {
 
 /// Packs and unpacks extents, and owns the overflow table.
 #[derive(Clone, Debug, Default)]
-pub(super) struct ExtentPacker(Table<OverflowEntry>);
+pub(super) struct ExtentPacker {
+    overflows: Table<OverflowEntry>,
+    /// An extent has only the low bits of its overflow index and packet number. The whole values
+    /// are the next ones from these.
+    first_overflow: usize,
+    first_packet: u64,
+}
 
 /// The distance from `place` to `last`, the two halves of `last_time - time`, and `captured`. If
 /// the distance does not fit in 32 bits, the next entry holds `last` itself.
@@ -63,13 +69,30 @@ impl PackedExtent {
 }
 
 impl ExtentPacker {
+    pub(super) fn n_overflows(&self) -> usize {
+        self.overflows.len()
+    }
+
+    /// Frees the first overflow entries. Most messages now start at `packet` or later.
+    pub(super) fn discard_before(&mut self, n_overflows: usize, packet: u64) {
+        self.overflows.discard_before(n_overflows);
+        (self.first_overflow, self.first_packet) = (n_overflows, packet.saturating_sub(1 << 31));
+    }
+
+    /// Makes an extent independent of the existing overflow entries.
+    pub(super) fn renew(&mut self, packed: &mut PackedExtent) {
+        if packed.end.0 & EndCode::OVERFLOW != 0 {
+            *packed = self.pack(&self.unpack(packed));
+        }
+    }
+
     #[inline(always)]
     pub(super) fn pack(&mut self, extent: &Extent) -> PackedExtent {
         PackedExtent {
             place: extent.place,
             time: extent.time,
             size: extent.size,
-            packet: extent.packet,
+            packet: extent.packet as u32,
             seq: extent.seq,
             end: in_one_packet(extent).unwrap_or_else(|| self.add_overflow(extent)),
         }
@@ -77,8 +100,7 @@ impl ExtentPacker {
 
     #[inline(always)]
     fn add_overflow(&mut self, extent: &Extent) -> EndCode {
-        // Memory runs out long before a billion entries.
-        let idx = self.0.len() as u32 & (EndCode::FAR - 1);
+        let idx = self.overflows.len() as u32 & (EndCode::FAR - 1);
         let distance = distance(extent.place, extent.last);
         let [low, high] = split_halves(extent.last_time.wrapping_sub(extent.time) as u64);
         self.push([distance.unwrap_or_default(), low, high, extent.captured]);
@@ -94,19 +116,19 @@ impl ExtentPacker {
 
     #[cold]
     fn push(&mut self, entry: OverflowEntry) {
-        self.0.push(entry);
+        self.overflows.push(entry);
     }
 
     #[inline(always)]
     pub(super) fn unpack(&self, packed: &PackedExtent) -> Extent {
+        let ahead = packed.packet.wrapping_sub(self.first_packet as u32);
+        let packet = self.first_packet + u64::from(ahead);
         let ExtentEnd {
             last,
             last_time,
             captured,
         } = match packed.end.0 {
-            EndCode::NUMBERED => {
-                ExtentEnd::in_one_packet(packed, FileOffset::numbered(packed.packet.into()))
-            }
+            EndCode::NUMBERED => ExtentEnd::in_one_packet(packed, FileOffset::numbered(packet)),
             back @ 0..EndCode::NUMBERED => {
                 ExtentEnd::in_one_packet(packed, packed.place.minus(back.into()))
             }
@@ -119,14 +141,15 @@ impl ExtentPacker {
             last_time,
             size: packed.size,
             captured,
-            packet: packed.packet,
+            packet,
             seq: packed.seq,
         }
     }
 
     fn overflow_end(&self, packed: &PackedExtent, end: u32) -> ExtentEnd {
-        let idx = (end & (EndCode::FAR - 1)) as usize;
-        let entry = |idx: usize| self.0.get(idx).copied().unwrap_or_default();
+        let ahead = end.wrapping_sub(self.first_overflow as u32) & (EndCode::FAR - 1);
+        let idx = self.first_overflow + ahead as usize;
+        let entry = |idx: usize| self.overflows.get(idx).copied().unwrap_or_default();
         let [distance, low, high, captured] = entry(idx);
         ExtentEnd {
             captured,
@@ -163,7 +186,7 @@ fn in_one_packet(extent: &Extent) -> Option<EndCode> {
     if extent.captured != extent.size || extent.last_time != extent.time {
         return None;
     }
-    if extent.last == FileOffset::numbered(extent.packet.into()) {
+    if extent.last == FileOffset::numbered(extent.packet) {
         return Some(EndCode(EndCode::NUMBERED));
     }
     let back = distance(extent.last, extent.place)?;
@@ -212,7 +235,7 @@ mod tests {
                 last_time: if n.3 < 5 { time } else { other },
                 size: n.0,
                 captured: if n.3 < 4 { n.0 } else { n.1 },
-                packet: n.2,
+                packet: n.2.into(),
                 seq: n.3,
             }
         })
@@ -232,6 +255,19 @@ mod tests {
     }
 
     #[test]
+    fn packet_numbers_continue_beyond_32_bits() {
+        let mut packer = ExtentPacker::default();
+        packer.discard_before(0, 3 << 32);
+        for packet in [(3 << 32) - 5, (3 << 32) + 5] {
+            let packed = packer.pack(&Extent {
+                packet,
+                ..Extent::default()
+            });
+            assert_eq!(packer.unpack(&packed).packet, packet);
+        }
+    }
+
+    #[test]
     fn a_complete_single_packet_message_needs_no_overflow_entry() {
         let mut packer = ExtentPacker::default();
         let mut extent = Extent {
@@ -245,9 +281,9 @@ mod tests {
         packer.pack(&extent);
         extent.last = FileOffset::numbered(3);
         packer.pack(&extent);
-        assert_eq!(packer.0.len(), 0);
+        assert_eq!(packer.overflows.len(), 0);
         extent.captured = 8;
         packer.pack(&extent);
-        assert_eq!(packer.0.len(), 2);
+        assert_eq!(packer.overflows.len(), 2);
     }
 }

@@ -1,4 +1,4 @@
-//! An append-only list for millions of small entries.
+//! A list for millions of small entries, which grows at the end and can be discarded from the start.
 //!
 //! Entries live in fixed-size anonymous mappings, so growing never copies. The mappings request
 //! huge pages, which fault in five times faster than 4 KiB pages and are quick to unmap.
@@ -19,6 +19,7 @@ const NORMAL_PAGE_BYTES: usize = 2 << 20;
 /// An append-only list.
 pub(super) struct Table<T> {
     blocks: Vec<MmapMut>,
+    n_discarded_blocks: usize,
     len: usize,
     entries: PhantomData<T>,
 }
@@ -27,6 +28,7 @@ impl<T> Default for Table<T> {
     fn default() -> Self {
         Table {
             blocks: Vec::new(),
+            n_discarded_blocks: 0,
             len: 0,
             entries: PhantomData,
         }
@@ -35,17 +37,20 @@ impl<T> Default for Table<T> {
 
 impl<T> Clone for Table<T> {
     fn clone(&self) -> Self {
-        let blocks = self.blocks.iter().enumerate().map(|(idx, block)| {
-            // Copying the unused end of the last block would make it resident.
-            let used = (self.len - idx * BLOCK_ENTRIES).min(BLOCK_ENTRIES) * size_of::<T>();
-            let mut copy = allocate_block::<T>(idx);
-            if let (Some(to), Some(from)) = (copy.get_mut(..used), block.get(..used)) {
-                to.copy_from_slice(from);
-            }
-            copy
-        });
+        let blocks = (self.n_discarded_blocks..)
+            .zip(&self.blocks)
+            .map(|(idx, block)| {
+                // Copying the unused end of the last block would make it resident.
+                let used = (self.len - idx * BLOCK_ENTRIES).min(BLOCK_ENTRIES) * size_of::<T>();
+                let mut copy = allocate_block::<T>(idx);
+                if let (Some(to), Some(from)) = (copy.get_mut(..used), block.get(..used)) {
+                    to.copy_from_slice(from);
+                }
+                copy
+            });
         Table {
             blocks: blocks.collect(),
+            n_discarded_blocks: self.n_discarded_blocks,
             len: self.len,
             entries: PhantomData,
         }
@@ -67,14 +72,22 @@ impl<T: Pod> Table<T> {
         self.len == 0
     }
 
+    /// Frees the blocks before the one with entry `idx`.
+    pub(super) fn discard_before(&mut self, idx: usize) {
+        let n_blocks = (idx.min(self.len) / BLOCK_ENTRIES).saturating_sub(self.n_discarded_blocks);
+        self.blocks.drain(..n_blocks);
+        self.n_discarded_blocks += n_blocks;
+    }
+
     /// Entries are laid out as in a slice, in word-aligned memory.
     const LAYOUT_IS_SUPPORTED: () = assert!(align_of::<T>() <= 8 && size_of::<T>() > 0);
 
     #[inline(always)]
     pub(super) fn push(&mut self, entry: T) {
         let () = Self::LAYOUT_IS_SUPPORTED;
-        if self.len / BLOCK_ENTRIES == self.blocks.len() {
-            self.blocks.push(allocate_block::<T>(self.blocks.len()));
+        if self.len.is_multiple_of(BLOCK_ENTRIES) {
+            self.blocks
+                .push(allocate_block::<T>(self.len / BLOCK_ENTRIES));
         }
         self.len += 1;
         if let Some(last) = self.get_mut(self.len - 1) {
@@ -87,7 +100,9 @@ impl<T: Pod> Table<T> {
         if idx >= self.len {
             return None;
         }
-        let block = self.blocks.get(idx / BLOCK_ENTRIES)?;
+        let block = self
+            .blocks
+            .get((idx / BLOCK_ENTRIES).wrapping_sub(self.n_discarded_blocks))?;
         let at = idx % BLOCK_ENTRIES * size_of::<T>();
         bytemuck::try_from_bytes(block.get(at..at + size_of::<T>())?).ok()
     }
@@ -97,7 +112,9 @@ impl<T: Pod> Table<T> {
         if idx >= self.len {
             return None;
         }
-        let block = self.blocks.get_mut(idx / BLOCK_ENTRIES)?;
+        let block = self
+            .blocks
+            .get_mut((idx / BLOCK_ENTRIES).wrapping_sub(self.n_discarded_blocks))?;
         let at = idx % BLOCK_ENTRIES * size_of::<T>();
         bytemuck::try_from_bytes_mut(block.get_mut(at..at + size_of::<T>())?).ok()
     }
@@ -143,5 +160,9 @@ mod tests {
         }
         assert_eq!(table.get(BLOCK_ENTRIES), Some(&[7; 6]));
         assert!(table.get(n_entries).is_none() && table.get_mut(n_entries).is_none());
+        table.discard_before(2 * BLOCK_ENTRIES + 1);
+        table.push(entry(9));
+        assert_eq!(table.get(BLOCK_ENTRIES), None);
+        assert_eq!(table.clone().get(n_entries), Some(&entry(9)));
     }
 }

@@ -19,6 +19,10 @@ impl Throttles {
             self.0.insert(idx, ms);
         }
     }
+
+    pub(super) fn retain(&mut self, is_kept: impl Fn(u32) -> bool) {
+        self.0.retain(|&idx, _| is_kept(idx));
+    }
 }
 
 impl Index {

@@ -8,7 +8,7 @@
 
 use std::time::Duration;
 
-use crate::traffic::capture::{Capture, FileOffset, Packet, PacketReader, Step};
+use crate::traffic::capture::{Capture, FileOffset, Horizon, Packet, PacketReader, Step};
 
 use crate::source::session::index::Disorder;
 
@@ -47,6 +47,19 @@ impl OrderedPackets {
     /// Reads packets in file order.
     pub(crate) fn in_file_order() -> OrderedPackets {
         OrderedPackets::new(PacketSource::File(PacketReader::new()))
+    }
+
+    /// Reads the packets that have not been discarded, in file order.
+    pub(crate) fn in_window(capture: &Capture) -> OrderedPackets {
+        OrderedPackets::new(PacketSource::File(PacketReader::at_horizon(capture)))
+    }
+
+    /// The position before the next packet, unless they are sorted.
+    pub(super) fn horizon(&self, capture: &Capture) -> Option<Horizon> {
+        match &self.source {
+            PacketSource::File(walk) => Some(walk.horizon(capture)),
+            PacketSource::Timestamp(_) => None,
+        }
     }
 
     /// Reads packets in timestamp order, or in file order if there are too many to sort.

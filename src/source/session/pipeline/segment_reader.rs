@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::traffic::capture::{Capture, Note, Packet, Step};
+use crate::traffic::capture::{Capture, Horizon, Note, Packet, Step};
 use crate::traffic::flow::{EndpointPairs, Nat, Sender, Translation};
 use crate::traffic::kafka::Rules;
 use crate::traffic::net::{Hop, Segment, SegmentParser, UnsupportedLink, plain_segment};
@@ -33,6 +33,8 @@ pub(crate) struct SegmentBatch {
     /// Total input bytes read so far.
     pub(crate) bytes_read: u64,
     pub(crate) more: MorePackets,
+    /// The position after the batch, if the window can move there later.
+    pub(crate) horizon: Option<Horizon>,
 }
 
 /// Whether more packets follow a batch.
@@ -66,6 +68,9 @@ pub(crate) struct SegmentReader<'a> {
     nat: Nat,
     /// The state after the previous batch.
     more: MorePackets,
+    /// The bytes between two horizons, and how many had been read at the last one.
+    horizon_step: u64,
+    last_horizon_at: u64,
 }
 
 impl<'a> SegmentReader<'a> {
@@ -82,7 +87,15 @@ impl<'a> SegmentReader<'a> {
             pairs: EndpointPairs::default(),
             nat: Nat::default(),
             more: MorePackets::Yes,
+            horizon_step: u64::MAX,
+            last_horizon_at: 0,
         }
+    }
+
+    /// Reports horizons, if the capture has a window.
+    pub(crate) fn with_horizons(mut self) -> SegmentReader<'a> {
+        self.horizon_step = self.capture.window().map_or(u64::MAX, |it| it.step_len());
+        self
     }
 
     /// Reads only the encapsulations that `rules` include.
@@ -146,6 +159,11 @@ impl<'a> SegmentReader<'a> {
         batch.required_order = self.packets.required_order(self.capture);
         batch.packets_read = self.packets.n_read();
         batch.bytes_read = self.packets.done(self.capture);
+        batch.horizon = None;
+        if batch.bytes_read.saturating_sub(self.last_horizon_at) >= self.horizon_step {
+            self.last_horizon_at = batch.bytes_read;
+            batch.horizon = self.packets.horizon(self.capture);
+        }
     }
 }
 

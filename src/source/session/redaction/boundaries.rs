@@ -42,8 +42,8 @@ fn unconfirmed(
     // By stream: where the next message starts, if that is certain.
     let mut next_starts: HashMap<(u32, bool), Option<u32>> = HashMap::new();
     let mut unconfirmed = HashSet::new();
-    let len = session.index().len();
-    for n in 1..=len {
+    let numbers = session.index().numbers();
+    for n in numbers {
         let index = session.index();
         let Some(exchange) = index.exchange(n) else {
             continue;

@@ -52,7 +52,7 @@ impl Selection {
     /// All exchanges, and the other connections to the brokers' ports.
     pub(crate) fn all(session: &Session) -> Selection {
         Selection {
-            exchanges: (1..=session.index().len()).collect(),
+            exchanges: session.index().numbers().collect(),
             connections: HashSet::new(),
             is_whole_capture: true,
         }
@@ -101,9 +101,10 @@ fn redact_messages(
     stop: &dyn Fn() -> bool,
 ) -> io::Result<Vec<Connection>> {
     // Lock the index for one exchange at a time, so that live input is still indexed.
-    let len = session.index().len();
+    let numbers = session.index().numbers();
     let exchanges = || {
-        (1..=len)
+        numbers
+            .clone()
             .take_while(|_| !stop())
             .filter_map(|n| session.index().exchange(n))
     };
@@ -138,7 +139,8 @@ fn redact_messages(
         (messages, report)
     };
     map_in_order(exchanges(), size, redact, |exchange, (messages, report)| {
-        let Some(connection) = connections.get_mut(exchange.connection as usize - 1) else {
+        let position = session.index().connection_position(exchange.connection);
+        let Some(connection) = position.and_then(|it| connections.get_mut(it)) else {
             return Ok(());
         };
         connection.is_kept |= is_selected(exchange);
@@ -159,7 +161,7 @@ fn redact_messages(
 /// All connections, of which those are kept that `selection` asks for regardless of exchanges.
 fn connections(session: &Session, selection: &Selection) -> Vec<Connection> {
     let index = session.index();
-    let numbered = || index.connections().iter().zip(1..);
+    let numbered = || index.numbered_connections();
     let ports: HashSet<u16> = numbered()
         .filter(|(info, n)| info.n_exchanges > 0 || selection.connections.contains(n))
         .map(|(info, _)| info.server.port)
@@ -167,7 +169,7 @@ fn connections(session: &Session, selection: &Selection) -> Vec<Connection> {
         .collect();
     numbered()
         .map(|(info, n)| {
-            let mut connection = Connection::new(info, index.timelines().get(n as usize - 1));
+            let mut connection = Connection::new(info, index.timeline(n));
             // For other protocols, either endpoint may be the server.
             connection.is_kept = selection.connections.contains(&n)
                 || ports.contains(&info.server.port)

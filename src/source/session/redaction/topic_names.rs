@@ -18,9 +18,9 @@ pub(super) fn naming_exchanges(
     usable: impl Fn(usize) -> bool,
     stop: &dyn Fn() -> bool,
 ) -> Vec<usize> {
-    let len = session.index().len();
+    let numbers = session.index().numbers();
     let exchanges = || {
-        let numbers = (1..=len).take_while(|_| !stop());
+        let numbers = numbers.clone().take_while(|_| !stop());
         numbers.filter_map(|n| session.index().exchange(n))
     };
     let cluster = session.cluster();

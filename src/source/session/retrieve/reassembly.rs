@@ -160,14 +160,14 @@ fn reassemble_decrypted(
         }
         reassembled.origins.push(Origin {
             range,
-            packet: entry.packet.into(),
+            packet: entry.packet,
             time: entry.time,
             file: entry.record.file(),
             offset: entry.record.offset(),
             ..locate_packet(
                 capture,
                 entry.packet_record,
-                entry.packet.into(),
+                entry.packet,
                 entry.time,
                 entry.payload,
             )
@@ -229,6 +229,16 @@ impl PacketLog {
 }
 
 impl ReassembledMessage {
+    /// A message of which no byte is available.
+    pub(in crate::source::session) fn missing(message: &Message) -> ReassembledMessage {
+        let mut missing = ReassembledMessage {
+            bytes: vec![0; (message.size as usize).min(MAX_UNCAPTURED_BYTES)],
+            ..ReassembledMessage::default()
+        };
+        missing.compute_missing();
+        missing
+    }
+
     /// The framing with which to decode `bytes`.
     pub(super) fn framing(&self) -> Framing<'_> {
         framing(&self.missing)

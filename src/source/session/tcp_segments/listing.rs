@@ -124,7 +124,7 @@ impl Session {
                 continue;
             };
             // The counts are final only once there is a timeline.
-            let timeline = index.timelines().get(n as usize - 1);
+            let timeline = index.timeline(n);
             may_have_gaps |= timeline.is_none_or(|it| *it == Timeline::default())
                 || connection.counts.a.gaps > 0
                 || connection.counts.b.gaps > 0;

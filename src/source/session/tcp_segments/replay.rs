@@ -1,6 +1,7 @@
 //! Runs TCP reassembly over the capture again, so that segments fall into the same connections as
 //! during indexing, whatever the port reuse, address translation or packet order.
 
+use std::collections::{HashMap, VecDeque};
 use std::ops::ControlFlow;
 
 use crate::source::session::{
@@ -39,7 +40,7 @@ pub(super) fn replay(
     capture.before_reread();
     let packets = match session.packet_order.get() {
         Some(PacketOrder::Timestamp) => OrderedPackets::in_timestamp_order(capture),
-        _ => OrderedPackets::in_file_order(),
+        _ => OrderedPackets::in_window(capture),
     };
     let mut reader =
         SegmentReader::new(capture, &session.options.ports, packets).with_rules(session.rules);
@@ -48,7 +49,20 @@ pub(super) fn replay(
         capture,
         visit,
         is_done: false,
+        unopened: None,
+        numbers: Vec::new(),
     };
+    if capture.horizon().packet > 0 {
+        let unopened = observer.unopened.insert(HashMap::new());
+        for (connection, n) in index.numbered_connections() {
+            let (client, server) = (connection.client, connection.server);
+            let ends = match connection.client_end() {
+                End::A => (client, server),
+                End::B => (server, client),
+            };
+            unopened.entry(ends).or_default().push_back(n);
+        }
+    }
     // In timestamp order, every packet counts as read from the start.
     let is_sorted = session.packet_order.get() == Some(&PacketOrder::Timestamp);
     let mut n_polls = 0;
@@ -74,11 +88,17 @@ struct Observer<'a, 'v> {
     capture: &'a Capture,
     visit: Visitor<'v>,
     is_done: bool,
+    /// If the first packets were discarded, connections are recognised by their endpoints.
+    unopened: Option<HashMap<(Endpoint, Endpoint), VecDeque<u32>>>,
+    /// The number in the index of each flow.
+    numbers: Vec<Option<u32>>,
 }
 
 impl Observer<'_, '_> {
     fn report(&mut self, flow: FlowId, from: End, event: Event<'_>) {
-        self.is_done = self.is_done || (self.visit)(flow.0 + 1, from, event).is_break();
+        if let Some(&Some(n)) = self.numbers.get(flow.idx()) {
+            self.is_done = self.is_done || (self.visit)(n, from, event).is_break();
+        }
     }
 }
 
@@ -95,7 +115,15 @@ impl Receiver for Observer<'_, '_> {
         self.capture.bytes(place, len as usize)
     }
 
-    fn opened(&mut self, _: FlowId, _: Both<Endpoint>, _: Option<End>) {}
+    fn opened(&mut self, flow: FlowId, ends: Both<Endpoint>, _: Option<End>) {
+        self.numbers.push(match &mut self.unopened {
+            Some(unopened) => unopened
+                .get_mut(&(ends.a, ends.b))
+                .and_then(VecDeque::pop_front),
+            None => Some(flow.0 + 1),
+        });
+    }
+
     fn started(&mut self, _: FlowId, _: End, _: bool) {}
     fn data(&mut self, _: FlowId, _: End, _: Run) {}
     fn gap(&mut self, _: FlowId, _: End, _: u64, _: GapCause) {}

@@ -1,15 +1,33 @@
 //! Maps decrypted bytes in the spool to the TLS records that they came from.
 //!
-//! Invariant: entries are append-only and sorted by spool location, so lookup is a binary search
+//! Invariant: entries are sorted by spool location, so lookup is a binary search
 //! and messages can be reassembled while indexing continues.
 
+use std::collections::VecDeque;
 use std::sync::{PoisonError, RwLock, RwLockReadGuard};
 
 use crate::traffic::capture::{FileOffset, Piece};
 
 /// The decrypted records of a capture, linked into one list per direction.
 #[derive(Debug, Default)]
-pub(crate) struct DecryptedRecords(RwLock<Vec<DecryptedRecord>>);
+pub(crate) struct DecryptedRecords(RwLock<Entries>);
+
+#[derive(Debug, Default)]
+struct Entries {
+    list: VecDeque<DecryptedRecord>,
+    /// The low bits of the number of records before those.
+    n_discarded: u32,
+}
+
+impl Entries {
+    /// Where the record with the one-based number `n` is in the list; beyond it for 0.
+    fn position(&self, n: u32) -> usize {
+        match n {
+            0 => usize::MAX,
+            n => (n - 1).wrapping_sub(self.n_discarded) as usize,
+        }
+    }
+}
 
 /// One decrypted TLS record.
 #[derive(Clone, Copy, Debug)]
@@ -27,7 +45,7 @@ pub(crate) struct DecryptedRecord {
     /// The location of the record header in the capture.
     pub(crate) record: FileOffset,
     /// The number and timestamp of the packet that holds the record's last byte.
-    pub(crate) packet: u32,
+    pub(crate) packet: u64,
     pub(crate) time: i64,
     /// The location from which a reader reaches that packet, and the location of its payload.
     pub(crate) packet_record: FileOffset,
@@ -53,7 +71,7 @@ impl DecryptedRecord {
             next: 0,
             at,
             record,
-            packet: u32::try_from(last.packet).unwrap_or(u32::MAX),
+            packet: last.packet,
             time: last.time,
             packet_record: last.record,
             payload: last.place,
@@ -65,19 +83,28 @@ impl DecryptedRecords {
     /// Appends the successor of record number `before`; returns its one-based number.
     pub(super) fn push(&self, before: u32, entry: DecryptedRecord) -> u32 {
         let mut entries = self.0.write().unwrap_or_else(PoisonError::into_inner);
-        entries.push(entry);
-        let n = u32::try_from(entries.len()).unwrap_or(u32::MAX);
-        if let Some(before) = entries.get_mut((before as usize).wrapping_sub(1)) {
+        entries.list.push_back(entry);
+        let n = entries.n_discarded.wrapping_add(entries.list.len() as u32);
+        let before = entries.position(before);
+        if let Some(before) = entries.list.get_mut(before) {
             before.next = n;
         }
         n
     }
 
+    /// Forgets the records whose plaintext starts before `place`.
+    pub(crate) fn discard_before(&self, place: FileOffset) {
+        let mut entries = self.0.write().unwrap_or_else(PoisonError::into_inner);
+        let n = entries.list.partition_point(|entry| entry.place < place);
+        entries.list.drain(..n);
+        entries.n_discarded = entries.n_discarded.wrapping_add(n as u32);
+    }
+
     /// The record whose plaintext contains `place`.
     pub(crate) fn containing(&self, place: FileOffset) -> Option<DecryptedRecord> {
         let entries = self.entries();
-        let after = entries.partition_point(|entry| entry.place <= place);
-        entries.get(after.checked_sub(1)?).copied()
+        let after = entries.list.partition_point(|entry| entry.place <= place);
+        entries.list.get(after.checked_sub(1)?).copied()
     }
 
     /// `first` and its successors, ending before the first one for which `is_past_end` holds.
@@ -88,13 +115,13 @@ impl DecryptedRecords {
     ) -> Vec<DecryptedRecord> {
         let entries = self.entries();
         std::iter::successors(Some(first), |entry| {
-            entries.get((entry.next as usize).wrapping_sub(1)).copied()
+            entries.list.get(entries.position(entry.next)).copied()
         })
         .take_while(|entry| !is_past_end(entry))
         .collect()
     }
 
-    fn entries(&self) -> RwLockReadGuard<'_, Vec<DecryptedRecord>> {
+    fn entries(&self) -> RwLockReadGuard<'_, Entries> {
         self.0.read().unwrap_or_else(PoisonError::into_inner)
     }
 }

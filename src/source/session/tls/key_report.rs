@@ -43,7 +43,7 @@ impl KeyReport {
 /// Gives the reason for TLS connections whose handshake precedes the capture or was lost.
 fn mark_missing_handshakes(index: &mut Index, has_secrets: bool) {
     let refusal = DecryptionFailure::NoClientHello;
-    for idx in 0..index.connections().len() as u32 {
+    for idx in Vec::from_iter(index.numbered_connections().map(|(_, n)| n - 1)) {
         if let Some(connection) = index.connection_mut(idx)
             && connection.protocol == Some(Protocol::Tls)
             && connection.tls.is_none()

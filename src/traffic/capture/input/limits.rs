@@ -53,18 +53,23 @@ impl Limit {
 
 impl fmt::Display for Limit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match UNITS
-            .iter()
-            .find(|(_, shift)| self.bytes.trailing_zeros() >= *shift)
-        {
-            Some((unit, shift)) => write!(f, "{} {unit}iB", self.bytes >> shift),
-            None => write!(f, "{} bytes", self.bytes),
-        }
+        f.write_str(&size_text(self.bytes))
+    }
+}
+
+/// A size in the largest binary unit that divides it.
+pub(crate) fn size_text(bytes: u64) -> String {
+    match UNITS
+        .iter()
+        .find(|(_, shift)| bytes.trailing_zeros() >= *shift)
+    {
+        Some((unit, shift)) => format!("{} {unit}iB", bytes >> shift),
+        None => format!("{bytes} bytes"),
     }
 }
 
 /// Parses a positive size with an optional binary unit: `4096`, `500M`, `2GiB`.
-fn parse_size(text: &str) -> Option<u64> {
+pub(crate) fn parse_size(text: &str) -> Option<u64> {
     let text = text.trim().to_ascii_uppercase();
     let text = text
         .strip_suffix("IB")

@@ -7,6 +7,8 @@ use std::sync::Arc;
 
 use memmap2::{Mmap, MmapOptions};
 
+use super::spool_file::SpoolFile;
+
 /// A read-only map of a file, or bytes in memory for tests and tiny inputs.
 #[derive(Debug)]
 pub(crate) enum Map {
@@ -14,6 +16,7 @@ pub(crate) enum Map {
     Memory(Vec<u8>),
     /// A member of an archive.
     Window(Window),
+    Spool(Arc<SpoolFile>),
 }
 
 impl Map {
@@ -27,7 +30,8 @@ impl Map {
         // faults if it truncates the file. tcpdump and editors do neither (they append or replace),
         // but rotation by truncation does. `Source::check_length` therefore runs every few MiB and
         // before a reread. A truncation between the check and the access raises SIGBUS, which
-        // the CLI reports before exiting. Only bytes that have already been written are ever read.
+        // the CLI reports before exiting. Only bytes that have already been written are ever read,
+        // and a spool overwrites only those that no reader needs (`capture/window.rs`).
         #[allow(unsafe_code)]
         let map = unsafe { MmapOptions::new().len(len).map(file) }?;
         Ok(Map::File(map))
@@ -38,6 +42,14 @@ impl Map {
             Map::File(map) => map,
             Map::Memory(bytes) => bytes,
             Map::Window(window) => window.as_ref(),
+            Map::Spool(spool) => spool.bytes_from(0),
+        }
+    }
+
+    pub(super) fn spool(&self) -> Option<&SpoolFile> {
+        match self {
+            Map::Spool(spool) => Some(spool),
+            _ => None,
         }
     }
 
@@ -48,12 +60,14 @@ impl Map {
             let part = window.slice(at, len);
             return window.map.populate(part.range.start, part.len());
         }
+        if let Map::Spool(spool) = self {
+            spool.populate(at, len);
+        }
         #[cfg(target_os = "linux")]
         if let Map::File(map) = self {
+            let len = len.min(map.len().saturating_sub(at));
             let _ = map.advise_range(memmap2::Advice::PopulateRead, at, len);
         }
-        #[cfg(not(target_os = "linux"))]
-        let _ = (at, len);
     }
 
     /// Unmaps the pages of a range, so that reading a large file does not inflate the resident set.
@@ -63,16 +77,20 @@ impl Map {
             let part = window.slice(at, len);
             return window.map.release(part.range.start, part.len());
         }
+        if let Map::Spool(spool) = self {
+            spool.release(at, len);
+        }
         #[cfg(unix)]
-        if let Map::File(map) = self {
+        if let Map::File(map) = self
+            && at < map.len()
+        {
+            let len = len.min(map.len() - at);
             // SAFETY: `DontNeed` is unchecked because private maps lose their modifications. This
             // map is shared and read-only, so the next access reads the same bytes from the file.
             #[allow(unsafe_code)]
             let _ =
                 unsafe { map.unchecked_advise_range(memmap2::UncheckedAdvice::DontNeed, at, len) };
         }
-        #[cfg(not(unix))]
-        let _ = (at, len);
     }
 }
 

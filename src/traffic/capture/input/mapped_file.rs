@@ -7,13 +7,10 @@ use std::{
 };
 
 use super::{
-    batch_framing::BatchFraming,
-    limits,
-    map::Map,
-    resync::is_zero,
-    spool::{CHUNK_LEN, SPOOL_ADDRESS_SPACE, SpoolQuota, SpoolScheduler, create_spool},
+    batch_framing::BatchFraming, limits, map::Map, quota::SpoolQuota, resync::is_zero,
+    spool::CHUNK_LEN,
 };
-use crate::files::in_temporary_directory;
+use crate::files::{in_temporary_directory, temporary_file};
 use crate::traffic::capture::{
     Error,
     format::{Codec, SNIFF_LEN},
@@ -96,9 +93,9 @@ impl MappedFile {
             kind: codec.name(),
             source,
         };
-        let (mut spool, map) = create_spool(SPOOL_ADDRESS_SPACE).map_err(spooling)?;
-        let mut quota = SpoolQuota::new("compressed input is", &map, &SpoolScheduler::new(1))
-            .map_err(spooling)?;
+        let mut spool = temporary_file().map_err(spooling)?;
+        let mut quota =
+            SpoolQuota::new("compressed input is", Default::default()).map_err(spooling)?;
         let mut framing = BatchFraming::new(limits::INVALID_BYTES.configured().map_err(spooling)?);
         let mut from = codec.decoder(file).map_err(decompressing)?;
         let mut chunk = vec![0; CHUNK_LEN];
@@ -111,7 +108,7 @@ impl MappedFile {
                 Err(error) => return Err(decompressing(error)),
             };
             if let Err(error) = quota
-                .reserve(&spool, bytes.len())
+                .grow_to(&spool, len + bytes.len() as u64)
                 .and_then(|()| append_sparse(&mut spool, bytes).map_err(in_temporary_directory))
             {
                 limits::report(name, &error);
@@ -128,7 +125,6 @@ impl MappedFile {
         spool.set_len(len).map_err(spooling)?;
         Ok(MappedFile {
             len: usize::try_from(len).unwrap_or(usize::MAX),
-            // The address space has room for only a few maps of the spool's maximum size.
             map: Map::new(&spool, len).map_err(spooling)?,
         })
     }

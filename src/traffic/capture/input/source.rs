@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::fs::File;
 use std::io;
 use std::net::IpAddr;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
 use super::content::Content;
@@ -16,7 +16,7 @@ use super::resync::Resync;
 use super::spool::{READ_AHEAD, SpoolEnd, SpoolFailure, SpoolProgress, SpoolScheduler};
 use crate::traffic::capture::{
     CaptureWarning, Compression, Error, FileOffset, Format,
-    format::{Codec, pcapng::Section},
+    format::{Codec, pcap::PcapLayout, pcapng::Section},
 };
 
 /// The location of decryption secrets embedded in a pcapng file.
@@ -47,6 +47,8 @@ const MAX_SETTLED_LEN: u64 = 64 << 20;
 // The size has to settle before a reader requests more.
 const _: () = assert!(MAX_SETTLED_LEN <= READ_AHEAD);
 
+const FULL_WINDOW_POLL_INTERVAL: Duration = Duration::from_millis(2);
+
 /// One opened input.
 #[derive(Debug)]
 pub(crate) struct Source {
@@ -65,6 +67,8 @@ pub(crate) struct Source {
     followed: Option<Arc<FollowedFile>>,
     /// Time of the first packet, if it has been determined.
     first_time: Option<i64>,
+    /// The file header of a pcap input that has discarded it.
+    discarded_header: OnceLock<Option<PcapLayout>>,
     sections: Mutex<Vec<Arc<Section>>>,
     secrets: Mutex<Vec<Secret>>,
     hosts: Mutex<Hosts>,
@@ -84,6 +88,9 @@ impl Source {
                 return Err(Error::Open { name, source });
             }
         };
+        if let Some(spool) = content.map.spool().filter(|_| content.is_live) {
+            spool.make_ring();
+        }
         Ok(Source {
             resync,
             name: content.name,
@@ -97,6 +104,7 @@ impl Source {
             file: content.file,
             followed: None,
             first_time: None,
+            discarded_header: OnceLock::new(),
             sections: Mutex::default(),
             secrets: Mutex::default(),
             hosts: Mutex::default(),
@@ -203,11 +211,47 @@ impl Source {
 
     /// Waits for more bytes or until the timeout.
     pub(crate) fn wait(&self, timeout: Duration) {
-        self.progress.wait(timeout);
+        // Only the reader's own thread may be able to make room.
+        self.progress.wait(match self.is_window_full() {
+            true => timeout.min(FULL_WINDOW_POLL_INTERVAL),
+            false => timeout,
+        });
+    }
+
+    pub(crate) fn is_window_full(&self) -> bool {
+        self.map.spool().is_some_and(|spool| spool.room() == 0)
+    }
+
+    /// The length of the largest packet record or block that can be read.
+    pub(crate) fn max_record_len(&self) -> u64 {
+        let window = self.map.spool().and_then(|spool| spool.ring());
+        window.map_or(u64::MAX, |window| window.max_record_len())
+    }
+
+    /// Frees the space before `offset`, or all of it. Nobody may be reading it.
+    pub(crate) fn discard_before(&self, offset: Option<u64>) {
+        let Some(spool) = self.map.spool().filter(|_| offset != Some(0)) else {
+            return;
+        };
+        self.discarded_header
+            .get_or_init(|| PcapLayout::parse(self.bytes_from(0)));
+        match offset {
+            Some(offset) => spool.discard_before(offset),
+            None => return spool.close(),
+        }
+        self.progress.request_more(0);
+    }
+
+    /// The file header, if this is a pcap file.
+    pub(crate) fn pcap_layout(&self) -> Option<PcapLayout> {
+        PcapLayout::parse(self.bytes_from(0)).or_else(|| *self.discarded_header.get()?)
     }
 
     /// The available bytes from `offset` on.
     pub(crate) fn bytes_from(&self, offset: u64) -> &[u8] {
+        if let Some(spool) = self.map.spool() {
+            return spool.bytes_from(offset);
+        }
         let filled = self.progress.filled() as usize;
         let bytes = self.map.bytes();
         let available = bytes.get(..filled).unwrap_or(bytes);
@@ -232,7 +276,7 @@ impl Source {
 
     /// Removes the input from the resident set. It stays readable.
     pub(crate) fn release_pages(&self) {
-        self.map.release(0, self.bytes_from(0).len());
+        self.map.release(0, self.progress.filled() as usize);
     }
 
     pub(crate) fn map(&self) -> &Map {
@@ -320,7 +364,7 @@ mod tests {
         file.write_all(&[0; 100_000]).unwrap();
         let input = Input::File(file.path().to_owned());
         let source =
-            Source::new(Content::open(&input, 0, &SpoolScheduler::new(1)).unwrap()).unwrap();
+            Source::new(Content::open(&input, 0, &SpoolScheduler::new(1, None)).unwrap()).unwrap();
         source.check_length();
         assert_eq!(source.filled().0, 100_008);
         file.as_file().set_len(5000).unwrap();

@@ -1,29 +1,17 @@
 //! Copies piped or compressed input to an unnamed temporary file (a spool) on a background thread.
 //!
-//! The spool is mapped before its length is known, and the thread publishes how much of it is
-//! valid. It lives in `TMPDIR` and never fills that file system.
+//! The thread publishes how much of the spool is valid. The spool lives in `TMPDIR` and never fills
+//! that file system.
 
 use std::collections::BTreeSet;
-use std::fs::File;
-use std::io::{self, Read, Write};
+use std::io::{self, Read};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::Duration;
 
-use super::limits::{self, Limit};
-use super::map::Map;
-use crate::files::{in_temporary_directory, temporary_file};
-use crate::traffic::capture::format::Codec;
-
-/// Address space reserved for one spool, whose final length is unknown. Reserving it costs nothing.
-pub(crate) const SPOOL_ADDRESS_SPACE: u64 = 1 << 42;
-
-/// The least address space that a spool is given.
-const MIN_ADDRESS_SPACE: u64 = 1 << 30;
-
-/// Address space for all spools of a capture: half of what a process has.
-const TOTAL_ADDRESS_SPACE: u64 = 1 << 46;
+use super::{map::Map, quota::SpoolQuota, spool_file::SpoolFile};
+use crate::traffic::capture::{WindowSize, format::Codec};
 
 /// Files decompressed at a time. More would only use memory for their decompression windows.
 const MAX_CONCURRENT: usize = 4;
@@ -63,13 +51,13 @@ pub(crate) enum SpoolFailure {
     Spool(io::Error),
 }
 
-/// Shares decompression slots, address space and the size limit among the inputs of a capture.
+/// Shares decompression slots and the size limit among the inputs of a capture.
 #[derive(Debug)]
 pub(crate) struct SpoolScheduler {
     state: Mutex<Slots>,
     freed: Condvar,
-    /// Address space per input.
-    space: u64,
+    /// The size of each live input's spool; `None` if nothing is discarded.
+    pub(crate) window: Option<WindowSize>,
     n_inputs: usize,
     /// Bytes in all temporary files of the capture.
     spooled: Arc<AtomicU64>,
@@ -92,26 +80,27 @@ pub(crate) enum SpoolMode {
 
 impl SpoolScheduler {
     /// Creates a scheduler for `n` inputs.
-    pub(crate) fn new(n: usize) -> Arc<SpoolScheduler> {
-        let space = (TOTAL_ADDRESS_SPACE / n.max(1) as u64).min(SPOOL_ADDRESS_SPACE);
-        SpoolScheduler::with_space(n, space, Arc::default())
+    pub(crate) fn new(n: usize, window: Option<WindowSize>) -> Arc<SpoolScheduler> {
+        SpoolScheduler::sharing(n, window, Arc::default())
     }
 
-    /// Creates a scheduler for `n` members of an archive. They share the capture's size limit, and
-    /// a quarter as much address space as the archive has.
+    /// Creates a scheduler for `n` members of an archive. They share the capture's size limit.
     pub(crate) fn for_members(&self, n: usize) -> Arc<SpoolScheduler> {
-        let space = (self.space / 4 / n.max(1) as u64).max(MIN_ADDRESS_SPACE);
-        SpoolScheduler::with_space(n, space, Arc::clone(&self.spooled))
+        SpoolScheduler::sharing(n, None, Arc::clone(&self.spooled))
     }
 
-    fn with_space(n_inputs: usize, space: u64, spooled: Arc<AtomicU64>) -> Arc<SpoolScheduler> {
+    pub(super) fn quota(&self, subject: &'static str) -> io::Result<SpoolQuota> {
+        SpoolQuota::new(subject, Arc::clone(&self.spooled))
+    }
+
+    fn sharing(n_inputs: usize, window: Option<WindowSize>, spooled: Arc<AtomicU64>) -> Arc<Self> {
         Arc::new(SpoolScheduler {
             state: Mutex::new(Slots {
                 n_free: MAX_CONCURRENT,
                 waiting: BTreeSet::new(),
             }),
             freed: Condvar::new(),
-            space: space & !0xffff,
+            window,
             n_inputs,
             spooled,
         })
@@ -161,12 +150,14 @@ impl SpoolProgress {
         scheduler: &Arc<SpoolScheduler>,
         mode: SpoolMode,
     ) -> io::Result<(Map, Arc<SpoolProgress>)> {
-        let (spool, map) = create_spool(scheduler.space)?;
+        let quota = scheduler.quota("compressed and piped input is")?;
+        let spool = Arc::new(SpoolFile::new(quota.clone(), scheduler.window)?);
+        let map = Map::Spool(Arc::clone(&spool));
         let progress = Arc::new(SpoolProgress::default());
         let mut writer = SpoolWriter {
             spool,
             progress: Arc::clone(&progress),
-            quota: SpoolQuota::new("compressed and piped input is", &map, scheduler)?,
+            quota,
             scheduler: Arc::clone(scheduler),
             mode,
         };
@@ -242,32 +233,16 @@ impl SpoolProgress {
         self.requested.notify_all();
     }
 
-    fn is_far_ahead(&self) -> bool {
-        self.filled() > self.consumed.load(Ordering::Relaxed) + READ_AHEAD
-            && !self.abandoned.load(Ordering::Relaxed)
+    /// Waits until `must_wait` is false or spooling is abandoned.
+    fn wait_for_reader(&self, must_wait: impl Fn() -> bool) {
+        let is_waiting = |_: &mut _| must_wait() && !self.abandoned.load(Ordering::Relaxed);
+        drop(self.requested.wait_while(self.end(), is_waiting));
     }
-
-    fn wait_for_reader(&self) {
-        drop(
-            self.requested
-                .wait_while(self.end(), |_| self.is_far_ahead()),
-        );
-    }
-}
-
-/// Creates an unnamed temporary file and maps `space` bytes of it, or less if that fails.
-pub(crate) fn create_spool(space: u64) -> io::Result<(File, Map)> {
-    let spool = temporary_file()?;
-    let map = std::iter::successors(Some(space), |len| Some(len / 4))
-        .take_while(|&len| len >= MIN_ADDRESS_SPACE)
-        .find_map(|len| Map::new(&spool, len).ok())
-        .ok_or(io::ErrorKind::OutOfMemory)?;
-    Ok((spool, map))
 }
 
 /// The writing side of a spool.
 struct SpoolWriter {
-    spool: File,
+    spool: Arc<SpoolFile>,
     progress: Arc<SpoolProgress>,
     quota: SpoolQuota,
     scheduler: Arc<SpoolScheduler>,
@@ -275,25 +250,36 @@ struct SpoolWriter {
 }
 
 impl SpoolWriter {
+    /// Whether the reader has to catch up before more is copied.
+    fn is_far_ahead(&self) -> bool {
+        let filled = self.progress.filled();
+        let consumed = self.progress.consumed.load(Ordering::Relaxed);
+        match (self.scheduler.window, self.mode) {
+            // A file that waits for its turn takes little space, and an archive gets no ring buffer.
+            (Some(_), SpoolMode::Immediate) if consumed == 0 => filled >= CHUNK_LEN as u64,
+            _ if self.spool.ring().is_some() => self.spool.room() == 0,
+            // Several pipes are read one after another, and their writers must not block meanwhile.
+            (_, SpoolMode::Immediate) if self.scheduler.n_inputs > 1 => false,
+            _ => filled > consumed + READ_AHEAD,
+        }
+    }
+
     /// Copies all of `from`, publishing the progress after each chunk.
     fn copy(&mut self, mut from: impl Read, failure: fn(io::Error) -> SpoolFailure) -> SpoolEnd {
         let mut chunk = vec![0; CHUNK_LEN];
-        // Several pipes are read one after another, and their writers must not block meanwhile.
-        let may_pause = matches!(self.mode, SpoolMode::Queued(_)) || self.scheduler.n_inputs == 1;
         let mut has_slot = false;
         let end = loop {
-            let n = match from.read(self.quota.clamp(&mut chunk)) {
+            let room = self.spool.room().min(CHUNK_LEN as u64) as usize;
+            let buffer = chunk.get_mut(..room).unwrap_or_default();
+            let n = match from.read(self.quota.clamp(buffer)) {
                 Ok(0) => break SpoolEnd::Complete,
                 Ok(n) => n,
                 Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
                 Err(error) => break SpoolEnd::Failed(failure(error)),
             };
             let filled = self.progress.filled() + n as u64;
-            if let Err(error) = self.quota.reserve(&self.spool, n) {
+            if let Err(error) = self.spool.append(chunk.get(..n).unwrap_or_default()) {
                 break SpoolEnd::Failed(SpoolFailure::Spool(error));
-            }
-            if let Err(error) = self.spool.write_all(chunk.get(..n).unwrap_or_default()) {
-                break SpoolEnd::Failed(SpoolFailure::Spool(in_temporary_directory(error)));
             }
             // Stored under the lock, so that a waiter cannot miss the update between checking and
             // sleeping.
@@ -301,11 +287,11 @@ impl SpoolWriter {
             self.progress.filled.store(filled, Ordering::Release);
             drop(end);
             self.progress.grown.notify_all();
-            if may_pause && self.progress.is_far_ahead() {
+            if self.is_far_ahead() {
                 if std::mem::take(&mut has_slot) {
                     self.scheduler.release_slot();
                 }
-                self.progress.wait_for_reader();
+                self.progress.wait_for_reader(|| self.is_far_ahead());
             }
             if self.progress.abandoned.load(Ordering::Relaxed) {
                 break SpoolEnd::Complete;
@@ -322,116 +308,5 @@ impl SpoolWriter {
             self.scheduler.release_slot();
         }
         end
-    }
-}
-
-/// Stops a spool at the size limit, or before its file system runs out of space. A pipe may run for
-/// days, and a few kilobytes may decompress to more than any disk holds.
-#[derive(Debug)]
-pub(crate) struct SpoolQuota {
-    /// The content, as the subject and verb of an error message.
-    subject: &'static str,
-    address_space: u64,
-    limit: Limit,
-    scheduler: Arc<SpoolScheduler>,
-    len: u64,
-    /// Length of the spool at the last free-space check.
-    checked: u64,
-}
-
-/// Bytes written between free-space checks.
-const SPACE_CHECK_INTERVAL: u64 = 16 << 20;
-
-/// A sixteenth of the file system is left free, but no more than this.
-const MAX_RESERVE: u64 = 1 << 30;
-
-impl SpoolQuota {
-    pub(crate) fn new(
-        subject: &'static str,
-        map: &Map,
-        scheduler: &Arc<SpoolScheduler>,
-    ) -> io::Result<SpoolQuota> {
-        Ok(SpoolQuota {
-            subject,
-            address_space: map.bytes().len() as u64,
-            limit: limits::SPOOL_BYTES.configured()?,
-            scheduler: Arc::clone(scheduler),
-            len: 0,
-            checked: 0,
-        })
-    }
-
-    /// Shortens a read buffer to what the limit still allows. One byte always remains, to
-    /// distinguish the end of the input from an excess.
-    pub(crate) fn clamp<'b>(&self, buffer: &'b mut [u8]) -> &'b mut [u8] {
-        let left = self
-            .limit
-            .bytes
-            .saturating_sub(self.scheduler.spooled.load(Ordering::Relaxed));
-        let len = left.max(1).min(buffer.len() as u64);
-        buffer.get_mut(..len as usize).unwrap_or_default()
-    }
-
-    /// Accounts for `n` bytes that are about to be appended.
-    pub(crate) fn reserve(&mut self, spool: &File, n: usize) -> io::Result<()> {
-        let n = n as u64;
-        if self.scheduler.spooled.fetch_add(n, Ordering::Relaxed) + n > self.limit.bytes {
-            let message = self.limit.exceeded("temporary files");
-            return Err(io::Error::new(io::ErrorKind::QuotaExceeded, message));
-        }
-        self.len += n;
-        let filled = self.len;
-        if filled > self.address_space {
-            return Err(io::ErrorKind::FileTooLarge.into());
-        }
-        if filled < self.checked + SPACE_CHECK_INTERVAL {
-            return Ok(());
-        }
-        match disk_space(spool) {
-            Some((total, free)) if is_nearly_full(total, free) => Err(io::Error::new(
-                io::ErrorKind::StorageFull,
-                format!(
-                    "{} stored in {}, which has only {} MiB of {} MiB free after writing {} MiB; \
-                     set TMPDIR to a directory with more space",
-                    self.subject,
-                    std::env::temp_dir().display(),
-                    free >> 20,
-                    total >> 20,
-                    filled >> 20,
-                ),
-            )),
-            _ => {
-                self.checked = filled;
-                Ok(())
-            }
-        }
-    }
-}
-
-fn is_nearly_full(total: u64, free: u64) -> bool {
-    free < (total / 16).min(MAX_RESERVE)
-}
-
-/// Size and free bytes of the file system that holds `file`.
-#[cfg(unix)]
-fn disk_space(file: &File) -> Option<(u64, u64)> {
-    let stat = rustix::fs::fstatvfs(file).ok()?;
-    let bytes = |blocks: u64| blocks.saturating_mul(stat.f_frsize);
-    Some((bytes(stat.f_blocks), bytes(stat.f_bavail)))
-}
-
-#[cfg(not(unix))]
-fn disk_space(_: &File) -> Option<(u64, u64)> {
-    None
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn leaves_free_space_on_the_file_system() {
-        assert!(is_nearly_full(1600 << 20, 99 << 20) && !is_nearly_full(1600 << 20, 101 << 20));
-        assert!(is_nearly_full(1 << 44, (1 << 30) - 1) && !is_nearly_full(1 << 44, 1 << 30));
     }
 }

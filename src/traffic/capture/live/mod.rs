@@ -4,13 +4,16 @@
 //! One thread copies the program's output to the spool and to the user's file, one reads its
 //! standard error, and one asks it for statistics and ends it.
 
+mod batching;
+mod copy_file;
 mod process_group;
 mod program;
+mod pump;
+mod queue;
 
-use std::fs::{self, File};
-use std::io::{self, BufRead, BufReader, PipeReader, PipeWriter, Read, Write};
+use std::fs::File;
+use std::io::{self, BufRead, BufReader, Read};
 use std::os::fd::OwnedFd;
-use std::path::{Path, PathBuf};
 use std::process::{ChildStderr, Command, ExitStatus, Stdio};
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -19,20 +22,31 @@ use std::time::{Duration, Instant};
 
 use rustix::process::Signal;
 
-use crate::files;
+use batching::BatchingReader;
+use copy_file::CopyFile;
+pub(crate) use copy_file::CopyOptions;
 use process_group::{EXIT_TIMEOUT, ProcessGroup, wait_until};
 use program::{LogLine, NOT_INSTALLED, Program, StartError, capture_filter};
+use queue::{QueueReader, QueueWriter};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// How often the program is asked for its statistics.
 const STATISTICS_INTERVAL: Duration = Duration::from_secs(1);
 
-/// The capacity of a pipe.
-const CHUNK_LEN: usize = 1 << 16;
-
 /// Lines of standard error that are kept to explain a failure.
 const MAX_MESSAGES: usize = 8;
+
+/// What to capture.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct LiveOptions<'a> {
+    pub(crate) interface: &'a str,
+    /// A BPF expression, which replaces the one for `ports`.
+    pub(crate) filter: Option<&'a str>,
+    pub(crate) ports: &'a [u16],
+    pub(crate) duration: Option<Duration>,
+    pub(crate) copy: Option<CopyOptions<'a>>,
+}
 
 /// A running capture program. Dropping this ends it.
 #[derive(Debug)]
@@ -50,6 +64,10 @@ pub(crate) struct LiveStatus {
     pub(crate) filter: String,
     /// Packets dropped by the kernel; `None` until the program reports them.
     pub(crate) n_dropped: Option<u64>,
+    /// Packets that are only in the file, because their analysis fell behind.
+    pub(crate) n_skipped: u64,
+    /// The names of the oldest and the newest file that was written.
+    pub(crate) files: Option<(String, String)>,
     /// Why capturing or writing stopped prematurely.
     pub(crate) failure: Option<String>,
     /// Whether the file lacks packets that the spool received.
@@ -63,19 +81,16 @@ pub(crate) struct LiveStatus {
 pub(crate) struct LiveMonitor(Arc<Mutex<LiveStatus>>);
 
 impl LiveCapture {
-    /// Starts capturing the traffic of `ports` and copying it to a new file at `copy`. Returns once
-    /// the program has opened the interface. The reader yields its pcap or pcapng output.
+    /// Starts capturing. Returns once the program has opened the interface. The reader yields its
+    /// pcap or pcapng output.
     ///
     /// # Errors
     /// The file exists or cannot be created, or no program can capture. The message has the fix.
-    pub(crate) fn start(
-        interface: &str,
-        ports: &[u16],
-        copy: Option<&Path>,
-    ) -> io::Result<(LiveCapture, PipeReader)> {
-        let (reader, spool) = io::pipe()?;
-        let copy = copy.map(CopyFile::create).transpose()?;
-        let (running, header) = match Running::start_any(interface, &capture_filter(ports)) {
+    pub(crate) fn start(options: LiveOptions<'_>) -> io::Result<(LiveCapture, QueueReader)> {
+        let (spool, reader) = queue::new();
+        let copy = options.copy.map(CopyFile::create).transpose()?;
+        let filter = (options.filter).map_or_else(|| capture_filter(options.ports), str::to_owned);
+        let (running, header) = match Running::start_any(options.interface, &filter) {
             Ok(started) => started,
             Err(message) => {
                 copy.into_iter().for_each(CopyFile::discard);
@@ -83,21 +98,27 @@ impl LiveCapture {
             }
         };
         let (monitor, packets) = (running.monitor.clone(), Arc::clone(&running.packets));
-        let pump_monitor = monitor.clone();
+        let (pump_monitor, queue) = (monitor.clone(), spool.clone());
         let pump = thread::spawn(move || {
-            let packets = io::Cursor::new(header).chain(&*packets);
-            let result = pump(packets, &spool, copy);
+            let packets = io::Cursor::new(header).chain(BatchingReader::new(&packets));
+            let result = pump::run(packets, &spool, copy, &pump_monitor);
             // The status is complete before the spool sees the end of its input.
             let mut status = pump_monitor.lock();
             status.is_copy_incomplete = result.is_err();
             status.failure = result.err().or(status.failure.take());
             status.has_ended = true;
+            spool.close();
         });
+        let deadline = options
+            .duration
+            .and_then(|it| Instant::now().checked_add(it));
         let (stop, stopped) = mpsc::channel();
         let capture = LiveCapture {
             monitor,
             stop,
-            supervisor: Some(thread::spawn(move || running.supervise(&stopped, &pump))),
+            supervisor: Some(thread::spawn(move || {
+                running.supervise(&stopped, deadline, (&pump, &queue))
+            })),
         };
         Ok((capture, reader))
     }
@@ -106,8 +127,13 @@ impl LiveCapture {
         self.monitor.clone()
     }
 
-    /// Ends the program, completes the file and returns the final status. Drop the
-    /// [`Capture`](super::Capture) first, so that its spool does not hold up the last packets.
+    /// Asks the program to end. The reader still yields its last packets.
+    pub(crate) fn stop(&self) {
+        // Fails only if the supervisor has already ended.
+        let _ = self.stop.send(());
+    }
+
+    /// Ends the program, completes the file and returns the final status.
     pub(crate) fn finish(self) -> LiveStatus {
         let monitor = self.monitor();
         drop(self);
@@ -117,8 +143,7 @@ impl LiveCapture {
 
 impl Drop for LiveCapture {
     fn drop(&mut self) {
-        // Both fail only if the thread has already ended.
-        let _ = self.stop.send(());
+        self.stop();
         let _ = self.supervisor.take().map(JoinHandle::join);
     }
 }
@@ -126,11 +151,20 @@ impl Drop for LiveCapture {
 impl LiveStatus {
     /// A sentence about dropped packets, if there are any.
     pub(crate) fn drop_warning(&self) -> Option<String> {
-        match self.n_dropped? {
+        let packets = |n: u64, fate: &str| match n {
             0 => None,
-            1 => Some("1 packet dropped by the kernel".to_owned()),
-            n => Some(format!("{n} packets dropped by the kernel")),
-        }
+            1 => Some(format!("1 packet {fate}")),
+            n => Some(format!("{n} packets {fate}")),
+        };
+        let dropped = packets(self.n_dropped.unwrap_or(0), "dropped by the kernel");
+        let skipped = packets(
+            self.n_skipped,
+            "only written to the file, as analysis fell behind",
+        );
+        dropped
+            .into_iter()
+            .chain(skipped)
+            .reduce(|one, other| format!("{one} and {other}"))
     }
 }
 
@@ -141,58 +175,6 @@ impl LiveMonitor {
 
     fn lock(&self) -> MutexGuard<'_, LiveStatus> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-}
-
-/// The file that keeps the packets.
-struct CopyFile {
-    file: File,
-    path: PathBuf,
-}
-
-impl CopyFile {
-    /// Creates a file, or opens a device or named pipe, which has no content to lose.
-    fn create(path: &Path) -> io::Result<CopyFile> {
-        let opened = files::open_stream(path);
-        let name = path.display();
-        let file = opened.map_err(|error| match error.kind() {
-            io::ErrorKind::AlreadyExists => {
-                io::Error::other(format!("{name} exists; remove it or choose another name"))
-            }
-            _ => io::Error::other(format!("cannot write {name}: {error}")),
-        })?;
-        let path = path.to_owned();
-        Ok(CopyFile { file, path })
-    }
-
-    /// Removes the empty file, so that the same command can be repeated.
-    fn discard(self) {
-        if files::is_replaced(&self.path) {
-            let _ = fs::remove_file(self.path);
-        }
-    }
-}
-
-/// Copies `packets` until they end. The file is completed even if the spool is no longer read.
-fn pump(
-    mut packets: impl Read,
-    mut spool: &PipeWriter,
-    mut copy: Option<CopyFile>,
-) -> Result<(), String> {
-    let mut buffer = vec![0; CHUNK_LEN];
-    loop {
-        let chunk = match packets.read(&mut buffer) {
-            Ok(0) => return Ok(()),
-            Ok(len) => buffer.get(..len).unwrap_or_default(),
-            Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
-            Err(error) => return Err(format!("cannot read the captured packets: {error}")),
-        };
-        let written = copy.as_mut().map_or(Ok(()), |CopyFile { file, path }| {
-            let failed = |error| format!("cannot write {}: {error}", path.display());
-            file.write_all(chunk).map_err(failed)
-        });
-        let _ = spool.write_all(chunk);
-        written?;
     }
 }
 
@@ -264,11 +246,17 @@ impl Running {
         Ok((running, header))
     }
 
-    /// Runs until the program ends or `stop` receives, and completes the status.
-    fn supervise(mut self, stop: &Receiver<()>, pump: &JoinHandle<()>) {
+    /// Runs until the program ends, `stop` receives or `deadline` passes, and completes the status.
+    fn supervise(
+        mut self,
+        stop: &Receiver<()>,
+        deadline: Option<Instant>,
+        (pump, queue): (&JoinHandle<()>, &QueueWriter),
+    ) {
         let mut last_request = Instant::now();
         let exit = loop {
-            let is_stopping = stop.recv_timeout(POLL_INTERVAL) != Err(RecvTimeoutError::Timeout);
+            let is_stopping = stop.recv_timeout(POLL_INTERVAL) != Err(RecvTimeoutError::Timeout)
+                || deadline.is_some_and(|deadline| Instant::now() >= deadline);
             let status = self.monitor.status();
             // A program that has closed its output is about to say why.
             let exit = self.group.wait(match status.failure {
@@ -287,6 +275,7 @@ impl Running {
                 last_request = Instant::now();
             }
         };
+        queue.drain();
         drop(self.group);
         let is_drained = wait_until(EXIT_TIMEOUT, || pump.is_finished());
         let (name, explanation) = (self.program.name, explanation(self.log, exit));

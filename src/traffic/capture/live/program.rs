@@ -87,6 +87,10 @@ impl Program {
             StartError::Other(format!(
                 "interface {interface} is down; run sudo ip link set {interface} up"
             ))
+        } else if mentions(&["capture filter", "syntax error", "can't parse filter"]) {
+            StartError::Other(format!(
+                "{name} rejects the capture filter (see man pcap-filter): {message}"
+            ))
         } else if mentions(&["permission", "not permitted"]) {
             StartError::Denied(format!(
                 "{name} has no permission to capture on {interface}; {}",

@@ -71,6 +71,19 @@ impl Checkpoints {
         checkpoints.get(after.checked_sub(1)?).cloned()
     }
 
+    /// Forgets what precedes the checkpoint at packet `number`. Returns the positions in the files
+    /// that are open there, and the number of files that have been opened.
+    pub(crate) fn discard_before(&self, number: u64) -> (Vec<FileOffset>, usize) {
+        let Some(first) = self.before(number) else {
+            return (Vec::new(), 0);
+        };
+        self.checkpoints().retain(|it| it.number >= first.number);
+        self.holds()
+            .retain(|hold| hold.to.is_none_or(|to| to > first.counted));
+        let starts = first.files.iter().map(|file| file.header);
+        (starts.collect(), first.next_file)
+    }
+
     fn checkpoints(&self) -> MutexGuard<'_, Vec<Checkpoint>> {
         self.checkpoints
             .lock()

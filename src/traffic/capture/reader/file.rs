@@ -126,7 +126,8 @@ impl FileReader {
     /// Starts at the packet at `record`, to which an earlier reader assigned this number and time.
     pub(super) fn at(source: &Source, record: FileOffset, number: u64, time: i64) -> FileReader {
         let format = match source.format() {
-            Format::Pcap => PcapLayout::parse(source.bytes_from(0))
+            Format::Pcap => source
+                .pcap_layout()
                 .map_or(FileFormat::Unknown, FileFormat::Pcap),
             Format::Pcapng => source
                 .section(record.offset())
@@ -158,6 +159,15 @@ impl FileReader {
             let warning = match self.read_item(source, complete) {
                 Item::Packet(packet) => return Step::Packet(packet),
                 Item::Other => continue,
+                Item::Needs(needed) if needed > source.max_record_len() => {
+                    let message = format!(
+                        "a block or damaged part at offset {} is too large for the window; raise \
+                         --window, or read the capture from a file",
+                        self.offset
+                    );
+                    limits::report(source.name(), &message);
+                    Some(CaptureWarning::Read { message })
+                }
                 Item::Needs(_) if !complete => {
                     source.request_more(filled);
                     return Step::Pending;

@@ -282,6 +282,22 @@ impl Merge {
         }
     }
 
+    /// Adds a checkpoint before the next packet, and returns the number of that.
+    pub(super) fn add_checkpoint(&self, capture: &Capture) -> u64 {
+        capture.checkpoints().add(Checkpoint {
+            number: self.number + 1,
+            counted: self.number,
+            files: self.open_files().map(OpenFile::file_position).collect(),
+            next_file: self.next_file,
+        });
+        self.number + 1
+    }
+
+    fn open_files(&self) -> impl Iterator<Item = &OpenFile> {
+        let others = self.others.iter().map(|Reverse(other)| other);
+        self.current.iter().chain(others).chain(&self.held)
+    }
+
     /// Undoes the last [`Merge::emit`].
     fn rewind(&mut self, packet: &Packet<'_>) {
         if let Some(open_file) = &mut self.current {
@@ -299,12 +315,8 @@ impl Merge {
 
     /// Number of input bytes consumed.
     pub(super) fn bytes_read(&self) -> u64 {
-        let others = self.others.iter().map(|Reverse(other)| other);
-        let open = self.current.iter().chain(others).chain(&self.held);
-        self.finished_bytes
-            + open
-                .map(|open_file| open_file.reader.bytes_read())
-                .sum::<u64>()
+        let open = self.open_files().map(|it| it.reader.bytes_read());
+        self.finished_bytes + open.sum::<u64>()
     }
 }
 

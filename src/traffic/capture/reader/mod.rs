@@ -4,14 +4,14 @@ mod checkpoints;
 mod file;
 mod merge;
 
-use std::time::Duration;
+use std::{sync::Arc, time::Duration};
 
 pub(super) use checkpoints::Checkpoints;
 use file::{BatchBounds, FileReader};
 use merge::Merge;
 
 use super::input::Source;
-use super::{Capture, FileOffset, Note, Packet, Step};
+use super::{Capture, FileOffset, Horizon, Note, Packet, Step};
 
 /// How often [`first_packet_time`] polls an input that is still being decompressed.
 const FIRST_PACKET_POLL_INTERVAL: Duration = Duration::from_millis(100);
@@ -21,6 +21,8 @@ const FIRST_PACKET_POLL_INTERVAL: Duration = Duration::from_millis(100);
 pub struct PacketReader {
     mode: Mode,
     notes: Vec<Note>,
+    /// Keeps the packets of a live input from being discarded.
+    _horizon: Option<Arc<Horizon>>,
 }
 
 #[derive(Debug, Default)]
@@ -51,7 +53,36 @@ impl PacketReader {
         };
         PacketReader {
             mode,
-            notes: Vec::new(),
+            ..PacketReader::default()
+        }
+    }
+
+    /// Starts at the oldest packet that has not been discarded, and keeps it from that.
+    pub(crate) fn at_horizon(capture: &Capture) -> PacketReader {
+        let horizon = capture.horizon();
+        let mut reader = match horizon.packet {
+            0 => PacketReader::new(),
+            packet => PacketReader::at(capture, horizon.record, packet, horizon.time),
+        };
+        reader._horizon = Some(horizon);
+        reader
+    }
+
+    /// The position before the next packet, at which [`PacketReader::at_horizon`] can start.
+    pub(crate) fn horizon(&self, capture: &Capture) -> Horizon {
+        let (packet, record, time) = match &self.mode {
+            Mode::Start => Default::default(),
+            Mode::Single(reader) => (reader.number(), reader.position(), reader.last_time()),
+            Mode::Merged(merge) => {
+                let number = merge.add_checkpoint(capture);
+                (number, FileOffset::numbered(number), 0)
+            }
+        };
+        Horizon {
+            packet,
+            record,
+            time,
+            n_derived: 0,
         }
     }
 

@@ -28,6 +28,7 @@ pub(crate) struct SharedHistory(Arc<RwLock<PartialHistory>>);
 struct PartialHistory {
     history: History,
     n_exchanges: usize,
+    n_discarded: usize,
     is_numbering_final: bool,
 }
 
@@ -183,6 +184,7 @@ impl RecordReader<'_> {
         let Some(input) = self.input() else {
             return 0;
         };
+        let n_discarded = self.exchanges.n_discarded();
         loop {
             let mut partial = self
                 .history
@@ -192,6 +194,11 @@ impl RecordReader<'_> {
             if input.is_numbering_final() && !partial.is_numbering_final {
                 *partial = PartialHistory::default();
                 partial.is_numbering_final = true;
+            }
+            if n_discarded > partial.n_discarded {
+                partial.history.discard(n_discarded);
+                partial.n_discarded = n_discarded;
+                partial.n_exchanges = partial.n_exchanges.max(n_discarded);
             }
             let idx = partial.n_exchanges;
             if idx >= len || (self.stop)() || !input.add_to(&mut partial.history, idx) {

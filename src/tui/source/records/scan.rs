@@ -28,6 +28,8 @@ pub(crate) enum RecordSelection {
 pub(crate) struct ScanState {
     /// Number of exchanges scanned.
     examined: usize,
+    /// Number of exchanges whose records have been removed, because they left the window.
+    n_discarded: usize,
     /// The exchanges among those that had no response yet.
     pending: Vec<usize>,
     /// The exchanges with records that cannot be read.
@@ -119,6 +121,12 @@ pub(crate) fn scan(
     again.sort_unstable();
     state.ranking.remove(&again);
     let mut part = ScanPart::default();
+    let n_discarded = reader.exchanges.n_discarded();
+    part.replaced = (state.n_discarded..n_discarded.min(n_seen)).collect();
+    state.ranking.remove(&part.replaced);
+    state.damaged = state.damaged.split_off(&n_discarded);
+    again.retain(|&idx| idx >= n_discarded);
+    (state.n_discarded, state.examined) = (n_discarded, state.examined.max(n_discarded));
     let mut last_report = Instant::now();
     // Renumbering can leave fewer exchanges than were seen.
     for idx in again.into_iter().chain(state.examined..len.max(n_seen)) {

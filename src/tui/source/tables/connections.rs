@@ -29,7 +29,8 @@ pub(super) fn connections(input: TableInput<'_>) -> TableData {
     let index = input.index;
     let mut traffic = vec![Traffic::default(); index.connections().len()];
     for exchange in index.exchanges().filter(|exchange| (input.keep)(exchange)) {
-        let Some(own) = traffic.get_mut(exchange.connection as usize - 1) else {
+        let position = index.connection_position(exchange.connection);
+        let Some(own) = position.and_then(|it| traffic.get_mut(it)) else {
             continue;
         };
         own.n_exchanges += 1;
