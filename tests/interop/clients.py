@@ -7,10 +7,11 @@ from paths import SOURCES, WORK
 from process import Command, run
 
 
-def franz_go() -> Command:
-    """Builds the franz-go workload and returns its command."""
-    binary = WORK / "franz-go"
-    run(["go", "build", "-buildvcs=false", "-o", binary, "."], cwd=SOURCES / "go")
+def franz_go(package: str = ".") -> Command:
+    """Builds a franz-go program, by default the workload, and returns its command."""
+    directory = SOURCES / "go" / package
+    binary = WORK / f"franz-{directory.name}"
+    run(["go", "build", "-buildvcs=false", "-o", binary, "."], cwd=directory)
     return [binary]
 
 

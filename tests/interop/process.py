@@ -10,6 +10,7 @@ from collections.abc import Container, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
+from typing import BinaryIO
 
 Command = Sequence[str | Path]
 
@@ -68,17 +69,21 @@ class Service:
 
 @contextmanager
 def service(
-    command: Command, log: Path, stop: signal.Signals, env: Mapping[str, str] | None = None
+    command: Command,
+    log: Path,
+    stop: signal.Signals,
+    env: Mapping[str, str] | None = None,
+    stdout: BinaryIO | None = None,
 ) -> Iterator[Service]:
     """Runs a command in the background. Sends it `stop` when the block ends, then kills its group.
 
-    `env` is added to the environment.
+    `env` is added to the environment. Standard output goes to the log unless `stdout` is given.
     """
     with log.open("wb") as output:
         process = subprocess.Popen(
             command,
             stdin=subprocess.DEVNULL,
-            stdout=output,
+            stdout=stdout or output,
             stderr=output,
             env={**os.environ, **(env or {})},
             process_group=0,

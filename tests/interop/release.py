@@ -17,6 +17,7 @@ class Release:
     """A Kafka version as Maven names it, such as 4.4.0."""
 
     version: str
+    jvm_options: tuple[str, ...] = JVM_OPTIONS
 
     @property
     def major(self) -> int:
@@ -48,4 +49,4 @@ class Release:
     def java(self, main_class: str, *arguments: str | Path) -> Command:
         """The command that runs one of Kafka's classes or one of ours."""
         classpath = os.pathsep.join(map(str, [JAVA, self.directory / "classes", self.libs / "*"]))
-        return ["java", *JVM_OPTIONS, "-cp", classpath, main_class, *arguments]
+        return ["java", *self.jvm_options, "-cp", classpath, main_class, *arguments]

@@ -7,17 +7,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
 /**
- * Administers a cluster of nodes 1 and 2. Reads one command a line and answers "ok" or the error.
+ * Administers a cluster of nodes numbered from 1. Its arguments are an address and the number of nodes.
+ * Reads one command a line and answers "ok" or the error.
  *
  * <pre>
  * create TOPIC PARTITIONS [CONFIG=VALUE]...
@@ -25,13 +30,18 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
  * restore-leaders
  * delete-records TOPIC PARTITION
  * quota CLIENT_ID NAME VALUE
+ * scram USER PASSWORD
  * load-coordinators
  * </pre>
  */
 final class Operator {
     private static final long HIGH_WATERMARK = -1;
+    private static final int SCRAM_ITERATIONS = 4096;
+
+    private static int nodes;
 
     public static void main(String[] args) throws Exception {
+        nodes = Integer.parseInt(args[1]);
         var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         try (var admin = new Clients(args[0]).admin("operator", Map.of())) {
             for (String line; (line = input.readLine()) != null; ) {
@@ -50,7 +60,7 @@ final class Operator {
             case "create" -> {
                 var assignment = new HashMap<Integer, List<Integer>>();
                 for (int partition = 0; partition < Integer.parseInt(words[2]); partition++) {
-                    assignment.put(partition, replicas(1 + partition % 2));
+                    assignment.put(partition, replicas(1 + partition % nodes));
                 }
                 var configs = new HashMap<String, String>();
                 for (var config : List.of(words).subList(3, words.length)) {
@@ -82,6 +92,11 @@ final class Operator {
                 var limit = new ClientQuotaAlteration.Op(words[2], Double.valueOf(words[3]));
                 admin.alterClientQuotas(List.of(new ClientQuotaAlteration(client, List.of(limit)))).all().get();
             }
+            case "scram" -> {
+                var info = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, SCRAM_ITERATIONS);
+                var credential = new UserScramCredentialUpsertion(words[1], info, words[2]);
+                admin.alterUserScramCredentials(List.of(credential)).all().get();
+            }
             case "load-coordinators" -> {
                 admin.listConsumerGroupOffsets("operator").all().get();
                 admin.fenceProducers(List.of("operator")).all().get();
@@ -91,6 +106,6 @@ final class Operator {
     }
 
     private static List<Integer> replicas(int leader) {
-        return List.of(leader, 3 - leader);
+        return IntStream.range(0, nodes).mapToObj(i -> 1 + (leader - 1 + i) % nodes).toList();
     }
 }

@@ -1,16 +1,12 @@
 """A two-node cluster with one listener for each recording, which keeps their traffic apart."""
 
-import signal
-import subprocess
-import threading
-import time
-from collections.abc import Iterator, Sequence
-from contextlib import ExitStack, contextmanager, suppress
+from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from cluster import HOST, SECURITY, Cluster, Listener
-from process import Service, SetupError, coprocess, run, service
+from cluster import HOST, SECURITY, Listener
+from operated_cluster import OperatedCluster
+from process import run
 from release import Release
 
 CONTROLLER_NODE = 1
@@ -20,7 +16,6 @@ NODES = (CONTROLLER_NODE, BROKER_NODE)
 USER, PASSWORD = "interop", "interop-password"
 OTHER_PORT_OFFSET = 500
 MAX_REQUEST_BYTES = 1 << 20
-RESYNC_TIMEOUT_S = 60
 
 
 @dataclass(frozen=True)
@@ -61,56 +56,15 @@ class Endpoint:
         }
 
 
-class Brokers(Cluster):
-    """The cluster, and what an operator can do to it while it runs."""
+class Brokers(OperatedCluster):
+    """A controller that is also a broker, and a second broker."""
 
     def __init__(self, release: Release, endpoints: Sequence[Endpoint], scratch: Path) -> None:
         super().__init__(release, len(NODES))
         self.certificate = scratch / "certificate.pem"
         self._keystore = scratch / "keystore.pem"
         self._endpoints = endpoints
-        self._stack = ExitStack()
-        self._operator_lock = threading.Lock()
-
-    @contextmanager
-    def serving(self) -> Iterator[None]:
-        """Runs the nodes and an admin client during the block."""
         self._create_certificate()
-        with self.running() as nodes, self._stack:
-            self._nodes: dict[int, Service] = nodes
-            operator = self.release.java("Operator", self.address(Listener.CLIENT))
-            log = self.release.directory / "operator.log"
-            self._operator = self._stack.enter_context(coprocess(operator, log))
-            yield
-
-    def operate(self, *words: object) -> None:
-        """Runs a command of Operator.java."""
-        command = " ".join(map(str, words))
-        assert self._operator.stdin and self._operator.stdout
-        with self._operator_lock:
-            self._operator.stdin.write(f"{command}\n".encode())
-            answer = self._operator.stdout.readline().decode().strip()
-        if answer != "ok":
-            raise SetupError(f"{command}: {answer or 'the admin client exited'}")
-
-    def process(self, node: int = BROKER_NODE) -> subprocess.Popen[bytes]:
-        """The current process of a node."""
-        return self._nodes[node].process
-
-    def recover(self, node: int = BROKER_NODE) -> None:
-        """Starts a node if it has stopped, and gives it back its partitions once it is in sync."""
-        old = self._nodes[node]
-        if old.process.poll() is not None:
-            assert isinstance(old.process.args, list)
-            log = old.log.with_stem(f"{old.log.stem}+")
-            started = self._stack.enter_context(service(old.process.args, log, signal.SIGKILL))
-            self._nodes[node] = started
-            started.wait_for("Kafka Server started")
-        for _ in range(RESYNC_TIMEOUT_S):
-            with suppress(SetupError):
-                return self.operate("restore-leaders")
-            time.sleep(1)
-        return self.operate("restore-leaders")
 
     def _create_certificate(self) -> None:
         request = (

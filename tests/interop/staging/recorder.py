@@ -13,7 +13,7 @@ from capture import capture
 from process import coprocess
 from release import Release
 from staging.actors import Actors
-from staging.brokers import Brokers
+from staging.brokers import BROKER_NODE, Brokers
 from staging.network import Namespace
 from staging.scenario import Phase, Scenario
 from staging.stage import Stage
@@ -62,5 +62,5 @@ def record(release: Release, recordings: Sequence[Recording], jobs: int) -> None
             for recording in phase(Phase.SUSPENSION):
                 play(recording)
             for recording in phase(Phase.OUTAGE):
-                brokers.recover()
+                brokers.recover(BROKER_NODE)
                 play(recording)

@@ -123,8 +123,8 @@ def _leader_change(stage: Stage) -> None:
 def _outage(stage: Stage, stop: signal.Signals) -> None:
     _pipeline(stage, seconds=25)
     time.sleep(7)
-    stage.brokers.process().send_signal(stop)
-    stage.brokers.process().wait(SHUTDOWN_TIMEOUT_S)
+    stage.brokers.process(BROKER_NODE).send_signal(stop)
+    stage.brokers.process(BROKER_NODE).wait(SHUTDOWN_TIMEOUT_S)
 
 
 def _freeze(process: subprocess.Popen[bytes], seconds: float) -> None:
@@ -142,7 +142,7 @@ def _frozen_broker(stage: Stage, freezes: tuple[int, ...]) -> None:
     stage.producer("audit", {"acks": 1}, seconds=seconds, records=1, interval_ms=500)
     for freeze in freezes:
         time.sleep(8)
-        _freeze(stage.brokers.process(), freeze)
+        _freeze(stage.brokers.process(BROKER_NODE), freeze)
 
 
 def _stalled_follower(stage: Stage) -> None:
@@ -152,7 +152,7 @@ def _stalled_follower(stage: Stage) -> None:
     stage.producer("audit", {"acks": 1}, seconds=26, records=1)
     time.sleep(7)
     for _ in range(5):
-        _freeze(stage.brokers.process(), 2.5)
+        _freeze(stage.brokers.process(BROKER_NODE), 2.5)
         time.sleep(1.5)
 
 

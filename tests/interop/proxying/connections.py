@@ -1,0 +1,71 @@
+"""Checks which connections the proxy makes, which it refuses, and the causes that it gives."""
+
+import socket
+from collections.abc import Iterator
+from pathlib import Path
+
+from cluster import HOST
+from process import Command, SetupError
+from proxying.brokers import TlsBrokers, TlsListener
+from proxying.launcher import NOBODY, Launcher
+from report import Difference
+
+OTHER_USER = NOBODY - 1
+
+
+def failures(launcher: Launcher, brokers: TlsBrokers) -> Iterator[Difference]:
+    """Each failed connection must be closed, with a warning that has the broker and the cause."""
+    trust: Command = ["--tls-ca", brokers.authority.certificate]
+    with socket.socket() as closed:
+        closed.bind((HOST, 0))
+        for cause, broker, options in (
+            ("refused", f"{HOST}:{closed.getsockname()[1]}", trust),
+            ("unknown issuer", brokers.tls_address(TlsListener.SASL_TLS), []),
+            ("expired", brokers.tls_address(TlsListener.EXPIRED), trust),
+            ("wrong name", f"{HOST}:{brokers.tls_port(TlsListener.SASL_TLS)}", trust),
+            ("certificate required", brokers.tls_address(TlsListener.MUTUAL), trust),
+        ):
+            name = cause.replace(" ", "-")
+            with launcher.start(name, ["list", "--proxy", broker, *options]) as proxy:
+                if proxy.answers():
+                    yield Difference(cause, "the request was answered")
+                proxy.interrupt()
+                lines = proxy.service.log.read_text().splitlines()
+                if not any(cause in line and broker in line for line in lines):
+                    yield Difference(cause, f"no such warning for {broker} in {lines}")
+
+
+def certificate_formats(launcher: Launcher, brokers: TlsBrokers) -> Iterator[Difference]:
+    """Each way to give the certificates must satisfy a broker that requires one."""
+    client, ca = brokers.client, brokers.authority.certificate
+    formats: dict[str, tuple[Path, Command]] = {
+        "pem-and-key": (ca, [client.certificate, "--tls-key", client.key]),
+        "pem-with-key": (ca, [client.pem]),
+        "pkcs12": (brokers.authority.java_truststore(), [client.pkcs12]),
+    }
+    for name, (roots, identity) in formats.items():
+        broker = brokers.tls_address(TlsListener.MUTUAL)
+        arguments: Command = ["list", "--proxy", broker, "--tls-ca", roots, "--tls-cert", *identity]
+        try:
+            with launcher.start(name, arguments) as proxy:
+                if not proxy.answers():
+                    yield Difference(name, proxy.service.log.read_text())
+        except SetupError as error:
+            yield Difference(name, str(error))
+
+
+def users(launcher: Launcher, brokers: TlsBrokers) -> Iterator[Difference]:
+    """An unprivileged proxy with a client certificate serves other users only on request."""
+    arguments: Command = [
+        *("list", "--proxy", brokers.tls_address(TlsListener.MUTUAL)),
+        *("--tls-ca", brokers.authority.certificate, "--tls-cert", brokers.client.pem),
+    ]
+    for name, options in {"own-user": [], "any-user": ["--any-user"]}.items():
+        with launcher.start(name, [*arguments, *options], NOBODY) as proxy:
+            for user, expected in {OTHER_USER: bool(options), NOBODY: True}.items():
+                if proxy.answers(user) != expected:
+                    yield Difference(name, f"user {user} was {'refused' if expected else 'served'}")
+            proxy.interrupt()
+            log = proxy.service.log.read_text()
+            if not options and str(OTHER_USER) not in log:
+                yield Difference(name, f"no warning names user {OTHER_USER} in {log!r}")
