@@ -8,16 +8,33 @@ use std::{
 };
 
 use kafscope::schema::Direction::{Request, Response};
+use serde_json::json;
 
-use super::{Capture, Workload, busy::Format};
+use super::{Capture, Exchange, Workload, busy::Format, heartbeat, records};
 
 /// Requests that await a response, as in a Java producer.
-const MAX_IN_FLIGHT: usize = 5;
+pub const MAX_IN_FLIGHT: usize = 5;
 
 /// Requests and responses of the busy workload that are encoded in advance and then repeated, so
 /// that sending takes little CPU time.
 pub fn repeated_exchanges() -> (Vec<Vec<u8>>, Vec<Vec<u8>>) {
     Format::Json.exchanges(20_000).map(|[a, b]| (a, b)).unzip()
+}
+
+/// The frames of a Produce request of 64 KB, a Fetch response of 1 MB and a heartbeat, each with its
+/// counterpart. The first two are in versions that can carry broker addresses.
+pub fn proxied_exchanges() -> [[Vec<u8>; 2]; 3] {
+    let request = json!({"Acks": -1, "TimeoutMs": 30_000, "TopicData": [
+        {"Name": "orders", "PartitionData": [{"Index": 3, "Records": records(64_000)}]}]});
+    let response = json!({"Responses": [
+        {"Name": "orders", "PartitionResponses": [{"Index": 3, "BaseOffset": 4711}]}]});
+    let produce = Exchange::new("Produce", 11, &request, &response);
+    let request = json!({"MaxWaitMs": 500, "MinBytes": 1, "Topics": [
+        {"Partitions": [{"Partition": 3, "FetchOffset": 4711}]}]});
+    let response = json!({"Responses": [{"Partitions": [
+        {"PartitionIndex": 3, "HighWatermark": 6000, "Records": records(1_000_000)}]}]});
+    let fetch = Exchange::new("Fetch", 17, &request, &response);
+    [produce, fetch, heartbeat()].map(|it| [it.request(0), it.response(0)])
 }
 
 #[derive(Clone, Copy)]
@@ -94,7 +111,7 @@ impl Load {
 }
 
 /// Answers each request with the next response, until the client disconnects.
-fn respond(mut socket: TcpStream, mut responses: Vec<Vec<u8>>) {
+pub fn respond(mut socket: TcpStream, mut responses: Vec<Vec<u8>>) {
     socket.set_nodelay(true).unwrap();
     let (mut size, mut request) = ([0; 4], vec![0; 1 << 17]);
     for idx in (0..responses.len()).cycle() {
