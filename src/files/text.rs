@@ -2,7 +2,7 @@
 //! editors add the mark, and PowerShell's `>` writes UTF-16.
 
 use std::{
-    fs::{self, File},
+    fs::File,
     io::{self, ErrorKind, Read, Seek, SeekFrom},
     path::{Path, PathBuf},
 };
@@ -53,34 +53,49 @@ pub(crate) struct TextFile {
     encoding: Encoding,
     /// Number of bytes decoded so far.
     len: u64,
+    /// The last of those bytes. If the file no longer has them, it has been replaced.
+    tail: Vec<u8>,
 }
 
 impl TextFile {
     /// Reads the present content of `path`.
     pub(crate) fn read(path: &Path, limit: u64) -> io::Result<(TextFile, String)> {
-        let bytes = read_limited(File::open(path)?, limit)?;
-        let mut file = TextFile {
+        let mut file = TextFile::new(path, limit);
+        file.read_appended().map(|text| (file, text))
+    }
+
+    /// A file that has not been read and need not exist.
+    pub(crate) fn new(path: &Path, limit: u64) -> TextFile {
+        TextFile {
             path: path.to_owned(),
             limit,
-            encoding: Encoding::detect(&bytes),
+            encoding: Encoding::Utf8,
             len: 0,
-        };
-        let text = file.decode(&bytes);
-        Ok((file, text))
+            tail: Vec::new(),
+        }
     }
 
     pub(crate) fn path(&self) -> &Path {
         &self.path
     }
 
-    /// Reads what has been appended since the last read.
+    /// Reads what has been appended since the last read, or a line break and all of a file that
+    /// has been replaced.
     pub(crate) fn read_appended(&mut self) -> io::Result<String> {
-        if fs::metadata(&self.path)?.len() <= self.len {
-            return Ok(String::new());
-        }
         let mut file = File::open(&self.path)?;
-        file.seek(SeekFrom::Start(self.len))?;
-        Ok(self.decode(&read_limited(file, self.limit)?))
+        // A pipe cannot seek, but is read only once.
+        if self.len > 0 {
+            file.seek(SeekFrom::Start(self.len - self.tail.len() as u64))?;
+        }
+        let bytes = read_limited(file, self.limit)?;
+        let Some(new) = bytes.strip_prefix(self.tail.as_slice()) else {
+            *self = TextFile::new(&self.path, self.limit);
+            return Ok(format!("\n{}", self.read_appended()?));
+        };
+        if self.len == 0 {
+            self.encoding = Encoding::detect(new);
+        }
+        Ok(self.decode(new))
     }
 
     /// Leaves half a UTF-16 code unit for the next read.
@@ -90,6 +105,9 @@ impl TextFile {
             Encoding::Utf16(_) => bytes.as_chunks::<2>().0.as_flattened(),
         };
         self.len += whole.len() as u64;
+        self.tail
+            .extend(whole.rchunks(64).next().unwrap_or_default());
+        self.tail.drain(..self.tail.len().saturating_sub(64));
         without_marks(self.encoding.decode(whole).0)
     }
 }
@@ -149,6 +167,8 @@ fn without_marks(text: String) -> String {
 
 #[cfg(test)]
 mod tests {
+    use std::fs;
+
     use super::*;
 
     fn utf16(text: &str, unit: fn(u16) -> [u8; 2]) -> Vec<u8> {

@@ -49,6 +49,7 @@ mod index_files;
 mod inputs;
 mod internal_topics;
 mod json;
+mod key_logs;
 mod large_batches;
 #[path = "../fuzz/layers/mod.rs"]
 mod layers;

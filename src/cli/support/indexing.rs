@@ -88,19 +88,23 @@ pub(super) fn new_session(
     args: &InputArgs,
     open_capture: impl FnOnce() -> anyhow::Result<Capture>,
 ) -> anyhow::Result<Session> {
-    let tls_keys = args
+    let keylog = args
         .auxiliary
         .keylog
         .as_deref()
-        .map(KeyLogFile::open)
-        .transpose();
+        .map(KeyLogFile::open_unfinished);
+    let (keylog, error_unless_live) = keylog.transpose().context("--keylog")?.unzip();
     let options = Options {
         ports: args.port.clone(),
-        keylog: tls_keys.context("--keylog")?,
+        keylog,
         ..Options::default()
     };
     let cluster = read_topic_ids(&args.auxiliary.topic_ids).context("--topic-ids")?;
-    Ok(Session::new(open_capture()?, options).with_cluster(cluster))
+    let capture = open_capture()?;
+    if let Some(error) = error_unless_live.flatten().filter(|_| !capture.is_live()) {
+        return Err(error).context("--keylog");
+    }
+    Ok(Session::new(capture, options).with_cluster(cluster))
 }
 
 /// Opens and completely indexes `paths`, then prints notes about the capture to standard error. For

@@ -66,7 +66,7 @@ impl<'s> Excerpt<'s> {
     ) -> Excerpt<'s> {
         let mut selection = Selection::default();
         let mut is_decrypted = false;
-        let mut randoms = HashSet::new();
+        let mut key_log_ids = HashSet::new();
         for exchange in exchanges.take_while(|_| !(options.stop)()) {
             // Lock for one exchange at a time, so that live input is still indexed.
             let index = session.index();
@@ -74,7 +74,7 @@ impl<'s> Excerpt<'s> {
                 continue;
             };
             let ends = (connection.client, connection.server);
-            randoms.extend(index.client_random(exchange.connection));
+            key_log_ids.extend(index.key_log_ids(exchange.connection));
             // The mechanism of a raw SASL token is only known from the earlier handshake.
             if connection.tls.is_some() || exchange.kind == Kind::SaslToken {
                 is_decrypted |= connection.tls.is_some_and(|tls| tls.is_decrypted);
@@ -98,7 +98,7 @@ impl<'s> Excerpt<'s> {
             numbers: HashSet::new(),
             survey: WriterProfile::default().prefer(options.format),
             is_decrypted,
-            key_log: key_log.map_or_else(Vec::new, |log| log.lines_for(&randoms)),
+            key_log: key_log.map_or_else(Vec::new, |log| log.lines_for(&key_log_ids)),
             full_connections: selection.full_connections.clone(),
             payloads: HashMap::new(),
         };

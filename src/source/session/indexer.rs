@@ -67,6 +67,7 @@ impl<'s, 'a> Indexer<'s, 'a> {
         }
         let rows = RowWriter::new(self.capture, index, &mut self.summaries);
         let mut receiver = FlowReceiver::new(&mut self.connections, &mut self.tls, rows);
+        receiver.use_new_secrets();
         let next = match batch.more {
             MorePackets::Yes => NextBatch::AtOnce,
             MorePackets::Later | MorePackets::No => NextBatch::Unknown,

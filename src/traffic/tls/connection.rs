@@ -24,6 +24,11 @@ impl Tls {
         self.state.negotiated.client_random.as_ref()
     }
 
+    /// The session id in the ServerHello, which identifies a TLS 1.2 session too; empty for none.
+    pub(crate) fn session_id(&self) -> &[u8] {
+        self.state.negotiated.session_id()
+    }
+
     /// The server name (SNI) in the ClientHello.
     pub fn server_name(&self) -> Option<&str> {
         self.state.negotiated.server_name.as_deref()

@@ -137,7 +137,12 @@ impl Negotiated {
     }
 
     fn secrets<'k>(&self, keys: &'k KeyLog) -> Option<&'k Secrets> {
-        keys.session(self.client_random.as_ref()?)
+        keys.session(self.client_random.as_ref()?, self.session_id())
+    }
+
+    /// The session id in the ServerHello, or an empty one.
+    pub(super) fn session_id(&self) -> &[u8] {
+        self.server_hello.as_ref().map_or(&[], |it| &it.session_id)
     }
 
     /// Whether the connection uses TLS 1.3; `None` while the version is unknown.

@@ -45,6 +45,7 @@ pub(super) struct ClientHello {
 pub(super) struct ServerHello {
     pub(super) version: Version,
     pub(super) random: [u8; 32],
+    pub(super) session_id: Box<[u8]>,
     pub(super) suite: Suite,
     pub(super) compressed: bool,
     /// The encrypt_then_mac extension (RFC 7366) was negotiated.
@@ -186,14 +187,23 @@ fn server_name(mut cursor: Cursor<'_>) -> Result<Option<Box<str>>, Fault> {
     Ok(None)
 }
 
+/// The session id, if `bytes` start with the record of a ServerHello.
+pub(crate) fn peek_session_id(bytes: &[u8]) -> Option<Box<[u8]>> {
+    // Two headers, the version and the random precede it.
+    let (&[22, _, _, _, _, 2, .., len], rest) = bytes.split_first_chunk::<44>()? else {
+        return None;
+    };
+    rest.get(..len.into()).map(Into::into)
+}
+
 fn server_hello(mut cursor: Cursor<'_>) -> Result<ServerHello, Fault> {
     let version = Version(cursor.u16()?);
     let random = cursor.array()?;
     let session_id = usize::from(cursor.u8()?);
-    cursor.take(session_id)?;
     let mut hello = ServerHello {
         version,
         random,
+        session_id: cursor.take(session_id)?.into(),
         suite: Suite(cursor.u16()?),
         compressed: cursor.u8()? != 0,
         encrypt_then_mac: false,
@@ -255,6 +265,7 @@ mod tests {
                 HandshakeMessage::ServerHello(ServerHello {
                     version: Version::TLS13,
                     random: [7; 32],
+                    session_id: Box::new([1, 2, 3]),
                     suite: Suite(0x1301),
                     compressed: false,
                     encrypt_then_mac: true,

@@ -1,5 +1,6 @@
 //! Parses key logs (RFC 9850, formerly the NSS Key Log Format): lines of `LABEL CLIENT_RANDOM
-//! SECRET`, the last two in hex.
+//! SECRET`, the last two in hex. OpenSSL's `RSA Session-ID:ID Master-Key:SECRET` gives the master
+//! secret of every TLS 1.2 connection whose ServerHello has that session id, resumed ones included.
 //!
 //! Lines with unknown labels are skipped, as the format requires. Invalid lines are reported by
 //! number and never by content, which may be secret.
@@ -13,6 +14,7 @@ use super::limits;
 #[derive(Default)]
 pub struct KeyLog {
     sessions: HashMap<Random, Secrets>,
+    by_session_id: HashMap<Box<[u8]>, Secrets>,
     n_lines: u64,
     /// The start of an unterminated line.
     partial_line: Vec<u8>,
@@ -131,9 +133,14 @@ impl KeyLog {
         }
     }
 
+    /// Uses the secret in an unterminated line, which may still be continued.
+    pub(crate) fn try_partial_line(&mut self) {
+        let _ = self.parse_line(&self.partial_line.clone());
+    }
+
     /// Number of sessions with at least one secret.
     pub fn n_sessions(&self) -> usize {
-        self.sessions.len()
+        self.sessions.len() + self.by_session_id.len()
     }
 
     /// Number of lines read so far.
@@ -151,8 +158,19 @@ impl KeyLog {
         self.sessions.contains_key(random)
     }
 
-    pub(super) fn session(&self, random: &Random) -> Option<&Secrets> {
-        self.sessions.get(random)
+    /// Whether the log has the secrets for all application data. TLS 1.3 logs them last.
+    pub(crate) fn is_complete(&self, random: &Random, session_id: &[u8]) -> bool {
+        let has = |label| {
+            self.session(random, session_id)
+                .is_some_and(|it| it.of(label).is_some())
+        };
+        has(Label::Master) || has(Label::ClientTraffic) && has(Label::ServerTraffic)
+    }
+
+    pub(super) fn session(&self, random: &Random, session_id: &[u8]) -> Option<&Secrets> {
+        self.sessions
+            .get(random)
+            .or_else(|| self.by_session_id.get(session_id))
     }
 
     pub(super) fn randoms(&self) -> impl Iterator<Item = &Random> {
@@ -189,33 +207,41 @@ impl KeyLog {
                 .count();
             return Err(KeyLogFault::Words { found });
         };
-        let Some(label) = Label::ALL
+        let session_id = random
+            .strip_prefix(b"Session-ID:")
+            .filter(|_| name == b"RSA");
+        let label = Label::ALL
             .into_iter()
-            .find(|label| label.name().as_bytes() == name)
-        else {
-            return Ok(());
+            .find(|label| label.name().as_bytes() == name);
+        let (label, id, secret) = match (label, session_id, secret.strip_prefix(b"Master-Key:")) {
+            (Some(label), ..) => (label, random, secret),
+            // A session without an id cannot be recognised.
+            (_, Some(id @ [_, ..]), Some(secret)) => (Label::Master, id, secret),
+            _ => return Ok(()),
         };
         // The column at which `word`, a subslice of `line`, starts.
         let column = |word: &[u8]| word.as_ptr() as usize - line.as_ptr() as usize + 1;
-        let random_bytes: Random = unhex(random)
-            .map_err(|at| KeyLogFault::Digit {
-                column: column(random) + at,
-            })?
-            .try_into()
-            .map_err(|_| KeyLogFault::Random {
-                found: random.len(),
-            })?;
+        let id_bytes = unhex(id).map_err(|at| KeyLogFault::Digit {
+            column: column(id) + at,
+        })?;
+        let random = Random::try_from(id_bytes.as_slice());
+        if random.is_err() && session_id.is_none() {
+            return Err(KeyLogFault::Random { found: id.len() });
+        }
         let secret_bytes = unhex(secret).map_err(|at| KeyLogFault::Digit {
             column: column(secret) + at,
         })?;
         if secret.len() % 2 != 0 || !label.lengths().contains(&secret_bytes.len()) {
             return Err(KeyLogFault::Secret {
-                label: label.name(),
+                label: session_id.map_or(label.name(), |_| "Master-Key"),
                 found: secret.len(),
                 expected: label.digits(),
             });
         }
-        let secrets = self.sessions.entry(random_bytes).or_default();
+        let secrets = match (random, session_id) {
+            (Ok(random), None) => self.sessions.entry(random).or_default(),
+            _ => self.by_session_id.entry(id_bytes.into()).or_default(),
+        };
         if let Some(slot) = secrets.secrets.get_mut(label as usize) {
             *slot = Some(secret_bytes.into());
         }
@@ -321,9 +347,9 @@ mod tests {
         let log = log(&text);
         assert_eq!(log.bad_lines(), (&[][..], 0));
         assert_eq!((log.n_sessions(), log.n_lines()), (2, 6));
-        let master = log.session(&[0xaa; 32]).unwrap();
+        let master = log.session(&[0xaa; 32], &[]).unwrap();
         assert_eq!(master.of(Label::Master), Some(&[0x0f; 48][..]));
-        let traffic = log.session(&[0xbb; 32]).unwrap();
+        let traffic = log.session(&[0xbb; 32], &[]).unwrap();
         assert_eq!(traffic.of(Label::ServerTraffic), Some(&[0x23; 32][..]));
         assert_eq!(traffic.of(Label::ClientTraffic), None);
     }

@@ -59,10 +59,12 @@ impl<'a> ConnectionTable<'a> {
             let Some(Some(connection)) = self.slots.get_mut(idx as usize) else {
                 continue;
             };
-            if let Transport::Undetected(events) = &mut connection.transport {
-                events
-                    .iter_mut()
-                    .for_each(|event| event.discard_before(packet));
+            match &mut connection.transport {
+                Transport::Undetected(all) => {
+                    all.iter_mut().for_each(|it| it.discard_before(packet))
+                }
+                Transport::Tls(tls) => tls.discard_before(packet),
+                Transport::Plaintext => {}
             }
             let is_kafka = connection.streams.conversation.client().is_some();
             n_bytes += connection.streams.discard_before(packet) * u64::from(is_kafka);
@@ -105,6 +107,23 @@ impl<'w, 's, 'a> FlowReceiver<'w, 's, 'a> {
             tls,
             rows,
             input: InputCache::default(),
+        }
+    }
+
+    /// Decrypts the connections that waited for lines which a live key log now has.
+    pub(crate) fn use_new_secrets(&mut self) {
+        if !self.tls.has_new_secrets() {
+            return;
+        }
+        let ConnectionTable { slots, framer, .. } = &mut *self.connections;
+        for idx in slots.indexes() {
+            if let Some(Some(connection)) = slots.get_mut(idx as usize)
+                && let Transport::Tls(tls) = &mut connection.transport
+            {
+                let streams = &mut connection.streams;
+                streams.apply_decrypted(self.tls.retry(tls, self.rows.index));
+                framer.index_backlog(streams, &mut self.rows);
+            }
         }
     }
 

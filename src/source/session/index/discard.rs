@@ -77,7 +77,7 @@ impl Index {
         self.timelines.remove(finished);
         self.server_names.retain(|n, _| is_open(n));
         self.proxy_headers.retain(|n, _| is_open(n));
-        self.client_randoms.retain(|n, _| is_open(n));
+        self.key_log_ids.retain(|n, _| is_open(n));
         self.tls_outlines.retain(|n, _| is_open(n));
         self.revision += 1;
     }

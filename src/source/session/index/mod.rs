@@ -59,8 +59,8 @@ pub struct Index {
     server_names: HashMap<u32, Box<str>>,
     /// PROXY protocol headers, by connection number.
     proxy_headers: HashMap<u32, ProxyHeader>,
-    /// ClientHello randoms, which identify sessions in a key log, by connection number.
-    client_randoms: HashMap<u32, [u8; 32]>,
+    /// Client randoms and session ids, which identify sessions in a key log, by connection number.
+    key_log_ids: HashMap<u32, [Box<[u8]>; 2]>,
     /// The first records of finished TLS connections, by connection number.
     tls_outlines: HashMap<u32, Outline>,
     names: Vec<Arc<str>>,
@@ -383,13 +383,13 @@ impl Index {
         self.tls_outlines.get(&n)
     }
 
-    pub(super) fn set_client_random(&mut self, n: u32, random: [u8; 32]) {
-        self.client_randoms.insert(n, random);
+    pub(super) fn set_key_log_ids(&mut self, n: u32, ids: [&[u8]; 2]) {
+        self.key_log_ids.insert(n, ids.map(Into::into));
     }
 
-    /// The ClientHello random of connection `n`, if it was captured.
-    pub(super) fn client_random(&self, n: u32) -> Option<[u8; 32]> {
-        self.client_randoms.get(&n).copied()
+    /// The client random and the session id of connection `n`, if they were captured.
+    pub(super) fn key_log_ids(&self, n: u32) -> impl Iterator<Item = Box<[u8]>> {
+        self.key_log_ids.get(&n).into_iter().flatten().cloned()
     }
 
     /// Sets the server name of connection `n`, unless it already has one.

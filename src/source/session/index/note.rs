@@ -111,6 +111,9 @@ impl fmt::Display for Note {
                 n_sessions,
             } => {
                 let name = name.as_deref().unwrap_or(EMBEDDED_KEY_LOG);
+                if *n_unknown == 0 {
+                    return write!(f, "{name}: no secrets were read");
+                }
                 write!(
                     f,
                     "{name}: no secrets for {n_unknown} of {n_sessions} TLS sessions, which \

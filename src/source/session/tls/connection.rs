@@ -1,7 +1,7 @@
 //! The TLS state of one connection.
 
 use std::collections::VecDeque;
-use std::mem;
+use std::{mem, time::Instant};
 
 use super::keyring::Keyring;
 use crate::source::session::{
@@ -24,6 +24,9 @@ pub(crate) struct TlsConnection {
     proxy_header_left: Both<u64>,
     /// The client random whose secrets were last looked up.
     pub(super) requested_random: Option<[u8; 32]>,
+    /// When that was, and the session id in a ServerHello that waits for them.
+    pub(super) requested_at: Instant,
+    pub(super) session_id: Option<Box<[u8]>>,
     /// Buffered events of both directions; `Some` while the connection waits for secrets.
     pub(super) awaiting_secrets: Option<Vec<StreamEvent>>,
     /// Buffered events of the direction that waits for the peer's hello.
@@ -42,10 +45,20 @@ impl TlsConnection {
             streams: Both::default(),
             proxy_header_left: proxy_header_len,
             requested_random: None,
+            requested_at: Instant::now(),
+            session_id: None,
             awaiting_secrets: None,
             awaiting_hello: Vec::new(),
             reported: TlsFacts::default(),
         }
+    }
+
+    /// Turns buffered data from the packets before `packet` into gaps.
+    pub(crate) fn discard_before(&mut self, packet: u64) {
+        let events = self.awaiting_secrets.iter_mut().flatten();
+        events
+            .chain(&mut self.awaiting_hello)
+            .for_each(|event| event.discard_before(packet));
     }
 
     pub(super) fn peer(&self, end: End) -> Peer {
@@ -91,8 +104,8 @@ impl TlsConnection {
         if let Some(name) = self.tls.server_name() {
             index.set_server_name(idx + 1, name);
         }
-        if let Some(&random) = self.tls.client_random() {
-            index.set_client_random(idx + 1, random);
+        if let Some(random) = self.tls.client_random() {
+            index.set_key_log_ids(idx + 1, [random, self.tls.session_id()]);
         }
         match facts.refusal {
             None | Some(DecryptionFailure::NoSession) => {}

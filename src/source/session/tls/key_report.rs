@@ -30,7 +30,7 @@ impl KeyReport {
                 n_more: n_bad - 1,
             });
         }
-        if self.n_without_secrets > 0 && !keyring.is_empty() {
+        if self.n_without_secrets > 0 && !keyring.is_empty() || keyring.file_problem().is_some() {
             index.add_capture_note(Subject::NotInKeyLog {
                 name: keyring.name(),
                 n_unknown: self.n_without_secrets,

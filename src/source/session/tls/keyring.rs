@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 use std::io;
 use std::path::Path;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use thiserror::Error;
 
@@ -11,11 +11,14 @@ use crate::files::TextFile;
 use crate::traffic::capture::{Capture, PacketReader, Step};
 use crate::traffic::tls::{BadLine, KeyLog};
 
-/// An opened TLS key log: its content at that time, and the file for reading later additions.
+/// An opened TLS key log. Clones share what is read from it later.
 #[derive(Clone)]
-pub struct KeyLogFile {
+pub struct KeyLogFile(Arc<Mutex<Content>>);
+
+struct Content {
     file: TextFile,
-    text: Arc<[u8]>,
+    /// Everything read so far, also from files that have been replaced.
+    text: String,
 }
 
 /// Why a key log cannot be used.
@@ -44,48 +47,58 @@ impl KeyLogFile {
     /// # Errors
     /// The file cannot be read or contains no secrets.
     pub fn open(path: &Path) -> Result<KeyLogFile, KeyLogError> {
-        let name = path.display().to_string();
-        let read = TextFile::read(path, MAX_KEY_LOG_BYTES);
-        let (file, text) = read.map_err(|source| KeyLogError::Read {
-            name: name.clone(),
-            source,
-        })?;
-        let mut log = KeyLog::new();
-        log.extend(text.as_bytes());
-        log.end();
-        match (log.n_sessions(), log.bad_lines().0.first()) {
-            (0, Some(first)) => Err(KeyLogError::Broken {
-                name,
-                first: first.clone(),
-            }),
-            (0, None) => Err(KeyLogError::Nothing {
-                name,
-                n_lines: log.n_lines(),
-            }),
-            _ => Ok(KeyLogFile {
-                file,
-                text: text.into_bytes().into(),
-            }),
-        }
+        let (file, if_final) = KeyLogFile::open_unfinished(path)?;
+        if_final.map_or(Ok(file), Err)
     }
 
-    /// The lines for the sessions with these client randoms.
-    pub(crate) fn lines_for(&self, randoms: &HashSet<[u8; 32]>) -> Vec<u8> {
-        let hex = |random: &[u8; 32]| -> String {
-            let digits = random.iter().map(|byte| format!("{byte:02x}"));
-            digits.collect()
+    /// Opens a key log that may still be missing or without secrets. In that case, also returns
+    /// the error for a caller that cannot wait.
+    pub(crate) fn open_unfinished(
+        path: &Path,
+    ) -> Result<(KeyLogFile, Option<KeyLogError>), KeyLogError> {
+        let name = path.display().to_string();
+        let mut file = TextFile::new(path, MAX_KEY_LOG_BYTES);
+        let (text, error) = match file.read_appended() {
+            Ok(text) => (text, None),
+            Err(source) if source.kind() == io::ErrorKind::NotFound => {
+                (String::new(), Some(source))
+            }
+            Err(source) => return Err(KeyLogError::Read { name, source }),
         };
-        let wanted: HashSet<String> = randoms.iter().map(hex).collect();
-        let is_wanted = |line: &&[u8]| {
-            let mut words = line
-                .split(u8::is_ascii_whitespace)
-                .filter(|w| !w.is_empty());
-            let random = words.nth(1).map(<[u8]>::to_ascii_lowercase);
-            let random = random.and_then(|random| String::from_utf8(random).ok());
-            random.is_some_and(|random| wanted.contains(&random))
+        let mut log = KeyLog::new();
+        log.extend(text.as_bytes());
+        let has_bad_line = log.bad_lines().1 > 0;
+        log.end();
+        let n_lines = log.n_lines();
+        let error = match (error, log.n_sessions(), log.bad_lines().0.first().cloned()) {
+            (Some(source), ..) => Some(KeyLogError::Read { name, source }),
+            (_, 0, Some(first)) if has_bad_line => return Err(KeyLogError::Broken { name, first }),
+            (_, 0, Some(first)) => Some(KeyLogError::Broken { name, first }),
+            (_, 0, None) => Some(KeyLogError::Nothing { name, n_lines }),
+            _ => None,
         };
-        let lines = self.text.split(|&byte| byte == b'\n').filter(is_wanted);
-        lines.flat_map(|line| [line, b"\n"].concat()).collect()
+        Ok((
+            KeyLogFile(Arc::new(Mutex::new(Content { file, text }))),
+            error,
+        ))
+    }
+
+    fn content(&self) -> MutexGuard<'_, Content> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The lines for the sessions with these client randoms or session ids.
+    pub(crate) fn lines_for(&self, ids: &HashSet<Box<[u8]>>) -> Vec<u8> {
+        let hex = |id: &[u8]| String::from_iter(id.iter().map(|byte| format!("{byte:02x}")));
+        let wanted: HashSet<String> = ids.iter().map(|id| hex(id)).collect();
+        let is_wanted = |line: &&str| {
+            let id = line.split_ascii_whitespace().nth(1).unwrap_or_default();
+            let id = id.trim_start_matches("Session-ID:");
+            !id.is_empty() && wanted.contains(&id.to_ascii_lowercase())
+        };
+        let text = &self.content().text;
+        let lines = text.split('\n').filter(is_wanted);
+        String::from_iter(lines.flat_map(|line| [line, "\n"])).into_bytes()
     }
 }
 
@@ -118,9 +131,13 @@ pub(super) struct Keyring {
 /// The key log file, from which later additions are read.
 #[derive(Debug)]
 struct FollowedFile {
-    text: TextFile,
-    /// Whether to check for additions: the key log is a regular file and the capture is live.
+    log: KeyLogFile,
+    /// The length of its text that has been parsed.
+    n_parsed: usize,
+    /// Whether to check for additions: the key log is not a pipe and the capture is live.
     grows: bool,
+    /// Why the last check failed.
+    error: Option<io::ErrorKind>,
 }
 
 /// The secrets type of a TLS key log (draft-ietf-opsawg-pcapng, 4.7).
@@ -133,14 +150,18 @@ impl Keyring {
             ..Keyring::default()
         };
         if let Some(file) = file {
-            keyring.log.extend(&file.text);
-            let grows = file.file.path().is_file() && capture.is_live();
-            if !grows {
-                keyring.log.end();
+            let Content { file: source, text } = &*file.content();
+            keyring.log.extend(text.as_bytes());
+            let grows = capture.is_live() && (source.path().is_file() || !source.path().exists());
+            match grows {
+                true => keyring.log.try_partial_line(),
+                false => keyring.log.end(),
             }
             keyring.file = Some(FollowedFile {
-                text: file.file.clone(),
+                log: file.clone(),
+                n_parsed: text.len(),
                 grows,
+                error: None,
             });
         }
         keyring
@@ -155,20 +176,37 @@ impl Keyring {
         &self.log
     }
 
-    /// The path of the key log file, for messages.
+    /// The path of the key log file for messages, with the reason if it gave no secrets.
     pub(super) fn name(&self) -> Option<String> {
-        let file = self.file.as_ref()?;
-        Some(file.text.path().display().to_string())
+        let problem = self.file_problem().map(|problem| format!(" ({problem})"));
+        let content = self.file.as_ref()?.log.content();
+        Some(content.file.path().display().to_string() + &problem.unwrap_or_default())
+    }
+
+    /// Why nothing has been read from the key log file, if that is so.
+    pub(super) fn file_problem(&self) -> Option<String> {
+        Some(
+            match self.file.as_ref().filter(|file| file.n_parsed == 0)?.error {
+                Some(io::ErrorKind::NotFound) => "never appeared".to_owned(),
+                Some(error) => error.to_string(),
+                None => "stayed empty".to_owned(),
+            },
+        )
     }
 
     /// Whether more secrets may still appear.
     pub(super) fn may_grow(&self) -> bool {
-        self.may_have_embedded || self.file.as_ref().is_some_and(|file| file.grows)
+        self.may_have_embedded || self.is_following()
     }
 
-    /// Whether there are secrets for this client random. If not, reloads the sources first.
-    pub(super) fn find(&mut self, random: &[u8; 32], capture: &Capture) -> bool {
-        if self.log.has(random) {
+    /// Whether the key log file may still grow.
+    pub(super) fn is_following(&self) -> bool {
+        self.file.as_ref().is_some_and(|file| file.grows)
+    }
+
+    /// Whether a session has all its secrets. If not, reloads the sources first.
+    pub(super) fn find(&mut self, random: &[u8; 32], session_id: &[u8], capture: &Capture) -> bool {
+        if self.log.is_complete(random, session_id) {
             return true;
         }
         if self.may_have_embedded {
@@ -187,13 +225,21 @@ impl Keyring {
             }
             self.n_blocks = secrets.len();
         }
-        if let Some(file) = &mut self.file
-            && file.grows
-            && let Ok(text) = file.text.read_appended()
-        {
-            self.log.extend(text.as_bytes());
-        }
-        self.log.has(random)
+        self.read_file();
+        self.log.is_complete(random, session_id)
+    }
+
+    /// Reads the additions to the key log file.
+    pub(super) fn read_file(&mut self) {
+        let Some(followed) = self.file.as_mut().filter(|file| file.grows) else {
+            return;
+        };
+        let Content { file, text } = &mut *followed.log.content();
+        let read = file.read_appended().map(|new| text.push_str(&new));
+        followed.error = read.err().map(|error| error.kind());
+        let new = text.get(followed.n_parsed..).unwrap_or_default();
+        self.log.extend(new.as_bytes());
+        followed.n_parsed = text.len();
     }
 }
 
@@ -201,7 +247,7 @@ impl Keyring {
 impl std::fmt::Debug for KeyLogFile {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("KeyLogFile")
-            .field("path", &self.file.path())
+            .field("path", &self.content().file.path())
             .finish_non_exhaustive()
     }
 }

@@ -18,12 +18,13 @@ pub(super) use decryptor::Plaintext;
 pub use keyring::{KeyLogError, KeyLogFile};
 pub(super) use keyring::{TLS_KEY_LOG, waits_for_secrets};
 
-use std::vec::Drain;
+use std::time::{Duration, Instant};
+use std::{mem, thread, vec::Drain};
 
 use super::index::Index;
 use super::stream_event::StreamEvent;
 use crate::traffic::capture::Capture;
-use crate::traffic::tls::Peer;
+use crate::traffic::tls::{Peer, peek_session_id};
 use decryptor::Decryptor;
 use key_report::KeyReport;
 use keyring::Keyring;
@@ -38,6 +39,13 @@ const MAX_AWAITING_HELLO: usize = 1 << 12;
 /// The same limit over all connections: tens of megabytes if a capture has only client traffic.
 const MAX_TOTAL_AWAITING_HELLO: usize = 1 << 18;
 
+/// How long after a handshake indexing pauses for a live key log, if the connection has ended or
+/// cannot buffer more.
+const KEY_LOG_GRACE: Duration = Duration::from_secs(1);
+
+/// The time without pauses after one in vain, since other clients' secrets never appear.
+const KEY_LOG_BACKOFF: Duration = Duration::from_secs(60);
+
 /// The TLS state shared by all connections of a capture.
 pub(super) struct TlsStage<'a> {
     capture: &'a Capture,
@@ -46,6 +54,9 @@ pub(super) struct TlsStage<'a> {
     /// Events that wait for a hello, over all connections.
     n_awaiting_hello: usize,
     report: KeyReport,
+    /// The number of key log lines at the last [`TlsStage::has_new_secrets`].
+    n_lines_seen: u64,
+    paused_in_vain_at: Option<Instant>,
 }
 
 impl<'a> TlsStage<'a> {
@@ -60,6 +71,8 @@ impl<'a> TlsStage<'a> {
             decryptor: Decryptor::new(capture, records),
             n_awaiting_hello: 0,
             report: KeyReport::default(),
+            n_lines_seen: 0,
+            paused_in_vain_at: None,
         }
     }
 
@@ -74,6 +87,10 @@ impl<'a> TlsStage<'a> {
         if let Some(buffered) = &mut connection.awaiting_secrets {
             buffered.push(event);
             let is_full = buffered.len() > MAX_AWAITING_SECRETS;
+            if let (StreamEvent::Data { run, .. }, None) = (event, &connection.session_id) {
+                let bytes = self.capture.bytes(run.piece.place, run.piece.len as usize);
+                connection.session_id = peek_session_id(bytes);
+            }
             if self.find_secrets(connection) || is_full {
                 self.stop_awaiting_secrets(connection, index);
             }
@@ -81,11 +98,30 @@ impl<'a> TlsStage<'a> {
             self.decrypt_or_buffer(connection, event, index);
             let random = connection.tls.client_random().copied();
             if random.is_some() && connection.requested_random != random {
-                connection.requested_random = random;
+                (connection.requested_random, connection.requested_at) = (random, Instant::now());
                 let must_wait = !self.find_secrets(connection) && self.keyring.may_grow();
                 connection.awaiting_secrets = must_wait.then(Vec::new);
             }
             self.resume_ready_peers(connection, index);
+        }
+        self.decryptor.take_plaintext()
+    }
+
+    /// Whether a live key log has grown since the last call.
+    pub(super) fn has_new_secrets(&mut self) -> bool {
+        self.keyring.read_file();
+        let n_lines = self.keyring.log().n_lines();
+        self.keyring.is_following() && mem::replace(&mut self.n_lines_seen, n_lines) < n_lines
+    }
+
+    /// Returns the plaintext of a connection whose secrets have appeared since its last event.
+    pub(super) fn retry(
+        &mut self,
+        connection: &mut TlsConnection,
+        index: &mut Index,
+    ) -> Drain<'_, Plaintext> {
+        if connection.awaiting_secrets.is_some() && self.find_secrets(connection) {
+            self.stop_awaiting_secrets(connection, index);
         }
         self.decryptor.take_plaintext()
     }
@@ -104,7 +140,7 @@ impl<'a> TlsStage<'a> {
         }
         connection.tls.finish();
         connection.update_index(&self.keyring, index);
-        let outline = std::mem::take(&mut connection.outline);
+        let outline = mem::take(&mut connection.outline);
         index.set_tls_outline(connection.connection_idx + 1, outline);
         self.report.count(connection.facts());
         self.decryptor.take_plaintext()
@@ -117,12 +153,24 @@ impl<'a> TlsStage<'a> {
 
     fn find_secrets(&mut self, connection: &TlsConnection) -> bool {
         let random = connection.requested_random;
-        random.is_some_and(|random| self.keyring.find(&random, self.capture))
+        let id = connection.session_id.as_deref().unwrap_or_default();
+        random.is_some_and(|random| self.keyring.find(&random, id, self.capture))
     }
 
     /// Processes the events that waited for secrets, whether or not the secrets have appeared.
     fn stop_awaiting_secrets(&mut self, connection: &mut TlsConnection, index: &mut Index) {
-        self.find_secrets(connection);
+        let mut may_pause = connection.awaiting_secrets.is_some()
+            && self.keyring.is_following()
+            && connection.requested_at.elapsed() < KEY_LOG_GRACE
+            && self
+                .paused_in_vain_at
+                .is_none_or(|at| at.elapsed() > KEY_LOG_BACKOFF);
+        while !self.find_secrets(connection) && may_pause {
+            thread::sleep(KEY_LOG_GRACE / 50);
+            if connection.requested_at.elapsed() >= KEY_LOG_GRACE {
+                (self.paused_in_vain_at, may_pause) = (Some(Instant::now()), false);
+            }
+        }
         let buffered = connection.awaiting_secrets.take().unwrap_or_default();
         self.resume_ready_peers(connection, index);
         for event in buffered {
@@ -170,7 +218,7 @@ impl<'a> TlsStage<'a> {
         is_early: bool,
         index: &mut Index,
     ) {
-        let buffered = std::mem::take(&mut connection.awaiting_hello);
+        let buffered = mem::take(&mut connection.awaiting_hello);
         self.n_awaiting_hello -= buffered.len();
         let (decryptor, keyring) = (&mut self.decryptor, &self.keyring);
         decryptor.resume(connection, peer, is_early, keyring, index);
