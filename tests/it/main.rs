@@ -32,6 +32,7 @@ mod error_column;
 mod examples;
 mod exchange_fields;
 mod export;
+mod exported_pdus;
 mod external_schemas;
 mod faulty_peers;
 mod field_meanings;

@@ -10,6 +10,7 @@
 mod annotation;
 mod compat;
 mod error;
+mod exported_pdu;
 mod file_offset;
 mod follow;
 mod format;
@@ -151,6 +152,7 @@ impl Capture {
         let mut sources = Vec::new();
         for (rank, input) in inputs.iter().enumerate() {
             let content = Content::open(input, rank, &scheduler);
+            let content = content.and_then(|content| exported_pdu::convert(content, &scheduler));
             let opened = content.and_then(|content| Opened::new(content, &scheduler));
             match (opened, input) {
                 (Ok(opened), _) => {

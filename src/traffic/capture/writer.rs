@@ -116,18 +116,35 @@ impl<W: Write> CaptureWriter<W> {
             let len = u32::try_from(bytes.len()).unwrap_or(0);
             writer.block(SECRETS, &[&kind.to_le_bytes(), &len.to_le_bytes(), bytes])?;
         }
-        for link in writer.links.clone() {
-            let mut interface = Vec::new();
-            interface.put_u16_le(link.0);
-            interface.put_u16_le(0);
-            interface.put_u32_le(SNAP_LEN);
-            interface.put_u16_le(TIME_RESOLUTION);
-            interface.put_u16_le(1);
-            // Nanosecond resolution, padding, and the end of the options.
-            interface.extend([9, 0, 0, 0, 0, 0, 0, 0]);
-            writer.block(INTERFACE, &[&interface])?;
+        for link in std::mem::take(&mut writer.links) {
+            writer.interface(link)?;
         }
         Ok(writer)
+    }
+
+    fn interface(&mut self, link: LinkType) -> io::Result<()> {
+        let mut interface = Vec::new();
+        interface.put_u16_le(link.0);
+        interface.put_u16_le(0);
+        interface.put_u32_le(SNAP_LEN);
+        interface.put_u16_le(TIME_RESOLUTION);
+        interface.put_u16_le(1);
+        // Nanosecond resolution, padding, and the end of the options.
+        interface.extend([9, 0, 0, 0, 0, 0, 0, 0]);
+        self.links.push(link);
+        self.block(INTERFACE, &[&interface])
+    }
+
+    /// Writes a packet of any link type. The format must be pcapng.
+    pub(super) fn any_packet(&mut self, packet: &Packet<'_>) -> io::Result<()> {
+        if !self.links.contains(&packet.link) {
+            self.interface(packet.link)?;
+        }
+        self.packet(packet)
+    }
+
+    pub(super) fn output(&mut self) -> &mut W {
+        &mut self.out
     }
 
     /// Writes a packet, or skips it if its link type was not in the profile.

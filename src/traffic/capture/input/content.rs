@@ -48,12 +48,12 @@ const DETECTION_LEN: u64 = 12;
 /// A mapped input: a capture, an archive, or neither.
 #[derive(Debug)]
 pub(crate) struct Content {
-    pub(super) name: String,
+    pub(crate) name: String,
     pub(super) map: Map,
     pub(super) progress: Arc<SpoolProgress>,
     pub(super) codec: Option<Codec>,
     /// Whether the input is a pipe or a followed file.
-    pub(super) is_live: bool,
+    pub(crate) is_live: bool,
     pub(super) is_spooled: bool,
     /// The mapped file, if another process may truncate it.
     pub(super) file: Option<File>,
@@ -142,7 +142,7 @@ impl Content {
     }
 
     /// Opens an input that can only be read sequentially, by spooling it.
-    pub(super) fn spool(
+    pub(crate) fn spool(
         name: String,
         mut from: impl Read + Send + 'static,
         scheduler: &Arc<SpoolScheduler>,
@@ -182,11 +182,17 @@ impl Content {
     }
 
     /// The bytes that have arrived so far.
-    pub(super) fn available(&self) -> &[u8] {
+    pub(crate) fn available(&self) -> &[u8] {
         let bytes = self.map.bytes();
         bytes
             .get(..self.progress.filled() as usize)
             .unwrap_or(bytes)
+    }
+
+    /// The bytes that have arrived once there are `len`, or the input has ended.
+    pub(crate) fn wait_for(&self, len: usize) -> &[u8] {
+        self.progress.wait_for(len as u64);
+        self.available()
     }
 
     /// Waits for the end of the input. Returns its bytes, and why it ended early if it did.

@@ -1,0 +1,277 @@
+//! Converts Wireshark's exported PDUs (link type 252) into TCP segments while they are read.
+//!
+//! A PDU has addresses and ports but no sequence numbers, which rereading a message depends on.
+
+use std::collections::{HashMap, VecDeque};
+use std::io::{self, Read};
+use std::{net::IpAddr, sync::Arc, time::Duration};
+
+use etherparse::PacketBuilder;
+
+use super::input::{Content, Source, SpoolMode, SpoolScheduler};
+use super::{
+    Capture, CaptureWarning, CaptureWriter, Error, Format, LinkType, Packet, PacketReader, Step,
+    WriterProfile,
+};
+
+const UPPER_PDU: LinkType = LinkType(252);
+const RAW_IP: LinkType = LinkType(101);
+
+/// The most payload in one segment, within the 16-bit length of an IP packet.
+const MAX_PAYLOAD: usize = 65_000;
+
+/// Converts `content` if its first interface has exported PDUs, and otherwise returns it.
+pub(super) fn convert(
+    mut content: Content,
+    scheduler: &Arc<SpoolScheduler>,
+) -> Result<Content, Error> {
+    if first_link(&content) != Some(UPPER_PDU) {
+        return Ok(content);
+    }
+    let (name, is_live) = (format!("{} (PDUs as TCP)", content.name), content.is_live);
+    // A window applies to the result; nothing would make room in a ring buffer before it.
+    content.is_live = false;
+    let source = Source::new(content)?;
+    let profile = WriterProfile::default().prefer(Format::Pcapng);
+    let writer = match CaptureWriter::new(VecDeque::new(), profile, &[]) {
+        Ok(writer) => writer,
+        Err(source) => return Err(Error::Spool { name, source }),
+    };
+    let converter = Converter {
+        pdus: Capture::from_sources(vec![source], Arc::clone(scheduler))?,
+        reader: PacketReader::new(),
+        streams: HashMap::new(),
+        writer,
+        damage: None,
+    };
+    let mut content = Content::spool(name, converter, scheduler, SpoolMode::Immediate)?;
+    content.is_live = is_live;
+    Ok(content)
+}
+
+/// The link type in a pcap header, or in the block that follows a pcapng section header.
+fn first_link(content: &Content) -> Option<LinkType> {
+    let is_pcapng = Format::detect(content.available())? == Format::Pcapng;
+    let magic = content.available().get(if is_pcapng { 8 } else { 0 });
+    let is_big_endian = matches!(magic, Some(0x1a | 0xa1));
+    // The 16 bits at one of two offsets, for big and little endian.
+    let number = |big: usize, little: usize| {
+        let at = if is_big_endian { big } else { little };
+
+        let number = u16::from_le_bytes(*content.wait_for(at + 2).get(at..)?.first_chunk()?);
+        Some(if is_big_endian {
+            number.swap_bytes()
+        } else {
+            number
+        })
+    };
+    if !is_pcapng {
+        return number(22, 20).map(LinkType);
+    }
+    let at = usize::from(number(6, 4)?);
+    let is_interface = number(at + 2, at)? == 1;
+    is_interface.then(|| number(at + 8, at + 8))?.map(LinkType)
+}
+
+/// The bytes of the converted capture.
+struct Converter {
+    pdus: Capture,
+    reader: PacketReader,
+    /// By source and destination.
+    streams: HashMap<(Endpoint, Endpoint), Stream>,
+    writer: Writer,
+    /// The first defect of the input, which is reported after its last packet.
+    damage: Option<String>,
+}
+
+type Endpoint = (IpAddr, u16);
+type Writer = CaptureWriter<VecDeque<u8>>;
+
+impl Read for Converter {
+    fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
+        while self.writer.output().len() < buf.len() {
+            let step = self.reader.next(&self.pdus);
+            let mut notes = self.reader.take_notes();
+            notes.retain(|note| !matches!(note.trouble, CaptureWarning::Comment { .. }));
+            self.damage = self
+                .damage
+                .take()
+                .or(notes.first().map(|note| note.to_string()));
+            match step {
+                Step::Packet(packet) => {
+                    if let Some(pdu) = Pdu::parse(&packet) {
+                        pdu.write(&packet, &mut self.streams, &mut self.writer)?;
+                    } else {
+                        self.writer.any_packet(&packet)?;
+                    }
+                }
+                _ if !self.writer.output().is_empty() => break,
+                Step::Pending => self.reader.wait(&self.pdus, Duration::from_millis(100)),
+                Step::End => {
+                    return self
+                        .damage
+                        .take()
+                        .map_or(Ok(0), |it| Err(io::Error::other(it)));
+                }
+            }
+        }
+        self.writer.output().read(buf)
+    }
+}
+
+/// A PDU that TCP carried.
+struct Pdu<'a> {
+    from: Endpoint,
+    to: Endpoint,
+    is_heuristic: bool,
+    bytes: &'a [u8],
+}
+
+impl<'a> Pdu<'a> {
+    /// Reads the tags before the content. Wireshark's `exported_pdu_tlvs.h` defines their numbers.
+    fn parse(packet: &Packet<'a>) -> Option<Pdu<'a>> {
+        let (mut tags, mut bytes) = ([None; 27], packet.bytes);
+        while packet.link == UPPER_PDU && tags[0].is_none() {
+            let (&[a, b, c, d], rest) = bytes.split_first_chunk()?;
+            let (value, rest) = rest.split_at_checked(u16::from_be_bytes([c, d]).into())?;
+            if let Some(slot) = tags.get_mut(usize::from(u16::from_be_bytes([a, b]))) {
+                *slot = Some(value);
+            }
+            bytes = rest;
+        }
+        let [
+            ..,
+            src4,
+            dst4,
+            src6,
+            dst6,
+            Some([0, 0, 0, 2]),
+            src_port,
+            dst_port,
+        ] = tags
+        else {
+            return None;
+        };
+        let endpoint = |v4: Option<&[u8]>, v6: Option<&[u8]>, port: Option<&[u8]>| {
+            let address = match v4 {
+                Some(v4) => IpAddr::from(*v4.first_chunk::<4>()?),
+                None => IpAddr::from(*v6?.first_chunk::<16>()?),
+            };
+            Some((address, u16::from_be_bytes(*port?.last_chunk()?)))
+        };
+        let (from, to) = (
+            endpoint(src4, src6, src_port)?,
+            endpoint(dst4, dst6, dst_port)?,
+        );
+        let is_heuristic = tags[13].is_some();
+        (from.0.is_ipv4() == to.0.is_ipv4()).then_some(Pdu {
+            from,
+            to,
+            is_heuristic,
+            bytes,
+        })
+    }
+
+    fn write(
+        &self,
+        packet: &Packet<'_>,
+        streams: &mut HashMap<(Endpoint, Endpoint), Stream>,
+        writer: &mut Writer,
+    ) -> io::Result<()> {
+        let (from, to) = (self.from, self.to);
+        let mut send = |(from, to): (Endpoint, Endpoint), seq, ack: Option<u32>, payload: &[u8]| {
+            let ip = match (from.0, to.0) {
+                (IpAddr::V4(a), IpAddr::V4(b)) => PacketBuilder::ipv4(a.octets(), b.octets(), 64),
+                (IpAddr::V6(a), IpAddr::V6(b)) => PacketBuilder::ipv6(a.octets(), b.octets(), 64),
+                _ => return Ok(()),
+            };
+            let tcp = ip.tcp(from.1, to.1, seq, u16::MAX);
+            let tcp = if payload.is_empty() { tcp.syn() } else { tcp };
+            let tcp = ack.into_iter().fold(tcp, |tcp, ack| tcp.ack(ack));
+            let mut bytes = Vec::new();
+            tcp.write(&mut bytes, payload).map_err(io::Error::other)?;
+            let (link, original_len) = (RAW_IP, bytes.len() as u32);
+            writer.any_packet(&Packet {
+                link,
+                bytes: &bytes,
+                original_len,
+                ..*packet
+            })
+        };
+        if !streams.contains_key(&(from, to)) {
+            // Complementary initial sequence numbers mark a connection as made up.
+            let initial = (streams.len() as u32 + 1).wrapping_mul(0x9e37_79b9);
+            // A first PDU from the lower port is probably a response, in mid-connection.
+            let n_syn = u32::from(from.1 > to.1);
+            if n_syn > 0 {
+                send((from, to), initial, None, &[])?;
+                send((to, from), !initial, Some(initial.wrapping_add(1)), &[])?;
+            }
+            streams.entry((from, to)).or_default().seq = initial.wrapping_add(n_syn);
+            streams.entry((to, from)).or_default().seq = (!initial).wrapping_add(n_syn);
+        }
+        let ack = streams.get(&(to, from)).map(|peer| peer.seq);
+        let stream = streams.entry((from, to)).or_default();
+        for payload in stream.new_bytes(self).chunks(MAX_PAYLOAD) {
+            send((from, to), stream.seq, ack, payload)?;
+            stream.seq = stream.seq.wrapping_add(payload.len() as u32);
+        }
+        let n_truncated = packet
+            .original_len
+            .saturating_sub(packet.bytes.len() as u32);
+        if n_truncated > 0 {
+            let seq = stream.seq.wrapping_add(n_truncated);
+            *stream = Stream {
+                seq,
+                ..Stream::default()
+            };
+        }
+        Ok(())
+    }
+}
+
+/// One direction of a connection.
+#[derive(Default)]
+struct Stream {
+    seq: u32,
+    /// The size prefix of the incomplete message, or its start, and the bytes of it so far.
+    prefix: Vec<u8>,
+    n_sent: usize,
+    /// The length of the previous PDU, unless a heuristic dissector exported it.
+    previous_len: Option<usize>,
+}
+
+impl Stream {
+    /// The part of `pdu` that earlier ones did not have. Wireshark 4.0 exports the start of a
+    /// message again when it is complete, and 4.6 exports twice what a heuristic dissector accepts.
+    fn new_bytes<'a>(&mut self, pdu: &Pdu<'a>) -> &'a [u8] {
+        let len = pdu.bytes.len();
+        if pdu.is_heuristic && self.previous_len.take() == Some(len) {
+            return &[];
+        }
+        self.previous_len = (!pdu.is_heuristic).then_some(len);
+        let is_repeat =
+            pdu.bytes.starts_with(&self.prefix) && (self.n_sent < 4 || len >= self.message_len());
+        let new = pdu
+            .bytes
+            .get(if is_repeat { self.n_sent } else { 0 }..)
+            .unwrap_or_default();
+        let mut rest = new;
+        while !rest.is_empty() {
+            let (part, after) = rest.split_at(rest.len().min(self.message_len() - self.n_sent));
+            self.prefix.extend(part.iter().take(4 - self.prefix.len()));
+            (self.n_sent, rest) = (self.n_sent + part.len(), after);
+            if self.n_sent == self.message_len() {
+                (self.prefix, self.n_sent) = (Vec::new(), 0);
+            }
+        }
+        new
+    }
+
+    fn message_len(&self) -> usize {
+        4 + self
+            .prefix
+            .first_chunk()
+            .map_or(0, |size| u32::from_be_bytes(*size) as usize)
+    }
+}
