@@ -29,6 +29,7 @@ pub(crate) struct TlsConnection {
     pub(super) session_id: Option<Box<[u8]>>,
     /// Buffered events of both directions; `Some` while the connection waits for secrets.
     pub(super) awaiting_secrets: Option<Vec<StreamEvent>>,
+    pub(super) n_awaiting_bytes: u64,
     /// Buffered events of the direction that waits for the peer's hello.
     pub(super) awaiting_hello: Vec<StreamEvent>,
     /// The facts last written to the index.
@@ -48,6 +49,7 @@ impl TlsConnection {
             requested_at: Instant::now(),
             session_id: None,
             awaiting_secrets: None,
+            n_awaiting_bytes: 0,
             awaiting_hello: Vec::new(),
             reported: TlsFacts::default(),
         }

@@ -86,11 +86,21 @@ impl<'a> TlsStage<'a> {
     ) -> Drain<'_, Plaintext> {
         if let Some(buffered) = &mut connection.awaiting_secrets {
             buffered.push(event);
-            let is_full = buffered.len() > MAX_AWAITING_SECRETS;
-            if let (StreamEvent::Data { run, .. }, None) = (event, &connection.session_id) {
+            if let StreamEvent::Data { run, .. } = event {
                 let bytes = self.capture.bytes(run.piece.place, run.piece.len as usize);
-                connection.session_id = peek_session_id(bytes);
+                connection.n_awaiting_bytes += bytes.len() as u64;
+                connection.session_id = connection
+                    .session_id
+                    .take()
+                    .or_else(|| peek_session_id(bytes));
             }
+            // Late plaintext outlives its packets, and the window has little room for that.
+            let max_bytes = self
+                .capture
+                .window()
+                .map_or(u64::MAX, |it| it.bytes() / 256);
+            let is_full =
+                buffered.len() > MAX_AWAITING_SECRETS || connection.n_awaiting_bytes > max_bytes;
             if self.find_secrets(connection) || is_full {
                 self.stop_awaiting_secrets(connection, index);
             }
