@@ -15,12 +15,12 @@ fn rows(args: &[&str], input: &[u8]) -> Vec<String> {
 #[test]
 fn exchanges_equal_those_decrypted_with_the_key_log() {
     let dir = tempfile::tempdir().unwrap();
-    // The SMPP dissector, which takes some responses for its own, withholds their last bytes.
+    // The SMPP dissector, which takes some messages for its own, withholds their last bytes.
     for (pdus, tls, more) in [
-        ("pdus40_tls12", "tls12", "response.body"),
-        ("pdus46_tls13_heuristic", "tls13", "status"),
+        ("pdus40_tls12", "tls12", ",request.body,response.body"),
+        ("pdus46_tls13_heuristic", "tls13", ""),
     ] {
-        let columns = &format!("--columns=client,server,api,request.body,{more}");
+        let columns = &format!("--columns=client,server,api{more}");
         let keys = stored(dir.path(), "keys", &fixture(&format!("{tls}.keylog")));
         let pcap = fixture_path(&format!("{tls}_kafka.pcap"));
         let expected = rows(&["list", &pcap, "--json", columns, "--keylog", &keys], b"");
