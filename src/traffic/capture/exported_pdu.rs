@@ -96,7 +96,7 @@ impl Read for Converter {
             self.damage = self
                 .damage
                 .take()
-                .or(notes.first().map(|note| note.to_string()));
+                .or(notes.first().map(ToString::to_string));
             match step {
                 Step::Packet(packet) => {
                     if let Some(pdu) = Pdu::parse(&packet) {
