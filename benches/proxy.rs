@@ -62,6 +62,8 @@ fn compare(frames: &Frames, measure: impl Fn(Client) -> f64) -> ([f64; 2], &'sta
         samples[0].push(measure(Client::connect(broker, frames)));
         // One proxy per round, so that decoding its backlog does not slow a direct round.
         let proxy = Proxy::start(broker);
+        // Not counted: the proxy starts up, and fills the queues that would absorb a short burst.
+        measure(Client::connect(proxy.address, frames));
         samples[1].push(measure(Client::connect(proxy.address, frames)));
         if proxy.stop().contains("fell behind") {
             note = " (recording fell behind)";

@@ -2,15 +2,17 @@
 
 import socket
 from collections.abc import Iterator
+from contextlib import suppress
 from pathlib import Path
 
 from cluster import HOST
 from process import Command, SetupError
 from proxying.brokers import TlsBrokers, TlsListener
-from proxying.launcher import NOBODY, Launcher
+from proxying.launcher import NOBODY, Launcher, Proxy
 from report import Difference
 
 OTHER_USER = NOBODY - 1
+WARNING_TIMEOUT_S = 10
 
 
 def failures(launcher: Launcher, brokers: TlsBrokers) -> Iterator[Difference]:
@@ -29,10 +31,7 @@ def failures(launcher: Launcher, brokers: TlsBrokers) -> Iterator[Difference]:
             with launcher.start(name, ["list", "--proxy", broker, *options]) as proxy:
                 if proxy.answers():
                     yield Difference(cause, "the request was answered")
-                proxy.interrupt()
-                lines = proxy.service.log.read_text().splitlines()
-                if not any(cause in line and broker in line for line in lines):
-                    yield Difference(cause, f"no such warning for {broker} in {lines}")
+                yield from _warning(proxy, cause, broker)
 
 
 def certificate_formats(launcher: Launcher, brokers: TlsBrokers) -> Iterator[Difference]:
@@ -65,7 +64,14 @@ def users(launcher: Launcher, brokers: TlsBrokers) -> Iterator[Difference]:
             for user, expected in {OTHER_USER: bool(options), NOBODY: True}.items():
                 if proxy.answers(user) != expected:
                     yield Difference(name, f"user {user} was {'refused' if expected else 'served'}")
-            proxy.interrupt()
-            log = proxy.service.log.read_text()
-            if not options and str(OTHER_USER) not in log:
-                yield Difference(name, f"no warning names user {OTHER_USER} in {log!r}")
+            if not options:
+                yield from _warning(proxy, "refused", f"user {OTHER_USER}")
+
+
+def _warning(proxy: Proxy, cause: str, subject: str) -> Iterator[Difference]:
+    """The warning must appear while the proxy runs."""
+    with suppress(SetupError):
+        proxy.service.wait_for(cause, WARNING_TIMEOUT_S)
+    lines = proxy.service.log.read_text().splitlines()
+    if not any(cause in line and subject in line for line in lines):
+        yield Difference(cause, f"no such warning for {subject} in {lines}")
