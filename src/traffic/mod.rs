@@ -5,4 +5,5 @@ pub mod capture;
 pub mod flow;
 pub mod kafka;
 pub mod net;
+pub(crate) mod proxy;
 pub mod tls;

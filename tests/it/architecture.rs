@@ -33,6 +33,7 @@ const LAYERS: &[(&str, &str)] = &[
     ("traffic/flow", "wire net"),
     ("traffic/tls", "wire"),
     ("traffic/kafka", "wire schema records"),
+    ("traffic/proxy", "files wire event schema decode encode capture"),
     ("source/hextext", ""),
     ("source/log_segment", "files wire event records decode tree capture"),
     ("source/paste", "protocol tree annotate traffic hextext log_segment"),
@@ -46,7 +47,7 @@ const LAYERS: &[(&str, &str)] = &[
     ("output/site", "files event schema decode explain encode tree compare model render"),
     ("api", "wire event schema value_format decode explain tree capture source model query render"),
     ("tui", "files protocol tree compare annotate capture source analysis render"),
-    ("cli", "files parallel protocol message capture source analysis output tui"),
+    ("cli", "proxy files parallel protocol message capture source analysis output tui"),
 ];
 
 /// Files that are mostly one table, and so exempt from [`MAX_LINES`].

@@ -70,6 +70,7 @@ mod partitions;
 mod paste_agreement;
 mod payload;
 mod program;
+mod proxy;
 mod pty;
 mod records;
 mod records_command;

@@ -17,7 +17,7 @@ pub(in crate::cli) struct ListArgs {
     /// Captures (files, directories or patterns), merged by time; log segments or their directories;
     /// one index file; or - for standard input. For a pipe, rows are printed as responses arrive.
     /// Compressed, piped and followed input is spooled to an unnamed file in TMPDIR
-    #[arg(value_name = "INPUT", required_unless_present = "interface")]
+    #[arg(value_name = "INPUT", required_unless_present = "live")]
     pub inputs: Vec<PathBuf>,
 
     #[command(flatten)]
@@ -25,7 +25,7 @@ pub(in crate::cli) struct ListArgs {
 
     /// Keep reading files as they grow, and pick up new files in a directory or pattern, until
     /// interrupted
-    #[arg(long, conflicts_with = "interface")]
+    #[arg(long, conflicts_with = "live")]
     pub follow: bool,
 
     #[command(flatten)]
@@ -79,7 +79,7 @@ pub(in crate::cli) struct StatsArgs {
 
     /// Captures (files, directories or patterns), merged by time; log segments or their
     /// directories; or - for standard input
-    #[arg(value_name = "INPUT", required_unless_present = "interface")]
+    #[arg(value_name = "INPUT", required_unless_present = "live")]
     pub inputs: Vec<PathBuf>,
 
     #[command(flatten)]
@@ -197,7 +197,7 @@ pub(in crate::cli) struct CheckArgs {
 
     /// Captures (files, directories or patterns), merged by time; log segments or their
     /// directories; one index file; or - for standard input
-    #[arg(value_name = "INPUT", required_unless_present = "interface")]
+    #[arg(value_name = "INPUT", required_unless_present = "live")]
     pub inputs: Vec<PathBuf>,
 
     #[command(flatten)]

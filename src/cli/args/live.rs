@@ -9,7 +9,13 @@ use crate::traffic::capture::{WindowSize, parse_size};
 pub(in crate::cli) struct LiveArgs {
     /// Capture on a network interface, such as lo, eth0 or any, with dumpcap or else tcpdump.
     /// --port becomes the capture filter; without it, all TCP ports except 22 are captured
-    #[arg(long, short, value_name = "NAME", conflicts_with = "inputs")]
+    #[arg(
+        long,
+        short,
+        value_name = "NAME",
+        group = "live",
+        conflicts_with = "inputs"
+    )]
     pub interface: Option<String>,
 
     /// With --interface, capture what this BPF expression selects, e.g. 'udp port 4789' for
@@ -18,17 +24,17 @@ pub(in crate::cli) struct LiveArgs {
         long,
         value_name = "BPF",
         requires = "interface",
-        conflicts_with = "inputs"
+        conflicts_with_all = ["inputs", "proxy"]
     )]
     pub capture_filter: Option<String>,
 
-    /// With --interface, stop after this time, e.g. 30, 90s or 5m
+    /// With --interface or --proxy, stop after this time, e.g. 30, 90s or 5m
     #[arg(long, value_name = "TIME", value_parser = parse_duration)]
-    #[arg(requires = "interface", conflicts_with = "inputs")]
+    #[arg(requires = "live", conflicts_with = "inputs")]
     pub duration: Option<Duration>,
 
-    /// With --interface, also write the packets to FILE, which must not exist
-    #[arg(long, short, value_name = "FILE", requires = "interface")]
+    /// With --interface or --proxy, also write the packets to FILE, which must not exist
+    #[arg(long, short, value_name = "FILE", requires = "live")]
     #[arg(conflicts_with = "inputs")]
     pub write: Option<PathBuf>,
 
@@ -41,20 +47,37 @@ pub(in crate::cli) struct LiveArgs {
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     #[arg(requires = "rotate_size", conflicts_with = "inputs")]
     pub rotate_files: Option<u64>,
+
+    #[command(flatten)]
+    pub proxy: super::proxy::ProxyArgs,
 }
 
 impl LiveArgs {
     /// The first of these options that is given. The others require one of them.
     pub(super) fn given(&self) -> Option<&'static str> {
         let write = self.write.as_ref().map(|_| "--write");
-        self.interface.as_ref().map(|_| "--interface").or(write)
+        let proxy = self.is_proxy().then_some("--proxy");
+        self.interface
+            .as_ref()
+            .map(|_| "--interface")
+            .or(proxy)
+            .or(write)
+    }
+
+    /// Whether there is an interface or a proxy in the place of inputs.
+    pub(in crate::cli) fn has_source(&self) -> bool {
+        self.interface.is_some() || self.is_proxy()
+    }
+
+    pub(in crate::cli) fn is_proxy(&self) -> bool {
+        !self.proxy.proxy.is_empty()
     }
 }
 
 /// `--window`, for the commands that need only recent traffic.
 #[derive(Clone, Copy, Debug, Default, clap::Args)]
 pub(in crate::cli) struct WindowArg {
-    /// Temporary space for an interface, a pipe or --follow. The oldest traffic is discarded to stay
+    /// Temporary space for an interface, the proxy, a pipe or --follow. The oldest traffic is discarded to stay
     /// within it [default: 1G in the TUI, otherwise 192M]
     #[arg(long, value_name = "SIZE", value_parser = parse_window)]
     pub window: Option<u64>,

@@ -15,6 +15,7 @@ mod filter;
 pub(super) mod hex_argument;
 mod input;
 mod live;
+mod proxy;
 mod records;
 mod reference;
 mod rows;
@@ -65,7 +66,7 @@ pub(super) struct Args {
     pub input: InputArgs,
 
     /// Keep reading files as they grow, and pick up new files in a directory or pattern
-    #[arg(long, conflicts_with = "interface")]
+    #[arg(long, conflicts_with = "live")]
     pub follow: bool,
 
     #[command(flatten)]

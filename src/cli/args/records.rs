@@ -14,7 +14,7 @@ pub(in crate::cli) struct RecordsArgs {
 
     /// Captures (files, directories or patterns), merged by time; log segments or their
     /// directories; or - for standard input
-    #[arg(value_name = "INPUT", required_unless_present = "interface")]
+    #[arg(value_name = "INPUT", required_unless_present = "live")]
     pub inputs: Vec<PathBuf>,
 
     #[command(flatten)]
@@ -22,7 +22,7 @@ pub(in crate::cli) struct RecordsArgs {
 
     /// Keep reading captures as they grow, and pick up new files in a directory or pattern, until
     /// interrupted
-    #[arg(long, conflicts_with = "interface")]
+    #[arg(long, conflicts_with = "live")]
     pub follow: bool,
 
     #[command(flatten)]

@@ -53,7 +53,7 @@ type Numbers = [RangeInclusive<usize>];
 pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
     let (inputs, numbers) = split_inputs(&args.inputs)?;
     let has_filter = args.filter.filter.is_some();
-    if inputs.is_empty() && args.live.interface.is_none() {
+    if inputs.is_empty() && !args.live.has_source() {
         if has_filter || !output.is_terminal() || !io::stdin().is_terminal() {
             return Err(anyhow!(
                 "expected a capture or a command; see kafscope --help"
@@ -278,7 +278,7 @@ fn is_volatile(args: &Args, inputs: &[PathBuf]) -> bool {
         path.metadata()
             .map_or(is_stdin, |it| !it.is_file() && !it.is_dir())
     };
-    args.live.interface.is_some() && args.live.write.is_none() || inputs.iter().any(is_pipe)
+    args.live.has_source() && args.live.write.is_none() || inputs.iter().any(is_pipe)
 }
 
 /// Runs the TUI while the captures are indexed in the background.

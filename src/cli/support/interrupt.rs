@@ -3,7 +3,7 @@
 use std::{
     io,
     sync::{
-        Arc,
+        Arc, OnceLock,
         atomic::{AtomicBool, Ordering},
     },
     time::{Duration, Instant},
@@ -38,10 +38,12 @@ struct Backlog {
 }
 
 impl Interrupt {
-    /// Installs the signal handlers.
+    /// Installs the signal handlers, unless they are installed.
     pub(in crate::cli) fn register() -> io::Result<Interrupt> {
-        let is_signalled = Arc::new(AtomicBool::new(false));
-        for signal in [SIGINT, SIGTERM] {
+        static IS_SIGNALLED: OnceLock<Arc<AtomicBool>> = OnceLock::new();
+        let is_installed = IS_SIGNALLED.get().is_some();
+        let is_signalled = Arc::clone(IS_SIGNALLED.get_or_init(Arc::default));
+        for signal in [SIGINT, SIGTERM].into_iter().filter(|_| !is_installed) {
             flag::register_conditional_default(signal, Arc::clone(&is_signalled))?;
             flag::register(signal, Arc::clone(&is_signalled))?;
         }

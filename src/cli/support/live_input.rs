@@ -1,32 +1,39 @@
-//! Runs a command on the traffic of `--interface`, and reports the packets that were dropped.
+//! Runs a command on the traffic of `--interface` or `--proxy`, and reports what was lost.
 
 use std::{
+    net::SocketAddr,
     path::{Path, PathBuf},
-    sync::mpsc::{self, RecvTimeoutError, Sender},
+    sync::{
+        Arc,
+        mpsc::{self, RecvTimeoutError, Sender},
+    },
     thread::{self, JoinHandle},
-    time::Duration,
+    time::{Duration, Instant},
 };
 
 use anyhow::anyhow;
 
 use super::{indexing, interrupt::Interrupt, output::Output};
-use crate::cli::args::{ColorWhen, InputArgs, LiveArgs};
+use crate::cli::args::{InputArgs, LiveArgs};
 use crate::source::session::Session;
 use crate::traffic::capture::{
-    Capture, CopyOptions, LiveCapture, LiveMonitor, LiveOptions, WindowSize,
+    Capture, CopyOptions, LiveCapture, LiveMonitor, LiveOptions, LiveSource, LiveStatus, WindowSize,
 };
+use crate::traffic::proxy::{self, ProxyOptions, TlsOptions};
 
 /// The least time between two warnings about dropped packets.
 const WARNING_INTERVAL: Duration = Duration::from_secs(2);
 
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
-/// The capture program of one command. It is started on demand, after the arguments are checked.
+const DEFAULT_LISTEN: ([u8; 4], u16) = ([127, 0, 0, 1], 19092);
+
+/// The capture program or proxy of one command. It is started on demand, after the arguments are checked.
 pub(in crate::cli) struct LiveInput<'a> {
     args: &'a LiveArgs,
     capture: Option<LiveCapture>,
-    /// The thread that warns about drops, which ends when the sender is dropped.
-    reporter: Option<(Sender<()>, JoinHandle<()>)>,
+    /// The thread that prints warnings. It ends when the sender is dropped, and returns their number.
+    reporter: Option<(Sender<()>, JoinHandle<usize>)>,
 }
 
 /// Runs `command`, then ends the capture program if it was started and reports on it.
@@ -41,61 +48,112 @@ pub(in crate::cli) fn scope<T>(
         reporter: None,
     };
     let result = command(&mut input, output);
-    if let Some((sender, reporter)) = input.reporter {
+    let n_reported = input.reporter.and_then(|(sender, reporter)| {
         drop(sender);
-        let _ = reporter.join();
-    }
+        reporter.join().ok()
+    });
     let Some(status) = input.capture.map(LiveCapture::finish) else {
         return result;
     };
-    output.report(&match (status.drop_warning(), status.n_dropped) {
-        (Some(warning), _) => format!("warning: {warning}; the capture is incomplete"),
-        (None, Some(_)) => "0 packets dropped by the kernel".to_owned(),
-        (None, None) => format!("{} did not report dropped packets", status.program),
-    });
+    report_warnings(&status, n_reported.unwrap_or(0));
+    match (status.drop_warning(), &status.source) {
+        (Some(warning), _) => {
+            output.report(&format!("warning: {warning}; the capture is incomplete"))
+        }
+        (None, LiveSource::Proxy { .. }) => {}
+        (None, _) if status.n_dropped.is_some() => output.report("0 packets dropped by the kernel"),
+        (None, LiveSource::Interface { program, .. }) => {
+            output.report(&format!("{program} did not report dropped packets"));
+        }
+    }
     if let Some(failure) = status.failure {
         if let Err(error) = result {
             output.report(&format!("{error:#}"));
         }
         return Err(anyhow!(failure));
     }
-    match status.files {
-        Some((first, last)) if first != last => {
-            output.report(&format!(
-                "wrote the packets to the files from {first} to {last}"
-            ));
-        }
-        Some((only, _)) => output.report(&format!("wrote the packets to {only}")),
-        None => {}
+    let Some((first, last)) = status.files else {
+        return result;
+    };
+    output.report(&match first == last {
+        true => format!("wrote the packets to {first}"),
+        false => format!("wrote the packets to the files from {first} to {last}"),
+    });
+    if args.is_proxy() {
+        output.report(
+            "warning: these packets are not encrypted, and hold any credentials and records that the \
+             client sent; export --redact makes a copy to share",
+        );
     }
     result
 }
 
+/// Prints the source's warnings after the first `n_reported`.
+fn report_warnings(status: &LiveStatus, n_reported: usize) {
+    let n_old = (status.warnings.len()).saturating_sub(status.n_warnings - n_reported);
+    for (_, text) in status.warnings.iter().skip(n_old) {
+        Output::report_at_once(&format!("warning: {text}"));
+    }
+}
+
+/// Starts the proxy, and returns its traffic.
+fn start_proxy(
+    args: &LiveArgs,
+    copy: Option<CopyOptions<'_>>,
+) -> std::io::Result<(LiveCapture, impl std::io::Read + Send + use<>)> {
+    // Whatever this process saves may hold credentials that TLS protected.
+    rustix::process::umask(rustix::fs::Mode::RWXG | rustix::fs::Mode::RWXO);
+    // Suspending the process would stall the client.
+    signal_hook::flag::register(signal_hook::consts::SIGTSTP, Arc::default())?;
+    let proxy = &args.proxy;
+    let tls = TlsOptions {
+        ca: proxy.tls_ca.as_deref(),
+        certificate: proxy.tls_cert.as_deref(),
+        key: proxy.tls_key.as_deref(),
+    };
+    proxy::start(ProxyOptions {
+        bootstrap: &proxy.proxy,
+        listen: proxy.listen.unwrap_or(SocketAddr::from(DEFAULT_LISTEN)),
+        tls: (proxy.tls || tls.ca.or(tls.certificate).is_some()).then_some(tls),
+        admits_any_user: proxy.any_user,
+        duration: args.duration,
+        copy,
+    })
+}
+
 impl LiveInput<'_> {
-    /// Starts capturing, if `--interface` is given.
+    /// Starts capturing, if `--interface` or `--proxy` is given.
     pub(in crate::cli) fn open(
         &mut self,
         args: &InputArgs,
         window: Option<WindowSize>,
     ) -> anyhow::Result<Option<Session>> {
-        let Some(interface) = &self.args.interface else {
+        if !self.args.has_source() {
             return Ok(None);
-        };
+        }
         let copy = self.args.write.as_deref();
         if copy == Some(Path::new("-")) {
             return Err(anyhow!("--write needs a file, not standard output"));
         }
+        let copy = copy.map(|path| CopyOptions {
+            path,
+            max_len: self.args.rotate_size,
+            max_files: self.args.rotate_files,
+        });
         let open = || {
+            let Some(interface) = &self.args.interface else {
+                let (capture, packets) = start_proxy(self.args, copy)?;
+                self.capture = Some(capture);
+                let brokers = self.args.proxy.proxy.iter().map(ToString::to_string);
+                let name = format!("proxy to {}", Vec::from_iter(brokers).join(","));
+                return Ok(Capture::from_pipe(name, packets, window)?);
+            };
             let (capture, packets) = LiveCapture::start(LiveOptions {
                 interface,
                 filter: self.args.capture_filter.as_deref(),
                 ports: &args.port,
                 duration: self.args.duration,
-                copy: copy.map(|path| CopyOptions {
-                    path,
-                    max_len: self.args.rotate_size,
-                    max_files: self.args.rotate_files,
-                }),
+                copy,
             })?;
             self.capture = Some(capture);
             let name = format!("interface {interface}");
@@ -116,7 +174,7 @@ impl LiveInput<'_> {
             return indexing::index_quietly(paths, args, output);
         };
         let interrupt = Interrupt::register()?;
-        self.announce(output);
+        self.announce(output)?;
         indexing::run_in_background(&session, |done| {
             while !done.wait(POLL_INTERVAL) && !interrupt.is_signalled() {}
             self.capture.iter().for_each(LiveCapture::stop);
@@ -128,27 +186,45 @@ impl LiveInput<'_> {
         self.capture.as_ref().map(LiveCapture::monitor)
     }
 
-    /// Says on standard error what is being captured, and from now on warns there about drops.
-    pub(in crate::cli) fn announce(&mut self, output: &mut Output) {
+    /// Says on standard error what is being captured, and from now on prints warnings there.
+    pub(in crate::cli) fn announce(&mut self, output: &mut Output) -> anyhow::Result<()> {
         let Some(monitor) = self.monitor() else {
-            return;
+            return Ok(());
         };
-        let status = monitor.status();
-        output.report(&format!(
-            "capturing on {} with {}, filter \"{}\"; Ctrl-C stops",
-            status.interface, status.program, status.filter
-        ));
-        let (sender, receiver) = mpsc::channel();
-        let reporter = thread::spawn(move || {
-            let mut reported = None;
-            while receiver.recv_timeout(WARNING_INTERVAL) == Err(RecvTimeoutError::Timeout) {
-                let warning = monitor.status().drop_warning();
-                if let Some(text) = warning.as_ref().filter(|_| warning != reported) {
-                    Output::new(ColorWhen::Never).report(&format!("warning: {text} so far"));
-                }
-                reported = warning;
+        Interrupt::register()?;
+        output.report(&match monitor.status().source {
+            LiveSource::Interface {
+                name,
+                program,
+                filter,
+            } => {
+                format!("capturing on {name} with {program}, filter \"{filter}\"; Ctrl-C stops")
+            }
+            LiveSource::Proxy { listener } => {
+                format!(
+                    "give the client {}; Ctrl-C stops",
+                    LiveSource::client_settings(listener)
+                )
             }
         });
+        let (sender, receiver) = mpsc::channel();
+        let reporter = thread::spawn(move || {
+            let (mut reported, mut last_check, mut n_reported) = (None, Instant::now(), 0);
+            while receiver.recv_timeout(POLL_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+                let status = monitor.status();
+                report_warnings(&status, n_reported);
+                n_reported = status.n_warnings;
+                if last_check.elapsed() >= WARNING_INTERVAL {
+                    let warning = status.drop_warning();
+                    if let Some(text) = warning.as_ref().filter(|_| warning != reported) {
+                        Output::report_at_once(&format!("warning: {text} so far"));
+                    }
+                    (reported, last_check) = (warning, Instant::now());
+                }
+            }
+            n_reported
+        });
         self.reporter = Some((sender, reporter));
+        Ok(())
     }
 }

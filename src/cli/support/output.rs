@@ -137,6 +137,11 @@ impl Output {
     /// file names or captured text are escaped.
     pub(in crate::cli) fn report(&mut self, message: &str) {
         let _ = self.out.flush();
+        Output::report_at_once(message);
+    }
+
+    /// Like [`Output::report`], but does not wait for standard output, which may be blocked.
+    pub(in crate::cli) fn report_at_once(message: &str) {
         let one_line = message.split_whitespace().collect::<Vec<_>>().join(" ");
         let _ = writeln!(io::stderr(), "kafscope: {}", escape_user_input(&one_line));
     }

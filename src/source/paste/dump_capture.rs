@@ -5,9 +5,6 @@
 
 use std::collections::{HashMap, HashSet};
 use std::io;
-use std::net::{IpAddr, SocketAddr};
-
-use etherparse::PacketBuilder;
 
 use super::packets::{is_other_traffic, link_layer};
 use crate::message::tree::Tree;
@@ -16,12 +13,11 @@ use crate::protocol::event::Role;
 use crate::protocol::schema::Direction;
 use crate::protocol::wire::BufferId;
 use crate::source::hextext::{self, Chunk, Clock, Connection, Conversation, Part, Side, Traffic};
-use crate::traffic::capture::{CaptureWriter, FileOffset, LinkType, Packet, WriterProfile};
+use crate::traffic::capture::{
+    CaptureWriter, LinkType, MadeUpSegment, Packet, SegmentKind, WriterProfile,
+};
 
-const RAW_IP: LinkType = LinkType(101);
-
-/// The most payload in one segment, within the 16-bit length of an IP packet.
-const MAX_PAYLOAD: usize = 65_000;
+const MAX_PAYLOAD: usize = MadeUpSegment::MAX_PAYLOAD;
 
 /// The most sequence numbers that one gap skips. A longer jump would look like a step backwards.
 const MAX_GAP: u64 = 1 << 30;
@@ -208,10 +204,9 @@ impl SegmentBuilder {
         if self.next_seq.contains_key(&(idx, client)) {
             return;
         }
-        // Connections with equal sequence numbers would be taken for copies of each other.
-        let initial = (idx as u32).wrapping_add(1).wrapping_mul(0x9e37_79b9);
-        self.next_seq.insert((idx, client), initial);
-        self.next_seq.insert((idx, client.peer()), !initial);
+        let (client_seq, server_seq) = MadeUpSegment::initial_seqs(idx);
+        self.next_seq.insert((idx, client), client_seq);
+        self.next_seq.insert((idx, client.peer()), server_seq);
         if has_handshake {
             self.send(connection, (idx, client), time, Segment::Syn);
             self.send(connection, (idx, client.peer()), time, Segment::Syn);
@@ -253,34 +248,29 @@ impl SegmentBuilder {
 
     fn send(&mut self, connection: &Connection, key: (usize, Side), time: i64, segment: Segment) {
         let (idx, sender) = key;
-        let (mut payload, n_missing, n_flags) = match segment {
-            Segment::Data(bytes, n_missing) => (bytes.to_vec(), n_missing, 0),
-            Segment::Syn | Segment::Fin => (Vec::new(), 0, 1),
+        let (kind, bytes, n_missing): (_, &[u8], _) = match segment {
+            Segment::Syn if sender == connection.client() => (SegmentKind::Syn, &[], 0),
+            Segment::Syn => (SegmentKind::SynAck, &[], 0),
+            Segment::Data(bytes, n_missing) => (SegmentKind::Data, bytes, n_missing),
+            Segment::Fin => (SegmentKind::Fin, &[], 0),
         };
-        payload.resize(payload.len() + n_missing, 0);
-        let seq = self.skip(key, payload.len() + n_flags);
-        let ack = self.skip((idx, sender.peer()), 0);
+        let payload = [bytes, &vec![0; n_missing]].concat();
+        let seq = self.skip(key, payload.len() + kind.n_flags());
+        let ack = Some(self.skip((idx, sender.peer()), 0));
         let (from, to) = connection.endpoints(idx, sender);
-        let ip = match (from.ip(), to.ip()) {
-            (IpAddr::V4(from), IpAddr::V4(to)) => {
-                PacketBuilder::ipv4(from.octets(), to.octets(), 64)
-            }
-            _ => PacketBuilder::ipv6(ipv6_octets(from), ipv6_octets(to), 64),
+        let segment = MadeUpSegment {
+            from,
+            to,
+            seq,
+            ack,
+            kind,
         };
-        let tcp = ip.tcp(from.port(), to.port(), seq, u16::MAX);
-        let tcp = match segment {
-            Segment::Syn if sender == connection.client() => tcp.syn(),
-            Segment::Syn => tcp.syn().ack(ack),
-            Segment::Data(..) => tcp.ack(ack),
-            Segment::Fin => tcp.fin().ack(ack),
-        };
-        let mut bytes = Vec::new();
-        if tcp.write(&mut bytes, &payload).is_ok() {
+        if let Some(mut bytes) = segment.packet(&payload) {
             bytes.truncate(bytes.len() - n_missing);
             bytes.shrink_to_fit();
             self.packets.push(DumpedPacket {
                 time,
-                link: RAW_IP,
+                link: MadeUpSegment::LINK,
                 bytes,
                 n_missing,
             });
@@ -296,24 +286,10 @@ fn rest_of_frame(bytes: &[u8]) -> u64 {
         .max(1)
 }
 
-fn ipv6_octets(address: SocketAddr) -> [u8; 16] {
-    match address.ip() {
-        IpAddr::V4(ip) => ip.to_ipv6_mapped().octets(),
-        IpAddr::V6(ip) => ip.octets(),
-    }
-}
-
 fn write(packets: &[DumpedPacket]) -> io::Result<Vec<u8>> {
     let packets = packets.iter().map(|packet| Packet {
-        number: 0,
-        number_in_file: 0,
-        time: packet.time,
-        link: packet.link,
-        bytes: &packet.bytes,
         original_len: (packet.bytes.len() + packet.n_missing) as u32,
-        record: FileOffset::default(),
-        header: FileOffset::default(),
-        place: FileOffset::default(),
+        ..Packet::made_up(packet.time, packet.link, &packet.bytes)
     });
     let mut profile = WriterProfile::default();
     packets.clone().for_each(|packet| profile.observe(&packet));

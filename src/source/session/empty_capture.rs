@@ -18,6 +18,12 @@ impl Session {
     pub fn explain_no_exchanges(&self) -> String {
         let index = self.index();
         let packets = index.n_packets();
+        if let Some(name) = self.capture.names().next()
+            && packets == 0
+            && self.capture.is_live()
+        {
+            return format!("no Kafka messages, because nothing arrived from {name}");
+        }
         let connections = index.connections().len();
         let mut protocols: Vec<String> = index
             .connections()

@@ -6,19 +6,13 @@ use std::collections::{HashMap, VecDeque};
 use std::io::{self, Read};
 use std::{net::IpAddr, sync::Arc, time::Duration};
 
-use etherparse::PacketBuilder;
-
 use super::input::{Content, Source, SpoolMode, SpoolScheduler};
 use super::{
-    Capture, CaptureWarning, CaptureWriter, Error, Format, LinkType, Packet, PacketReader, Step,
-    WriterProfile,
+    Capture, CaptureWarning, CaptureWriter, Error, Format, LinkType, MadeUpSegment, Packet,
+    PacketReader, SegmentKind, Step, WriterProfile,
 };
 
 const UPPER_PDU: LinkType = LinkType(252);
-const RAW_IP: LinkType = LinkType(101);
-
-/// The most payload in one segment, within the 16-bit length of an IP packet.
-const MAX_PAYLOAD: usize = 65_000;
 
 /// Converts `content` if its first interface has exported PDUs, and otherwise returns it.
 pub(super) fn convert(
@@ -179,41 +173,40 @@ impl<'a> Pdu<'a> {
         writer: &mut Writer,
     ) -> io::Result<()> {
         let (from, to) = (self.from, self.to);
-        let mut send = |(from, to): (Endpoint, Endpoint), seq, ack: Option<u32>, payload: &[u8]| {
-            let ip = match (from.0, to.0) {
-                (IpAddr::V4(a), IpAddr::V4(b)) => PacketBuilder::ipv4(a.octets(), b.octets(), 64),
-                (IpAddr::V6(a), IpAddr::V6(b)) => PacketBuilder::ipv6(a.octets(), b.octets(), 64),
-                _ => return Ok(()),
-            };
-            let tcp = ip.tcp(from.1, to.1, seq, u16::MAX);
-            let tcp = if payload.is_empty() { tcp.syn() } else { tcp };
-            let tcp = ack.into_iter().fold(tcp, |tcp, ack| tcp.ack(ack));
-            let mut bytes = Vec::new();
-            tcp.write(&mut bytes, payload).map_err(io::Error::other)?;
-            let (link, original_len) = (RAW_IP, bytes.len() as u32);
-            writer.any_packet(&Packet {
-                link,
-                bytes: &bytes,
-                original_len,
-                ..*packet
-            })
+        let mut send = |(from, to): (Endpoint, Endpoint), seq, ack, kind, payload: &[u8]| {
+            let (from, to) = (from.into(), to.into());
+            let bytes = MadeUpSegment {
+                from,
+                to,
+                seq,
+                ack,
+                kind,
+            }
+            .packet(payload);
+            let bytes = bytes.ok_or(io::ErrorKind::InvalidData)?;
+            writer.any_packet(&Packet::made_up(packet.time, MadeUpSegment::LINK, &bytes))
         };
         if !streams.contains_key(&(from, to)) {
-            // Complementary initial sequence numbers mark a connection as made up.
-            let initial = (streams.len() as u32 + 1).wrapping_mul(0x9e37_79b9);
+            let (initial, reply) = MadeUpSegment::initial_seqs(streams.len());
             // A first PDU from the lower port is probably a response, in mid-connection.
             let n_syn = u32::from(from.1 > to.1);
             if n_syn > 0 {
-                send((from, to), initial, None, &[])?;
-                send((to, from), !initial, Some(initial.wrapping_add(1)), &[])?;
+                send((from, to), initial, None, SegmentKind::Syn, &[])?;
+                send(
+                    (to, from),
+                    reply,
+                    Some(initial.wrapping_add(1)),
+                    SegmentKind::SynAck,
+                    &[],
+                )?;
             }
             streams.entry((from, to)).or_default().seq = initial.wrapping_add(n_syn);
-            streams.entry((to, from)).or_default().seq = (!initial).wrapping_add(n_syn);
+            streams.entry((to, from)).or_default().seq = reply.wrapping_add(n_syn);
         }
         let ack = streams.get(&(to, from)).map(|peer| peer.seq);
         let stream = streams.entry((from, to)).or_default();
-        for payload in stream.new_bytes(self).chunks(MAX_PAYLOAD) {
-            send((from, to), stream.seq, ack, payload)?;
+        for payload in stream.new_bytes(self).chunks(MadeUpSegment::MAX_PAYLOAD) {
+            send((from, to), stream.seq, ack, SegmentKind::Data, payload)?;
             stream.seq = stream.seq.wrapping_add(payload.len() as u32);
         }
         let n_truncated = packet

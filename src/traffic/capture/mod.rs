@@ -16,6 +16,7 @@ mod follow;
 mod format;
 mod input;
 mod live;
+mod made_up;
 mod note;
 mod reader;
 mod window;
@@ -30,10 +31,15 @@ pub use error::Error;
 pub use file_offset::{FileOffset, Piece};
 pub(crate) use format::{Codec, SNIFF_LEN, file_type, with_article};
 pub use format::{Compression, Format, may_be_capture};
-pub(crate) use input::limits::{parse_size, report as report_limit, size_text, take_limit_error};
+pub(crate) use input::limits::{
+    parse_size, raise_file_limit, report as report_limit, size_text, take_limit_error,
+};
 pub use input::{BOOKMARKS_EXTENSION, Finder, FoundInputs, Input, MappedFile, Secret};
 pub(crate) use input::{InputFiles, WindowSize};
-pub(crate) use live::{CopyOptions, LiveCapture, LiveMonitor, LiveOptions, LiveStatus};
+pub(crate) use live::{
+    CopyOptions, LiveCapture, LiveMonitor, LiveOptions, LiveSource, LiveStatus, PacketFeed,
+};
+pub(crate) use made_up::{MadeUpSegment, SegmentKind};
 pub use note::{CaptureWarning, Note};
 pub use reader::PacketReader;
 pub(crate) use window::Horizon;
@@ -98,6 +104,23 @@ pub struct Packet<'a> {
     pub place: FileOffset,
 }
 
+impl Packet<'_> {
+    /// A complete packet that is in no input, for writing.
+    pub(crate) fn made_up(time: i64, link: LinkType, bytes: &[u8]) -> Packet<'_> {
+        Packet {
+            number: 0,
+            number_in_file: 0,
+            time,
+            link,
+            bytes,
+            original_len: bytes.len() as u32,
+            record: FileOffset::default(),
+            header: FileOffset::default(),
+            place: FileOffset::default(),
+        }
+    }
+}
+
 /// The result of reading the next packet.
 #[derive(Debug)]
 pub enum Step<'a> {
@@ -147,7 +170,7 @@ impl Capture {
             inputs,
             left_out: mut skipped,
         } = inputs;
-        limits::raise_file_limit(inputs.len());
+        raise_file_limit(inputs.len());
         let scheduler = SpoolScheduler::new(inputs.len(), window.filter(|_| inputs.len() == 1));
         let mut sources = Vec::new();
         for (rank, input) in inputs.iter().enumerate() {

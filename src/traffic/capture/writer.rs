@@ -1,9 +1,10 @@
 //! Writes packets to a capture file, preserving their bytes and nanosecond timestamps.
 //!
 //! The output is classic pcap unless several link types, embedded secrets or out-of-range times
-//! require pcapng. Comments and host names are not written.
+//! require pcapng. Comments and host names are not copied.
 
 use std::io::{self, Write};
+use std::net::IpAddr;
 
 use bytes::BufMut;
 
@@ -63,6 +64,7 @@ const SNAP_LEN: u32 = 262_144;
 /// Block types and options of pcapng.
 const SECTION: u32 = 0x0a0d_0d0a;
 const INTERFACE: u32 = 1;
+const NAMES: u32 = 4;
 const PACKET: u32 = 6;
 const SECRETS: u32 = 10;
 const TIME_RESOLUTION: u16 = 9;
@@ -178,6 +180,24 @@ impl<W: Write> CaptureWriter<W> {
                 self.block(PACKET, &[&head, packet.bytes])
             }
         }
+    }
+
+    /// Writes a name resolution block. The format must be pcapng.
+    pub(super) fn host(&mut self, address: IpAddr, name: &str) -> io::Result<()> {
+        let (kind, octets): (u16, _) = match address {
+            IpAddr::V4(address) => (1, address.octets().to_vec()),
+            IpAddr::V6(address) => (2, address.octets().to_vec()),
+        };
+        let len = (octets.len() + name.len() + 1) as u16;
+        // The zeros end the name, and then the records.
+        let parts = [
+            &kind.to_le_bytes(),
+            &len.to_le_bytes(),
+            &*octets,
+            name.as_bytes(),
+            &[0; 5],
+        ];
+        self.block(NAMES, &parts)
     }
 
     /// Flushes the output.

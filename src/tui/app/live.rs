@@ -3,7 +3,7 @@
 use super::App;
 use crate::analysis::model::escape_unquoted;
 use crate::source::session::Session;
-use crate::traffic::capture::{LiveStatus, WindowSize, size_text};
+use crate::traffic::capture::{LiveSource, LiveStatus, WindowSize, size_text};
 use crate::tui::{Effect, Launch, Pane, Side};
 
 /// The state that comes from a [`Launch`].
@@ -88,6 +88,18 @@ impl App {
         has_changed
     }
 
+    /// Whether the process may be suspended. If not, says why.
+    pub(in crate::tui) fn allows_suspending(&mut self, launch: &Launch) -> bool {
+        let is_proxy = launch
+            .live
+            .as_ref()
+            .is_some_and(|it| it.status().is_proxy());
+        if is_proxy {
+            self.notify("not suspended, because that would stall the proxy's clients");
+        }
+        !is_proxy
+    }
+
     /// Says that the oldest exchanges are gone.
     pub(super) fn discard_notice(&self) -> Option<String> {
         let size = size_text(self.live.window?.bytes());
@@ -107,6 +119,11 @@ impl LiveState {
         Some(escape_unquoted(self.status.as_ref()?.failure.as_ref()?))
     }
 
+    /// The latest warning of the source.
+    pub(super) fn warning(&self) -> Option<String> {
+        Some(escape_unquoted(&self.status.as_ref()?.warnings.last()?.1))
+    }
+
     pub(super) fn drop_warning(&self) -> Option<String> {
         let dropped = self.status.as_ref().and_then(LiveStatus::drop_warning);
         dropped.or_else(|| self.window_warning.clone())
@@ -115,11 +132,20 @@ impl LiveState {
     /// What an empty list says while the capture program is running.
     pub(super) fn placeholder(&self) -> Option<String> {
         let status = self.status.as_ref().filter(|it| !it.has_ended)?;
-        Some(format!(
-            "waiting for Kafka messages on {} ({}, filter \"{}\") ...",
-            escape_unquoted(&status.interface),
-            status.program,
-            status.filter
-        ))
+        Some(match &status.source {
+            LiveSource::Interface {
+                name,
+                program,
+                filter,
+            } => escape_unquoted(&format!(
+                "waiting for Kafka messages on {name} ({program}, filter \"{filter}\") ..."
+            )),
+            LiveSource::Proxy { listener } => {
+                format!(
+                    "waiting for a client; give it {}",
+                    LiveSource::client_settings(*listener)
+                )
+            }
+        })
     }
 }

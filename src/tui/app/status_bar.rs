@@ -50,6 +50,7 @@ pub(super) fn draw(app: &App, area: Rect, buffer: &mut Buffer) {
         parts.push((text, app.theme.notice()));
     }
     parts.extend(app.live.failure().map(|text| (text, app.theme.error())));
+    parts.extend(app.live.warning().map(|text| (text, app.theme.warning())));
     parts.extend(
         app.live
             .drop_warning()

@@ -280,7 +280,7 @@ fn event_loop(
                 Effect::Quit => return Ok(Ended::Quit),
                 Effect::Keep => bookmarks.save(app),
                 Effect::Copy(text) => screen.copy(&text)?,
-                Effect::Suspend => {
+                Effect::Suspend if app.allows_suspending(launch) => {
                     screen.suspend()?;
                     let size = screen.terminal.size()?;
                     screen.reset(size)?;
@@ -310,6 +310,7 @@ fn browse_stacked(
         title: Some(format!("{} (Esc goes back)", input.title)),
         notes: input.notes.clone(),
         input_files: launch.input_files.clone(),
+        live: launch.live.clone().filter(|it| it.status().is_proxy()),
         ..Launch::default()
     };
     let (source, size) = (input.source(), screen.terminal.size()?);

@@ -51,7 +51,7 @@ fn list(
         Some(session) => session,
         None => indexing::open_capture_or_dump(&args.inputs, &args.input, reading, output)?,
     };
-    input.announce(output);
+    input.announce(output)?;
     let chosen = args.columns.as_deref().and_then(|list| columns(list).ok());
     let needs_end = selection.sort.is_some()
         || selection.filter.as_ref().is_some_and(Filter::uses_waits)

@@ -165,7 +165,7 @@ fn write_capture(
         };
         files.check_output(parquet)?;
     }
-    input.announce(output);
+    input.announce(output)?;
     let mut printed = None;
     if session.capture().is_live() {
         printed = indexing::run_in_background(&session, |done| match done.wait(LIVE_THRESHOLD) {

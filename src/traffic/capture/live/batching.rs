@@ -1,9 +1,11 @@
-//! Reads a capture program's output in large pieces. Otherwise each packet wakes every thread on its
-//! way to the index, and the program falls behind while it waits for them.
+//! Reads captured packets in large pieces. Otherwise each packet wakes every thread on its way to the
+//! index, and the source falls behind while it waits for them.
 
 use std::fs::File;
 use std::io::{self, Read};
-use std::{thread, time::Duration};
+use std::{sync::Arc, thread, time::Duration};
+
+use super::queue::QueueReader;
 
 /// The largest pipe that Linux allows every user.
 #[cfg(target_os = "linux")]
@@ -12,32 +14,43 @@ const PIPE_LEN: usize = 1 << 20;
 /// Only 500 MB/s would fill the pipe in this time.
 const PAUSE: Duration = Duration::from_millis(2);
 
-pub(super) struct BatchingReader<'p> {
-    pipe: &'p File,
-    is_enlarged: bool,
+pub(super) struct BatchingReader<R> {
+    from: R,
+    /// Whether the source can hold what arrives during a pause.
+    may_pause: bool,
     was_emptied: bool,
 }
 
-impl BatchingReader<'_> {
-    pub(super) fn new(pipe: &File) -> BatchingReader<'_> {
+impl BatchingReader<Arc<File>> {
+    pub(super) fn of_pipe(pipe: Arc<File>) -> Self {
         #[cfg(target_os = "linux")]
-        let is_enlarged = rustix::pipe::fcntl_setpipe_size(pipe, PIPE_LEN).is_ok();
+        let may_pause = rustix::pipe::fcntl_setpipe_size(&pipe, PIPE_LEN).is_ok();
         #[cfg(not(target_os = "linux"))]
-        let is_enlarged = false;
+        let may_pause = false;
         BatchingReader {
-            pipe,
-            is_enlarged,
+            from: pipe,
+            may_pause,
             was_emptied: false,
         }
     }
 }
 
-impl Read for BatchingReader<'_> {
+impl BatchingReader<QueueReader> {
+    pub(super) fn of_queue(from: QueueReader) -> Self {
+        BatchingReader {
+            from,
+            may_pause: true,
+            was_emptied: false,
+        }
+    }
+}
+
+impl<R: Read> Read for BatchingReader<R> {
     fn read(&mut self, to: &mut [u8]) -> io::Result<usize> {
-        if self.is_enlarged && self.was_emptied {
+        if self.may_pause && self.was_emptied {
             thread::sleep(PAUSE);
         }
-        let len = self.pipe.read(to)?;
+        let len = self.from.read(to)?;
         self.was_emptied = len < to.len();
         Ok(len)
     }

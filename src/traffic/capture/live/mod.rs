@@ -6,17 +6,19 @@
 
 mod batching;
 mod copy_file;
+mod feed;
 mod process_group;
 mod program;
 mod pump;
 mod queue;
+mod status;
 
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read};
 use std::os::fd::OwnedFd;
 use std::process::{ChildStderr, Command, ExitStatus, Stdio};
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
@@ -25,9 +27,11 @@ use rustix::process::Signal;
 use batching::BatchingReader;
 use copy_file::CopyFile;
 pub(crate) use copy_file::CopyOptions;
+pub(crate) use feed::PacketFeed;
 use process_group::{EXIT_TIMEOUT, ProcessGroup, wait_until};
 use program::{LogLine, NOT_INSTALLED, Program, StartError, capture_filter};
 use queue::{QueueReader, QueueWriter};
+pub(crate) use status::{LiveMonitor, LiveSource, LiveStatus};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
@@ -48,37 +52,13 @@ pub(crate) struct LiveOptions<'a> {
     pub(crate) copy: Option<CopyOptions<'a>>,
 }
 
-/// A running capture program. Dropping this ends it.
+/// A running capture. Dropping this ends it.
 #[derive(Debug)]
 pub(crate) struct LiveCapture {
     monitor: LiveMonitor,
     stop: Sender<()>,
     supervisor: Option<JoinHandle<()>>,
 }
-
-/// What is known about a live capture so far.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct LiveStatus {
-    pub(crate) program: &'static str,
-    pub(crate) interface: String,
-    pub(crate) filter: String,
-    /// Packets dropped by the kernel; `None` until the program reports them.
-    pub(crate) n_dropped: Option<u64>,
-    /// Packets that are only in the file, because their analysis fell behind.
-    pub(crate) n_skipped: u64,
-    /// The names of the oldest and the newest file that was written.
-    pub(crate) files: Option<(String, String)>,
-    /// Why capturing or writing stopped prematurely.
-    pub(crate) failure: Option<String>,
-    /// Whether the file lacks packets that the spool received.
-    pub(crate) is_copy_incomplete: bool,
-    /// Whether the program's output has ended.
-    pub(crate) has_ended: bool,
-}
-
-/// A handle for reading the [`LiveStatus`] on any thread.
-#[derive(Clone, Debug)]
-pub(crate) struct LiveMonitor(Arc<Mutex<LiveStatus>>);
 
 impl LiveCapture {
     /// Starts capturing. Returns once the program has opened the interface. The reader yields its
@@ -97,18 +77,14 @@ impl LiveCapture {
                 return Err(io::Error::other(message));
             }
         };
-        let (monitor, packets) = (running.monitor.clone(), Arc::clone(&running.packets));
-        let (pump_monitor, queue) = (monitor.clone(), spool.clone());
-        let pump = thread::spawn(move || {
-            let packets = io::Cursor::new(header).chain(BatchingReader::new(&packets));
-            let result = pump::run(packets, &spool, copy, &pump_monitor);
-            // The status is complete before the spool sees the end of its input.
-            let mut status = pump_monitor.lock();
-            status.is_copy_incomplete = result.is_err();
-            status.failure = result.err().or(status.failure.take());
-            status.has_ended = true;
-            spool.close();
-        });
+        let monitor = running.monitor.clone();
+        let packets = BatchingReader::of_pipe(Arc::clone(&running.packets));
+        let pump = pump::spawn(
+            io::Cursor::new(header).chain(packets),
+            &spool,
+            copy,
+            &monitor,
+        );
         let deadline = options
             .duration
             .and_then(|it| Instant::now().checked_add(it));
@@ -117,7 +93,7 @@ impl LiveCapture {
             monitor,
             stop,
             supervisor: Some(thread::spawn(move || {
-                running.supervise(&stopped, deadline, (&pump, &queue))
+                running.supervise(&stopped, deadline, (&pump, &spool))
             })),
         };
         Ok((capture, reader))
@@ -145,36 +121,6 @@ impl Drop for LiveCapture {
     fn drop(&mut self) {
         self.stop();
         let _ = self.supervisor.take().map(JoinHandle::join);
-    }
-}
-
-impl LiveStatus {
-    /// A sentence about dropped packets, if there are any.
-    pub(crate) fn drop_warning(&self) -> Option<String> {
-        let packets = |n: u64, fate: &str| match n {
-            0 => None,
-            1 => Some(format!("1 packet {fate}")),
-            n => Some(format!("{n} packets {fate}")),
-        };
-        let dropped = packets(self.n_dropped.unwrap_or(0), "dropped by the kernel");
-        let skipped = packets(
-            self.n_skipped,
-            "only written to the file, as analysis fell behind",
-        );
-        dropped
-            .into_iter()
-            .chain(skipped)
-            .reduce(|one, other| format!("{one} and {other}"))
-    }
-}
-
-impl LiveMonitor {
-    pub(crate) fn status(&self) -> LiveStatus {
-        self.lock().clone()
-    }
-
-    fn lock(&self) -> MutexGuard<'_, LiveStatus> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -220,12 +166,12 @@ impl Running {
         let pipes = group.program.stdout.take().zip(group.program.stderr.take());
         let closed = || program.explain_spawn(&io::ErrorKind::BrokenPipe.into());
         let (stdout, stderr) = pipes.ok_or_else(closed)?;
-        let monitor = LiveMonitor(Arc::new(Mutex::new(LiveStatus {
+        let source = LiveSource::Interface {
+            name: interface.to_owned(),
             program: program.name,
-            interface: interface.to_owned(),
             filter: filter.to_owned(),
-            ..LiveStatus::default()
-        })));
+        };
+        let monitor = LiveMonitor(Arc::new(Mutex::new(LiveStatus::new(source))));
         let log_monitor = monitor.clone();
         let log = thread::spawn(move || read_log(stderr, &log_monitor));
         let packets = Arc::new(File::from(OwnedFd::from(stdout)));

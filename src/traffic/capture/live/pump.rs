@@ -4,6 +4,7 @@
 //! never waits for the spool: while that is full, packets go only to the file.
 
 use std::io::{self, Read};
+use std::thread::{self, JoinHandle};
 
 use pcap_parser::{DSB_MAGIC, IDB_MAGIC, NRB_MAGIC, SHB_MAGIC};
 
@@ -27,7 +28,25 @@ pub(super) enum Part {
 }
 
 /// Copies `packets` until they end. The file is completed even if the spool is no longer read.
-pub(super) fn run(
+pub(super) fn spawn(
+    packets: impl Read + Send + 'static,
+    spool: &QueueWriter,
+    copy: Option<CopyFile>,
+    monitor: &LiveMonitor,
+) -> JoinHandle<()> {
+    let (spool, monitor) = (spool.clone(), monitor.clone());
+    thread::spawn(move || {
+        let result = run(packets, &spool, copy, &monitor);
+        // The status is complete before the spool sees the end of its input.
+        let mut status = monitor.lock();
+        status.is_copy_incomplete = result.is_err();
+        status.failure = result.err().or(status.failure.take());
+        status.has_ended = true;
+        spool.close();
+    })
+}
+
+fn run(
     mut packets: impl Read,
     spool: &QueueWriter,
     mut copy: Option<CopyFile>,

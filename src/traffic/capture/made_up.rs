@@ -1,0 +1,82 @@
+//! Wraps bytes that were not captured as packets in made-up TCP segments.
+//!
+//! Send the SYN and SYN-ACK at the same time, and no bare ACK. A round trip is then never measured,
+//! and nothing is concluded about TCP.
+
+use std::net::{IpAddr, SocketAddr};
+
+use etherparse::PacketBuilder;
+
+use super::LinkType;
+
+/// A segment between two endpoints.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct MadeUpSegment {
+    pub(crate) from: SocketAddr,
+    pub(crate) to: SocketAddr,
+    pub(crate) seq: u32,
+    /// `None` if nothing is known of the other direction.
+    pub(crate) ack: Option<u32>,
+    pub(crate) kind: SegmentKind,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum SegmentKind {
+    Syn,
+    SynAck,
+    Data,
+    Fin,
+    Reset,
+}
+
+impl SegmentKind {
+    /// The sequence numbers that its flags take.
+    pub(crate) fn n_flags(self) -> usize {
+        usize::from(!matches!(self, SegmentKind::Data | SegmentKind::Reset))
+    }
+}
+
+impl MadeUpSegment {
+    /// Raw IP.
+    pub(crate) const LINK: LinkType = LinkType(101);
+
+    /// The most payload in one segment, within the 16-bit length of an IP packet.
+    pub(crate) const MAX_PAYLOAD: usize = 65_000;
+
+    /// The initial sequence numbers of the client and the server of connection `idx`. Connections
+    /// with equal ones would be taken for copies of each other.
+    pub(crate) fn initial_seqs(idx: usize) -> (u32, u32) {
+        let client = (idx as u32).wrapping_add(1).wrapping_mul(0x9e37_79b9);
+        (client, !client)
+    }
+
+    /// The IP packet; `None` if the payload is too long.
+    pub(crate) fn packet(&self, payload: &[u8]) -> Option<Vec<u8>> {
+        let ip = match (self.from.ip(), self.to.ip()) {
+            (IpAddr::V4(from), IpAddr::V4(to)) => {
+                PacketBuilder::ipv4(from.octets(), to.octets(), 64)
+            }
+            (from, to) => PacketBuilder::ipv6(ipv6_octets(from), ipv6_octets(to), 64),
+        };
+        let tcp = ip.tcp(self.from.port(), self.to.port(), self.seq, u16::MAX);
+        let tcp = match self.kind {
+            SegmentKind::Syn | SegmentKind::SynAck => tcp.syn(),
+            SegmentKind::Data => tcp,
+            SegmentKind::Fin => tcp.fin(),
+            SegmentKind::Reset => tcp.rst(),
+        };
+        let tcp = match self.ack.filter(|_| self.kind != SegmentKind::Syn) {
+            Some(ack) => tcp.ack(ack),
+            None => tcp,
+        };
+        let mut bytes = Vec::with_capacity(tcp.size(payload.len()));
+        tcp.write(&mut bytes, payload).ok().map(|()| bytes)
+    }
+}
+
+fn ipv6_octets(address: IpAddr) -> [u8; 16] {
+    match address {
+        IpAddr::V4(ip) => ip.to_ipv6_mapped().octets(),
+        IpAddr::V6(ip) => ip.octets(),
+    }
+}
