@@ -149,3 +149,33 @@ fn the_tui_discards_the_oldest_traffic_and_saves_the_rest() {
     assert!((20..N_PER_WINDOW).contains(&keys.lines().count()), "{keys}");
     assert_eq!(keys.lines().last(), Some("k49"));
 }
+
+#[test]
+fn embedded_secrets_outlast_their_block() {
+    let sample = fs::read(concat!(env!("CARGO_MANIFEST_DIR"), "/samples/tls.pcapng")).unwrap();
+    let word = |at: usize| u32::from_le_bytes(sample[at..at + 4].try_into().unwrap());
+    let mut first_packet = 0;
+    while word(first_packet) != 6 {
+        first_packet += word(first_packet + 4) as usize;
+    }
+    // Two windows of packets that are not IP, at the time of the first one.
+    let (high, low) = (word(first_packet + 12), word(first_packet + 16));
+    let mut filler = [6, 60_032, 0, high, low, 60_000, 60_000]
+        .map(u32::to_le_bytes)
+        .concat();
+    filler.resize(60_028, 0);
+    filler.extend(60_032_u32.to_le_bytes());
+    let (head, packets) = sample.split_at(first_packet);
+    let list = |input: &[u8]| {
+        kafscope(
+            &["list", "-", "--window=4M", "--json", "--columns=n,api"],
+            input,
+        )
+    };
+    let expected = lines(&list(&sample));
+    assert!(!expected.is_empty());
+    assert_eq!(
+        lines(&list(&[head, &filler.repeat(140), packets].concat())),
+        expected
+    );
+}

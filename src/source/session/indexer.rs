@@ -123,6 +123,7 @@ impl<'s, 'a> Indexer<'s, 'a> {
 
     /// See [`ConnectionTable::discard_before`]. No summary may be pending.
     pub(super) fn discard(&mut self, packet: u64, finished: &[u32]) -> u64 {
+        self.tls.keep_embedded_secrets();
         self.flows.forget(finished);
         self.connections.discard_before(packet, finished)
     }

@@ -110,6 +110,14 @@ impl Session {
         })
     }
 
+    /// Whether the bytes of `message` cannot be overwritten while they are borrowed. A command that
+    /// releases traffic itself reads with the index locked, which excludes discarding.
+    pub(super) fn may_borrow(&self, message: &Message) -> bool {
+        self.capture.window().is_none()
+            || self.window.released.load(Ordering::Relaxed) != u64::MAX
+                && self.capture.horizon().precedes(message)
+    }
+
     /// A message that starts before the window. Without a copy, all of it is missing.
     pub(super) fn discarded_bytes(&self, message: &Message) -> ReassembledMessage {
         let copies = lock(&self.window.copies);

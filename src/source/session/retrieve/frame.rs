@@ -45,8 +45,7 @@ impl Session {
         if place.is_derived() || !message.is_in_one_packet() || !message.is_fully_captured() {
             return None;
         }
-        // A window could overwrite the bytes while they are borrowed.
-        if self.capture.window().is_some() {
+        if !self.may_borrow(message) {
             return None;
         }
         self.capture.before_reread();

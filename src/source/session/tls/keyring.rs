@@ -216,17 +216,22 @@ impl Keyring {
                 while let Step::Packet(_) = walk.next(capture) {}
                 self.may_have_embedded = false;
             }
-            let secrets = capture.secrets();
-            let new = secrets.get(self.n_blocks..).unwrap_or_default();
-            for secret in new.iter().filter(|secret| secret.kind == TLS_KEY_LOG) {
-                self.log
-                    .extend(capture.bytes(secret.place, secret.len as usize));
-                self.log.end();
-            }
-            self.n_blocks = secrets.len();
+            self.read_embedded(capture);
         }
         self.read_file();
         self.log.is_complete(random, session_id)
+    }
+
+    /// Reads the Decryption Secrets Blocks that have been found since the last call.
+    pub(super) fn read_embedded(&mut self, capture: &Capture) {
+        let secrets = capture.secrets();
+        let new = secrets.get(self.n_blocks..).unwrap_or_default();
+        for secret in new.iter().filter(|secret| secret.kind == TLS_KEY_LOG) {
+            self.log
+                .extend(capture.bytes(secret.place, secret.len as usize));
+            self.log.end();
+        }
+        self.n_blocks = secrets.len();
     }
 
     /// Reads the additions to the key log file.

@@ -117,6 +117,11 @@ impl<'a> TlsStage<'a> {
         self.decryptor.take_plaintext()
     }
 
+    /// Loads the embedded secrets, before the window discards them.
+    pub(super) fn keep_embedded_secrets(&mut self) {
+        self.keyring.read_embedded(self.capture);
+    }
+
     /// Whether a live key log has grown since the last call.
     pub(super) fn has_new_secrets(&mut self) -> bool {
         self.keyring.read_file();
