@@ -22,7 +22,7 @@ impl Session {
             && packets == 0
             && self.capture.is_live()
         {
-            return format!("no Kafka messages, because nothing arrived from {name}");
+            return format!("no Kafka messages: {name} had no traffic");
         }
         let connections = index.connections().len();
         let mut protocols: Vec<String> = index

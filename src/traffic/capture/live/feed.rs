@@ -1,15 +1,15 @@
 //! A live capture whose packets come from this process, and must never wait.
 
-use std::io;
+use std::io::{self, Read};
 use std::net::IpAddr;
 use std::sync::mpsc::{self, RecvTimeoutError};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant, SystemTime};
 
 use super::batching::BatchingReader;
 use super::copy_file::{CopyFile, CopyOptions};
-use super::queue::{self, QueueReader, QueueWriter};
+use super::queue::{self, QueueWriter};
 use super::{LiveCapture, LiveMonitor, LiveSource, LiveStatus, POLL_INTERVAL, pump};
 use crate::traffic::capture::{CaptureWriter, Format, LinkType, Packet, WriterProfile};
 
@@ -23,7 +23,7 @@ pub(crate) struct PacketFeed {
     link: LinkType,
     /// The wall clock at one instant. Later times follow the monotonic clock.
     start: (i64, Instant),
-    writer: Mutex<CaptureWriter<Vec<u8>>>,
+    writer: Arc<Mutex<CaptureWriter<QueueWriter>>>,
     queue: QueueWriter,
     monitor: LiveMonitor,
 }
@@ -34,30 +34,37 @@ impl PacketFeed {
         (source, link): (LiveSource, LinkType),
         copy: Option<CopyOptions<'_>>,
         duration: Option<Duration>,
-    ) -> io::Result<(PacketFeed, LiveCapture, QueueReader)> {
+    ) -> io::Result<(PacketFeed, LiveCapture, Box<dyn Read + Send>)> {
         let copy = copy.map(CopyFile::create).transpose()?;
         let ((queue, packets), (spool, reader)) = (queue::new(), queue::new());
         let mut profile = WriterProfile::default().prefer(Format::Pcapng);
         profile.observe(&Packet::made_up(0, link, &[]));
-        let mut writer = CaptureWriter::new(Vec::new(), profile, &[])?;
-        queue.push(writer.output());
-        writer.output().clear();
+        let writer = Arc::new(Mutex::new(CaptureWriter::new(queue.clone(), profile, &[])?));
         let monitor = LiveMonitor(Arc::new(Mutex::new(LiveStatus::new(source))));
-        let pump = pump::spawn(BatchingReader::of_queue(packets), &spool, copy, &monitor);
+        let packets = BatchingReader::of_queue(packets);
+        let (reader, pump): (Box<dyn Read + Send>, _) = match copy {
+            None => (Box::new(packets), None),
+            copy => (
+                Box::new(reader),
+                Some(pump::spawn(packets, &spool, copy, &monitor)),
+            ),
+        };
         let deadline = duration.and_then(|it| Instant::now().checked_add(it));
         let (stop, stopped) = mpsc::channel();
-        let (own_monitor, own_queue) = (monitor.clone(), queue.clone());
+        let (own_monitor, own_writer) = (monitor.clone(), Arc::clone(&writer));
         let supervisor = thread::spawn(move || {
             while stopped.recv_timeout(POLL_INTERVAL) == Err(RecvTimeoutError::Timeout)
                 && deadline.is_none_or(|deadline| Instant::now() < deadline)
-                && !pump.is_finished()
+                && pump.as_ref().is_none_or(|pump| !pump.is_finished())
             {
                 let warnings = &mut own_monitor.lock().warnings;
                 warnings.retain(|(time, _)| time.elapsed() < WARNING_LIFETIME);
             }
             spool.drain();
-            own_queue.close();
-            let _ = pump.join();
+            // Between two blocks.
+            lock(&own_writer).output().close();
+            let _ = pump.map(thread::JoinHandle::join);
+            own_monitor.lock().has_ended = true;
         });
         let capture = LiveCapture {
             monitor: monitor.clone(),
@@ -68,7 +75,7 @@ impl PacketFeed {
         let feed = PacketFeed {
             link,
             start: (now.as_nanos() as i64, Instant::now()),
-            writer: Mutex::new(writer),
+            writer,
             queue,
             monitor,
         };
@@ -86,23 +93,16 @@ impl PacketFeed {
 
     /// Adds packets with the current time.
     pub(crate) fn add(&self, packets: &[Vec<u8>]) {
-        self.write(|writer| {
-            let time = self.start.0 + self.start.1.elapsed().as_nanos() as i64;
-            let add = |bytes: &Vec<u8>| writer.packet(&Packet::made_up(time, self.link, bytes));
-            packets.iter().try_for_each(add)
-        });
+        let mut writer = lock(&self.writer);
+        let time = self.start.0 + self.start.1.elapsed().as_nanos() as i64;
+        for bytes in packets {
+            // Writing to the queue cannot fail.
+            let _ = writer.packet(&Packet::made_up(time, self.link, bytes));
+        }
     }
 
     pub(crate) fn add_host(&self, address: IpAddr, name: &str) {
-        self.write(|writer| writer.host(address, name));
-    }
-
-    fn write(&self, write: impl FnOnce(&mut CaptureWriter<Vec<u8>>) -> io::Result<()>) {
-        let mut writer = self.writer.lock().unwrap_or_else(PoisonError::into_inner);
-        // Writing to memory cannot fail.
-        let _ = write(&mut writer);
-        self.queue.push(writer.output());
-        writer.output().clear();
+        let _ = lock(&self.writer).host(address, name);
     }
 
     /// Tells the user, unless that has just been done. Clients retry several times a second.
@@ -114,4 +114,8 @@ impl PacketFeed {
             status.n_warnings += 1;
         }
     }
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -1,7 +1,7 @@
 //! A bounded queue of bytes between two threads. Unlike with a pipe, the writer can ask whether a
 //! write would block.
 
-use std::io::{self, Cursor, Read};
+use std::io::{self, Cursor, Read, Write};
 use std::mem;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 
@@ -87,9 +87,23 @@ impl QueueWriter {
     pub(super) fn push(&self, bytes: &[u8]) {
         let mut state = self.0.wait_while(|_| false);
         if !state.is_closed {
+            // The reader waits only for an empty queue.
+            if state.bytes.is_empty() {
+                self.0.changed.notify_all();
+            }
             state.bytes.extend_from_slice(bytes);
-            self.0.changed.notify_all();
         }
+    }
+}
+
+impl Write for QueueWriter {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        self.push(bytes);
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
     }
 }
 
