@@ -30,7 +30,7 @@ impl WindowSize {
 
     /// The length of the largest packet record or block.
     pub(crate) fn max_record_len(self) -> u64 {
-        (self.0 / 8).min(8 << 20)
+        self.0 / 8
     }
 
     /// How much of what was indexed is kept. The rest of the window absorbs bursts.
