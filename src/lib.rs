@@ -40,6 +40,7 @@ mod files;
 mod message;
 mod output;
 mod parallel;
+mod platform;
 mod protocol;
 mod source;
 mod traffic;

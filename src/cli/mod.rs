@@ -14,9 +14,11 @@ use anyhow::anyhow;
 use clap::FromArgMatches;
 
 use crate::analysis::query::QueryError;
+use crate::files::ensure_temporary_directory;
+use crate::platform;
 use crate::protocol::schema::{Catalogue, load_release};
-use args::{Args, usage_error};
-use support::{input, output::Output, sigbus, value_schemas};
+use args::{Args, usage_error, wildcards};
+use support::{input, output::Output, value_schemas};
 
 /// The result of a command that ran without an error. It determines the exit status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -30,13 +32,22 @@ enum Outcome {
 
 /// Runs the program with `args`, which include the program name.
 pub fn run(args: impl IntoIterator<Item = OsString>) -> ExitCode {
-    let mut args = match parse(&args.into_iter().collect::<Vec<_>>()) {
+    let words = match Vec::from_iter(args) {
+        words if platform::SHELL_EXPANDS_WILDCARDS => words,
+        words => wildcards::expand(args::command(), words),
+    };
+    platform::with_main_stack(|| run_words(&words))
+}
+
+fn run_words(words: &[OsString]) -> ExitCode {
+    let mut args = match parse(words) {
         Ok(args) => args,
         Err(status) => return status,
     };
     args.join_hex_arguments();
     args.restrict_records_to_period();
-    sigbus::install_handler();
+    platform::report_truncated_maps();
+    ensure_temporary_directory();
     let mut output = Output::new(args.color);
     let result = args
         .split_api_versions()

@@ -3,10 +3,11 @@
 use std::{
     fs::{self, File},
     io,
-    os::fd::AsFd,
     path::{Path, PathBuf},
     process,
 };
+
+use crate::platform;
 
 /// Linux follows as many symbolic links.
 const MAX_LINKS: usize = 40;
@@ -23,6 +24,9 @@ pub(super) enum Destination {
 
 impl Destination {
     pub(super) fn of(path: &Path) -> io::Result<Destination> {
+        if platform::is_device_name(path) {
+            return Ok(Destination::Special);
+        }
         let own_descriptors = PathBuf::from(format!("/proc/{}/fd", process::id()));
         let mut path = path.to_owned();
         for _ in 0..MAX_LINKS {
@@ -50,8 +54,8 @@ impl Destination {
         match self {
             Destination::File(_) => File::create_new(path),
             // A duplicate shares its offset with the shell, unlike a file that is opened again.
-            Destination::Descriptor(1) => Ok(io::stdout().as_fd().try_clone_to_owned()?.into()),
-            Destination::Descriptor(2) => Ok(io::stderr().as_fd().try_clone_to_owned()?.into()),
+            Destination::Descriptor(1) => platform::duplicate(io::stdout()),
+            Destination::Descriptor(2) => platform::duplicate(io::stderr()),
             Destination::Descriptor(_) => File::options().append(true).open(path),
             Destination::Special => File::options().write(true).open(path),
         }

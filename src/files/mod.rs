@@ -3,12 +3,14 @@
 
 mod destination;
 mod output;
+mod pattern;
 mod temporary;
 mod text;
 
 pub(crate) use destination::{is_replaced, open_stream};
 pub(crate) use output::{OutputFile, write};
-pub(crate) use temporary::{in_temporary_directory, temporary_file};
+pub(crate) use pattern::{is_pattern, matching_paths};
+pub(crate) use temporary::{ensure_temporary_directory, in_temporary_directory, temporary_file};
 pub(crate) use text::{
     MAX_TEXT_BYTES, TextFile, decode_text, read_limited, read_text, read_text_up_to,
 };

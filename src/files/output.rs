@@ -4,20 +4,15 @@
 //! ends. It is then linked into the directory and renamed over the old file.
 
 use std::{
-    fs::{File, Metadata, Permissions},
+    fs::{File, Metadata},
     io::{self, BufWriter, ErrorKind, Seek, Write},
-    os::unix::fs::{MetadataExt, PermissionsExt, fchown},
     path::{Path, PathBuf},
 };
 
 use tempfile::{Builder, TempPath};
 
 use super::destination::{Destination, directory_of};
-
-/// The mode of a new file, to which the umask applies.
-const NEW_FILE_MODE: u32 = 0o666;
-
-const GROUP_BITS: u32 = 0o070;
+use crate::platform;
 
 /// Replaces the file at `path` with `content`.
 pub(crate) fn write(path: &Path, content: impl AsRef<[u8]>) -> io::Result<()> {
@@ -62,7 +57,8 @@ impl OutputFile {
                     true => Some(File::options().write(true).open(&path)?.metadata()?),
                 };
                 let directory = directory_of(&path);
-                let file = unnamed::create(directory).or_else(|_| tempfile::tempfile_in(directory));
+                let file = platform::create_unnamed(directory)
+                    .or_else(|_| tempfile::tempfile_in(directory));
                 let pending = Pending {
                     path,
                     old,
@@ -108,17 +104,18 @@ impl Write for OutputFile {
 impl Pending {
     fn link(&self, file: &File) -> io::Result<TempPath> {
         self.keep_access(file)?;
-        let link = |name: &Path| unnamed::link(file, name);
+        let link = |name: &Path| platform::link_unnamed(file, name);
         let named = partial().make_in(directory_of(&self.path), link)?;
         Ok(named.into_temp_path())
     }
 
     /// For systems and file systems on which a file cannot be given a name afterwards.
     fn copy(&self, mut file: &File) -> io::Result<TempPath> {
-        let mode = self.old.as_ref().map_or(NEW_FILE_MODE, |_| 0o600);
-        let mut named = partial()
-            .permissions(Permissions::from_mode(mode))
-            .tempfile_in(directory_of(&self.path))?;
+        let mut builder = partial();
+        if let Some(permissions) = platform::new_file_permissions(self.old.as_ref()) {
+            builder.permissions(permissions);
+        }
+        let mut named = builder.tempfile_in(directory_of(&self.path))?;
         self.keep_access(named.as_file())?;
         file.rewind()?;
         io::copy(&mut file, named.as_file_mut())?;
@@ -127,26 +124,8 @@ impl Pending {
         Ok(named.into_temp_path())
     }
 
-    /// Gives `file` the owner and mode of the old file, as far as that is permitted.
     fn keep_access(&self, file: &File) -> io::Result<()> {
-        let Some(old) = &self.old else {
-            return Ok(());
-        };
-        let has_group = fchown(file, Some(old.uid()), Some(old.gid()))
-            .or_else(|_| fchown(file, None, Some(old.gid())))
-            .is_ok();
-        // What one group was allowed must not pass to another.
-        let mode = old.mode()
-            & if has_group {
-                0o777
-            } else {
-                0o777 & !GROUP_BITS
-            };
-        match file.set_permissions(Permissions::from_mode(mode)) {
-            // File systems such as FAT give all files the same mode.
-            Err(_) if file.metadata()?.mode() & 0o777 & !old.mode() == 0 => Ok(()),
-            result => result,
-        }
+        (self.old.as_ref()).map_or(Ok(()), |old| platform::keep_access(file, old))
     }
 }
 
@@ -157,41 +136,11 @@ fn partial() -> Builder<'static, 'static> {
     builder
 }
 
-/// Files that are created without a name (`O_TMPFILE`) and can get one later.
-#[cfg(target_os = "linux")]
-mod unnamed {
-    use std::{fs::File, io, os::fd::AsRawFd, path::Path};
-
-    use rustix::fs::{AtFlags, CWD, Mode, OFlags};
-
-    pub(super) fn create(directory: &Path) -> io::Result<File> {
-        let flags = OFlags::TMPFILE | OFlags::RDWR | OFlags::CLOEXEC;
-        let mode = Mode::from_raw_mode(super::NEW_FILE_MODE);
-        Ok(rustix::fs::open(directory, flags, mode)?.into())
-    }
-
-    pub(super) fn link(file: &File, name: &Path) -> io::Result<()> {
-        let source = format!("/proc/self/fd/{}", file.as_raw_fd());
-        rustix::fs::linkat(CWD, source, CWD, name, AtFlags::SYMLINK_FOLLOW).map_err(Into::into)
-    }
-}
-
-#[cfg(not(target_os = "linux"))]
-mod unnamed {
-    use std::{fs::File, io, path::Path};
-
-    pub(super) fn create(_: &Path) -> io::Result<File> {
-        Err(io::ErrorKind::Unsupported.into())
-    }
-
-    pub(super) fn link(_: &File, _: &Path) -> io::Result<()> {
-        Err(io::ErrorKind::Unsupported.into())
-    }
-}
-
+#[cfg(unix)]
 #[cfg(test)]
 mod tests {
-    use std::{fs, os::unix::fs::symlink};
+    use std::fs::{self, Permissions};
+    use std::os::unix::fs::{MetadataExt, PermissionsExt, symlink};
 
     use super::*;
 

@@ -2,7 +2,7 @@
 //!
 //! An invalid setting is reported with its line number and ignored; the other settings still apply.
 
-use std::{env, io::ErrorKind, ops::Range, path::PathBuf};
+use std::{io::ErrorKind, ops::Range, path::PathBuf};
 
 use toml::de::{DeTable, DeValue};
 
@@ -14,6 +14,7 @@ use super::{
     theme::Theme,
 };
 use crate::files;
+use crate::platform;
 
 /// The user's settings.
 #[derive(Clone, Debug)]
@@ -157,15 +158,8 @@ impl Settings {
     }
 }
 
-/// The path of the configuration file, following the XDG base directory specification.
 fn path() -> Option<PathBuf> {
-    let dir = |name| {
-        env::var_os(name)
-            .map(PathBuf::from)
-            .filter(|path| path.is_absolute())
-    };
-    let config = dir("XDG_CONFIG_HOME").or_else(|| Some(dir("HOME")?.join(".config")))?;
-    Some(config.join("kafscope").join("config.toml"))
+    Some(platform::config_dir()?.join("kafscope").join("config.toml"))
 }
 
 fn theme(text: &str) -> Result<Option<Theme>, String> {

@@ -1,11 +1,11 @@
 //! Prompt history and column widths, which persist between runs.
 //!
-//! They are stored in `kafscope/history.json` under `$XDG_STATE_HOME`, or else `~/.local/state`. If
-//! that file cannot be written, they are silently not saved.
+//! They are stored in `kafscope/history.json` in the user's directory for state. If that file cannot
+//! be written, they are silently not saved.
 
 use std::{
     collections::BTreeMap,
-    env, fs, io,
+    fs, io,
     path::{Path, PathBuf},
 };
 
@@ -13,6 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use super::prompt::PromptKind;
 use crate::files;
+use crate::platform;
 
 /// Prompt history by kind, oldest first, and saved column widths.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -65,10 +66,7 @@ impl TrackedHistory {
 impl History {
     /// The path of the current user's history file.
     pub fn file() -> Option<PathBuf> {
-        let dir = |name: &str| env::var_os(name).map(PathBuf::from);
-        let state = dir("XDG_STATE_HOME").filter(|path| path.is_absolute());
-        let state = state.or_else(|| dir("HOME").map(|home| home.join(".local/state")));
-        state.map(|state| state.join("kafscope/history.json"))
+        Some(platform::state_dir()?.join("kafscope").join("history.json"))
     }
 
     /// Reads a history file. A missing or invalid file gives an empty history.

@@ -54,8 +54,8 @@ pub(crate) use launch::Launch;
 pub use layout::Pane;
 pub use list::Bookmarks;
 pub use pastes::{PastedHit, PastedSearch};
+pub(crate) use runtime::run_with;
 pub use runtime::{Colours, Ended, Setup, perform, run};
-pub(crate) use runtime::{lower_priority, run_with};
 pub(crate) use source::SegmentSource;
 pub use source::{
     DecodedMessage, EmptySource, Exchanges, Hit, Link, MatchCount, Pattern, Query, QueryResult,

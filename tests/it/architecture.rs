@@ -8,12 +8,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use imports::{Crate, ModulePath};
 
 /// The top-level directories, lowest first, as in the first picture of `docs/ARCHITECTURE.md`.
-const GROUPS: &str = "files parallel protocol message traffic source analysis output api tui cli";
+const GROUPS: &str =
+    "platform files parallel protocol message traffic source analysis output api tui cli";
 
 /// The layers, lowest first, and the layers or whole groups that each may import.
 #[rustfmt::skip]
 const LAYERS: &[(&str, &str)] = &[
-    ("files", ""),
+    ("platform", ""),
+    ("files", "platform"),
     ("parallel", ""),
     ("protocol/wire", ""),
     ("protocol/event", "wire"),
@@ -28,12 +30,12 @@ const LAYERS: &[(&str, &str)] = &[
     ("message/redact", "wire event schema records payload decode encode tree"),
     ("message/compare", "wire event schema tree"),
     ("message/annotate", "schema decode tree"),
-    ("traffic/capture", "files wire"),
+    ("traffic/capture", "platform files wire"),
     ("traffic/net", "capture"),
     ("traffic/flow", "wire net"),
     ("traffic/tls", "wire"),
     ("traffic/kafka", "wire schema records"),
-    ("traffic/proxy", "files wire event schema decode encode capture"),
+    ("traffic/proxy", "platform files wire event schema decode encode capture"),
     ("source/hextext", ""),
     ("source/log_segment", "files wire event records decode tree capture"),
     ("source/paste", "protocol tree annotate traffic hextext log_segment"),
@@ -46,8 +48,8 @@ const LAYERS: &[(&str, &str)] = &[
     ("output/render", "parallel protocol tree compare source analysis"),
     ("output/site", "files event schema decode explain encode tree compare model render"),
     ("api", "wire event schema value_format decode explain tree capture source model query render"),
-    ("tui", "files protocol tree compare annotate capture source analysis render"),
-    ("cli", "proxy files parallel protocol message capture source analysis output tui"),
+    ("tui", "platform files protocol tree compare annotate capture source analysis render"),
+    ("cli", "proxy platform files parallel protocol message capture source analysis output tui"),
 ];
 
 /// Files that are mostly one table, and so exempt from [`MAX_LINES`].
@@ -175,6 +177,25 @@ fn shortest_cycle(
         }
     }
     None
+}
+
+#[test]
+fn only_the_platform_module_calls_the_operating_system() {
+    let krate = Crate::read();
+    let sources = krate.modules.values();
+    let sources = sources.filter(|source| !source.file.starts_with("src/platform/"));
+    let names = [
+        "os::unix",
+        "os::fd",
+        "os::windows",
+        "rustix",
+        "signal_hook",
+        "windows_sys",
+    ];
+    assert_none(sources.flat_map(|source| {
+        let used = names.into_iter().filter(|name| source.text.contains(name));
+        used.map(|name| format!("{} uses {name}", source.file))
+    }));
 }
 
 #[test]

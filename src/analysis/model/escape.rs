@@ -29,7 +29,8 @@ pub fn escape_unquoted(text: &str) -> String {
     escape_str(text).replace("\\\"", "\"")
 }
 
-/// Like [`escape_unquoted`], but also leaves backslashes unescaped, for text that the user typed.
+/// Like [`escape_unquoted`], but also leaves backslashes unescaped, for paths and other text
+/// that the user typed.
 pub fn escape_user_input(text: &str) -> String {
     escape_unquoted(text).replace("\\\\", "\\")
 }

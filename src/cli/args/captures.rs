@@ -16,7 +16,7 @@ pub(in crate::cli) struct ListArgs {
 
     /// Captures (files, directories or patterns), merged by time; log segments or their directories;
     /// one index file; or - for standard input. For a pipe, rows are printed as responses arrive.
-    /// Compressed, piped and followed input is spooled to an unnamed file in TMPDIR
+    /// Compressed, piped and followed input is spooled to an unnamed file in TMPDIR (on Windows, TMP)
     #[arg(value_name = "INPUT", required_unless_present = "live")]
     pub inputs: Vec<PathBuf>,
 

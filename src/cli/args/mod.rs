@@ -22,6 +22,7 @@ mod rows;
 mod topic;
 pub(super) mod usage_error;
 mod value_schemas;
+pub(super) mod wildcards;
 
 use std::path::{Path, PathBuf};
 

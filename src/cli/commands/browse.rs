@@ -5,7 +5,7 @@ use std::{
     io::{self, IsTerminal},
     ops::RangeInclusive,
     panic,
-    path::{Path, PathBuf},
+    path::PathBuf,
     sync::mpsc::{self, RecvTimeoutError},
     thread,
     time::Duration,
@@ -15,7 +15,7 @@ use anyhow::{Context, anyhow};
 use clap::Parser;
 
 use super::{decode, list, segment, show};
-use crate::analysis::model::escape_str;
+use crate::analysis::model::escape_user_input;
 use crate::analysis::query::conjunction;
 use crate::cli::{
     Outcome,
@@ -31,11 +31,12 @@ use crate::cli::{
         input_kind::Input,
         live_input,
         output::Output,
-        paste_input, segment_input, sigbus,
+        paste_input, segment_input,
     },
 };
 use crate::message::annotate::Annotated;
 use crate::output::render::Palette;
+use crate::platform;
 use crate::protocol::schema::Catalogue;
 use crate::source::log_segment::{Logs, index::to_tree};
 use crate::source::session::Session;
@@ -72,7 +73,7 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
         segment_input::reject_topic(&args.input.topic)?;
         parse_filter(&args.filter, output)?;
         let launch = Launch {
-            title: Some(escape_str(&paste_input::name(input))),
+            title: Some(escape_user_input(&paste_input::name(input))),
             notes,
             ..launch(args, &inputs, &numbers)
         };
@@ -125,7 +126,7 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
                     tree,
                     decoded: None,
                 })],
-                file: Some(escape_str(&input.display().to_string())),
+                file: Some(escape_user_input(&input.display().to_string())),
                 ..setup(output)
             };
             return browse(&EmptySource, &setup, &launch(args, &inputs, &[]));
@@ -168,7 +169,7 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
         };
         let setup = Setup {
             pasted,
-            file: Some(escape_str(&paste_input::name(input))),
+            file: Some(escape_user_input(&paste_input::name(input))),
             ..setup(output)
         };
         return browse(&EmptySource, &setup, &launch(args, &inputs, &[]));
@@ -268,15 +269,11 @@ fn launch(args: &Args, inputs: &[PathBuf], numbers: &Numbers) -> Launch {
 
 /// Whether some of the traffic is in no file.
 fn is_volatile(args: &Args, inputs: &[PathBuf]) -> bool {
-    let is_pipe = |input: &PathBuf| {
-        let is_stdin = input.as_os_str() == "-";
-        let path = if is_stdin {
-            Path::new("/dev/stdin")
-        } else {
-            input
-        };
-        path.metadata()
-            .map_or(is_stdin, |it| !it.is_file() && !it.is_dir())
+    let is_pipe = |input: &PathBuf| match input.as_os_str() == "-" {
+        true => !platform::duplicate(io::stdin()).is_ok_and(|it| platform::is_regular_file(&it)),
+        false => input
+            .metadata()
+            .is_ok_and(|it| !it.is_file() && !it.is_dir()),
     };
     args.live.has_source() && args.live.write.is_none() || inputs.iter().any(is_pipe)
 }
@@ -288,7 +285,7 @@ fn browse_session(session: &Session, setup: &Setup, mut launch: Launch) -> anyho
     let (sender, finished) = mpsc::channel::<()>();
     thread::scope(|scope| {
         scope.spawn(|| {
-            tui::lower_priority();
+            platform::lower_priority();
             let indexing = panic::AssertUnwindSafe(|| session.run(&mut digest));
             if panic::catch_unwind(indexing).is_err() {
                 source.fail();
@@ -330,7 +327,7 @@ fn browse_logs(
     }
     thread::scope(|scope| {
         scope.spawn(|| {
-            tui::lower_priority();
+            platform::lower_priority();
             if panic::catch_unwind(panic::AssertUnwindSafe(|| source.run())).is_err() {
                 source.fail();
             }
@@ -342,7 +339,7 @@ fn browse_logs(
 }
 
 fn browse(exchanges: &dyn Exchanges, setup: &Setup, launch: &Launch) -> anyhow::Result<Outcome> {
-    let ended = sigbus::with_terminal_restore(|| tui::run_with(exchanges, setup, launch));
+    let ended = platform::with_terminal_restore(|| tui::run_with(exchanges, setup, launch));
     ended.map(outcome).context(NEEDS_TERMINAL)
 }
 

@@ -6,7 +6,7 @@ use std::{
     path::Path,
 };
 
-use crate::analysis::model::{DecodedAs, JsonLine, escape_str};
+use crate::analysis::model::{DecodedAs, JsonLine, escape_user_input};
 use crate::cli::{
     Outcome,
     args::{ListArgs, ShowArgs},
@@ -25,7 +25,7 @@ pub(super) fn list(
     file: &IndexFile,
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
-    let name = escape_str(&path.display().to_string());
+    let name = escape_user_input(&path.display().to_string());
     match args.json {
         true => index_json(&name, file).try_for_each(|line| output.json(&line))?,
         false => output.stream(|out| index_table(out, file))?,
@@ -52,7 +52,7 @@ pub(super) fn show(
     if numbers.is_empty() {
         print_tree(args, file, None, output)?;
     }
-    let name = escape_str(&path.display().to_string());
+    let name = escape_user_input(&path.display().to_string());
     let mut outcome = Outcome::Success;
     let len = file.n_entries();
     for range in numbers {

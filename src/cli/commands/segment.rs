@@ -4,7 +4,7 @@ use std::{fmt::Write, ops::RangeInclusive, path::Path};
 
 use serde_json::{Map, Value as Json};
 
-use crate::analysis::model::{DecodedAs, JsonLine, escape_str, json_problems};
+use crate::analysis::model::{DecodedAs, JsonLine, escape_user_input, json_problems};
 use crate::analysis::stats::partition_stats;
 use crate::cli::{
     Outcome,
@@ -148,7 +148,7 @@ fn add_partition(line: &mut Map<String, Json>, partition: &Partition) {
 }
 
 fn name_of(path: &Path) -> String {
-    escape_str(&path.display().to_string())
+    escape_user_input(&path.display().to_string())
 }
 
 /// Reports preallocated space after the last batch.

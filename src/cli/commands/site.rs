@@ -2,7 +2,7 @@
 
 use std::{fs, path::Path, time::Instant};
 
-use crate::analysis::model::escape_str;
+use crate::analysis::model::escape_user_input;
 use crate::cli::{Outcome, args::SiteArgs, support::output::Output};
 use crate::output::site::write_site;
 use crate::traffic::capture::InputFiles;
@@ -28,7 +28,7 @@ pub(super) fn run(
         written.n_pages,
         written.n_bytes as f64 / 1e6,
         start.elapsed().as_secs_f64(),
-        escape_str(&args.dir.join("index.html").to_string_lossy())
+        escape_user_input(&args.dir.join("index.html").to_string_lossy())
     ))?;
     Ok(Outcome::Success)
 }

@@ -9,11 +9,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use signal_hook::{
-    consts::{SIGINT, SIGTERM},
-    flag,
-};
-
+use crate::platform::signals;
 use crate::source::session::Session;
 
 /// How long to keep reading after a signal. The process writing to the pipe is interrupted too, and
@@ -43,9 +39,8 @@ impl Interrupt {
         static IS_SIGNALLED: OnceLock<Arc<AtomicBool>> = OnceLock::new();
         let is_installed = IS_SIGNALLED.get().is_some();
         let is_signalled = Arc::clone(IS_SIGNALLED.get_or_init(Arc::default));
-        for signal in [SIGINT, SIGTERM].into_iter().filter(|_| !is_installed) {
-            flag::register_conditional_default(signal, Arc::clone(&is_signalled))?;
-            flag::register(signal, Arc::clone(&is_signalled))?;
+        if !is_installed {
+            signals::catch_first_interrupt(&is_signalled)?;
         }
         Ok(Interrupt {
             is_signalled,

@@ -3,10 +3,7 @@
 use std::{
     net::SocketAddr,
     path::{Path, PathBuf},
-    sync::{
-        Arc,
-        mpsc::{self, RecvTimeoutError, Sender},
-    },
+    sync::mpsc::{self, RecvTimeoutError, Sender},
     thread::{self, JoinHandle},
     time::{Duration, Instant},
 };
@@ -15,6 +12,7 @@ use anyhow::anyhow;
 
 use super::{indexing, interrupt::Interrupt, output::Output};
 use crate::cli::args::{InputArgs, LiveArgs};
+use crate::platform;
 use crate::source::session::Session;
 use crate::traffic::capture::{
     Capture, CopyOptions, LiveCapture, LiveMonitor, LiveOptions, LiveSource, LiveStatus, WindowSize,
@@ -102,9 +100,9 @@ fn start_proxy(
     copy: Option<CopyOptions<'_>>,
 ) -> std::io::Result<(LiveCapture, impl std::io::Read + Send + use<>)> {
     // Whatever this process saves may hold credentials that TLS protected.
-    rustix::process::umask(rustix::fs::Mode::RWXG | rustix::fs::Mode::RWXO);
+    platform::make_new_files_private();
     // Suspending the process would stall the client.
-    signal_hook::flag::register(signal_hook::consts::SIGTSTP, Arc::default())?;
+    platform::signals::ignore_suspension()?;
     let proxy = &args.proxy;
     let tls = TlsOptions {
         ca: proxy.tls_ca.as_deref(),

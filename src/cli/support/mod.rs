@@ -15,5 +15,4 @@ pub(super) mod paste_input;
 mod progress;
 pub(super) mod screen;
 pub(super) mod segment_input;
-pub(super) mod sigbus;
 pub(super) mod value_schemas;

@@ -11,6 +11,7 @@ use crate::analysis::model::escape_user_input;
 use crate::analysis::query::QueryError;
 use crate::cli::args::ColorWhen;
 use crate::output::render::{Palette, write_json};
+use crate::platform;
 
 /// Buffered standard output for results, and standard error for notes and errors.
 pub(in crate::cli) struct Output {
@@ -37,10 +38,14 @@ impl LabelledStdout {
             return Ok(discarded);
         }
         operation(&mut self.stdout).or_else(|error| {
-            self.is_discarding = self.outlives_reader && error.kind() == io::ErrorKind::BrokenPipe;
+            let kind = match platform::is_broken_pipe(&error) {
+                true => io::ErrorKind::BrokenPipe,
+                false => error.kind(),
+            };
+            self.is_discarding = self.outlives_reader && kind == io::ErrorKind::BrokenPipe;
             // The kind is preserved, so that a broken pipe can be recognised.
             let message = format!("cannot write to standard output: {error}");
-            let labelled = io::Error::new(error.kind(), message);
+            let labelled = io::Error::new(kind, message);
             self.is_discarding.then_some(discarded).ok_or(labelled)
         })
     }
@@ -62,11 +67,12 @@ const MAX_NOTES: usize = 32;
 impl Output {
     pub(in crate::cli) fn new(color: ColorWhen) -> Output {
         let stdout = io::stdout();
+        let can_colour = !stdout.is_terminal() || platform::enable_escape_sequences();
         let coloured = match color {
             ColorWhen::Always => true,
             ColorWhen::Never => false,
             ColorWhen::Auto => {
-                anstream::AutoStream::choice(&stdout) != anstream::ColorChoice::Never
+                can_colour && anstream::AutoStream::choice(&stdout) != anstream::ColorChoice::Never
             }
         };
         let stdout = LabelledStdout {

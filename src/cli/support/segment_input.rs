@@ -10,8 +10,9 @@ use std::{
 use anyhow::{Context, anyhow};
 
 use super::{input, output::Output};
-use crate::analysis::model::escape_str;
+use crate::analysis::model::escape_user_input;
 use crate::cli::args::{DecodeArgs, ExchangeOptions, TopicArg};
+use crate::files::matching_paths;
 use crate::protocol::event::counted;
 use crate::protocol::records::MAGIC_AT;
 use crate::source::log_segment::{
@@ -130,7 +131,7 @@ pub(in crate::cli) fn paste_topic(args: &DecodeArgs) -> Option<String> {
 
 /// The message for a batch number beyond the last of `len` batches.
 pub(in crate::cli) fn batch_not_found(logs: &Logs, number: usize, len: usize) -> String {
-    let name = escape_str(&logs.name);
+    let name = escape_user_input(&logs.name);
     match len {
         0 => format!("{name}: batch {number} not found (there are no batches)"),
         _ => format!("{name}: batch {number} not found (valid range: 1 to {len})"),
@@ -160,8 +161,8 @@ impl Found {
             return Ok(false);
         }
         if !path.exists() {
-            let matches = path.to_str().and_then(|text| glob::glob(text).ok());
-            let matches: Vec<PathBuf> = matches.into_iter().flatten().flatten().collect();
+            let matches = path.to_str().and_then(|text| matching_paths(text).ok());
+            let matches = matches.unwrap_or_default();
             let is_log = self.add_segments(path, &matches)?;
             return Ok(is_log || self.add_log_dir(path, &matches, topic)?);
         }

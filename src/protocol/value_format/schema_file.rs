@@ -84,8 +84,10 @@ fn split(argument: &str) -> (Option<&str>, &str, Option<&str>) {
         }
         _ => (None, argument),
     };
+    // On Windows, `C:order.proto` is a file on drive C.
+    let is_drive = |file: &str| cfg!(windows) && file.len() == 1;
     match rest.rsplit_once(':') {
-        Some((file, name)) if is_name(name) && !Path::new(rest).exists() => {
+        Some((file, name)) if is_name(name) && !is_drive(file) && !Path::new(rest).exists() => {
             (topic, file, Some(name))
         }
         _ => (topic, rest, None),

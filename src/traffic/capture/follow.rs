@@ -115,7 +115,7 @@ impl Follower {
             // Opening the file waits for its first bytes or reports what it is.
             paths.push(path.clone());
         }
-        limits::raise_file_limit(usize::MAX);
+        crate::platform::raise_file_limit(usize::MAX);
         let mut rotation = Rotation::default();
         let mut sources = Vec::new();
         for path in paths {

@@ -31,9 +31,7 @@ pub use error::Error;
 pub use file_offset::{FileOffset, Piece};
 pub(crate) use format::{Codec, SNIFF_LEN, file_type, with_article};
 pub use format::{Compression, Format, may_be_capture};
-pub(crate) use input::limits::{
-    parse_size, raise_file_limit, report as report_limit, size_text, take_limit_error,
-};
+pub(crate) use input::limits::{parse_size, report as report_limit, size_text, take_limit_error};
 pub use input::{BOOKMARKS_EXTENSION, Finder, FoundInputs, Input, MappedFile, Secret};
 pub(crate) use input::{InputFiles, WindowSize};
 pub(crate) use live::{
@@ -170,7 +168,7 @@ impl Capture {
             inputs,
             left_out: mut skipped,
         } = inputs;
-        raise_file_limit(inputs.len());
+        crate::platform::raise_file_limit(inputs.len());
         let scheduler = SpoolScheduler::new(inputs.len(), window.filter(|_| inputs.len() == 1));
         let mut sources = Vec::new();
         for (rank, input) in inputs.iter().enumerate() {

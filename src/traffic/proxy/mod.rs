@@ -23,9 +23,8 @@ use std::io::{self, Read};
 use std::net::{SocketAddr, TcpListener};
 use std::time::Duration;
 
-use crate::traffic::capture::{
-    CopyOptions, LiveCapture, LiveSource, MadeUpSegment, PacketFeed, raise_file_limit,
-};
+use crate::platform::raise_file_limit;
+use crate::traffic::capture::{CopyOptions, LiveCapture, LiveSource, MadeUpSegment, PacketFeed};
 use certificates::TlsSettings;
 use listeners::Proxy;
 

@@ -3,11 +3,12 @@
 use std::io::{self, BufWriter, Read, Write};
 use std::net::{Shutdown, SocketAddr, TcpStream};
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::{thread, time::Duration};
+use std::thread;
 
 use super::frames::{Pending, Requests, Responses};
 use super::recorder::{Recorder, Recording, Sender};
 use super::{BrokerAddress, certificates::TlsSettings, upstream::Upstream};
+use crate::platform::abort_connection;
 use crate::traffic::capture::{MadeUpSegment, SegmentKind};
 
 const BUFFER_LEN: usize = 2 * MadeUpSegment::MAX_PAYLOAD;
@@ -187,11 +188,8 @@ impl<'p> Relay<'p> {
             return;
         }
         self.recording.segment(sender, SegmentKind::Reset, &[]);
-        for socket in [&self.client, &self.upstream.socket] {
-            let _ = rustix::net::sockopt::set_socket_linger(socket, Some(Duration::ZERO));
-            // Wakes the other thread, and sends nothing.
-            let _ = socket.shutdown(Shutdown::Read);
-        }
+        abort_connection(&self.client);
+        abort_connection(&self.upstream.socket);
     }
 }
 

@@ -1,7 +1,8 @@
 //! Applies the command line's filter and exchange, and keeps the state of a live capture.
 
 use super::App;
-use crate::analysis::model::escape_unquoted;
+use crate::analysis::model::escape_user_input;
+use crate::platform::signals::CAN_SUSPEND;
 use crate::source::session::Session;
 use crate::traffic::capture::{LiveSource, LiveStatus, WindowSize, size_text};
 use crate::tui::{Effect, Launch, Pane, Side};
@@ -96,8 +97,10 @@ impl App {
             .is_some_and(|it| it.status().is_proxy());
         if is_proxy {
             self.notify("not suspended, because that would stall the proxy's clients");
+        } else if !CAN_SUSPEND {
+            self.notify("this system cannot suspend a process");
         }
-        !is_proxy
+        CAN_SUSPEND && !is_proxy
     }
 
     /// Says that the oldest exchanges are gone.
@@ -116,12 +119,12 @@ impl LiveState {
 
     /// Why the capture program stopped.
     pub(super) fn failure(&self) -> Option<String> {
-        Some(escape_unquoted(self.status.as_ref()?.failure.as_ref()?))
+        Some(escape_user_input(self.status.as_ref()?.failure.as_ref()?))
     }
 
     /// The latest warning of the source.
     pub(super) fn warning(&self) -> Option<String> {
-        Some(escape_unquoted(&self.status.as_ref()?.warnings.last()?.1))
+        Some(escape_user_input(&self.status.as_ref()?.warnings.last()?.1))
     }
 
     pub(super) fn drop_warning(&self) -> Option<String> {
@@ -137,7 +140,7 @@ impl LiveState {
                 name,
                 program,
                 filter,
-            } => escape_unquoted(&format!(
+            } => escape_user_input(&format!(
                 "waiting for Kafka messages on {name} ({program}, filter \"{filter}\") ..."
             )),
             LiveSource::Proxy { listener } => {

@@ -4,7 +4,7 @@ use ratatui::{buffer::Buffer, layout::Rect, style::Style};
 use unicode_width::UnicodeWidthStr;
 
 use super::{App, Screen, hints};
-use crate::analysis::model::{Truncation, escape_str, escape_unquoted, node_text};
+use crate::analysis::model::{Truncation, escape_str, escape_user_input, node_text};
 use crate::message::tree::{NodeId, NodeProblem};
 use crate::output::render::{latency_text, provenance};
 use crate::protocol::event::{Code, Problem, Role, Severity, Value, counted};
@@ -39,13 +39,13 @@ pub(super) fn draw(app: &App, area: Rect, buffer: &mut Buffer) {
         parts.push((text, app.theme.notice()));
     }
     if let Some(notice) = &app.notice {
-        let text = escape_unquoted(notice.text());
+        let text = escape_user_input(notice.text());
         parts.push((text, app.theme.notice()));
     }
     if let Some((name, n_bytes)) = app.saver.progress() {
         let text = format!(
             "saving {}, {n_bytes} bytes so far; Esc cancels",
-            escape_str(name)
+            escape_user_input(name)
         );
         parts.push((text, app.theme.notice()));
     }
@@ -76,7 +76,10 @@ pub(super) fn draw(app: &App, area: Rect, buffer: &mut Buffer) {
         .selected_exchange()
         .and_then(|idx| app.bookmarks.note(idx));
     if let Some(note) = note.filter(|note| !note.is_empty() && app.screen() != Screen::Records) {
-        parts.push((format!("note: {}", escape_str(note)), app.theme.mark()));
+        parts.push((
+            format!("note: {}", escape_user_input(note)),
+            app.theme.mark(),
+        ));
     }
     let is_in_list = app.layout.focus == Pane::Exchanges && app.screen() == Screen::Exchanges;
     let stalled = (app.list.selected_row()).filter(|row| is_in_list && row.is_stalled);
@@ -242,7 +245,7 @@ pub(super) fn draw_hints(app: &App, area: Rect, buffer: &mut Buffer) {
         (None, n) => format!("{n} {}", app.list.unit.plural()),
     };
     let mut state = match &status.failure {
-        Some(failure) => escape_str(failure),
+        Some(failure) => escape_user_input(failure),
         None if app.pastes.is_shown() => count,
         None if app.live.is_capturing() => format!("live, {count}"),
         // The input has been read to its current end, and more may follow.

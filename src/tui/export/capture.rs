@@ -149,7 +149,9 @@ impl CaptureChoice {
     /// The file to write for a typed `name`, which may be empty or lack the extension.
     pub(super) fn file_name(self, name: &str) -> String {
         match Path::new(name).extension() {
-            _ if name.is_empty() || name.ends_with('/') => format!("{name}{}", self.default_name()),
+            _ if name.is_empty() || name.ends_with(std::path::is_separator) => {
+                format!("{name}{}", self.default_name())
+            }
             None => format!("{name}.pcap"),
             Some(_) => name.to_owned(),
         }

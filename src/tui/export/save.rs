@@ -6,7 +6,7 @@
 use std::{
     env, fmt,
     io::{self, ErrorKind, Write},
-    path::{Path, PathBuf},
+    path::{Path, PathBuf, is_separator},
     sync::Arc,
 };
 
@@ -23,6 +23,7 @@ use crate::output::render::{
     MessageSection,
     html::{self, page},
 };
+use crate::platform::HOME_VARIABLE;
 use crate::protocol::decode::Decoded;
 use crate::source::log_segment::Recording;
 use crate::traffic::capture::InputFiles;
@@ -250,8 +251,9 @@ impl Saver {
 
 /// Expands a leading `~/`, as a shell would.
 pub(crate) fn expand_home(name: &str) -> String {
-    let home = env::var_os("HOME").map(PathBuf::from);
-    match (name.strip_prefix("~/"), home) {
+    let home = env::var_os(HOME_VARIABLE).map(PathBuf::from);
+    let rest = name.strip_prefix('~');
+    match (rest.and_then(|it| it.strip_prefix(is_separator)), home) {
         (Some(rest), Some(home)) => home.join(rest).display().to_string(),
         _ => name.to_owned(),
     }

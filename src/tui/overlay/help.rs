@@ -4,6 +4,7 @@ use ratatui::style::{Modifier, Style};
 use unicode_width::UnicodeWidthStr;
 
 use crate::output::render::wrap;
+use crate::platform::CONFIG_LOCATION;
 use crate::tui::{
     keys::{Action, ActiveBinding, Key},
     prompt::COMMANDS,
@@ -32,7 +33,7 @@ const TIPS: [&str; 7] = [
     "+ after a latency: the response stalled after its first byte",
     "the tree keys, including ← and →, also scroll views and this help",
     "side-by-side request and response needs at least 160 columns",
-    "~/.config/kafscope/config.toml sets keys, columns and theme: docs/TUI.md",
+    "{config} sets keys, columns and theme: docs/TUI.md",
     "paste hex in any notation to decode it",
     "mouse: click selects, double click unfolds, wheel scrolls, drag moves dividers",
 ];
@@ -130,7 +131,8 @@ fn topics(ui: DrawContext<'_>) -> Vec<Topic> {
         let command = format!("{} {}", entry.name, entry.arguments);
         format_entry(&command, COMMAND_WIDTH, entry.help, available)
     });
-    let tips = TIPS.iter().map(|line| wrap(line, available.max(1)));
+    let tips = TIPS.map(|line| line.replace("{config}", CONFIG_LOCATION));
+    let tips = tips.iter().map(|line| wrap(line, available.max(1)));
     let names = names(rows, available.min(MAX_NAMES_WIDTH)).into_iter();
     topics.extend([
         topic("commands (after :)", commands.collect()),

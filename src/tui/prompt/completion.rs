@@ -235,7 +235,7 @@ fn typed_file_name(kind: PromptKind, before: &str) -> Option<&str> {
 
 /// The directory part of a path, including its trailing slash; empty if there is none.
 fn directory_of(name: &str) -> &str {
-    let end = name.rfind('/').map_or(0, |at| at + 1);
+    let end = name.rfind(std::path::is_separator).map_or(0, |at| at + 1);
     name.get(..end).unwrap_or_default()
 }
 

@@ -9,7 +9,7 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::editor::Prompt;
-use crate::analysis::model::escape_unquoted;
+use crate::analysis::model::escape_user_input;
 use crate::output::render::{cut_to_width, wrap};
 use crate::tui::widgets::{DrawContext, text_at};
 
@@ -42,11 +42,11 @@ pub(crate) fn draw_prompt(ui: DrawContext<'_>, prompt: &Prompt, buffer: &mut Buf
     // Scroll a long line so that the cursor stays visible.
     let available = usize::from(area.width).saturating_sub(label.width() + 2);
     let before: String = {
-        let text = escape_unquoted(&before);
+        let text = escape_user_input(&before);
         let hidden = text.chars().count().saturating_sub(available);
         text.chars().skip(hidden).collect()
     };
-    let after = escape_unquoted(&after);
+    let after = escape_user_input(&after);
     let x = text_at(buffer, area, 0, row, label, ui.theme.title(false));
     let x = text_at(buffer, area, x, row, &before, Style::new());
     let mut rest = after.chars();
@@ -95,7 +95,7 @@ fn lines_above(prompt: &Prompt, width: usize) -> Vec<String> {
                     false => completion.trim_end().to_owned(),
                 })
                 .collect();
-            let words = escape_unquoted(&words.join("  "));
+            let words = escape_user_input(&words.join("  "));
             vec![format!("{} of {}: {words}", at + 1, completions.len())]
         }
         None if prompt.note.is_empty() => Vec::new(),

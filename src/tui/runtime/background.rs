@@ -7,13 +7,12 @@
 
 use std::{
     env,
-    fs::OpenOptions,
     io::{self, Read, Write},
-    os::unix::fs::OpenOptionsExt,
     thread,
     time::{Duration, Instant},
 };
 
+use crate::platform;
 use crate::tui::Theme;
 
 /// OSC 11 (background colour), then DA1 (device attributes).
@@ -50,12 +49,7 @@ pub(super) fn detect_theme() -> Theme {
 
 /// Sends the queries and returns the bytes received before the timeout.
 fn query_terminal() -> io::Result<Vec<u8>> {
-    let nonblocking = rustix::fs::OFlags::NONBLOCK.bits().cast_signed();
-    let mut terminal = OpenOptions::new()
-        .read(true)
-        .write(true)
-        .custom_flags(nonblocking)
-        .open("/dev/tty")?;
+    let mut terminal = platform::open_terminal()?;
     terminal.write_all(QUERY)?;
     let deadline = Instant::now() + TIMEOUT;
     let mut reply = Vec::new();

@@ -14,7 +14,6 @@ use std::{
 };
 
 use ratatui::{crossterm::event::Event, layout::Size};
-use signal_hook::consts::{SIGHUP, SIGINT, SIGQUIT, SIGTERM};
 
 use super::{
     background::detect_theme,
@@ -22,6 +21,7 @@ use super::{
     terminal::{TerminalGuard, restore},
     worker::{Reply, Worker},
 };
+use crate::platform::{self, signals};
 use crate::traffic::capture::LiveMonitor;
 use crate::tui::{
     App, Config, DecodedMessage, Effect, Exchanges, History, Launch, Msg, Theme, View,
@@ -40,9 +40,6 @@ const SIGNAL_GRACE_PERIOD: Duration = Duration::from_millis(300);
 /// How long background work has to stop, for example to delete a partial file, before the process
 /// exits anyway.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_millis(200);
-
-/// Signals that end the TUI. In raw mode they come only from other processes, never from keys.
-const TERMINATION_SIGNALS: [i32; 4] = [SIGTERM, SIGHUP, SIGINT, SIGQUIT];
 
 /// Why the TUI exited.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -103,10 +100,8 @@ pub(crate) fn run_with(
     launch: &Launch,
 ) -> io::Result<Ended> {
     let signal = Arc::new(AtomicUsize::new(0));
-    for number in TERMINATION_SIGNALS {
-        let value = usize::try_from(number).unwrap_or_default();
-        signal_hook::flag::register_usize(number, Arc::clone(&signal), value)?;
-    }
+    // In raw mode, signals come only from other processes, never from keys.
+    signals::catch_termination(&signal)?;
     let mut screen = TerminalGuard::take()?;
     let done = Arc::new(AtomicBool::new(false));
     spawn_signal_watchdog(Arc::clone(&signal), Arc::clone(&done));
@@ -114,6 +109,7 @@ pub(crate) fn run_with(
         let worker = Worker::start(scope, exchanges);
         let ended = screen.terminal.size().and_then(|size| {
             let theme = match setup.colours {
+                Colours::Wanted if !platform::enable_escape_sequences() => Theme::Sixteen,
                 Colours::Wanted => setup.config.theme.unwrap_or_else(detect_theme),
                 Colours::Unwanted => Theme::Plain,
             };
@@ -144,7 +140,7 @@ pub(crate) fn run_with(
         // interrupted, so exit rather than wait for a result that is no longer needed. A live
         // capture still has to complete its file and report its drops.
         if !worker.stop_all_within(SHUTDOWN_TIMEOUT) && launch.live.is_none() {
-            signal_hook::low_level::exit(ended.code());
+            signals::exit(ended.code());
         }
         Ok(ended)
     });
@@ -166,7 +162,7 @@ fn spawn_signal_watchdog(signal: Arc<AtomicUsize>, done: Arc<AtomicBool>) {
             if !done.load(Ordering::Relaxed) {
                 restore();
                 let number = i32::try_from(number).unwrap_or_default();
-                signal_hook::low_level::exit(Ended::Signal(number).code());
+                signals::exit(Ended::Signal(number).code());
             }
         }
     });
@@ -259,9 +255,7 @@ fn event_loop(
             worker.submit_task(task);
         }
         if changed {
-            screen
-                .terminal
-                .draw(|frame| draw(app, frame.buffer_mut()))?;
+            screen.draw(|buffer| draw(app, buffer))?;
         }
         changed = false;
         match signal.load(Ordering::Relaxed) {
@@ -342,10 +336,12 @@ fn to_msg(event: Event, screen: &mut TerminalGuard) -> io::Result<Option<Msg>> {
         Event::Key(key) => Msg::Key(key),
         Event::Mouse(mouse) => Msg::Mouse(mouse),
         Event::Paste(text) => Msg::Paste(text),
-        Event::Resize(width, height) => {
+        Event::Resize(..) => {
+            // On Windows, the event has the size of the screen buffer, plus one.
+            let size = screen.terminal.size()?;
             // Redraw everything even if the size is unchanged, because the contents may be lost.
-            screen.reset(Size::new(width, height))?;
-            Msg::Resize(width, height)
+            screen.reset(size)?;
+            Msg::Resize(size.width, size.height)
         }
         _ => return Ok(None),
     }))

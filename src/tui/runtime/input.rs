@@ -1,11 +1,11 @@
 //! Reads terminal events, and recognises a paste that the terminal did not bracket.
 //!
 //! Such a paste arrives as a burst of keys, but so do keys that were typed ahead or sent by a
-//! script. The content therefore decides.
+//! script. The content therefore decides. The Windows console never brackets a paste.
 
 use std::{collections::VecDeque, io, time::Duration};
 
-use ratatui::crossterm::event::{self, Event, KeyCode, KeyModifiers};
+use ratatui::crossterm::event::{self, Event, KeyCode, KeyEventKind, KeyModifiers};
 
 use crate::source::hextext::{self, Family, ParseOutcome};
 
@@ -15,8 +15,9 @@ const MIN_CHARS: usize = 2 * MIN_BYTES;
 /// Fewer bytes occur in key sequences by chance.
 const MIN_BYTES: usize = 8;
 
-/// The wait for input that has already arrived. With a timeout of zero, crossterm reads nothing.
-const PENDING: Duration = Duration::from_micros(50);
+/// The wait for input that has already arrived. With a timeout of zero, crossterm reads nothing. On
+/// Windows, it also has to read past the events of Shift.
+const PENDING: Duration = Duration::from_micros(if cfg!(windows) { 5000 } else { 50 });
 
 /// The pause that ends a burst of at least [`MIN_CHARS`]. It is shorter than that of key repeat.
 const BURST_GAP: Duration = Duration::from_millis(10);
@@ -33,6 +34,7 @@ pub(super) struct Input {
     queue: VecDeque<Event>,
     /// The event that ended the last burst.
     lookahead: Option<Event>,
+    keys: ConsoleKeys,
 }
 
 impl Input {
@@ -65,7 +67,10 @@ impl Input {
     fn read_burst(&mut self, text: &mut String, first: Duration, gap: Duration) -> io::Result<()> {
         let mut timeout = first;
         while self.lookahead.is_none() && event::poll(timeout)? {
-            let event = event::read()?;
+            let Some(event) = self.keys.normalise(event::read()?) else {
+                timeout = timeout.min(gap.max(BURST_GAP));
+                continue;
+            };
             let Some(c) = character(&event) else {
                 self.lookahead = Some(event);
                 break;
@@ -82,6 +87,44 @@ impl Input {
             };
         }
         Ok(())
+    }
+}
+
+/// Turns the key events of the Windows console into those of a terminal.
+#[derive(Default)]
+struct ConsoleKeys {
+    last_pressed: Option<KeyCode>,
+}
+
+impl ConsoleKeys {
+    /// `None` for the release of a key.
+    fn normalise(&mut self, event: Event) -> Option<Event> {
+        let Event::Key(mut key) = event else {
+            return Some(event);
+        };
+        let alt_gr = KeyModifiers::CONTROL | KeyModifiers::ALT;
+        match (key.kind, key.code) {
+            // A symbol that is not on the keyboard, such as the border of a dump, is pasted as an
+            // Alt code, which has only a release.
+            (KeyEventKind::Release, KeyCode::Char(c))
+                if !c.is_ascii() && !c.is_alphabetic() && self.last_pressed != Some(key.code) =>
+            {
+                return Some(Event::Key(key.code.into()));
+            }
+            (KeyEventKind::Release, _) => return None,
+            (_, KeyCode::Char(c))
+                if key.modifiers.contains(alt_gr) && !c.is_ascii_alphanumeric() =>
+            {
+                key.modifiers -= alt_gr;
+            }
+            // A line feed.
+            (_, KeyCode::Enter) if key.modifiers == KeyModifiers::CONTROL => {
+                key.code = KeyCode::Char('j');
+            }
+            _ => {}
+        }
+        self.last_pressed = Some(key.code);
+        Some(Event::Key(key))
     }
 }
 
@@ -136,4 +179,35 @@ fn opens_prompt(line: &str) -> bool {
     line.starts_with(':')
         || keys.split(':').skip(1).any(is_command) && !is_source
         || moved.starts_with(['/', 'f']) && !is_source && !is_hex()
+}
+
+#[cfg(test)]
+mod tests {
+    use ratatui::crossterm::event::KeyEvent;
+
+    use super::*;
+
+    #[test]
+    fn the_events_of_a_paste_in_a_windows_console_give_its_text() {
+        let key = |code, modifiers| {
+            let kinds = [KeyEventKind::Press, KeyEventKind::Release];
+            kinds.map(|kind| KeyEvent::new_with_kind(code, modifiers, kind))
+        };
+        let [_, alt_code] = key(KeyCode::Char('│'), KeyModifiers::NONE);
+        let events = [
+            &key(
+                KeyCode::Char('['),
+                KeyModifiers::CONTROL | KeyModifiers::ALT,
+            )[..],
+            &key(KeyCode::Char('A'), KeyModifiers::SHIFT),
+            &[alt_code, alt_code],
+            &key(KeyCode::Char('·'), KeyModifiers::NONE),
+            &key(KeyCode::Enter, KeyModifiers::CONTROL),
+        ];
+        let mut keys = ConsoleKeys::default();
+        let events = events.concat().into_iter().map(Event::Key);
+        let events = events.filter_map(|event| keys.normalise(event));
+        let text: Option<String> = events.map(|event| character(&event)).collect();
+        assert_eq!(text.as_deref(), Some("[A││·\n"));
+    }
 }

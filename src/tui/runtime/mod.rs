@@ -4,11 +4,9 @@ mod background;
 mod bookmark_store;
 mod event_loop;
 mod input;
-mod priority;
 mod terminal;
 mod worker;
 
 pub(crate) use event_loop::run_with;
 pub use event_loop::{Colours, Ended, Setup, run};
-pub(crate) use priority::lower_priority;
 pub use worker::perform;

@@ -8,6 +8,7 @@ use std::{
 use ratatui::{
     Terminal,
     backend::CrosstermBackend,
+    buffer::Buffer,
     crossterm::{
         cursor,
         event::{
@@ -18,9 +19,9 @@ use ratatui::{
     },
     layout::{Position, Rect, Size},
 };
-use signal_hook::consts::SIGTSTP;
 
 use super::input::Input;
+use crate::platform::{self, signals};
 use crate::tui::export::osc52::{self, Multiplexer};
 
 /// Holds the terminal in raw mode on the alternate screen, and restores it when dropped.
@@ -53,8 +54,22 @@ impl TerminalGuard {
         }
     }
 
+    /// Shows what `draw` puts into an empty buffer.
+    pub(super) fn draw(&mut self, draw: impl FnOnce(&mut Buffer)) -> io::Result<()> {
+        #[cfg(windows)]
+        if !platform::enable_escape_sequences() {
+            let mut buffer = Buffer::empty(self.terminal.size()?.into());
+            draw(&mut buffer);
+            return platform::legacy_console::paint(&buffer);
+        }
+        (self.terminal.draw(|frame| draw(frame.buffer_mut()))).map(drop)
+    }
+
     /// Puts `text` on the terminal's clipboard.
     pub(super) fn copy(&mut self, text: &str) -> io::Result<()> {
+        if !platform::enable_escape_sequences() {
+            return Ok(());
+        }
         let mut out = io::stdout();
         out.write_all(osc52::sequence(text, Multiplexer::detect()).as_bytes())?;
         out.flush()
@@ -63,12 +78,15 @@ impl TerminalGuard {
     /// Restores the terminal and suspends the process until the shell resumes it.
     pub(super) fn suspend(&mut self) -> io::Result<()> {
         restore();
-        signal_hook::low_level::emulate_default_handler(SIGTSTP)?;
+        signals::suspend()?;
         enter()
     }
 
     /// Clears the screen to force a full redraw. Avoids querying the terminal, which may not reply.
     pub(super) fn reset(&mut self, size: Size) -> io::Result<()> {
+        if !platform::enable_escape_sequences() {
+            return Ok(());
+        }
         self.terminal.resize(Rect::from((Position::ORIGIN, size)))
     }
 }
@@ -76,6 +94,10 @@ impl TerminalGuard {
 /// Enables raw mode, the alternate screen, mouse capture and bracketed paste.
 fn enter() -> io::Result<()> {
     enable_raw_mode()?;
+    #[cfg(windows)]
+    if !platform::enable_escape_sequences() {
+        return platform::legacy_console::enter();
+    }
     execute!(
         io::stdout(),
         EnterAlternateScreen,
@@ -91,12 +113,20 @@ impl Drop for TerminalGuard {
 }
 
 pub(super) fn restore() {
-    let _ = execute!(
+    let _ = leave();
+    let _ = disable_raw_mode();
+}
+
+fn leave() -> io::Result<()> {
+    #[cfg(windows)]
+    if !platform::enable_escape_sequences() {
+        return platform::legacy_console::leave();
+    }
+    execute!(
         io::stdout(),
         DisableBracketedPaste,
         DisableMouseCapture,
         LeaveAlternateScreen,
         cursor::Show
-    );
-    let _ = disable_raw_mode();
+    )
 }

@@ -14,7 +14,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use super::priority::lower_priority;
+use crate::platform::lower_priority;
 use crate::tui::{
     Effect, Exchanges, MatchCount, Msg, Pattern, Query, QueryResult, SaveRequest, Side, Task,
     TaskOutput, View, Work,

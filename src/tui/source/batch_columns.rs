@@ -1,6 +1,6 @@
 //! The columns of the list of batches.
 
-use crate::analysis::model::escape_str;
+use crate::analysis::model::{escape_str, escape_user_input};
 use crate::output::render::batch_cells;
 use crate::source::log_segment::StoredBatch;
 
@@ -51,7 +51,7 @@ pub(super) fn cells(stored: &StoredBatch<'_>) -> [String; BATCH_COLUMNS.len()] {
     ] = batch_cells(&stored.batch);
     let partition = escape_str(&stored.partition.label());
     let file = stored.file.path.file_name().unwrap_or_default();
-    let file = escape_str(&file.to_string_lossy());
+    let file = escape_user_input(&file.to_string_lossy());
     [
         n, partition, offsets, time, records, bytes, codec, producer, notes, position, file,
     ]

@@ -6,7 +6,7 @@ use super::{
     view::{Link, TextLine, View, ViewText},
 };
 use crate::analysis::check::{Extent, Options, check};
-use crate::analysis::model::escape_str;
+use crate::analysis::model::escape_user_input;
 use crate::output::render::{Palette, findings_text};
 use crate::source::session::{Error, Session, unresolved_note};
 
@@ -71,7 +71,7 @@ fn notes(session: &Session) -> ViewText {
         .chain(unresolved_note(&index))
         .chain(notes)
         .take(MAX_NOTES)
-        .map(|note| TextLine::plain(escape_str(&note)))
+        .map(|note| TextLine::plain(escape_user_input(&note)))
         .collect();
     if lines.is_empty() {
         lines.push(TextLine::plain("no problems with the capture"));

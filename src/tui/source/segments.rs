@@ -22,7 +22,7 @@ use super::{
     tables::{build, text},
     view::{View, ViewText},
 };
-use crate::analysis::model::escape_str;
+use crate::analysis::model::escape_user_input;
 use crate::analysis::query::QueryError;
 use crate::message::annotate::{Annotated, Interpretation};
 use crate::message::tree::{Builder, Tree};
@@ -182,7 +182,7 @@ impl Exchanges for SegmentSource<'_> {
     }
 
     fn title(&self) -> String {
-        escape_str(&self.index.logs().name)
+        escape_user_input(&self.index.logs().name)
     }
 
     fn seek(
@@ -293,7 +293,11 @@ impl Exchanges for SegmentSource<'_> {
             }
             None if logs.notes.is_empty() => ViewText::plain("notes", "no notes"),
             None => {
-                let notes: Vec<String> = logs.notes.iter().map(|note| escape_str(note)).collect();
+                let notes: Vec<String> = logs
+                    .notes
+                    .iter()
+                    .map(|note| escape_user_input(note))
+                    .collect();
                 ViewText::plain("notes", &notes.join("\n"))
             }
         })

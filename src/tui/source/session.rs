@@ -14,7 +14,7 @@ use super::{
     query::{Query, QueryResult},
     view::{View, ViewText},
 };
-use crate::analysis::model::escape_str;
+use crate::analysis::model::escape_user_input;
 use crate::analysis::query::{
     Column, Filter, ObservedValues, QueryError, Selection, Sort, SortKeys, ValueCounter,
 };
@@ -427,7 +427,12 @@ impl Exchanges for SessionSource<'_> {
     }
 
     fn title(&self) -> String {
-        let names: Vec<String> = self.session.capture().names().map(escape_str).collect();
+        let names: Vec<String> = self
+            .session
+            .capture()
+            .names()
+            .map(escape_user_input)
+            .collect();
         names.join(", ")
     }
 }

@@ -10,6 +10,7 @@ use anyhow::{Context, anyhow};
 use crate::analysis::model::escape_user_input;
 use crate::cli::support::{input, output::Output};
 use crate::files::OutputFile;
+use crate::platform;
 
 pub(in crate::cli::commands) enum Target<'o> {
     Stdout(&'o mut Output),
@@ -63,9 +64,7 @@ fn labelled(path: &Path, error: io::Error) -> io::Error {
 /// is a file that was meant as an input.
 pub(super) fn confirm_replacing(path: &Path) -> anyhow::Result<()> {
     let (stdin, mut stderr) = (io::stdin(), io::stderr());
-    // A background job would be stopped when it reads the answer.
-    let is_in_foreground = rustix::termios::tcgetpgrp(&stdin) == Ok(rustix::process::getpgrp());
-    if !(is_in_foreground && stderr.is_terminal()) {
+    if !(platform::is_in_foreground() && stderr.is_terminal()) {
         return Ok(());
     }
     let name = path.display().to_string();

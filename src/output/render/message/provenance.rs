@@ -6,7 +6,7 @@ use std::fmt::{self, Write};
 
 use serde_json::{Value as Json, json};
 
-use crate::analysis::model::{escape_str, timestamp};
+use crate::analysis::model::{escape_str, escape_user_input, timestamp};
 use crate::source::session::{Origin, ReassembledMessage, Session};
 
 /// Writes one line per run of bytes from the same packet. With several input files, it shows the
@@ -91,7 +91,7 @@ pub fn byte(origin: &Origin, at: usize, file: &str) -> String {
         "packet {}{in_file}, {}, byte {offset} of {}",
         origin.packet,
         timestamp(origin.time).strftime("%H:%M:%S%.6f"),
-        escape_str(file)
+        escape_user_input(file)
     )
 }
 
@@ -166,5 +166,5 @@ fn comments(session: &Session, message: &ReassembledMessage) -> Vec<Comment> {
 
 fn name(session: &Session, file: usize) -> String {
     let name = session.capture().names().nth(file).unwrap_or("-");
-    escape_str(name)
+    escape_user_input(name)
 }

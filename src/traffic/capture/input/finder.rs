@@ -4,13 +4,14 @@
 //! search can be repeated to detect new and rewritten files.
 
 use std::collections::HashMap;
-use std::fs::{self, File, Metadata};
+use std::fs::{self, File};
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
 use super::content::Input;
-use super::followed_file::is_same_file;
+use crate::files::{is_pattern, matching_paths};
+use crate::platform::{FileId, file_id};
 use crate::traffic::capture::{
     Error, Format,
     format::{ArchiveFormat, Codec, SNIFF_LEN},
@@ -34,7 +35,8 @@ enum Argument {
 /// The state of a file when it was last seen.
 #[derive(Debug)]
 struct KnownFile {
-    metadata: Metadata,
+    id: Option<FileId>,
+    len: u64,
     prefix: Vec<u8>,
 }
 
@@ -70,9 +72,7 @@ impl Finder {
         let name = |path: &PathBuf| match path.to_str() {
             Some("-") => Argument::Input(Input::Stdin),
             _ if path.is_dir() => Argument::Directory(path.clone()),
-            Some(text) if text.contains(['*', '?', '[']) && !path.exists() => {
-                Argument::Pattern(text.to_owned())
-            }
+            Some(text) if is_pattern(text) => Argument::Pattern(text.to_owned()),
             _ => Argument::Input(Input::File(path.clone())),
         };
         Finder {
@@ -146,22 +146,21 @@ impl Finder {
                 name => name.files().map(|(paths, _)| paths).unwrap_or_default(),
             };
             for path in paths {
-                let Ok((prefix, metadata)) = read_prefix(&path, PREFIX_LEN) else {
+                let Ok((prefix, file)) = read_prefix(&path, PREFIX_LEN) else {
                     continue;
                 };
-                if Format::detect(&prefix).is_none() {
+                let (Some(_), Ok(metadata)) = (Format::detect(&prefix), file.metadata()) else {
                     continue;
-                }
+                };
+                let (id, len) = (file_id(&file).ok(), metadata.len());
                 let is_known = self.known.get(&path).is_some_and(|known| {
-                    is_same_file(&known.metadata, &metadata)
-                        && metadata.len() >= known.metadata.len()
-                        && prefix.starts_with(&known.prefix)
+                    id == known.id && len >= known.len && prefix.starts_with(&known.prefix)
                 });
                 if !is_known {
                     let time = metadata.modified().unwrap_or(SystemTime::UNIX_EPOCH);
                     new_files.push((time, path.clone()));
                 }
-                self.known.insert(path, KnownFile { metadata, prefix });
+                self.known.insert(path, KnownFile { id, len, prefix });
             }
         }
         new_files.sort();
@@ -186,12 +185,12 @@ impl Argument {
                 (paths, format!("directory {name}"))
             }
             Argument::Pattern(pattern) => {
-                let paths = glob::glob(pattern).map_err(|error| Error::Pattern {
+                let paths = matching_paths(pattern).map_err(|error| Error::Pattern {
                     pattern: pattern.clone(),
                     at: error.pos,
                     why: error.msg,
                 })?;
-                (paths.filter_map(Result::ok).collect(), pattern.clone())
+                (paths, pattern.clone())
             }
         };
         paths.retain(|path| path.is_file());
@@ -206,12 +205,11 @@ fn is_candidate(path: &Path) -> io::Result<bool> {
     Ok(may_be_capture(&prefix) || Format::describe_unsupported(&prefix).is_some())
 }
 
-fn read_prefix(path: &Path, len: u64) -> io::Result<(Vec<u8>, Metadata)> {
+fn read_prefix(path: &Path, len: u64) -> io::Result<(Vec<u8>, File)> {
     let file = File::open(path)?;
-    let metadata = file.metadata()?;
     let mut prefix = Vec::new();
-    file.take(len).read_to_end(&mut prefix)?;
-    Ok((prefix, metadata))
+    (&file).take(len).read_to_end(&mut prefix)?;
+    Ok((prefix, file))
 }
 
 /// Whether a file holds the TUI's bookmarks for another file.

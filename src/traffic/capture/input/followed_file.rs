@@ -2,13 +2,15 @@
 //!
 //! The file is spooled like a pipe, so its data stays readable if rotation truncates or deletes it.
 
-use std::fs::{File, Metadata};
+use std::fs::File;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::thread;
 use std::time::Duration;
+
+use crate::platform::file_id;
 
 /// Short enough to feel immediate.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
@@ -94,8 +96,8 @@ impl Read for TailReader {
             }
             let is_finished = self.followed.is_finished.load(Ordering::Relaxed);
             let is_replaced = File::open(&self.followed.path)
-                .and_then(|file| file.metadata())
-                .is_ok_and(|other| !is_same_file(&now, &other));
+                .and_then(|other| Ok(file_id(&other)? != file_id(&self.file)?))
+                .unwrap_or(false);
             if is_finished || is_replaced {
                 self.n_final_polls += 1;
             }
@@ -113,16 +115,4 @@ impl Read for TailReader {
             thread::sleep(POLL_INTERVAL);
         }
     }
-}
-
-/// Whether both metadata describe the same file.
-#[cfg(unix)]
-pub(crate) fn is_same_file(one: &Metadata, other: &Metadata) -> bool {
-    use std::os::unix::fs::MetadataExt;
-    (one.dev(), one.ino()) == (other.dev(), other.ino())
-}
-
-#[cfg(not(unix))]
-pub(crate) fn is_same_file(_: &Metadata, _: &Metadata) -> bool {
-    true
 }

@@ -99,26 +99,6 @@ pub(crate) fn take_limit_error() -> Option<String> {
         .take()
 }
 
-/// Raises the open-file limit: each input keeps a file open, and hundreds exceed the usual soft
-/// limit.
-pub(crate) fn raise_file_limit(n_inputs: usize) {
-    #[cfg(unix)]
-    if n_inputs > 100 {
-        use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
-        let limit = getrlimit(Resource::Nofile);
-        // If this fails, opening the files reports the error.
-        let _ = setrlimit(
-            Resource::Nofile,
-            Rlimit {
-                current: limit.maximum,
-                ..limit
-            },
-        );
-    }
-    #[cfg(not(unix))]
-    let _ = n_inputs;
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

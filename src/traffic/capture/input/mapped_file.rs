@@ -108,7 +108,7 @@ impl MappedFile {
                 Err(error) => return Err(decompressing(error)),
             };
             if let Err(error) = quota
-                .grow_to(&spool, len + bytes.len() as u64)
+                .grow_to(len + bytes.len() as u64)
                 .and_then(|()| append_sparse(&mut spool, bytes).map_err(in_temporary_directory))
             {
                 limits::report(name, &error);

@@ -8,6 +8,7 @@ use std::{
 use same_file::Handle;
 
 use super::{Finder, Input};
+use crate::platform::is_regular_file;
 
 /// Input arguments. They are resolved at each check, because a followed directory gains files.
 #[derive(Clone, Debug, Default)]
@@ -30,7 +31,7 @@ impl InputFiles {
     /// Fails if standard output is redirected to one of the inputs.
     pub(crate) fn check_stdout(&self) -> io::Result<()> {
         match Handle::stdout() {
-            Ok(handle) if handle.as_file().metadata().is_ok_and(|file| file.is_file()) => {
+            Ok(handle) if is_regular_file(handle.as_file()) => {
                 self.check(&handle, "standard output")
             }
             _ => Ok(()),

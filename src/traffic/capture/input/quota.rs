@@ -1,13 +1,12 @@
 //! Stops a spool at the size limit, or before its file system runs out of space. A few kilobytes may
 //! decompress to more than any disk holds.
 
-use std::fs::File;
 use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use super::limits::{self, Limit};
-use crate::files::temporary_file;
+use crate::platform::TEMPORARY_DIR_VARIABLE;
 
 /// The space of one temporary file.
 #[derive(Clone, Debug)]
@@ -57,7 +56,7 @@ impl SpoolQuota {
     }
 
     /// Accounts for a write that is about to end at offset `end`.
-    pub(crate) fn grow_to(&mut self, spool: &File, end: u64) -> io::Result<()> {
+    pub(crate) fn grow_to(&mut self, end: u64) -> io::Result<()> {
         let n = end.saturating_sub(self.len);
         if self.spooled.fetch_add(n, Ordering::Relaxed) + n > self.limit.bytes {
             let message = self.limit.exceeded("temporary files");
@@ -68,14 +67,14 @@ impl SpoolQuota {
         if filled < self.checked + SPACE_CHECK_INTERVAL {
             return Ok(());
         }
-        match disk_space(spool) {
+        match disk_space() {
             Some((total, free)) if is_nearly_full(total, free) => Err(io::Error::new(
                 io::ErrorKind::StorageFull,
                 format!(
                     "{} stored in {}, which has only {} MiB of {} MiB free after writing {} MiB; \
-                     set TMPDIR to a directory with more space",
+                     set {TEMPORARY_DIR_VARIABLE} to a directory with more space",
                     self.subject,
-                    std::env::temp_dir().display(),
+                    tempfile::env::temp_dir().display(),
                     free >> 20,
                     total >> 20,
                     filled >> 20,
@@ -91,24 +90,17 @@ impl SpoolQuota {
 
 /// The free bytes in the temporary directory, if they can be determined.
 pub(crate) fn temporary_space() -> Option<u64> {
-    Some(disk_space(&temporary_file().ok()?)?.1)
+    Some(disk_space()?.1)
 }
 
 fn is_nearly_full(total: u64, free: u64) -> bool {
     free < (total / 16).min(MAX_RESERVE)
 }
 
-/// Size and free bytes of the file system that holds `file`.
-#[cfg(unix)]
-fn disk_space(file: &File) -> Option<(u64, u64)> {
-    let stat = rustix::fs::fstatvfs(file).ok()?;
-    let bytes = |blocks: u64| blocks.saturating_mul(stat.f_frsize);
-    Some((bytes(stat.f_blocks), bytes(stat.f_bavail)))
-}
-
-#[cfg(not(unix))]
-fn disk_space(_: &File) -> Option<(u64, u64)> {
-    None
+/// Size and free bytes of the file system that holds the temporary directory.
+fn disk_space() -> Option<(u64, u64)> {
+    let stats = fs4::statvfs(tempfile::env::temp_dir()).ok()?;
+    Some((stats.total_space(), stats.available_space()))
 }
 
 #[cfg(test)]

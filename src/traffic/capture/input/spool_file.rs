@@ -14,8 +14,14 @@ use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 use super::window_size::WindowSize;
 use super::{map::Map, quota::SpoolQuota};
 use crate::files::{in_temporary_directory, temporary_file};
+use crate::platform::CAN_MAP_BEYOND_END;
 
-const FIRST_MAP_LEN: u64 = 16 << 20;
+/// Where the file must be as long as its map, the unused part takes space.
+const FIRST_MAP_LEN: u64 = if CAN_MAP_BEYOND_END {
+    16 << 20
+} else {
+    1 << 20
+};
 
 /// Enough for any offset.
 const MAX_MAPS: usize = 32;
@@ -84,7 +90,7 @@ impl SpoolFile {
         };
         let mut write_at = |at: u64, bytes: &[u8]| {
             let end = at + bytes.len() as u64;
-            quota.grow_to(file, end)?;
+            quota.grow_to(end)?;
             self.map_up_to(file, end)
                 .and_then(|()| file.seek(SeekFrom::Start(at)))
                 .and_then(|_| file.write_all(bytes))
@@ -114,10 +120,12 @@ impl SpoolFile {
         if end <= mapped {
             return Ok(());
         }
-        let first_len = self.window.map_or(FIRST_MAP_LEN, WindowSize::bytes);
-        let len = end.max(2 * mapped).max(first_len);
-        // Windows cannot map beyond the end of a file.
-        if cfg!(windows) {
+        let doubled = end.max(2 * mapped).max(FIRST_MAP_LEN);
+        let len = match self.window.map(WindowSize::bytes) {
+            Some(window) if end <= window && (CAN_MAP_BEYOND_END || doubled > window) => window,
+            _ => doubled,
+        };
+        if !CAN_MAP_BEYOND_END {
             file.set_len(len)?;
         }
         let n_maps = self.n_maps.load(Ordering::Relaxed);
@@ -146,7 +154,7 @@ impl SpoolFile {
         self.release_all();
     }
 
-    /// Frees the space of the whole file. Nobody may be reading it.
+    /// Frees the space of the whole file, which Windows refuses. Nobody may be reading it.
     pub(super) fn close(&self) {
         if let Some((file, mut quota)) = self.writer().take() {
             self.discard_before(u64::MAX);

@@ -6,12 +6,9 @@ use std::io::{self, Read};
 use std::{sync::Arc, thread, time::Duration};
 
 use super::queue::QueueReader;
+use crate::platform;
 
-/// The largest pipe that Linux allows every user.
-#[cfg(target_os = "linux")]
-const PIPE_LEN: usize = 1 << 20;
-
-/// Only 500 MB/s would fill the pipe in this time.
+/// Only 500 MB/s would fill the enlarged pipe in this time.
 const PAUSE: Duration = Duration::from_millis(2);
 
 pub(super) struct BatchingReader<R> {
@@ -23,13 +20,9 @@ pub(super) struct BatchingReader<R> {
 
 impl BatchingReader<Arc<File>> {
     pub(super) fn of_pipe(pipe: Arc<File>) -> Self {
-        #[cfg(target_os = "linux")]
-        let may_pause = rustix::pipe::fcntl_setpipe_size(&pipe, PIPE_LEN).is_ok();
-        #[cfg(not(target_os = "linux"))]
-        let may_pause = false;
         BatchingReader {
+            may_pause: platform::enlarge_pipe(&pipe),
             from: pipe,
-            may_pause,
             was_emptied: false,
         }
     }

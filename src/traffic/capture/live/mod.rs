@@ -15,14 +15,13 @@ mod status;
 
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read};
-use std::os::fd::OwnedFd;
 use std::process::{ChildStderr, Command, ExitStatus, Stdio};
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
 use std::sync::{Arc, Mutex};
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
-use rustix::process::Signal;
+use crate::platform;
 
 use batching::BatchingReader;
 use copy_file::CopyFile;
@@ -174,7 +173,7 @@ impl Running {
         let monitor = LiveMonitor(Arc::new(Mutex::new(LiveStatus::new(source))));
         let log_monitor = monitor.clone();
         let log = thread::spawn(move || read_log(stderr, &log_monitor));
-        let packets = Arc::new(File::from(OwnedFd::from(stdout)));
+        let packets = Arc::new(platform::pipe_as_file(stdout));
         // Both programs write the file header as soon as the interface is open.
         let mut header = vec![0];
         if (&*packets).read_exact(&mut header).is_err() {
@@ -212,12 +211,10 @@ impl Running {
             if exit.is_some() || is_stopping || status.has_ended {
                 break exit;
             }
-            // With a full pipe, the signal could interrupt a write and corrupt the output.
             if self.program.reports_on_request()
                 && last_request.elapsed() >= STATISTICS_INTERVAL
-                && rustix::io::ioctl_fionread(&*self.packets) == Ok(0)
+                && platform::request_statistics(&self.group.program, &self.packets)
             {
-                self.group.signal_if_handled(Signal::USR1);
                 last_request = Instant::now();
             }
         };

@@ -4,13 +4,19 @@
 use std::path::{Path, PathBuf};
 use std::{env, fs, io};
 
+use crate::platform::is_root;
+
 /// The kernel's capture buffer. tcpdump's immediate mode gives every packet a slot of the maximum
 /// size, so the default of 2 MiB holds only a few.
 const BUFFER_MIB: u32 = 64;
 
-pub(super) const NOT_INSTALLED: &str = "--interface needs dumpcap or tcpdump, and neither is on \
-    PATH; install one: sudo apt install tcpdump (Debian, Ubuntu), sudo dnf install tcpdump (Fedora, \
-    RHEL) or apk add tcpdump (Alpine)";
+pub(super) const NOT_INSTALLED: &str = if cfg!(windows) {
+    "--interface needs dumpcap, which is neither on PATH nor in %ProgramFiles%\\Wireshark; install \
+     Wireshark with Npcap"
+} else {
+    "--interface needs dumpcap or tcpdump, and neither is on PATH; install one: sudo apt install \
+     tcpdump (Debian, Ubuntu), sudo dnf install tcpdump (Fedora, RHEL) or apk add tcpdump (Alpine)"
+};
 
 /// An installed capture program.
 #[derive(Clone, Debug)]
@@ -28,12 +34,17 @@ pub(super) enum StartError {
 }
 
 impl Program {
-    /// The programs on `PATH`, in order of preference.
+    /// The programs on `PATH` or where Wireshark's installer for Windows puts them, in order of
+    /// preference.
     pub(super) fn installed() -> impl Iterator<Item = Program> {
-        let directories = env::var_os("PATH").unwrap_or_default();
+        let search_path = env::var_os("PATH").unwrap_or_default();
+        let wireshark = env::var_os("ProgramFiles").map(|it| Path::new(&it).join("Wireshark"));
+        let directories = env::split_paths(&search_path).chain(wireshark);
+        let directories = Vec::from_iter(directories.flat_map(std::path::absolute));
         ["dumpcap", "tcpdump"].into_iter().filter_map(move |name| {
-            let absolute = env::split_paths(&directories).flat_map(std::path::absolute);
-            let path = absolute.map(|it| it.join(name)).find(|it| it.is_file())?;
+            let file = format!("{name}{}", env::consts::EXE_SUFFIX);
+            let mut paths = directories.iter().map(|it| it.join(&file));
+            let path = paths.find(|it| it.is_file())?;
             Some(Program { name, path })
         })
     }
@@ -62,10 +73,12 @@ impl Program {
             (io::ErrorKind::PermissionDenied, _) if is_root() => {
                 StartError::Denied(format!("cannot run {path}: {error}; {CONTAINER_FIX}"))
             }
-            (io::ErrorKind::PermissionDenied, "dumpcap") => StartError::Denied(format!(
-                "no permission to run {path}; run kafscope with sudo, or run sudo usermod -aG \
+            (io::ErrorKind::PermissionDenied, "dumpcap") if cfg!(unix) => {
+                StartError::Denied(format!(
+                    "no permission to run {path}; run kafscope with sudo, or run sudo usermod -aG \
                  wireshark $USER and log in again"
-            )),
+                ))
+            }
             _ => StartError::Other(format!("cannot run {path}: {error}")),
         }
     }
@@ -77,6 +90,7 @@ impl Program {
         let name = self.name;
         if mentions(&["no such device", "no device named", "no interface with"]) {
             let names = match interfaces().as_slice() {
+                _ if cfg!(windows) => "use a name such as Ethernet, or a number; ".to_owned(),
                 [] => String::new(),
                 names => format!("use {} or any; ", names.join(", ")),
             };
@@ -102,6 +116,9 @@ impl Program {
     }
 
     fn permission_fix(&self) -> String {
+        if cfg!(windows) {
+            return "run kafscope as an administrator".to_owned();
+        }
         if !cfg!(target_os = "linux") {
             return "run kafscope with sudo, or give your user access to /dev/bpf*".to_owned();
         }
@@ -117,10 +134,6 @@ impl Program {
 }
 
 const CONTAINER_FIX: &str = "a container needs --cap-add NET_RAW --cap-add NET_ADMIN";
-
-fn is_root() -> bool {
-    rustix::process::geteuid().is_root()
-}
 
 /// The names of the network interfaces, if the system lists them and there are only a few.
 fn interfaces() -> Vec<String> {

@@ -107,7 +107,7 @@ impl Opened {
         if found > MAX_INPUTS {
             return Err(Error::TooManyInputs { found });
         }
-        limits::raise_file_limit(found);
+        crate::platform::raise_file_limit(found);
         if let Some((at, cause)) = damage {
             self.skipped.push(Error::Read {
                 name,

@@ -36,7 +36,7 @@ static IS_TUI_ACTIVE: AtomicBool = AtomicBool::new(false);
 static SAVED_TERMINAL: OnceLock<(File, Termios)> = OnceLock::new();
 
 /// Installs the SIGBUS handler.
-pub(in crate::cli) fn install_handler() {
+pub(crate) fn report_truncated_maps() {
     // SAFETY: `on_sigbus` is async-signal-safe. It reads two statics that were set earlier, makes
     // system calls and exits, without locking, allocating or returning.
     #[allow(unsafe_code)]
@@ -46,7 +46,7 @@ pub(in crate::cli) fn install_handler() {
 }
 
 /// Runs `run`, which takes over the terminal, so that the handler can restore the terminal.
-pub(in crate::cli) fn with_terminal_restore<T>(run: impl FnOnce() -> T) -> T {
+pub(crate) fn with_terminal_restore<T>(run: impl FnOnce() -> T) -> T {
     let _ = read_terminal_state().map(|state| SAVED_TERMINAL.set(state));
     IS_TUI_ACTIVE.store(true, Ordering::SeqCst);
     let result = run();
