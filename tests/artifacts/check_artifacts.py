@@ -52,8 +52,8 @@ def main(artifacts: Path, work: Path) -> None:
 
         root, wheel = work / architecture, only(f"*linux*_{architecture}.whl")
         if emulator:
-            platform = f"--platform=manylinux2014_{architecture}"
-            run(sys.executable, "-m", "pip", "install", "--no-index", platform, "-t", root, wheel)
+            options = ["--no-deps", f"--platform=manylinux2014_{architecture}", f"--target={root}"]
+            run(sys.executable, "-m", "pip", "install", "--no-index", *options, wheel)
         else:
             pipx = {"HOME": str(root), "PIPX_BIN_DIR": str(root / "bin"), "PATH": os.defpath}
             run(sys.executable, "-m", "pipx", "install", "--quiet", wheel, env=pipx)
