@@ -1,7 +1,7 @@
 //! Turns decoded items into the input that the record scanner reads: messages become a capture, and
 //! standalone batches a log segment.
 
-use std::io::{self, Write};
+use std::io;
 
 use super::dump_capture::DumpCapture;
 use crate::message::tree::{NodeId, Tree};
@@ -41,13 +41,11 @@ impl PastedRecords {
         if batches.is_empty() {
             return Ok(None);
         }
-        let mut file = tempfile::NamedTempFile::new()?;
-        for frame in batches.iter().filter_map(|tree| tree.buffers().first()) {
-            file.write_all(&frame.bytes)?;
-        }
+        let frames = batches.iter().filter_map(|tree| tree.buffers().first());
+        let bytes = frames.flat_map(|frame| frame.bytes.iter().copied());
         let segment = SegmentFile {
             path: name.into(),
-            content: MappedFile::open(file.path()).map_err(io::Error::other)?,
+            content: MappedFile::in_memory(bytes.collect()),
         };
         let logs = Logs::new(name.to_owned(), vec![segment], topic);
         Ok(Some(PastedRecords::Batches(logs)))

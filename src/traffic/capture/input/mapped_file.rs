@@ -82,6 +82,14 @@ impl MappedFile {
         }
     }
 
+    /// Content that is in no file.
+    pub(crate) fn in_memory(bytes: Vec<u8>) -> MappedFile {
+        MappedFile {
+            len: bytes.len(),
+            map: Map::Memory(bytes),
+        }
+    }
+
     /// Decompresses a log segment into a temporary file, up to its end or a limit.
     fn decompress(name: &str, file: File, codec: Codec) -> Result<MappedFile, Error> {
         let spooling = |source| Error::Spool {

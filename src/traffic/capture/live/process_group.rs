@@ -38,6 +38,10 @@ impl ProcessGroup {
 
 impl Drop for ProcessGroup {
     fn drop(&mut self) {
+        // Windows mishandles a console event for a process that has ended.
+        if self.wait(Duration::ZERO).is_some() {
+            return;
+        }
         for end in [Group::terminate, Group::kill] {
             end(&self.group);
             if self.wait(EXIT_TIMEOUT).is_some() {
