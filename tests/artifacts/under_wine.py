@@ -140,6 +140,8 @@ def check_tui(windows: Installed) -> None:
         tmux("load-buffer", "samples/delete-topics-request.hex")
         tmux("paste-buffer", "-p")
         wait_for("DeleteTopicsRequest", '"kafscope-1"', "0000  00 00 00 33 00 14 00 06")
+        tmux("send-keys", "g", "j", "j", "y", "Enter")
+        wait_for("nothing was copied")
         tmux("send-keys", ":quit", "Enter")
         wait_for("status 0")
     finally:

@@ -273,6 +273,9 @@ fn event_loop(
             match update(app, msg) {
                 Effect::Quit => return Ok(Ended::Quit),
                 Effect::Keep => bookmarks.save(app),
+                Effect::Copy(_) if !platform::enable_escape_sequences() => {
+                    app.notify("nothing was copied: this console does not support OSC 52");
+                }
                 Effect::Copy(text) => screen.copy(&text)?,
                 Effect::Suspend if app.allows_suspending(launch) => {
                     screen.suspend()?;

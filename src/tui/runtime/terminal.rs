@@ -67,9 +67,6 @@ impl TerminalGuard {
 
     /// Puts `text` on the terminal's clipboard.
     pub(super) fn copy(&mut self, text: &str) -> io::Result<()> {
-        if !platform::enable_escape_sequences() {
-            return Ok(());
-        }
         let mut out = io::stdout();
         out.write_all(osc52::sequence(text, Multiplexer::detect()).as_bytes())?;
         out.flush()
