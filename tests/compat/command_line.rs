@@ -29,7 +29,8 @@ fn released_commands_and_flags_are_accepted() {
     assert!(!accepts("show", "--only", Some("no-such-value")));
     let flags = concat!(
         include_str!("fixtures/flags.txt"),
-        include_str!("fixtures/cb30822/flags.txt")
+        include_str!("fixtures/cb30822/flags.txt"),
+        include_str!("fixtures/fd521c98/flags.txt")
     );
     for line in flags.lines() {
         let (command, flags) = line.split_once(':').unwrap();
@@ -70,7 +71,8 @@ fn released_output_is_unchanged_apart_from_prose() {
     let transcript = concat!(
         "\n",
         include_str!("fixtures/output.txt"),
-        include_str!("fixtures/cb30822/output.txt")
+        include_str!("fixtures/cb30822/output.txt"),
+        include_str!("fixtures/fd521c98/output.txt")
     );
     for case in transcript.split("\n$ ").skip(1) {
         let [command, status, released @ ..] = &case.lines().collect::<Vec<_>>()[..] else {

@@ -1,4 +1,5 @@
-//! Compatibility with the releases at commits 48b6b2d and cb30822. See `README.md` in this directory.
+//! Compatibility with the releases at commits 48b6b2d, cb30822 and fd521c98. See `README.md` in
+//! this directory.
 
 #![allow(clippy::indexing_slicing, clippy::panic, clippy::unwrap_used)]
 
@@ -6,5 +7,7 @@
 mod api;
 #[rustfmt::skip]
 mod api_cb30822;
+#[rustfmt::skip]
+mod api_fd521c98;
 mod command_line;
 mod stored_files;
