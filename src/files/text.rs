@@ -1,5 +1,5 @@
 //! Reads text of a limited size in UTF-8 or UTF-16, with or without a byte order mark. Windows
-//! editors add the mark, and PowerShell's `>` writes UTF-16.
+//! editors add the mark, and PowerShell's `>` writes UTF-16. A lone CR ends a line, like LF.
 
 use std::{
     fs::File,
@@ -37,7 +37,7 @@ pub(crate) fn decode_text(bytes: &[u8]) -> io::Result<String> {
     let encoding = Encoding::detect(bytes);
     let (text, first_invalid) = encoding.decode(bytes);
     let Some(at) = first_invalid else {
-        return Ok(without_marks(text));
+        return Ok(normalise(text));
     };
     let line = 1 + text.bytes().take(at).filter(|&byte| byte == b'\n').count();
     let message = format!("line {line} is not valid {}", encoding.name());
@@ -108,7 +108,7 @@ impl TextFile {
         self.tail
             .extend(whole.rchunks(64).next().unwrap_or_default());
         self.tail.drain(..self.tail.len().saturating_sub(64));
-        without_marks(self.encoding.decode(whole).0)
+        normalise(self.encoding.decode(whole).0)
     }
 }
 
@@ -155,12 +155,15 @@ impl Encoding {
     }
 }
 
-/// Removes byte order marks from the start of every line, where concatenated files have them.
-fn without_marks(text: String) -> String {
+/// Replaces each lone CR with LF, and removes byte order marks from the start of every line, where
+/// concatenated files have them.
+fn normalise(text: String) -> String {
     const MARK: char = '\u{feff}';
-    if !text.contains(MARK) {
+    if !text.contains([MARK, '\r']) {
         return text;
     }
+    let pieces = text.split("\r\n").map(|piece| piece.replace('\r', "\n"));
+    let text = pieces.collect::<Vec<_>>().join("\r\n");
     let lines = text.split_inclusive('\n');
     lines.map(|line| line.trim_start_matches(MARK)).collect()
 }

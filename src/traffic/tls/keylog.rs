@@ -18,6 +18,8 @@ pub struct KeyLog {
     n_lines: u64,
     /// The start of an unterminated line.
     partial_line: Vec<u8>,
+    /// Whether the last byte was CR, so that an LF does not end another line.
+    is_after_cr: bool,
     bad_lines: Vec<BadLine>,
     n_bad: u64,
 }
@@ -108,18 +110,20 @@ impl KeyLog {
 
     /// Parses the next bytes of a log. An unterminated last line is buffered for the next call.
     pub fn extend(&mut self, text: &[u8]) {
-        let mut lines = text.split(|&byte| byte == b'\n').peekable();
-        while let Some(line) = lines.next() {
-            if lines.peek().is_none() {
-                let capacity = (limits::MAX_LINE_LEN + 1).saturating_sub(self.partial_line.len());
-                self.partial_line
-                    .extend_from_slice(line.get(..capacity).unwrap_or(line));
-            } else if self.partial_line.is_empty() {
-                self.add_line(line);
-            } else {
-                let mut joined = std::mem::take(&mut self.partial_line);
-                joined.extend_from_slice(line);
-                self.add_line(&joined);
+        for piece in text.split_inclusive(|byte| matches!(byte, b'\n' | b'\r')) {
+            let was_after_cr = std::mem::replace(&mut self.is_after_cr, piece.ends_with(b"\r"));
+            match piece {
+                b"\n" if was_after_cr => {}
+                [line @ .., b'\n' | b'\r'] if self.partial_line.is_empty() => self.add_line(line),
+                [line @ .., b'\n' | b'\r'] => {
+                    self.partial_line.extend_from_slice(line);
+                    self.end();
+                }
+                line => {
+                    let room = (limits::MAX_LINE_LEN + 1).saturating_sub(self.partial_line.len());
+                    self.partial_line
+                        .extend_from_slice(line.get(..room).unwrap_or(line));
+                }
             }
         }
     }
@@ -179,7 +183,6 @@ impl KeyLog {
 
     fn add_line(&mut self, line: &[u8]) {
         self.n_lines += 1;
-        let line = line.strip_suffix(b"\r").unwrap_or(line);
         if line.first() == Some(&b'#') || line.trim_ascii().is_empty() {
             return;
         }
