@@ -314,3 +314,36 @@ fn a_redpanda_segment_is_named_in_the_error() {
     let text = b"0000000a 0012 0000 00000001 ffff";
     assert_eq!(run("decode @", "2026-01-v1.log", text).status, 0);
 }
+
+#[test]
+fn a_pasted_dump_decodes_like_its_file() {
+    for (name, format) in [
+        (INDEX, "OffsetIndex"),
+        (TIME_INDEX, "timeindex"),
+        (TXN_INDEX, "TransactionIndex"),
+        (SNAPSHOT, "ProducerSnapshot"),
+    ] {
+        let bytes = fixture(name);
+        let hex = String::from_iter(bytes.iter().map(|byte| format!("{byte:02x} ")));
+        let pasted = kafscope(&["decode", "--as", format], hex);
+        // A paste has no base offset, like a file that has been renamed.
+        let renamed = name.replace(char::is_numeric, "x");
+        assert!(pasted.stdout.contains("Offset"), "{}", pasted.stderr);
+        let unplaced = pasted.stdout.replace(" (line 1, column 1)", "");
+        assert_eq!(unplaced, run("decode @", &renamed, &bytes).stdout);
+    }
+}
+
+#[test]
+fn a_folder_of_log_directories_says_to_choose_one() {
+    let dir = tempfile::tempdir().unwrap();
+    let log_dirs = ["broker-1", "broker-2/data"].map(|name| dir.path().join(name));
+    for partition in log_dirs.iter().map(|path| path.join("orders-0")) {
+        fs::create_dir_all(&partition).unwrap();
+        fs::write(partition.join("00000000000000000000.log"), "").unwrap();
+    }
+    let run = kafscope(&["list", dir.path().to_str().unwrap()], "");
+    let [first, second] = log_dirs.each_ref().map(|path| path.display());
+    let advice = format!("choose one: {first}, {second}\n");
+    assert!(run.stderr.ends_with(&advice), "{}", run.stderr);
+}

@@ -1,10 +1,11 @@
-//! Every text input gives the same result in the encodings that Windows programs write.
+//! Every text input gives the same result in the encodings that Windows programs write, and with
+//! any line ending.
 
 use std::fs;
 
 use crate::program::kafscope;
 
-fn encodings(text: &str) -> [Vec<u8>; 4] {
+fn encodings(text: &str) -> [Vec<u8>; 5] {
     let marked = format!("\u{feff}{}", text.replace('\n', "\r\n"));
     let utf16 = |text: &str, unit: fn(u16) -> [u8; 2]| text.encode_utf16().flat_map(unit).collect();
     [
@@ -12,6 +13,7 @@ fn encodings(text: &str) -> [Vec<u8>; 4] {
         utf16(&marked, u16::to_be_bytes),
         utf16(text, u16::to_le_bytes),
         marked.into_bytes(),
+        text.replace('\n', "\r").into_bytes(),
     ]
 }
 
@@ -67,7 +69,7 @@ fn schemas_of_values() {
     let avro = r#"{"type": "record", "name": "R", "fields": [{"name": "shelf", "type": "int"}]}"#;
     let line = "decode 000000000754 --value-schema DIR/r.avsc";
     assert_reads("r.avsc", avro, line, "shelf");
-    let protobuf = "syntax = \"proto3\";\nmessage R { int32 shelf = 1; }\n";
+    let protobuf = "syntax = \"proto3\"; // Stock\nmessage R { int32 shelf = 1; }\n";
     let line = "decode 000000000700082a --value-schema DIR/r.proto";
     assert_reads("r.proto", protobuf, line, "shelf");
     let endless = kafscope(&["decode", "00", "--value-schema", "/dev/zero"], "");
@@ -85,4 +87,46 @@ fn another_encoding_is_reported_with_its_line() {
         run.stderr,
         "kafscope: standard input: line 2 is not valid UTF-8\n"
     );
+}
+
+/// Runs the commands that take a file on `text`, and requires that each names it as `expected`.
+fn assert_named(text: &str, expected: &str) {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    let path = file.path().to_str().unwrap();
+    for bytes in encodings(text).into_iter().chain([text.into()]) {
+        fs::write(path, &bytes).unwrap();
+        for args in [&[path][..], &["decode"], &["list", path]] {
+            let run = kafscope(args, &bytes);
+            assert_eq!((run.status, &*run.stdout), (2, ""), "{args:?}: {text}");
+            assert!(run.stderr.contains(expected), "{text}: {}", run.stderr);
+        }
+    }
+}
+
+#[test]
+fn text_files_of_a_broker_are_named() {
+    assert_named("0\n0\n", "checkpoint file without entries");
+    let meta = "#\n#Fri Dec 25 12:00:43 UTC 2026\nnode.id=1\nversion=1\ncluster.id=abcdef012345\n";
+    assert_named(meta, "meta.properties");
+    let partition = "version: 0\ntopic_id: 8doNVEY8QDOTkDoxKbuABQ";
+    assert_named(partition, "partition.metadata");
+    let quorum = r#"{"leaderId":2,"leaderEpoch":2,"votedId":-1,"data_version":1}"#;
+    assert_named(quorum, "quorum-state");
+    assert_named(r#"{"version":0,"brokerEpoch":27}"#, ".kafka_cleanshutdown");
+    // Shorter and longer than the prefix that identifies a file.
+    for n in [1, 3, 40, 200] {
+        let rows =
+            |row: fn(u64) -> String| format!("0\n{n}\n{}", String::from_iter((0..n).map(row)));
+        let epochs = rows(|i| format!("{i} {}\n", i * 1170));
+        assert_named(&epochs, "leader-epoch-checkpoint");
+        let offsets = rows(|i| format!("feed {i} {}\n", i * 7919));
+        assert_named(&offsets, "offset checkpoint");
+    }
+}
+
+#[test]
+fn decimal_bytes_on_separate_lines_are_not_a_checkpoint_file() {
+    let request = "0 0 0 10 0 18 0 0 0 0 0 1 255 255".replace(' ', "\n");
+    let run = kafscope(&["decode"], request);
+    assert!(run.stdout.contains("ApiVersionsRequest"), "{}", run.stderr);
 }

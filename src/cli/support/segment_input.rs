@@ -2,12 +2,14 @@
 //! rather than captures.
 
 use std::{
+    collections::BTreeSet,
     fs,
     io::ErrorKind,
     path::{Path, PathBuf},
 };
 
 use anyhow::{Context, anyhow};
+use walkdir::WalkDir;
 
 use super::{input, output::Output};
 use crate::analysis::model::escape_user_input;
@@ -20,6 +22,12 @@ use crate::source::log_segment::{
     topic_partition_of,
 };
 use crate::traffic::capture::{self, InputFiles, MappedFile, SNIFF_LEN, may_be_capture};
+
+/// The search for log directories reaches segments such as `broker-1/var/kafka/orders-0/0.log`.
+const MAX_SEGMENT_DEPTH: usize = 5;
+
+/// Bounds that search, which only improves an error message.
+const MAX_SEARCHED_FILES: usize = 100_000;
 
 /// Prints the notes about `logs`, unless [`reject_options`] fails.
 pub(in crate::cli) fn accept(
@@ -120,6 +128,30 @@ pub(in crate::cli) fn reject_redpanda(path: &Path) -> anyhow::Result<()> {
     Ok(())
 }
 
+/// Fails if there are log directories below `dir`. They are not read together, because they may
+/// hold replicas of the same partitions.
+fn reject_log_dirs(dir: &Path, entries: &[PathBuf]) -> anyhow::Result<()> {
+    // `--follow` waits for an empty file to become a capture.
+    let is_empty = |path: &PathBuf| path.metadata().is_ok_and(|file| file.len() == 0);
+    if entries.iter().any(|path| path.is_file() && is_empty(path)) {
+        return Ok(());
+    }
+    let below = WalkDir::new(dir).min_depth(3).max_depth(MAX_SEGMENT_DEPTH);
+    let log_dirs: BTreeSet<String> = (below.into_iter().flatten())
+        .take(MAX_SEARCHED_FILES)
+        .filter(|file| has_segment_name(file.path()) && topic_partition_of(file.path()).is_some())
+        .filter_map(|file| Some(file.path().ancestors().nth(2)?.display().to_string()))
+        .collect();
+    if log_dirs.is_empty() {
+        return Ok(());
+    }
+    Err(anyhow!(
+        "{} is not a log directory but contains some; choose one: {}",
+        dir.display(),
+        Vec::from_iter(log_dirs).join(", ")
+    ))
+}
+
 /// The topic of the batches in a paste: from `--topic`, or else from the path of a segment.
 pub(in crate::cli) fn paste_topic(args: &DecodeArgs) -> Option<String> {
     let path = &args.input;
@@ -154,9 +186,9 @@ impl Found {
             if is_log || self.add_log_dir(path, &entries, topic)? {
                 return Ok(true);
             }
-            let has_redpanda_name = entries.iter().any(|path| is_redpanda_name(path));
-            if has_redpanda_name && !entries.iter().any(|path| is_capture(path)) {
+            if !entries.iter().any(|path| is_capture(path)) {
                 entries.iter().try_for_each(|path| reject_redpanda(path))?;
+                reject_log_dirs(path, &entries)?;
             }
             return Ok(false);
         }

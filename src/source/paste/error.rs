@@ -16,6 +16,8 @@ pub(crate) enum PasteError {
     Capture,
     /// The input is a hex dump of a capture file in the named format.
     CaptureDump { format: &'static str },
+    /// The input is the described text file of a broker.
+    BrokerText(&'static str),
     /// The text contains no bytes, only log lines with numbers that were read from the wire.
     LogNumbers(Vec<ExplainedNumber>),
     /// The bytes are too short for the int16 that precedes the structure.
@@ -45,6 +47,10 @@ impl fmt::Display for PasteError {
                 f,
                 "input is a hex dump of a {format} capture, not of a message; convert it to a \
                  file with `xxd -r` (`xxd -r -p` for plain hex) and run `kafscope list` on that"
+            ),
+            PasteError::BrokerText(description) => write!(
+                f,
+                "input is {description}; it is plain text and has no bytes to decode"
             ),
             PasteError::LogNumbers(_) => f.write_str(
                 "input contains no bytes, only numbers in log lines; `kafscope decode` explains \

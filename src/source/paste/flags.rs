@@ -9,6 +9,7 @@ use super::{
 use crate::protocol::decode::DecodeAs;
 use crate::protocol::payload::Token;
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, nearest};
+use crate::source::log_segment::index::IndexKind;
 
 /// `--as` names for the contents of bytes fields and records, which have no definition.
 const CONTENT_NAMES: [&str; 7] = [
@@ -88,7 +89,7 @@ impl<'a> DecodeFlags<'a> {
 
     /// The names that `--as` accepts.
     pub(crate) fn structure_names() -> impl Iterator<Item = &'static str> {
-        structure_spec::names().chain(CONTENT_NAMES)
+        structure_spec::names().chain(content_names())
     }
 }
 
@@ -122,17 +123,20 @@ fn structure_mode(spec: &str) -> Result<DecodeMode, FlagError> {
     if structure_spec::is_records(name) {
         return Ok(DecodeMode::Records);
     }
-    let content = CONTENT_NAMES
-        .into_iter()
+    let content = content_names()
         .find(|known| known.eq_ignore_ascii_case(name))
         .or_else(|| Token::is_name(name).then_some("SaslToken"));
     if let (Some(name), None) = (content, version) {
         return Ok(DecodeMode::Content(name));
     }
-    let (plan, lead) = structure_spec::plan(name, version, &CONTENT_NAMES)?;
+    let (plan, lead) = structure_spec::plan(name, version, &Vec::from_iter(content_names()))?;
     Ok(DecodeMode::Structure {
         plan,
         lead,
         is_version_fixed: version.is_some(),
     })
+}
+
+fn content_names() -> impl Iterator<Item = &'static str> {
+    CONTENT_NAMES.into_iter().chain(IndexKind::names())
 }

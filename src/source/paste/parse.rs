@@ -12,7 +12,7 @@ use super::{
 use crate::protocol::payload::Token;
 use crate::protocol::schema::Catalogue;
 use crate::source::hextext::{self, Gap, ParseOutcome, Part};
-use crate::traffic::capture::Format;
+use crate::traffic::capture::{Format, broker_text_file};
 
 /// A parsed paste: every plausible interpretation of the input as bytes, best first.
 #[derive(Debug)]
@@ -99,6 +99,9 @@ fn parse_bytes(
     // Not an error yet: a structure without fields is encoded as zero bytes.
     if input.trim_ascii().is_empty() {
         return Ok(vec![raw_bytes(&[])]);
+    }
+    if let Some(description) = broker_text_file(input) {
+        return Err(PasteError::BrokerText(description));
     }
     // SCRAM and OAUTHBEARER tokens are text themselves, and parts of them read as Base64.
     let token = input.trim_ascii_end();

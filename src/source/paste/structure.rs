@@ -15,6 +15,7 @@ use crate::protocol::decode::{StructurePrefix, Subject, content, log};
 use crate::protocol::payload::{ContentFormat, named_content};
 use crate::protocol::records::Codec;
 use crate::protocol::schema::{Catalogue, Kind, Plan};
+use crate::source::log_segment::index::{IndexFile, IndexKind, to_tree};
 
 /// Structures whose first field is their int16 version.
 const SELF_VERSIONED: [&str; 5] = [
@@ -63,7 +64,7 @@ pub(super) fn decode_records(bytes: Vec<u8>, source: SourceMap) -> PasteItem {
     PasteItem::new(tree, ItemKind::Records, source)
 }
 
-/// Decodes `bytes` as the named content of a bytes field.
+/// Decodes `bytes` as the named content of a bytes field or of an index file.
 pub(super) fn decode_content(name: &'static str, bytes: Vec<u8>, source: SourceMap) -> PasteItem {
     let tree = match name {
         COMPRESSED_BLOCK => {
@@ -73,7 +74,8 @@ pub(super) fn decode_content(name: &'static str, bytes: Vec<u8>, source: SourceM
         }
         REGISTRY_VALUE => registry_value(&bytes),
         RECORD_VALUE => Some(record_value(&bytes)),
-        _ => None,
+        _ => IndexKind::named(name)
+            .map(|kind| to_tree(&IndexFile::unnamed(kind, bytes.clone()), None)),
     };
     if let Some(tree) = tree {
         return PasteItem::new(tree, ItemKind::Content(name), source);

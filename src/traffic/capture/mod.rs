@@ -29,7 +29,7 @@ pub use annotation::Annotation;
 pub use compat::*;
 pub use error::Error;
 pub use file_offset::{FileOffset, Piece};
-pub(crate) use format::{Codec, SNIFF_LEN, file_type, with_article};
+pub(crate) use format::{Codec, SNIFF_LEN, broker_text_file, file_type, with_article};
 pub use format::{Compression, Format, may_be_capture};
 pub(crate) use input::limits::{parse_size, report as report_limit, size_text, take_limit_error};
 pub use input::{BOOKMARKS_EXTENSION, Finder, FoundInputs, Input, MappedFile, Secret};

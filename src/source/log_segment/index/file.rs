@@ -57,6 +57,16 @@ impl IndexFile {
         }
     }
 
+    /// Content without a file name, and therefore without a base offset.
+    pub(crate) fn unnamed(kind: IndexKind, bytes: Vec<u8>) -> IndexFile {
+        let name = IndexName {
+            kind,
+            base_offset: None,
+            is_compressed: false,
+        };
+        IndexFile::new(name, bytes)
+    }
+
     pub(crate) fn layout(&self) -> &'static Layout {
         self.name.kind.layout()
     }

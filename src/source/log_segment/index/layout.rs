@@ -217,6 +217,23 @@ const PRODUCER_SNAPSHOT: Layout = Layout {
 };
 
 impl IndexKind {
+    const ALL: [IndexKind; 4] = [
+        IndexKind::Offset,
+        IndexKind::Time,
+        IndexKind::Transaction,
+        IndexKind::ProducerSnapshot,
+    ];
+
+    /// The names of the formats, as in the root of their trees.
+    pub(crate) fn names() -> impl Iterator<Item = &'static str> {
+        IndexKind::ALL.into_iter().map(|kind| kind.layout().name)
+    }
+
+    pub(crate) fn named(name: &str) -> Option<IndexKind> {
+        let mut kinds = IndexKind::ALL.into_iter();
+        kinds.find(|kind| kind.layout().name == name)
+    }
+
     pub(crate) fn layout(self) -> &'static Layout {
         match self {
             IndexKind::Offset => &OFFSET_INDEX,

@@ -8,7 +8,7 @@ mod to_tree;
 mod validate;
 
 pub(crate) use file::IndexFile;
-pub(crate) use layout::Field;
+pub(crate) use layout::{Field, IndexKind};
 pub(crate) use name::IndexName;
 pub(crate) use to_tree::to_tree;
 pub(crate) use validate::{entry_problems, file_problems};

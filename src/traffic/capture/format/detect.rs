@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::{codec::Codec, file_type};
+use super::{broker_text_file, codec::Codec, file_type};
 
 /// Leading bytes that identify any input: one tar header.
 pub(crate) const SNIFF_LEN: u64 = 512;
@@ -138,6 +138,7 @@ impl LeadingBytes {
         LeadingBytes {
             bytes: bytes.iter().take(4).copied().collect(),
             file_type: nested
+                .or_else(|| broker_text_file(bytes))
                 .map(str::to_owned)
                 .or_else(|| file_type::describe(bytes)),
         }

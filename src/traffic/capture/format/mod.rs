@@ -3,6 +3,7 @@
 //! `pcap-parser` parses well-formed input. Its slice parsers run directly on the memory map,
 //! because its buffered readers copy data and cannot seek. [`recovery`] reads what it rejects.
 
+mod broker_text;
 mod clock;
 mod codec;
 mod detect;
@@ -12,6 +13,7 @@ pub(super) mod pcap;
 pub(super) mod pcapng;
 pub(super) mod recovery;
 
+pub(crate) use broker_text::broker_text_file;
 pub(crate) use codec::Codec;
 pub(super) use codec::truncated;
 pub(crate) use detect::SNIFF_LEN;
