@@ -6,7 +6,7 @@ use std::collections::{HashMap, VecDeque};
 use std::io::{self, Read};
 use std::{net::IpAddr, sync::Arc, time::Duration};
 
-use super::input::{Content, Source, SpoolMode, SpoolScheduler};
+use super::input::{Source, SpoolScheduler};
 use super::{
     Capture, CaptureWarning, CaptureWriter, Error, Format, LinkType, MadeUpSegment, Packet,
     PacketReader, SegmentKind, Step, WriterProfile,
@@ -14,45 +14,37 @@ use super::{
 
 const UPPER_PDU: LinkType = LinkType(252);
 
-/// Converts `content` if its first interface has exported PDUs, and otherwise returns it.
-pub(super) fn convert(
-    mut content: Content,
-    scheduler: &Arc<SpoolScheduler>,
-) -> Result<Content, Error> {
-    if first_link(&content) != Some(UPPER_PDU) {
-        return Ok(content);
+/// Converts `source` if its first interface has exported PDUs, and otherwise returns it.
+pub(super) fn convert(source: Source, scheduler: &Arc<SpoolScheduler>) -> Result<Source, Error> {
+    if first_link(&source) != Some(UPPER_PDU) {
+        return Ok(source);
     }
-    let (name, is_live) = (format!("{} (PDUs as TCP)", content.name), content.is_live);
-    // A window applies to the result; nothing would make room in a ring buffer before it.
-    content.is_live = false;
-    let source = Source::new(content)?;
+    let name = format!("{} (PDUs as TCP)", source.name());
     let profile = WriterProfile::default().prefer(Format::Pcapng);
     let writer = match CaptureWriter::new(VecDeque::new(), profile, &[]) {
         Ok(writer) => writer,
         Err(source) => return Err(Error::Spool { name, source }),
     };
-    let converter = Converter {
-        pdus: Capture::from_sources(vec![source], Arc::clone(scheduler))?,
-        reader: PacketReader::new(),
-        streams: HashMap::new(),
-        writer,
-        damage: None,
-    };
-    let mut content = Content::spool(name, converter, scheduler, SpoolMode::Immediate)?;
-    content.is_live = is_live;
-    Ok(content)
+    source.convert(name, scheduler, |pdus| {
+        Ok(Converter {
+            pdus: Capture::from_sources(vec![pdus], Arc::clone(scheduler))?,
+            reader: PacketReader::new(),
+            streams: HashMap::new(),
+            writer,
+            damage: None,
+        })
+    })
 }
 
 /// The link type in a pcap header, or in the block that follows a pcapng section header.
-fn first_link(content: &Content) -> Option<LinkType> {
-    let is_pcapng = Format::detect(content.available())? == Format::Pcapng;
-    let magic = content.available().get(if is_pcapng { 8 } else { 0 });
+fn first_link(source: &Source) -> Option<LinkType> {
+    let is_pcapng = source.format() == Format::Pcapng;
+    let magic = source.bytes_from(0).get(if is_pcapng { 8 } else { 0 });
     let is_big_endian = matches!(magic, Some(0x1a | 0xa1));
     // The 16 bits at one of two offsets, for big and little endian.
     let number = |big: usize, little: usize| {
         let at = if is_big_endian { big } else { little };
-
-        let number = u16::from_le_bytes(*content.wait_for(at + 2).get(at..)?.first_chunk()?);
+        let number = u16::from_le_bytes(*source.head(at + 2).get(at..)?.first_chunk()?);
         Some(if is_big_endian {
             number.swap_bytes()
         } else {
@@ -100,8 +92,12 @@ impl Read for Converter {
                     }
                 }
                 _ if !self.writer.output().is_empty() => break,
-                Step::Pending => self.reader.wait(&self.pdus, Duration::from_millis(100)),
+                Step::Pending => {
+                    self.discard_before(Some(self.reader.bytes_read()));
+                    self.reader.wait(&self.pdus, Duration::from_millis(100));
+                }
                 Step::End => {
+                    self.discard_before(None);
                     return self
                         .damage
                         .take()
@@ -110,6 +106,15 @@ impl Read for Converter {
             }
         }
         self.writer.output().read(buf)
+    }
+}
+
+impl Converter {
+    /// Frees the PDUs before `offset`, or all of them.
+    fn discard_before(&self, offset: Option<u64>) {
+        for source in self.pdus.sources() {
+            source.discard_before(offset);
+        }
     }
 }
 

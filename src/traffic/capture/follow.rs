@@ -16,7 +16,7 @@ use super::input::{
     Content, Finder, FollowedFile, Input, Source, SpoolScheduler, ensure_followable, limits,
 };
 use super::reader::first_packet_time;
-use super::{Capture, Error, WindowSize};
+use super::{Capture, Error, WindowSize, exported_pdu};
 
 /// How often to search for new files.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
@@ -124,7 +124,7 @@ impl Follower {
                 .iter()
                 .any(|input| matches!(input, Input::File(named) if *named == path));
             let file = FollowedFile::new(path);
-            sources.push(OnceLock::from(Box::new(Source::follow(&file, &scheduler)?)));
+            sources.push(OnceLock::from(Box::new(follow(&file, &scheduler)?)));
             if !is_named {
                 rotation.add(file);
             }
@@ -181,7 +181,7 @@ impl Follower {
                     },
                 );
             };
-            let source = match Source::follow(&file, &capture.scheduler) {
+            let source = match follow(&file, &capture.scheduler) {
                 Ok(source) => source,
                 Err(Error::Spool { name, source }) => return limits::report(&name, &source),
                 // The file has been deleted again.
@@ -194,6 +194,10 @@ impl Follower {
         }
         state.next_poll = Instant::now() + POLL_INTERVAL;
     }
+}
+
+fn follow(file: &Arc<FollowedFile>, scheduler: &Arc<SpoolScheduler>) -> Result<Source, Error> {
+    exported_pdu::convert(Source::follow(file, scheduler)?, scheduler)
 }
 
 /// Time of a file's first packet, if one has been written.

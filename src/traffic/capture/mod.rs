@@ -173,11 +173,12 @@ impl Capture {
         let mut sources = Vec::new();
         for (rank, input) in inputs.iter().enumerate() {
             let content = Content::open(input, rank, &scheduler);
-            let content = content.and_then(|content| exported_pdu::convert(content, &scheduler));
             let opened = content.and_then(|content| Opened::new(content, &scheduler));
             match (opened, input) {
                 (Ok(opened), _) => {
-                    sources.extend(opened.sources);
+                    for source in opened.sources {
+                        sources.push(exported_pdu::convert(source, &scheduler)?);
+                    }
                     skipped.extend(opened.skipped);
                 }
                 (Err(error @ Error::Empty { .. }), _) => skipped.push(error),

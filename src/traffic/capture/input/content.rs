@@ -53,7 +53,7 @@ pub(crate) struct Content {
     pub(super) progress: Arc<SpoolProgress>,
     pub(super) codec: Option<Codec>,
     /// Whether the input is a pipe or a followed file.
-    pub(crate) is_live: bool,
+    pub(super) is_live: bool,
     pub(super) is_spooled: bool,
     /// The mapped file, if another process may truncate it.
     pub(super) file: Option<File>,
@@ -142,7 +142,7 @@ impl Content {
     }
 
     /// Opens an input that can only be read sequentially, by spooling it.
-    pub(crate) fn spool(
+    pub(super) fn spool(
         name: String,
         mut from: impl Read + Send + 'static,
         scheduler: &Arc<SpoolScheduler>,
@@ -187,12 +187,6 @@ impl Content {
         bytes
             .get(..self.progress.filled() as usize)
             .unwrap_or(bytes)
-    }
-
-    /// The bytes that have arrived once there are `len`, or the input has ended.
-    pub(crate) fn wait_for(&self, len: usize) -> &[u8] {
-        self.progress.wait_for(len as u64);
-        self.available()
     }
 
     /// Waits for the end of the input. Returns its bytes, and why it ended early if it did.

@@ -50,12 +50,16 @@ impl FollowedFile {
         self.is_finished.store(true, Ordering::Relaxed);
     }
 
+    /// The current length; 0 if the file has been deleted.
+    pub(crate) fn len(&self) -> u64 {
+        self.path.metadata().map_or(0, |file| file.len())
+    }
+
     /// Number of bytes appended after reading stopped.
     pub(crate) fn n_unread(&self) -> u64 {
-        let now = self.path.metadata().map_or(0, |file| file.len());
         self.last_len
             .get()
-            .map_or(0, |&then| now.saturating_sub(then))
+            .map_or(0, |&then| self.len().saturating_sub(then))
     }
 
     /// Opens a reader that blocks at the end of the file until more is written.

@@ -33,5 +33,5 @@ pub(super) use rereads::Rereads;
 pub(super) use resync::Scan;
 pub use source::Secret;
 pub(super) use source::Source;
-pub(super) use spool::{SpoolMode, SpoolScheduler};
+pub(super) use spool::SpoolScheduler;
 pub(crate) use window_size::WindowSize;

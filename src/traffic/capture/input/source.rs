@@ -13,7 +13,7 @@ use super::limits;
 use super::map::Map;
 use super::readahead::SharedReadahead;
 use super::resync::Resync;
-use super::spool::{READ_AHEAD, SpoolEnd, SpoolFailure, SpoolProgress, SpoolScheduler};
+use super::spool::{READ_AHEAD, SpoolEnd, SpoolFailure, SpoolMode, SpoolProgress, SpoolScheduler};
 use crate::traffic::capture::{
     CaptureWarning, Compression, Error, FileOffset, Format,
     format::{Codec, pcap::PcapLayout, pcapng::Section},
@@ -130,6 +130,38 @@ impl Source {
             }),
             None => Ok(source),
         }
+    }
+
+    /// Replaces this unread input with the capture that a converter makes of it. A window applies
+    /// to the result, so the converter must [discard](Self::discard_before) what it has read.
+    pub(crate) fn convert<R: io::Read + Send + 'static>(
+        mut self,
+        name: String,
+        scheduler: &Arc<SpoolScheduler>,
+        new_converter: impl FnOnce(Source) -> Result<R, Error>,
+    ) -> Result<Source, Error> {
+        if let Some(spool) = self.map.spool() {
+            spool.shorten_ring();
+        }
+        let (is_live, followed) = (self.is_live, self.followed.take());
+        let converter = new_converter(self)?;
+        let mut converted = Source::new(match is_live {
+            true => Content::live(name, converter, scheduler)?,
+            false => {
+                let scheduler = scheduler.without_window(1);
+                Content::spool(name, converter, &scheduler, SpoolMode::Immediate)?
+            }
+        })?;
+        converted.followed = followed;
+        Ok(converted)
+    }
+
+    /// The available bytes, once there are `len` or the input has ended. Does not wait for a
+    /// followed file to grow, which would hold up the others.
+    pub(crate) fn head(&self, len: usize) -> &[u8] {
+        let n_written = self.followed.as_ref().map_or(u64::MAX, |file| file.len());
+        self.progress.wait_for(n_written.min(len as u64));
+        self.bytes_from(0)
     }
 
     pub(crate) fn name(&self) -> &str {

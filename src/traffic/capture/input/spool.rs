@@ -72,7 +72,8 @@ struct Slots {
 /// When an input is spooled, relative to the others.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum SpoolMode {
-    /// Without waiting for a slot, because the input may never end.
+    /// Without waiting for a slot, because the input may never end. With a window, spooling pauses
+    /// after one chunk until a reader asks for more.
     Immediate,
     /// The first chunk immediately, the rest once a slot is free. Lower ranks go first.
     Queued(usize),
@@ -84,8 +85,9 @@ impl SpoolScheduler {
         SpoolScheduler::sharing(n, window, Arc::default())
     }
 
-    /// Creates a scheduler for `n` members of an archive. They share the capture's size limit.
-    pub(crate) fn for_members(&self, n: usize) -> Arc<SpoolScheduler> {
+    /// Creates a scheduler for `n` finite inputs, such as the members of an archive. They share the
+    /// capture's size limit.
+    pub(crate) fn without_window(&self, n: usize) -> Arc<SpoolScheduler> {
         SpoolScheduler::sharing(n, None, Arc::clone(&self.spooled))
     }
 

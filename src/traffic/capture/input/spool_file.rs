@@ -62,6 +62,14 @@ impl SpoolFile {
         }
     }
 
+    /// Shortens an unread ring buffer whose reader keeps no history, to half of the window in all.
+    pub(super) fn shorten_ring(&self) {
+        if let Some(window) = self.ring() {
+            let len = window.bytes() / 2 - window.max_record_len();
+            self.ring_len.store(len, Ordering::Release);
+        }
+    }
+
     /// The window, if the file is a ring buffer.
     pub(super) fn ring(&self) -> Option<WindowSize> {
         self.window.filter(|_| self.ring_len() != u64::MAX)

@@ -115,7 +115,7 @@ impl Opened {
                 source: io::Error::other(format!("{cause}{}", truncated.unwrap_or_default())),
             });
         }
-        let scheduler = scheduler.for_members(candidates.len());
+        let scheduler = scheduler.without_window(candidates.len());
         for (rank, member) in candidates.into_iter().enumerate() {
             let content = member.open(rank, &scheduler);
             match content.and_then(|content| self.add(content, &scheduler, depth + 1)) {
