@@ -5,10 +5,12 @@
 
 use std::{fs, path::PathBuf};
 
-use serde_json::Value as Json;
+use kafscope::schema::Direction;
+use serde_json::{Value as Json, json};
 use tempfile::TempDir;
 
-use crate::{capture_builder::lines, program::kafscope, pty::Terminal};
+use crate::capture_builder::{SegmentKind, Traffic, lines};
+use crate::{program::kafscope, pty::Terminal};
 
 const CAPTURE: &[u8] = include_bytes!("../compat/fixtures/faulty-peers.pcap");
 const RELEASED: &str = include_str!("../compat/fixtures/faulty-peers.pcap.bookmarks");
@@ -101,6 +103,47 @@ fn released_positions_still_find_their_exchanges() {
             "{line}"
         );
     }
+}
+
+/// Releases up to 0.2.0 numbered a request last if a FIN and then a RST had cut it off.
+#[test]
+fn released_bookmarks_follow_a_request_that_a_reset_cut_off() {
+    let mut traffic = Traffic::new();
+    for connection in [1, 2, 2] {
+        traffic.exchange(
+            connection,
+            "app",
+            ("ApiVersions", 0),
+            &json!({}),
+            &json!({}),
+        );
+        if connection == 1 {
+            let start = [
+                0, 0, 1, 0, 0, 3, 0, 1, 0, 0, 0, 2, 0, 3, b'a', b'p', b'p', 0,
+            ];
+            traffic.send(1, Direction::Request, &start);
+            traffic.close(1, Direction::Response, SegmentKind::Fin);
+            traffic.close(1, Direction::Response, SegmentKind::Reset);
+        }
+        traffic.wait(3_000_000);
+    }
+    // The note is the released number, which the current one replaces.
+    let resaved = |released: [Json; 2]| {
+        let files = Files::new(&format!("{}\n{}\n{STRAY}", released[0], released[1]));
+        fs::write(files.0.path().join("a.pcap"), traffic.file()).unwrap();
+        let saved = files.resave(STRAY_NOTICE, "new");
+        ["3", "4"].map(|note| saved.iter().find(|it| it["note"] == note).unwrap().clone())
+    };
+    let saved = resaved([3, 4].map(|n| json!({"n": n, "note": n.to_string()})));
+    let listed = traffic.json(&["list"]);
+    for (line, api) in saved.iter().zip(["ApiVersions", "Metadata"]) {
+        let exchange = listed.iter().find(|it| it["n"] == line["n"]).unwrap();
+        assert_eq!(exchange["api"], api, "{line}");
+        assert_ne!(line["n"].to_string(), line["note"].as_str().unwrap());
+    }
+    let mut version_2 = saved.clone();
+    (version_2[0]["n"], version_2[1]["n"]) = (3.into(), 4.into());
+    assert_eq!(resaved(version_2), saved);
 }
 
 #[test]

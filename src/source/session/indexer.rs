@@ -42,7 +42,10 @@ impl<'s, 'a> Indexer<'s, 'a> {
     ) -> Self {
         Indexer {
             capture,
-            flows: Reassembler::new(),
+            flows: match rules {
+                Rules::Current => Reassembler::new(),
+                Rules::FirstRelease => Reassembler::as_of_first_release(),
+            },
             connections: ConnectionTable::new(options, rules),
             tls: TlsStage::new(capture, options.keylog.as_ref(), decrypted),
             summaries,
@@ -114,6 +117,18 @@ impl<'s, 'a> Indexer<'s, 'a> {
         index.add_timelines(self.flows.take_timelines());
         self.tls.report_keys(index);
         self.flush(index);
+    }
+
+    /// Cuts short the grace period of the aborted connections whose last message would lose bytes
+    /// if the packets before `packet` were discarded.
+    pub(super) fn finish_aborted_before(&mut self, packet: u64, index: &mut Index) {
+        let mut aborted = Vec::from_iter(self.flows.aborted());
+        aborted.retain(|&flow| self.connections.has_backlog_before(flow, packet));
+        let rows = RowWriter::new(self.capture, index, &mut self.summaries);
+        let mut receiver = FlowReceiver::new(&mut self.connections, &mut self.tls, rows);
+        for flow in aborted {
+            self.flows.finish(flow, &mut receiver);
+        }
     }
 
     /// The indexes of the connections that have finished since the last call.

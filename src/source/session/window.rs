@@ -173,6 +173,7 @@ impl Session {
             return;
         };
         mark.finished.sort_unstable();
+        indexer.finish_aborted_before(mark.horizon.packet, index);
         // Pending summaries borrow from the capture.
         indexer.flush(index);
         index.discard(mark.index, mark.horizon.packet, &mark.finished);

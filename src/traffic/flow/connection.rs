@@ -21,6 +21,9 @@ pub(super) struct Connection {
     pub(super) last_active: u32,
     /// Both directions were [steady](Half::is_steady) after the last segment.
     is_steady: bool,
+    is_reset: bool,
+    /// See [`Reassembler::as_of_first_release`](super::Reassembler::as_of_first_release).
+    pub(super) ignores_reset_after_fin: bool,
     /// The last segment whose sequence numbers do not fit this connection.
     pub(super) outlier: Option<Box<(Segment, Sender)>>,
     pub(super) recorder: TimelineRecorder,
@@ -49,10 +52,10 @@ impl Connection {
         over(&self.halves.a) && over(&self.halves.b)
     }
 
-    /// Whether either end has sent a RST.
+    /// Whether either end has sent a RST, which aborts the connection even after that end's FIN
+    /// (RFC 9293 section 3.5.3).
     pub(super) fn is_reset(&self) -> bool {
-        let reset = |half: &HalfStream| half.close == Some(Close::Reset);
-        reset(&self.halves.a) || reset(&self.halves.b)
+        self.is_reset
     }
 
     /// Whether a segment has payload after its sender's FIN. It then belongs to a new connection on
@@ -202,6 +205,7 @@ impl Connection {
             if half.offset(seq) <= half.next {
                 half.counts.close = Some(Close::Reset);
             }
+            self.is_reset |= half.close.is_none() || !self.ignores_reset_after_fin;
             if half.close.is_none() {
                 half.close = Some(Close::Reset);
                 to.receiver.closed(to.flow, from, Close::Reset);

@@ -33,6 +33,9 @@ pub struct Reassembler {
     n_pending: usize,
     /// Aborted connections, with the time of their RST.
     resets: VecDeque<(i64, FlowId)>,
+    /// Time of the last RST before the previous pause.
+    last_paused_reset: Option<i64>,
+    ignores_reset_after_fin: bool,
     /// Both directions of some connection were captured.
     is_two_way: bool,
     /// Time of the first connection.
@@ -63,6 +66,14 @@ impl Reassembler {
         Reassembler::default()
     }
 
+    /// Like release 0.1.0, keeps a connection open if its RST follows the same end's FIN.
+    pub(crate) fn as_of_first_release() -> Reassembler {
+        Reassembler {
+            ignores_reset_after_fin: true,
+            ..Reassembler::default()
+        }
+    }
+
     /// Number of pending runs in all connections.
     pub fn n_pending(&self) -> usize {
         self.n_pending
@@ -71,6 +82,11 @@ impl Reassembler {
     /// Takes the timelines of the connections that have finished since the last call.
     pub(crate) fn take_timelines(&mut self) -> Vec<(FlowId, Timeline)> {
         mem::take(&mut self.timelines)
+    }
+
+    /// The connections that were aborted less than a grace period ago.
+    pub(crate) fn aborted(&self) -> impl Iterator<Item = FlowId> {
+        self.resets.iter().map(|&(_, id)| id)
     }
 
     /// Forgets finished connections, given their sorted indexes.
@@ -261,8 +277,13 @@ impl Reassembler {
     }
 
     /// Signals that a live capture has been idle for a second or more. Without this, holes would
-    /// stay open until their connections see more packets, which may be never.
+    /// stay open until their connections see more packets, which may be never. Likewise, the grace
+    /// period of an aborted connection ends at the second pause.
     pub fn pause(&mut self, to: &mut impl Receiver) {
+        let last_reset = self.resets.back().map(|&(time, _)| time);
+        if let Some(time) = mem::replace(&mut self.last_paused_reset, last_reset) {
+            self.finish_resets(time.saturating_add(limits::REORDER_TIMEOUT), to);
+        }
         for id in self.flows.indexes().map(FlowId) {
             if let Some(Slot::Live(flow)) = self.flows.get_mut(id.idx()) {
                 let pending_delta = flow.pause(&mut Outlet::new(id, to, &mut self.history));
@@ -400,6 +421,7 @@ impl Reassembler {
         let mut flow = Box::<Connection>::default();
         let time = segment.payload.time;
         flow.recorder = TimelineRecorder::new(time);
+        flow.ignores_reset_after_fin = self.ignores_reset_after_fin;
         let first_time = *self.first_time.get_or_insert(time);
         let initiator = match (segment.flags.has(Flags::SYN), segment.flags.has(Flags::ACK)) {
             (true, false) => Some(from),
@@ -424,7 +446,8 @@ impl Reassembler {
         id
     }
 
-    fn finish(&mut self, id: FlowId, to: &mut impl Receiver) {
+    /// Delivers what is pending and ends a connection, unless it has ended.
+    pub(crate) fn finish(&mut self, id: FlowId, to: &mut impl Receiver) {
         let Some(slot) = self.flows.get_mut(id.idx()) else {
             return;
         };

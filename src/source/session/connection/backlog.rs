@@ -186,6 +186,13 @@ impl Backlog {
         self.start = self.end;
     }
 
+    /// Whether it has bytes from packets before `packet`.
+    pub(super) fn starts_before(&self, packet: u64) -> bool {
+        let parts = self.queued.iter().flat_map(|queued| &queued.parts);
+        let mut pieces = parts.filter_map(|part| part.piece);
+        pieces.any(|piece| piece.packet < packet)
+    }
+
     /// Treats the bytes from packets before `packet` as not captured, and returns their number.
     pub(super) fn discard_before(&mut self, packet: u64) -> u64 {
         let Some(PartList { parts, lost }) = self.queued.as_deref_mut() else {

@@ -48,6 +48,15 @@ impl<'a> ConnectionTable<'a> {
         }
     }
 
+    /// Whether an incomplete message of `flow` has bytes from packets before `packet`.
+    pub(crate) fn has_backlog_before(&self, flow: FlowId, packet: u64) -> bool {
+        let Some(Some(connection)) = self.slots.get(flow.idx()) else {
+            return false;
+        };
+        let Both { a, b } = &connection.streams.backlogs;
+        a.starts_before(packet) || b.starts_before(packet)
+    }
+
     /// Forgets the packets before `packet`, and the `finished` connections. Returns the number of
     /// bytes that incomplete Kafka messages lose.
     pub(crate) fn discard_before(&mut self, packet: u64, finished: &[u32]) -> u64 {
