@@ -289,6 +289,29 @@ fn a_failure_while_capturing_is_an_error_after_the_rows() {
     programs.assert_ends("dumpcap");
 }
 
+#[test]
+fn sigterm_ends_the_capture_normally() {
+    for command in ["list", "check", "stats", "records --parquet out.parquet"] {
+        let programs = Programs::new(&[("dumpcap", &dumpcap(0))]);
+        let expected = programs.run(&format!("{command} {TOPICS}"));
+        let mut child = programs.spawn(&format!("{command} -i lo -w kept.pcap"));
+        read_until(child.stderr.as_mut().unwrap(), "Ctrl-C stops");
+        let (sample, deadline) = (
+            fs::read(TOPICS).unwrap(),
+            Instant::now() + Duration::from_secs(30),
+        );
+        while fs::read(programs.path("kept.pcap")).unwrap() != sample {
+            assert!(Instant::now() < deadline, "{command}: packets are missing");
+            thread::sleep(Duration::from_millis(10));
+        }
+        signal("TERM", child.id());
+        let run = finish(child);
+        assert_eq!(run.status, expected.status, "{command}: {}", run.stderr);
+        assert_eq!(run.stdout.lines().count(), expected.stdout.lines().count());
+        assert!(run.stderr.contains("wrote the packets"), "{}", run.stderr);
+    }
+}
+
 /// The program is idle, so SIGPIPE cannot end it, and it ignores SIGTERM.
 #[test]
 fn the_program_ends_when_kafscope_is_killed() {

@@ -33,6 +33,11 @@ pub(crate) fn catch_first_interrupt(is_signalled: &Arc<AtomicBool>) -> io::Resul
     Ok(())
 }
 
+/// Makes SIGTERM end the process, even after a later [`catch_first_interrupt`].
+pub(crate) fn keep_sigterm_fatal() -> io::Result<()> {
+    flag::register_conditional_default(SIGTERM, Arc::new(AtomicBool::new(true))).map(drop)
+}
+
 /// Stops the process until the shell resumes it.
 pub(crate) fn suspend() -> io::Result<()> {
     signal_hook::low_level::emulate_default_handler(SIGTSTP)

@@ -37,6 +37,10 @@ pub(crate) fn catch_first_interrupt(is_signalled: &Arc<AtomicBool>) -> io::Resul
     }))
 }
 
+pub(crate) fn keep_sigterm_fatal() -> io::Result<()> {
+    Ok(())
+}
+
 #[allow(clippy::exit)]
 pub(crate) fn exit(status: i32) -> ! {
     std::process::exit(status)

@@ -25,6 +25,7 @@ use crate::cli::{
     support::{dump_input, index_input, input, output::Output, paste_input, segment_input},
 };
 use crate::message::redact::RedactionReport;
+use crate::platform::signals;
 use crate::source::log_segment::{Logs, Recording};
 use target::Target;
 
@@ -33,6 +34,8 @@ pub(super) fn run(
     schemas: Option<&Path>,
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
+    // The export of a pipe that was cut short must not pass for a complete one.
+    signals::keep_sigterm_fatal()?;
     let (inputs, ranges) =
         exchange_numbers::split(&args.inputs_and_numbers, NumberPolicy::Optional)?;
     let logs = segment_input::open_logs(&inputs, &args.input.topic)?;

@@ -23,6 +23,7 @@ use crate::cli::{
     },
 };
 use crate::message::tree::Secrecy;
+use crate::platform::signals;
 use crate::source::log_segment::{Logs, Recording};
 use crate::source::session::Session;
 use crate::traffic::capture::InputFiles;
@@ -149,6 +150,10 @@ fn write_capture(
     }
     // The last row to arrive may sort first, and a Parquet file is unreadable until it ends.
     let needs_end = args.rows.sort.is_some() || args.parquet.is_some();
+    // As for `export`, unless the input has no end of its own.
+    if args.parquet.is_some() && !args.follow && !args.live.has_source() {
+        signals::keep_sigterm_fatal()?;
+    }
     let reading = Reading {
         follows: args.follow,
         window: args.window.for_rows().filter(|_| !needs_end),
