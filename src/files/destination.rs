@@ -30,7 +30,7 @@ impl Destination {
         let own_descriptors = PathBuf::from(format!("/proc/{}/fd", process::id()));
         let mut path = path.to_owned();
         for _ in 0..MAX_LINKS {
-            let directory = directory_of(&path).canonicalize()?;
+            let directory = resolve_directory(directory_of(&path))?;
             if (directory == own_descriptors || directory == Path::new("/dev/fd"))
                 && let Some(number) = path
                     .file_name()
@@ -59,6 +59,15 @@ impl Destination {
             Destination::Descriptor(_) => File::options().append(true).open(path),
             Destination::Special => File::options().write(true).open(path),
         }
+    }
+}
+
+/// The canonical path of `directory`, or else an absolute one. Windows has no canonical paths on
+/// volumes that its mount manager does not know, such as some RAM disks.
+fn resolve_directory(directory: &Path) -> io::Result<PathBuf> {
+    match directory.canonicalize() {
+        Err(_) if directory.is_dir() => std::path::absolute(directory),
+        canonical => canonical,
     }
 }
 
