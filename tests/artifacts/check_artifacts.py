@@ -48,6 +48,8 @@ def main(artifacts: Path, work: Path) -> None:
         options = [f"--root={root}", f"--log={root}/log", "--force-not-root,architecture,bad-path"]
         run("dpkg", *options, "--install", only(f"*_{debian}.deb"))
         expect((root / "usr/share/man/man1/kafscope.1.gz").exists(), "the .deb has no manual page")
+        for name in ["changelog.Debian.gz", "NEWS.gz"]:
+            expect((root / "usr/share/doc/kafscope" / name).exists(), f"the .deb has no {name}")
         Installed(f"{debian} .deb", [*emulator, root / "usr/bin/kafscope"], root).check_readme()
 
         root, wheel = work / architecture, only(f"*linux*_{architecture}.whl")
