@@ -47,6 +47,8 @@ mod identification;
 mod imperfect_captures;
 mod incident_recordings;
 mod index_files;
+#[cfg(target_os = "linux")]
+mod input_matrix;
 mod inputs;
 mod internal_topics;
 mod json;
