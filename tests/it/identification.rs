@@ -42,7 +42,7 @@ fn chosen_flags(line: &Json) -> &str {
     flags.unwrap_or_else(|| panic!("{line}"))
 }
 
-fn api_plans(direction: Direction) -> impl Iterator<Item = &'static Plan> {
+pub(crate) fn api_plans(direction: Direction) -> impl Iterator<Item = &'static Plan> {
     let catalogue = Catalogue::current();
     ApiKey::all().flat_map(move |api| {
         let versions = catalogue.api(api, direction).unwrap().ever.iter();
@@ -50,7 +50,7 @@ fn api_plans(direction: Direction) -> impl Iterator<Item = &'static Plan> {
     })
 }
 
-fn example_body(plan: &'static Plan) -> Vec<u8> {
+pub(crate) fn example_body(plan: &'static Plan) -> Vec<u8> {
     body(plan, &example(plan)).unwrap()
 }
 
@@ -334,10 +334,10 @@ fn names_known_file_types() {
 }
 
 /// The SplitMix64 generator.
-struct Random(u64);
+pub(crate) struct Random(pub(crate) u64);
 
 impl Random {
-    fn below(&mut self, limit: usize) -> usize {
+    pub(crate) fn below(&mut self, limit: usize) -> usize {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mixed = (self.0 ^ self.0 >> 30).wrapping_mul(0xbf58_476d_1ce4_e5b9);
         let mixed = (mixed ^ mixed >> 27).wrapping_mul(0x94d0_49bb_1331_11eb);
@@ -348,7 +348,7 @@ impl Random {
         (0..len).map(|_| self.below(256) as u8).collect()
     }
 
-    fn word(&mut self) -> String {
+    pub(crate) fn word(&mut self) -> String {
         let len = 1 + self.below(10);
         (0..len)
             .map(|_| char::from(b'a' + self.below(26) as u8))
@@ -367,7 +367,7 @@ impl Random {
     }
 
     /// At least `len` bytes of one of ten kinds.
-    fn non_kafka(&mut self, kind: usize, len: usize) -> Vec<u8> {
+    pub(crate) fn non_kafka(&mut self, kind: usize, len: usize) -> Vec<u8> {
         let mut bytes = match kind {
             4 => b"\x89PNG\r\n\x1a\n\0\0\0\x0dIHDR".to_vec(),
             // Bitmaps, icons and cpio archives are not in the signature table.

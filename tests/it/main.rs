@@ -70,6 +70,7 @@ mod overwrite;
 mod parquet;
 mod partitions;
 mod paste_agreement;
+mod paste_evidence;
 mod payload;
 mod program;
 mod proxy;

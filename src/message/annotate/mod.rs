@@ -5,7 +5,8 @@
 use crate::message::tree::{Builder, Tree};
 use crate::protocol::decode::{
     DecodeAs, Decoded, Framing, Premises, Repair, StructurePrefix, Subject, diagnose_fully,
-    repair_notes, request, request_as, response, structure, structure_from,
+    diagnose_records, repair_notes, request, request_as, response, structure, structure_from,
+    topic_log,
 };
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, Plan};
 
@@ -130,6 +131,18 @@ pub(crate) fn decode_plan(plan: &'static Plan, lead: StructurePrefix, bytes: &[u
     {
         let subject = Subject::Structure(plan);
         add_diagnosis_given(Catalogue::current(), subject, premises, bytes, &mut tree);
+    }
+    tree
+}
+
+/// Decodes and diagnoses standalone records, with the key and value formats of `topic`.
+pub(crate) fn records_tree(topic: Option<&str>, bytes: Vec<u8>) -> Tree {
+    let (mut tree, ()) = Builder::build(bytes, |bytes, sink| topic_log(topic, bytes, sink));
+    // A corrupt size can look like mere truncation, which is not an error.
+    let frame = tree.buffers().first();
+    let suspect = frame.filter(|_| !tree.problems().is_empty());
+    if let Some(repair) = suspect.and_then(|frame| diagnose_records(&frame.bytes)) {
+        tree.add_problem(repair.problem());
     }
     tree
 }

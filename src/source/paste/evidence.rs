@@ -20,6 +20,9 @@ pub(super) const POSSIBLE: f32 = 10.0;
 /// The evidence that tells a layout from the many others that fit the same numbers.
 pub(super) const READABLE_STRINGS: &str = "readable strings";
 
+/// The evidence that a diagnosis explains the errors of a reading.
+pub(super) const KNOWN_MISTAKE: &str = "a known encoding mistake";
+
 /// Small numbers occur in all binary data. Beyond these totals they add only logarithmically.
 const MAX_NUMBER_BITS_EXACT: f32 = 40.0;
 const MAX_NUMBER_BITS_INEXACT: f32 = 12.0;
@@ -35,6 +38,8 @@ const TIMESTAMPS: std::ops::Range<i64> = 1_104_537_600_000..4_102_444_800_000;
 pub(super) struct Score {
     pub bits: f32,
     pub coverage: Coverage,
+    /// Whether there is an error that the layout does not show, such as a wrong size or checksum.
+    pub has_error: bool,
     /// The kinds of evidence in favour, as noun phrases.
     pub reasons: Vec<&'static str>,
 }
@@ -45,7 +50,16 @@ impl Score {
         Score {
             bits,
             coverage: Coverage::Exact,
+            has_error: false,
             reasons: vec![reason],
+        }
+    }
+
+    /// How well the reading matches. It is exact only if it covers every byte without an error.
+    pub(super) fn fit(&self) -> Coverage {
+        match self.coverage {
+            Coverage::Exact if self.has_error => Coverage::Malformed,
+            coverage => coverage,
         }
     }
 
@@ -63,6 +77,7 @@ impl Score {
             return;
         };
         let size = u32::from_be_bytes(*size) as usize;
+        self.has_error |= size != rest.len();
         let (bits, reason) = match (size.abs_diff(rest.len()), self.coverage) {
             _ if size < 4 => (-8.0, ""),
             (0, _) => (28.0, "a correct size prefix"),
@@ -87,6 +102,8 @@ pub(super) struct Evidence<'a> {
     score: Score,
     number_bits: f32,
     n_batches: usize,
+    /// Whether a size prefix precedes the bytes.
+    pub follows_size: bool,
     /// The coverage that the reported problems imply.
     pub reported: Coverage,
 }
@@ -100,10 +117,12 @@ impl<'a> Evidence<'a> {
             score: Score {
                 bits: 0.0,
                 coverage: Coverage::Exact,
+                has_error: false,
                 reasons: Vec::new(),
             },
             number_bits: 0.0,
             n_batches: 0,
+            follows_size: false,
             reported: Coverage::Exact,
         }
     }
@@ -132,6 +151,14 @@ impl<'a> Evidence<'a> {
             self.score.bits -= if is_name { 4.0 } else { 0.0 };
             return;
         }
+        // In running text, any character reads as a compact length.
+        let is_printable = |at| matches!(self.bytes.get(at), Some(b' '..=b'~'));
+        let is_enclosed = [span.at.saturating_sub(1), span.end()]
+            .into_iter()
+            .all(|at| self.bytes.get(at).is_some_and(is_text));
+        if is_enclosed && is_printable(span.at) {
+            return;
+        }
         // A length that ends in the middle of a word was probably not a length.
         let next = self.bytes.get(span.at + span.len);
         let weight = match next.is_some_and(u8::is_ascii_alphanumeric) {
@@ -149,6 +176,8 @@ impl<'a> Evidence<'a> {
                 self.score.add(32.0, "a valid checksum");
             }
             Role::Checksum { .. } | Role::Length { .. } | Role::TaggedCount => {}
+            // If a size was taken for the correlation id, the real one reads as a throttle time.
+            Role::Throttle if !self.follows_size => {}
             Role::ErrorCode => self.error_code(number),
             Role::ApiKey if (1..128).contains(&number) => self.score.add(2.0, "known API keys"),
             Role::Port if (1024..1 << 16).contains(&number) => self.score.add(10.0, "a port"),
@@ -169,6 +198,11 @@ impl<'a> Evidence<'a> {
             self.score.bits -= 6.0;
         }
     }
+}
+
+/// Whether `byte` can occur in text.
+pub(super) fn is_text(byte: &u8) -> bool {
+    *byte >= b' ' || byte.is_ascii_whitespace()
 }
 
 /// The evidence in the leading zeros of a number of `len` bytes.
@@ -233,6 +267,7 @@ impl Sink for Evidence<'_> {
     fn leave(&mut self, _: usize) {}
 
     fn problem(&mut self, problem: Problem) {
+        self.score.has_error |= problem.severity == Severity::Error;
         match problem.code {
             Code::Checksum => {}
             Code::PartialBatch if self.reported == Coverage::Exact => {

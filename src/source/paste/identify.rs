@@ -4,23 +4,25 @@
 //! the framing and the surrounding paste, minus the cost of choosing among many layouts.
 
 use super::{
-    evidence::{CONVINCING, Evidence, READABLE_STRINGS, Score, small_number_bits},
+    evidence::{
+        CONVINCING, Evidence, KNOWN_MISTAKE, READABLE_STRINGS, Score, is_text, small_number_bits,
+    },
+    label::Label,
     raw_evidence::{
-        SIGNATURE, add_request_header, avro_string_bits, int16, is_size_prefixed, token_score,
+        KNOWN_VERSION, SIGNATURE, add_request_header, int16, int32, is_size_prefixed, token_score,
     },
     reading::Reading,
+    record_evidence::{records_score, value_score},
     signatures,
-    standalone::{RECORD_VALUE, value_reading},
 };
 use crate::protocol::decode::{
     COMMON_APIS, Coverage, DecodeAs, Framing, LayoutMatch, Repair, StructurePrefix, Subject,
-    VERSIONED, content, diagnose, log, request, response, structure, structure_plans,
+    VERSIONED, content, diagnose, request, response, structure, structure_plans,
 };
 use crate::protocol::event::DynSink;
 use crate::protocol::payload::{ContentFormat, named_content};
-use crate::protocol::records::{Codec, MAGIC_AT, decompressed, looks_like_records};
+use crate::protocol::records::{Codec, decompressed};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, Kind};
-use crate::protocol::value_format::{self, SchemaId};
 use crate::source::log_segment::Segment;
 use crate::traffic::capture::Format;
 
@@ -35,6 +37,9 @@ const MAX_PROBE_BYTES: usize = 1 << 20;
 
 /// By how much a reading that is truncated or malformed must beat one that explains every byte.
 const EXACT_MARGIN: f32 = 16.0;
+
+/// The difference in score below which two readings are equally plausible.
+const EQUAL_MARGIN: f32 = 5.0;
 
 /// What the rest of the paste says about the bytes.
 #[derive(Clone, Copy, Debug)]
@@ -70,32 +75,34 @@ pub(super) fn rank_readings(
     bytes: &[u8],
     surroundings: Surroundings<'_>,
 ) -> Vec<Scored> {
-    let label = surroundings.label.unwrap_or_default().chars();
-    let label = label.filter(char::is_ascii_alphanumeric);
     let mut ranking = Ranking {
         catalogue,
         bytes,
         padded: [bytes, &[0; PADDING]].concat(),
-        label: label.map(|c| c.to_ascii_lowercase()).collect(),
+        label: Label::new(surroundings.label.unwrap_or_default()),
         surroundings,
         found: Vec::new(),
     };
     ranking.signatures();
     ranking.sasl_tokens();
-    ranking.records();
-    ranking.registry_value();
-    if let Some((api, version, framing)) = surroundings.paired {
-        ranking.response(api, version, framing, true);
+    if let Some(score) = records_score(bytes) {
+        ranking.push(Reading::Records, score);
+    }
+    if let Some((reading, score)) = value_score(bytes) {
+        ranking.push(reading, score);
     }
     // Every Kafka layout has a length, count or tag that is a control character.
-    let is_text = |byte: &u8| *byte >= b' ' || byte.is_ascii_whitespace();
     if surroundings.may_search && !bytes.iter().all(is_text) {
         ranking.responses();
         ranking.structures();
         ranking.contents();
     }
+    if let Some((api, version, framing)) = surroundings.paired {
+        ranking.response(api, version, framing, true);
+    }
     ranking.request();
     ranking.prefer_exact();
+    ranking.prefer_valid();
     // The sort is stable, so ties keep responses before bodies and the newest version first.
     let mut found = ranking.found;
     found.sort_by(|a, b| b.score.bits.total_cmp(&a.score.bits));
@@ -106,8 +113,7 @@ struct Ranking<'a> {
     catalogue: &'static Catalogue,
     bytes: &'a [u8],
     padded: Vec<u8>,
-    /// The label in lower case, without separators.
-    label: String,
+    label: Label,
     surroundings: Surroundings<'a>,
     found: Vec<Scored>,
 }
@@ -159,65 +165,6 @@ impl Ranking<'_> {
         }
     }
 
-    fn records(&mut self) {
-        let bytes = self.bytes;
-        if !looks_like_records(bytes) {
-            return;
-        }
-        let mut evidence = Evidence::new(bytes, bytes.len(), None);
-        log(bytes, &mut DynSink(&mut evidence));
-        let coverage = evidence.reported;
-        let mut score = evidence.finish(coverage);
-        let offset = bytes.first_chunk().copied().map(i64::from_be_bytes);
-        let size = int32(bytes, 8).unwrap_or(0);
-        if offset.is_some_and(|offset| offset < 1 << 36) && size < 1 << 24 {
-            // Magic 0 is only a zero, so a null or readable key must support it.
-            let is_marked = match bytes.get(MAGIC_AT..) {
-                Some([1 | 2, ..] | [0, _, 0xff, 0xff, 0xff, 0xff, ..]) => true,
-                Some([0, _, 0, 0, 0, 1..=0xff, key, ..]) => key.is_ascii_graphic(),
-                _ => false,
-            };
-            let bits = if is_marked { 16.0 } else { 4.0 };
-            score.add(bits, "a plausible batch header");
-        }
-        score.bits -= match coverage {
-            Coverage::Malformed => 12.0,
-            _ => 0.0,
-        };
-        self.push(Reading::Records, score);
-    }
-
-    fn registry_value(&mut self) {
-        if let Some((id, score)) = value_reading(self.bytes) {
-            let registry = id.map(|schema_id| Reading::RegistryValue { schema_id });
-            return self.push(registry.unwrap_or(Reading::Content(RECORD_VALUE)), score);
-        }
-        let Some(framing) = value_format::Framing::parse(self.bytes) else {
-            return;
-        };
-        // Any bytes can be a GUID, so that framing needs `--as`.
-        let (SchemaId::Number(schema_id), data @ [_, ..]) = (framing.id, framing.rest.rest())
-        else {
-            return;
-        };
-        if !framing.id.is_plausible() {
-            return;
-        }
-        // A small int32 followed by a zero, as at the start of most frames, reads as a multiple of 256.
-        let is_usual = schema_id < 1 << 18 && schema_id % 256 != 0;
-        let bits = if is_usual { 12.0 } else { 2.0 };
-        let mut score = Score::of(bits, "a plausible schema id");
-        let is_container = matches!(data, [b'{' | b'[', ..]);
-        if is_container && serde_json::from_slice::<serde::de::IgnoredAny>(data).is_ok() {
-            score.add(48.0, "valid JSON");
-        } else if let Some((_, data)) = framing.as_protobuf() {
-            score.add(2.0 * data.len().min(12) as f32, "valid protobuf");
-        } else {
-            score.add(avro_string_bits(data), "Avro strings");
-        }
-        self.push(Reading::RegistryValue { schema_id }, score);
-    }
-
     fn responses(&mut self) {
         for api in ApiKey::all() {
             let Some(definition) = self.catalogue.api(api, Direction::Response) else {
@@ -235,8 +182,16 @@ impl Ranking<'_> {
         let content = self.bytes.get(start..).unwrap_or_default();
         let layout = (Direction::Response, api, version);
         let matched = LayoutMatch::message(catalogue, layout, content);
-        let Some(matched) =
-            matched.filter(|&matched| is_paired || is_worth_scoring(matched, Some(api)))
+        let is_expected = self.surroundings.previous_request == Some((api, version));
+        let is_named = match self.label.direction {
+            Some(Direction::Request) => false,
+            Some(Direction::Response) if is_expected => true,
+            _ => self.label.api == Some(api),
+        };
+        // The name gives the layout and the size gives its extent, so neither is a guess.
+        let is_named_frame = is_named && framing == Framing::Sized && is_size_prefixed(self.bytes);
+        let Some(matched) = matched
+            .filter(|&matched| is_paired || is_named_frame || is_worth_scoring(matched, Some(api)))
         else {
             return;
         };
@@ -248,8 +203,13 @@ impl Ranking<'_> {
             score.bits = score.bits.max(0.0);
             score.add(40.0, "the correlation id of an earlier request");
         } else {
-            score.bits -= 8.0 + self.guess_cost(matched, Some(api));
-            let is_expected = self.surroundings.previous_request == Some((api, version));
+            let guess_cost = 8.0 + self.guess_cost(matched, Some(api));
+            match (is_named_frame, is_named) {
+                // Implausible values then only order the versions.
+                (true, _) => score.bits = score.bits.max(score.bits / 8.0),
+                (_, true) => score.bits -= guess_cost.min(20.0),
+                _ => score.bits -= guess_cost,
+            }
             if is_expected {
                 let is_exact = matched.coverage == Coverage::Exact;
                 score.add(if is_exact { 32.0 } else { 16.0 }, "the preceding request");
@@ -265,7 +225,17 @@ impl Ranking<'_> {
             score.add(small_number_bits(id.into(), 4), "plausible numbers");
         }
         self.add_framing(&mut score, framing);
-        self.add_label(&mut score, Some(Direction::Response), api.name());
+        self.label
+            .add_evidence(&mut score, Some(Direction::Response), api.name());
+        if is_paired {
+            // A response in another version than the request's is malformed, however well it fits.
+            let other_version = self.best(|Scored { reading, .. }| {
+                matches!(*reading, Reading::Response { api: other, framing: other_framing, .. }
+                    if (other, other_framing) == (api, framing))
+            });
+            let floor = other_version.map_or(f32::MIN, |bits| bits + EXACT_MARGIN);
+            score.bits = score.bits.max(floor);
+        }
         let reading = Reading::Response {
             api,
             version,
@@ -297,7 +267,7 @@ impl Ranking<'_> {
                 });
                 score.bits -= cost + self.guess_cost(matched, api);
                 let name = api.and_then(ApiKey::name).unwrap_or(name);
-                self.add_label(&mut score, direction, Some(name));
+                self.label.add_evidence(&mut score, direction, Some(name));
                 self.push(Reading::Structure(plan, lead), score);
             }
         }
@@ -345,7 +315,8 @@ impl Ranking<'_> {
         });
         let names_layout = add_request_header(catalogue, content, &mut score);
         self.add_framing(&mut score, framing);
-        self.add_label(&mut score, Some(Direction::Request), api.name());
+        self.label
+            .add_evidence(&mut score, Some(Direction::Request), api.name());
         if self.surroundings.is_in_stream {
             score.add(16.0, "the adjacent frames");
         }
@@ -365,7 +336,7 @@ impl Ranking<'_> {
             let repairs = diagnose(catalogue, subject, self.bytes);
             let best = repairs.first();
             if best.is_some_and(Repair::is_confident) || best.is_some() && names_layout {
-                score.add(diagnosed - score.bits, "a known encoding mistake");
+                score.add(diagnosed - score.bits, KNOWN_MISTAKE);
             }
         }
         self.push(Reading::Request(framing), score);
@@ -380,24 +351,50 @@ impl Ranking<'_> {
         if self.surroundings.ends_at_gap || is_size_prefixed(self.bytes) {
             return;
         }
-        for Scored { score, .. } in &mut self.found {
-            if score.coverage != Coverage::Exact && score.bits < exact + EXACT_MARGIN {
+        for Scored { reading, score } in &mut self.found {
+            // Any run of zeros is the header of Produce version 0, so that does not excuse an error.
+            let is_unnamed =
+                matches!(reading, Reading::Request(_)) && !score.reasons.contains(&KNOWN_VERSION);
+            let is_inexact = score.coverage != Coverage::Exact || is_unnamed && score.has_error;
+            if is_inexact && score.bits < exact + EXACT_MARGIN {
                 score.bits = score.bits.min(exact - 1.0);
+            }
+        }
+    }
+
+    /// Ranks a convincing layout without an error above the equally plausible ones with an error.
+    fn prefer_valid(&mut self) {
+        let is_layout =
+            |reading: &Reading| reading.version().is_some() || reading.message().is_some();
+        let valid = self
+            .best(|Scored { reading, score }| is_layout(reading) && score.fit() == Coverage::Exact);
+        let Some(valid) = valid.filter(|&bits| bits >= CONVINCING) else {
+            return;
+        };
+        for Scored { reading, score } in &mut self.found {
+            let has_error = is_layout(reading) && score.fit() != Coverage::Exact;
+            if has_error && score.bits < valid + EQUAL_MARGIN {
+                score.bits = score.bits.min(valid - 1.0);
             }
         }
     }
 
     /// The best score of a layout that explains every byte. Without text, many do so by chance.
     fn best_exact(&self) -> Option<f32> {
-        let exact = self.found.iter().filter(|Scored { reading, score }| {
+        self.best(|Scored { reading, score }| {
             let is_sized = reading
                 .message()
                 .is_some_and(|(_, framing)| framing != Framing::Bare);
             score.coverage == Coverage::Exact
                 && score.reasons.contains(&READABLE_STRINGS)
                 && (!is_sized || is_size_prefixed(self.bytes))
-        });
-        exact.map(|found| found.score.bits).reduce(f32::max)
+        })
+    }
+
+    /// The best score among the readings that `is_included` accepts.
+    fn best(&self, is_included: impl Fn(&Scored) -> bool) -> Option<f32> {
+        let included = self.found.iter().filter(|found| is_included(found));
+        included.map(|found| found.score.bits).reduce(f32::max)
     }
 
     /// The score of the values that `decode` finds from `start`.
@@ -410,6 +407,7 @@ impl Ranking<'_> {
     ) -> Score {
         let content = self.bytes.get(start..).unwrap_or_default();
         let mut evidence = Evidence::new(content, matched.end, api);
+        evidence.follows_size = start > 0;
         match matched.coverage {
             Coverage::Exact => decode(content, &mut DynSink(&mut evidence)),
             _ => decode(
@@ -449,26 +447,6 @@ impl Ranking<'_> {
             _ => score.add_size_prefix(self.bytes),
         }
     }
-
-    /// Adds the evidence of a label that names a direction or the type.
-    fn add_label(&self, score: &mut Score, direction: Option<Direction>, name: Option<&str>) {
-        const REASON: &str = "the label";
-        let label = &self.label;
-        if label.is_empty() {
-            return;
-        }
-        let labelled = match (label.contains("request"), label.contains("response")) {
-            (true, false) => Some(Direction::Request),
-            (false, true) => Some(Direction::Response),
-            _ => None,
-        };
-        if let Some((labelled, direction)) = labelled.zip(direction) {
-            score.add(if labelled == direction { 6.0 } else { -6.0 }, REASON);
-        }
-        if name.is_some_and(|name| label.contains(&name.to_ascii_lowercase())) {
-            score.add(10.0, REASON);
-        }
-    }
 }
 
 /// Whether the structure is one that clients log or that users read from `__consumer_offsets`.
@@ -493,8 +471,4 @@ fn is_worth_scoring(matched: LayoutMatch, api: Option<ApiKey>) -> bool {
 /// The offset of the header.
 fn start(framing: Framing<'_>) -> usize {
     if framing == Framing::Bare { 0 } else { 4 }
-}
-
-fn int32(bytes: &[u8], at: usize) -> Option<i32> {
-    Some(i32::from_be_bytes(*bytes.get(at..)?.first_chunk()?))
 }

@@ -3,8 +3,9 @@
 use std::sync::Arc;
 
 use super::{error::PasteError, verdict::Verdict};
+use crate::message::annotate::records_tree;
 use crate::message::tree::{Builder, Tree};
-use crate::protocol::decode::{Decoded, topic_log, undecoded};
+use crate::protocol::decode::{Decoded, undecoded};
 use crate::protocol::schema::Plan;
 use crate::source::hextext::LineColumn;
 
@@ -96,9 +97,7 @@ impl PasteItem {
                 .first()
                 .map(|frame| frame.bytes.to_vec());
             let secrecy = self.tree.secrecy();
-            (self.tree, ()) = Builder::build(bytes.unwrap_or_default(), |bytes, sink| {
-                topic_log(Some(topic), bytes, sink);
-            });
+            self.tree = records_tree(Some(topic), bytes.unwrap_or_default());
             self.tree.set_secrecy(secrecy);
             self.tree.set_topic(Some(topic));
         }

@@ -2,10 +2,11 @@
 //! as its best reading.
 
 use super::{
-    evidence::POSSIBLE,
+    evidence::{KNOWN_MISTAKE, POSSIBLE},
     identify::{Scored, Surroundings, rank_readings},
     item::{ItemKind, PasteItem, PasteNote, PasteVisitor, SourceMap},
-    raw_evidence::SIGNATURE,
+    label::LABEL,
+    raw_evidence::{SIGNATURE, is_size_prefixed},
     reading::Reading,
     salvage::salvage_batches,
     standalone::{COMPRESSED_BLOCK, REGISTRY_VALUE, opaque},
@@ -111,15 +112,19 @@ impl MessageDecoder {
             self.n_ranked += 1;
             let may_search = self.n_ranked <= MAX_DIAGNOSED;
             let surroundings = self.surroundings(chunk, frame, ends_at_gap, may_search);
-            let ranking = rank_readings(self.catalogue, bytes, surroundings);
+            let mut ranking = rank_readings(self.catalogue, bytes, surroundings);
             let reading = winner(&ranking).map(|best| best.reading);
-            let mut verdict = Verdict::new(&ranking);
             item = match reading {
                 Some(Reading::Foreign(name)) => self.unrecognised(name, &ranking, bytes, source),
                 Some(reading) => self.item(reading, bytes, source),
                 None => self.unrecognised(UNRECOGNISED, &ranking, bytes, source),
             };
-            if winner(&ranking).is_none_or(|best| is_outweighed_by_checksum(best, &item)) {
+            // Scoring skips the content of records, so only the tree has every error.
+            if let Some(best) = ranking.first_mut() {
+                best.score.has_error |= item.tree.has_errors();
+            }
+            let mut verdict = Verdict::new(&ranking);
+            if winner(&ranking).is_none_or(|best| is_outweighed_by_checksum(best, &item, bytes)) {
                 let secret_at = self.first_secret(&ranking, bytes, source);
                 let around = |bytes: &[u8], at| {
                     let secret_at =
@@ -308,7 +313,7 @@ fn is_certain(frame: &IdentifiedMessage, item: &PasteItem) -> bool {
 }
 
 /// Whether `best`, decoded as `item`, is weaker evidence than a valid batch that it fails to reach.
-fn is_outweighed_by_checksum(best: &Scored, item: &PasteItem) -> bool {
+fn is_outweighed_by_checksum(best: &Scored, item: &PasteItem, bytes: &[u8]) -> bool {
     let tree = &item.tree;
     let is_verified = |id| {
         tree.node(id)
@@ -324,6 +329,12 @@ fn is_outweighed_by_checksum(best: &Scored, item: &PasteItem) -> bool {
         | Reading::Response {
             is_paired: true, ..
         } => best.score.bits < SIGNATURE,
+        Reading::Response { .. }
+            if best.score.reasons.contains(&LABEL) && is_size_prefixed(bytes) =>
+        {
+            false
+        }
+        Reading::Records if best.score.reasons.contains(&KNOWN_MISTAKE) => false,
         Reading::Response { .. } | Reading::Structure(..) | Reading::Records => {
             best.score.coverage != Coverage::Exact
         }

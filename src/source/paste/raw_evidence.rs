@@ -109,3 +109,7 @@ pub(super) fn is_size_prefixed(bytes: &[u8]) -> bool {
 pub(super) fn int16(bytes: &[u8], at: usize) -> Option<i16> {
     Some(i16::from_be_bytes(*bytes.get(at..)?.first_chunk()?))
 }
+
+pub(super) fn int32(bytes: &[u8], at: usize) -> Option<i32> {
+    Some(i32::from_be_bytes(*bytes.get(at..)?.first_chunk()?))
+}

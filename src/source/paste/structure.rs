@@ -9,9 +9,9 @@ use super::{
         registry_value,
     },
 };
-use crate::message::annotate::{add_diagnosis, decode_plan};
+use crate::message::annotate::{add_diagnosis, decode_plan, records_tree};
 use crate::message::tree::Builder;
-use crate::protocol::decode::{StructurePrefix, Subject, content, log};
+use crate::protocol::decode::{StructurePrefix, Subject, content};
 use crate::protocol::payload::{ContentFormat, named_content};
 use crate::protocol::records::Codec;
 use crate::protocol::schema::{Catalogue, Kind, Plan};
@@ -58,10 +58,9 @@ pub(super) fn decode_structure(
     Ok(PasteItem::new(tree, ItemKind::Structure(plan), source))
 }
 
-/// Decodes `bytes` as record batches or message set entries.
+/// Decodes `bytes` as record batches or message set entries, and diagnoses any problem.
 pub(super) fn decode_records(bytes: Vec<u8>, source: SourceMap) -> PasteItem {
-    let (tree, ()) = Builder::build(bytes, log);
-    PasteItem::new(tree, ItemKind::Records, source)
+    PasteItem::new(records_tree(None, bytes), ItemKind::Records, source)
 }
 
 /// Decodes `bytes` as the named content of a bytes field or of an index file.

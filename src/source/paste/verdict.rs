@@ -73,7 +73,7 @@ impl Verdict {
             let mut seen = types.iter();
             // A type that does not fit is not an alternative to one that does.
             let is_outclassed = winner.is_some_and(|winner| {
-                winner.score.coverage == Coverage::Exact
+                winner.score.fit() == Coverage::Exact
                     && scored.score.coverage != Coverage::Exact
                     && scored.reading.version().is_some()
             });
@@ -214,7 +214,9 @@ pub(super) fn paired_response(api: crate::protocol::schema::ApiKey) -> String {
 fn describe(scored: &Scored, ranking: &[Scored]) -> Alternative {
     let Scored { reading, score } = scored;
     let ties = ranking.iter().filter(|other| {
-        other.reading.is_same_type(*reading) && score.bits - other.score.bits <= TIE
+        other.reading.is_same_type(*reading)
+            && score.bits - other.score.bits <= TIE
+            && (score.fit() != Coverage::Exact || other.score.fit() == Coverage::Exact)
     });
     let mut versions: Vec<i16> = ties.filter_map(|tie| tie.reading.version()).collect();
     versions.sort_unstable();
@@ -223,7 +225,7 @@ fn describe(scored: &Scored, ranking: &[Scored]) -> Alternative {
         what: reading.describe(&versions),
         flags: reading.flags(),
         score: score.bits.round() as i32,
-        fit: match score.coverage {
+        fit: match score.fit() {
             Coverage::Exact => "exact",
             Coverage::Truncated => "truncated",
             Coverage::Malformed => "malformed",

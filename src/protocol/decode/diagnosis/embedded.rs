@@ -1,6 +1,6 @@
 //! Diagnoses the content of bytes and records fields.
 
-use super::{Budget, Case, Repair, Subject, batch, diagnose_within};
+use super::{Budget, Case, Repair, Subject, diagnose_records, diagnose_within};
 use crate::protocol::decode::{
     DecodeAs, Framing, request, response, structure_from,
     trial::{trace::EmbeddedContent, wording},
@@ -83,7 +83,7 @@ impl Case<'_> {
         let bytes = self.bytes.get(at..end).unwrap_or_default();
         budget.spend(bytes.len());
         if matches!(content.plan.ty, TypePlan::Records) {
-            let found = batch::diagnose(bytes);
+            let found = diagnose_records(bytes);
             return found.into_iter().map(|repair| repair.shifted(at)).collect();
         }
         let Some(inside) = content.plan.inside else {

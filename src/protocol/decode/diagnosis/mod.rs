@@ -93,6 +93,11 @@ pub fn diagnose(catalogue: &'static Catalogue, subject: Subject, bytes: &[u8]) -
     diagnose_within(catalogue, subject, bytes, &mut budget)
 }
 
+/// Returns the repair for record batches or a message set, standalone or from a `records` field.
+pub(crate) fn diagnose_records(bytes: &[u8]) -> Option<Repair> {
+    text_mode::diagnose_records(bytes).or_else(|| batch::diagnose(bytes))
+}
+
 /// What is known about the bytes beyond their [`Subject`].
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Premises {

@@ -4,9 +4,10 @@
 use super::{Case, Repair, Subject};
 use crate::protocol::decode::Framing;
 use crate::protocol::event::counted;
+use crate::protocol::records::{Extent, has_valid_checksum};
 use crate::protocol::wire::{BufferId, Span};
 
-/// Base cost when the restored bytes are a valid message.
+/// Base cost when the restored bytes are a valid message or batch.
 const COST: u32 = 4;
 
 /// Cost when the only evidence is that the restored size prefix is correct.
@@ -37,14 +38,57 @@ struct Damage {
     is_reversible: bool,
 }
 
+impl Damage {
+    fn repair(&self, cost: u32) -> Option<Repair> {
+        let first = self.offsets.first().copied()?;
+        let n_occurrences = counted(self.offsets.len(), "place");
+        Some(Repair {
+            span: Span::new(BufferId::FRAME, first, first + self.len),
+            message: format!("{} (in {n_occurrences})", self.text),
+            cost,
+        })
+    }
+}
+
+/// Returns the text conversion that corrupted record batches or a message set. The checksum of the
+/// first affected entry confirms it, so the entries after that one may be truncated.
+pub(super) fn diagnose_records(bytes: &[u8]) -> Option<Repair> {
+    possible_damage(bytes).find_map(|damage| {
+        if verified_len(&damage.restored) > *damage.offsets.first()? {
+            return damage.repair(COST);
+        }
+        // Values may contain U+FFFD, but then the entries around them are not text.
+        let is_replaced = damage.len == REPLACEMENT.len()
+            && damage.offsets.len() > 1
+            && std::str::from_utf8(bytes).is_ok();
+        damage.repair(REPLACEMENT_ONLY_COST).filter(|_| is_replaced)
+    })
+}
+
+/// The length of the leading entries that have a valid checksum.
+fn verified_len(bytes: &[u8]) -> usize {
+    let mut rest = bytes;
+    while let Extent::Whole(len) = Extent::of(rest)
+        && let Some((entry, after)) = rest.split_at_checked(len)
+        && has_valid_checksum(entry)
+    {
+        rest = after;
+    }
+    bytes.len() - rest.len()
+}
+
+/// The conversions that can have produced `bytes`, most likely first.
+fn possible_damage(bytes: &[u8]) -> impl Iterator<Item = Damage> {
+    [line_feeds, latin_1, replaced, ascii]
+        .into_iter()
+        .filter(move |_| bytes.len() <= MAX_LEN)
+        .filter_map(move |undo| undo(bytes))
+}
+
 impl Case<'_> {
     /// Returns the most likely text conversion that corrupted the bytes.
     pub(super) fn text_mode_damage(&self) -> Option<Repair> {
-        let bytes = Some(self.bytes).filter(|bytes| bytes.len() <= MAX_LEN)?;
-        [line_feeds, latin_1, replaced, ascii]
-            .into_iter()
-            .filter_map(|undo| undo(bytes))
-            .find_map(|damage| self.repair(&damage))
+        possible_damage(self.bytes).find_map(|damage| self.repair(&damage))
     }
 
     fn repair(&self, damage: &Damage) -> Option<Repair> {
@@ -55,13 +99,7 @@ impl Case<'_> {
             None if damage.offsets.len() > 1 => REPLACEMENT_ONLY_COST,
             None => return None,
         };
-        let first = damage.offsets.first().copied()?;
-        let n_occurrences = counted(damage.offsets.len(), "place");
-        Some(Repair {
-            span: Span::new(BufferId::FRAME, first, first + damage.len),
-            message: format!("{} (in {n_occurrences})", damage.text),
-            cost,
-        })
+        damage.repair(cost)
     }
 
     /// The penalty of the restored message, if it is valid with or without a size prefix.

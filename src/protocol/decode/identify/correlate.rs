@@ -204,6 +204,21 @@ impl PasteCorrelator {
         })
     }
 
+    /// The response expected for the correlation id after a size prefix, however wrong that is.
+    fn response_after_wrong_size(&self, frame: &[u8]) -> Option<DecodeAs> {
+        let (size, correlation_id) = (int32(frame, 0)?, int32(frame, 4)?);
+        // A size that was never filled in is 0. Otherwise the frame may have no size and start like
+        // a request, or like a body with a throttle time of 0 or a count of 1.
+        let is_ambiguous =
+            matches!(correlation_id, 0 | 1) || request_body(self.catalogue, frame).is_some();
+        let fits = |decode_as| {
+            let content = frame.get(4..).unwrap_or_default();
+            fits_exactly(self.catalogue, decode_as, content)
+        };
+        self.expected_response(correlation_id)
+            .filter(|&decode_as| size == 0 || !is_ambiguous || fits(decode_as))
+    }
+
     /// The responses that `content` probably is, given that its correlation id matches no request.
     /// The response that a recent request expects needs no further evidence than valid values.
     fn likely_responses(&self, content: &[u8]) -> Vec<Candidate> {
@@ -305,6 +320,9 @@ impl PasteCorrelator {
         }
         // A known API and version with a readable client id does not occur by chance.
         let has_client = is_like_request && has_client_id(content);
+        if !has_client && let Some(decode_as) = self.response_after_wrong_size(frame) {
+            return message(Framing::Sized, decode_as, Identification::Paired);
+        }
         if !has_client && self.guesses_left > 0 {
             self.guesses_left -= 1;
             for &framing in framings {

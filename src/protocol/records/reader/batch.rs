@@ -2,7 +2,7 @@
 //! be compressed.
 
 use super::{
-    EntryReader, Source, compressed::CompressedField, field::FieldSpec,
+    EntryReader, Extent, Source, compressed::CompressedField, field::FieldSpec,
     gaps::skip_incomplete_record, record::Record, timestamp::check_timestamp,
 };
 use crate::protocol::event::{
@@ -125,20 +125,19 @@ struct RecordTotals {
 }
 
 impl<S: Sink> EntryReader<'_, S> {
-    /// Decodes a batch that fills the window. If it is incomplete, only the header and any
-    /// uncompressed records between gaps are decoded.
+    /// Decodes a batch that fills the window. If it is incomplete, only the header and the whole
+    /// uncompressed records are decoded.
     pub(super) fn batch(
         &self,
         walker: &mut Walker<'_, S>,
+        extent: Extent,
         is_complete: bool,
         window: &mut Cursor<'_>,
     ) -> Result<(), Stop> {
         let batch = walker.until_gap(window, |walker, front| {
             self.header(walker, is_complete, front)
         })?;
-        if !is_complete
-            && (walker.next_gap(window).is_none() || batch.attributes.codec_number() != 0)
-        {
+        if !is_complete && batch.attributes.codec_number() != 0 {
             return Ok(());
         }
         let array = Node {
@@ -154,6 +153,16 @@ impl<S: Sink> EntryReader<'_, S> {
             about: "",
         };
         let mut totals = RecordTotals::default();
+        if !is_complete && walker.next_gap(window).is_none() {
+            // A consumer discards the partial batch that ends a fetch, and fetches it again.
+            let is_shown = matches!(extent, Extent::Cut(_)) && self.source != Source::Fetch;
+            let whole = is_shown.then(|| take_whole_records(window, batch.count.0));
+            return whole.flatten().map_or(Ok(()), |mut whole| {
+                walker.compound(&array, &mut whole, |walker, cursor| {
+                    self.batch_records(walker, &batch, &mut totals, cursor)
+                })
+            });
+        }
         match (batch.attributes.codec_number(), batch.attributes.codec()) {
             (0, _) => {
                 let _ = walker.compound(&array, window, |walker, cursor| {
@@ -380,6 +389,18 @@ impl<S: Sink> EntryReader<'_, S> {
             );
         }
     }
+}
+
+/// Takes the leading records that end inside `window`, at most `count`; `None` if there are none.
+fn take_whole_records<'a>(window: &mut Cursor<'a>, count: i32) -> Option<Cursor<'a>> {
+    let mut ahead = *window;
+    let ends = (0..count).map_while(|_| {
+        let len = usize::try_from(ahead.varint().ok()?).ok()?;
+        ahead.take(len).ok().filter(|record| !record.is_empty())?;
+        Some(ahead.at())
+    });
+    let len = ends.last()? - window.at();
+    window.window(len).ok()
 }
 
 /// Reads and verifies a checksum that covers the rest of `bytes`, the entry starting at `start`.

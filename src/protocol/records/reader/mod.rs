@@ -212,7 +212,7 @@ impl<S: Sink> EntryReader<'_, S> {
                 0 | 1 => walker.until_gap(window, |walker, front| {
                     self.message(walker, magic, wrapper, is_complete, front)
                 }),
-                2 => self.batch(walker, is_complete, window),
+                2 => self.batch(walker, extent, is_complete, window),
                 _ => unknown_format(walker, magic, window),
             };
             walker.undecoded(window, Section::RecordBatch);
