@@ -71,6 +71,7 @@ mod parquet;
 mod partitions;
 mod paste_agreement;
 mod paste_evidence;
+mod paste_surroundings;
 mod payload;
 mod program;
 mod proxy;

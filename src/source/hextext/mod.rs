@@ -15,6 +15,7 @@
 mod compat;
 mod conversation;
 mod dump;
+mod excerpt;
 mod findings;
 mod lex;
 mod literal;
@@ -31,6 +32,7 @@ mod tests;
 
 pub use compat::*;
 pub(crate) use conversation::{Chunk, Clock, Connection, Conversation, Side, Timestamp};
+pub(crate) use excerpt::{Likeness, Lines};
 pub use outcome::{
     Candidate, Family, Gap, LineColumn, LogNumber, NotText, Note, NumberRole, ParseError,
     ParseOutcome, ParseWarning, Part,
@@ -90,6 +92,15 @@ pub(crate) fn read_traffic(input: &[u8]) -> Option<Traffic> {
     let first_line = |part: &Part| part.places.first().map_or(0, |place| place.line);
     let times = conversation::times_before(&code, &Vec::from_iter(parts.iter().map(first_line)));
     Some(Traffic::Parts(parts, times))
+}
+
+/// The labelled numbers in log messages, which [`read`] returns only if it finds no bytes.
+pub(crate) fn read_numbers(input: &[u8]) -> Vec<LogNumber> {
+    let Ok(text) = NormalisedText::new(input) else {
+        return Vec::new();
+    };
+    let raw = scan::scan(text.bytes(), text.substitutions(), ScanMode::QuotesAsText);
+    log_numbers::find(&text, &raw, &Endpoints::of(text.bytes()))
 }
 
 /// Whether `input` is in an encoding that [`read`] accepts as text.

@@ -15,6 +15,7 @@ pub(crate) mod flags;
 mod gaps;
 mod identify;
 mod item;
+mod join;
 mod label;
 mod log_numbers;
 mod messages;
@@ -34,8 +35,10 @@ mod standalone;
 mod stated_request;
 mod structure;
 pub(crate) mod structure_spec;
+mod surroundings;
 #[cfg(test)]
 mod tests;
+mod trial;
 mod verdict;
 
 pub use compat::*;

@@ -3,11 +3,13 @@
 use super::{
     error::PasteError,
     item::{PasteNote, PasteVisitor},
+    join::join_pieces,
     log_numbers,
     options::PasteOptions,
     parts::PartDecoder,
     prepare::{capture_format, prepare},
     rank::{ParsedBytes, RankedInterpretation, rank},
+    surroundings::ignore_surroundings,
 };
 use crate::protocol::payload::Token;
 use crate::protocol::schema::Catalogue;
@@ -30,7 +32,9 @@ impl Paste {
         input: &[u8],
         options: PasteOptions,
     ) -> Result<Paste, PasteError> {
-        Paste::from_candidates(catalogue, parse_bytes(catalogue, input)?, options)
+        let whole = parse_bytes(catalogue, input)
+            .and_then(|candidates| Paste::from_candidates(catalogue, candidates, options));
+        ignore_surroundings(catalogue, input, options, whole)
     }
 
     /// Takes `bytes` as they are, even if they look like text.
@@ -42,13 +46,14 @@ impl Paste {
         Paste::from_candidates(catalogue, vec![raw_bytes(bytes)], options)
     }
 
-    fn from_candidates(
+    pub(super) fn from_candidates(
         catalogue: &'static Catalogue,
         mut candidates: Vec<ParsedBytes>,
         options: PasteOptions,
     ) -> Result<Paste, PasteError> {
         for candidate in &mut candidates {
             candidate.warnings.extend(prepare(&mut candidate.parts));
+            join_pieces(catalogue, options, candidate);
         }
         let mut ranked = rank(catalogue, options.mode, candidates).into_iter();
         Ok(Paste {
@@ -111,6 +116,17 @@ fn parse_bytes(
     match hextext::read(input) {
         ParseOutcome::Binary(_) if Format::detect(input).is_some() => Err(PasteError::Capture),
         ParseOutcome::Binary(_) => Ok(vec![raw_bytes(input)]),
+        outcome => parse_outcome(catalogue, outcome),
+    }
+}
+
+/// The bytes that were found in text, or the reason why there are none.
+pub(super) fn parse_outcome(
+    catalogue: &'static Catalogue,
+    outcome: ParseOutcome,
+) -> Result<Vec<ParsedBytes>, PasteError> {
+    match outcome {
+        ParseOutcome::Binary(_) => Err(PasteError::Empty),
         ParseOutcome::Bytes(candidates) => {
             let likeliest = candidates.first();
             if let Some(format) = likeliest.and_then(|first| capture_format(&first.parts)) {
@@ -118,6 +134,7 @@ fn parse_bytes(
             }
             let parsed = candidates.into_iter().map(|candidate| ParsedBytes {
                 notation: candidate.notation,
+                family: Some(candidate.family),
                 evidence: candidate.why,
                 parts: candidate.parts,
                 warnings: candidate.remarks,
@@ -149,6 +166,7 @@ fn raw_bytes(bytes: &[u8]) -> ParsedBytes {
     };
     ParsedBytes {
         notation: "raw bytes",
+        family: None,
         evidence: "the input is not text".into(),
         parts: vec![part],
         warnings: Vec::new(),

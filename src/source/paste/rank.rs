@@ -5,25 +5,27 @@ use std::cmp::Reverse;
 
 use super::{
     error::PasteError,
-    evidence::CONVINCING,
     item::{NoteKind, PasteItem, PasteNote, PasteVisitor, SourceMap},
     options::{DecodeMode, PasteOptions},
     parts::PartDecoder,
     raw_evidence::is_size_prefixed,
     stated_request::decode_stated_requests,
+    trial::item_fit,
 };
 use crate::message::annotate::{decode_message, decode_plan};
 use crate::message::tree::{Builder, Tree};
 use crate::protocol::decode::{DecodeAs, log, split_messages};
 use crate::protocol::event::Severity;
 use crate::protocol::schema::Catalogue;
-use crate::source::hextext::{ParseWarning, Part};
+use crate::source::hextext::{Family, ParseWarning, Part};
 
 /// The bytes obtained by parsing the input in one notation.
 #[derive(Debug)]
 pub(crate) struct ParsedBytes {
     /// The name of the notation, such as `hexdump -C`.
     pub notation: &'static str,
+    /// `None` for raw bytes.
+    pub family: Option<Family>,
     /// Why the text matches the notation, as a short phrase.
     pub evidence: String,
     pub parts: Vec<Part>,
@@ -172,20 +174,15 @@ impl PasteVisitor for WorstItem {
 
     fn item(&mut self, item: PasteItem) -> Result<(), PasteError> {
         // An item without a verdict needed no ranking, or follows a gap.
-        let Some(verdict) = &item.verdict else {
+        if item.verdict.is_none() {
             return Ok(());
-        };
-        let score = verdict.chosen.as_ref().map_or(0, |chosen| chosen.score);
-        // A few bytes can match a layout by chance, so that is only a partial fit.
-        let is_weak = item.is_guess && (score as f32) < 1.5 * CONVINCING;
-        let (fit, error) = match first_error(&item.tree) {
-            _ if !item.is_decoded => (
-                Fit::Nothing,
-                "at byte 0: not recognised as Kafka".to_owned(),
-            ),
-            Some(error) if item.tree.has_errors() => (Fit::Partly, error),
-            _ if is_weak => (Fit::Partly, "at byte 0: the type is uncertain".to_owned()),
-            _ => return Ok(()),
+        }
+        let (fit, score) = item_fit(&item);
+        let error = match fit {
+            Fit::Nothing => "at byte 0: not recognised as Kafka".to_owned(),
+            Fit::Partly => first_error(&item.tree)
+                .unwrap_or_else(|| "at byte 0: the type is uncertain".to_owned()),
+            Fit::Sound => return Ok(()),
         };
         self.fit = self.fit.min(fit);
         self.score = Some(self.score.map_or(score, |worst| worst.min(score)));

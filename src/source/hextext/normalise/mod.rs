@@ -41,6 +41,11 @@ impl NormalisedText {
         &self.clean
     }
 
+    /// The decoded text as it was pasted, with line feeds for lone carriage returns.
+    pub(crate) fn source(&self) -> &str {
+        &self.source
+    }
+
     /// The replaced characters, in order.
     pub(crate) fn substitutions(&self) -> &[Substitution] {
         &self.substitutions

@@ -66,6 +66,11 @@ pub(crate) fn find(text: &NormalisedText, scan: &Scan, endpoints: &Endpoints) ->
         }
         // The words before this number do not apply to the next one.
         words.clear();
+        // Nor does its unit: `88 bytes @ 0`.
+        let unit = at + 1..word_end(code, at + 1);
+        if byte(code, at) == b' ' && is_word(code, &unit, b"bytes") {
+            at = unit.end;
+        }
     }
     if numbers
         .iter()
@@ -183,7 +188,7 @@ fn role(code: &[u8], words: &[std::ops::Range<usize>]) -> Option<NumberRole> {
             b"key" if words.iter().any(|word| is_word(code, word, b"api")) => {
                 return Some(NumberRole::ApiKey);
             }
-            b"correlationid" | b"correlation_id" | b"correlation" => {
+            b"correlationid" | b"correlation_id" | b"correlation" | b"corrid" => {
                 return Some(NumberRole::CorrelationId);
             }
             b"version" | b"apiversion" | b"api_version" if near => mentions_version = true,

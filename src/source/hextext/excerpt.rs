@@ -1,0 +1,328 @@
+//! Tells the lines that hold bytes from the log lines and prose around them, in any notation, so
+//! that a run of lines can be parsed on its own.
+
+use std::ops::Range;
+
+use super::lex::ellipsis;
+use super::normalise::NormalisedText;
+use super::outcome::{LineColumn, ParseOutcome};
+
+/// Escapes that occur in strings of bytes. Prose rarely has two of them in a line.
+const ESCAPES: [&str; 9] = [
+    "\\x", "\\0", "\\u00", "\\NUL", "^@", "<00>", "%00", "&#0;", "=00=",
+];
+
+/// Punctuation between the elements of a row or list, in addition to white space.
+const SEPARATORS: &str = ",[](){}<>\"'`|=;";
+
+/// Bytes in a row that need no zeros to be data. Dates and MAC addresses are shorter.
+const MIN_ROW_BYTES: usize = 8;
+
+/// Digits of the longest common id, a SHA-256 hash.
+const MAX_ID_DIGITS: usize = 64;
+
+/// Digits of a 64-bit address or id, which often has leading zeros.
+const ADDRESS_DIGITS: usize = 16;
+
+/// Six zero bytes in hex and Base64. No short message starts with as many.
+const ZERO_PADDING: [&str; 2] = ["000000000000", "AAAAAAAA"];
+
+/// The narrowest common width of wrapped hex or Base64.
+const MIN_WRAP_WIDTH: usize = 32;
+
+/// Cells that are counted to find the longest row of a line, which keeps the search linear.
+const MAX_ROW_CELLS: usize = 64;
+
+/// How much a line looks like bytes, from least to most.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Likeness {
+    /// Any digits are ids, ports, times or counts.
+    Text,
+    /// Small numbers that could be bytes, as in a list of partitions or one field of a message.
+    Numbers,
+    /// Escapes, zero bytes or a long row, or the continuation of such a line.
+    Bytes,
+}
+
+/// The lines of a paste, indexed from 0.
+pub(crate) struct Lines(Vec<Line>);
+
+struct Line {
+    pasted: String,
+    normalised: String,
+    likeness: Likeness,
+}
+
+impl Lines {
+    /// Returns `None` if `input` is not text.
+    pub(crate) fn of(input: &[u8]) -> Option<Lines> {
+        let text = NormalisedText::new(input).ok()?;
+        let mut lines: Vec<Line> = text.source().split_inclusive('\n').map(Line::of).collect();
+        for idx in 1..lines.len() {
+            if let Some([previous, line]) = lines.get_mut(idx - 1..=idx)
+                && previous.likeness == Likeness::Bytes
+                && continues(&previous.normalised, &line.normalised)
+            {
+                line.likeness = Likeness::Bytes;
+            }
+        }
+        Some(Lines(lines))
+    }
+
+    /// The likeness of the line that `place` is in.
+    pub(crate) fn likeness(&self, place: LineColumn) -> Likeness {
+        let line = self.0.get(index(place));
+        line.map_or(Likeness::Text, |line| line.likeness)
+    }
+
+    /// Whether every line that is not blank holds bytes.
+    pub(crate) fn are_all_bytes(&self) -> bool {
+        let mut lines = self.0.iter();
+        lines.all(|line| line.likeness == Likeness::Bytes || line.normalised.is_empty())
+    }
+
+    /// Records that the lines from `first` to `last` hold bytes, whatever they look like.
+    pub(crate) fn mark_as_bytes(&mut self, first: LineColumn, last: LineColumn) {
+        let lines = self.0.get_mut(index(first)..=index(last));
+        for line in lines.unwrap_or_default() {
+            line.likeness = Likeness::Bytes;
+        }
+    }
+
+    /// The runs of lines that hold bytes, with the lines that open and close their literals.
+    pub(crate) fn excerpts(&self) -> Vec<Range<usize>> {
+        let mut excerpts: Vec<Range<usize>> = Vec::new();
+        let mut opening = None;
+        for (idx, line) in self.0.iter().enumerate() {
+            let text = line.normalised.as_str();
+            let holds_bytes = line.likeness == Likeness::Bytes;
+            let is_punctuation = !text.contains(char::is_alphanumeric);
+            match excerpts.last_mut() {
+                Some(last) if last.end == idx && (holds_bytes || is_punctuation) => last.end += 1,
+                _ if holds_bytes => excerpts.push(opening.take().unwrap_or(idx)..idx + 1),
+                _ if text.ends_with(['[', '(', '{', '<', '=', '\\']) => {
+                    opening.get_or_insert(idx);
+                }
+                _ => opening = None,
+            }
+        }
+        excerpts
+    }
+
+    /// Parses `excerpt` as if it were the whole paste. Positions still refer to the whole paste, and
+    /// the line above labels the first part.
+    pub(crate) fn read(&self, excerpt: Range<usize>) -> ParseOutcome {
+        let lines = self.0.get(excerpt.clone()).unwrap_or_default();
+        let text: String = lines.iter().map(|line| line.pasted.as_str()).collect();
+        let above = excerpt.start.checked_sub(1).and_then(|idx| self.0.get(idx));
+        let shift = |place: &mut LineColumn| place.line += excerpt.start as u32;
+        let mut outcome = super::read(text.as_bytes());
+        match &mut outcome {
+            ParseOutcome::Bytes(candidates) => {
+                for candidate in candidates {
+                    if let (Some(first), Some(above)) = (candidate.parts.first_mut(), above) {
+                        first.label.get_or_insert_with(|| above.normalised.clone());
+                    }
+                    for remark in &mut candidate.remarks {
+                        shift(&mut remark.place);
+                    }
+                    for part in &mut candidate.parts {
+                        let gaps = part.holes.iter_mut().map(|gap| &mut gap.place);
+                        let notes = part.notes.iter_mut().map(|note| &mut note.place);
+                        let places = part.places.iter_mut().chain(gaps).chain(notes);
+                        places.for_each(shift);
+                    }
+                }
+            }
+            ParseOutcome::Refused(error) => shift(&mut error.place),
+            ParseOutcome::Binary(_) | ParseOutcome::Numbers(_) => {}
+        }
+        outcome
+    }
+}
+
+fn index(place: LineColumn) -> usize {
+    (place.line as usize).saturating_sub(1)
+}
+
+impl Line {
+    fn of(pasted: &str) -> Line {
+        let text = NormalisedText::new(pasted.as_bytes());
+        let bytes = text.as_ref().map_or(pasted.as_bytes(), |text| text.bytes());
+        let normalised = String::from_utf8_lossy(bytes).trim().to_owned();
+        Line {
+            pasted: pasted.to_owned(),
+            likeness: likeness(&normalised),
+            normalised,
+        }
+    }
+}
+
+fn likeness(line: &str) -> Likeness {
+    let n_escapes: usize = ESCAPES.iter().map(|mark| line.matches(mark).count()).sum();
+    let words = words(line);
+    let is_element = line
+        .split_once(',')
+        .is_some_and(|(first, _)| is_cell(first));
+    if n_escapes >= 2 || words.iter().any(|word| is_encoded(word)) || rows(&words).any(is_data) {
+        Likeness::Bytes
+    } else if n_escapes > 0 || is_element || rows(&words).any(may_be_field) {
+        Likeness::Numbers
+    } else {
+        Likeness::Text
+    }
+}
+
+fn words(line: &str) -> Vec<&str> {
+    let words = line.split(|c: char| c.is_whitespace() || SEPARATORS.contains(c));
+    words.filter(|word| !word.is_empty()).collect()
+}
+
+/// The runs of consecutive cells.
+fn rows<'a>(words: &'a [&'a str]) -> impl Iterator<Item = &'a [&'a str]> {
+    let rows = words.split(|word| !is_cell(word));
+    // Words such as `added` and `face` consist of hex digits too.
+    let is_number = |cell: &&str| {
+        cell.contains(|c: char| c.is_ascii_digit())
+            || cell.len() <= 2
+            || cell.eq_ignore_ascii_case(&"f".repeat(cell.len()))
+    };
+    rows.filter(move |row| row.iter().any(is_number))
+}
+
+/// Whether a row has several cells, or one that is padded or prefixed as counts and ids are not.
+fn may_be_field(row: &[&str]) -> bool {
+    match row {
+        [cell] if cell.len() > "0x0000".len() => digits(cell).starts_with("00"),
+        [cell] => cell.len() > 1 && cell.starts_with('0'),
+        _ => true,
+    }
+}
+
+/// Whether `word` can be one element of a list or one group in a row of hex.
+fn is_cell(word: &str) -> bool {
+    let digits = digits(word);
+    let is_byte = word
+        .parse()
+        .is_ok_and(|number: i16| (-128..256).contains(&number));
+    is_byte || is_hex(digits) && matches!(digits.len(), 1 | 2 | 4 | 8)
+}
+
+fn digits(word: &str) -> &str {
+    word.strip_prefix("0x").unwrap_or(word)
+}
+
+fn is_hex(word: &str) -> bool {
+    !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_hexdigit())
+}
+
+fn is_base64(byte: u8) -> bool {
+    byte.is_ascii_alphanumeric() || b"+/-_".contains(&byte)
+}
+
+/// Whether a row has the zeros of Kafka's integers or is long, and is not a sorted list of ids.
+fn is_data(row: &[&str]) -> bool {
+    let n_bytes = |cell: &&str| match digits(cell).len() {
+        len @ (4 | 8) => len / 2,
+        _ => 1,
+    };
+    let n_zeros = |cell: &&str| match digits(cell) {
+        "0" => 1,
+        digits => digits.bytes().take_while(|&digit| digit == b'0').count() / 2,
+    };
+    let len: usize = row.iter().map(n_bytes).sum();
+    let n_zeros: usize = row.iter().map(n_zeros).sum();
+    let numbers: Option<Vec<u32>> = row.iter().map(|cell| cell.parse().ok()).collect();
+    let is_sorted = numbers.is_some_and(|numbers| numbers.is_sorted_by(|a, b| a < b));
+    len >= 4 && n_zeros >= 2 && row.len() > 1
+        || len >= MIN_ROW_BYTES && row.len() >= 4 && !is_sorted
+}
+
+/// Whether `word` is hex or Base64 that has Kafka's zeros or is too long for an id.
+fn is_encoded(word: &str) -> bool {
+    let groups: Vec<&str> = word.split([':', '-', '_']).collect();
+    let is_pair = |group: &&str| group.len() == 2 && is_hex(group);
+    let mut pairs = groups.split(|group| !is_pair(group));
+    pairs.any(|pairs| pairs.len() >= MIN_ROW_BYTES)
+        || groups.iter().any(|group| {
+            let digits = digits(group);
+            match is_hex(digits) {
+                true if digits.len() > MAX_ID_DIGITS => true,
+                // Padded ids and offsets: the zero topic id, the name of a segment.
+                _ if digits.len() <= MAX_ID_DIGITS
+                    && ZERO_PADDING.iter().any(|zeros| digits.starts_with(zeros)) =>
+                {
+                    false
+                }
+                true => digits.len() > ADDRESS_DIGITS && digits.contains("0000"),
+                false => {
+                    digits.len() >= 12 && digits.contains("AAA") && digits.bytes().all(is_base64)
+                }
+            }
+        })
+}
+
+/// Whether `line` continues the bytes of `previous`: as a shorter row, the final offset of a dump,
+/// or a mark for omitted or repeated bytes.
+fn continues(previous: &str, line: &str) -> bool {
+    let (above, own) = (words(previous), words(line));
+    let data = data_start(&above);
+    // Rows share their log prefix and offset column, if they have any.
+    let n_prefix = above.len() - data.len();
+    let prefixes = above.iter().zip(&own).take(n_prefix);
+    let n_shared = prefixes
+        .take_while(|(above, own)| are_alike(above, own))
+        .count();
+    let has_prefix = n_shared == n_prefix;
+    let rest = own.get(n_shared..).unwrap_or_default();
+    if is_mark(line) || is_mark(&rest.join(" ")) {
+        return true;
+    }
+    match (data.first(), rest) {
+        (_, []) => has_prefix && own.last().is_some_and(|word| is_hex(word)),
+        (_, [offset]) if offset.starts_with("00") && is_hex(offset) => true,
+        (Some(cell), [first, ..]) if is_cell(cell) => {
+            let fits = |word: &&str| {
+                is_cell(word) && (word.len() <= cell.len().max(3) || word.starts_with(['0', '-']))
+            };
+            let has_column = !data.iter().all(|word| is_cell(word));
+            let is_bare_row = rest.iter().all(fits) && rows(rest).next().is_some();
+            has_prefix && has_column && fits(first) || (has_prefix || n_shared == 0) && is_bare_row
+        }
+        // The last line of wrapped hex or Base64.
+        (Some(word), [end]) if has_prefix && end.len() <= word.len() => {
+            is_hex(end) || !is_hex(word) && end.bytes().all(is_base64)
+        }
+        _ => false,
+    }
+}
+
+/// Whether two words are equal, or are successive offsets or times.
+fn are_alike(one: &str, other: &str) -> bool {
+    let has_digit = |word: &str| word.contains(|c: char| c.is_ascii_digit());
+    let is_same_shape = one.len() == other.len() && one.get(..1) == other.get(..1);
+    one == other || is_same_shape && has_digit(one) && has_digit(other)
+}
+
+/// Whether `text` stands for omitted or repeated rows.
+fn is_mark(text: &str) -> bool {
+    let after_dots = text.strip_prefix("...");
+    text == "*"
+        || after_dots.is_some_and(|rest| !rest.starts_with(char::is_alphabetic))
+        || ellipsis::line(text.as_bytes()).is_some()
+}
+
+/// The words from the first byte on: the longest run of cells without its offset, or else the
+/// longest word of hex or Base64.
+fn data_start<'a>(words: &'a [&'a str]) -> &'a [&'a str] {
+    let n_digits = |start: &usize| match words.get(*start..).unwrap_or_default() {
+        [offset, cell, ..] if is_cell(offset) && offset.len() > cell.len().max(3) => 0,
+        [word, ..] if is_encoded(word) || word.len() >= MIN_WRAP_WIDTH => word.len(),
+        rest => {
+            let cells = rest.iter().take(MAX_ROW_CELLS);
+            2 * cells.take_while(|word| is_cell(word)).count()
+        }
+    };
+    let start = (0..words.len()).rev().max_by_key(n_digits);
+    words.get(start.unwrap_or(0)..).unwrap_or_default()
+}
