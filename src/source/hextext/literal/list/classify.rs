@@ -31,11 +31,12 @@ pub(super) fn choose(scan: &Scan, lists: Vec<(u8, List)>, found: &mut Findings) 
     let longest = lens.max().unwrap_or(0);
     // Next to long lists, a short one is probably an argument or an index.
     kept.retain(|(confidence, list)| {
-        confidence + 20 >= best && (longest < 16 || list.part.bytes.len() >= 4 || list.explicit > 0)
+        let is_short = longest >= 16 && list.part.bytes.len() < 4 && list.explicit == 0;
+        confidence + 20 >= best && (!is_short || is_byte_literal(list, &scan.code))
     });
     // A lone number next to a list is metadata, such as a checksum.
     if longest >= 16 && kept.iter().any(|(_, list)| list.elements > 1) {
-        kept.retain(|(_, list)| list.elements > 1);
+        kept.retain(|(_, list)| list.elements > 1 || is_byte_literal(list, &scan.code));
     }
     let Some((_, first)) = kept.first() else {
         return;
@@ -88,7 +89,7 @@ fn range_error(list: &List) -> Option<RawError> {
 /// Confidence that the list contains bytes; 0 if it does not.
 pub(super) fn score(list: &List, code: &[u8]) -> u8 {
     let n = list.elements;
-    if n == 1 {
+    if n == 1 && !is_byte_literal(list, code) {
         return if list.hex == 1 && list.part.bytes.len() >= 4 {
             70
         } else {
@@ -138,6 +139,20 @@ pub(super) fn score(list: &List, code: &[u8]) -> u8 {
         (false, _) if n >= 4 && list.commas + 1 >= n => 55,
         _ => 0,
     }
+}
+
+/// Whether the list directly follows the constructor of a byte array, and so is data however short.
+fn is_byte_literal(list: &List, code: &[u8]) -> bool {
+    let constructors: [&[u8]; 6] = [
+        b"[]byte",
+        b"[]uint8",
+        b"byte[]",
+        b"byteArrayOf",
+        b"bytes(",
+        b"bytearray(",
+    ];
+    let context = context(list, code).trim_ascii_end();
+    list.open.is_some() && constructors.iter().any(|name| context.ends_with(name))
 }
 
 /// The text before the list on its line.
