@@ -4,8 +4,8 @@
 use super::{
     evidence::CONVINCING,
     options::PasteOptions,
-    rank::{Fit, ParsedBytes},
-    trial::{Trial, try_parts},
+    rank::ParsedBytes,
+    trial::{Fit, Trial, try_parts},
 };
 use crate::protocol::schema::Catalogue;
 use crate::source::hextext::{Gap, Note, ParseWarning, Part};

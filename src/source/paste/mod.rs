@@ -14,6 +14,7 @@ mod evidence;
 pub(crate) mod flags;
 mod gaps;
 mod identify;
+mod interpret;
 mod item;
 mod join;
 mod label;
@@ -49,9 +50,9 @@ pub(crate) use log_numbers::ExplainedNumber;
 pub(crate) use options::{DecodeMode, PasteOptions};
 pub use packets::{PacketPayloads, extract_payloads};
 pub(crate) use parse::Paste;
-pub use rank::Fit;
 pub(crate) use rank::RankedInterpretation;
 pub(crate) use records::{DecodedItem, PastedRecords, has_records, is_batches};
+pub use trial::Fit;
 pub(crate) use verdict::Verdict;
 
 /// Maximum number of notes that [`DecodedPaste`] collects. A 1 MB paste can produce 100,000.

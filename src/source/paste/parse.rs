@@ -2,19 +2,15 @@
 
 use super::{
     error::PasteError,
+    interpret::{Interpretations, interpret, parse_bytes, raw_bytes},
     item::{PasteNote, PasteVisitor},
-    join::join_pieces,
-    log_numbers,
     options::PasteOptions,
     parts::PartDecoder,
-    prepare::{capture_format, prepare},
-    rank::{ParsedBytes, RankedInterpretation, rank},
+    rank::{ParsedBytes, RankedInterpretation},
     surroundings::ignore_surroundings,
 };
-use crate::protocol::payload::Token;
 use crate::protocol::schema::Catalogue;
-use crate::source::hextext::{self, Gap, ParseOutcome, Part};
-use crate::traffic::capture::{Format, broker_text_file};
+use crate::source::hextext::Gap;
 
 /// A parsed paste: every plausible interpretation of the input as bytes, best first.
 #[derive(Debug)]
@@ -33,8 +29,9 @@ impl Paste {
         options: PasteOptions,
     ) -> Result<Paste, PasteError> {
         let whole = parse_bytes(catalogue, input)
-            .and_then(|candidates| Paste::from_candidates(catalogue, candidates, options));
-        ignore_surroundings(catalogue, input, options, whole)
+            .and_then(|candidates| interpret(catalogue, candidates, options));
+        let found = ignore_surroundings(catalogue, input, options, whole)?;
+        Ok(Paste::new(catalogue, options, found))
     }
 
     /// Takes `bytes` as they are, even if they look like text.
@@ -43,25 +40,17 @@ impl Paste {
         bytes: &[u8],
         options: PasteOptions,
     ) -> Result<Paste, PasteError> {
-        Paste::from_candidates(catalogue, vec![raw_bytes(bytes)], options)
+        let found = interpret(catalogue, vec![raw_bytes(bytes)], options)?;
+        Ok(Paste::new(catalogue, options, found))
     }
 
-    pub(super) fn from_candidates(
-        catalogue: &'static Catalogue,
-        mut candidates: Vec<ParsedBytes>,
-        options: PasteOptions,
-    ) -> Result<Paste, PasteError> {
-        for candidate in &mut candidates {
-            candidate.warnings.extend(prepare(&mut candidate.parts));
-            join_pieces(catalogue, options, candidate);
-        }
-        let mut ranked = rank(catalogue, options.mode, candidates).into_iter();
-        Ok(Paste {
+    fn new(catalogue: &'static Catalogue, options: PasteOptions, found: Interpretations) -> Paste {
+        Paste {
             catalogue,
             options,
-            best: ranked.next().ok_or(PasteError::Empty)?,
-            alternatives: ranked.collect(),
-        })
+            best: found.best,
+            alternatives: found.alternatives,
+        }
     }
 
     /// Decodes the best interpretation. The alternatives worth mentioning are reported as notes.
@@ -93,83 +82,6 @@ impl Paste {
         let mut decoder = PartDecoder::new(self.catalogue, self.options, visitor);
         let mut parts = interpretation.parsed.parts.iter();
         parts.try_for_each(|part| decoder.decode(part))
-    }
-}
-
-/// Converts the input to bytes in every notation that matches, likeliest notation first.
-fn parse_bytes(
-    catalogue: &'static Catalogue,
-    input: &[u8],
-) -> Result<Vec<ParsedBytes>, PasteError> {
-    // Not an error yet: a structure without fields is encoded as zero bytes.
-    if input.trim_ascii().is_empty() {
-        return Ok(vec![raw_bytes(&[])]);
-    }
-    if let Some(description) = broker_text_file(input) {
-        return Err(PasteError::BrokerText(description));
-    }
-    // SCRAM and OAUTHBEARER tokens are text themselves, and parts of them read as Base64.
-    let token = input.trim_ascii_end();
-    if Token::of(token).is_some_and(is_textual) {
-        return Ok(vec![raw_bytes(token)]);
-    }
-    match hextext::read(input) {
-        ParseOutcome::Binary(_) if Format::detect(input).is_some() => Err(PasteError::Capture),
-        ParseOutcome::Binary(_) => Ok(vec![raw_bytes(input)]),
-        outcome => parse_outcome(catalogue, outcome),
-    }
-}
-
-/// The bytes that were found in text, or the reason why there are none.
-pub(super) fn parse_outcome(
-    catalogue: &'static Catalogue,
-    outcome: ParseOutcome,
-) -> Result<Vec<ParsedBytes>, PasteError> {
-    match outcome {
-        ParseOutcome::Binary(_) => Err(PasteError::Empty),
-        ParseOutcome::Bytes(candidates) => {
-            let likeliest = candidates.first();
-            if let Some(format) = likeliest.and_then(|first| capture_format(&first.parts)) {
-                return Err(PasteError::CaptureDump { format });
-            }
-            let parsed = candidates.into_iter().map(|candidate| ParsedBytes {
-                notation: candidate.notation,
-                family: Some(candidate.family),
-                evidence: candidate.why,
-                parts: candidate.parts,
-                warnings: candidate.remarks,
-            });
-            Ok(parsed.collect())
-        }
-        ParseOutcome::Numbers(numbers) => Err(PasteError::LogNumbers(log_numbers::explain(
-            catalogue, &numbers,
-        ))),
-        ParseOutcome::Refused(error) => Err(PasteError::Syntax(error)),
-    }
-}
-
-/// Whether the token is text that no notation produces. `v=…` and `e=…` could be assignments.
-fn is_textual(token: Token) -> bool {
-    matches!(
-        token,
-        Token::ScramClientFirst
-            | Token::ScramServerFirst
-            | Token::ScramClientFinal
-            | Token::Oauthbearer
-    )
-}
-
-fn raw_bytes(bytes: &[u8]) -> ParsedBytes {
-    let part = Part {
-        bytes: bytes.to_vec(),
-        ..Part::default()
-    };
-    ParsedBytes {
-        notation: "raw bytes",
-        family: None,
-        evidence: "the input is not text".into(),
-        parts: vec![part],
-        warnings: Vec::new(),
     }
 }
 

@@ -10,7 +10,7 @@ use super::{
     parts::PartDecoder,
     raw_evidence::is_size_prefixed,
     stated_request::decode_stated_requests,
-    trial::item_fit,
+    trial::{Fit, item_fit},
 };
 use crate::message::annotate::{decode_message, decode_plan};
 use crate::message::tree::{Builder, Tree};
@@ -44,37 +44,6 @@ pub(crate) struct RankedInterpretation {
     score: i32,
     /// Index in the parser's order.
     parser_rank: usize,
-}
-
-/// How well the bytes of an interpretation decode, from worst to best.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Fit {
-    /// The bytes resemble nothing known.
-    Nothing,
-    /// The size prefix is correct, or the bytes resemble a request or a standalone structure.
-    Partly,
-    /// Every byte decodes as part of a message or structure.
-    Sound,
-}
-
-impl Fit {
-    /// The value of `fit` in the JSON output.
-    pub fn name(self) -> &'static str {
-        match self {
-            Fit::Nothing => "none",
-            Fit::Partly => "partly",
-            Fit::Sound => "exact",
-        }
-    }
-
-    /// A phrase that completes "the bytes …".
-    pub fn verdict(self) -> &'static str {
-        match self {
-            Fit::Nothing => "do not form a message",
-            Fit::Partly => "look like messages",
-            Fit::Sound => "decode exactly",
-        }
-    }
 }
 
 impl RankedInterpretation {

@@ -5,11 +5,11 @@
 
 use super::{
     error::PasteError,
+    interpret::{Interpretations, interpret, parse_outcome},
     log_numbers,
     options::PasteOptions,
-    parse::{Paste, parse_outcome},
-    rank::{Fit, RankedInterpretation},
-    trial::{Trial, try_parts},
+    rank::RankedInterpretation,
+    trial::{Fit, Trial, try_parts},
 };
 use crate::protocol::schema::Catalogue;
 use crate::source::hextext::{self, Family, Likeness, Lines, ParseWarning, Part};
@@ -28,8 +28,8 @@ pub(super) fn ignore_surroundings(
     catalogue: &'static Catalogue,
     input: &[u8],
     options: PasteOptions,
-    whole: Result<Paste, PasteError>,
-) -> Result<Paste, PasteError> {
+    whole: Result<Interpretations, PasteError>,
+) -> Result<Interpretations, PasteError> {
     let (parts, family) = match &whole {
         Ok(paste) => (paste.best.parsed.parts.as_slice(), paste.best.parsed.family),
         Err(PasteError::Syntax(_) | PasteError::LogNumbers(_)) => (&[][..], None),
@@ -125,12 +125,12 @@ fn read_excerpts(
     catalogue: &'static Catalogue,
     options: PasteOptions,
     lines: &Lines,
-    whole: &Result<Paste, PasteError>,
-) -> Vec<Paste> {
+    whole: &Result<Interpretations, PasteError>,
+) -> Vec<Interpretations> {
     let mut pastes = Vec::new();
     for excerpt in lines.excerpts() {
         let candidates = parse_outcome(catalogue, lines.read(excerpt));
-        match candidates.and_then(|found| Paste::from_candidates(catalogue, found, options)) {
+        match candidates.and_then(|found| interpret(catalogue, found, options)) {
             Ok(paste) => pastes.push(paste),
             Err(PasteError::Syntax(error)) if matches!(whole, Err(PasteError::Syntax(first)) if *first == error) =>
             {
@@ -147,7 +147,11 @@ fn read_excerpts(
 ///
 /// A part that does not decode stays only if it is written like bytes, and is long or in the
 /// notation of the most convincing part.
-fn combine(lines: &Lines, mut excerpts: Vec<Paste>, trials: &[Trial]) -> Option<Paste> {
+fn combine(
+    lines: &Lines,
+    mut excerpts: Vec<Interpretations>,
+    trials: &[Trial],
+) -> Option<Interpretations> {
     let readings = excerpts.iter().map(|paste| &paste.best.parsed);
     let of_each_part = readings.flat_map(|parsed| parsed.parts.iter().map(move |_| parsed));
     let recognised = of_each_part

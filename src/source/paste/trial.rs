@@ -8,13 +8,43 @@ use super::{
     item::{PasteItem, PasteNote, PasteVisitor},
     options::PasteOptions,
     parts::PartDecoder,
-    rank::Fit,
 };
 use crate::protocol::schema::Catalogue;
 use crate::source::hextext::Part;
 
 /// The score of an item that needed no ranking.
 const UNRANKED_SCORE: i32 = 2 * CONVINCING as i32;
+
+/// How well the bytes of an interpretation decode, from worst to best.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Fit {
+    /// The bytes resemble nothing known.
+    Nothing,
+    /// The size prefix is correct, or the bytes resemble a request or a standalone structure.
+    Partly,
+    /// Every byte decodes as part of a message or structure.
+    Sound,
+}
+
+impl Fit {
+    /// The value of `fit` in the JSON output.
+    pub fn name(self) -> &'static str {
+        match self {
+            Fit::Nothing => "none",
+            Fit::Partly => "partly",
+            Fit::Sound => "exact",
+        }
+    }
+
+    /// A phrase that completes "the bytes …".
+    pub fn verdict(self) -> &'static str {
+        match self {
+            Fit::Nothing => "do not form a message",
+            Fit::Partly => "look like messages",
+            Fit::Sound => "decode exactly",
+        }
+    }
+}
 
 /// How the items of one part decode.
 #[derive(Clone, Copy, Debug)]
