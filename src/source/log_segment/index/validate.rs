@@ -22,7 +22,7 @@ pub(crate) fn file_problems(file: &IndexFile) -> Vec<Problem> {
     }
     let mut problems = Vec::new();
     if file.name.base_offset.is_none() && kind != IndexKind::Transaction {
-        let message = "the file name has no base offset, so offsets are relative to the start of \
+        let message = "no file name gives the base offset, so offsets are relative to the start of \
                        the segment";
         problems.push(note(Code::Inconsistent, 0..0, message.to_owned()));
     }
