@@ -62,12 +62,13 @@ class Installed:
     def check_readme(self) -> None:
         """Runs the transcripts of the README, in which `...` stands for any lines."""
         readme = (CHECKOUT / "README.md").read_text()
-        examples = re.findall(r"^\$ kafscope (.*)\n(?:\? (\d+)\n)?((?:.+\n)*)\n```", readme, re.M)
+        examples = re.findall(r"^\$ kafscope (.*)\n((?:.+\n)*?)```", readme, re.M)
         expect(0 < len(examples) == readme.count("\n$ "), "cannot read the README's examples")
-        for line, wanted_status, wanted in examples:
+        for line, wanted in examples:
+            warns = line.startswith("check ") and not wanted.startswith("note ")
             status, out, err = self.run(*shlex.split(line))
             pattern = ".*".join(map(re.escape, re.split(r"(?m)^\.\.\.\n", wanted)))
-            is_same = status == int(wanted_status or 0) and re.fullmatch(pattern, out + err, re.S)
+            is_same = status == int(warns) and re.fullmatch(pattern, out + err, re.S)
             expect(is_same, f"{self.name}: `{line}` has status {status} and prints\n{out}{err}")
         print(f"{self.name}: {len(examples)} examples of the README")
 

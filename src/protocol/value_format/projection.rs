@@ -2,6 +2,11 @@
 //!
 //! Invariant: a projected walk fails exactly as the full walk does, and each part that it keeps has
 //! the same JSON value. It may keep more than was asked for.
+//!
+//! The other parts are validated but not built. serde_json skips JSON, and the walker takes over
+//! where that would accept too much: lone surrogates, numbers out of range and depth. A value is
+//! read whole if both its framed and its unframed reading match, or if a singular Protobuf field
+//! occurs twice.
 
 use std::ops::Range;
 

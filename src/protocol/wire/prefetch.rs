@@ -1,4 +1,7 @@
 //! Cache prefetch hints. No result depends on them.
+//!
+//! They hide misses on the next packet records, on message headers that another core has read, and
+//! on connection state when there are many connections.
 
 use std::ptr;
 

@@ -1,4 +1,6 @@
 //! Filters, decodes and formats exchanges on all cores, and prints them in order.
+//!
+//! A chunk with more than 4 MiB of output is streamed by one thread instead.
 
 use std::{
     fmt::Write as _,

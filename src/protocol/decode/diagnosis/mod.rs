@@ -3,6 +3,10 @@
 //!
 //! The result is a list of repairs, most likely first. The input is never modified. If no small set
 //! of mistakes explains it, the closest match is reported as such, or nothing is.
+//!
+//! `search` tries mistakes within the message; `alternatives` and `misidentified` try another
+//! start, version, API or direction, and question a size prefix that matches the length last.
+//! Candidates are ranked by how common the mistake is and how plausible the resulting values are.
 
 mod alternatives;
 mod batch;

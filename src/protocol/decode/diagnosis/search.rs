@@ -2,6 +2,9 @@
 //!
 //! Single mistakes and systematic patterns are tried first. If none fits, a beam search combines
 //! mistakes, extending the attempts that decoded furthest.
+//!
+//! A mistake usually shows soon after it is made, so the latest positions are tried first, each
+//! from a checkpoint.
 
 use std::cmp::Reverse;
 

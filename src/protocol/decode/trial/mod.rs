@@ -1,6 +1,9 @@
 //! Trial decoding: a lightweight schema walker that emits no events, scores how plausible the
 //! values are, and can tolerate given encoding mistakes. Candidate ranking and diagnosis are built
 //! on it.
+//!
+//! A mistake can be tolerated at one position, in every element of an array, or throughout the
+//! body.
 
 mod implausibility;
 pub(super) mod mistake;

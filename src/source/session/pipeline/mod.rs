@@ -1,5 +1,8 @@
 //! The jobs that run alongside the indexing thread, and their scheduler: reading packets into
 //! batches of segments, and summarising batches of messages.
+//!
+//! Per-packet and per-row functions are `#[inline(always)]`, because the `release` profile does not
+//! inline across codegen units.
 
 mod order;
 mod scheduler;

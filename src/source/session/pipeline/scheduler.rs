@@ -5,6 +5,9 @@
 //! Indexing therefore also works without worker threads.
 //!
 //! Invariant: each kind of job runs on one thread at a time, so its batches stay in order.
+//!
+//! This keeps two cores busier than one thread per job does. A batch covers a few hundred kilobytes
+//! of the capture: smaller ones wake threads too often, and larger ones leave the CPU cache.
 
 use std::collections::VecDeque;
 use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};

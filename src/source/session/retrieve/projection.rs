@@ -1,6 +1,9 @@
 //! Decodes only the fields of a message that a caller will read.
 //!
 //! Invariant: every projected field has the same value, and the same masking, as in the full tree.
+//!
+//! Other structs, arrays and records are skipped without being decompressed. Messages with secret
+//! or renamed fields are decoded in full.
 
 use std::{collections::BTreeMap, sync::Arc};
 

@@ -1,5 +1,7 @@
 //! Lists the TCP segments of connections and messages. The index stores nothing for this: the
 //! packets are read again, up to the last one that was indexed.
+//!
+//! Reassembly runs again too, so that segments fall into the same connections.
 
 mod carried;
 mod listing;

@@ -1,4 +1,7 @@
 //! A live capture whose packets come from this process, and must never wait.
+//!
+//! The proxy drops packets instead. They have no bare ACKs and no handshake time, so no detector
+//! needs to know that they are made up.
 
 use std::io::{self, Read};
 use std::net::IpAddr;

@@ -1,4 +1,7 @@
 //! Builds the tables: findings, statistics, groups, transactions, connections and the reference.
+//!
+//! While the index grows, builders work on a copy of it, because a reader blocks the indexer and
+//! the indexer blocks the screen.
 
 mod accounts;
 pub(crate) mod build;
