@@ -29,16 +29,16 @@ const OPTIONAL: [(&str, Json); 5] = [
 ];
 
 /// The contents of a Parquet file.
-struct Table {
+pub(crate) struct Table {
     /// The schema as text, one column per line.
     schema: String,
-    rows: Vec<Json>,
+    pub(crate) rows: Vec<Json>,
     /// Row count of each row group.
     groups: Vec<i64>,
 }
 
 /// Exports to a Parquet file and reads it back.
-fn table(args: &[&str], input: impl AsRef<[u8]>) -> (Run, Table) {
+pub(crate) fn table(args: &[&str], input: impl AsRef<[u8]>) -> (Run, Table) {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("exchanges.parquet");
     let name = path.to_str().unwrap();

@@ -1,13 +1,12 @@
-//! Parses column lists such as `n,api,latency` or `+throttle,-client`. A column is either an
-//! exchange field, by its name or short name, or a path into a message body.
+//! Parses column lists such as `n,api,latency` or `+throttle,-client`. A column is an
+//! exchange field or a computed field, by its name or short name, or a path into a message body.
 
 use super::{
+    computed::{COMPUTED_FIELDS, ComputedField},
     error::{QueryError, suggestion},
     path::BodyPath,
-    wait::WaitField,
 };
 use crate::analysis::model::{DEFAULT_COLUMNS, ExchangeField as F, FieldType};
-use crate::source::session::Entity;
 
 /// A column of a list.
 #[derive(Clone, Debug)]
@@ -64,6 +63,7 @@ impl ListColumn for Column {
 #[derive(Clone, Debug)]
 pub(crate) enum ColumnSource {
     Field(F),
+    Computed(&'static ComputedField),
     BodyPath(BodyPath),
 }
 
@@ -173,11 +173,19 @@ impl Column {
         if let Some(field) = fields.find(|field| field.name() == name || field.short() == name) {
             return Ok(Column::of(*field));
         }
+        if let Some(field) = ComputedField::named(name) {
+            return Ok(Column {
+                member: field.name.to_owned(),
+                heading: field.short.to_owned(),
+                is_number: field.ty.is_number(),
+                source: ColumnSource::Computed(field),
+            });
+        }
         if let Some(path) = BodyPath::parse(text, at, name) {
             let path = path?;
             return Ok(Column {
-                member: path.wait.map_or(name, |wait| wait.member).to_owned(),
-                heading: path.wait.map_or(name, |wait| wait.short()).to_owned(),
+                member: name.to_owned(),
+                heading: name.to_owned(),
                 is_number: path.is_number,
                 source: ColumnSource::BodyPath(path),
             });
@@ -193,45 +201,45 @@ impl Column {
         ))
     }
 
-    /// The exchange field that it shows, unless it is a body path.
+    /// The exchange field that it shows, unless it is a computed field or a body path.
     #[inline]
     pub fn field(&self) -> Option<F> {
         match self.source {
             ColumnSource::Field(field) => Some(field),
-            ColumnSource::BodyPath(_) => None,
+            ColumnSource::Computed(_) | ColumnSource::BodyPath(_) => None,
         }
     }
 
     /// Whether it shows times, which are useless when truncated.
     pub(crate) fn is_time(&self) -> bool {
-        self.field()
-            .is_some_and(|field| field.ty() == FieldType::Time)
+        match self.source {
+            ColumnSource::Field(field) => field.ty() == FieldType::Time,
+            ColumnSource::Computed(field) => field.ty == FieldType::Time,
+            ColumnSource::BodyPath(_) => false,
+        }
     }
 
-    /// Whether it shows a part of the wait, which is final only when the connection has ended.
-    pub(crate) fn is_wait(&self) -> bool {
-        matches!(&self.source, ColumnSource::BodyPath(path) if path.wait.is_some())
+    /// Whether its values are final only at the end of the input.
+    pub(crate) fn is_provisional(&self) -> bool {
+        matches!(self.source, ColumnSource::Computed(field) if field.is_provisional())
     }
 
-    /// Whether it requires decoding messages.
+    /// Whether it may require decoding messages.
     pub(crate) fn is_decoded(&self) -> bool {
-        matches!(self.source, ColumnSource::BodyPath(_))
+        self.field().is_none()
     }
 }
 
 /// Suggests a similar column name, or lists all of them.
 fn alternatives(name: &str) -> String {
+    let computed = COMPUTED_FIELDS.iter().map(|field| field.short);
     let names = F::ALL
         .iter()
         .flat_map(|field| [field.name(), field.short()])
-        .chain(Entity::ALL.map(Entity::name))
-        .chain(WaitField::all().map(WaitField::short));
+        .chain(computed.clone());
     match suggestion(name, names) {
         hint if hint.is_empty() => {
-            let names: Vec<&str> = column_names()
-                .chain(Entity::ALL.map(Entity::name))
-                .chain(WaitField::all().map(WaitField::short))
-                .collect();
+            let names: Vec<&str> = column_names().chain(computed).collect();
             format!(
                 "; available: {}, and paths such as body.Topics[].Name",
                 names.join(", ")

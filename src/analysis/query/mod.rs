@@ -8,6 +8,7 @@
 mod body;
 mod column;
 mod compat;
+mod computed;
 mod error;
 mod filter;
 mod observed;
@@ -16,7 +17,6 @@ mod record_column;
 mod selection;
 mod sort;
 mod types;
-mod wait;
 
 pub use column::{Column, column_names, columns};
 pub(crate) use column::{ColumnSource, ListColumn, columns_from, dated_columns, default_columns};

@@ -2,30 +2,25 @@
 //!
 //! Names are the same as in filters. A list expands to all of its elements, with or without `[]`,
 //! and `[0]` selects one. `body` searches the request and then the response; `request.body` and
-//! `response.body` search only one. `group` and `transactional_id` are paths to the ids of that kind,
-//! wherever a message has them. The parts of the wait are paths too, since they need the request.
+//! `response.body` search only one.
 
 use serde_json::Value as Json;
 
 use super::{
     body::{body_plan, decode, may_have},
+    computed::COMPUTED_FIELDS,
     error::{QueryError, suggestion},
     types::Ty,
-    wait::WaitField,
 };
 use crate::analysis::model::{ExchangeFields, body_value};
 use crate::protocol::schema::Direction;
-use crate::source::session::{Entity, Projection};
+use crate::source::session::Projection;
 
 /// A path that exists in at least one message definition.
 #[derive(Clone, Debug)]
 pub(crate) struct BodyPath {
     directions: &'static [Direction],
     steps: Vec<Step>,
-    /// Set instead of `directions` and `steps` for the ids of one kind.
-    entity: Option<Entity>,
-    /// Set instead of them for the wait or a part of it.
-    pub(crate) wait: Option<WaitField>,
     /// Whether it can yield more than one value.
     pub(crate) is_list: bool,
     /// Whether it exists in both requests and responses, so that an exchange can have two values.
@@ -59,19 +54,6 @@ impl BodyPath {
     /// # Errors
     /// No message has the named field at that position.
     pub(super) fn parse(text: &str, at: usize, path: &str) -> Option<Result<BodyPath, QueryError>> {
-        let (entity, wait) = (Entity::named(path), WaitField::named(path));
-        if entity.is_some() || wait.is_some() {
-            return Some(Ok(BodyPath {
-                directions: &[],
-                steps: Vec::new(),
-                entity,
-                wait,
-                is_list: entity.is_some(),
-                is_in_both: false,
-                is_number: wait.is_some(),
-                ty: wait.map_or(Ty::Text, |_| Ty::Double),
-            }));
-        }
         ROOTS.iter().find_map(|&(root, directions)| {
             let rest = path.strip_prefix(root)?;
             let rest = match rest.chars().next() {
@@ -100,8 +82,6 @@ impl BodyPath {
         let mut path = BodyPath {
             directions,
             steps: Vec::new(),
-            entity: None,
-            wait: None,
             is_list: false,
             is_in_both: false,
             is_number: false,
@@ -143,16 +123,6 @@ impl BodyPath {
 
     /// The values at this path, in wire order.
     pub(crate) fn values(&self, bodies: &mut Bodies<'_>) -> Vec<Json> {
-        if let Some(wait) = self.wait {
-            return Vec::from_iter(wait.millis(bodies.fields).map(Json::from));
-        }
-        if let Some(entity) = self.entity {
-            let ids = bodies
-                .fields
-                .session
-                .entity_ids(bodies.fields.exchange, entity);
-            return ids.into_iter().map(Json::String).collect();
-        }
         let mut found = Vec::new();
         for &direction in self.directions {
             if let Some(Step::Member(first)) = self.steps.first()
@@ -178,13 +148,12 @@ impl BodyPath {
     }
 }
 
-/// Completion candidates for a partial path.
+/// Completion candidates for a partial path. Before the first dot, they include the computed fields.
 pub fn complete_path(start: &str) -> Vec<String> {
     let Some((parent, _)) = start.rsplit_once('.') else {
-        let entities = Entity::ALL.map(|entity| entity.name().to_owned());
+        let computed = COMPUTED_FIELDS.iter().map(|field| field.short.to_owned());
         let roots = ROOTS.map(|(root, _)| format!("{root}."));
-        let waits = WaitField::all().map(|field| field.short().to_owned());
-        return entities.into_iter().chain(waits).chain(roots).collect();
+        return computed.chain(roots).collect();
     };
     let Some(Ok(BodyPath { ty, .. })) = BodyPath::parse(parent, 0, parent) else {
         return ROOTS.map(|(root, _)| format!("{root}.")).to_vec();

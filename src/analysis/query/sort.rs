@@ -70,6 +70,11 @@ impl Sort {
         self.column.is_decoded()
     }
 
+    /// Whether the order is final only at the end of the input.
+    pub(crate) fn is_provisional(&self) -> bool {
+        self.column.is_provisional()
+    }
+
     /// The sort key of `exchange`.
     fn key(&self, session: &Session, index: &Index, exchange: &Exchange) -> Key {
         let fields = ExchangeFields {
@@ -79,6 +84,7 @@ impl Sort {
         };
         let field = match &self.column.source {
             ColumnSource::Field(field) => *field,
+            ColumnSource::Computed(field) => return Key::of_value(fields, field.value(fields)),
             ColumnSource::BodyPath(path) => {
                 let mut bodies = Bodies::new(fields);
                 return path
@@ -99,7 +105,7 @@ impl Sort {
                 let first = index.errors(exchange).first();
                 first.map_or(Key::Missing, |&code| Key::Number(code.into()))
             }
-            field => Key::of_field(fields, field),
+            field => Key::of_value(fields, fields.value(field)),
         }
     }
 
@@ -187,8 +193,8 @@ fn compare(a: &Key, b: &Key, descends: bool) -> Ordering {
 }
 
 impl Key {
-    fn of_field(fields: ExchangeFields<'_>, field: F) -> Key {
-        match fields.value(field) {
+    fn of_value(fields: ExchangeFields<'_>, value: FieldValue<'_>) -> Key {
+        match value {
             FieldValue::Null => Key::Missing,
             FieldValue::Bool(value) => Key::Number(value.into()),
             FieldValue::Int(number)
@@ -204,7 +210,7 @@ impl Key {
                 let members = members.iter();
                 Key::Group(
                     members
-                        .map(|&member| Key::of_field(fields, member))
+                        .map(|&member| Key::of_value(fields, fields.value(member)))
                         .collect(),
                 )
             }

@@ -3,7 +3,7 @@
 //! Body fields come from the definitions of all messages: a name is valid if any version of any
 //! message has a field of that name at that position.
 
-use super::wait::WaitField;
+use super::computed::COMPUTED_FIELDS;
 use crate::analysis::model::{
     ExchangeField as F, FieldType, PROBLEM_MEMBERS, Presence, RecordField, RecordType,
 };
@@ -72,14 +72,20 @@ pub fn filter_names() -> impl Iterator<Item = &'static str> {
 }
 
 /// All filter variables with their types: the top-level exchange fields except the constant `type`,
-/// plus the wait and its parts, `group`, `transactional_id`, `error`, `body` and `embedded`.
+/// plus the computed fields, `error`, `routine`, `body` and `embedded`.
 pub(super) fn variables() -> Vec<(&'static str, Ty)> {
     let fields = F::ALL.iter().copied();
     let fields = fields.filter(|&field| field.presence() != Presence::Inside && field != F::Type);
     let fields = fields.map(|field| (field.name(), Ty::of(field.ty())));
+    let computed = COMPUTED_FIELDS
+        .iter()
+        .map(|field| match Entity::named(field.name) {
+            // A condition is applied to each id in turn.
+            Some(_) => (field.name, Ty::Text),
+            None => (field.name, Ty::of(field.ty)),
+        });
     fields
-        .chain(Entity::ALL.map(|entity| (entity.name(), Ty::Text)))
-        .chain(WaitField::all().map(|field| (field.member, Ty::Double)))
+        .chain(computed)
         .chain([
             ("error", Ty::Text),
             ("routine", Ty::Bool),

@@ -3,7 +3,7 @@
 use ratatui::crossterm::event::KeyEventKind;
 
 use super::{App, Notice, Screen, Subject, navigation::redecode};
-use crate::analysis::query::{Column, Filter};
+use crate::analysis::query::{Column, Filter, Sort};
 use crate::tui::{
     DecodedMessage, Effect, Hit, Msg, Pane, PastedHit, Query, QueryResult, Row, Target, View,
     layout::LIST_HEADER_ROWS, message::MessageId, source::tables::model::SegmentScope,
@@ -44,15 +44,16 @@ impl App {
         })
     }
 
-    /// Computes again what depends on the parts of a wait, which are final once indexing has ended.
+    /// Computes again the cells and the query that are final only once indexing has ended.
     pub(in crate::tui) fn refresh_waits(&mut self) -> Option<Effect> {
-        let is_wait = |name: &str| Column::named(name).is_ok_and(|column| column.is_wait());
-        if (self.list.columns.computed_names().iter()).any(|name| is_wait(name)) {
+        let is_provisional =
+            |name: &str| Column::named(name).is_ok_and(|column| column.is_provisional());
+        if (self.list.columns.computed_names().iter()).any(|name| is_provisional(name)) {
             self.list.columns.forget_cells();
         }
         let query = self.list.query().clone();
-        let is_affected = query.sort.split(['-', ':']).any(is_wait)
-            || Filter::parse(&query.filter).is_ok_and(|filter| filter.uses_waits());
+        let is_affected = Sort::parse(&query.sort).is_ok_and(|sort| sort.is_provisional())
+            || Filter::parse(&query.filter).is_ok_and(|filter| filter.is_provisional());
         is_affected.then(|| self.set_query(query))
     }
 

@@ -1,8 +1,8 @@
 //! The table of exchange fields: name, type and accessor of each.
 //!
-//! JSON, columns, filters, sorting, CSV, Parquet and completion are all derived from it, so a new
-//! field needs one entry here and a description in docs/JSON.md. Accessors read only the index and
-//! never decode a message.
+//! JSON, columns, filters, sorting, CSV, Parquet and completion are all derived from it. Accessors
+//! read only the index and never decode a message. [`ExchangeField`] is released and cannot grow: a
+//! new field belongs in the table of computed fields in `query`.
 
 use std::borrow::Cow;
 
@@ -321,6 +321,11 @@ impl FieldType {
         }
     }
 
+    /// Whether values of this type are right-aligned in tables.
+    pub(crate) fn is_number(self) -> bool {
+        matches!(self, T::Int | T::Millis | T::Span | T::Problems)
+    }
+
     /// The fields of a request or response.
     pub fn message_members(direction: Direction) -> &'static [ExchangeField] {
         match direction {
@@ -369,7 +374,7 @@ impl ExchangeField {
 
     /// Whether the field is numeric, and so right-aligned in tables.
     pub fn is_number(self) -> bool {
-        matches!(self.ty(), T::Int | T::Millis | T::Span | T::Problems)
+        self.ty().is_number()
     }
 }
 

@@ -7,7 +7,7 @@ use cel::{
 
 use super::constants::operands;
 use crate::analysis::model::ExchangeField;
-use crate::analysis::query::wait::WaitField;
+use crate::analysis::query::computed::ComputedField;
 
 /// The variable or member that the exchange column `name` shows, if it is spelt differently.
 pub(super) fn exchange_alias(name: &str) -> Option<&'static str> {
@@ -18,7 +18,7 @@ pub(super) fn exchange_alias(name: &str) -> Option<&'static str> {
     let mut fields = ExchangeField::ALL.iter();
     let member = match fields.find(|field| field.short() == name) {
         Some(field) => field.name(),
-        None => WaitField::named(name)?.member,
+        None => ComputedField::named(name)?.name,
     };
     (member != name).then_some(member)
 }

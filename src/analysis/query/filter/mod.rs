@@ -125,9 +125,9 @@ impl Filter {
         self.dependencies.topics
     }
 
-    /// Whether it uses a part of the wait, which is final only when the connection has ended.
-    pub(crate) fn uses_waits(&self) -> bool {
-        self.reads.has_waits
+    /// Whether its result is final only at the end of the input.
+    pub(crate) fn is_provisional(&self) -> bool {
+        self.dependencies.provisional
     }
 
     /// Whether resolving a topic id can change its result. The name also decides whether records

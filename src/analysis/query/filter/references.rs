@@ -16,8 +16,6 @@ pub(super) struct Reads {
     pub(super) body: Projection,
     /// Whether it reads any value other than message content.
     pub(super) has_index_values: bool,
-    /// Whether it reads the wait or a part of it.
-    pub(super) has_waits: bool,
 }
 
 impl Reads {
@@ -26,7 +24,6 @@ impl Reads {
     pub(super) fn of(expr: &mut IdedExpr) -> Reads {
         let mut reads = Reads::default();
         visit(expr, &mut |expr, usage, scopes| {
-            reads.has_waits |= matches!(&expr.expr, Expr::Ident(name) if name.starts_with("wait"));
             if let Some(reference) = scopes.resolve(expr) {
                 reads.add(reference, usage);
             }

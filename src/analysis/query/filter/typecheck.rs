@@ -21,6 +21,7 @@ use super::{
     source_map::SourceMap,
 };
 use crate::analysis::query::{
+    computed::ComputedField,
     error::{EXPECTED_NAME, QueryError, operator, suggestion},
     types::{Ty, variables},
 };
@@ -33,6 +34,8 @@ pub(super) struct Dependencies {
     pub(super) either_message: bool,
     /// It uses something that requires decoding a message.
     pub(super) decoded: bool,
+    /// It uses a field that is final only at the end of the input.
+    pub(super) provisional: bool,
     /// It uses `topics`.
     pub(super) topics: bool,
     /// The ids of the string literals that it compares with a timestamp.
@@ -149,6 +152,8 @@ impl Checker<'_> {
         }
         if let Some((_, ty)) = self.variables.iter().find(|(known, _)| *known == name) {
             self.dependencies.decoded |= matches!(name, "body" | "embedded" | "problems");
+            self.dependencies.provisional |=
+                ComputedField::named(name).is_some_and(ComputedField::is_provisional);
             self.dependencies.topics |= name == "topics";
             self.dependencies.either_message |= matches!(name, "body" | "embedded");
             return Ok(ty.clone());

@@ -19,7 +19,7 @@ use crate::analysis::model::{
     ExchangeField, ExchangeFields, FieldType, FieldValue, error_text, exchange_problems,
     is_follower_fetch, is_routine,
 };
-use crate::analysis::query::wait::WaitField;
+use crate::analysis::query::computed::ComputedField;
 use crate::protocol::schema::Direction;
 use crate::source::session::{Entity, Projection};
 
@@ -117,7 +117,7 @@ impl VariableResolver for Variables<'_> {
                 Some(entity) => state.ids(Entity::named(entity)?),
                 None => match ExchangeField::named(name) {
                     Some(field) => state.field(field)?,
-                    None => CowVal::Owned(to_cel(WaitField::named(name)?.millis(state.fields))),
+                    None => plain_value(ComputedField::named(name)?.value(state.fields))?,
                 },
             },
         })
@@ -138,15 +138,6 @@ impl<'r> EvalState<'r> {
     /// The value of a field, or `None` if it is unknown without decoding.
     pub(super) fn field(&'r self, field: ExchangeField) -> Option<CowVal<'r, 'r>> {
         Some(match self.fields.value(field) {
-            FieldValue::Null => CowVal::Borrowed(&CelNull),
-            FieldValue::Bool(value) => CowVal::owned(CelBool::from(value)),
-            FieldValue::Int(number) | FieldValue::Millis(number) => {
-                CowVal::owned(CelInt::from(number))
-            }
-            FieldValue::Span(nanos) => CowVal::owned(CelDouble::from(nanos as f64 / 1e6)),
-            FieldValue::Time(nanos) => CowVal::owned(time(nanos)),
-            FieldValue::Text(text) => CowVal::owned(CelString::from(text)),
-            FieldValue::Texts(texts) => list(texts.map(CelString::from)),
             FieldValue::Group(members) => CowVal::owned(GroupVal {
                 state: self,
                 members,
@@ -161,8 +152,24 @@ impl<'r> EvalState<'r> {
                 let problems = exchange_problems(self.fields.session, self.fields.exchange);
                 CowVal::Owned(to_cel(problems.unwrap_or_default()))
             }
+            value => plain_value(value)?,
         })
     }
+}
+
+/// Converts a scalar or a list of strings; `None` for values that refer back to the exchange.
+#[inline]
+fn plain_value(value: FieldValue<'_>) -> Option<CowVal<'_, '_>> {
+    Some(match value {
+        FieldValue::Null => CowVal::Borrowed(&CelNull),
+        FieldValue::Bool(value) => CowVal::owned(CelBool::from(value)),
+        FieldValue::Int(number) | FieldValue::Millis(number) => CowVal::owned(CelInt::from(number)),
+        FieldValue::Span(nanos) => CowVal::owned(CelDouble::from(nanos as f64 / 1e6)),
+        FieldValue::Time(nanos) => CowVal::owned(time(nanos)),
+        FieldValue::Text(text) => CowVal::owned(CelString::from(text)),
+        FieldValue::Texts(texts) => list(texts.map(CelString::from)),
+        FieldValue::Group(_) | FieldValue::Problems(_) => return None,
+    })
 }
 
 /// Converts nanoseconds since the Unix epoch to a CEL timestamp.

@@ -54,8 +54,11 @@ fn list(
     input.announce(output)?;
     let chosen = args.columns.as_deref().and_then(|list| columns(list).ok());
     let needs_end = selection.sort.is_some()
-        || selection.filter.as_ref().is_some_and(Filter::uses_waits)
-        || chosen.iter().flatten().any(Column::is_wait);
+        || selection
+            .filter
+            .as_ref()
+            .is_some_and(Filter::is_provisional)
+        || chosen.iter().flatten().any(Column::is_provisional);
     if session.capture().is_live() {
         indexing::run_in_background(&session, |done| match done.wait(LIVE_THRESHOLD) {
             true => Ok(()),

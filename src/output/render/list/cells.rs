@@ -82,10 +82,10 @@ impl<'a> RowCells<'a> {
                 push_cell(out, *field, self.index, self.exchange);
             }
             (ColumnSource::Field(field), Some(bodies)) => push_field(out, bodies.fields, *field),
+            (ColumnSource::Computed(field), Some(bodies)) => {
+                push_value(out, bodies.fields, field.value(bodies.fields));
+            }
             (ColumnSource::BodyPath(path), Some(bodies)) => {
-                if let Some(nanos) = path.wait.and_then(|wait| wait.nanos(bodies.fields)) {
-                    return push_latency(out, nanos, 0);
-                }
                 push_joined(out, path.values(bodies), b',', |out, json| match json {
                     Json::String(text) => push_escaped(out, &text),
                     json => out.extend(escape_unquoted(&json.to_string()).bytes()),
@@ -209,31 +209,39 @@ fn push_topics(out: &mut Vec<u8>, index: &Index, exchange: &Exchange) {
     }
 }
 
-/// Appends the cell for a field that is not a default column, formatted according to its type.
+/// Appends the cell for a field that is not a default column.
 fn push_field(out: &mut Vec<u8>, fields: ExchangeFields<'_>, field: F) {
     match (fields.value(field), field) {
-        (FieldValue::Null, _) => {}
-        (FieldValue::Bool(true), _) => out.extend_from_slice(b"true"),
-        (FieldValue::Bool(false), _) => out.extend_from_slice(b"false"),
-        (FieldValue::Int(number), _) => push_integer(out, number),
-        (FieldValue::Problems(n), _) => push_integer(out, n),
-        (FieldValue::Millis(ms), _) => {
-            push_integer(out, ms);
-            out.extend_from_slice(b" ms");
-        }
-        (FieldValue::Span(nanos), _) => push_latency(out, nanos, 0),
-        (FieldValue::Time(nanos), _) => push_time_of_day(out, nanos),
-        (FieldValue::Text(text), _) => push_escaped(out, &text),
-        (FieldValue::Texts(texts), _) => {
-            push_joined(out, texts, b',', |out, text| push_escaped(out, &text));
-        }
         (FieldValue::Group(&[time, packet, size]), F::Request | F::Response) => {
             for (prefix, member) in [("packet ", packet), (", ", size), (" bytes, ", time)] {
                 out.extend_from_slice(prefix.as_bytes());
                 push_field(out, fields, member);
             }
         }
-        (FieldValue::Group(members), _) => {
+        (value, _) => push_value(out, fields, value),
+    }
+}
+
+/// Appends `value`, which is one of `fields`, formatted according to its type.
+#[inline(always)]
+fn push_value(out: &mut Vec<u8>, fields: ExchangeFields<'_>, value: FieldValue<'_>) {
+    match value {
+        FieldValue::Null => {}
+        FieldValue::Bool(true) => out.extend_from_slice(b"true"),
+        FieldValue::Bool(false) => out.extend_from_slice(b"false"),
+        FieldValue::Int(number) => push_integer(out, number),
+        FieldValue::Problems(n) => push_integer(out, n),
+        FieldValue::Millis(ms) => {
+            push_integer(out, ms);
+            out.extend_from_slice(b" ms");
+        }
+        FieldValue::Span(nanos) => push_latency(out, nanos, 0),
+        FieldValue::Time(nanos) => push_time_of_day(out, nanos),
+        FieldValue::Text(text) => push_escaped(out, &text),
+        FieldValue::Texts(texts) => {
+            push_joined(out, texts, b',', |out, text| push_escaped(out, &text));
+        }
+        FieldValue::Group(members) => {
             push_joined(out, members, b' ', |out, &member| {
                 push_field(out, fields, member)
             });

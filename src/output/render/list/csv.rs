@@ -62,14 +62,16 @@ impl ColumnCsv {
                     if idx > 0 {
                         out.push(b',');
                     }
+                    let mut to_json = |value| {
+                        scratch.clear();
+                        self.values.push(&mut scratch, fields, value);
+                        // The JSON was just written, so it is valid.
+                        serde_json::from_slice(&scratch).unwrap_or_default()
+                    };
                     let json = match &column.source {
+                        ColumnSource::Field(field) => to_json(fields.value(*field)),
+                        ColumnSource::Computed(field) => to_json(field.value(fields)),
                         ColumnSource::BodyPath(path) => path.value(&mut bodies),
-                        ColumnSource::Field(field) => {
-                            scratch.clear();
-                            self.values.push(&mut scratch, fields, fields.value(*field));
-                            // The JSON was just written, so it is valid.
-                            serde_json::from_slice(&scratch).unwrap_or_default()
-                        }
                     };
                     out.extend_from_slice(cell(&json).as_bytes());
                 }

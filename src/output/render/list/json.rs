@@ -1,7 +1,7 @@
 //! Writes exchanges as JSON lines, as specified in docs/JSON.md.
 //!
-//! Values come from the field table in `model`. Messages are decoded only for body paths and for
-//! the details of problems.
+//! Values come from the field table in `model`. Messages are decoded only for computed fields,
+//! body paths and the details of problems.
 
 use super::{
     cache::{ColumnGroup, value_key},
@@ -106,6 +106,10 @@ impl ColumnLine {
                                 self.values.push(out, fields, value);
                             }
                         },
+                        ColumnSource::Computed(field) => {
+                            out.extend_from_slice(&member.prefix);
+                            self.values.push(out, fields, field.value(fields));
+                        }
                         ColumnSource::BodyPath(path) => {
                             out.extend_from_slice(&member.prefix);
                             push_json(out, &path.value(&mut bodies));

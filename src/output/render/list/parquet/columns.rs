@@ -48,6 +48,7 @@ impl ParquetColumns {
         let columns = chosen.into_iter().map(|column| ParquetColumn {
             shape: match &column.source {
                 ColumnSource::Field(field) => Shape::of(field.ty()),
+                ColumnSource::Computed(field) => Shape::of(field.ty),
                 ColumnSource::BodyPath(path) => Shape::of_path(path),
             },
             name: column.member,
@@ -61,7 +62,7 @@ impl ParquetColumns {
     /// Whether any column requires decoding messages, in which case rows can be arbitrarily large.
     pub fn decodes(&self) -> bool {
         let mut columns = self.columns.iter();
-        columns.any(|column| matches!(column.source, ColumnSource::BodyPath(_)))
+        columns.any(|column| !matches!(column.source, ColumnSource::Field(_)))
     }
 
     /// Creates an empty row buffer for these columns.

@@ -51,6 +51,9 @@ impl ParquetRows {
                 ColumnSource::Field(member) => {
                     field(leaves, &column.shape, fields, fields.value(*member), CELL);
                 }
+                ColumnSource::Computed(member) => {
+                    field(leaves, &column.shape, fields, member.value(fields), CELL);
+                }
                 ColumnSource::BodyPath(path) => {
                     let json = match column.shape {
                         Shape::List(_) => Json::Array(path.values(&mut bodies)),

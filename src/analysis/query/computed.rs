@@ -1,0 +1,95 @@
+//! The table of computed fields: values of an exchange that appear only when they are selected.
+//!
+//! Columns, filters, sorting, CSV, Parquet and completion are derived from it, so a new field needs
+//! one row here, a mention in the help of `--columns` and a description in docs/FILTER.md.
+
+use std::borrow::Cow;
+
+use crate::analysis::model::{ExchangeFields, FieldType, FieldValue};
+use crate::analysis::stats::{Wait, WaitPart};
+use crate::source::session::Entity;
+
+/// A field beside those of [`ExchangeField`](crate::analysis::model::ExchangeField), which cannot
+/// grow. Its accessor may decode messages.
+#[derive(Debug)]
+pub(crate) struct ComputedField {
+    /// The filter variable, and the member name in JSON, CSV and Parquet.
+    pub(super) name: &'static str,
+    /// The column heading, which is also accepted in place of the name.
+    pub(super) short: &'static str,
+    /// A scalar type or [`FieldType::Texts`].
+    pub(crate) ty: FieldType,
+    stability: Stability,
+    value: for<'a> fn(ExchangeFields<'a>) -> FieldValue<'a>,
+}
+
+/// Whether later packets can change the value for a complete exchange.
+#[derive(Debug, PartialEq, Eq)]
+enum Stability {
+    Final,
+    /// Final only at the end of the input.
+    Provisional,
+}
+
+macro_rules! computed_fields {
+    ($($name:literal $short:literal $ty:ident, $stability:ident: $value:expr;)*) => {
+        /// All computed fields, in the order used by error messages and completion.
+        pub(super) static COMPUTED_FIELDS: &[ComputedField] = &[$(ComputedField {
+            name: $name,
+            short: $short,
+            ty: FieldType::$ty,
+            stability: Stability::$stability,
+            value: $value,
+        }),*];
+    };
+}
+
+// Name, short name; type, stability; accessor.
+computed_fields! {
+    "group" "group" Texts, Final: |row| ids(row, Entity::Group);
+    "transactional_id" "transactional_id" Texts, Final: |row| ids(row, Entity::TransactionalId);
+    "wait_ms" "wait" Span, Provisional: |row| span(wait(row).map(|wait| wait.total()));
+    "wait_sending_ms" "wait_sending" Span, Provisional: |row| part(row, WaitPart::Sending);
+    "wait_network_ms" "wait_network" Span, Provisional: |row| part(row, WaitPart::Network);
+    "wait_queue_ms" "wait_queue" Span, Provisional: |row| part(row, WaitPart::Queue);
+    "wait_throttle_ms" "wait_throttle" Span, Provisional: |row| part(row, WaitPart::Throttle);
+    "wait_intended_ms" "wait_intended" Span, Provisional: |row| part(row, WaitPart::Intended);
+    "wait_broker_ms" "wait_broker" Span, Provisional: |row| part(row, WaitPart::Broker);
+    "wait_unknown_ms" "wait_unknown" Span, Provisional: |row| part(row, WaitPart::Unknown);
+    "wait_receiving_ms" "wait_receiving" Span, Provisional: |row| part(row, WaitPart::Receiving);
+}
+
+impl ComputedField {
+    /// Looks a field up by its name or short name.
+    pub(super) fn named(name: &str) -> Option<&'static ComputedField> {
+        let mut fields = COMPUTED_FIELDS.iter();
+        fields.find(|field| field.name == name || field.short == name)
+    }
+
+    /// Computes the field for one exchange.
+    pub(crate) fn value<'a>(&self, row: ExchangeFields<'a>) -> FieldValue<'a> {
+        (self.value)(row)
+    }
+
+    /// Whether its values are final only at the end of the input.
+    pub(super) fn is_provisional(&self) -> bool {
+        self.stability == Stability::Provisional
+    }
+}
+
+fn ids(row: ExchangeFields<'_>, entity: Entity) -> FieldValue<'_> {
+    let ids = row.session.entity_ids(row.exchange, entity);
+    FieldValue::Texts(Box::new(ids.into_iter().map(Cow::Owned)))
+}
+
+fn part(row: ExchangeFields<'_>, part: WaitPart) -> FieldValue<'_> {
+    span(wait(row).and_then(|wait| wait.part(part)))
+}
+
+fn wait(row: ExchangeFields<'_>) -> Option<Wait> {
+    Wait::of(row.session, row.index, row.exchange)
+}
+
+fn span<'a>(nanos: Option<i64>) -> FieldValue<'a> {
+    nanos.map_or(FieldValue::Null, FieldValue::Span)
+}
