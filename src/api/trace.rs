@@ -14,7 +14,6 @@ use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
 use crate::source::paste::ItemKind;
 use crate::source::session::{self, Capture, Finder, KeyLogFile, Options, Session};
-use crate::traffic::capture::take_limit_error;
 
 /// Options for [`Trace::open`].
 ///
@@ -96,8 +95,8 @@ impl Trace {
         let capture = capture.map_err(|error| Error::new(ErrorKind::Capture, error))?;
         let session = Session::new(capture, session_options);
         session.run(&mut session.summariser());
-        if let Some(exceeded) = take_limit_error() {
-            return Err(Error::new(ErrorKind::Capture, exceeded));
+        if let Some(exceeded) = session.capture().limit_report().message() {
+            return Err(Error::new(ErrorKind::Capture, exceeded.to_owned()));
         }
         let secrecy = match options.show_secrets {
             true => Secrecy::Show,

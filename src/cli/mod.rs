@@ -18,7 +18,7 @@ use crate::files::ensure_temporary_directory;
 use crate::platform;
 use crate::protocol::schema::{Catalogue, load_release};
 use args::{Args, usage_error, wildcards};
-use support::{input, output::Output, value_schemas};
+use support::{output::Output, value_schemas};
 
 /// The result of a command that ran without an error. It determines the exit status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -56,7 +56,7 @@ fn run_words(words: &[OsString]) -> ExitCode {
         .and_then(|outcome| {
             output.outlive_reader();
             output.flush()?;
-            input::ensure_complete()?;
+            output.inputs.ensure_complete()?;
             Ok(outcome)
         });
     value_schemas::report_deferred_warnings(&mut output);

@@ -68,7 +68,7 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
     }
     if let [input] = inputs.as_slice()
         && output.is_terminal()
-        && let Some((session, notes)) = dump_input::index(input, &args.input)?
+        && let Some((session, notes)) = dump_input::index(input, &args.input, output)?
     {
         segment_input::reject_topic(&args.input.topic)?;
         parse_filter(&args.filter, output)?;
@@ -85,13 +85,13 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
         return browse(&source, &setup, &launch);
     }
     // Only captures and logs open on a selection. The commands handle or reject other input.
-    let is_printed = |inputs: &[PathBuf], output: &Output| {
+    let is_printed = |inputs: &[PathBuf], output: &mut Output| {
         let is_other =
             |path: &PathBuf| index_input::recognise(path).is_some() || paste_input::is_paste(path);
         !output.is_terminal()
             || inputs.iter().any(is_other)
                 && matches!(
-                    segment_input::open_logs(inputs, &args.input.topic),
+                    segment_input::open_logs(inputs, &args.input.topic, output),
                     Ok(None)
                 )
     };
@@ -109,7 +109,7 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
         },
         ..ListArgs::default()
     };
-    match Input::detect(&inputs, &args.input, &list.exchange_options)? {
+    match Input::detect(&inputs, &args.input, &list.exchange_options, output)? {
         Input::Index(input, file) => {
             if has_filter {
                 return Err(anyhow!(
@@ -184,9 +184,9 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
             follows: args.follow,
             window: args.window.for_screen(),
         };
-        let session = match live.open(&args.input, reading.window)? {
+        let session = match live.open(&args.input, reading.window, output)? {
             Some(session) => session,
-            None => indexing::open(&inputs, &args.input, reading)?,
+            None => indexing::open(&inputs, &args.input, reading, output)?,
         };
         session.release_always();
         let launch = Launch {

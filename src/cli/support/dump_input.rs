@@ -54,7 +54,7 @@ pub(in crate::cli) fn open_records(
     let Some(capture) = capture(path, name, text, dump, output)? else {
         return Ok(None);
     };
-    let session = indexing::new_session(args, || Ok(capture))?;
+    let session = indexing::new_session(args, output, || Ok(capture))?;
     Ok(Some(TextRecords::Capture(Box::new(session))))
 }
 
@@ -62,6 +62,7 @@ pub(in crate::cli) fn open_records(
 pub(in crate::cli) fn index(
     path: &Path,
     args: &InputArgs,
+    output: &mut Output,
 ) -> anyhow::Result<Option<(Session, Vec<String>)>> {
     if !path.is_file() || !is_text(path) {
         return Ok(None);
@@ -69,7 +70,7 @@ pub(in crate::cli) fn index(
     let Some(DumpCapture { bytes, notes }) = DumpCapture::convert(&input::read(path)?) else {
         return Ok(None);
     };
-    let session = indexing::new_session(args, || Ok(Capture::from_bytes(vec![bytes])?))?;
+    let session = indexing::new_session(args, output, || Ok(Capture::from_bytes(vec![bytes])?))?;
     indexing::run_to_end(&session);
     let has_exchanges = session.index().exchange(1).is_some();
     Ok(has_exchanges.then_some((session, notes)))

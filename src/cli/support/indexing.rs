@@ -44,6 +44,7 @@ pub(in crate::cli) fn open(
     paths: &[PathBuf],
     args: &InputArgs,
     reading: Reading,
+    output: &mut Output,
 ) -> anyhow::Result<Session> {
     if paths.iter().filter(|path| *path == Path::new("-")).count() > 1 {
         return Err(anyhow!(
@@ -51,7 +52,7 @@ pub(in crate::cli) fn open(
         ));
     }
     args.auxiliary.input_files(paths, None).check_stdout()?;
-    new_session(args, || {
+    new_session(args, output, || {
         let finder = Finder::new(paths);
         Ok(match reading.follows {
             false => Capture::open_within(finder.find()?, reading.window)?,
@@ -70,7 +71,7 @@ pub(in crate::cli) fn open_capture_or_dump(
     if let ([path], false) = (paths, reading.follows)
         && let Some(capture) = dump_input::open(path, output)?
     {
-        return new_session(args, || Ok(capture));
+        return new_session(args, output, || Ok(capture));
     }
     let is_dump = |path: &&PathBuf| path.is_file() && dump_input::may_be_dump(path);
     if let Some(path) = paths.iter().find(is_dump) {
@@ -80,12 +81,13 @@ pub(in crate::cli) fn open_capture_or_dump(
             path.display()
         ));
     }
-    open(paths, args, reading)
+    open(paths, args, reading, output)
 }
 
 /// Reads the auxiliary files first, since opening a pipe waits for its first bytes.
 pub(super) fn new_session(
     args: &InputArgs,
+    output: &mut Output,
     open_capture: impl FnOnce() -> anyhow::Result<Capture>,
 ) -> anyhow::Result<Session> {
     let keylog = args
@@ -101,6 +103,7 @@ pub(super) fn new_session(
     };
     let cluster = read_topic_ids(&args.auxiliary.topic_ids).context("--topic-ids")?;
     let capture = open_capture()?;
+    output.inputs.add(capture.limit_report());
     if let Some(error) = error_unless_live.flatten().filter(|_| !capture.is_live()) {
         return Err(error).context("--keylog");
     }

@@ -10,7 +10,7 @@ use anyhow::{Context, anyhow};
 
 use crate::files::read_limited;
 use crate::traffic::capture::{
-    Codec, InputFiles, MappedFile, SNIFF_LEN, may_be_capture, take_limit_error,
+    Codec, InputFiles, LimitReport, MappedFile, SNIFF_LEN, may_be_capture,
 };
 
 /// Maximum size of an input read into memory. It exceeds a broker's default maximum request size,
@@ -76,9 +76,20 @@ fn read_all(path: &Path, reader: io::Result<impl Read>) -> anyhow::Result<Vec<u8
     }
 }
 
-/// Fails if a limit truncated an input. Called after a command has printed what it could read.
-pub(in crate::cli) fn ensure_complete() -> anyhow::Result<()> {
-    take_limit_error().map_or(Ok(()), |message| Err(anyhow!(message)))
+/// The limit reports of the inputs that a command has opened.
+#[derive(Clone, Debug, Default)]
+pub(in crate::cli) struct OpenedInputs(Vec<LimitReport>);
+
+impl OpenedInputs {
+    pub(super) fn add(&mut self, report: &LimitReport) {
+        self.0.push(report.clone());
+    }
+
+    /// Fails if a limit truncated an input. Called after a command has printed what it could read.
+    pub(in crate::cli) fn ensure_complete(&self) -> anyhow::Result<()> {
+        let message = self.0.iter().find_map(LimitReport::message);
+        message.map_or(Ok(()), |message| Err(anyhow!("{message}")))
+    }
 }
 
 /// The name of an input in messages.

@@ -23,11 +23,12 @@ impl<'p> Input<'p> {
         paths: &'p [PathBuf],
         args: &InputArgs,
         options: &ExchangeOptions,
+        output: &mut Output,
     ) -> anyhow::Result<Input<'p>> {
         if let Some((path, file)) = index_input::detect(paths, options)? {
             return Ok(Input::Index(path, file));
         }
-        let logs = segment_input::open_logs(paths, &args.topic)?;
+        let logs = segment_input::open_logs(paths, &args.topic, output)?;
         Ok(logs.map_or(Input::Traffic, Input::Logs))
     }
 
@@ -40,7 +41,7 @@ impl<'p> Input<'p> {
         allowed_for_logs: &[&str],
         output: &mut Output,
     ) -> anyhow::Result<Input<'p>> {
-        let input = Input::detect(paths, args, options)?;
+        let input = Input::detect(paths, args, options, output)?;
         match &input {
             Input::Index(..) => {}
             Input::Logs(logs) => {

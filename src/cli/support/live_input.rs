@@ -125,6 +125,7 @@ impl LiveInput<'_> {
         &mut self,
         args: &InputArgs,
         window: Option<WindowSize>,
+        output: &mut Output,
     ) -> anyhow::Result<Option<Session>> {
         if !self.args.has_source() {
             return Ok(None);
@@ -157,7 +158,7 @@ impl LiveInput<'_> {
             let name = format!("interface {interface}");
             Ok(Capture::from_pipe(name, packets, window)?)
         };
-        indexing::new_session(args, open).map(Some)
+        indexing::new_session(args, output, open).map(Some)
     }
 
     /// Captures until an interrupt or the end of `--duration`, or else reads `paths`, and indexes
@@ -168,7 +169,7 @@ impl LiveInput<'_> {
         args: &InputArgs,
         output: &mut Output,
     ) -> anyhow::Result<Session> {
-        let Some(session) = self.open(args, None)? else {
+        let Some(session) = self.open(args, None, output)? else {
             return indexing::index_quietly(paths, args, output);
         };
         let interrupt = Interrupt::register()?;

@@ -7,6 +7,7 @@ use std::{
 
 use serde::Serialize;
 
+use super::input::OpenedInputs;
 use crate::analysis::model::escape_user_input;
 use crate::analysis::query::QueryError;
 use crate::cli::args::ColorWhen;
@@ -18,6 +19,8 @@ pub(in crate::cli) struct Output {
     out: BufWriter<LabelledStdout>,
     palette: Palette,
     n_notes: usize,
+    /// The results are complete only if these inputs were read completely.
+    pub inputs: OpenedInputs,
 }
 
 /// Standard output, with errors that name it.
@@ -88,6 +91,7 @@ impl Output {
                 Palette::Plain
             },
             n_notes: 0,
+            inputs: OpenedInputs::default(),
         }
     }
 

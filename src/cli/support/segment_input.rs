@@ -63,6 +63,7 @@ pub(in crate::cli) fn reject_options(logs: &Logs, options: &ExchangeOptions) -> 
 pub(in crate::cli) fn open_logs(
     paths: &[PathBuf],
     topic: &TopicArg,
+    output: &mut Output,
 ) -> anyhow::Result<Option<Logs>> {
     let topic = topic.name.as_deref();
     let mut found = Found::default();
@@ -91,6 +92,9 @@ pub(in crate::cli) fn open_logs(
         ..InputFiles::default()
     };
     files.check_stdout()?;
+    for file in &found.files {
+        output.inputs.add(file.content.limit_report());
+    }
     let name = match paths.len() {
         1 => first.display().to_string(),
         n => format!("{} and {} more", first.display(), n - 1),

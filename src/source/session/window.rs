@@ -14,7 +14,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use super::index::IndexMark;
 use super::indexer::Indexer;
 use super::{Index, Message, ReassembledMessage, Session};
-use crate::traffic::capture::{FileOffset, Horizon, WindowSize, report_limit};
+use crate::traffic::capture::{FileOffset, Horizon, WindowSize};
 
 /// All copies of messages that start before the window.
 const MAX_COPIED_BYTES: usize = 32 << 20;
@@ -135,7 +135,8 @@ impl Session {
         let (Marks(marks), bytes_read) = (marks, self.bytes_read.load(Ordering::Relaxed));
         let index = &mut *self.index_mut();
         if index.len() > MAX_EXCHANGES {
-            report_limit("the input", &"exchange numbers end at 2^32; start again");
+            let cause = "exchange numbers end at 2^32; start again";
+            self.capture.limit_report().record("the input", &cause);
             self.stop();
         }
         marks.extend(horizon.map(|horizon| Mark {

@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 
 use super::file_offset::MAX_INPUTS;
 use super::input::{
-    Content, Finder, FollowedFile, Input, Source, SpoolScheduler, ensure_followable, limits,
+    Content, Finder, FollowedFile, Input, Source, SpoolScheduler, ensure_followable,
 };
 use super::reader::first_packet_time;
 use super::{Capture, Error, WindowSize, exported_pdu};
@@ -174,7 +174,7 @@ impl Follower {
             let file = FollowedFile::new(path);
             let n_sources = capture.n_sources();
             let Some(slot) = capture.sources.get(n_sources) else {
-                return limits::report(
+                return capture.limit_report().record(
                     &file.name(),
                     &Error::TooManyInputs {
                         found: n_sources + 1,
@@ -183,7 +183,9 @@ impl Follower {
             };
             let source = match follow(&file, &capture.scheduler) {
                 Ok(source) => source,
-                Err(Error::Spool { name, source }) => return limits::report(&name, &source),
+                Err(Error::Spool { name, source }) => {
+                    return capture.limit_report().record(&name, &source);
+                }
                 // The file has been deleted again.
                 Err(_) => continue,
             };
@@ -203,7 +205,7 @@ fn follow(file: &Arc<FollowedFile>, scheduler: &Arc<SpoolScheduler>) -> Result<S
 /// Time of a file's first packet, if one has been written.
 fn first_time(path: &Path, scheduler: &Arc<SpoolScheduler>) -> Option<i64> {
     let content = Content::open(&Input::File(path.to_owned()), 0, scheduler).ok()?;
-    first_packet_time(&Source::new(content).ok()?)
+    first_packet_time(&Source::new(content, scheduler).ok()?)
 }
 
 #[cfg(test)]

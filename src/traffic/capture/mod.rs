@@ -31,7 +31,7 @@ pub use error::Error;
 pub use file_offset::{FileOffset, Piece};
 pub(crate) use format::{Codec, SNIFF_LEN, broker_text_file, file_type, with_article};
 pub use format::{Compression, Format, may_be_capture};
-pub(crate) use input::limits::{parse_size, report as report_limit, size_text, take_limit_error};
+pub(crate) use input::limits::{LimitReport, parse_size, size_text};
 pub use input::{BOOKMARKS_EXTENSION, Finder, FoundInputs, Input, MappedFile, Secret};
 pub(crate) use input::{InputFiles, WindowSize};
 pub(crate) use live::{
@@ -52,7 +52,7 @@ use std::thread;
 use std::time::Duration;
 
 use follow::Follower;
-use input::{Content, DerivedStore, Opened, Rereads, Source, SpoolScheduler, limits};
+use input::{Content, DerivedStore, Opened, Rereads, Source, SpoolScheduler};
 use reader::{Checkpoints, first_packet_time};
 use window::Horizons;
 
@@ -227,14 +227,15 @@ impl Capture {
         window: Option<WindowSize>,
     ) -> Result<Capture, Error> {
         let scheduler = SpoolScheduler::new(1, window);
-        let source = Source::new(Content::live(name, pipe, &scheduler)?)?;
+        let source = Source::new(Content::live(name, pipe, &scheduler)?, &scheduler)?;
         Capture::from_sources(vec![source], scheduler)
     }
 
     /// Opens a complete, uncompressed capture that no other process can change.
     pub(crate) fn from_file(name: &str, file: &std::fs::File) -> Result<Capture, Error> {
-        let source = Source::new(Content::from_file(name.to_owned(), file)?)?;
-        Capture::from_sources(vec![source], SpoolScheduler::new(1, None))
+        let scheduler = SpoolScheduler::new(1, None);
+        let source = Source::new(Content::from_file(name.to_owned(), file)?, &scheduler)?;
+        Capture::from_sources(vec![source], scheduler)
     }
 
     /// Opens in-memory inputs.
@@ -306,6 +307,11 @@ impl Capture {
         &self.skipped
     }
 
+    /// Whether a limit has truncated one of the inputs.
+    pub(crate) fn limit_report(&self) -> &LimitReport {
+        &self.scheduler.limit_report
+    }
+
     /// An error for each followed file that grew after it was assumed to have been rotated.
     pub fn grown_after_rotation(&self) -> Vec<Error> {
         self.follower
@@ -340,7 +346,7 @@ impl Capture {
     pub fn store_derived(&self, bytes: &[u8]) -> io::Result<FileOffset> {
         self.derived
             .add(bytes, &self.scheduler, self.window())
-            .inspect_err(|error| limits::report("TLS traffic", error))
+            .inspect_err(|error| self.limit_report().record("TLS traffic", error))
     }
 
     /// Maps the pages that a reader will need next; returns whether there were any. Intended for

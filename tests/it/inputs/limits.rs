@@ -1,6 +1,9 @@
 //! Limits on invalid bytes and temporary files.
 
-use std::{fs, io::Write, process::Command};
+use std::{fs, io::Write, process::Command, thread};
+
+use kafscope::session::{Input, NoSummary, Options, Session};
+use kafscope::{OpenOptions, Trace};
 
 use super::{records, topics};
 use crate::{batch_builder::Batch, program::Run};
@@ -75,6 +78,33 @@ fn damage_up_to_the_limit_is_skipped() {
         assert_eq!((run.status, run.stdout.lines().count()), (0, 24));
         assert_refused(&list(argument, &damaged, &[(INVALID, "1023")]), INVALID);
     }
+}
+
+#[test]
+fn a_limit_fails_only_the_trace_that_exceeds_it() {
+    let dir = tempfile::tempdir().unwrap();
+    let (sound, truncated) = (dir.path().join("sound"), dir.path().join("truncated"));
+    fs::write(&sound, topics()).unwrap();
+    let zeros = zstd(&vec![0; 1 << 20]).repeat(65);
+    fs::write(&truncated, [zstd(&topics()), zeros].concat()).unwrap();
+    let open = |path| Trace::open([path], &OpenOptions::new());
+
+    // A session exceeds the limit without anyone asking for the error.
+    let session = Session::open(&[Input::named(&truncated)], Options::default()).unwrap();
+    session.run(&mut NoSummary);
+    assert_eq!(open(&sound).unwrap().exchanges().count(), 24);
+
+    thread::scope(|scope| {
+        let failing = scope.spawn(|| open(&truncated).unwrap_err().to_string());
+        while !failing.is_finished() {
+            assert_eq!(open(&sound).unwrap().exchanges().count(), 24);
+        }
+        let error = failing.join().unwrap();
+        assert!(
+            error.contains("truncated was not read completely"),
+            "{error}"
+        );
+    });
 }
 
 #[test]

@@ -38,7 +38,7 @@ pub(super) fn run(
     signals::keep_sigterm_fatal()?;
     let (inputs, ranges) =
         exchange_numbers::split(&args.inputs_and_numbers, NumberPolicy::Optional)?;
-    let logs = segment_input::open_logs(&inputs, &args.input.topic)?;
+    let logs = segment_input::open_logs(&inputs, &args.input.topic, output)?;
     let mut input_files = args.input.auxiliary.input_files(&inputs, schemas);
     input_files
         .auxiliary
@@ -134,7 +134,7 @@ impl ExportArgs {
 
     fn target<'o>(&self, output: &'o mut Output) -> anyhow::Result<Target<'o>> {
         match &self.output {
-            Some(path) => Target::file(path),
+            Some(path) => Target::file(path, output),
             None => Ok(Target::Stdout(output)),
         }
     }

@@ -8,29 +8,34 @@ use std::{
 use anyhow::{Context, anyhow};
 
 use crate::analysis::model::escape_user_input;
-use crate::cli::support::{input, output::Output};
+use crate::cli::support::{input::OpenedInputs, output::Output};
 use crate::files::OutputFile;
 use crate::platform;
 
 pub(in crate::cli::commands) enum Target<'o> {
     Stdout(&'o mut Output),
-    File(OutputFile, PathBuf),
+    File(OutputFile, PathBuf, OpenedInputs),
 }
 
 impl Target<'_> {
-    /// Opens `path` for writing. An existing file stays as it is until [`Self::finish`].
-    pub(in crate::cli::commands) fn file(path: &Path) -> anyhow::Result<Target<'static>> {
+    /// Opens `path` for the results of the inputs opened so far. An existing file stays as it is
+    /// until [`Self::finish`].
+    pub(in crate::cli::commands) fn file(
+        path: &Path,
+        output: &Output,
+    ) -> anyhow::Result<Target<'static>> {
         let file = OutputFile::create(path).map_err(|error| labelled(path, error))?;
-        Ok(Target::File(file, path.to_owned()))
+        Ok(Target::File(file, path.to_owned(), output.inputs.clone()))
     }
 
     /// Flushes the output. A file is put in place, unless a limit has truncated the input.
     pub(in crate::cli::commands) fn finish(self) -> anyhow::Result<()> {
         match self {
             Target::Stdout(output) => Ok(output.flush()?),
-            Target::File(file, path) => {
+            Target::File(file, path, inputs) => {
                 if file.is_pending() {
-                    input::ensure_complete()
+                    inputs
+                        .ensure_complete()
                         .with_context(|| format!("{} was not written", path.display()))?;
                 }
                 Ok(file.commit().map_err(|error| labelled(&path, error))?)
@@ -43,14 +48,14 @@ impl Write for Target<'_> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         match self {
             Target::Stdout(output) => output.raw().write(bytes),
-            Target::File(file, path) => file.write(bytes).map_err(|error| labelled(path, error)),
+            Target::File(file, path, _) => file.write(bytes).map_err(|error| labelled(path, error)),
         }
     }
 
     fn flush(&mut self) -> io::Result<()> {
         match self {
             Target::Stdout(output) => output.flush(),
-            Target::File(file, path) => file.flush().map_err(|error| labelled(path, error)),
+            Target::File(file, path, _) => file.flush().map_err(|error| labelled(path, error)),
         }
     }
 }

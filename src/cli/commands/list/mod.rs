@@ -47,7 +47,7 @@ fn list(
         follows: args.follow,
         window: args.window.for_rows().filter(|_| selection.sort.is_none()),
     };
-    let session = match input.open(&args.input, reading.window)? {
+    let session = match input.open(&args.input, reading.window, output)? {
         Some(session) => session,
         None => indexing::open_capture_or_dump(&args.inputs, &args.input, reading, output)?,
     };

@@ -71,7 +71,7 @@ fn write(
         sort: sort.as_ref(),
         limit: args.rows.limit.unwrap_or(usize::MAX),
     };
-    let mut logs = segment_input::open_logs(&args.inputs, &args.input.topic)?;
+    let mut logs = segment_input::open_logs(&args.inputs, &args.input.topic, output)?;
     let mut session = None;
     if let ([path], None, false) = (args.inputs.as_slice(), &logs, args.follow) {
         match dump_input::open_records(path, &args.input, output)? {
@@ -158,7 +158,7 @@ fn write_capture(
         follows: args.follow,
         window: args.window.for_rows().filter(|_| !needs_end),
     };
-    let session = match input.open(&args.input, reading.window)?.or(opened) {
+    let session = match input.open(&args.input, reading.window, output)?.or(opened) {
         Some(session) => session,
         None => indexing::open_capture_or_dump(&args.inputs, &args.input, reading, output)?,
     };

@@ -80,7 +80,7 @@ impl Writer {
                 Ok(write_text(text, has_head, source, selection, output.raw())?)
             }
             Writer::Parquet(empty, path) => {
-                let mut target = Target::file(path)?;
+                let mut target = Target::file(path, output)?;
                 let mut file = empty.file(&mut target)?;
                 let deliver = &mut |rows: &mut RecordParquet| rows.move_to(&mut file);
                 let totals = match selection.sort {

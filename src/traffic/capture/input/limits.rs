@@ -1,9 +1,9 @@
 //! Limits on invalid input and temporary files, and their environment variables.
 //!
-//! An input that exceeds a limit ends there; the preceding data stays readable. Exceeding a limit
-//! is recorded process-wide, so that the program can set its exit status.
+//! An input that exceeds a limit ends there; the preceding data stays readable. The input's
+//! [`LimitReport`] says why it ended.
 
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Arc, OnceLock};
 use std::{env, fmt, io};
 
 /// Consecutive bytes that are not a packet record, block or record batch. Real damage is a torn
@@ -83,20 +83,22 @@ pub(crate) fn parse_size(text: &str) -> Option<u64> {
     number.checked_mul(1 << shift).filter(|&bytes| bytes > 0)
 }
 
-static EXCEEDED: Mutex<Option<String>> = Mutex::new(None);
+/// The first limit that truncated a capture or a mapped file. Clones share the report, so it can be
+/// read after the input is closed.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct LimitReport(Arc<OnceLock<String>>);
 
-/// Records that a limit truncated an input.
-pub(crate) fn report(input: &str, cause: &dyn fmt::Display) {
-    let mut first = EXCEEDED.lock().unwrap_or_else(PoisonError::into_inner);
-    first.get_or_insert_with(|| format!("{input} was not read completely: {cause}"));
-}
+impl LimitReport {
+    /// Records that a limit truncated `input`.
+    pub(crate) fn record(&self, input: &str, cause: &dyn fmt::Display) {
+        self.0
+            .get_or_init(|| format!("{input} was not read completely: {cause}"));
+    }
 
-/// Takes the message about the first input that a limit truncated.
-pub(crate) fn take_limit_error() -> Option<String> {
-    EXCEEDED
-        .lock()
-        .unwrap_or_else(PoisonError::into_inner)
-        .take()
+    /// Which input was truncated and why; `None` if no limit has been exceeded so far.
+    pub(crate) fn message(&self) -> Option<&str> {
+        self.0.get().map(String::as_str)
+    }
 }
 
 #[cfg(test)]

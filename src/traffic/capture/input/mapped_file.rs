@@ -7,7 +7,11 @@ use std::{
 };
 
 use super::{
-    batch_framing::BatchFraming, limits, map::Map, quota::SpoolQuota, resync::is_zero,
+    batch_framing::BatchFraming,
+    limits::{self, LimitReport},
+    map::Map,
+    quota::SpoolQuota,
+    resync::is_zero,
     spool::CHUNK_LEN,
 };
 use crate::files::{in_temporary_directory, temporary_file};
@@ -22,6 +26,7 @@ pub struct MappedFile {
     map: Map,
     /// Number of valid bytes in `map`.
     len: usize,
+    limit_report: LimitReport,
 }
 
 /// Pages are released in chunks of this size, which is a few milliseconds of reading.
@@ -78,6 +83,7 @@ impl MappedFile {
             None => Ok(MappedFile {
                 len: map.bytes().len(),
                 map,
+                limit_report: LimitReport::default(),
             }),
         }
     }
@@ -87,6 +93,7 @@ impl MappedFile {
         MappedFile {
             len: bytes.len(),
             map: Map::Memory(bytes),
+            limit_report: LimitReport::default(),
         }
     }
 
@@ -108,6 +115,7 @@ impl MappedFile {
         let mut from = codec.decoder(file).map_err(decompressing)?;
         let mut chunk = vec![0; CHUNK_LEN];
         let mut len = 0;
+        let limit_report = LimitReport::default();
         loop {
             let bytes = match from.read(quota.clamp(&mut chunk)) {
                 Ok(0) => break,
@@ -119,13 +127,13 @@ impl MappedFile {
                 .grow_to(len + bytes.len() as u64)
                 .and_then(|()| append_sparse(&mut spool, bytes).map_err(in_temporary_directory))
             {
-                limits::report(name, &error);
+                limit_report.record(name, &error);
                 break;
             }
             len += bytes.len() as u64;
             framing.push(bytes);
             if let Some((valid_len, message)) = framing.exceeded() {
-                limits::report(name, &message);
+                limit_report.record(name, &message);
                 len = valid_len;
                 break;
             }
@@ -134,6 +142,7 @@ impl MappedFile {
         Ok(MappedFile {
             len: usize::try_from(len).unwrap_or(usize::MAX),
             map: Map::new(&spool, len).map_err(spooling)?,
+            limit_report,
         })
     }
 
@@ -141,6 +150,11 @@ impl MappedFile {
     pub fn bytes(&self) -> &[u8] {
         let bytes = self.map.bytes();
         bytes.get(..self.len).unwrap_or(bytes)
+    }
+
+    /// Whether a limit truncated the content.
+    pub(crate) fn limit_report(&self) -> &LimitReport {
+        &self.limit_report
     }
 
     /// Releases all pages, once a reader has reached the end.

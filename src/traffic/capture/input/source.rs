@@ -1,6 +1,7 @@
 //! One open capture file, and the state that its readers share.
 
 use std::collections::HashMap;
+use std::fmt;
 use std::fs::File;
 use std::io;
 use std::net::IpAddr;
@@ -9,7 +10,7 @@ use std::time::Duration;
 
 use super::content::Content;
 use super::followed_file::FollowedFile;
-use super::limits;
+use super::limits::{self, LimitReport};
 use super::map::Map;
 use super::readahead::SharedReadahead;
 use super::resync::Resync;
@@ -56,6 +57,7 @@ pub(crate) struct Source {
     map: Map,
     readahead: SharedReadahead,
     resync: Resync,
+    limit_report: LimitReport,
     progress: Arc<SpoolProgress>,
     format: Format,
     codec: Option<Codec>,
@@ -76,7 +78,7 @@ pub(crate) struct Source {
 
 impl Source {
     /// Opens content as a capture.
-    pub(crate) fn new(content: Content) -> Result<Source, Error> {
+    pub(crate) fn new(content: Content, scheduler: &SpoolScheduler) -> Result<Source, Error> {
         let Some(format) = Format::detect(content.available()) else {
             return Err(content.reject());
         };
@@ -93,6 +95,7 @@ impl Source {
         }
         Ok(Source {
             resync,
+            limit_report: scheduler.limit_report.clone(),
             name: content.name,
             map: content.map,
             readahead: SharedReadahead::default(),
@@ -121,7 +124,7 @@ impl Source {
             name: name.clone(),
             source,
         })?;
-        let mut source = Source::new(Content::live(name.clone(), reader, scheduler)?)?;
+        let mut source = Source::new(Content::live(name.clone(), reader, scheduler)?, scheduler)?;
         source.followed = Some(Arc::clone(followed));
         match source.codec {
             Some(codec) => Err(Error::FollowCompressed {
@@ -145,13 +148,14 @@ impl Source {
         }
         let (is_live, followed) = (self.is_live, self.followed.take());
         let converter = new_converter(self)?;
-        let mut converted = Source::new(match is_live {
+        let content = match is_live {
             true => Content::live(name, converter, scheduler)?,
             false => {
                 let scheduler = scheduler.without_window(1);
                 Content::spool(name, converter, &scheduler, SpoolMode::Immediate)?
             }
-        })?;
+        };
+        let mut converted = Source::new(content, scheduler)?;
         converted.followed = followed;
         Ok(converted)
     }
@@ -233,8 +237,13 @@ impl Source {
     pub(crate) fn finish(&self) {
         self.progress.abandon();
         if let Some(SpoolEnd::Failed(SpoolFailure::Spool(error))) = &*self.progress.end() {
-            limits::report(&self.name, error);
+            self.report_limit(error);
         }
+    }
+
+    /// Records that a limit truncated this input.
+    pub(crate) fn report_limit(&self, cause: &dyn fmt::Display) {
+        self.limit_report.record(&self.name, cause);
     }
 
     pub(crate) fn resync(&self) -> &Resync {
@@ -395,8 +404,9 @@ mod tests {
         file.write_all(&head).unwrap();
         file.write_all(&[0; 100_000]).unwrap();
         let input = Input::File(file.path().to_owned());
-        let source =
-            Source::new(Content::open(&input, 0, &SpoolScheduler::new(1, None)).unwrap()).unwrap();
+        let scheduler = SpoolScheduler::new(1, None);
+        let content = Content::open(&input, 0, &scheduler).unwrap();
+        let source = Source::new(content, &scheduler).unwrap();
         source.check_length();
         assert_eq!(source.filled().0, 100_008);
         file.as_file().set_len(5000).unwrap();

@@ -10,7 +10,7 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::Duration;
 
-use super::{map::Map, quota::SpoolQuota, spool_file::SpoolFile};
+use super::{limits::LimitReport, map::Map, quota::SpoolQuota, spool_file::SpoolFile};
 use crate::traffic::capture::{WindowSize, format::Codec};
 
 /// Files decompressed at a time. More would only use memory for their decompression windows.
@@ -51,7 +51,7 @@ pub(crate) enum SpoolFailure {
     Spool(io::Error),
 }
 
-/// Shares decompression slots and the size limit among the inputs of a capture.
+/// Shares decompression slots, the size limit and the limit report among the inputs of a capture.
 #[derive(Debug)]
 pub(crate) struct SpoolScheduler {
     state: Mutex<Slots>,
@@ -61,6 +61,7 @@ pub(crate) struct SpoolScheduler {
     n_inputs: usize,
     /// Bytes in all temporary files of the capture.
     spooled: Arc<AtomicU64>,
+    pub(crate) limit_report: LimitReport,
 }
 
 #[derive(Debug)]
@@ -82,20 +83,30 @@ pub(crate) enum SpoolMode {
 impl SpoolScheduler {
     /// Creates a scheduler for `n` inputs.
     pub(crate) fn new(n: usize, window: Option<WindowSize>) -> Arc<SpoolScheduler> {
-        SpoolScheduler::sharing(n, window, Arc::default())
+        SpoolScheduler::sharing(n, window, Arc::default(), LimitReport::default())
     }
 
     /// Creates a scheduler for `n` finite inputs, such as the members of an archive. They share the
-    /// capture's size limit.
+    /// capture's size limit and limit report.
     pub(crate) fn without_window(&self, n: usize) -> Arc<SpoolScheduler> {
-        SpoolScheduler::sharing(n, None, Arc::clone(&self.spooled))
+        SpoolScheduler::sharing(
+            n,
+            None,
+            Arc::clone(&self.spooled),
+            self.limit_report.clone(),
+        )
     }
 
     pub(super) fn quota(&self, subject: &'static str) -> io::Result<SpoolQuota> {
         SpoolQuota::new(subject, Arc::clone(&self.spooled))
     }
 
-    fn sharing(n_inputs: usize, window: Option<WindowSize>, spooled: Arc<AtomicU64>) -> Arc<Self> {
+    fn sharing(
+        n_inputs: usize,
+        window: Option<WindowSize>,
+        spooled: Arc<AtomicU64>,
+        limit_report: LimitReport,
+    ) -> Arc<Self> {
         Arc::new(SpoolScheduler {
             state: Mutex::new(Slots {
                 n_free: MAX_CONCURRENT,
@@ -105,6 +116,7 @@ impl SpoolScheduler {
             window,
             n_inputs,
             spooled,
+            limit_report,
         })
     }
 

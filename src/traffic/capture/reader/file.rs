@@ -9,7 +9,7 @@ use crate::traffic::capture::{
         pcapng::{PacketBlock, Section},
         recovery,
     },
-    input::{Readahead, Scan, Source, limits},
+    input::{Readahead, Scan, Source},
 };
 
 mod blocks;
@@ -165,7 +165,7 @@ impl FileReader {
                          --window, or read the capture from a file",
                         self.offset
                     );
-                    limits::report(source.name(), &message);
+                    source.report_limit(&message);
                     Some(CaptureWarning::Read { message })
                 }
                 Item::Needs(_) if !complete => {
@@ -339,7 +339,7 @@ impl FileReader {
             Scan::Pending => Some(Item::Needs(rest.len() as u64 + 1)),
             Scan::End => None,
             Scan::Exceeded(limit) => {
-                limits::report(source.name(), &limit.exceeded("consecutive invalid data"));
+                source.report_limit(&limit.exceeded("consecutive invalid data"));
                 let message = format!("no valid record within the limit of {limit}");
                 Some(Item::Stop(CaptureWarning::Read { message }))
             }

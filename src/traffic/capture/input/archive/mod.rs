@@ -12,7 +12,6 @@ use std::io;
 use std::sync::Arc;
 
 use super::content::Content;
-use super::limits;
 use super::source::Source;
 use super::spool::{SpoolFailure, SpoolScheduler};
 use crate::traffic::capture::{Error, file_offset::MAX_INPUTS, format::ArchiveFormat};
@@ -68,7 +67,7 @@ impl Opened {
                     why: "an archive inside two others; unpack the outer one first",
                 })
             }
-            None => Source::new(content).map(|source| self.sources.push(source)),
+            None => Source::new(content, scheduler).map(|source| self.sources.push(source)),
         }
     }
 
@@ -88,7 +87,7 @@ impl Opened {
         // If the enclosing stream failed, that is the cause of any damage to the archive.
         let damage = match failure {
             Some(SpoolFailure::Spool(error)) => {
-                limits::report(&name, &error);
+                scheduler.limit_report.record(&name, &error);
                 Some((archive.len(), error))
             }
             Some(SpoolFailure::Decompress(error) | SpoolFailure::Read(error)) => {
@@ -123,7 +122,7 @@ impl Opened {
                 Err(error @ Error::TooManyInputs { .. }) => return Err(error),
                 Err(error) => {
                     if let Error::Spool { name, source } = &error {
-                        limits::report(name, source);
+                        scheduler.limit_report.record(name, source);
                     }
                     self.skipped.push(error);
                 }
