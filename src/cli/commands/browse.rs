@@ -5,7 +5,8 @@ use std::{
     io::{self, IsTerminal},
     ops::RangeInclusive,
     panic,
-    path::PathBuf,
+    path::{Path, PathBuf},
+    slice,
     sync::mpsc::{self, RecvTimeoutError},
     thread,
     time::Duration,
@@ -24,11 +25,9 @@ use crate::cli::{
         exchange_numbers::{self, NumberPolicy},
     },
     support::{
-        dump_input,
         filter::parse_filter,
-        index_input,
         indexing::{self, Reading},
-        input_kind::Input,
+        input_kind::{Input, Sniffed, Traffic},
         live_input,
         output::Output,
         paste_input, segment_input,
@@ -38,7 +37,11 @@ use crate::message::annotate::Annotated;
 use crate::output::render::Palette;
 use crate::platform;
 use crate::protocol::schema::Catalogue;
-use crate::source::log_segment::{Logs, index::to_tree};
+use crate::source::log_segment::{
+    Logs,
+    index::{IndexFile, to_tree},
+};
+use crate::source::paste::DumpCapture;
 use crate::source::session::Session;
 use crate::tui::{
     self, Bookmarks, Colours, Config, DecodedMessage, EmptySource, Ended, Exchanges, History,
@@ -53,130 +56,171 @@ type Numbers = [RangeInclusive<usize>];
 
 pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
     let (inputs, numbers) = split_inputs(&args.inputs)?;
-    let has_filter = args.filter.filter.is_some();
     if inputs.is_empty() && !args.live.has_source() {
-        if has_filter || !output.is_terminal() || !io::stdin().is_terminal() {
-            return Err(anyhow!(
-                "expected a capture or a command; see kafscope --help"
-            ));
-        }
-        let setup = Setup {
-            view: Some(View::Apis),
-            ..setup(output)
-        };
-        return browse(&EmptySource, &setup, &launch(args, &inputs, &[]));
+        return browse_reference(args, output);
     }
-    if let [input] = inputs.as_slice()
-        && output.is_terminal()
-        && let Some((session, notes)) = dump_input::index(input, &args.input, output)?
-    {
-        segment_input::reject_topic(&args.input.topic)?;
-        parse_filter(&args.filter, output)?;
-        let launch = Launch {
-            title: Some(escape_user_input(&paste_input::name(input))),
-            notes,
-            ..launch(args, &inputs, &numbers)
-        };
-        let setup = Setup {
-            bookmarks: bookmarks(&inputs),
-            ..setup(output)
-        };
-        let source = SessionSource::new(&session, Catalogue::current());
-        return browse(&source, &setup, &launch);
-    }
-    // Only captures and logs open on a selection. The commands handle or reject other input.
-    let is_printed = |inputs: &[PathBuf], output: &mut Output| {
-        let is_other =
-            |path: &PathBuf| index_input::recognise(path).is_some() || paste_input::is_paste(path);
-        !output.is_terminal()
-            || inputs.iter().any(is_other)
-                && matches!(
-                    segment_input::open_logs(inputs, &args.input.topic, output),
-                    Ok(None)
-                )
-    };
-    if !numbers.is_empty() && is_printed(&inputs, output) {
+    let is_redirected = !output.is_terminal();
+    if is_redirected && !numbers.is_empty() {
         return print_exchanges(args, output);
     }
-    let list = ListArgs {
-        inputs: inputs.clone(),
-        input: args.input.clone(),
-        follow: args.follow,
-        live: args.live.clone(),
-        window: args.window,
-        filter: FilterArg {
-            filter: args.filter.filter.clone(),
-        },
-        ..ListArgs::default()
+    let input = Input::detect(&inputs, &args.input, &ExchangeOptions::default(), output)?;
+    match (input, inputs.as_slice()) {
+        (Input::Index(..), _) if !numbers.is_empty() => print_exchanges(args, output),
+        (Input::Index(path, file), _) => run_on_index(args, path, &file, output),
+        (Input::Logs(logs), _) => run_on_logs(args, &inputs, &logs, &numbers, output),
+        (Input::Traffic, _) if is_redirected && args.filter.filter.is_some() => {
+            list::run(&list_args(args, &inputs), output)
+        }
+        (Input::Traffic, [path]) if Sniffed::of(path).is_paste() => {
+            run_on_paste(args, path, &numbers, output)
+        }
+        (Input::Traffic, _) => run_on_captures(args, &inputs, &numbers, output),
+    }
+}
+
+/// Opens the TUI on the protocol reference.
+fn browse_reference(args: &Args, output: &Output) -> anyhow::Result<Outcome> {
+    if args.filter.filter.is_some() || !output.is_terminal() || !io::stdin().is_terminal() {
+        return Err(anyhow!(
+            "expected a capture or a command; see kafscope --help"
+        ));
+    }
+    let setup = Setup {
+        view: Some(View::Apis),
+        ..setup(output)
     };
-    match Input::detect(&inputs, &args.input, &list.exchange_options, output)? {
-        Input::Index(input, file) => {
-            if has_filter {
-                return Err(anyhow!(
-                    "{} is an index file; --filter applies only to captures",
-                    input.display()
-                ));
-            }
-            if !output.is_terminal() {
-                return decode::run(&DecodeArgs::for_input(input), output);
-            }
-            let tree = to_tree(&file, None);
-            let setup = Setup {
-                pasted: vec![DecodedMessage::from_annotated(Annotated {
-                    tree,
-                    decoded: None,
-                })],
-                file: Some(escape_user_input(&input.display().to_string())),
-                ..setup(output)
-            };
-            return browse(&EmptySource, &setup, &launch(args, &inputs, &[]));
-        }
-        Input::Logs(logs) => {
-            if has_filter {
-                segment_input::reject_options(&logs, &ExchangeOptions::new(["filter"]))?;
-            }
-            if args.follow {
-                output.note(
-                    "--follow applies only to captures; segments are read to their current end",
-                );
-            }
-            if output.is_terminal() {
-                return browse_logs(args, &logs, &numbers, output);
-            }
-            logs.notes.iter().for_each(|note| output.note(note));
-            return segment::list(&list, &logs, output);
-        }
-        Input::Traffic => {}
+    browse(&EmptySource, &setup, &launch(args, &[], &[]))
+}
+
+fn run_on_index(
+    args: &Args,
+    path: &Path,
+    file: &IndexFile,
+    output: &mut Output,
+) -> anyhow::Result<Outcome> {
+    if args.filter.filter.is_some() {
+        return Err(anyhow!(
+            "{} is an index file; --filter applies only to captures",
+            path.display()
+        ));
     }
-    if has_filter && is_printed(&inputs, output) {
-        return list::run(&list, output);
+    if !output.is_terminal() {
+        return decode::run(&DecodeArgs::for_input(path), output);
     }
-    if let [input] = inputs.as_slice()
-        && paste_input::is_paste(input)
+    let message = DecodedMessage::from_annotated(Annotated {
+        tree: to_tree(file, None),
+        decoded: None,
+    });
+    browse_messages(args, path, vec![message], output)
+}
+
+fn run_on_logs(
+    args: &Args,
+    inputs: &[PathBuf],
+    logs: &Logs,
+    numbers: &Numbers,
+    output: &mut Output,
+) -> anyhow::Result<Outcome> {
+    if args.filter.filter.is_some() {
+        segment_input::reject_options(logs, &ExchangeOptions::new(["filter"]))?;
+    }
+    if args.follow {
+        output.note("--follow applies only to captures; segments are read to their current end");
+    }
+    if output.is_terminal() {
+        return browse_logs(args, logs, numbers, output);
+    }
+    logs.notes.iter().for_each(|note| output.note(note));
+    segment::list(&list_args(args, inputs), logs, output)
+}
+
+/// Opens a dump on its exchanges and any other paste on its messages. The commands print or reject
+/// the rest, so standard input is left unread for them.
+fn run_on_paste(
+    args: &Args,
+    path: &PathBuf,
+    numbers: &Numbers,
+    output: &mut Output,
+) -> anyhow::Result<Outcome> {
+    let inputs = slice::from_ref(path);
+    let can_browse = output.is_terminal() && path.as_os_str() != "-";
+    if can_browse
+        && let Traffic::Dump(_, dump) = Traffic::read(inputs, false)?
+        && let Some(outcome) = browse_dump(args, path, dump, numbers, output)?
     {
-        // Standard input cannot be read again if `decode` has to take over.
-        let can_browse = input.as_os_str() != "-" && args.input.topic.name.is_none();
-        let messages = match output.is_terminal() && can_browse {
-            true => messages_in(Catalogue::current(), &paste_input::content(input)?),
-            false => None,
-        };
-        let Some(pasted) = messages else {
-            let decode = DecodeArgs {
-                topic: args.input.topic.clone(),
-                ..DecodeArgs::for_input(input)
-            };
-            return decode::run(&decode, output);
-        };
-        let setup = Setup {
-            pasted,
-            file: Some(escape_user_input(&paste_input::name(input))),
-            ..setup(output)
-        };
-        return browse(&EmptySource, &setup, &launch(args, &inputs, &[]));
+        return Ok(outcome);
+    }
+    if !numbers.is_empty() {
+        return print_exchanges(args, output);
+    }
+    if args.filter.filter.is_some() {
+        return list::run(&list_args(args, inputs), output);
+    }
+    if can_browse
+        && args.input.topic.name.is_none()
+        && let Some(messages) = messages_in(Catalogue::current(), &paste_input::content(path)?)
+    {
+        return browse_messages(args, path, messages, output);
+    }
+    let decode = DecodeArgs {
+        topic: args.input.topic.clone(),
+        ..DecodeArgs::for_input(path)
+    };
+    decode::run(&decode, output)
+}
+
+/// Returns `None` if the dump has no exchanges.
+fn browse_dump(
+    args: &Args,
+    path: &Path,
+    dump: DumpCapture,
+    numbers: &Numbers,
+    output: &mut Output,
+) -> anyhow::Result<Option<Outcome>> {
+    let session = indexing::open_bytes(path, dump.bytes, &args.input, output)?;
+    indexing::run_to_end(&session);
+    if session.index().is_empty() {
+        return Ok(None);
     }
     segment_input::reject_topic(&args.input.topic)?;
+    parse_filter(&args.filter, output)?;
+    let inputs = [path.to_owned()];
+    let launch = Launch {
+        title: Some(escape_user_input(&paste_input::name(path))),
+        notes: dump.notes,
+        ..launch(args, &inputs, numbers)
+    };
+    let setup = Setup {
+        bookmarks: bookmarks(&inputs),
+        ..setup(output)
+    };
+    let source = SessionSource::new(&session, Catalogue::current());
+    browse(&source, &setup, &launch).map(Some)
+}
+
+fn browse_messages(
+    args: &Args,
+    path: &Path,
+    messages: Vec<DecodedMessage>,
+    output: &Output,
+) -> anyhow::Result<Outcome> {
+    let setup = Setup {
+        pasted: messages,
+        file: Some(escape_user_input(&paste_input::name(path))),
+        ..setup(output)
+    };
+    browse(&EmptySource, &setup, &launch(args, &[path.to_owned()], &[]))
+}
+
+fn run_on_captures(
+    args: &Args,
+    inputs: &[PathBuf],
+    numbers: &Numbers,
+    output: &mut Output,
+) -> anyhow::Result<Outcome> {
+    segment_input::reject_topic(&args.input.topic)?;
     if !output.is_terminal() {
-        return list::run(&list, output);
+        return list::run(&list_args(args, inputs), output);
     }
     parse_filter(&args.filter, output)?;
     live_input::scope(&args.live, output, |live, output| {
@@ -186,16 +230,16 @@ pub(super) fn run(args: &Args, output: &mut Output) -> anyhow::Result<Outcome> {
         };
         let session = match live.open(&args.input, reading.window, output)? {
             Some(session) => session,
-            None => indexing::open(&inputs, &args.input, reading, output)?,
+            None => indexing::open_capture_or_dump(inputs, &args.input, reading, output)?,
         };
         session.release_always();
         let launch = Launch {
-            is_volatile: session.capture().is_live() && is_volatile(args, &inputs),
+            is_volatile: session.capture().is_live() && is_volatile(args, inputs),
             live: live.monitor(),
-            ..launch(args, &inputs, &numbers)
+            ..launch(args, inputs, numbers)
         };
         let setup = Setup {
-            bookmarks: bookmarks(&inputs),
+            bookmarks: bookmarks(inputs),
             ..setup(output)
         };
         browse_session(&session, &setup, launch)
@@ -211,6 +255,20 @@ fn split_inputs(
     let rest: Vec<OsString> = rest.iter().map(Into::into).collect();
     let (others, numbers) = exchange_numbers::split(&rest, NumberPolicy::Required)?;
     Ok(([files, &others].concat(), numbers))
+}
+
+fn list_args(args: &Args, inputs: &[PathBuf]) -> ListArgs {
+    ListArgs {
+        inputs: inputs.to_vec(),
+        input: args.input.clone(),
+        follow: args.follow,
+        live: args.live.clone(),
+        window: args.window,
+        filter: FilterArg {
+            filter: args.filter.filter.clone(),
+        },
+        ..ListArgs::default()
+    }
 }
 
 /// Runs `show` on the inputs and numbers.

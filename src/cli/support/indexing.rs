@@ -3,6 +3,7 @@
 use std::{
     ops::RangeInclusive,
     path::{Path, PathBuf},
+    slice,
     sync::mpsc::{self, RecvTimeoutError},
     thread,
     time::Duration,
@@ -11,14 +12,15 @@ use std::{
 use anyhow::{Context, anyhow};
 
 use super::{
-    capture_notes, dump_input, interrupt::Interrupt, output::Output, progress::IndexProgress,
+    capture_notes, input_kind::Traffic, interrupt::Interrupt, output::Output, paste_input,
+    progress::IndexProgress,
 };
 use crate::analysis::query::Filter;
 use crate::cli::args::InputArgs;
 use crate::source::session::{
     Capture, Exchange, Finder, Index, KeyLogFile, Options, Session, read_topic_ids,
 };
-use crate::traffic::capture::WindowSize;
+use crate::traffic::capture::{Error, WindowSize};
 
 /// How often the progress bar is updated and signals are checked.
 const TICK_INTERVAL: Duration = Duration::from_millis(50);
@@ -40,7 +42,7 @@ pub(in crate::cli) struct Reading {
 }
 
 /// Opens files, directories and patterns without indexing them.
-pub(in crate::cli) fn open(
+fn open(
     paths: &[PathBuf],
     args: &InputArgs,
     reading: Reading,
@@ -68,20 +70,50 @@ pub(in crate::cli) fn open_capture_or_dump(
     reading: Reading,
     output: &mut Output,
 ) -> anyhow::Result<Session> {
-    if let ([path], false) = (paths, reading.follows)
-        && let Some(capture) = dump_input::open(path, output)?
-    {
-        return new_session(args, output, || Ok(capture));
+    open_traffic(
+        Traffic::read(paths, reading.follows)?,
+        args,
+        reading,
+        output,
+    )
+}
+
+/// Opens captures or a dump. A paste fails with the error that says what it is instead.
+pub(in crate::cli) fn open_traffic(
+    traffic: Traffic<'_>,
+    args: &InputArgs,
+    reading: Reading,
+    output: &mut Output,
+) -> anyhow::Result<Session> {
+    match traffic {
+        Traffic::Capture(paths) => open(paths, args, reading, output),
+        Traffic::Dump(path, dump) => {
+            for note in &dump.notes {
+                output.note(&format!("{}: {note}", paste_input::name(path)));
+            }
+            open_bytes(path, dump.bytes, args, output)
+        }
+        Traffic::Paste(path, _) if path.is_file() => {
+            open(slice::from_ref(path), args, reading, output)
+        }
+        Traffic::Paste(path, text) => open_bytes(path, text, args, output),
     }
-    let is_dump = |path: &&PathBuf| path.is_file() && dump_input::may_be_dump(path);
-    if let Some(path) = paths.iter().find(is_dump) {
-        return Err(anyhow!(
-            "{} is not a packet capture but a text dump, which must be the only input and cannot \
-             be followed",
-            path.display()
-        ));
-    }
-    open(paths, args, reading, output)
+}
+
+/// Opens the capture in `bytes`, which came from `path`.
+pub(in crate::cli) fn open_bytes(
+    path: &Path,
+    bytes: Vec<u8>,
+    args: &InputArgs,
+    output: &mut Output,
+) -> anyhow::Result<Session> {
+    let name = paste_input::name(path);
+    let capture = Capture::from_bytes(vec![bytes]).map_err(|error| match error {
+        Error::NotCapture { found, .. } => Error::NotCapture { name, found },
+        Error::Refused { why, .. } => Error::Refused { name, why },
+        other => other,
+    })?;
+    new_session(args, output, || Ok(capture))
 }
 
 /// Reads the auxiliary files first, since opening a pipe waits for its first bytes.

@@ -1,41 +1,19 @@
-//! Reads small inputs into memory, and detects the input type from its first bytes.
+//! Reads small inputs into memory.
 
 use std::{
     fs::File,
-    io::{self, BufRead, Read},
+    io::{self, Read},
     path::Path,
 };
 
 use anyhow::{Context, anyhow};
 
 use crate::files::read_limited;
-use crate::traffic::capture::{
-    Codec, InputFiles, LimitReport, MappedFile, SNIFF_LEN, may_be_capture,
-};
+use crate::traffic::capture::{Codec, InputFiles, LimitReport, MappedFile, SNIFF_LEN};
 
 /// Maximum size of an input read into memory. It exceeds a broker's default maximum request size,
 /// and stops an endless device from exhausting memory. Captures are not subject to it.
 const MAX_INPUT_BYTES: u64 = 128 << 20;
-
-/// Whether the input starts with bytes that no capture starts with. Does not consume the input. A
-/// named pipe cannot be peeked at, so it is assumed to be a capture.
-pub(in crate::cli) fn is_not_capture(path: &Path) -> bool {
-    peek(path, SNIFF_LEN).is_some_and(|start| !start.is_empty() && !may_be_capture(&start))
-}
-
-/// Up to `len` leading bytes of a regular file, or all that are buffered for standard input.
-pub(super) fn peek(path: &Path, len: u64) -> Option<Vec<u8>> {
-    if path == Path::new("-") {
-        // The bytes stay in the buffer shared by all readers of standard input.
-        return io::stdin().lock().fill_buf().ok().map(<[u8]>::to_vec);
-    }
-    if !path.is_file() {
-        return None;
-    }
-    let (file, mut start) = (File::open(path).ok()?, Vec::new());
-    file.take(len).read_to_end(&mut start).ok()?;
-    Some(start)
-}
 
 /// Whether a file is compressed.
 pub(in crate::cli) fn is_compressed(path: &Path) -> bool {

@@ -1,18 +1,33 @@
-//! Decides what kind of input a command was given. Only regular files and directories are
-//! inspected, so standard input and pipes are neither consumed nor waited for.
+//! Decides what kind of input a command was given, in two stages.
+//!
+//! [`Input`] tells a broker's files from traffic. It inspects only regular files and directories, so
+//! a command can reject its options without waiting for a pipe. [`Traffic`] then tells captures from
+//! dumps and pastes, and may consume standard input. [`Sniffed`] is what the first bytes reveal.
 
-use std::path::{Path, PathBuf};
+use std::{
+    fs::File,
+    io::{self, BufRead, Read},
+    path::{Path, PathBuf},
+};
 
-use super::{index_input, output::Output, segment_input};
-use crate::cli::args::{ExchangeOptions, InputArgs};
+use anyhow::anyhow;
+
+use super::{index_input, input, output::Output, paste_input, segment_input};
+use crate::cli::args::{ExchangeOptions, InputArgs, hex_argument};
+use crate::source::hextext;
 use crate::source::log_segment::{Logs, index::IndexFile};
+use crate::source::paste::DumpCapture;
+use crate::traffic::capture::{SNIFF_LEN, may_be_capture};
+
+/// Fewer bytes from a pipe may be the beginning of a capture's magic number.
+const MIN_TEXT_BYTES: usize = 4;
 
 /// The inputs of a command.
 pub(in crate::cli) enum Input<'p> {
     /// One index file or producer snapshot.
     Index(&'p Path, IndexFile),
     Logs(Logs),
-    /// Anything else, not yet opened: captures, a text dump, a paste or a live capture.
+    /// Anything else, not yet read: see [`Traffic`].
     Traffic,
 }
 
@@ -51,4 +66,113 @@ impl<'p> Input<'p> {
         }
         Ok(input)
     }
+}
+
+/// Inputs that are not a broker's files. Text has been read, since standard input cannot be read
+/// again.
+pub(in crate::cli) enum Traffic<'p> {
+    /// Files, directories, patterns and pipes, not yet opened. Opening rejects other binary data.
+    Capture(&'p [PathBuf]),
+    /// A text dump, such as `tcpdump -X` or strace output, converted to a capture.
+    Dump(&'p PathBuf, DumpCapture),
+    /// Any other text.
+    Paste(&'p PathBuf, Vec<u8>),
+}
+
+impl<'p> Traffic<'p> {
+    /// Reads the input if it is text. Fails if a dump is to be followed or is one of several inputs.
+    pub(in crate::cli) fn read(paths: &'p [PathBuf], follows: bool) -> anyhow::Result<Self> {
+        if let ([path], false) = (paths, follows) {
+            return match Sniffed::of(path) {
+                Sniffed::Text => Traffic::read_text(path),
+                _ => Ok(Traffic::Capture(paths)),
+            };
+        }
+        match paths
+            .iter()
+            .find(|path| path.is_file() && may_be_dump(path))
+        {
+            Some(path) => Err(anyhow!(
+                "{} is not a packet capture but a text dump, which must be the only input and \
+                 cannot be followed",
+                path.display()
+            )),
+            None => Ok(Traffic::Capture(paths)),
+        }
+    }
+
+    /// Like [`Traffic::read`], but also accepts hex digits in place of a file name.
+    pub(in crate::cli) fn read_with_hex(
+        paths: &'p [PathBuf],
+        follows: bool,
+    ) -> anyhow::Result<Self> {
+        match (paths, follows) {
+            ([path], false) if hex_argument::text(path).is_some() => Traffic::read_text(path),
+            _ => Traffic::read(paths, follows),
+        }
+    }
+
+    fn read_text(path: &'p PathBuf) -> anyhow::Result<Self> {
+        let text = paste_input::content(path)?;
+        Ok(match DumpCapture::convert(&text) {
+            Some(dump) => Traffic::Dump(path, dump),
+            None => Traffic::Paste(path, text),
+        })
+    }
+}
+
+/// Whether `path` is a dump or, for standard input, which is not consumed, may be one.
+pub(in crate::cli) fn may_be_dump(path: &Path) -> bool {
+    let converts = || input::read(path).is_ok_and(|text| DumpCapture::convert(&text).is_some());
+    Sniffed::of(path) == Sniffed::Text && (!path.is_file() || converts())
+}
+
+/// What the first bytes of an input reveal.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::cli) enum Sniffed {
+    /// Includes what cannot be inspected: an empty or missing file, a directory and a named pipe.
+    Capture,
+    /// A dump or a paste.
+    Text,
+    /// Bytes that no capture starts with.
+    Binary,
+    /// Hex digits in place of a file name.
+    HexArgument,
+}
+
+impl Sniffed {
+    /// Waits for the first bytes of standard input, but does not consume them.
+    pub(in crate::cli) fn of(path: &Path) -> Sniffed {
+        if hex_argument::text(path).is_some() {
+            return Sniffed::HexArgument;
+        }
+        let start = peek(path).unwrap_or_default();
+        if start.is_empty() || may_be_capture(&start) {
+            Sniffed::Capture
+        } else if start.len() >= MIN_TEXT_BYTES && hextext::is_text(&start) {
+            Sniffed::Text
+        } else {
+            Sniffed::Binary
+        }
+    }
+
+    /// Whether `decode` reads the input. It reads a dump like any paste.
+    pub(in crate::cli) fn is_paste(self) -> bool {
+        self != Sniffed::Capture
+    }
+}
+
+/// Up to [`SNIFF_LEN`] leading bytes of a regular file or of standard input.
+fn peek(path: &Path) -> Option<Vec<u8>> {
+    let mut start = Vec::new();
+    if path == Path::new("-") {
+        // The bytes stay in the buffer shared by all readers of standard input.
+        let mut stdin = io::stdin().lock();
+        let buffered = stdin.fill_buf().ok()?;
+        buffered.take(SNIFF_LEN).read_to_end(&mut start).ok()?;
+    } else if path.is_file() {
+        let file = File::open(path).ok()?;
+        file.take(SNIFF_LEN).read_to_end(&mut start).ok()?;
+    }
+    Some(start)
 }

@@ -1,7 +1,6 @@
 //! Code shared by the commands: reading inputs, indexing captures, printing, and handling signals.
 
 pub(super) mod capture_notes;
-pub(super) mod dump_input;
 pub(super) mod entity_selection;
 pub(super) mod filter;
 pub(super) mod index_input;

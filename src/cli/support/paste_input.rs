@@ -19,11 +19,6 @@ use crate::source::paste::{
 pub(in crate::cli) type ItemHandler<'a> =
     dyn FnMut(PasteItem, &mut Output) -> anyhow::Result<()> + 'a;
 
-/// Whether `path` is hex digits, or an input that is not a capture.
-pub(in crate::cli) fn is_paste(path: &Path) -> bool {
-    hex_argument::text(path).is_some() || input::is_not_capture(path)
-}
-
 /// The hex digits that were given in place of `path`, or else the content of that input.
 pub(in crate::cli) fn content(path: &Path) -> anyhow::Result<Vec<u8>> {
     match hex_argument::text(path) {

@@ -17,10 +17,7 @@ use crate::cli::{
     Outcome,
     args::{DiffArgs, InputArgs, api_spec},
     support::{
-        indexing, input,
-        output::Output,
-        paste_input::{self, PasteInput},
-        screen,
+        indexing, input, input_kind::Sniffed, output::Output, paste_input::PasteInput, screen,
     },
 };
 use crate::message::compare::differences;
@@ -101,7 +98,7 @@ pub(super) fn reject_decode_flags(args: &DiffArgs) -> anyhow::Result<()> {
 fn parse_operands(args: &DiffArgs) -> anyhow::Result<[Operand; 2]> {
     let number = |text: &std::ffi::OsString| text.to_str()?.parse::<usize>().ok();
     let path = |text: &std::ffi::OsString| PathBuf::from(text);
-    let entire_input = |text: &std::ffi::OsString| match paste_input::is_paste(Path::new(text)) {
+    let entire_input = |text: &std::ffi::OsString| match Sniffed::of(Path::new(text)).is_paste() {
         true => Operand::Paste(path(text)),
         false => Operand::Capture(path(text), None),
     };

@@ -22,7 +22,12 @@ use crate::cli::{
         ExportArgs, ExportFormat,
         exchange_numbers::{self, NumberPolicy},
     },
-    support::{dump_input, index_input, input, output::Output, paste_input, segment_input},
+    support::{
+        index_input,
+        input_kind::{self, Sniffed},
+        output::Output,
+        paste_input, segment_input,
+    },
 };
 use crate::message::redact::RedactionReport;
 use crate::platform::signals;
@@ -64,9 +69,12 @@ pub(super) fn run(
             "refusing to write {name} output to a terminal; use --output FILE"
         ));
     }
+    let paste = match inputs.as_slice() {
+        [path] if Sniffed::of(path).is_paste() => Some(path),
+        _ => None,
+    };
     // An entire uncompressed file is exported like any paste, as one tree.
-    let is_one_file = matches!(inputs.as_slice(), [path] if input::is_not_capture(path));
-    if let Some(logs) = logs.filter(|_| !is_one_file || !ranges.is_empty()) {
+    if let Some(logs) = logs.filter(|_| paste.is_none() || !ranges.is_empty()) {
         let flags = [
             ("--as", args.structure.is_some()),
             ("--api", args.api.is_some()),
@@ -86,8 +94,8 @@ pub(super) fn run(
     let needs_exchanges = !given.is_empty() || binary.is_some() || format == ExportFormat::Csv;
     match inputs.as_slice() {
         [path]
-            if (paste_input::is_paste(path) || index_input::recognise(path).is_some())
-                && !(needs_exchanges && dump_input::may_be_dump(path)) =>
+            if (paste.is_some() || index_input::recognise(path).is_some())
+                && !(needs_exchanges && input_kind::may_be_dump(path)) =>
         {
             if let Some(phrase) = given.applies_phrase() {
                 return Err(anyhow!(

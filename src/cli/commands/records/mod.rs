@@ -15,16 +15,17 @@ use crate::cli::{
     args::{ExchangeOptions, RecordsArgs},
     support::{
         capture_notes,
-        dump_input::{self, TextRecords},
         indexing::{self, Reading},
+        input_kind::Traffic,
         live_input::{self, LiveInput},
         output::Output,
-        segment_input,
+        paste_input, segment_input,
     },
 };
 use crate::message::tree::Secrecy;
 use crate::platform::signals;
 use crate::source::log_segment::{Logs, Recording};
+use crate::source::paste::PastedRecords;
 use crate::source::session::Session;
 use crate::traffic::capture::InputFiles;
 use select::{Selection, Totals};
@@ -42,8 +43,8 @@ pub(super) fn run(
     definitions: Option<&Path>,
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
-    live_input::scope(&args.live, output, |input, output| {
-        write(args, has_schemas, definitions, input, output)
+    live_input::scope(&args.live, output, |live, output| {
+        write(args, has_schemas, definitions, live, output)
     })
 }
 
@@ -51,7 +52,7 @@ fn write(
     args: &RecordsArgs,
     has_schemas: bool,
     definitions: Option<&Path>,
-    input: &mut LiveInput<'_>,
+    live: &mut LiveInput<'_>,
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
     if args.delimiter.is_some() && !args.raw {
@@ -71,17 +72,13 @@ fn write(
         sort: sort.as_ref(),
         limit: args.rows.limit.unwrap_or(usize::MAX),
     };
-    let mut logs = segment_input::open_logs(&args.inputs, &args.input.topic, output)?;
-    let mut session = None;
-    if let ([path], None, false) = (args.inputs.as_slice(), &logs, args.follow) {
-        match dump_input::open_records(path, &args.input, output)? {
-            Some(TextRecords::Capture(opened)) => session = Some(*opened),
-            Some(TextRecords::Logs(opened)) => logs = Some(opened),
-            None => {}
-        }
-    }
+    let input = open(args, output)?;
+    let logs = match &input {
+        RecordInput::Logs(logs) => Some(logs),
+        _ => None,
+    };
     let mut inputs = args.input.auxiliary.input_files(&args.inputs, definitions);
-    let segments = logs.iter().flat_map(Logs::files);
+    let segments = logs.into_iter().flat_map(Logs::files);
     inputs
         .auxiliary
         .extend(segments.map(|file| file.path.clone()));
@@ -103,22 +100,14 @@ fn write(
         has_schemas,
     };
     let mut writer = Writer::new(args, defaults, output)?;
-    let (totals, why_empty) = match &logs {
-        Some(logs) => {
+    let (totals, why_empty) = match input {
+        RecordInput::Logs(logs) => {
             let options = args.exchange_options.without(&ExchangeOptions::ROWS);
-            segment_input::accept(logs, &options, output)?;
-            let totals = writer.write_all(&LogSource::new(logs, secrecy), selection, output)?;
+            segment_input::accept(&logs, &options, output)?;
+            let totals = writer.write_all(&LogSource::new(&logs, secrecy), selection, output)?;
             (totals, format!("no records in {}", logs.name))
         }
-        None => write_capture(
-            args,
-            input,
-            session,
-            selection,
-            secrecy,
-            &mut writer,
-            output,
-        )?,
+        input => write_capture(args, live, input, selection, secrecy, &mut writer, output)?,
     };
     writer.finish(output)?;
     totals.report_losses(output);
@@ -133,11 +122,42 @@ fn write(
     Ok(Outcome::Failure)
 }
 
+/// Where the records are.
+enum RecordInput {
+    /// Log segments or pasted batches.
+    Logs(Logs),
+    /// A dump or pasted messages.
+    Text(Box<Session>),
+    /// Not opened until the options are checked, since that may start a capture program.
+    Capture,
+}
+
+fn open(args: &RecordsArgs, output: &mut Output) -> anyhow::Result<RecordInput> {
+    let topic = &args.input.topic;
+    if let Some(logs) = segment_input::open_logs(&args.inputs, topic, output)? {
+        return Ok(RecordInput::Logs(logs));
+    }
+    let traffic = match Traffic::read_with_hex(&args.inputs, args.follow)? {
+        Traffic::Capture(_) => return Ok(RecordInput::Capture),
+        Traffic::Paste(path, text) => {
+            match paste_input::records(&text, &paste_input::name(path), topic.name.as_deref())? {
+                Some(PastedRecords::Batches(logs)) => return Ok(RecordInput::Logs(logs)),
+                Some(PastedRecords::Messages(dump)) => Traffic::Dump(path, dump),
+                None if path.is_file() => return Ok(RecordInput::Capture),
+                None => Traffic::Paste(path, text),
+            }
+        }
+        dump @ Traffic::Dump(..) => dump,
+    };
+    let session = indexing::open_traffic(traffic, &args.input, Reading::default(), output)?;
+    Ok(RecordInput::Text(Box::new(session)))
+}
+
 /// Writes the records of a capture. Also returns what to say if there are none.
 fn write_capture(
     args: &RecordsArgs,
-    input: &mut LiveInput<'_>,
-    opened: Option<Session>,
+    live: &mut LiveInput<'_>,
+    input: RecordInput,
     selection: Selection<'_>,
     secrecy: Secrecy,
     writer: &mut Writer,
@@ -158,9 +178,12 @@ fn write_capture(
         follows: args.follow,
         window: args.window.for_rows().filter(|_| !needs_end),
     };
-    let session = match input.open(&args.input, reading.window, output)?.or(opened) {
-        Some(session) => session,
-        None => indexing::open_capture_or_dump(&args.inputs, &args.input, reading, output)?,
+    let session = match (live.open(&args.input, reading.window, output)?, input) {
+        (Some(session), _) => session,
+        (None, RecordInput::Text(session)) => *session,
+        (None, _) => {
+            indexing::open_traffic(Traffic::Capture(&args.inputs), &args.input, reading, output)?
+        }
     };
     // The file of `--write` exists only now.
     if let (Some(packets), Some(parquet)) = (&args.live.write, &args.parquet) {
@@ -170,7 +193,7 @@ fn write_capture(
         };
         files.check_output(parquet)?;
     }
-    input.announce(output)?;
+    live.announce(output)?;
     let mut printed = None;
     if session.capture().is_live() {
         printed = indexing::run_in_background(&session, |done| match done.wait(LIVE_THRESHOLD) {
