@@ -20,8 +20,15 @@ pub(super) struct Operand {
     pub label: String,
     /// The index of its exchange; `None` if the message is pasted, edited or from the reference.
     pub exchange: Option<usize>,
-    /// `None` until it has been decoded, and `Some(None)` if it was not captured.
-    message: Option<Option<DecodedMessage>>,
+    content: Content,
+}
+
+#[derive(Clone, Debug)]
+enum Content {
+    /// Waiting to be decoded.
+    Pending,
+    NotCaptured,
+    Decoded(Box<DecodedMessage>),
 }
 
 #[derive(Debug)]
@@ -40,7 +47,7 @@ impl Operand {
         Operand {
             label: format!("{noun} {}", idx + 1),
             exchange: Some(idx),
-            message: None,
+            content: Content::Pending,
         }
     }
 
@@ -55,8 +62,12 @@ impl Operand {
         Operand {
             label,
             exchange: None,
-            message: Some(Some(message)),
+            content: Content::Decoded(Box::new(message)),
         }
+    }
+
+    fn is_pending(&self) -> bool {
+        matches!(self.content, Content::Pending)
     }
 }
 
@@ -76,7 +87,7 @@ impl Comparison {
         let operands = self.operands.each_ref().map(|operand| Operand {
             label: operand.label.clone(),
             exchange: operand.exchange,
-            message: None,
+            content: Content::Pending,
         });
         let are_captured = operands.iter().all(|it| it.exchange.is_some());
         are_captured.then(|| Comparison::new(operands, self.side.other()))
@@ -88,36 +99,42 @@ impl Comparison {
 
     /// The next message to decode.
     pub(super) fn next_request(&mut self) -> Option<MessageId> {
-        let missing = self.operands.iter().find(|it| it.message.is_none())?;
+        let missing = self.operands.iter().find(|operand| operand.is_pending())?;
         let wanted = (missing.exchange?, self.side);
         (self.requested.replace(wanted) != Some(wanted)).then_some(wanted)
     }
 
     /// Takes a decoded message. Returns whether it was one of the two.
     pub(super) fn accept(&mut self, id: MessageId, message: Option<DecodedMessage>) -> bool {
-        let is_missing = |it: &&mut Operand| it.message.is_none() && it.exchange == Some(id.0);
-        let operand = self.operands.iter_mut().find(is_missing);
+        let mut pending = self
+            .operands
+            .iter_mut()
+            .filter(|operand| operand.is_pending());
+        let operand = pending.find(|operand| operand.exchange == Some(id.0));
         let Some(operand) = operand.filter(|_| id.1 == self.side) else {
             return false;
         };
-        (operand.message, self.requested) = (Some(message), None);
+        operand.content = match message {
+            Some(message) => Content::Decoded(Box::new(message)),
+            None => Content::NotCaptured,
+        };
+        self.requested = None;
         true
     }
 
     /// Opens both messages in `panes` and returns their differences; `None` until both are decoded.
     pub(super) fn show(&mut self, panes: &mut MessagePanes) -> Option<TableData> {
-        let labels = self.operands.each_ref().map(|it| it.label.as_str());
-        let [first, second] = self.operands.each_ref().map(|it| it.message.clone());
-        let (mut first, mut second) = match (first?, second?) {
-            (Some(first), Some(second)) => (panes.prepare(first), panes.prepare(second)),
-            (first, _) => {
-                let [label, other] = labels;
-                let label = if first.is_none() { label } else { other };
-                return Some(TableData {
-                    title: "nothing to compare".to_owned(),
-                    placeholder: format!("{label} has no {} in the capture", self.side.name()),
-                    ..TableData::default()
-                });
+        let labels = self
+            .operands
+            .each_ref()
+            .map(|operand| operand.label.as_str());
+        let [first, second] = &self.operands;
+        let [mut first, mut second] = match (&first.content, &second.content) {
+            (Content::Pending, _) | (_, Content::Pending) => return None,
+            (Content::NotCaptured, _) => return Some(self.nothing_to_compare(first)),
+            (_, Content::NotCaptured) => return Some(self.nothing_to_compare(second)),
+            (Content::Decoded(first), Content::Decoded(second)) => {
+                [first, second].map(|message| panes.prepare(DecodedMessage::clone(message)))
             }
         };
         self.differences = differences(&first.tree, &second.tree);
@@ -132,30 +149,63 @@ impl Comparison {
         Some(table)
     }
 
-    /// Moves both trees to the selected difference, or the table to the difference at the cursor.
+    fn nothing_to_compare(&self, missing: &Operand) -> TableData {
+        let (label, side) = (&missing.label, self.side.name());
+        TableData {
+            title: "nothing to compare".to_owned(),
+            placeholder: format!("{label} has no {side} in the capture"),
+            ..TableData::default()
+        }
+    }
+
+    /// Makes the table and the trees agree, following whichever has moved.
     pub(super) fn link(&mut self, table: &mut OpenTable, panes: &mut MessagePanes) {
-        let node_in = |it: &Difference, is_first| if is_first { it.from } else { it.to };
-        let is_first = panes.choice.side == Side::Request;
-        let is_row_moved = table.selected_index() != self.linked_row;
-        if !is_row_moved && let Some(id) = panes.message().map(OpenMessage::selected) {
-            let mut differences = self.differences.iter();
-            let at_cursor = differences.position(|it| node_in(it, is_first) == Some(id));
-            at_cursor.inspect(|&idx| table.select_index(idx));
+        match table.selected_index() {
+            row if row == self.linked_row => self.follow_cursor(table, panes),
+            row => self.follow_row(row, panes),
         }
-        let row = table.selected_index();
-        if std::mem::replace(&mut self.linked_row, row) == row {
-            return;
-        }
-        let difference = row.and_then(|row| self.differences.get(row));
+    }
+
+    /// Moves both trees to the difference in `row`.
+    fn follow_row(&mut self, row: Option<usize>, panes: &mut MessagePanes) {
+        self.linked_row = row;
+        let side = panes.choice.side;
         let [active, other] = panes.pair_mut();
-        let active = active.filter(|_| is_row_moved);
-        for (message, is_first) in [(active, is_first), (other, !is_first)] {
-            if let Some((message, id)) =
-                message.zip(difference.and_then(|it| node_in(it, is_first)))
-            {
-                message.select_centred(id);
-            }
+        self.select_linked_node(active, side);
+        self.select_linked_node(other, side.other());
+    }
+
+    /// Moves the table and the other tree to the difference at the cursor of the active tree.
+    fn follow_cursor(&mut self, table: &mut OpenTable, panes: &mut MessagePanes) {
+        let side = panes.choice.side;
+        let Some(cursor) = panes.message().map(OpenMessage::selected) else {
+            return;
+        };
+        let is_at_cursor = |difference: &Difference| node_on(side, difference) == Some(cursor);
+        if let Some(idx) = self.differences.iter().position(is_at_cursor) {
+            table.select_index(idx);
         }
+        if table.selected_index() != self.linked_row {
+            self.linked_row = table.selected_index();
+            let [_, other] = panes.pair_mut();
+            self.select_linked_node(other, side.other());
+        }
+    }
+
+    fn select_linked_node(&self, message: Option<&mut OpenMessage>, side: Side) {
+        let difference = self.linked_row.and_then(|row| self.differences.get(row));
+        let node = difference.and_then(|difference| node_on(side, difference));
+        if let Some((message, node)) = message.zip(node) {
+            message.select_centred(node);
+        }
+    }
+}
+
+/// The node of `difference` in one pane. The first message takes the place of the request.
+fn node_on(side: Side, difference: &Difference) -> Option<NodeId> {
+    match side {
+        Side::Request => difference.from,
+        Side::Response => difference.to,
     }
 }
 
