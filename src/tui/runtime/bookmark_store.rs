@@ -34,13 +34,29 @@ pub(super) struct BookmarkStore<'s> {
     saved: Bookmarks,
     session: Option<&'s Session>,
     first_release: Option<FirstReleaseIndex>,
-    /// The number of exchanges searched for a message that starts at a position.
-    n_searched: usize,
-    /// The same for a message that contains a position, which is the second choice.
-    n_searched_within: usize,
-    was_numbering_final: bool,
-    was_finished: bool,
-    is_done: bool,
+    phase: Phase,
+}
+
+/// How far the search for the exchanges of detached bookmarks has come.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+enum Phase {
+    /// Exchanges may still be renumbered, so nothing is searched.
+    #[default]
+    Numbering,
+    /// The search keeps up with a growing index.
+    Following(Searched),
+    /// The index is complete, and the search goes through the rest of it.
+    Finishing(Searched),
+    Done,
+}
+
+/// The number of exchanges that each of the two passes has searched.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+struct Searched {
+    /// For a message that starts at a position.
+    starting: usize,
+    /// For a message that contains a position, which is the second choice.
+    containing: usize,
 }
 
 impl<'s> BookmarkStore<'s> {
@@ -96,20 +112,22 @@ impl<'s> BookmarkStore<'s> {
 
     /// Whether [`Self::advance`] has work that does not depend on more input.
     pub(super) fn is_busy(&self) -> bool {
-        self.was_finished && !self.is_done
+        matches!(self.phase, Phase::Finishing(_))
     }
 
     /// Attaches the bookmarks whose exchanges have been indexed. Returns whether `app` changed.
     pub(super) fn advance(&mut self, app: &mut App) -> bool {
-        let is_ready = |session: &&Session| !self.is_done && session.is_numbering_final();
+        let is_ready =
+            |session: &&Session| self.phase != Phase::Done && session.is_numbering_final();
         let Some(session) = self.session.filter(is_ready) else {
             return false;
         };
         let bookmarks = app.bookmarks_mut();
-        let is_first_call = !std::mem::replace(&mut self.was_numbering_final, true);
+        let is_first_call = self.phase == Phase::Numbering;
         if is_first_call {
             // Exchanges may have been renumbered since the user bookmarked them.
             bookmarks.detach_all();
+            self.phase = Phase::Following(Searched::default());
         }
         if let Some(first_release) = &self.first_release {
             if !first_release.migrate(bookmarks) {
@@ -118,37 +136,52 @@ impl<'s> BookmarkStore<'s> {
             self.first_release = None;
         }
         let n_detached = bookmarks.n_detached();
-        self.is_done = n_detached == 0 || self.search(session, bookmarks);
+        self.phase = match n_detached {
+            0 => Phase::Done,
+            _ => self.phase.search(session, bookmarks),
+        };
+        let is_done = self.phase == Phase::Done;
         let n_left = bookmarks.n_detached();
-        if self.is_done && n_left > 0 {
+        if is_done && n_left > 0 {
             app.notify(format!(
                 "bookmarks without a matching exchange: {n_left}; they stay in the file"
             ));
         }
-        is_first_call || self.is_done || n_left != n_detached
+        is_first_call || is_done || n_left != n_detached
     }
+}
 
-    /// Searches the next batch of exchanges. Returns whether there will be no more.
-    fn search(&mut self, session: &Session, bookmarks: &mut Bookmarks) -> bool {
+impl Phase {
+    /// Searches the next batch of exchanges, and returns the phase that follows.
+    fn search(self, session: &Session, bookmarks: &mut Bookmarks) -> Phase {
         let progress = session.progress();
-        if progress.finished && !std::mem::replace(&mut self.was_finished, true) {
+        let mut searched = match self {
+            Phase::Numbering | Phase::Done => return self,
             // Responses may have been added to the exchanges that were searched.
-            self.n_searched_within = 0;
-        }
+            Phase::Following(searched) if progress.finished => Searched {
+                containing: 0,
+                ..searched
+            },
+            Phase::Following(searched) | Phase::Finishing(searched) => searched,
+        };
         let index = session.index();
         let next_batch = |n_searched: &mut usize| {
             let batch = *n_searched..index.len().min(*n_searched + SEARCH_BATCH);
             *n_searched = batch.end;
             batch
         };
-        if self.n_searched < index.len() {
-            let batch = next_batch(&mut self.n_searched);
+        if searched.starting < index.len() {
+            let batch = next_batch(&mut searched.starting);
             attach(bookmarks, &index, batch, Position::starts);
         } else if progress.finished || progress.done >= progress.total {
-            let batch = next_batch(&mut self.n_searched_within);
+            let batch = next_batch(&mut searched.containing);
             attach(bookmarks, &index, batch, Position::is_in);
         }
-        progress.finished && self.n_searched_within == index.len()
+        match progress.finished {
+            false => Phase::Following(searched),
+            true if searched.containing == index.len() => Phase::Done,
+            true => Phase::Finishing(searched),
+        }
     }
 }
 
