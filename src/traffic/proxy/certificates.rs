@@ -9,7 +9,7 @@ use p12_keystore::Pkcs12Archive;
 use rustls::client::ResolvesClientCert;
 use rustls::crypto::CryptoProvider;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName, pem::PemObject};
-use rustls::sign::CertifiedKey;
+use rustls::sign::{CertifiedKey, SigningKey};
 use rustls::{ClientConfig, ClientConnection, InconsistentKeys, RootCertStore, SignatureScheme};
 use rustls_platform_verifier::BuilderVerifierExt;
 
@@ -50,7 +50,7 @@ impl TlsSettings {
         };
         let identity = options
             .certificate
-            .map(|it| identity(it, options.key, &provider));
+            .map(|path| identity(path, options.key, &provider));
         Ok(TlsSettings {
             config: builder.with_no_client_auth(),
             identity: identity.transpose()?.map(Arc::new),
@@ -71,19 +71,26 @@ impl TlsSettings {
         let mut config = self.config.clone();
         // A resumed session would skip the certificates, and brokers on one host share a name.
         config.resumption = rustls::client::Resumption::disabled();
-        config.client_auth_cert_resolver =
-            Arc::new(Identity(self.identity.clone(), Arc::clone(is_lacking)));
+        config.client_auth_cert_resolver = Arc::new(Identity {
+            key: self.identity.clone(),
+            is_lacking: Arc::clone(is_lacking),
+        });
         ClientConnection::new(Arc::new(config), name).map_err(|error| error.to_string())
     }
 }
 
+/// Answers a broker's request for a client certificate.
 #[derive(Debug)]
-struct Identity(Option<Arc<CertifiedKey>>, Arc<AtomicBool>);
+struct Identity {
+    key: Option<Arc<CertifiedKey>>,
+    /// Set if a broker asks and there is no key.
+    is_lacking: Arc<AtomicBool>,
+}
 
 impl ResolvesClientCert for Identity {
     fn resolve(&self, _: &[&[u8]], _: &[SignatureScheme]) -> Option<Arc<CertifiedKey>> {
-        self.1.store(self.0.is_none(), Ordering::Relaxed);
-        self.0.clone()
+        self.is_lacking.store(self.key.is_none(), Ordering::Relaxed);
+        self.key.clone()
     }
 
     fn has_certs(&self) -> bool {
@@ -93,7 +100,7 @@ impl ResolvesClientCert for Identity {
 
 fn roots(path: &Path) -> Result<RootCertStore, String> {
     let mut roots = RootCertStore::empty();
-    match roots.add_parsable_certificates(read(path)?.0) {
+    match roots.add_parsable_certificates(read(path)?.certificates) {
         (0, _) => Err(format!("{} has no CA certificate", path.display())),
         _ => Ok(roots),
     }
@@ -104,41 +111,62 @@ fn identity(
     key_path: Option<&Path>,
     provider: &CryptoProvider,
 ) -> Result<CertifiedKey, String> {
-    let (mut chain, own_key) = read(path)?;
-    let key = key_path.map_or(Ok(own_key), |path| read(path).map(|(_, key)| key))?;
+    let own = read(path)?;
+    let key = match key_path {
+        Some(key_path) => read(key_path)?.key,
+        None => own.key,
+    };
     let (name, key_name) = (path.display(), key_path.unwrap_or(path).display());
     let key =
         key.ok_or_else(|| format!("{key_name} has no private key; name it with --tls-key"))?;
     let key = provider.key_provider.load_private_key(key);
     let key = key.map_err(|error| format!("cannot use the key in {key_name}: {error}"))?;
-    // The key's own certificate goes first. A version 1 certificate cannot be compared.
-    let rank =
-        |it: &CertificateDer<'static>| match CertifiedKey::new(vec![it.clone()], Arc::clone(&key))
-            .keys_match()
-        {
-            Ok(()) => 0,
-            Err(rustls::Error::InconsistentKeys(InconsistentKeys::KeyMismatch)) => 2,
-            Err(_) => 1,
-        };
-    chain.sort_by_key(rank);
-    match chain.first().map(rank) {
-        Some(0 | 1) => Ok(CertifiedKey::new(chain, key)),
-        _ => Err(format!(
+    // The key's own certificate goes first.
+    let mut chain = own.certificates;
+    chain.sort_by_key(|certificate| KeyMatch::of(certificate, &key));
+    match chain.first().map(|first| KeyMatch::of(first, &key)) {
+        Some(KeyMatch::Same | KeyMatch::Unknown) => Ok(CertifiedKey::new(chain, key)),
+        Some(KeyMatch::Different) | None => Err(format!(
             "{name} has no certificate for the key in {key_name}"
         )),
     }
 }
 
-type Contents = (Vec<CertificateDer<'static>>, Option<PrivateKeyDer<'static>>);
+/// Whether a certificate is for a private key. The best match sorts first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum KeyMatch {
+    Same,
+    /// A version 1 certificate cannot be compared.
+    Unknown,
+    Different,
+}
 
-/// The certificates and the first private key in a file.
+impl KeyMatch {
+    fn of(certificate: &CertificateDer<'static>, key: &Arc<dyn SigningKey>) -> KeyMatch {
+        match CertifiedKey::new(vec![certificate.clone()], Arc::clone(key)).keys_match() {
+            Ok(()) => KeyMatch::Same,
+            Err(rustls::Error::InconsistentKeys(InconsistentKeys::KeyMismatch)) => {
+                KeyMatch::Different
+            }
+            Err(_) => KeyMatch::Unknown,
+        }
+    }
+}
+
+/// What a PEM or PKCS#12 file holds.
+struct Contents {
+    certificates: Vec<CertificateDer<'static>>,
+    /// The first private key.
+    key: Option<PrivateKeyDer<'static>>,
+}
+
 fn read(path: &Path) -> Result<Contents, String> {
     let name = path.display();
     let bytes = File::open(path).and_then(|file| read_limited(file, MAX_TEXT_BYTES));
     let bytes = bytes.map_err(|error| format!("cannot read {name}: {error}"))?;
     if let Some(text) = decode_text(&bytes)
         .ok()
-        .filter(|it| it.contains("-----BEGIN "))
+        .filter(|text| text.contains("-----BEGIN "))
     {
         if text.contains("ENCRYPTED") {
             return Err(format!(
@@ -150,10 +178,10 @@ fn read(path: &Path) -> Result<Contents, String> {
             CertificateDer::pem_slice_iter(text.as_bytes()).collect::<Result<_, _>>();
         let certificates =
             certificates.map_err(|error| format!("{name} is invalid PEM: {error}"))?;
-        return Ok((
+        return Ok(Contents {
             certificates,
-            PrivateKeyDer::from_pem_slice(text.as_bytes()).ok(),
-        ));
+            key: PrivateKeyDer::from_pem_slice(text.as_bytes()).ok(),
+        });
     }
     if bytes.starts_with(&JKS_MAGIC) {
         return Err(format!(
@@ -172,8 +200,8 @@ fn read(path: &Path) -> Result<Contents, String> {
         .iter()
         .map(|bag| bag.cert.as_der().to_vec().into());
     let key = archive.keys.first().map(|bag| bag.key.as_der().to_vec());
-    Ok((
-        certificates.collect(),
-        key.map(|key| PrivateKeyDer::Pkcs8(key.into())),
-    ))
+    Ok(Contents {
+        certificates: certificates.collect(),
+        key: key.map(|key| PrivateKeyDer::Pkcs8(key.into())),
+    })
 }
