@@ -88,19 +88,44 @@ impl fmt::Display for SchemaId {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Framing<'a> {
     pub id: SchemaId,
-    /// The bytes after the id. For Protobuf they start with the message type. In Apicurio's
-    /// headers, they are the name of that type.
-    pub rest: Cursor<'a>,
+    pub(super) rest: Rest<'a>,
     pub(super) kind: FramingKind,
-    pub(super) is_in_header: bool,
-    /// Whether `rest` is a zlib stream.
+    /// Whether the data is a zlib stream.
     pub(super) is_compressed: bool,
+}
+
+/// What accompanies a schema id, which depends on where the id is.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Rest<'a> {
+    /// After a prefix: the data. For Protobuf it starts with the message type.
+    Data(Cursor<'a>),
+    /// In Confluent's header: the indexes of a Protobuf message type, or nothing.
+    MessageIndexes(Cursor<'a>),
+    /// In Apicurio's headers: the name of a Protobuf message type, or nothing.
+    TypeName(&'a [u8]),
+}
+
+/// Bytes that start with Confluent's prefix.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Prefixed<'a> {
+    pub id: SchemaId,
+    /// The bytes after the id.
+    pub rest: Cursor<'a>,
+}
+
+impl<'a> Prefixed<'a> {
+    /// The message indexes and the data after them, if that looks like Protobuf.
+    pub(crate) fn as_protobuf(&self) -> Option<(Vec<usize>, &'a [u8])> {
+        indexed_protobuf(self.rest)
+    }
 }
 
 impl<'a> Framing<'a> {
     /// Reads Confluent's prefix from the start of a key, value or header value.
-    pub(crate) fn parse(bytes: &'a [u8]) -> Option<Framing<'a>> {
-        Framing::of_prefix(bytes).filter(|framing| framing.kind == FramingKind::Confluent)
+    pub(crate) fn parse(bytes: &'a [u8]) -> Option<Prefixed<'a>> {
+        let framing = Framing::of_prefix(bytes)?;
+        let (id, rest) = (framing.id, framing.data()?);
+        (framing.kind == FramingKind::Confluent).then_some(Prefixed { id, rest })
     }
 
     /// Reads a prefix of any kind. Apicurio's with a 4-byte id is the same as Confluent's.
@@ -132,9 +157,8 @@ impl<'a> Framing<'a> {
         };
         (id != SchemaId::Long(0)).then_some(Framing {
             id,
-            rest,
+            rest: Rest::Data(rest),
             kind,
-            is_in_header: false,
             is_compressed,
         })
     }
@@ -168,55 +192,54 @@ impl<'a> Framing<'a> {
             }
         }
         let [confluent, content_id, global_id, type_name] = values;
-        if let Some(framing) = confluent.and_then(Framing::parse) {
+        if let Some(Prefixed { id, rest }) = confluent.and_then(Framing::parse) {
             return Some(Framing {
-                is_in_header: true,
-                ..framing
+                id,
+                rest: Rest::MessageIndexes(rest),
+                kind: FramingKind::Confluent,
+                is_compressed: false,
             });
         }
         let id = |value: Option<&[u8]>| u64::from_be_bytes(value?.try_into().ok()?).try_into().ok();
         let content_id = id(content_id).map(SchemaId::Number);
         Some(Framing {
             id: content_id.or(id(global_id).map(SchemaId::Long))?,
-            rest: Cursor::new(type_name.unwrap_or_default(), BufferId::FRAME),
+            rest: Rest::TypeName(type_name.unwrap_or_default()),
             kind: FramingKind::Apicurio,
-            is_in_header: true,
             is_compressed: false,
         })
     }
 
     /// This framing as one of `kind`, if it can be.
     pub(super) fn as_kind(self, kind: FramingKind) -> Option<Framing<'a>> {
-        let is_shared = matches!(self.id, SchemaId::Number(_)) && !self.is_in_header;
+        let is_shared = matches!(self.id, SchemaId::Number(_)) && self.data().is_some();
         (self.kind == kind || is_shared && kind == FramingKind::Apicurio)
             .then_some(Framing { kind, ..self })
     }
 
-    /// The message indexes after Confluent's prefix and the data after them, if that looks like
-    /// Protobuf.
-    pub(crate) fn as_protobuf(&self) -> Option<(Vec<usize>, &'a [u8])> {
-        let mut data = self.rest;
-        let indexes = message_indexes(&mut data).ok()?;
-        let is_usual = indexes.len() <= 8 && indexes.iter().all(|&idx| idx < 1000);
-        (is_usual && super::protobuf::is_plausible(data.rest())).then(|| (indexes, data.rest()))
+    /// The bytes after a prefix; `None` if the id is in a header.
+    pub(super) fn data(&self) -> Option<Cursor<'a>> {
+        match self.rest {
+            Rest::Data(data) => Some(data),
+            Rest::MessageIndexes(_) | Rest::TypeName(_) => None,
+        }
     }
 
     /// Reads the type of a Protobuf message, from the header or from the start of `data`.
     pub(super) fn selector(&self, data: &mut Cursor<'_>) -> Result<Selector, WalkError> {
-        let mut header = self.rest;
-        match (self.kind, self.is_in_header, header.left()) {
-            (FramingKind::Glue, ..) => {
+        match (self.kind, self.rest) {
+            (FramingKind::Glue, _) => {
                 let idx = read(data, "message index", Cursor::uvarint)?;
                 Ok(Selector::Sorted(idx as usize))
             }
-            (FramingKind::Confluent, true, 0) => Ok(Selector::first()),
-            (FramingKind::Confluent, true, _) => {
-                message_indexes(&mut header).map(Selector::Indexes)
+            (_, Rest::MessageIndexes(indexes)) if indexes.left() == 0 => Ok(Selector::first()),
+            (_, Rest::MessageIndexes(mut indexes)) => {
+                message_indexes(&mut indexes).map(Selector::Indexes)
             }
-            (_, true, 1..) => Ok(Selector::Name(
-                String::from_utf8_lossy(header.rest()).into_owned(),
-            )),
-            (kind, ..) => {
+            (_, Rest::TypeName(name @ [_, ..])) => {
+                Ok(Selector::Name(String::from_utf8_lossy(name).into_owned()))
+            }
+            (kind, Rest::Data(_) | Rest::TypeName([])) => {
                 // Apicurio writes a name, indexes, both or neither. No message starts with a byte
                 // below 8, which is the tag of field 0.
                 let name = message_name(data);
@@ -229,6 +252,13 @@ impl<'a> Framing<'a> {
             }
         }
     }
+}
+
+/// The message indexes at the start of `data` and the bytes after them, if that looks like Protobuf.
+pub(super) fn indexed_protobuf(mut data: Cursor<'_>) -> Option<(Vec<usize>, &[u8])> {
+    let indexes = message_indexes(&mut data).ok()?;
+    let is_usual = indexes.len() <= 8 && indexes.iter().all(|&idx| idx < 1000);
+    (is_usual && super::protobuf::is_plausible(data.rest())).then(|| (indexes, data.rest()))
 }
 
 /// Reads the path of a message type within its `.proto` file. A single 0 means the first type.

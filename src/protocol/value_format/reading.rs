@@ -6,7 +6,7 @@ use flate2::bufread::ZlibDecoder;
 
 use super::{
     field::{Content, Field},
-    framing::{Framing, FramingKind, SchemaId},
+    framing::{Framing, FramingKind, Rest, SchemaId, indexed_protobuf},
     json, limits,
     projection::Projection,
     protobuf::{self, Selector},
@@ -107,7 +107,7 @@ pub(super) struct Reading<'a> {
 impl<'a> Reading<'a> {
     pub(super) fn new(subject: Subject<'a>, framing: Option<Framing<'a>>, is_stated: bool) -> Self {
         let compressed = framing.filter(|framing| framing.is_compressed);
-        let inflated = compressed.map(|framing| inflate(framing.rest.rest()));
+        let inflated = compressed.and_then(|framing| Some(inflate(framing.data()?.rest())));
         Reading {
             subject,
             framing,
@@ -164,7 +164,7 @@ impl<'a> Reading<'a> {
         Decoded {
             framing: self.framing.map_or(FramingKind::None, |found| found.kind),
             schema_id: self.framing.map(|framing| framing.id),
-            id_len: self.prefix().map_or(0, |prefix| prefix.rest.at()),
+            id_len: self.after_prefix().map_or(0, |data| data.at()),
             inflated: self.inflated.clone().unwrap_or_default(),
             data_at: self.content().at(),
             is_stated: self.is_stated,
@@ -208,7 +208,7 @@ impl<'a> Reading<'a> {
         let framing = self.framing?;
         if self.looks_like_protobuf(framing) {
             return Some(Decoded {
-                is_guess: !framing.is_in_header,
+                is_guess: framing.data().is_some(),
                 ..without_schema(Schema::ProtobufWire)
             });
         }
@@ -219,33 +219,35 @@ impl<'a> Reading<'a> {
     }
 
     fn looks_like_protobuf(&self, framing: Framing<'_>) -> bool {
-        if framing.is_in_header {
-            // Only Protobuf has anything beside the id.
-            return framing.rest.left() > 0;
-        }
+        // In a header, only Protobuf has anything beside the id.
+        let after_prefix = match framing.rest {
+            Rest::MessageIndexes(indexes) => return indexes.left() > 0,
+            Rest::TypeName(name) => return !name.is_empty(),
+            Rest::Data(data) => data,
+        };
         let mut data = self.content();
         match (framing.id, framing.selector(&mut data)) {
             (SchemaId::Fingerprint(_), _) => false,
             (_, Ok(Selector::Name(_))) => true,
-            (SchemaId::Guid(_), _) => framing.as_protobuf().is_some(),
+            (SchemaId::Guid(_), _) => indexed_protobuf(after_prefix).is_some(),
             _ if self.may_be_unframed() => false,
             // Too much Avro starts like any other index.
             (SchemaId::Version(_), selector) => {
                 matches!(selector, Ok(Selector::Sorted(0))) && protobuf::is_plausible(data.rest())
             }
-            _ => framing.as_protobuf().is_some(),
+            _ => indexed_protobuf(after_prefix).is_some(),
         }
     }
 
-    fn prefix(&self) -> Option<Framing<'a>> {
-        self.framing.filter(|framing| !framing.is_in_header)
+    fn after_prefix(&self) -> Option<Cursor<'a>> {
+        self.framing?.data()
     }
 
     /// The bytes after any schema id, decompressed.
     fn content(&self) -> Cursor<'_> {
-        match (&self.inflated, self.prefix()) {
+        match (&self.inflated, self.after_prefix()) {
             (Ok(Some(inflated)), _) => Cursor::new(inflated, BufferId::FRAME),
-            (_, Some(prefix)) => prefix.rest,
+            (_, Some(data)) => data,
             (_, None) => Cursor::new(self.subject.bytes, BufferId::FRAME),
         }
     }
