@@ -251,7 +251,7 @@ fn tiny_records_and_headers_count_towards_the_limit() {
 }
 
 #[test]
-fn many_empty_compressed_frames_decode_in_bounded_time() {
+fn many_empty_compressed_frames_cause_at_most_one_problem() {
     let gzip = compress(Codec::Gzip, b"").repeat(50_000);
     let lz4 = compress(Codec::Lz4, b"").repeat(50_000);
     let mut snappy = b"\x82SNAPPY\0\0\0\0\x01\0\0\0\x01".to_vec();
@@ -261,7 +261,11 @@ fn many_empty_compressed_frames_decode_in_bounded_time() {
         let mut batch = Batch::new(0, 0);
         batch.attributes = number(codec);
         batch.records = records;
-        counted(&batch.bytes());
+        let count = counted(&batch.bytes());
+        // Empty zstd frames are cheap enough to be read to the end.
+        let expected = Vec::from_iter((codec != Codec::Zstd).then_some(Code::Bound));
+        assert_eq!(count.codes, expected, "{codec}");
+        assert!(count.nodes < 100, "{codec} {}", count.nodes);
     }
 }
 
