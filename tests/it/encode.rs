@@ -229,7 +229,10 @@ proptest! {
         // encode.
         let mut rng = Rng(seed);
         for bytes in [uncompressed_batch().bytes(), [legacy_message(0), legacy_message(1)].concat()] {
-            for _ in 0..20 {
+            let mut n_compared = 0;
+            let mut attempts = 0..1000;
+            while n_compared < 10 {
+                prop_assert!(attempts.next().is_some(), "only {n_compared} cases were compared");
                 let mut bytes = bytes.clone();
                 for _ in 0..flips {
                     let at = rng.below(bytes.len() as u64) as usize;
@@ -242,6 +245,7 @@ proptest! {
                     && json.as_array().unwrap().iter().all(is_uncompressed)
                 {
                     prop_assert_eq!(&again, &bytes, "{}", json);
+                    n_compared += 1;
                 }
             }
         }
