@@ -2,17 +2,21 @@
 
 use kafscope::{
     schema::{ApiKey, Catalogue, Direction},
-    session::{Input, Options, SchemaSummariser, Session},
-    tui::{Effect, Msg, SessionSource},
+    session::{Input, Options, SchemaSummariser, Session as Capture},
+    tui::{Effect, EmptySource, Msg, SessionSource},
 };
 use ratatui::style::Modifier;
 
-use crate::tui_tree::{Tui, tree_rows};
+use crate::{
+    tui_records::shop,
+    tui_screens::Session,
+    tui_tree::{Tui, tree_rows},
+};
 
 fn cluster(width: u16, height: u16) -> Tui {
     let inputs = [Input::named("samples/cluster.pcap.zst")];
     let session = Box::leak(Box::new(
-        Session::open(&inputs, Options::default()).unwrap(),
+        Capture::open(&inputs, Options::default()).unwrap(),
     ));
     session.run(&mut SchemaSummariser::new(Catalogue::current()));
     Tui::on(
@@ -163,4 +167,83 @@ fn pastes_are_compared_with_each_other_and_with_a_layout() {
     tui.run("diff 1 2").find("paste 1 -> paste 2: 1 difference");
     tui.press("q X").run("layout ApiVersions:0").press("X");
     tui.find("paste 2 -> layout of ApiVersions 0 request: 2 differences");
+}
+
+#[test]
+fn general_keys_work_on_every_screen() {
+    // Each screen, the keys that lead there, and the keys to which it gives another meaning.
+    let screens = [
+        ("exchanges", "g", ""),
+        ("message", "<enter>", ""),
+        ("pastes", "V", ""),
+        ("table", "S", ""),
+        ("records", "R", "R"),
+        ("pager", "N", "N"),
+        ("pager over pastes", "V N", "N"),
+        ("layout", "Y", "N"),
+        ("wire diagram", "W", "N"),
+        ("schema", "Z", "N"),
+        ("segments", "K", ""),
+        ("comparison", "X j X g", ""),
+    ];
+    let traffic = shop();
+    let after = |keys: &str| {
+        let mut tui = Tui::open(&traffic, 140, 40);
+        paste(&mut tui, "0000000a 0012 0000 00000001 0000");
+        tui.press("1 <esc>").find("exchange 1 of");
+        tui.press(keys);
+        tui
+    };
+    // The first word of its heading identifies a view.
+    let view_after = |keys: &str| {
+        let heading = after(keys).session.heading();
+        let mut words = heading.split(|c: char| !c.is_alphabetic());
+        words.find(|word| !word.is_empty()).unwrap().to_owned()
+    };
+    for (screen, path, own_keys) in screens {
+        assert_eq!(
+            after(path).session.press("<ctrl-z>"),
+            Effect::Suspend,
+            "{screen}"
+        );
+        for key in ["R", "V", "N", "C"] {
+            let shown = view_after(&format!("{path} {key}"));
+            let is_general = shown == view_after(key);
+            assert_eq!(
+                is_general,
+                !own_keys.contains(key),
+                "{key} in {screen}: {shown}"
+            );
+        }
+    }
+    assert_eq!(after("?").session.press("<ctrl-z>"), Effect::Suspend);
+}
+
+#[test]
+fn general_keys_work_on_the_start_screen() {
+    let start = || Session::on(EmptySource, 120, 40);
+    assert_eq!(start().press("<ctrl-z>"), Effect::Suspend);
+    for (key, expected) in [
+        ("R", "cannot list records"),
+        ("V", ":decode"),
+        ("N", "no capture is open"),
+        ("A", "ApiVersions"),
+    ] {
+        let mut tui = start();
+        tui.press(key);
+        let screen = tui.screen(120, 40);
+        assert!(screen.contains(expected), "{key}\n{screen}");
+    }
+}
+
+#[test]
+fn returning_to_the_pastes_keeps_the_selected_one() {
+    let mut tui = Tui::open(&shop(), 140, 40);
+    paste(&mut tui, "0000000a 0012 0000 00000001 0000");
+    paste(&mut tui, "0000000b 0012 0000 00000001 0001 61");
+    let selected = tui.session.heading();
+    for keys in ["N V", "S V", "Y V"] {
+        assert_eq!(tui.press(keys).session.heading(), selected, "{keys}");
+    }
+    assert_ne!(tui.press("V").session.heading(), selected);
 }

@@ -202,3 +202,17 @@ fn routine_traffic_is_hidden_in_records_and_tables() {
     tui.press("H");
     assert_shows(&tui, "row 1 of 5");
 }
+
+#[test]
+fn general_keys_work_on_the_list_of_batches() {
+    let mut terminal = Terminal::start(&[OFFSETS], 80, 24);
+    terminal.wait_for("batch 1 of");
+    for (keys, expected) in [
+        ("V", "nothing has been pasted"),
+        ("R", "record 1 of"),
+        ("RA", "Produce"),
+    ] {
+        terminal.send(keys);
+        terminal.wait_for(expected);
+    }
+}

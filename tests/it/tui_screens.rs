@@ -316,6 +316,7 @@ impl<E: Exchanges> Session<E> {
                 "<ctrl-p>" => (KeyCode::Char('p'), KeyModifiers::CONTROL),
                 "<ctrl-u>" => (KeyCode::Char('u'), KeyModifiers::CONTROL),
                 "<ctrl-r>" => (KeyCode::Char('r'), KeyModifiers::CONTROL),
+                "<ctrl-z>" => (KeyCode::Char('z'), KeyModifiers::CONTROL),
                 "<shift-right>" => (KeyCode::Right, KeyModifiers::SHIFT),
                 "<shift-left>" => (KeyCode::Left, KeyModifiers::SHIFT),
                 "<ctrl-c>" => (KeyCode::Char('c'), KeyModifiers::CONTROL),

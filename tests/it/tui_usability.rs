@@ -6,7 +6,7 @@ use kafscope::{
     query::Filter,
     schema::Catalogue,
     session::{Exchange, Input, Options, SchemaSummariser, Session as Capture},
-    tui::{Config, Msg, SessionSource, Theme},
+    tui::{App, Config, EmptySource, Msg, SessionSource, Theme},
 };
 use ratatui::{
     crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEventKind},
@@ -230,10 +230,7 @@ fn new_keys_yield_to_an_existing_configuration() {
     let capture = open(MALFORMED);
     let mut tui = tui(&capture, 200);
     let config = Config::read("config.toml", "[keys]\nbottom = \"M\"\ntop = \"I\"\n");
-    let app = std::mem::replace(
-        &mut tui.app,
-        kafscope::tui::App::new(String::new(), 0, 0, false),
-    );
+    let app = std::mem::replace(&mut tui.app, App::new(String::new(), 0, 0, false));
     tui.app = app.configured(config, Theme::Plain);
     tui.press("M");
     assert_has(&row(&tui, 200, 2), "exchange 21 of 21");
@@ -338,5 +335,23 @@ fn usage_mistakes_get_the_working_command() {
         ["error", "3", "--value-schema=json"],
     ] {
         assert_eq!(kafscope(&args, "").status, 0);
+    }
+}
+
+#[test]
+fn only_the_keys_of_the_first_release_conflict_with_a_configuration() {
+    let conflicts = |action: &str, key: char| {
+        let config = Config::read("config.toml", &format!("[keys]\n{action} = \"{key}\"\n"));
+        let mut tui = Session::on(EmptySource, 200, 24);
+        tui.app = App::new(String::new(), 200, 24, false).configured(config, Theme::Plain);
+        tui.screen(200, 24).contains("is bound to both")
+    };
+    for action in ["bottom", "records", "wire-diagram", "mark-time"] {
+        for key in "RJHKXWZYIM12345678".chars() {
+            assert!(!conflicts(action, key), "{action} = {key}");
+        }
+        for key in "qSCUTPANVf".chars() {
+            assert!(conflicts(action, key), "{action} = {key}");
+        }
     }
 }

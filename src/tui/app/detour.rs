@@ -321,7 +321,7 @@ impl App {
 
 // The keys within a detour.
 impl App {
-    pub(super) fn perform_in_detour(&mut self, action: Action) -> Effect {
+    pub(super) fn perform_in_detour(&mut self, action: Action) -> Option<Effect> {
         let is_linked = self.screen() == Screen::Linked;
         let is_in_table = self.layout.focus == Pane::Exchanges;
         match action {
@@ -329,7 +329,7 @@ impl App {
             Action::Back if is_linked && !is_in_table => self.layout.focus = Pane::Exchanges,
             Action::Back | Action::Quit | Action::Earlier => {
                 self.end_detour();
-                return self.redecode_if_pending();
+                return Some(self.redecode_if_pending());
             }
             Action::NextHit => self.find_in_detour(Step::Forward),
             Action::PreviousHit => self.find_in_detour(Step::Back),
@@ -357,23 +357,20 @@ impl App {
             | Action::Sort
             | Action::OrderByColumn
             | Action::ColumnLeft
-            | Action::ColumnRight => self.tables.perform(action, self.areas().exchanges),
+            | Action::ColumnRight => {
+                self.tables.perform(action, self.areas().exchanges);
+            }
             _ if action.is_move() && is_in_table => {
                 self.tables.perform(action, self.areas().exchanges);
             }
-            Action::NextProblem
-            | Action::PreviousProblem
-            | Action::Notes
-            | Action::Show(_)
-            | Action::Records
-            | Action::Suspend => return self.perform_in_panes(action),
+            Action::NextProblem | Action::PreviousProblem => return self.perform_in_panes(action),
             _ if action.is_move() => return self.perform_in_panes(action),
             _ => {
                 let effect = self.perform_on_screen(action);
-                return effect.unwrap_or_else(|| self.perform_on_message(action));
+                return effect.or_else(|| self.perform_on_message(action));
             }
         }
-        Effect::None
+        Some(Effect::None)
     }
 
     /// Searches the table or the message, whichever has the focus.

@@ -49,9 +49,7 @@ impl App {
                 .map(|tab| SummaryClick::Perform(Action::Tab(tab))),
         };
         match click {
-            Some(SummaryClick::Perform(Action::HideRoutine)) => {
-                self.perform_in_panes(Action::HideRoutine)
-            }
+            Some(SummaryClick::Perform(Action::HideRoutine)) => self.toggle_routine(),
             Some(SummaryClick::Perform(action)) => self.perform(action),
             Some(SummaryClick::Period(origin, idx)) => {
                 let base = self.list.filter_without_range();

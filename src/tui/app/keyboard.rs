@@ -120,43 +120,50 @@ impl App {
         Effect::None
     }
 
+    /// Offers `action` to the overlay, then to the screen, and then gives it its general meaning.
     pub(super) fn perform(&mut self, action: Action) -> Effect {
-        if let Some(overlay) = &mut self.overlay {
+        if let Some(overlay) = self.overlay.as_mut().filter(|_| action != Action::Suspend) {
             let ui = DrawContext::new(self.theme, &self.keymap, &self.layout);
             let event = overlay.perform(ui, action);
             return self.on_overlay_event(event);
         }
-        if let Some(effect) = self.perform_on_rows(action) {
-            return effect;
-        }
-        if let Some(effect) = self.perform_for_detour(action) {
-            return effect;
-        }
+        (self.perform_on_rows(action))
+            .or_else(|| self.perform_for_detour(action))
+            .or_else(|| self.perform_in_screen(action))
+            .unwrap_or_else(|| self.perform_anywhere(action))
+    }
+
+    /// Handles the actions that work on every screen that has no meaning of its own for them.
+    fn perform_anywhere(&mut self, action: Action) -> Effect {
         match action {
+            Action::Suspend => return Effect::Suspend,
             Action::Help => self.overlay = Some(Overlay::help()),
             Action::NextTheme => {
                 self.theme = self.theme.next();
                 self.notify(format!("theme: {}", self.theme.name()));
             }
-            Action::Tab(tab) => return self.show_tab(tab),
-            Action::Next(Target::Error | Target::Problem)
-                if self.current_tab() != Tab::Exchanges && self.has_capture() =>
-            {
-                self.show_tab(Tab::Exchanges);
-                return self.perform_in_panes(action);
-            }
-            Action::Search if self.screen() == Screen::Records => {
-                self.open_prompt(PromptKind::RecordSearch, "")
-            }
             Action::Search => self.open_prompt(PromptKind::Search, ""),
             Action::Command => self.open_prompt(PromptKind::Command, ""),
-            _ => return self.perform_in(self.screen(), action),
+            Action::Tab(tab) => return self.show_tab(tab),
+            Action::Records => self.show_records(None),
+            Action::Pasted => return self.show_pasted(),
+            Action::Notes => return self.open_view(View::Notes),
+            Action::Show(shortcut) => return self.open_view(shortcut.into()),
+            _ => {}
         }
         Effect::None
     }
 
-    fn perform_in(&mut self, screen: Screen, action: Action) -> Effect {
-        match screen {
+    /// Handles the actions of the screen on top. Each handler returns `None` for all others.
+    fn perform_in_screen(&mut self, action: Action) -> Option<Effect> {
+        if matches!(action, Action::Next(Target::Error | Target::Problem))
+            && self.current_tab() != Tab::Exchanges
+            && self.has_capture()
+        {
+            self.show_tab(Tab::Exchanges);
+            return self.perform_in_panes(action);
+        }
+        match self.screen() {
             Screen::Pager => self.perform_in_pager(action),
             Screen::Table => self.perform_in_table(action),
             Screen::Records => self.perform_in_records(action),
@@ -167,17 +174,17 @@ impl App {
         }
     }
 
-    pub(super) fn perform_in_panes(&mut self, action: Action) -> Effect {
+    pub(super) fn perform_in_panes(&mut self, action: Action) -> Option<Effect> {
         (self.perform_navigation(action))
             .or_else(|| self.perform_on_list(action))
             .or_else(|| self.perform_on_screen(action))
-            .unwrap_or_else(|| self.perform_on_message(action))
+            .or_else(|| self.perform_on_message(action))
     }
 
-    fn perform_in_pager(&mut self, action: Action) -> Effect {
+    fn perform_in_pager(&mut self, action: Action) -> Option<Effect> {
         match action {
-            Action::Open | Action::Toggle => return self.follow_link(),
-            Action::Quit if !self.has_content_under_pager() => return self.quit(),
+            Action::Open | Action::Toggle => return Some(self.follow_link()),
+            Action::Quit if !self.has_content_under_pager() => return Some(self.quit()),
             Action::Back | Action::Quit => drop(self.pagers.pop()),
             Action::NextExchange | Action::PreviousExchange => {
                 let by = if action == Action::NextExchange {
@@ -186,22 +193,20 @@ impl App {
                     -1
                 };
                 if let Some(view) = self.pagers.top().and_then(|it| it.adjacent_version(by)) {
-                    return self.toggle_view(view);
+                    return Some(self.toggle_view(view));
                 }
             }
-            Action::Records => self.show_records(None),
             Action::NextHit => self.find_in_view(1),
             Action::PreviousHit => self.find_in_view(-1),
-            Action::Notes => return self.toggle_view(View::Notes),
-            Action::Show(shortcut) => return self.toggle_view(shortcut.into()),
+            Action::Notes => return Some(self.toggle_view(View::Notes)),
+            Action::Show(shortcut) => return Some(self.toggle_view(shortcut.into())),
             _ => {
                 let area = self.pager_area();
-                if let Some(pager) = self.pagers.top_mut() {
-                    pager.navigate(action, area);
-                }
+                let is_handled = self.pagers.top_mut()?.navigate(action, area);
+                return is_handled.then_some(Effect::None);
             }
         }
-        Effect::None
+        Some(Effect::None)
     }
 
     /// Handles actions that move the selection or leave the panes; returns `None` for others.
@@ -212,7 +217,6 @@ impl App {
         let focus = self.layout.focus;
         Some(match action {
             Action::Quit | Action::Exit => self.quit(),
-            Action::Suspend => Effect::Suspend,
             Action::Back => self.back(),
             Action::Up => self.move_cursor(focus, -1),
             Action::Down => self.move_cursor(focus, 1),
@@ -228,10 +232,7 @@ impl App {
             Action::PreviousHit => self.search_next(Step::Back),
             Action::Next(target) => self.seek(target, Step::Forward),
             Action::Previous(target) => self.seek(target, Step::Back),
-            Action::Pasted => self.show_pasted(),
             Action::OtherSide if self.pastes.is_shown() => self.show_pasted(),
-            Action::Notes => self.open_view(View::Notes),
-            Action::Show(shortcut) => self.open_view(shortcut.into()),
             _ => return None,
         })
     }
@@ -254,7 +255,6 @@ impl App {
             Action::MarkTime => return Some(self.mark_time()),
             Action::Sort => return Some(self.next_sort_preset()),
             Action::OrderByColumn => return Some(self.sort_by_cursor_column()),
-            Action::Records => self.show_records(None),
             Action::TraceRecord => self.trace_record_in_message(),
             Action::Earlier if self.resume_records() => {}
             Action::Earlier => self.retrace_jump(Step::Back),
@@ -319,10 +319,15 @@ impl App {
         Some(Effect::None)
     }
 
-    pub(super) fn perform_on_message(&mut self, action: Action) -> Effect {
+    /// Handles actions on the open message; returns `None` for others.
+    pub(super) fn perform_on_message(&mut self, action: Action) -> Option<Effect> {
         match (action, self.panes.message()) {
-            (Action::Undo, _) => return self.step_edits(OpenMessage::undo, "nothing to undo"),
-            (Action::Redo, _) => return self.step_edits(OpenMessage::redo, "nothing to redo"),
+            (Action::Undo, _) => {
+                return Some(self.step_edits(OpenMessage::undo, "nothing to undo"));
+            }
+            (Action::Redo, _) => {
+                return Some(self.step_edits(OpenMessage::redo, "nothing to redo"));
+            }
             (Action::Meanings, _) => {
                 let areas = self.areas();
                 self.panes.toggle_descriptions(&areas);
@@ -351,13 +356,14 @@ impl App {
                 self.open_prompt(PromptKind::DecodeAs, &describe_interpretation(message));
             }
             (Action::DecodeAs, None) => {}
-            _ => {
+            _ if action.is_within_message() => {
                 if let Err(notice) = self.panes.navigate(action, self.layout.focus) {
                     self.notify(notice);
                 }
             }
+            _ => return None,
         }
-        Effect::None
+        Some(Effect::None)
     }
 
     /// Goes to the next exchange with a problem from the list, or else to the next problem in the
@@ -373,7 +379,7 @@ impl App {
         Effect::None
     }
 
-    fn toggle_routine(&mut self) -> Effect {
+    pub(super) fn toggle_routine(&mut self) -> Effect {
         if !self.has_capture() || self.list.has_batches() {
             self.notify("only a capture has routine traffic to hide");
             return Effect::None;

@@ -167,7 +167,7 @@ impl App {
                 .records
                 .click(Position::new(event.column, event.row), self.pager_area())
         {
-            return self.perform_in_records(Action::Open);
+            return self.perform(Action::Open);
         }
         Effect::None
     }

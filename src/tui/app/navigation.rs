@@ -306,7 +306,7 @@ impl App {
         }
     }
 
-    /// Returns to the latest paste, or asks for one. Cycles through pasted messages that are shown.
+    /// Returns to the latest paste, or asks for one. Cycles through pasted messages that are on top.
     pub(super) fn show_pasted(&mut self) -> Effect {
         if self.stack.has_conversation && !self.pastes.is_shown() {
             self.open_conversation();
@@ -320,7 +320,8 @@ impl App {
             return Effect::None;
         }
         if self.pastes.is_shown() {
-            return self.open_pasted((self.pastes.selected() + 1) % self.pastes.len());
+            let step = usize::from(self.screen() == Screen::Pastes);
+            return self.open_pasted((self.pastes.selected() + step) % self.pastes.len());
         }
         self.layout.focus = Pane::Tree;
         self.open_pasted(self.pastes.selected())

@@ -4,7 +4,7 @@
 use super::App;
 use crate::analysis::query::conjunction;
 use crate::tui::{
-    Effect, Pane, Task, TaskOutput, View,
+    Effect, Pane, Step, Task, TaskOutput,
     keys::Action,
     prompt::PromptKind,
     source::records::{RecordId, RecordLocation},
@@ -85,7 +85,7 @@ impl App {
         !self.pastes.is_shown() && self.records.can_resume(self.list.selected_exchange())
     }
 
-    pub(super) fn perform_in_records(&mut self, action: Action) -> Effect {
+    pub(super) fn perform_in_records(&mut self, action: Action) -> Option<Effect> {
         match action {
             Action::Back | Action::Quit | Action::Earlier => self.records.back(),
             Action::Records => self.records.close(),
@@ -111,19 +111,22 @@ impl App {
                     self.open_prompt(PromptKind::RecordFilter, &filter);
                 }
             }
-            Action::Notes => return self.open_view(View::Notes),
-            Action::Show(shortcut) => return self.open_view(shortcut.into()),
-            Action::Pasted => return self.show_pasted(),
-            Action::Suspend | Action::NextTheme | Action::Secrets | Action::HideRoutine => {
-                return self.perform_in_panes(action);
-            }
+            Action::Search => self.open_prompt(PromptKind::RecordSearch, ""),
+            Action::NextHit => self.find_record(Step::Forward),
+            Action::PreviousHit => self.find_record(Step::Back),
+            Action::Secrets | Action::HideRoutine => return self.perform_in_panes(action),
             _ => {
-                if let Some(notice) = self.records.perform(action, self.pager_area()) {
-                    self.notify(notice);
-                }
+                let is_handled = self.records.perform(action, self.pager_area());
+                return is_handled.then_some(Effect::None);
             }
         }
-        Effect::None
+        Some(Effect::None)
+    }
+
+    fn find_record(&mut self, step: Step) {
+        if let Some(notice) = self.records.find_next(step) {
+            self.notify(notice);
+        }
     }
 
     /// Traces the record at the cursor of the object tree.

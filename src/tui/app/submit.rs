@@ -150,7 +150,7 @@ impl App {
                 }
                 command @ Command::Search(_) if self.screen() == Screen::Records => command,
                 Command::Follow if self.screen() == Screen::Records => {
-                    return Ok(self.perform_in_records(Action::Follow));
+                    return Ok(self.perform(Action::Follow));
                 }
                 Command::Sort(name) if self.screen() == Screen::Records => {
                     self.records.sort_by_name(&name)?;

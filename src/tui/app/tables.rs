@@ -6,7 +6,7 @@ use ratatui::layout::Position;
 use super::{App, Screen};
 use crate::analysis::query::conjunction;
 use crate::tui::{
-    Effect, Pane, Task, View,
+    Effect, Pane, Task,
     keys::Action,
     prompt::PromptKind,
     source::tables::{
@@ -98,21 +98,15 @@ impl App {
         self.tables.next_task(input, is_settled && has_input)
     }
 
-    pub(super) fn perform_in_table(&mut self, action: Action) -> Effect {
+    pub(super) fn perform_in_table(&mut self, action: Action) -> Option<Effect> {
         match action {
-            Action::Open => return self.open_row(),
-            Action::Quit if !self.has_content_under_table() => return self.quit(),
+            Action::Open => return Some(self.open_row()),
+            Action::Quit if !self.has_content_under_table() => return Some(self.quit()),
             Action::Back | Action::Quit | Action::Earlier => self.tables.back(),
             Action::NextHit => self.find_in_view(1),
             Action::PreviousHit => self.find_in_view(-1),
-            Action::Records => self.show_records(None),
-            Action::Notes => return self.open_view(View::Notes),
-            Action::Show(shortcut) => {
-                let view = View::from(shortcut);
-                match self.tables.root() == table_of(&view).as_ref() {
-                    true => self.tables.close(),
-                    false => return self.open_view(view),
-                }
+            Action::Show(shortcut) if self.tables.root() == table_of(&shortcut.into()).as_ref() => {
+                self.tables.close();
             }
             Action::HideRoutine if self.tables.top().is_some_and(|it| it.id.is_reference()) => {
                 self.notify("the reference has no routine traffic to hide");
@@ -127,14 +121,13 @@ impl App {
                 return effect;
             }
             Action::ClearFilter if self.list.query().filter.is_empty() => {}
-            Action::Filter
-            | Action::ClearFilter
-            | Action::Pasted
-            | Action::Suspend
-            | Action::NextTheme => return self.perform_in_panes(action),
-            _ => self.tables.perform(action, self.pager_area()),
+            Action::Filter | Action::ClearFilter => return self.perform_in_panes(action),
+            _ => {
+                let is_handled = self.tables.perform(action, self.pager_area());
+                return is_handled.then_some(Effect::None);
+            }
         }
-        Effect::None
+        Some(Effect::None)
     }
 
     /// Whether the screen is a table that does not describe exchanges, so that its filter is text.

@@ -1,5 +1,6 @@
 //! Actions and their default key bindings. One table drives both dispatch and the help screen.
 
+mod first_release;
 mod global_bindings;
 mod keymap;
 mod pane_bindings;
@@ -145,20 +146,7 @@ impl Action {
     /// Whether the action is newer than release 0.1.0, so that a valid `config.toml` may already
     /// use its default key for something else.
     pub(crate) fn is_recent(self) -> bool {
-        matches!(
-            self,
-            Action::Segments
-                | Action::Compare
-                | Action::WireDiagram
-                | Action::Schema
-                | Action::Example
-                | Action::Records
-                | Action::TraceRecord
-                | Action::Tab(_)
-                | Action::HideRoutine
-                | Action::OnlyConnection
-                | Action::MarkTime
-        )
+        !first_release::ACTIONS.contains(&self)
     }
 
     /// Whether the action moves a cursor.
@@ -167,6 +155,15 @@ impl Action {
         matches!(
             self,
             Up | Down | Left | Right | PageUp | PageDown | Top | Bottom
+        )
+    }
+
+    /// Whether the action folds the tree, or moves between the bytes or buffers of a message.
+    pub(crate) fn is_within_message(self) -> bool {
+        use Action::{Left, NextBuffer, PreviousBuffer, Right, ThroughCodec, Toggle, ToggleAll};
+        matches!(
+            self,
+            Left | Right | Toggle | ToggleAll | NextBuffer | PreviousBuffer | ThroughCodec
         )
     }
 

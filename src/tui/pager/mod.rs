@@ -143,8 +143,8 @@ impl Pager {
         Some(ansi::strip(&self.lines().get(self.cursor)?.text))
     }
 
-    /// Performs a movement action; ignores any other.
-    pub(super) fn navigate(&mut self, action: Action, area: Rect) {
+    /// Moves the cursor or scrolls. Returns `false` for any other action.
+    pub(super) fn navigate(&mut self, action: Action, area: Rect) -> bool {
         let page = draw::height(area).cast_signed() - 1;
         match action {
             Action::Up => self.move_cursor(-1),
@@ -161,8 +161,9 @@ impl Pager {
                 let longest = self.lines().iter().map(|line| line.text.chars().count());
                 self.hscroll = (self.hscroll + HSCROLL_STEP).min(longest.max().unwrap_or(0));
             }
-            _ => {}
+            _ => return false,
         }
+        true
     }
 
     pub(super) fn move_cursor(&mut self, by: isize) {

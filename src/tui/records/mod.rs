@@ -199,24 +199,24 @@ impl RecordsView {
 
 // Input.
 impl RecordsView {
-    /// Performs an action that concerns only this view, and ignores any other. Returns any notice.
-    pub(super) fn perform(&mut self, action: Action, area: Rect) -> Option<String> {
+    /// Performs an action that concerns only this view. Returns `false` for any other.
+    pub(super) fn perform(&mut self, action: Action, area: Rect) -> bool {
         let is_tracing = self.is_tracing();
-        let list = self.trace.as_mut().or(self.list.as_mut())?;
+        let Some(list) = self.top_mut() else {
+            return false;
+        };
         let (len, row) = (list.index.len(), list.table.selected().unwrap_or(0));
         match action {
-            Action::NextHit => return self.search.step(Step::Forward, list),
-            Action::PreviousHit => return self.search.step(Step::Back, list),
             Action::Sort => {
                 let sort = sort::by_next_column(list.sort, list.table.filled_columns());
                 self.set_sort(sort);
-                return None;
+                return true;
             }
             Action::OrderByColumn => {
                 let column = list.sort.map_or(0, |sort| sort.column as usize);
                 let sort = sort::by_column(list.sort, column);
                 self.set_sort(sort);
-                return None;
+                return true;
             }
             Action::Follow if list.anchor != Anchor::Newest => {
                 if list.sort.is_some() {
@@ -224,15 +224,21 @@ impl RecordsView {
                 }
                 list.table.select(usize::MAX);
                 list.anchor = Anchor::Newest;
-                return None;
+                return true;
             }
             Action::Follow => {}
             Action::TraceRecord if is_tracing => list.table.select((row + 1) % len.max(1)),
             _ if list.table.navigate(action, area) => {}
-            _ => return None,
+            _ => return false,
         }
         list.anchor = Anchor::Cursor;
-        None
+        true
+    }
+
+    /// Goes to the next or previous match of the search. Returns any notice.
+    pub(super) fn find_next(&mut self, step: Step) -> Option<String> {
+        let list = self.trace.as_mut().or(self.list.as_mut())?;
+        self.search.step(step, list)
     }
 
     pub(super) fn move_cursor(&mut self, by: isize) {

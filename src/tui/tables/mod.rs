@@ -195,10 +195,10 @@ fn is_summarised(table: &OpenTable) -> bool {
 
 // Input.
 impl Tables {
-    /// Performs an action that concerns only this component, and ignores any other.
-    pub(super) fn perform(&mut self, action: Action, area: Rect) {
+    /// Performs an action that concerns only this component. Returns `false` for any other.
+    pub(super) fn perform(&mut self, action: Action, area: Rect) -> bool {
         let Some(screen) = self.screen() else {
-            return;
+            return false;
         };
         let areas = screen.areas(area);
         let page = usize::from(areas.details.height.saturating_sub(1));
@@ -218,12 +218,14 @@ impl Tables {
                 }));
             }
             _ => {
-                self.zoom = self.zoom.and(Some(0));
-                if let Some(table) = self.top_mut() {
-                    perform_on_rows(table, action, areas.grid);
+                let table = self.top_mut();
+                if !table.is_some_and(|table| perform_on_rows(table, action, areas.grid)) {
+                    return false;
                 }
+                self.zoom = self.zoom.and(Some(0));
             }
         }
+        true
     }
 
     /// Switches to a sibling, sorts by a column or selects a row. Returns whether the click was on
@@ -272,17 +274,23 @@ pub(super) fn centre_cursor(table: &mut Table, area: Rect) {
     }
 }
 
-fn perform_on_rows(table: &mut OpenTable, action: Action, area: Rect) {
+fn perform_on_rows(table: &mut OpenTable, action: Action, area: Rect) -> bool {
     let movement = match action {
-        Action::Sort => return table.sort_by_next_column(),
-        Action::OrderByColumn => return table.sort_by(table.sort().map_or(0, |it| it.column)),
+        Action::Sort => {
+            table.sort_by_next_column();
+            return true;
+        }
+        Action::OrderByColumn => {
+            table.sort_by(table.sort().map_or(0, |sort| sort.column));
+            return true;
+        }
         Action::NextExchange => Action::Down,
         Action::PreviousExchange => Action::Up,
         Action::ColumnLeft => Action::Left,
         Action::ColumnRight => Action::Right,
         action => action,
     };
-    table.grid.navigate(movement, area);
+    table.grid.navigate(movement, area)
 }
 
 // Background work.
