@@ -130,7 +130,7 @@ fn offsets_are_absolute_if_the_name_has_a_base_offset() {
         (&Json::Null, &json!(32))
     );
     assert!(
-        listed.stderr.contains("no base offset"),
+        listed.stderr.contains("no file name gives the base offset"),
         "{}",
         listed.stderr
     );
