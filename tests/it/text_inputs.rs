@@ -130,3 +130,9 @@ fn decimal_bytes_on_separate_lines_are_not_a_checkpoint_file() {
     let run = kafscope(&["decode"], request);
     assert!(run.stdout.contains("ApiVersionsRequest"), "{}", run.stderr);
 }
+
+#[test]
+fn a_short_text_cannot_be_followed() {
+    let run = kafscope(&["list", "--follow", "samples/wrong-size.txt"], "");
+    assert!(run.stderr.contains("cannot be followed"), "{}", run.stderr);
+}

@@ -97,7 +97,7 @@ impl<'p> Traffic<'p> {
                  cannot be followed",
                 path.display()
             )),
-            None => Ok(Traffic::Capture(paths)),
+            None => reject_followed_text(paths, follows).map(|()| Traffic::Capture(paths)),
         }
     }
 
@@ -118,6 +118,18 @@ impl<'p> Traffic<'p> {
             Some(dump) => Traffic::Dump(path, dump),
             None => Traffic::Paste(path, text),
         })
+    }
+}
+
+/// Following a short text would wait for ever for enough bytes to identify a capture.
+fn reject_followed_text(paths: &[PathBuf], follows: bool) -> anyhow::Result<()> {
+    let is_text = |path: &&PathBuf| follows && path.is_file() && Sniffed::of(path) == Sniffed::Text;
+    match paths.iter().find(is_text) {
+        Some(path) => Err(anyhow!(
+            "{} is not a packet capture but text, which cannot be followed",
+            path.display()
+        )),
+        None => Ok(()),
     }
 }
 
