@@ -45,7 +45,7 @@ impl App {
     }
 
     /// Computes again the cells and the query that are final only once indexing has ended.
-    pub(in crate::tui) fn refresh_waits(&mut self) -> Option<Effect> {
+    pub(in crate::tui) fn refresh_provisional(&mut self) -> Option<Effect> {
         let is_provisional =
             |name: &str| Column::named(name).is_ok_and(|column| column.is_provisional());
         if (self.list.columns.computed_names().iter()).any(|name| is_provisional(name)) {

@@ -181,7 +181,7 @@ fn event_loop(
     let update = |app: &mut App, msg| dispatch(app, worker, setup, msg);
     let mut seen = None;
     let mut topics_revision = 0;
-    let mut are_waits_final = false;
+    let mut are_provisional_fields_final = false;
     let mut changed = true;
     loop {
         let status = exchanges.status();
@@ -241,8 +241,8 @@ fn event_loop(
             worker.submit(effect);
         }
         let is_indexed = seen.as_ref().is_some_and(|status| status.progress >= 1.0);
-        if was_idle && is_indexed && !mem::replace(&mut are_waits_final, true) {
-            submit(worker, &app.refresh_waits().unwrap_or(Effect::None));
+        if was_idle && is_indexed && !mem::replace(&mut are_provisional_fields_final, true) {
+            submit(worker, &app.refresh_provisional().unwrap_or(Effect::None));
             changed = true;
         }
         if changed {
