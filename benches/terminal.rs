@@ -16,7 +16,7 @@
 
 #[path = "traffic/command.rs"]
 mod command;
-#[path = "../tests/it/pty.rs"]
+#[path = "../tests/it/support/pty.rs"]
 mod pty;
 mod traffic;
 

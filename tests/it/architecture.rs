@@ -219,3 +219,27 @@ fn files_are_short_and_start_with_a_module_doc() {
     }
     assert_none(violations);
 }
+
+#[test]
+fn tests_mirror_the_groups_and_share_code_only_through_support() {
+    let folders = format!("{GROUPS} support architecture");
+    let mut violations = Vec::new();
+    for entry in walkdir::WalkDir::new("tests/it").min_depth(1) {
+        let entry = entry.unwrap();
+        let path = entry.path();
+        if entry.depth() == 1 && path.is_dir() {
+            let is_known = folders.split(' ').any(|name| entry.file_name() == name);
+            violations.extend((!is_known).then(|| format!("{path:?} is not a group")));
+        } else if path.extension().is_some_and(|extension| extension == "rs") {
+            let text = std::fs::read_to_string(path).unwrap();
+            let imported = text
+                .lines()
+                .filter_map(|line| line.trim().strip_prefix("use crate::"));
+            let mut others = imported.filter(|name| !name.starts_with("support::"));
+            if others.any(|name| !name.starts_with("layers")) {
+                violations.push(format!("{path:?} imports another test"));
+            }
+        }
+    }
+    assert_none(violations);
+}

@@ -9,9 +9,9 @@ use kafscope::{
     schema::{ApiKey, Catalogue, Direction},
 };
 
-use crate::{
+use crate::layers;
+use crate::support::{
     batch_builder::{Batch, CODECS, captured, message},
-    layers,
     vectors::{unhex, vectors},
 };
 

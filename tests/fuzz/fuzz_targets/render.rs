@@ -1,7 +1,7 @@
 //! Fuzz target for the layer of the same name; see `layers`.
 #![no_main]
 
-#[path = "../../it/audit.rs"]
+#[path = "../../it/support/audit.rs"]
 mod audit;
 #[path = "../layers/mod.rs"]
 mod layers;

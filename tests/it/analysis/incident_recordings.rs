@@ -1,0 +1,137 @@
+//! Runs `check` on recordings of staged incidents and healthy controls, most of them made by
+//! `tests/interop/incidents.py`. A file is named `CLIENT-KAFKAVERSION-KIND[-VARIANT].pcap.zst`.
+
+use std::{collections::BTreeSet, fs};
+
+use crate::support::{planted_secrets::export, raised::raised};
+
+const DIRECTORY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/incidents");
+/// Takes the place of the kind in the name of a control.
+const HEALTHY: &str = "healthy";
+
+macro_rules! kinds {
+    ($($test:ident: $kind:literal,)*) => {
+        const KINDS: &[&str] = &[$($kind),*];
+        $(
+            #[test]
+            fn $test() {
+                assert_first_finding($kind, Some($kind));
+            }
+        )*
+    };
+}
+
+kinds! {
+    advertised_listener: "advertised-listener",
+    auth_failures: "auth-failures",
+    broker_unavailable: "broker-unavailable",
+    busy_polling: "busy-polling",
+    commit_per_record: "commit-per-record",
+    connection_churn: "connection-churn",
+    consumer_lag: "consumer-lag",
+    duplicate_writes: "duplicate-writes",
+    hanging_transaction: "hanging-transaction",
+    hot_partition: "hot-partition",
+    idle_consumers: "idle-consumers",
+    idle_timeout: "idle-timeout",
+    inconsistent_assignors: "inconsistent-assignors",
+    metadata_storm: "metadata-storm",
+    network_stall: "network-stall",
+    no_commits: "no-commits",
+    offset_out_of_range: "offset-out-of-range",
+    poll_timeout: "poll-timeout",
+    produce_failures: "produce-failures",
+    producer_fenced: "producer-fenced",
+    producer_leak: "producer-leak",
+    rebalance_loop: "rebalance-loop",
+    request_too_large: "request-too-large",
+    security_mismatch: "security-mismatch",
+    session_timeout: "session-timeout",
+    slow_broker: "slow-broker",
+    slow_replication: "slow-replication",
+    stale_leader: "stale-leader",
+    stuck_consumer: "stuck-consumer",
+    throttled: "throttled",
+    tiny_batches: "tiny-batches",
+    tls: "tls",
+    unknown_topic: "unknown-topic",
+}
+
+#[test]
+fn healthy_controls_raise_nothing() {
+    assert_first_finding(HEALTHY, None);
+}
+
+#[test]
+fn every_recording_names_a_kind() {
+    for name in recordings() {
+        let is_known = KINDS
+            .iter()
+            .chain([&HEALTHY])
+            .any(|kind| stages(&name, kind));
+        assert!(is_known, "{name} names no kind, so no test reads it");
+    }
+}
+
+#[test]
+fn redaction_keeps_the_findings_of_every_recording() {
+    for name in recordings() {
+        let original = fs::read(format!("{DIRECTORY}/{name}")).unwrap();
+        let (redacted, stderr) = export(&original, "pcap", &["--redact"]);
+        assert_eq!(raised(&redacted), raised(&original), "{name}");
+        assert!(!stderr.contains("warning"), "{name}: {stderr}");
+    }
+}
+
+#[test]
+fn an_excerpt_shows_its_finding_or_says_that_it_does_not() {
+    let mut outcomes = BTreeSet::new();
+    for name in recordings()
+        .iter()
+        .filter(|name| stages(name, "consumer-lag") || stages(name, "produce-failures"))
+    {
+        let original = fs::read(format!("{DIRECTORY}/{name}")).unwrap();
+        let [_, kind, subject] = raised(&original).remove(0);
+        let filter = "api == 'Produce' || api == 'OffsetCommit'";
+        let (excerpt, stderr) = export(&original, "pcap", &["--redact", "--filter", filter]);
+        let is_shown = raised(&excerpt)
+            .iter()
+            .any(|it| it[1] == kind && it[2] == subject);
+        let warning = format!("does not show this finding: [{kind}] {subject}");
+        assert_eq!(stderr.contains(&warning), !is_shown, "{name}: {stderr}");
+        outcomes.insert(is_shown);
+    }
+    assert_eq!(outcomes.len(), 2);
+}
+
+fn assert_first_finding(staged: &str, expected: Option<&str>) {
+    let mut names = recordings();
+    names.retain(|name| stages(name, staged));
+    assert!(!names.is_empty(), "no recording of {staged}");
+    let wrong: Vec<_> = names
+        .iter()
+        .map(|name| (name, raised_kinds(name)))
+        .filter(|(_, kinds)| kinds.first().map(String::as_str) != expected)
+        .collect();
+    assert!(wrong.is_empty(), "expected {expected:?} first: {wrong:#?}");
+}
+
+fn recordings() -> Vec<String> {
+    fs::read_dir(DIRECTORY)
+        .unwrap()
+        .map(|entry| entry.unwrap().file_name().into_string().unwrap())
+        .filter(|name| name != "README.md")
+        .collect()
+}
+
+fn stages(name: &str, kind: &str) -> bool {
+    name.splitn(3, '-')
+        .nth(2)
+        .and_then(|scenario| scenario.strip_prefix(kind))
+        .is_some_and(|rest| rest.starts_with(['-', '.']))
+}
+
+fn raised_kinds(name: &str) -> Vec<String> {
+    let findings = raised(&fs::read(format!("{DIRECTORY}/{name}")).unwrap());
+    findings.into_iter().map(|[_, kind, _]| kind).collect()
+}

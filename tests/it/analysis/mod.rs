@@ -1,0 +1,14 @@
+//! Filters, statistics and findings.
+
+mod check;
+mod check_report;
+mod connection_ends;
+mod entities;
+mod exchange_fields;
+mod filter;
+mod groups;
+mod incident_recordings;
+mod offset_flow;
+mod stats;
+mod stats_latency;
+mod waits;

@@ -1,0 +1,236 @@
+//! Where the time of an exchange went, and the findings about slow brokers.
+
+use kafscope::{
+    encode::{body, request_frame, response_frame},
+    schema::{ApiKey, Catalogue, Direction},
+};
+use serde_json::{Value as Json, json};
+
+use crate::support::{
+    capture_builder::lines,
+    network_scene::{CLIENT, METADATA, Network, SERVER, Socket, metadata},
+    program::kafscope,
+};
+
+const PARTS: &str = "sending network queue throttle intended broker unknown receiving";
+const RECORDINGS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/incidents");
+const PRODUCE: (&str, i16) = ("Produce", 9);
+const FETCH: (&str, i16) = ("Fetch", 12);
+
+fn waits(capture: &[u8]) -> Vec<Json> {
+    let columns = format!("wait,wait_{}", PARTS.replace(' ', ",wait_"));
+    let args = ["list", "-", "--json", "--sort", "n", "--columns", &columns];
+    lines(&kafscope(&args, capture))
+}
+
+/// The parts of the last exchange that are not zero or null, in milliseconds.
+fn split(net: &Network) -> String {
+    let row = waits(&net.file).pop().unwrap();
+    let parts = PARTS.split(' ').filter_map(|name| {
+        let ms = row[format!("wait_{name}_ms")].as_f64()?;
+        (ms != 0.0).then(|| format!("{name} {ms}"))
+    });
+    Vec::from_iter(parts).join(", ")
+}
+
+/// A connection whose handshake takes 2 ms, and that has been served.
+fn connect(net: &mut Network, broker: u8) -> Socket {
+    let mut socket = net.socket(broker, 9092);
+    net.packet(&mut socket, CLIENT, "S", &[]);
+    net.wait(2);
+    net.packet(&mut socket, SERVER, "S.", &[]);
+    net.packet(&mut socket, CLIENT, ".", &[]);
+    net.exchange(&mut socket, METADATA, &metadata(&[1, 2], 2));
+    net.wait(10);
+    socket
+}
+
+/// Sends a request, which is acknowledged after 2 ms; returns the response without sending it.
+fn ask(
+    net: &mut Network,
+    socket: &mut Socket,
+    (api, version): (&str, i16),
+    bodies: [Json; 2],
+) -> Vec<u8> {
+    let (catalogue, api) = (Catalogue::current(), ApiKey::parse(api).unwrap());
+    let plan = |direction| catalogue.api_plan(api, direction, version).unwrap();
+    let request = body(plan(Direction::Request), &bodies[0]).unwrap();
+    let response = body(plan(Direction::Response), &bodies[1]).unwrap();
+    let id = net.file.len() as i32;
+    let request = request_frame(catalogue, api, version, id, Some("app"), &request);
+    net.packet(socket, CLIENT, ".", &request);
+    net.wait(2);
+    net.packet(socket, SERVER, ".", &[]);
+    response_frame(catalogue, api, version, id, &response)
+}
+
+fn produce(net: &mut Network, socket: &mut Socket, acks: i16) -> Vec<u8> {
+    ask(net, socket, PRODUCE, [json!({"Acks": acks}), json!({})])
+}
+
+fn answer(net: &mut Network, socket: &mut Socket, after_ms: u64, response: &[u8]) {
+    net.wait(after_ms);
+    net.packet(socket, SERVER, ".", response);
+}
+
+#[test]
+fn the_parts_add_up_in_every_exchange_of_real_recordings() {
+    let names = [
+        "librdkafka-3.9.2-network-stall-lost-requests",
+        "librdkafka-3.9.2-throttled",
+        "java-4.4.0-healthy-midstream-three-nodes",
+        "java-4.4.0-slow-broker",
+    ];
+    for name in names {
+        let mut rows = waits(&std::fs::read(format!("{RECORDINGS}/{name}.pcap.zst")).unwrap());
+        rows.retain(|row| !row["wait_ms"].is_null());
+        assert!(rows.len() > 20, "{name}");
+        let nanos = |value: &Json| (value.as_f64().unwrap_or(0.0) * 1e6).round() as i64;
+        for row in rows {
+            let parts = PARTS
+                .split(' ')
+                .map(|it| nanos(&row[format!("wait_{it}_ms")]));
+            assert!(parts.clone().all(|part| part >= 0), "{name}: {row}");
+            assert_eq!(parts.sum::<i64>(), nanos(&row["wait_ms"]), "{name}: {row}");
+        }
+        let path = format!("{RECORDINGS}/{name}.pcap.zst");
+        let filter = "response.time - request.time - duration(string(wait_ms - wait_receiving_ms) \
+                      + 'ms') > duration('1us') || wait_ms < latency_last_ms";
+        assert_eq!(kafscope(&["list", &path, "--filter", filter], "").status, 1);
+    }
+}
+
+#[test]
+fn a_request_queues_behind_a_long_poll_and_a_throttle() {
+    let mut net = Network::new();
+    let mut socket = connect(&mut net, 1);
+    let bodies = [json!({"MaxWaitMs": 500}), json!({"ThrottleTimeMs": 100})];
+    let fetched = ask(&mut net, &mut socket, FETCH, bodies);
+    answer(&mut net, &mut socket, 507, &fetched[..4]);
+    answer(&mut net, &mut socket, 3, &fetched[4..]);
+    assert_eq!(
+        split(&net),
+        "network 2, intended 500, broker 7, receiving 3"
+    );
+
+    let bodies = [json!({"MaxWaitMs": 9_000}), json!({"ThrottleTimeMs": 100})];
+    let fetched = ask(&mut net, &mut socket, FETCH, bodies);
+    let produced = produce(&mut net, &mut socket, 1);
+    answer(&mut net, &mut socket, 8_000, &fetched);
+    answer(&mut net, &mut socket, 105, &produced);
+    assert_eq!(split(&net), "network 2, queue 8000, throttle 100, broker 5");
+    net.assert_healthy();
+    let filter = ["list", "-", "--json", "--filter", "wait_queue > 7999.5"];
+    assert_eq!(lines(&kafscope(&filter, &net.file))[0]["n"], 4);
+}
+
+#[test]
+fn only_acknowledgments_separate_the_network_from_the_broker() {
+    let waited = |has_handshake, ack_ms: Option<u64>| {
+        let mut net = Network::new();
+        let mut socket = match has_handshake {
+            true => connect(&mut net, 1),
+            false => net.socket(1, 9092),
+        };
+        let response = net.ask(&mut socket, METADATA, &metadata(&[1], 1));
+        if let Some(ms) = ack_ms {
+            answer(&mut net, &mut socket, ms, &[]);
+        }
+        answer(&mut net, &mut socket, 900 - ack_ms.unwrap_or(0), &response);
+        split(&net)
+    };
+    assert_eq!(waited(true, Some(200)), "network 2, broker 898");
+    assert_eq!(waited(true, Some(800)), "network 800, broker 100");
+    assert_eq!(waited(true, None), "network 2, unknown 898");
+    assert_eq!(waited(false, Some(5)), "network 5, broker 895");
+    assert_eq!(waited(false, Some(40)), "broker 860, unknown 40");
+    assert_eq!(waited(false, None), "unknown 900");
+}
+
+/// Broker 2 answers a write after `ms`, and with `is_responsive` another request halfway.
+fn stalled(acks: i16, ms: u64, is_responsive: bool) -> Network {
+    let mut net = Network::new();
+    let (mut writer, mut other) = (connect(&mut net, 2), connect(&mut net, 2));
+    let response = produce(&mut net, &mut writer, acks);
+    net.wait(ms / 2);
+    if is_responsive {
+        net.exchange(&mut other, METADATA, &metadata(&[1, 2], 2));
+    }
+    answer(&mut net, &mut writer, ms / 2, &response);
+    net
+}
+
+#[test]
+fn a_long_wait_is_attributed_only_as_far_as_the_evidence_goes() {
+    let slow = stalled(1, 3_000, false).only("slow-broker");
+    assert_eq!(slow["subject"], "broker 2 at 10.0.1.2:9092");
+    assert_eq!(slow["figures"]["longest_ms"], 3_000);
+    stalled(-1, 3_000, true).only("slow-replication");
+    let unnamed = stalled(-1, 5_000, false).only("long-wait").to_string();
+    assert!(
+        unnamed.contains("Produce took 5 s (broker 5 s)"),
+        "{unnamed}"
+    );
+    for (acks, ms, is_responsive) in [(1, 2_900, false), (-1, 2_900, true), (-1, 4_900, false)] {
+        stalled(acks, ms, is_responsive).assert_healthy();
+    }
+}
+
+#[test]
+fn a_leader_change_excuses_a_short_wait_and_proves_a_long_one_a_failure() {
+    let moved = |ms, brokers: &[i32]| {
+        let mut net = stalled(1, ms, false);
+        let mut socket = net.connect(1, 9092);
+        net.exchange(&mut socket, METADATA, &metadata(brokers, 1));
+        net
+    };
+    moved(6_000, &[1, 2]).assert_healthy();
+    moved(8_000, &[1, 2]).only("slow-broker");
+    moved(8_000, &[1]).only("broker-unavailable");
+}
+
+#[test]
+fn writes_that_are_never_answered_do_not_prove_slow_replication() {
+    let mut net = Network::new();
+    let (mut writer, mut other) = (connect(&mut net, 2), connect(&mut net, 2));
+    produce(&mut net, &mut writer, -1);
+    for _ in 0..6 {
+        net.wait(1_000);
+        net.exchange(&mut other, METADATA, &metadata(&[1, 2], 2));
+    }
+    net.close(&mut writer, CLIENT);
+    assert_eq!(net.only("long-wait")["figures"]["unanswered"], 1);
+}
+
+#[test]
+fn a_steady_slowdown_needs_a_faster_broker_or_an_earlier_faster_period() {
+    let served = |phases: [(u8, u64); 2]| {
+        let mut net = Network::new();
+        for (broker, ms) in phases {
+            let mut socket = connect(&mut net, broker);
+            for _ in 0..20 {
+                let response = produce(&mut net, &mut socket, 1);
+                answer(&mut net, &mut socket, ms, &response);
+            }
+        }
+        net
+    };
+    served([(2, 5), (2, 400)]).only("slow-broker");
+    let compared = served([(1, 5), (2, 400)]).only("slow-broker");
+    assert_eq!(compared["subject"], "broker 2 at 10.0.1.2:9092");
+    served([(1, 400), (2, 400)]).assert_healthy();
+    served([(2, 400), (2, 5)]).assert_healthy();
+}
+
+#[test]
+fn the_table_keeps_replicated_writes_apart() {
+    let run = kafscope(
+        &["stats", "-", "--waits", "--json"],
+        stalled(-1, 3_000, true).file,
+    );
+    let mut rows = lines(&run);
+    rows.retain(|row| row["type"] == "waits");
+    let figures = |row: &Json| json!([row["requests"], row["exchanges"], row["wait_broker_ms"]]);
+    let expected = [json!(["other", 3, 0.0]), json!(["replicated", 1, 3_000.0])];
+    assert_eq!(Vec::from_iter(rows.iter().map(figures)), expected);
+}

@@ -1,0 +1,3 @@
+//! The documented library API.
+
+mod library;

@@ -1,0 +1,8 @@
+//! The commands.
+
+mod large_batches;
+mod list;
+mod program;
+mod records_command;
+mod transcripts;
+mod usage;

@@ -1,0 +1,5 @@
+//! Reading text and writing files.
+
+mod output_files;
+mod overwrite;
+mod text_inputs;

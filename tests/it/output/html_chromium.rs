@@ -1,0 +1,111 @@
+//! Exported HTML pages in headless Chromium. Without Chromium these tests are skipped, unless `CI`
+//! is set, in which case they fail.
+//!
+//! Each page is opened as a local file, and its DOM is inspected after its script has run. Clicks
+//! and key presses come from an injected script, in a copy without the content security policy.
+
+use std::env;
+
+use crate::support::{
+    chromium::{document, observations, selected_tags},
+    export::{HOSTILE, export, request},
+};
+
+const TOPICS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/topics.pcap");
+
+#[test]
+fn url_fragment_selects_a_field_and_its_bytes() {
+    let page = export(&[TOPICS, "7", "--format", "html"], "");
+    // A selection proves that the page's own policy allows its script to run.
+    let Some(document) = document(&page, "#x7r-n11") else {
+        return;
+    };
+    let selected = selected_tags(&document);
+    let rows: Vec<_> = selected
+        .iter()
+        .filter(|tag| tag.starts_with("tr "))
+        .collect();
+    assert_eq!(rows.len(), 1, "{selected:?}");
+    assert!(rows[0].contains("aria-selected=\"true\""));
+    let runs: Vec<_> = selected
+        .iter()
+        .filter(|tag| tag.starts_with("a "))
+        .collect();
+    assert!(!runs.is_empty() && runs.iter().all(|run| run.contains("href=\"#x7r-n11\"")));
+    assert!(document.contains("role=\"treegrid\""));
+    assert!(document.contains("Copy hex"));
+}
+
+#[test]
+fn hostile_names_are_displayed_but_not_executed() {
+    let page = export(
+        &["-", "--format", "html", "--wide"],
+        request(HOSTILE.as_bytes()),
+    );
+    let Some(document) = document(&page, "") else {
+        return;
+    };
+    assert!(document.contains("<title>DeleteTopics 0 request</title>"));
+    assert!(!document.contains("pwned</title>"));
+    assert_eq!(document.matches("<script").count(), 1);
+    assert!(!document.contains(" onload="));
+    // The name appears as readable text.
+    assert!(document.contains("&lt;script&gt;document.title='pwned'&lt;/script&gt;"));
+    assert!(document.contains("\\u{202e}"));
+}
+
+#[test]
+fn clicks_and_keys_keep_tree_and_grid_selection_in_sync() {
+    let page = export(&[TOPICS, "7", "--request", "--format", "html"], "");
+    let harness = r##"
+<script>
+const seen = [];
+const rows = () => [...document.querySelectorAll("tr.chosen")].map((row) => row.id).join();
+const runs = () => [...document.querySelectorAll(".grid a.chosen")].map((run) => run.textContent).join(" ");
+const note = (what) => seen.push(what + "=" + rows() + ":" + runs() + location.hash);
+const press = (element, key) =>
+  element.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true, cancelable: true }));
+const row = (n) => document.getElementById("x7q-n" + n);
+document.getElementById("x7q-b6").click();
+note("byte");
+row(3).querySelector(".value").click();
+note("row");
+row(3).focus();
+press(row(3), "ArrowDown");
+note("down");
+press(document.activeElement, "ArrowLeft");
+note("left");
+press(document.activeElement, "ArrowLeft");
+seen.push("folded=" + row(4).hidden + row(5).hidden + row(4).closest("table").querySelectorAll("tr[hidden]").length);
+press(document.activeElement, "ArrowRight");
+seen.push("opened=" + row(5).hidden);
+row(3).dispatchEvent(new PointerEvent("pointerover", { bubbles: true }));
+seen.push("hover=" + document.querySelectorAll(".grid .hover").length);
+document.getElementById("x7q-b6").dispatchEvent(new PointerEvent("pointerover", { bubbles: true }));
+seen.push("hover=" + [...document.querySelectorAll("tr.hover")].map((row) => row.id));
+seen.push("status=" + document.querySelector(".status .path").textContent);
+press(document.body, "Escape");
+note("escape");
+document.body.dataset.seen = seen.join(" | ");
+</script>
+"##;
+    let Some(observations) = observations(&page, harness) else {
+        return;
+    };
+    assert_eq!(
+        observations,
+        [
+            "byte=x7q-n6:00 00 00 05#x7q-n6",
+            "row=x7q-n3:00 13 00 04 00 00 00 05 00 08 63 6b 2d 61 64 6d 69 6e#x7q-n3",
+            "down=x7q-n4:00 13#x7q-n4",
+            "left=x7q-n3:00 13 00 04 00 00 00 05 00 08 63 6b 2d 61 64 6d 69 6e#x7q-n3",
+            "folded=truetrue4",
+            "opened=false",
+            // Four header fields, the last spanning two rows, in both the hex and text columns.
+            "hover=10",
+            "hover=x7q-n6",
+            "status=RequestHeader",
+            "escape=:",
+        ]
+    );
+}

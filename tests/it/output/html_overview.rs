@@ -1,0 +1,93 @@
+//! The findings and charts at the top of an HTML export.
+
+use serde_json::json;
+
+use crate::support::{
+    capture_builder::Traffic,
+    html_checker::{Element, elements},
+};
+
+/// 300 healthy heartbeats, then a producer whose records are too large, which leaves the evidence
+/// beyond the exchanges that a page includes by default.
+fn failing_traffic() -> Traffic {
+    let mut traffic = Traffic::new();
+    for _ in 0..300 {
+        traffic.exchange(
+            1,
+            "app",
+            ("Heartbeat", 4),
+            &json!({"GroupId": "g"}),
+            &json!({}),
+        );
+        traffic.wait(100_000);
+    }
+    let records = json!([{"records": [{"value": "61"}]}]);
+    let request = json!({"Acks": -1, "TopicData": [
+        {"Name": "<b>", "PartitionData": [{"Index": 0, "Records": records}]}]});
+    let response = json!({"Responses": [
+        {"Name": "<b>", "PartitionResponses": [{"Index": 0, "ErrorCode": 10}]}]});
+    for _ in 0..10 {
+        traffic.exchange(2, "shop", ("Produce", 9), &request, &response);
+        traffic.wait(1_000_000);
+    }
+    traffic
+}
+
+/// The page and its elements, which have been checked for broken links.
+fn page(args: &[&str]) -> (String, Vec<Element>) {
+    let run = failing_traffic().run(&[&["export", "--format", "html"], args].concat());
+    assert_eq!(run.status, 0, "{}", run.stderr);
+    let all = elements(&run.stdout);
+    (run.stdout, all)
+}
+
+fn has_class(element: &Element, class: &str) -> bool {
+    element
+        .attributes
+        .get("class")
+        .is_some_and(|own| own == class)
+}
+
+#[test]
+fn the_page_opens_with_findings_that_link_to_their_messages() {
+    let (text, all) = page(&[]);
+    let at = |class| {
+        all.iter()
+            .position(|element| has_class(element, class))
+            .unwrap()
+    };
+    assert!(at("findings") < at("charts") && at("charts") < at("exchanges"));
+    let findings = &all[at("findings")..at("charts")];
+    assert!(findings.iter().any(|it| it.text == "[produce-failures]"));
+    let links = findings.iter().filter_map(|it| it.attributes.get("href"));
+    assert_eq!(
+        links.collect::<Vec<_>>(),
+        ["#x301", "#x302", "#x303", "#x304", "#x305"]
+    );
+    assert_eq!(
+        all.iter().filter(|it| has_class(it, "exchange")).count(),
+        200
+    );
+    assert_eq!(all.iter().filter(|it| has_class(it, "failed")).count(), 10);
+    assert!(text.contains("<dt>With errors</dt><dd>10</dd>"));
+}
+
+#[test]
+fn every_bar_links_to_an_exchange_even_without_messages() {
+    let (_, all) = page(&["--messages", "0"]);
+    let bars: Vec<usize> = (0..all.len())
+        .filter(|&at| all[at].name == "rect")
+        .collect();
+    assert!(
+        bars.iter()
+            .all(|at| all[at - 1].attributes["href"].starts_with("#row"))
+    );
+    let errors = all.iter().position(|it| has_class(it, "errors")).unwrap();
+    assert_eq!(bars.iter().filter(|&&at| at > errors).count(), 10);
+}
+
+#[test]
+fn findings_follow_the_filter() {
+    let (text, _) = page(&["--filter", "api == \"Heartbeat\"", "--messages", "0"]);
+    assert!(text.contains("<h2>Findings: none</h2>"));
+}

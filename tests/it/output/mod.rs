@@ -1,0 +1,14 @@
+//! Results as text and files.
+
+mod column_fitting;
+mod error_column;
+mod export;
+mod html_checker;
+mod html_chromium;
+mod html_overview;
+mod json;
+mod output_limits;
+mod parquet;
+mod reference;
+mod site;
+mod terminal_width;

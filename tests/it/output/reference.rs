@@ -1,0 +1,134 @@
+//! The documented layouts, reproduced exactly.
+
+use crate::support::program::kafscope;
+
+const PAGES: [(&str, &str, &str, &str); 4] = [
+    ("delete-groups-request-v2", "DeleteGroups", "2", "--request"),
+    (
+        "delete-groups-response-v2",
+        "DeleteGroups",
+        "2",
+        "--response",
+    ),
+    ("delete-topics-request-v6", "DeleteTopics", "6", "--request"),
+    (
+        "delete-topics-response-v6",
+        "DeleteTopics",
+        "6",
+        "--response",
+    ),
+];
+
+fn golden(name: &str) -> String {
+    let dir = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/golden/reference");
+    std::fs::read_to_string(format!("{dir}/{name}")).unwrap()
+}
+
+#[test]
+fn layouts_match_the_reference() {
+    for (page, api, version, direction) in PAGES {
+        let part = |part: &str| {
+            kafscope(
+                &[
+                    "layout",
+                    api,
+                    "--version",
+                    version,
+                    direction,
+                    "--only",
+                    part,
+                ],
+                "",
+            )
+            .stdout
+        };
+        assert_eq!(part("tree"), golden(&format!("{page}.tree")), "{page}");
+        assert_eq!(part("hex"), golden(&format!("{page}.hex")), "{page}");
+    }
+}
+
+#[test]
+fn decoded_reference_bytes_differ_only_in_count_wording() {
+    for (page, api, version, direction) in PAGES {
+        let hex = golden(&format!("{page}.hex"));
+        let mut args = vec!["decode", "--only", "tree", direction];
+        if direction == "--response" {
+            args.extend(["--api", api, "--version", version]);
+        }
+        let tree = kafscope(&args, &hex).stdout;
+        let sampled = tree.replace("1 element follows", "one sample element follows");
+        assert_eq!(sampled, golden(&format!("{page}.tree")), "{page}");
+    }
+}
+
+#[test]
+fn an_unknown_layout_is_a_one_line_error() {
+    for args in [
+        &["layout"][..],
+        &["layout", "Fetch", "--version", "99"],
+        &["nonsense"],
+    ] {
+        let run = kafscope(args, "");
+        assert_eq!(
+            (run.status, run.stderr.lines().count()),
+            (2, 1),
+            "{}",
+            run.stderr
+        );
+        assert_eq!(run.stdout, "");
+    }
+}
+
+/// The reference has no indentation and does not mark tagged fields; a note below the diagram lists
+/// those.
+#[test]
+fn the_wire_diagram_matches_the_reference() {
+    let run = kafscope(
+        &[
+            "layout",
+            "CreateTopics",
+            "--version",
+            "7",
+            "--response",
+            "--only",
+            "wire",
+        ],
+        "",
+    );
+    let (diagram, notes) = run.stdout.split_once("\n\n").unwrap();
+    let lines: Vec<&str> = diagram.lines().map(str::trim_start).collect();
+    let documented = golden("create-topics-response-v7.wire");
+    assert_eq!(lines, documented.lines().collect::<Vec<_>>());
+    assert_eq!(
+        notes,
+        "TopicConfigErrorCode of CreatableTopicResult is a tagged field (tag 0), sent \
+         only if it differs from its default\n"
+    );
+}
+
+#[test]
+fn the_schema_notation_matches_the_reference() {
+    let args = ["schema", "CreateTopicsResponse:7", "--notation"];
+    let run = kafscope(&args, "");
+    let documented = golden("create-topics-response-v7.notation");
+    assert_eq!(run.stdout, format!("CreateTopicsResponse v7\n{documented}"));
+}
+
+#[test]
+fn a_page_starts_with_the_purpose_and_labels_nested_structs() {
+    let args = ["layout", "CreateTopics", "--version", "7", "--response"];
+    let page = kafscope(&args, "").stdout;
+    assert!(page.starts_with("CreateTopics\n\nWhat is CreateTopics?\n"));
+    let (_, diagram) = page.split_once("Wire Diagram\n\n").unwrap();
+    let diagram = diagram.split("\n\n").next().unwrap();
+    for nested in [
+        "\ntagged var\nEach element of Topics:\n  Name ",
+        "\n  tagged var\n  Each element of Configs:\n    Name ",
+    ] {
+        assert!(diagram.contains(nested), "{diagram}");
+    }
+    let rows = diagram.lines().map(str::trim_start);
+    let rows: Vec<&str> = rows.filter(|row| !row.ends_with(':')).collect();
+    let documented = golden("create-topics-response-v7.wire");
+    assert_eq!(rows, documented.lines().collect::<Vec<_>>());
+}

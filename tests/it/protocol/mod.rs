@@ -1,0 +1,18 @@
+//! Bytes to events and back.
+
+mod apache;
+mod corrupt_messages;
+mod diagnosis;
+mod diagnosis_cases;
+mod diagnosis_injection;
+mod diagnosis_inputs;
+mod encode;
+mod examples;
+mod external_schemas;
+mod field_meanings;
+mod internal_topics;
+mod payload;
+mod records;
+mod records_corrupt;
+mod value_formats;
+mod vectors;

@@ -1,0 +1,330 @@
+//! Filters and columns read only parts of a key or value, with the results of reading all of it.
+
+use std::fs;
+
+use proptest::{collection::vec, option, prelude::*, sample::select};
+
+use super::schema_file;
+use crate::support::{batch_builder::Batch, program::kafscope};
+
+const AVRO: (&str, &str) = (
+    "node.avsc",
+    r#"{"type": "record", "name": "Node", "fields": [
+        {"name": "n", "type": "int"}, {"name": "s", "type": "string"},
+        {"name": "f", "type": "float"}, {"name": "b", "type": "boolean"},
+        {"name": "e", "type": {"type": "enum", "name": "E", "symbols": ["a", "b"]}},
+        {"name": "next", "type": ["null", "Node", "long", "double", "bytes"]},
+        {"name": "xs", "type": {"type": "array", "items": "Node"}},
+        {"name": "m", "type": {"type": "map", "values": "long"}}]}"#,
+);
+
+const PROTO: (&str, &str) = (
+    "node.proto",
+    r#"syntax = "proto3";
+    message Node {
+        int32 n = 1; string s = 2; Node next = 3; repeated Node xs = 4; map<string, int64> m = 5;
+        repeated sint32 ns = 6; oneof choice { bytes b = 7; Node e = 8; float f = 9; }
+    }"#,
+);
+
+/// The output for `filter`, in which `$` is the key or value, after checking it against a full read.
+fn select_records(
+    schema: Option<(&str, &str)>,
+    (root, values): (&str, &[Vec<u8>]),
+    filter: &str,
+    paths: &[&str],
+) -> String {
+    let (name, text) = schema.unwrap_or_default();
+    let (dir, schema) = schema_file(&format!("schema-{name}"), text);
+    let batch = values.iter().fold(Batch::new(0, 0), |batch, value| {
+        batch.record(0, Some(value), Some(value), &[])
+    });
+    let segment = dir.path().join("00000000000000000000.log");
+    fs::write(&segment, batch.bytes()).unwrap();
+    let columns = paths.iter().map(|path| format!(",{root}{path}"));
+    let columns = format!("offset{}", columns.collect::<String>());
+    let run = |filter: String| {
+        let (filter, flag) = (filter.replace('~', root), format!("--{root}-schema"));
+        let mut args = vec!["records", segment.to_str().unwrap(), "--raw"];
+        args.extend(["--filter", &filter, "--columns", &columns]);
+        args.extend([&*flag, &schema].iter().filter(|_| !name.is_empty()));
+        let run = kafscope(&args, "");
+        assert!(run.status < 2, "{}", run.stderr);
+        (run.stdout, run.stderr)
+    };
+    // A value in a list is read whole, and the columns then share it.
+    let whole = filter.replace('$', "[~_fields][0]");
+    let full = run(format!("[~_fields, value_fields].size() == 2 && ({whole})"));
+    assert_eq!(run(filter.replace('$', "~_fields")), full, "{filter}");
+    full.0
+}
+
+fn path() -> impl Strategy<Value = String> {
+    let owner = select(&[".next", ".xs[0]", ".xs[1]", ".xs[2]", ".e"][..]);
+    let leaves = [
+        ".n", ".s", ".f", ".b", ".e", ".next", ".xs", ".xs[1]", ".m", ".m.a", ".ns", ".ns[1]",
+        "[0]",
+    ];
+    (vec(owner, 0..2), select(leaves.to_vec())).prop_map(|(owners, leaf)| owners.concat() + leaf)
+}
+
+fn condition() -> impl Strategy<Value = String> {
+    let templates = [
+        "@ == 1",
+        "@ != 'a'",
+        "@ > 0",
+        "@ != null",
+        "has(@.n)",
+        "size(@) > 1",
+        "@ == $.next.n",
+        "'a' in @",
+        "@.exists(x, x.n == 1)",
+        "@.all(x, x != 'a')",
+        "@.exists(x, x.xs.exists(x, has(x.next)) || x.n == $.n)",
+        "@.filter(x, x.n > 0).exists(x, x.s == 'a')",
+        "@[$.n] != null",
+        "$['10'] != null",
+        "~_error.size() % 2 == 0",
+        "~_guess || ~_type == 'object'",
+    ];
+    let is_negated = select(&["", "", "!"][..]);
+    (is_negated, select(templates.to_vec()), path())
+        .prop_map(|(not, form, path)| format!("{not}({})", form.replace('@', &format!("${path}"))))
+}
+
+/// Values of which some are framed and some damaged.
+fn values(valid: BoxedStrategy<Vec<u8>>, prefix: &[u8]) -> impl Strategy<Value = Vec<Vec<u8>>> {
+    let prefix = select(vec![Vec::new(), prefix.to_vec()]);
+    let damage = option::weighted(0.3, (any::<usize>(), option::weighted(0.8, any::<u8>())));
+    let value = (prefix, valid, damage).prop_map(|(prefix, valid, damage)| {
+        let mut bytes = [prefix, valid].concat();
+        match damage.map(|(at, byte)| (at % (bytes.len() + 1), byte)) {
+            Some((at, Some(byte))) if at < bytes.len() => bytes[at] = byte,
+            Some((at, _)) => bytes.truncate(at),
+            None => {}
+        }
+        bytes
+    });
+    vec(value, 80)
+}
+
+fn json() -> BoxedStrategy<Vec<u8>> {
+    let usual =
+        r#"0 1 2 -0 1.0 0.1 1e300 "1e999" null true "a" "é\n" "\ud83d\ude00" 18446744073709551616"#;
+    let invalid = r#"1e999 "\ud800" "\udc00x" 01 1. nul [1,]"#;
+    let words = |text: &str| select(text.split(' ').map(str::to_owned).collect::<Vec<_>>());
+    let nested = (97..103_usize).prop_map(|depth| "[".repeat(depth) + &"]".repeat(depth));
+    let scalar = prop_oneof![100 => words(usual), 1 => words(invalid), 1 => nested].boxed();
+    let object = move |inner: BoxedStrategy<String>| {
+        let member = prop_oneof![
+            (words(r"n n \u006e s f b a 10"), scalar.clone()),
+            (words("next e m"), inner.clone()),
+            (
+                words("xs ns"),
+                vec(inner, 0..4).prop_map(|all| format!("[ {}]", all.join(" ,")))
+            ),
+        ];
+        let member = member.prop_map(|(name, value)| format!("\"{name}\" : {value}\n"));
+        let members = vec(member, 0..6);
+        members
+            .prop_map(|all| format!("{{{}}}", all.join(", ")))
+            .boxed()
+    };
+    let root = object(object(words(usual).boxed()));
+    root.prop_map(String::into_bytes).boxed()
+}
+
+fn avro(depth: u32) -> BoxedStrategy<Vec<u8>> {
+    let scalars = (
+        0..5_u8,
+        select(vec![&b"\0"[..], b"\x02a", b"\x04\xc3\xa9"]),
+        0..2_u8,
+    );
+    let scalars =
+        scalars.prop_map(|(n, s, bit)| [&[n], s, &[0, 0, 0x80, 0x3f, bit, 2 * bit]].concat());
+    let other = select(vec![
+        &b"\0"[..],
+        b"\x04\x02",
+        b"\x06\0\0\0\0\0\0\0\0",
+        b"\x08\x02a",
+    ]);
+    let other = other.prop_map(<[u8]>::to_vec);
+    let map = select(vec![
+        &b"\0"[..],
+        b"\x04\x02a\x02\x02a\x04\0",
+        b"\x01\x06\x02b\0\0",
+    ]);
+    let (next, elements) = match depth {
+        0 => (other.boxed(), Just(Vec::new()).boxed()),
+        _ => {
+            let node = avro(depth - 1).prop_map(|node| [vec![2], node].concat());
+            (
+                prop_oneof![other, node.clone()].boxed(),
+                vec(node, 0..4).boxed(),
+            )
+        }
+    };
+    // The branch of a node is also the count of a block with one element.
+    (scalars, next, elements, map)
+        .prop_map(|(scalars, next, xs, map)| {
+            [scalars, next, xs.concat(), vec![0], map.to_vec()].concat()
+        })
+        .boxed()
+}
+
+fn delimited(number: u8, content: &[u8]) -> Vec<u8> {
+    let (low, high) = (content.len() as u8 | 0x80, (content.len() >> 7) as u8);
+    [&[number << 3 | 2, low, high], content].concat()
+}
+
+fn protobuf(depth: u32) -> BoxedStrategy<Vec<u8>> {
+    let plain: [&[u8]; 12] = [
+        b"\x08\x01",
+        b"\x08\x02",
+        b"\x12\x01a",
+        b"\x2a\x05\x0a\x01a\x10\x01",
+        b"\x30\x02",
+        b"\x32\x02\x04\x02",
+        b"\x32\0",
+        b"\x3a\x01\xff",
+        b"\x4d\0\0\x80\x3f",
+        // Undeclared fields.
+        b"\x50\x01",
+        b"\x52\x02\x08\x01",
+        b"\x53\x08\x01\x54",
+    ];
+    let plain = select(plain.to_vec()).prop_map(<[u8]>::to_vec);
+    let field = match depth {
+        0 => plain.boxed(),
+        _ => {
+            let message = (select(vec![3, 4, 4, 4, 8]), protobuf(depth - 1));
+            prop_oneof![
+                plain,
+                message.prop_map(|(number, node)| delimited(number, &node))
+            ]
+            .boxed()
+        }
+    };
+    vec(field, 0..7).prop_map(|all| all.concat()).boxed()
+}
+
+fn check(schema: Option<(&str, &str)>, values: &[Vec<u8>], query: &Query) {
+    let (root, (first, operator, second), (one, other)) = query;
+    let filter = format!("{first} {operator} {second}");
+    select_records(schema, (root, values), &filter, &[one, other]);
+}
+
+type Query = (
+    &'static str,
+    (String, &'static str, String),
+    (String, String),
+);
+
+fn query() -> impl Strategy<Value = Query> {
+    let filter = (condition(), select(vec!["||", "||", "&&"]), condition());
+    (
+        select(vec!["value", "value", "key"]),
+        filter,
+        (path(), path()),
+    )
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig {
+        cases: 12, max_shrink_iters: 0, failure_persistence: None, ..Default::default()
+    })]
+
+    #[test]
+    fn json_agrees_with_a_full_read(values in values(json(), b"\0\0\0\0\x01"), query in query()) {
+        check(None, &values, &query);
+    }
+
+    #[test]
+    fn avro_agrees_with_a_full_read(values in values(avro(2), b"\0\0\0\0\x01"), query in query()) {
+        check(Some(AVRO), &values, &query);
+    }
+
+    #[test]
+    fn protobuf_agrees_with_a_full_read(values in values(protobuf(2), b"\0\0\0\0\x01\0"), query in query()) {
+        check(Some(PROTO), &values, &query);
+    }
+}
+
+#[test]
+fn a_fault_in_skipped_json_makes_the_value_undecodable() {
+    let nested = |depth| ("[".repeat(depth) + &"]".repeat(depth)).into_bytes();
+    let zeros = |n| format!("[{}0]", "0,".repeat(n)).into_bytes();
+    let mut skipped = vec![nested(100), zeros(499_996), nested(101), zeros(499_997)];
+    let long = "9".repeat(309);
+    let faults: [&[u8]; 8] = [
+        long.as_bytes(),
+        b"[-1.5E+0400]",
+        br#"["1e999", "\uDBFF"]"#,
+        b"\"\xff\"",
+        br#""\ud800""#,
+        br#"{"\udc00":0}"#,
+        b"1e999",
+        b"1x",
+    ];
+    skipped.extend(faults.map(<[u8]>::to_vec));
+    let value = |skipped: Vec<u8>| [br#"{"n":1,"z":"#, &*skipped, b"}"].concat();
+    let values: Vec<_> = skipped.into_iter().map(value).collect();
+    assert_eq!(
+        select_records(None, ("value", &values), "$.n == 1", &[]),
+        "0\n1\n"
+    );
+}
+
+#[test]
+fn nesting_in_skipped_fields_has_the_same_limit() {
+    let avro = |depth| {
+        let head = b"\x02\0\0\0\0\0\0\0\x02".repeat(depth);
+        [
+            head,
+            b"\x02\0\0\0\0\0\0\0\0".to_vec(),
+            vec![0; 2 * depth + 2],
+        ]
+        .concat()
+    };
+    let values = [avro(99), avro(100)];
+    assert_eq!(
+        select_records(Some(AVRO), ("value", &values), "$.n == 1", &[]),
+        "0\n"
+    );
+    let protobuf = |depth| (0..depth).fold(vec![8, 1], |inner, _| delimited(3, &inner));
+    let values = [protobuf(100), protobuf(101)];
+    assert_eq!(
+        select_records(Some(PROTO), ("value", &values), "$.n == 0", &[]),
+        "0\n"
+    );
+}
+
+#[test]
+fn merged_messages_number_their_elements_together() {
+    let part = |n| {
+        delimited(
+            3,
+            &[delimited(4, &[8, n]), delimited(4, &[8, n + 1])].concat(),
+        )
+    };
+    let values = [[part(1), part(3)].concat()];
+    let filter = "$.next.xs[2].n == 3";
+    let rows = select_records(Some(PROTO), ("value", &values), filter, &[".next.xs[3].n"]);
+    assert_eq!(rows, "0\t4\n");
+}
+
+#[test]
+fn ambiguous_framing_is_decided_by_all_fields() {
+    let schema = r#"{"type": "record", "name": "R", "fields": [
+        {"name": "n", "type": "int"}, {"name": "a", "type": "int"}, {"name": "b", "type": "int"},
+        {"name": "c", "type": "int"}, {"name": "s", "type": "string"}]}"#;
+    // Without framing, `s` has control characters.
+    let values = [b"\0\0\0\0\x0c\x02\x02\x02\x02\x02a".to_vec()];
+    let rows = select_records(
+        Some(("r.avsc", schema)),
+        ("value", &values),
+        "$.n == 1",
+        &[".n"],
+    );
+    assert_eq!(rows, "0\t1\n");
+}

@@ -1,0 +1,9 @@
+//! Captures and a broker's files to their messages.
+
+mod dump_log_segments;
+mod id_resolution;
+mod index_files;
+mod live_window;
+mod log_segments;
+mod partitions;
+mod tcp_segments;

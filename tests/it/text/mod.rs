@@ -1,0 +1,8 @@
+//! Pasted text to its messages.
+
+mod conversation_dumps;
+mod identification;
+mod line_endings;
+mod paste_agreement;
+mod paste_evidence;
+mod paste_surroundings;

@@ -1,0 +1,15 @@
+//! Packets to Kafka frames.
+
+mod archives;
+mod capture_gaps;
+mod exported_pdus;
+mod faulty_peers;
+mod imperfect_captures;
+#[cfg(target_os = "linux")]
+mod input_matrix;
+mod inputs;
+mod key_logs;
+#[cfg(target_os = "linux")]
+mod live_capture;
+mod proxy;
+mod recovery;

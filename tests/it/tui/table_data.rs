@@ -1,0 +1,157 @@
+//! What the TUI's tables show at 80x24, and where their rows lead.
+
+use std::path::Path;
+
+use kafscope::{
+    schema::Catalogue,
+    tui::{EmptySource, Exchanges, SessionSource},
+};
+
+use crate::support::{
+    timed_capture::{self},
+    tui_session::Session,
+};
+
+type Tui = Session<SessionSource<'static>>;
+
+fn open(path: &str) -> Tui {
+    let session = Box::leak(Box::new(timed_capture::session(Path::new(path))));
+    Session::on(SessionSource::new(session, Catalogue::current()), 80, 24)
+}
+
+fn incident(name: &str) -> Tui {
+    open(&format!(
+        "tests/data/incidents/librdkafka-3.9.2-{name}.pcap.zst"
+    ))
+}
+
+/// The lines of the screen, with single spaces between words.
+fn lines(tui: &Session<impl Exchanges>) -> Vec<String> {
+    let screen = tui.screen(80, 24).replace(['⟦', '⟧'], "");
+    let squeeze = |line: &str| line.split_whitespace().collect::<Vec<_>>().join(" ");
+    screen.lines().map(squeeze).collect()
+}
+
+/// Asserts that one line has all of `parts`, in that order.
+#[track_caller]
+fn assert_line(tui: &Session<impl Exchanges>, parts: &[&str]) {
+    let has_all = |line: &String| {
+        let mut parts = parts.iter();
+        let rest = parts.try_fold(line.as_str(), |rest, part| Some(rest.split_once(part)?.1));
+        rest.is_some()
+    };
+    let screen = tui.screen(80, 24);
+    assert!(lines(tui).iter().any(has_all), "{parts:?}\n{screen}");
+}
+
+#[test]
+fn two_keys_show_why_a_group_rebalanced() {
+    let mut tui = incident("rebalance-loop");
+    tui.press("5");
+    assert_line(&tui, &["billing-3", "9 8 loop"]);
+    tui.press("<enter>");
+    assert_line(&tui, &["group billing-3: 8 rebalances"]);
+    assert_line(&tui, &["2", "billing-b-3#1 joined", "580.8 ms 2"]);
+    tui.press("g j");
+    assert_line(&tui, &["cause billing-b-3#1 joined (exchange 41)"]);
+    assert_line(&tui, &["rebalance 1 of 8 in a loop"]);
+    tui.press("<enter>");
+    assert_line(&tui, &["generation 2 of billing-3"]);
+    assert_line(&tui, &["41", "JoinGroup"]);
+    assert_line(&tui, &["47", "Heartbeat"]);
+}
+
+#[test]
+fn a_group_event_opens_its_exchange() {
+    let mut tui = incident("rebalance-loop");
+    tui.press("5 <enter> <tab>");
+    assert_line(&tui, &["47 billing-a-3 receives REBALANCE_IN_PROGRESS"]);
+    tui.enter("/", "REBALANCE_IN_PROGRESS");
+    tui.press("<enter>");
+    assert_line(&tui, &["group billing-3"]);
+    assert_line(&tui, &["47", "Heartbeat"]);
+}
+
+#[test]
+fn fenced_transactions_come_first_and_open_their_events() {
+    let mut tui = incident("producer-fenced");
+    tui.press("6");
+    assert_line(&tui, &["41 transactions"]);
+    let first = lines(&tui).into_iter().find(|it| it.starts_with("ledger"));
+    assert!(first.unwrap().starts_with("ledger-11 9 4 fenced 229.6 ms"));
+    tui.press("<enter>");
+    assert_line(&tui, &["transaction 9 of ledger-11"]);
+    assert_line(&tui, &["56 adds orders-11"]);
+    tui.press("<enter>");
+    assert_line(&tui, &["67", "EndTxn"]);
+}
+
+#[test]
+fn an_idempotent_producer_leads_to_its_faults() {
+    let mut tui = open("tests/data/incidents/java-4.4.0-produce-failures-three-nodes.pcap.zst");
+    tui.press("6");
+    assert_line(&tui, &["checkout", "8", "idempotent", "29"]);
+    tui.press("<enter>");
+    assert_line(&tui, &["6 orders6 1: MESSAGE_TOO_LARGE"]);
+    tui.press("<enter>");
+    assert_line(&tui, &["faults of producer 8"]);
+}
+
+#[test]
+fn an_idempotent_producer_without_faults_leads_to_its_requests() {
+    let mut tui = open("tests/data/incidents/java-4.4.0-throttled-three-nodes.pcap.zst");
+    tui.press("6");
+    assert_line(&tui, &["(client ", "idempotent"]);
+    tui.press("<enter>");
+    assert_line(&tui, &["request: ProduceRequest"]);
+}
+
+#[test]
+fn statistics_fit_errors_and_latencies_and_every_dimension_leads_to_exchanges() {
+    let mut tui = incident("hanging-transaction");
+    tui.press("4");
+    for (heading, n_exchanges) in [
+        ("API", 108),
+        ("client id", 118),
+        ("topic", 217),
+        ("partition", 112),
+        ("group", 17),
+        ("transactional id", 23),
+        ("server", 135),
+        ("error", 5),
+        ("time", 31),
+    ] {
+        assert_line(&tui, &[heading, "p99", "max"]);
+        assert_line(&tui, &[&format!(" {n_exchanges} "), " ms"]);
+        tui.press("<enter>");
+        assert_line(&tui, &["Esc stats"]);
+        assert_line(&tui, &["exchange ", &format!(" of {n_exchanges} ")]);
+        tui.press("<esc> <tab>");
+    }
+    tui.press("<tab> <tab> <tab>");
+    assert_line(&tui, &["API", "p50", "p99", "max", "errors"]);
+}
+
+#[test]
+fn connections_show_client_ids_errors_and_refusals() {
+    let mut tui = incident("produce-failures");
+    tui.press("7");
+    assert_line(&tui, &["conn client id", "errors ended"]);
+    assert_line(&tui, &["checkout", "29"]);
+    let mut tui = incident("broker-unavailable");
+    tui.press("7");
+    assert_line(&tui, &["failed to connect"]);
+    tui.enter("/", "refused");
+    assert_line(&tui, &["127.0.0.1:", "0 refused"]);
+}
+
+#[test]
+fn the_reference_needs_no_capture() {
+    let mut tui = Session::on(EmptySource, 80, 24);
+    tui.press("8");
+    assert_line(&tui, &["0 Produce 0-"]);
+    tui.press("<enter>");
+    assert_line(&tui, &["Produce v"]);
+    tui.press("q <tab>");
+    assert_line(&tui, &["3 UNKNOWN_TOPIC_OR_PARTITION yes"]);
+}
