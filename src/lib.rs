@@ -43,6 +43,7 @@ mod parallel;
 mod platform;
 mod protocol;
 mod source;
+mod text;
 mod traffic;
 
 #[doc(hidden)]
@@ -56,6 +57,7 @@ pub use self::{
     message::{compare, tree},
     output::{render, site},
     protocol::{decode, encode, event, explain, payload, records, schema, wire},
-    source::{hextext, session},
+    source::session,
+    text::hextext,
     traffic::{capture, flow, kafka, net, tls},
 };

@@ -3,7 +3,7 @@
 use super::{Error, ErrorKind, Message};
 use crate::protocol::decode::DecodeAs;
 use crate::protocol::schema::{ApiKey, Catalogue};
-use crate::source::paste::{self, DecodeMode, DecodedPaste, PasteError, PasteOptions};
+use crate::text::paste::{self, DecodeMode, DecodedPaste, PasteError, PasteOptions};
 
 /// Options for [`decode_text`] and [`decode_bytes`].
 ///

@@ -9,7 +9,7 @@ use crate::output::render::{self, Palette, Parts};
 use crate::protocol::decode::Decoded;
 use crate::protocol::event;
 use crate::protocol::wire::{BufferId, Span};
-use crate::source::paste::ItemKind;
+use crate::text::paste::ItemKind;
 
 /// A decoded request or response, or a standalone structure such as a record batch.
 ///

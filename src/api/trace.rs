@@ -12,8 +12,8 @@ use crate::analysis::query;
 use crate::message::tree::Secrecy;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
-use crate::source::paste::ItemKind;
 use crate::source::session::{self, Capture, Finder, KeyLogFile, Options, Session};
+use crate::text::paste::ItemKind;
 
 /// Options for [`Trace::open`].
 ///

@@ -9,7 +9,7 @@ use imports::{Crate, ModulePath};
 
 /// The top-level directories, lowest first, as in the first picture of `docs/ARCHITECTURE.md`.
 const GROUPS: &str =
-    "platform files parallel protocol message traffic source analysis output api tui cli";
+    "platform files parallel protocol message traffic source text analysis output api tui cli";
 
 /// The layers, lowest first, and the layers or whole groups that each may import.
 #[rustfmt::skip]
@@ -36,20 +36,20 @@ const LAYERS: &[(&str, &str)] = &[
     ("traffic/tls", "wire"),
     ("traffic/kafka", "wire schema records"),
     ("traffic/proxy", "platform files wire event schema decode encode capture"),
-    ("source/hextext", ""),
     ("source/log_segment", "files wire event records decode tree capture"),
-    ("source/paste", "protocol tree annotate traffic hextext log_segment"),
     ("source/session", "files parallel wire event schema decode explain message traffic log_segment"),
     ("source/record_scan", "wire event schema records payload decode tree log_segment session"),
+    ("text/hextext", ""),
+    ("text/paste", "protocol tree annotate traffic hextext log_segment"),
     ("analysis/stats", "protocol tree log_segment session record_scan"),
     ("analysis/check", "parallel protocol tree log_segment session record_scan stats"),
-    ("analysis/model", "protocol tree source"),
+    ("analysis/model", "protocol tree source text"),
     ("analysis/query", "event schema records value_format explain tree session record_scan stats model"),
-    ("output/render", "parallel protocol tree compare source analysis"),
+    ("output/render", "parallel protocol tree compare source text analysis"),
     ("output/site", "files event schema decode explain encode tree compare model render"),
-    ("api", "wire event schema value_format decode explain tree capture source model query render"),
-    ("tui", "platform files protocol tree compare annotate capture source analysis render"),
-    ("cli", "proxy platform files parallel protocol message capture source analysis output tui"),
+    ("api", "wire event schema value_format decode explain tree capture source text model query render"),
+    ("tui", "platform files protocol tree compare annotate capture source text analysis render"),
+    ("cli", "proxy platform files parallel protocol message capture source text analysis output tui"),
 ];
 
 /// Files that are mostly one table, and so exempt from [`MAX_LINES`].

@@ -3,7 +3,7 @@
 use serde::{Serialize, Serializer};
 
 use super::json::{DecodedAs, JsonLine};
-use crate::source::paste::{PasteItem, Verdict};
+use crate::text::paste::{PasteItem, Verdict};
 
 pub(crate) struct ItemLine<'a> {
     pub item: &'a PasteItem,

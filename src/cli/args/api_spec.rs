@@ -3,7 +3,7 @@
 use anyhow::anyhow;
 
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
-use crate::source::paste::flags;
+use crate::text::paste::flags;
 
 /// Resolves an API name or key.
 pub(in crate::cli) fn api(name: &str) -> anyhow::Result<ApiKey> {

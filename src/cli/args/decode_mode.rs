@@ -3,7 +3,7 @@
 use anyhow::anyhow;
 
 use super::DecodeArgs;
-use crate::source::paste::{PasteOptions, flags::DecodeFlags};
+use crate::text::paste::{PasteOptions, flags::DecodeFlags};
 
 pub(in crate::cli) fn paste_options(args: &DecodeArgs) -> anyhow::Result<PasteOptions> {
     if let Some(extra) = args.more_hex.first() {

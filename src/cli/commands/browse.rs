@@ -41,8 +41,8 @@ use crate::source::log_segment::{
     Logs,
     index::{IndexFile, to_tree},
 };
-use crate::source::paste::DumpCapture;
 use crate::source::session::Session;
+use crate::text::paste::DumpCapture;
 use crate::tui::{
     self, Bookmarks, Colours, Config, DecodedMessage, EmptySource, Ended, Exchanges, History,
     Launch, SegmentSource, SessionSource, Setup, View, messages_in,

@@ -17,7 +17,7 @@ use crate::cli::{
 };
 use crate::output::render::message;
 use crate::protocol::event::Severity;
-use crate::source::paste::{PasteItem, RankedInterpretation};
+use crate::text::paste::{PasteItem, RankedInterpretation};
 
 pub(super) fn run(args: &DecodeArgs, output: &mut Output) -> anyhow::Result<Outcome> {
     let options = paste_options(args)?;

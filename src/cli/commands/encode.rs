@@ -19,7 +19,7 @@ use crate::cli::{
 use crate::files::decode_text;
 use crate::protocol::encode::{body, records, request_frame, response_frame};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, Plan, Rename};
-use crate::source::paste::structure_spec;
+use crate::text::paste::structure_spec;
 
 /// Prints a note about the current input.
 type NotePrinter<'a> = &'a mut dyn FnMut(&str);

@@ -10,7 +10,7 @@ use crate::cli::{
 };
 use crate::output::render::{definition_text, schema_notation, schema_text};
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, narrowed, nearest};
-use crate::source::paste::structure_spec::is_records;
+use crate::text::paste::structure_spec::is_records;
 
 pub(super) fn run(args: &SchemaArgs, output: &mut Output) -> anyhow::Result<Outcome> {
     let (name, version) = api_spec::split_version(&args.name, args.version)?;

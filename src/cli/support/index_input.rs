@@ -7,7 +7,7 @@ use anyhow::anyhow;
 use super::input;
 use crate::cli::args::{DecodeArgs, ExchangeOptions};
 use crate::source::log_segment::index::{IndexFile, IndexName, to_tree};
-use crate::source::paste::PasteItem;
+use crate::text::paste::PasteItem;
 use crate::traffic::capture::{Format, MappedFile, SNIFF_LEN};
 
 /// Opens the input if it is a single index file. Fails if one is among several inputs, or if any of

@@ -14,9 +14,9 @@ use anyhow::anyhow;
 
 use super::{index_input, input, output::Output, paste_input, segment_input};
 use crate::cli::args::{ExchangeOptions, InputArgs, hex_argument};
-use crate::source::hextext;
 use crate::source::log_segment::{Logs, index::IndexFile};
-use crate::source::paste::DumpCapture;
+use crate::text::hextext;
+use crate::text::paste::DumpCapture;
 use crate::traffic::capture::{SNIFF_LEN, may_be_capture};
 
 /// Fewer bytes from a pipe may be the beginning of a capture's magic number.

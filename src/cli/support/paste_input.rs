@@ -10,7 +10,7 @@ use crate::analysis::model::hex;
 use crate::cli::args::hex_argument;
 use crate::output::render::number_line;
 use crate::protocol::schema::Catalogue;
-use crate::source::paste::{
+use crate::text::paste::{
     DecodedPaste, ExplainedNumber, NoteKind, Paste, PasteError, PasteItem, PasteNote, PasteOptions,
     PasteVisitor, PastedRecords, RankedInterpretation,
 };

@@ -12,7 +12,7 @@ pub use crate::message::annotate::{
     Annotated as Reread, Interpretation as Reading, annotate as reread,
 };
 pub use crate::source::log_segment::{Batch, Ending, Segment};
-pub use crate::source::paste::{
+pub use crate::text::paste::{
     Fit, Unpacked, capture_in, fit, is_log, is_request, is_token, message_problem, owed, pieces,
     prepare, split, tree_problem, unpack,
 };

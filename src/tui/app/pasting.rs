@@ -12,7 +12,7 @@ use ratatui::{
 
 use super::{App, screen::Screen};
 use crate::output::render::wrap;
-use crate::source::paste::{has_records, is_batches};
+use crate::text::paste::{has_records, is_batches};
 use crate::tui::{
     Effect, Launch, Msg, TextLine, View, ViewText, keys::Action, prompt::PromptKind,
     source::PastedInput, tab::Tab, widgets::text_at,

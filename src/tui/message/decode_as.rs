@@ -6,7 +6,7 @@ use crate::protocol::decode::DecodeAs;
 use crate::protocol::event::Role;
 use crate::protocol::schema::Direction;
 use crate::protocol::wire::BufferId;
-use crate::source::paste::{DecodeMode, flags::DecodeFlags};
+use crate::text::paste::{DecodeMode, flags::DecodeFlags};
 use crate::tui::{
     Side,
     source::{flags_of, with_flags},

@@ -19,7 +19,7 @@ use crate::protocol::decode::Decoded;
 use crate::protocol::event::{Role, Section, Shape};
 use crate::protocol::schema::{Catalogue, Direction};
 use crate::protocol::wire::BufferId;
-use crate::source::paste::flags::DecodeFlags;
+use crate::text::paste::flags::DecodeFlags;
 use crate::tui::source::{SIZED_TOKEN_FLAGS, flags_of, with_flags};
 
 impl OpenMessage {

@@ -15,7 +15,7 @@ use crate::message::annotate::Interpretation;
 use crate::message::tree::{NodeProblem, Tree};
 use crate::protocol::decode::Decoded;
 use crate::protocol::event::{Role, Severity, counted};
-use crate::source::paste::DecodedItem;
+use crate::text::paste::DecodedItem;
 use search::MessageSnapshot;
 
 pub(super) use draw::PasteListWidget;

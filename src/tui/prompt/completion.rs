@@ -12,7 +12,7 @@ use crate::message::tree::{NodeId, Tree};
 use crate::protocol::event::Shape;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, Catalogue, Definition, Direction};
-use crate::source::paste::flags::DecodeFlags;
+use crate::text::paste::flags::DecodeFlags;
 use crate::tui::{Effect, Theme};
 
 /// Completes words, using data that worker threads fetch in the background.

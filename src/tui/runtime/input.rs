@@ -7,7 +7,7 @@ use std::{collections::VecDeque, io, time::Duration};
 
 use ratatui::crossterm::event::{self, Event, KeyCode, KeyEventKind, KeyModifiers};
 
-use crate::source::hextext::{self, Family, ParseOutcome};
+use crate::text::hextext::{self, Family, ParseOutcome};
 
 /// Shorter text is never a paste: it has fewer than [`MIN_BYTES`] in hex.
 const MIN_CHARS: usize = 2 * MIN_BYTES;

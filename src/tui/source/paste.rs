@@ -1,4 +1,4 @@
-//! Adapts [`crate::source::paste`] to the TUI, so that a paste shows the same items and notes as
+//! Adapts [`crate::text::paste`] to the TUI, so that a paste shows the same items and notes as
 //! `kafscope decode`.
 
 use super::exchanges::DecodedMessage;
@@ -7,7 +7,7 @@ use crate::message::tree::{Builder, Tree};
 use crate::output::render::number_line;
 use crate::protocol::decode::{DecodeAs, Framing, sasl_token, undecoded};
 use crate::protocol::schema::{Catalogue, Direction};
-use crate::source::paste::{
+use crate::text::paste::{
     DecodeMode, NoteKind, Paste, PasteError, PasteItem, PasteNote, PasteOptions, PasteVisitor,
     flags::DecodeFlags,
 };

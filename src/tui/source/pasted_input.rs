@@ -3,8 +3,8 @@
 use super::{Exchanges, SegmentSource, SessionSource};
 use crate::protocol::schema::Catalogue;
 use crate::source::log_segment::Logs;
-use crate::source::paste::{DecodedItem, DumpCapture, PastedRecords};
 use crate::source::session::{Capture, Options, Session};
+use crate::text::paste::{DecodedItem, DumpCapture, PastedRecords};
 
 /// The name of the input that holds the records of pasted messages.
 const RECORDS_TITLE: &str = "pasted records";

@@ -19,8 +19,8 @@ use crate::protocol::event::{Node, Role, Shape, Value};
 use crate::protocol::schema::{ApiKey, Direction, Kind, Plan};
 use crate::protocol::value_format::SchemaId;
 use crate::protocol::wire::BufferId;
-use crate::source::hextext::LineColumn;
-use crate::source::paste::ItemKind;
+use crate::text::hextext::LineColumn;
+use crate::text::paste::ItemKind;
 
 /// What a tree was decoded as.
 pub enum DecodedAs<'a> {

@@ -24,8 +24,8 @@ use crate::message::compare::differences;
 use crate::message::tree::{NodeId, Secrecy, Tree};
 use crate::output::render::{ExchangeRow, differences_text, reflowed};
 use crate::protocol::schema::{Catalogue, Direction};
-use crate::source::paste::{ItemKind, PasteOptions, flags::DecodeFlags};
 use crate::source::session::{Exchange, Session};
+use crate::text::paste::{ItemKind, PasteOptions, flags::DecodeFlags};
 
 /// One side of the comparison.
 enum Operand {

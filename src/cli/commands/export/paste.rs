@@ -18,7 +18,7 @@ use crate::cli::{
 };
 use crate::message::redact::{Identification, RedactionReport, is_intact, redact, redact_header};
 use crate::output::render::{Fact, MessageSection, write_json};
-use crate::source::paste::{ItemKind, PasteItem};
+use crate::text::paste::{ItemKind, PasteItem};
 
 pub(super) fn run(
     args: &ExportArgs,

@@ -25,8 +25,8 @@ use crate::cli::{
 use crate::message::tree::Secrecy;
 use crate::platform::signals;
 use crate::source::log_segment::{Logs, Recording};
-use crate::source::paste::PastedRecords;
 use crate::source::session::Session;
+use crate::text::paste::PastedRecords;
 use crate::traffic::capture::InputFiles;
 use select::{Selection, Totals};
 use source::{CaptureSource, LogSource};

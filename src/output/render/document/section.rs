@@ -12,8 +12,8 @@ use crate::output::render::{list::ExchangeRow, text::latency_text};
 use crate::protocol::decode::Decoded;
 use crate::protocol::event::n_bytes;
 use crate::protocol::schema::{ApiKey, Direction};
-use crate::source::hextext::LineColumn;
 use crate::source::session::{Exchange, Index, Kind, Message};
+use crate::text::hextext::LineColumn;
 
 /// A labelled value, such as `Latency` and `0.221 ms`.
 #[derive(Clone, Debug, PartialEq, Eq)]

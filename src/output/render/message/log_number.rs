@@ -2,7 +2,7 @@
 
 use super::grid::ascii;
 use crate::analysis::model::escape_str;
-use crate::source::paste::ExplainedNumber;
+use crate::text::paste::ExplainedNumber;
 
 /// The position, value, wire bytes and meaning of `number`, on one line.
 pub(crate) fn number_line(number: &ExplainedNumber) -> String {

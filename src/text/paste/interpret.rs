@@ -1,0 +1,114 @@
+//! Converts input to bytes in every notation that matches, and ranks the results.
+
+use super::{
+    error::PasteError,
+    join::join_pieces,
+    log_numbers,
+    options::PasteOptions,
+    prepare::{capture_format, prepare},
+    rank::{ParsedBytes, RankedInterpretation, rank},
+};
+use crate::protocol::payload::Token;
+use crate::protocol::schema::Catalogue;
+use crate::text::hextext::{self, ParseOutcome, Part};
+use crate::traffic::capture::{Format, broker_text_file};
+
+/// The interpretations of a paste, or of some of its lines.
+pub(super) struct Interpretations {
+    pub best: RankedInterpretation,
+    pub alternatives: Vec<RankedInterpretation>,
+}
+
+/// Prepares the parts of each candidate for decoding and ranks the candidates.
+pub(super) fn interpret(
+    catalogue: &'static Catalogue,
+    mut candidates: Vec<ParsedBytes>,
+    options: PasteOptions,
+) -> Result<Interpretations, PasteError> {
+    for candidate in &mut candidates {
+        candidate.warnings.extend(prepare(&mut candidate.parts));
+        join_pieces(catalogue, options, candidate);
+    }
+    let mut ranked = rank(catalogue, options.mode, candidates).into_iter();
+    Ok(Interpretations {
+        best: ranked.next().ok_or(PasteError::Empty)?,
+        alternatives: ranked.collect(),
+    })
+}
+
+/// Converts the input to bytes in every notation that matches, likeliest notation first.
+pub(super) fn parse_bytes(
+    catalogue: &'static Catalogue,
+    input: &[u8],
+) -> Result<Vec<ParsedBytes>, PasteError> {
+    // Not an error yet: a structure without fields is encoded as zero bytes.
+    if input.trim_ascii().is_empty() {
+        return Ok(vec![raw_bytes(&[])]);
+    }
+    if let Some(description) = broker_text_file(input) {
+        return Err(PasteError::BrokerText(description));
+    }
+    // SCRAM and OAUTHBEARER tokens are text themselves, and parts of them read as Base64.
+    let token = input.trim_ascii_end();
+    if Token::of(token).is_some_and(is_textual) {
+        return Ok(vec![raw_bytes(token)]);
+    }
+    match hextext::read(input) {
+        ParseOutcome::Binary(_) if Format::detect(input).is_some() => Err(PasteError::Capture),
+        ParseOutcome::Binary(_) => Ok(vec![raw_bytes(input)]),
+        outcome => parse_outcome(catalogue, outcome),
+    }
+}
+
+/// The bytes that were found in text, or the reason why there are none.
+pub(super) fn parse_outcome(
+    catalogue: &'static Catalogue,
+    outcome: ParseOutcome,
+) -> Result<Vec<ParsedBytes>, PasteError> {
+    match outcome {
+        ParseOutcome::Binary(_) => Err(PasteError::Empty),
+        ParseOutcome::Bytes(candidates) => {
+            let likeliest = candidates.first();
+            if let Some(format) = likeliest.and_then(|first| capture_format(&first.parts)) {
+                return Err(PasteError::CaptureDump { format });
+            }
+            let parsed = candidates.into_iter().map(|candidate| ParsedBytes {
+                notation: candidate.notation,
+                family: Some(candidate.family),
+                evidence: candidate.why,
+                parts: candidate.parts,
+                warnings: candidate.remarks,
+            });
+            Ok(parsed.collect())
+        }
+        ParseOutcome::Numbers(numbers) => Err(PasteError::LogNumbers(log_numbers::explain(
+            catalogue, &numbers,
+        ))),
+        ParseOutcome::Refused(error) => Err(PasteError::Syntax(error)),
+    }
+}
+
+/// Whether the token is text that no notation produces. `v=…` and `e=…` could be assignments.
+fn is_textual(token: Token) -> bool {
+    matches!(
+        token,
+        Token::ScramClientFirst
+            | Token::ScramServerFirst
+            | Token::ScramClientFinal
+            | Token::Oauthbearer
+    )
+}
+
+pub(super) fn raw_bytes(bytes: &[u8]) -> ParsedBytes {
+    let part = Part {
+        bytes: bytes.to_vec(),
+        ..Part::default()
+    };
+    ParsedBytes {
+        notation: "raw bytes",
+        family: None,
+        evidence: "the input is not text".into(),
+        parts: vec![part],
+        warnings: Vec::new(),
+    }
+}

@@ -1,0 +1,191 @@
+//! The results of decoding a paste, and the visitor that receives them.
+
+use std::sync::Arc;
+
+use super::{error::PasteError, verdict::Verdict};
+use crate::message::annotate::records_tree;
+use crate::message::tree::{Builder, Tree};
+use crate::protocol::decode::{Decoded, undecoded};
+use crate::protocol::schema::Plan;
+use crate::text::hextext::LineColumn;
+
+/// Receives the items and notes of a paste as they are decoded.
+pub(crate) trait PasteVisitor {
+    type Error: From<PasteError>;
+
+    /// Receives the next item. An error stops decoding.
+    fn item(&mut self, item: PasteItem) -> Result<(), Self::Error>;
+
+    /// Receives the next note.
+    fn note(&mut self, note: PasteNote);
+
+    /// Returning `false` lets the decoder skip hints, which are expensive to compute.
+    fn wants_notes(&self) -> bool {
+        true
+    }
+
+    /// How the user can name the type of bytes that were not recognised.
+    fn type_advice(&self) -> &'static str {
+        "if you know the type, name it with --request, --response --api API --version N or --as \
+         NAME to see where decoding fails"
+    }
+}
+
+/// One message, structure or run of undecoded bytes.
+#[derive(Debug)]
+pub(crate) struct PasteItem {
+    pub tree: Tree,
+    pub kind: ItemKind,
+    /// False if the tree only displays the bytes.
+    pub is_decoded: bool,
+    /// Whether the type was inferred solely from the fact that the bytes fit it.
+    pub is_guess: bool,
+    /// How the type was chosen; `None` if the caller named it or the bytes are a valid request or
+    /// the valid response to one.
+    pub verdict: Option<Verdict>,
+    pub(super) source: SourceMap,
+}
+
+/// What an item was decoded as.
+#[derive(Debug)]
+pub(crate) enum ItemKind {
+    /// A request or response, with its header fields.
+    Message(Decoded),
+    /// A raw SASL token.
+    SaslToken,
+    /// A message body or data structure without a header.
+    Structure(&'static Plan),
+    /// Record batches or message set entries.
+    Records,
+    /// The named content of a bytes field, or undecoded bytes with a label such as `HTTP`.
+    Content(&'static str),
+}
+
+impl PasteItem {
+    pub(super) fn new(tree: Tree, kind: ItemKind, source: SourceMap) -> PasteItem {
+        PasteItem {
+            tree,
+            kind,
+            is_decoded: true,
+            is_guess: false,
+            verdict: None,
+            source,
+        }
+    }
+
+    /// An item that displays `bytes` under `label` without decoding them.
+    pub(super) fn undecoded(label: &'static str, bytes: Vec<u8>, source: SourceMap) -> PasteItem {
+        let (tree, ()) = Builder::build(bytes, |bytes, sink| undecoded(label, bytes, sink));
+        PasteItem {
+            is_decoded: false,
+            ..PasteItem::new(tree, ItemKind::Content(label), source)
+        }
+    }
+
+    /// An item for a file that was identified by its name rather than by its content.
+    pub(crate) fn from_file(name: &'static str, tree: Tree) -> PasteItem {
+        PasteItem::new(tree, ItemKind::Content(name), SourceMap::new(Vec::new()))
+    }
+
+    /// Decodes record batches again with the key and value formats of `topic`. Other items are
+    /// unchanged.
+    pub(crate) fn apply_topic(&mut self, topic: &str) {
+        if matches!(self.kind, ItemKind::Records) {
+            let bytes = self
+                .tree
+                .buffers()
+                .first()
+                .map(|frame| frame.bytes.to_vec());
+            let secrecy = self.tree.secrecy();
+            self.tree = records_tree(Some(topic), bytes.unwrap_or_default());
+            self.tree.set_secrecy(secrecy);
+            self.tree.set_topic(Some(topic));
+        }
+    }
+
+    /// The header fields, if the item is a request or response.
+    pub(crate) fn header(&self) -> Option<&Decoded> {
+        match &self.kind {
+            ItemKind::Message(header) => Some(header),
+            _ => None,
+        }
+    }
+
+    /// The line and column of each byte, indexed by its offset in the item. The slice may extend
+    /// past the end of the item. It is empty or `None` for raw input.
+    pub(crate) fn positions(&self) -> Option<&[LineColumn]> {
+        self.source.positions()
+    }
+}
+
+/// Maps byte offsets to text positions. All items of one part share the same table.
+#[derive(Clone, Debug)]
+pub(super) struct SourceMap {
+    table: Arc<Vec<LineColumn>>,
+    start: usize,
+}
+
+impl SourceMap {
+    pub(super) fn new(table: Vec<LineColumn>) -> SourceMap {
+        SourceMap {
+            table: Arc::new(table),
+            start: 0,
+        }
+    }
+
+    /// The map for the bytes from `offset` onwards.
+    pub(super) fn skip(&self, offset: usize) -> SourceMap {
+        SourceMap {
+            table: Arc::clone(&self.table),
+            start: self.start + offset,
+        }
+    }
+
+    /// The position of the first byte.
+    pub(super) fn first(&self) -> Option<LineColumn> {
+        self.table.get(self.start).copied()
+    }
+
+    fn positions(&self) -> Option<&[LineColumn]> {
+        self.table.get(self.start..)
+    }
+}
+
+/// Information for the user that is not a problem in any one tree.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct PasteNote {
+    pub kind: NoteKind,
+    /// The line and column concerned; `None` for raw input and for notes on the entire paste.
+    pub position: Option<LineColumn>,
+    /// One sentence without a final full stop.
+    pub text: String,
+}
+
+/// The subject of a note.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum NoteKind {
+    /// The pasted text, such as a gap or stripped packet headers.
+    Source,
+    /// Another notation that the text could be in.
+    Alternative,
+    /// How an item was identified, or what else it could be. The position is its first byte.
+    Hint,
+}
+
+impl PasteNote {
+    pub(super) fn source(position: LineColumn, text: String) -> PasteNote {
+        PasteNote {
+            kind: NoteKind::Source,
+            position: Some(position),
+            text,
+        }
+    }
+
+    pub(super) fn hint(item: &SourceMap, text: String) -> PasteNote {
+        PasteNote {
+            kind: NoteKind::Hint,
+            position: item.first(),
+            text,
+        }
+    }
+}

@@ -1,0 +1,169 @@
+//! Explains the numbers that brokers and clients log after misparsing bytes, such as an invalid
+//! receive size. Every statement follows from the number's bytes alone.
+
+use crate::protocol::schema::{ApiKey, Catalogue, Direction};
+use crate::text::hextext::{LineColumn, LogNumber, NumberRole};
+use crate::traffic::kafka::Protocol;
+
+/// Opening bytes of other protocols, which Kafka misreads as a size. Longer prefixes come first.
+const PROTOCOL_PREFIXES: [(&[u8], &str); 24] = [
+    // IAC IP, IAC DO: sent for Ctrl-C.
+    (b"\xff\xf4\xff\xfd", "telnet's interrupt (Ctrl-C)"),
+    (b"\x16\x03", "a TLS handshake"),
+    (b"\x15\x03", "a TLS alert"),
+    (b"\x17\x03", "TLS application data"),
+    (b"GET ", "an HTTP request"),
+    (b"POST", "an HTTP request"),
+    (b"HEAD", "an HTTP request"),
+    (b"PUT ", "an HTTP request"),
+    (b"OPTI", "an HTTP request"),
+    (b"DELE", "an HTTP request"),
+    (b"CONN", "an HTTP request"),
+    (b"PATC", "an HTTP request"),
+    (b"HTTP", "an HTTP response"),
+    (b"PRI ", "an HTTP/2 connection"),
+    (b"PROX", "a PROXY header"),
+    (b"\r\n\r\n", "a PROXY header"),
+    (b"SSH-", "an SSH connection"),
+    (b"JRMI", "a Java RMI connection"),
+    (b"\xac\xed\x00\x05", "a serialized Java object"),
+    (b"AMQP", "an AMQP connection"),
+    (b"\x03\x00\x00", "a remote desktop (RDP) connection"),
+    (b"NTLM", "an NTLM token"),
+    (b"NT", "an NTLM token"),
+    (b"\x60\x82", "a GSSAPI token"),
+];
+
+/// Default values of the size limits that appear in log lines.
+const DEFAULT_LIMITS: [(i64, &str); 4] = [
+    (104_857_600, "socket.request.max.bytes of brokers"),
+    (524_288, "sasl.server.max.receive.size of brokers"),
+    (1_048_588, "message.max.bytes of brokers"),
+    (100_000_000, "receive.message.max.bytes of librdkafka"),
+];
+
+/// A number from a log line, with its explanation.
+#[derive(Clone, Debug)]
+pub(crate) struct ExplainedNumber {
+    pub position: LineColumn,
+    pub value: i64,
+    /// What the log line calls the number, such as `size`.
+    pub role: &'static str,
+    /// The number as it appeared on the wire.
+    pub bytes: Vec<u8>,
+    /// For a string length or element count, its compact encoding in flexible versions.
+    pub compact: Option<Vec<u8>>,
+    /// Another protocol that starts with these bytes.
+    pub protocol: Option<&'static str>,
+    pub facts: Vec<String>,
+}
+
+/// Explains each number that was read from the wire. Limits only serve as context.
+pub(super) fn explain(
+    catalogue: &'static Catalogue,
+    numbers: &[LogNumber],
+) -> Vec<ExplainedNumber> {
+    let mut explained = Vec::new();
+    let mut last_api = None;
+    for (idx, number) in numbers.iter().enumerate() {
+        if number.role == NumberRole::ApiKey {
+            last_api = i16::try_from(number.value).ok().map(ApiKey);
+        }
+        if number.role == NumberRole::Limit {
+            continue;
+        }
+        let limit = numbers
+            .get(idx + 1)
+            .filter(|next| next.role == NumberRole::Limit && next.place.line == number.place.line);
+        let facts = [
+            value_fact(catalogue, number, last_api),
+            limit.and_then(|limit| limit_fact(limit.value)),
+        ];
+        explained.push(ExplainedNumber {
+            position: number.place,
+            value: number.value,
+            role: role_name(number.role),
+            bytes: number.bytes.clone(),
+            compact: compact_length(number),
+            protocol: guess_protocol(&number.bytes),
+            facts: facts.into_iter().flatten().collect(),
+        });
+    }
+    explained
+}
+
+/// Comments on the value itself. `api` is the most recent API key in the log.
+fn value_fact(
+    catalogue: &'static Catalogue,
+    number: &LogNumber,
+    api: Option<ApiKey>,
+) -> Option<String> {
+    match number.role {
+        NumberRole::ApiKey => Some(match api?.name() {
+            Some(name) => format!("this is {name}"),
+            None => "no API has this key".to_owned(),
+        }),
+        NumberRole::ApiVersion => unknown_version_fact(catalogue, api?, number.value),
+        NumberRole::Size | NumberRole::StringLength | NumberRole::Count => match number.value {
+            0.. => None,
+            -1 => Some("a length of -1 means null".to_owned()),
+            _ => Some("the only valid negative length is -1, which means null".to_owned()),
+        },
+        NumberRole::CorrelationId | NumberRole::Limit => None,
+    }
+}
+
+/// Lists the versions of `api` if `version` is not among them.
+fn unknown_version_fact(
+    catalogue: &'static Catalogue,
+    api: ApiKey,
+    version: i64,
+) -> Option<String> {
+    let definition = catalogue.api(api, Direction::Request)?;
+    let is_known = i16::try_from(version).is_ok_and(|version| definition.ever.contains(version));
+    let name = api.name()?;
+    (!is_known).then(|| format!("{name} has versions {}", definition.ever))
+}
+
+fn limit_fact(limit: i64) -> Option<String> {
+    let (_, setting) = DEFAULT_LIMITS
+        .iter()
+        .find(|(default, _)| *default == limit)?;
+    Some(format!("{limit} is the default of {setting}"))
+}
+
+/// Encodes a length as flexible versions do: plus one, as an unsigned varint.
+fn compact_length(number: &LogNumber) -> Option<Vec<u8>> {
+    if !matches!(number.role, NumberRole::StringLength | NumberRole::Count) {
+        return None;
+    }
+    let mut rest = u32::try_from(number.value.checked_add(1)?).ok()?;
+    let mut bytes = Vec::new();
+    while rest >= 0x80 {
+        bytes.push(rest as u8 | 0x80);
+        rest >>= 7;
+    }
+    bytes.push(rest as u8);
+    Some(bytes)
+}
+
+/// An implausible size is often the first four bytes of another protocol.
+fn guess_protocol(bytes: &[u8]) -> Option<&'static str> {
+    let known = PROTOCOL_PREFIXES
+        .iter()
+        .find(|(prefix, _)| bytes.starts_with(prefix));
+    let known = known.map(|(_, name)| *name);
+    known.or_else(|| Protocol::detect(bytes).map(Protocol::name))
+}
+
+fn role_name(role: NumberRole) -> &'static str {
+    match role {
+        NumberRole::Size => "size",
+        NumberRole::StringLength => "string length",
+        NumberRole::Count => "number of elements",
+        NumberRole::ApiKey => "API key",
+        NumberRole::ApiVersion => "API version",
+        NumberRole::CorrelationId => "correlation id",
+        NumberRole::Limit => "limit",
+    }
+}

@@ -1,0 +1,385 @@
+//! Splits contiguous bytes into frames and decodes each as the type that the caller named, or else
+//! as its best reading.
+
+use super::{
+    evidence::{KNOWN_MISTAKE, POSSIBLE},
+    identify::{Scored, Surroundings, rank_readings},
+    item::{ItemKind, PasteItem, PasteNote, PasteVisitor, SourceMap},
+    label::LABEL,
+    raw_evidence::{SIGNATURE, is_size_prefixed},
+    reading::Reading,
+    salvage::salvage_batches,
+    standalone::{COMPRESSED_BLOCK, REGISTRY_VALUE, opaque},
+    structure::{decode_content, decode_records},
+    verdict::{Verdict, paired_response, winner},
+};
+use crate::message::annotate::{add_diagnosis, decode_message, decode_plan};
+use crate::message::tree::{Builder, Tree};
+use crate::protocol::decode::{
+    Coverage, DecodeAs, Framing, Identification, IdentifiedMessage, PasteCorrelator, Subject,
+    sasl_token, split_messages,
+};
+use crate::protocol::event::{self, Code, Problem, Role, Severity};
+use crate::protocol::schema::{ApiKey, Catalogue, Direction};
+use crate::protocol::wire::{BufferId, Span};
+use crate::text::hextext::Part;
+
+/// Maximum number of items per input that are diagnosed, and that are tried against every layout.
+/// An input with more either repeats one mistake or is not Kafka traffic.
+const MAX_DIAGNOSED: usize = 1000;
+
+/// The closest readings of unrecognised bytes that are searched for secrets.
+const MAX_SEARCHED_FOR_SECRETS: usize = 8;
+
+/// Labels of undecoded items. They appear as `name` in the JSON output.
+const EMPTY_FRAME: &str = "empty frame";
+const AROUND_BATCHES: &str = "bytes outside a batch";
+const UNRECOGNISED: &str = "not recognised as Kafka";
+
+/// Decodes the messages of a paste in order, matching responses to earlier requests.
+pub(super) struct MessageDecoder {
+    catalogue: &'static Catalogue,
+    /// The message type given by the caller; `None` to detect it.
+    claim: Option<DecodeAs>,
+    correlator: PasteCorrelator,
+    /// The API and version of the preceding item, if it is a request.
+    previous_request: Option<(ApiKey, i16)>,
+    n_malformed: usize,
+    n_ranked: usize,
+}
+
+impl MessageDecoder {
+    pub(super) fn new(catalogue: &'static Catalogue, claim: Option<DecodeAs>) -> MessageDecoder {
+        MessageDecoder {
+            catalogue,
+            claim,
+            correlator: PasteCorrelator::new(catalogue),
+            previous_request: None,
+            n_malformed: 0,
+            n_ranked: 0,
+        }
+    }
+
+    /// Emits one item for each frame in `chunk`, which must not have gaps inside it.
+    pub(super) fn decode<V: PasteVisitor>(
+        &mut self,
+        chunk: &Part,
+        source: &SourceMap,
+        visitor: &mut V,
+    ) -> Result<(), V::Error> {
+        self.correlator.set_endpoints(chunk.way);
+        let frames = match self.claim {
+            Some(claim) => frames_of_type(self.catalogue, claim, &chunk.bytes),
+            None => self.correlator.identify(&chunk.bytes),
+        };
+        for frame in frames {
+            self.decode_frame(chunk, &frame, &source.skip(frame.range.start), visitor)?;
+        }
+        Ok(())
+    }
+
+    /// The first offset in `bytes` from which complete messages fill the rest exactly.
+    pub(super) fn find_boundary(&mut self, bytes: &[u8]) -> Option<usize> {
+        self.correlator.find_resume_offset(bytes)
+    }
+
+    fn decode_frame<V: PasteVisitor>(
+        &mut self,
+        chunk: &Part,
+        frame: &IdentifiedMessage,
+        source: &SourceMap,
+        visitor: &mut V,
+    ) -> Result<(), V::Error> {
+        let bytes = chunk.bytes.get(frame.range.clone()).unwrap_or_default();
+        let ends_at_gap = chunk.holes.iter().any(|gap| gap.at == frame.range.end);
+        let mut message = (frame.claim, frame.framing);
+        let mut item = self.message(message, bytes, source);
+        let mut hints = Vec::new();
+        if frame.known == Identification::EmptyToken {
+            item = self.item(Reading::SaslToken(Framing::Sized), bytes, source);
+        } else if self.claim.is_some() {
+            // SASL tokens are sent where a request is expected, and must be masked.
+            let ranking = item.tree.has_errors().then(|| {
+                let surroundings = self.surroundings(chunk, frame, ends_at_gap, false);
+                rank_readings(self.catalogue, bytes, surroundings)
+            });
+            if let Some(best) = ranking.as_deref().and_then(winner)
+                && matches!(best.reading, Reading::SaslToken(_))
+            {
+                item = self.item(best.reading, bytes, source);
+            }
+        } else if !is_certain(frame, &item) {
+            self.n_ranked += 1;
+            let may_search = self.n_ranked <= MAX_DIAGNOSED;
+            let surroundings = self.surroundings(chunk, frame, ends_at_gap, may_search);
+            let mut ranking = rank_readings(self.catalogue, bytes, surroundings);
+            let reading = winner(&ranking).map(|best| best.reading);
+            item = match reading {
+                Some(Reading::Foreign(name)) => self.unrecognised(name, &ranking, bytes, source),
+                Some(reading) => self.item(reading, bytes, source),
+                None => self.unrecognised(UNRECOGNISED, &ranking, bytes, source),
+            };
+            // Scoring skips the content of records, so only the tree has every error.
+            if let Some(best) = ranking.first_mut() {
+                best.score.has_error |= item.tree.has_errors();
+            }
+            let mut verdict = Verdict::new(&ranking);
+            if winner(&ranking).is_none_or(|best| is_outweighed_by_checksum(best, &item, bytes)) {
+                let secret_at = self.first_secret(&ranking, bytes, source);
+                let around = |bytes: &[u8], at| {
+                    let secret_at =
+                        secret_at.map(|secret| secret.saturating_sub(at).min(bytes.len()));
+                    undecoded(AROUND_BATCHES, bytes, secret_at, &source.skip(at))
+                };
+                if salvage_batches(bytes, source, around, visitor)? {
+                    if let Some(hint) = verdict.closest_hint() {
+                        visitor.note(PasteNote::hint(source, hint));
+                    }
+                    self.previous_request = None;
+                    return Ok(());
+                }
+            }
+            message = reading.and_then(Reading::message).unwrap_or(message);
+            if matches!(reading, Some(Reading::Compressed(_))) {
+                verdict.recognised = item.is_decoded;
+            } else if !verdict.recognised {
+                verdict.add_strings(&item.tree);
+            }
+            hints = verdict.hints(reading, &item.tree, visitor.type_advice());
+            item.verdict = Some(verdict);
+        } else if let DecodeAs::Responses { api, .. } = frame.claim {
+            hints.push(paired_response(api));
+        }
+
+        // A gap at the end of the frame already explains its errors.
+        if item.header().is_some() && item.tree.needs_diagnosis() && !ends_at_gap {
+            self.diagnose(message, bytes, &mut item.tree);
+        }
+        let request = item.header();
+        let request = request.filter(|header| header.direction == Direction::Request);
+        self.previous_request = request.map(|header| (header.api, header.version));
+        visitor.item(item)?;
+        for hint in hints {
+            if visitor.wants_notes() {
+                visitor.note(PasteNote::hint(source, hint));
+            }
+        }
+        Ok(())
+    }
+
+    fn surroundings<'a>(
+        &self,
+        chunk: &'a Part,
+        frame: &IdentifiedMessage,
+        ends_at_gap: bool,
+        may_search: bool,
+    ) -> Surroundings<'a> {
+        let bytes = chunk.bytes.get(frame.range.clone()).unwrap_or_default();
+        let (request_framing, paired) = match frame.claim {
+            DecodeAs::Requests => (frame.framing, None),
+            DecodeAs::Responses { api, version } => {
+                let requests = split_messages(self.catalogue, DecodeAs::Requests, bytes);
+                let is_paired = self.claim.is_some() || frame.known == Identification::Paired;
+                (
+                    requests.first().map_or(frame.framing, |one| one.framing),
+                    is_paired.then_some((api, version, frame.framing)),
+                )
+            }
+        };
+        Surroundings {
+            request_framing,
+            paired,
+            previous_request: self.previous_request,
+            label: chunk.label.as_deref(),
+            ends_at_gap,
+            is_in_stream: bytes.len() < chunk.bytes.len(),
+            has_raw_tokens: self.correlator.has_raw_tokens(),
+            may_search,
+        }
+    }
+
+    /// Decodes `bytes` as `reading`, without diagnosing them.
+    fn item(&self, reading: Reading, bytes: &[u8], source: &SourceMap) -> PasteItem {
+        let content = |name| decode_content(name, bytes.to_vec(), source.clone());
+        let mut item = match reading {
+            Reading::Request(framing) => self.message((DecodeAs::Requests, framing), bytes, source),
+            Reading::Response {
+                api,
+                version,
+                framing,
+                ..
+            } => self.message(
+                (DecodeAs::Responses { api, version }, framing),
+                bytes,
+                source,
+            ),
+            Reading::Structure(plan, lead) => {
+                let tree = decode_plan(plan, lead, bytes);
+                PasteItem::new(tree, ItemKind::Structure(plan), source.clone())
+            }
+            Reading::Content(name) => content(name),
+            Reading::Records => decode_records(bytes.to_vec(), source.clone()),
+            Reading::SaslToken(Framing::Bare) => content("SaslToken"),
+            Reading::SaslToken(framing) => {
+                let (tree, ()) = Builder::build(bytes.to_vec(), |bytes, sink| {
+                    sasl_token(framing, bytes, sink);
+                });
+                PasteItem::new(tree, ItemKind::SaslToken, source.clone())
+            }
+            Reading::Compressed(_) => {
+                // Any file can be compressed; only records make the block Kafka's.
+                let mut item = content(COMPRESSED_BLOCK);
+                let tree = &item.tree;
+                let is_records = |id| tree.node(id).is_some_and(|node| node.role == Role::Records);
+                item.is_decoded = tree.nodes().any(is_records);
+                item
+            }
+            Reading::RegistryValue { .. } => content(REGISTRY_VALUE),
+            Reading::EmptyFrame => undecoded(EMPTY_FRAME, bytes, None, source),
+            Reading::Foreign(name) => undecoded(name, bytes, None, source),
+        };
+        item.is_guess = match reading {
+            Reading::Response { is_paired, .. } => !is_paired,
+            Reading::Structure(..) | Reading::Content(_) | Reading::RegistryValue { .. } => true,
+            _ => false,
+        };
+        item
+    }
+
+    fn message(&self, (claim, framing): Message, bytes: &[u8], source: &SourceMap) -> PasteItem {
+        let (tree, header) = decode_message(self.catalogue, claim, framing, bytes);
+        PasteItem::new(tree, ItemKind::Message(header), source.clone())
+    }
+
+    /// Displays `bytes`, masked from the first that may be a secret.
+    fn unrecognised(
+        &self,
+        label: &'static str,
+        ranking: &[Scored],
+        bytes: &[u8],
+        source: &SourceMap,
+    ) -> PasteItem {
+        undecoded(
+            label,
+            bytes,
+            self.first_secret(ranking, bytes, source),
+            source,
+        )
+    }
+
+    /// The offset of the first byte that the request or a close reading would mask.
+    fn first_secret(&self, ranking: &[Scored], bytes: &[u8], source: &SourceMap) -> Option<usize> {
+        let closest = ranking.iter().enumerate().filter(|(rank, scored)| {
+            matches!(scored.reading, Reading::Request(_))
+                || *rank < MAX_SEARCHED_FOR_SECRETS && scored.score.bits >= POSSIBLE
+        });
+        let offsets = closest.filter_map(|(_, scored)| {
+            let item = self.item(scored.reading, bytes, source);
+            let first = item.tree.hidden().first().copied();
+            first.filter(|span| span.buffer == BufferId::FRAME)
+        });
+        offsets.map(|span| span.at).min()
+    }
+
+    fn diagnose(&mut self, (claim, framing): Message, bytes: &[u8], tree: &mut Tree) {
+        self.n_malformed += 1;
+        if self.n_malformed > MAX_DIAGNOSED {
+            tree.add_problem(diagnosis_limit_problem());
+        } else {
+            add_diagnosis(
+                self.catalogue,
+                Subject::Message(claim, framing),
+                bytes,
+                tree,
+            );
+        }
+    }
+}
+
+/// The type and framing of a request or response.
+type Message = (DecodeAs, Framing<'static>);
+
+/// Whether `item` is valid in a layout that its header or its request names, so that no other
+/// reading could outscore it. The zeros that name Produce are not enough without a size prefix.
+fn is_certain(frame: &IdentifiedMessage, item: &PasteItem) -> bool {
+    let is_named = match frame.known {
+        Identification::Paired => true,
+        Identification::Header => {
+            frame.framing != Framing::Bare || item.header().is_some_and(|found| found.api.0 != 0)
+        }
+        _ => false,
+    };
+    is_named && !item.tree.has_errors()
+}
+
+/// Whether `best`, decoded as `item`, is weaker evidence than a valid batch that it fails to reach.
+fn is_outweighed_by_checksum(best: &Scored, item: &PasteItem, bytes: &[u8]) -> bool {
+    let tree = &item.tree;
+    let is_verified = |id| {
+        tree.node(id)
+            .is_some_and(|node| matches!(node.role, Role::Checksum { computed: Some(_) }))
+    };
+    let is_produce = item
+        .header()
+        .is_some_and(|header| header.api == ApiKey::PRODUCE && header.version > 0);
+    let is_weak = match best.reading {
+        // Records are expected after this header, and a diagnosis says more about them.
+        Reading::Request(framing) if is_produce && framing != Framing::Bare => false,
+        Reading::Request(_)
+        | Reading::Response {
+            is_paired: true, ..
+        } => best.score.bits < SIGNATURE,
+        Reading::Response { .. }
+            if best.score.reasons.contains(&LABEL) && is_size_prefixed(bytes) =>
+        {
+            false
+        }
+        Reading::Records if best.score.reasons.contains(&KNOWN_MISTAKE) => false,
+        Reading::Response { .. } | Reading::Structure(..) | Reading::Records => {
+            best.score.coverage != Coverage::Exact
+        }
+        Reading::RegistryValue { .. } => true,
+        _ => false,
+    };
+    is_weak && !tree.nodes().any(is_verified)
+}
+
+fn undecoded(
+    label: &'static str,
+    bytes: &[u8],
+    secret_at: Option<usize>,
+    source: &SourceMap,
+) -> PasteItem {
+    let tree = opaque(label, bytes, secret_at);
+    PasteItem {
+        is_decoded: false,
+        ..PasteItem::new(tree, ItemKind::Content(label), source.clone())
+    }
+}
+
+/// Splits `bytes` into frames of the type given by the caller.
+fn frames_of_type(
+    catalogue: &'static Catalogue,
+    claim: DecodeAs,
+    bytes: &[u8],
+) -> Vec<IdentifiedMessage> {
+    split_messages(catalogue, claim, bytes)
+        .into_iter()
+        .map(|piece| IdentifiedMessage {
+            range: piece.range,
+            framing: piece.framing,
+            claim,
+            known: Identification::Header,
+        })
+        .collect()
+}
+
+fn diagnosis_limit_problem() -> Problem {
+    Problem {
+        severity: Severity::Note,
+        code: Code::Bound,
+        span: Span::default(),
+        place: event::FieldRef::Here,
+        message: format!("not diagnosed: {MAX_DIAGNOSED} malformed messages came before it"),
+    }
+}

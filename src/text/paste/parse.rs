@@ -1,0 +1,106 @@
+//! Parses the input into ranked interpretations, which can then be decoded one at a time.
+
+use super::{
+    error::PasteError,
+    interpret::{Interpretations, interpret, parse_bytes, raw_bytes},
+    item::{PasteNote, PasteVisitor},
+    options::PasteOptions,
+    parts::PartDecoder,
+    rank::{ParsedBytes, RankedInterpretation},
+    surroundings::ignore_surroundings,
+};
+use crate::protocol::schema::Catalogue;
+use crate::text::hextext::Gap;
+
+/// A parsed paste: every plausible interpretation of the input as bytes, best first.
+#[derive(Debug)]
+pub(crate) struct Paste {
+    catalogue: &'static Catalogue,
+    options: PasteOptions,
+    pub best: RankedInterpretation,
+    pub alternatives: Vec<RankedInterpretation>,
+}
+
+impl Paste {
+    /// Parses `input`, which is text in any supported notation or raw bytes.
+    pub(crate) fn parse(
+        catalogue: &'static Catalogue,
+        input: &[u8],
+        options: PasteOptions,
+    ) -> Result<Paste, PasteError> {
+        let whole = parse_bytes(catalogue, input)
+            .and_then(|candidates| interpret(catalogue, candidates, options));
+        let found = ignore_surroundings(catalogue, input, options, whole)?;
+        Ok(Paste::new(catalogue, options, found))
+    }
+
+    /// Takes `bytes` as they are, even if they look like text.
+    pub(crate) fn from_bytes(
+        catalogue: &'static Catalogue,
+        bytes: &[u8],
+        options: PasteOptions,
+    ) -> Result<Paste, PasteError> {
+        let found = interpret(catalogue, vec![raw_bytes(bytes)], options)?;
+        Ok(Paste::new(catalogue, options, found))
+    }
+
+    fn new(catalogue: &'static Catalogue, options: PasteOptions, found: Interpretations) -> Paste {
+        Paste {
+            catalogue,
+            options,
+            best: found.best,
+            alternatives: found.alternatives,
+        }
+    }
+
+    /// Decodes the best interpretation. The alternatives worth mentioning are reported as notes.
+    pub(crate) fn visit_best<V: PasteVisitor>(&self, visitor: &mut V) -> Result<(), V::Error> {
+        report_source_notes(&self.best.parsed, visitor);
+        for alternative in &self.alternatives {
+            if let Some(note) = alternative.alternative_note(&self.best) {
+                visitor.note(note);
+            }
+        }
+        self.decode(&self.best, visitor)
+    }
+
+    /// Decodes one interpretation, without mentioning the others.
+    pub(crate) fn visit<V: PasteVisitor>(
+        &self,
+        interpretation: &RankedInterpretation,
+        visitor: &mut V,
+    ) -> Result<(), V::Error> {
+        report_source_notes(&interpretation.parsed, visitor);
+        self.decode(interpretation, visitor)
+    }
+
+    fn decode<V: PasteVisitor>(
+        &self,
+        interpretation: &RankedInterpretation,
+        visitor: &mut V,
+    ) -> Result<(), V::Error> {
+        let mut decoder = PartDecoder::new(self.catalogue, self.options, visitor);
+        let mut parts = interpretation.parsed.parts.iter();
+        parts.try_for_each(|part| decoder.decode(part))
+    }
+}
+
+/// Reports the parser's warnings and every gap.
+fn report_source_notes(parsed: &ParsedBytes, visitor: &mut impl PasteVisitor) {
+    for warning in &parsed.warnings {
+        visitor.note(PasteNote::source(warning.place, warning.text.clone()));
+    }
+    for gap in parsed.parts.iter().flat_map(|part| &part.holes) {
+        visitor.note(gap_note(gap));
+    }
+}
+
+fn gap_note(gap: &Gap) -> PasteNote {
+    let count = match gap.len {
+        Some(1) => "1 byte is".to_owned(),
+        Some(len) => format!("{len} bytes are"),
+        None => "bytes are".to_owned(),
+    };
+    let text = format!("{count} missing here, before byte {}", gap.at);
+    PasteNote::source(gap.place, text)
+}

@@ -1,0 +1,158 @@
+//! Decodes the parts of one interpretation: splits them at gaps and dispatches on the mode.
+
+use super::{
+    error::PasteError,
+    gaps::{remaining_after_gap, split_at, split_at_gaps},
+    item::{PasteItem, PasteNote, PasteVisitor, SourceMap},
+    messages::MessageDecoder,
+    options::{DecodeMode, PasteOptions},
+    salvage::salvage_batches,
+    stated_request::decode_stated_requests,
+    structure::{decode_content, decode_records, decode_structure},
+};
+use crate::message::tree::Secrecy;
+use crate::protocol::schema::Catalogue;
+use crate::text::hextext::Part;
+
+/// Label of undecodable bytes after a gap. It appears as `name` in the JSON output.
+const AFTER_GAP: &str = "bytes behind a gap";
+
+/// Decodes parts in order, so that a response is matched with a request from an earlier part.
+pub(super) struct PartDecoder<'v, V> {
+    catalogue: &'static Catalogue,
+    mode: DecodeMode,
+    messages: MessageDecoder,
+    visitor: WithSecrecy<'v, V>,
+}
+
+impl<'v, V: PasteVisitor> PartDecoder<'v, V> {
+    pub(super) fn new(
+        catalogue: &'static Catalogue,
+        options: PasteOptions,
+        visitor: &'v mut V,
+    ) -> Self {
+        let claim = match options.mode {
+            DecodeMode::Messages(claim) => Some(claim),
+            _ => None,
+        };
+        PartDecoder {
+            catalogue,
+            mode: options.mode,
+            messages: MessageDecoder::new(catalogue, claim),
+            visitor: WithSecrecy {
+                inner: visitor,
+                show_secrets: options.show_secrets,
+            },
+        }
+    }
+
+    pub(super) fn decode(&mut self, part: &Part) -> Result<(), V::Error> {
+        // Bytes at the start of the next chunk that belong to a message interrupted by the gap.
+        let mut remaining = None;
+        for (idx, chunk) in split_at_gaps(part).iter().enumerate() {
+            let start = match (idx, self.mode) {
+                (0, _) => 0,
+                (_, DecodeMode::Auto | DecodeMode::Messages(_)) => remaining
+                    .or_else(|| self.messages.find_boundary(&chunk.bytes))
+                    .unwrap_or(chunk.bytes.len()),
+                // Only messages have framing to resynchronise on.
+                _ => chunk.bytes.len(),
+            };
+            let (skipped, rest) = split_at(chunk, start);
+            if !skipped.bytes.is_empty() {
+                self.report_skipped(skipped, remaining.is_some())?;
+            }
+            if idx == 0 || !rest.bytes.is_empty() {
+                self.decode_chunk(rest)?;
+            }
+            remaining = remaining_after_gap(chunk);
+        }
+        Ok(())
+    }
+
+    /// Emits the bytes between a gap and the next message boundary undecoded, apart from valid
+    /// record batches.
+    fn report_skipped(&mut self, skipped: Part, is_message_tail: bool) -> Result<(), V::Error> {
+        let reason = match is_message_tail {
+            true => "they belong to the message that the gap interrupts",
+            false => "their offset within a message is unknown",
+        };
+        let len = skipped.bytes.len();
+        let source = SourceMap::new(skipped.places);
+        let undecoded =
+            |bytes: &[u8], at| PasteItem::undecoded(AFTER_GAP, bytes.to_vec(), source.skip(at));
+        if salvage_batches(&skipped.bytes, &source, undecoded, &mut self.visitor)? {
+            return Ok(());
+        }
+        self.visitor.note(PasteNote::source(
+            source.first().unwrap_or_default(),
+            format!("the {len} bytes after the gap are not decoded: {reason}"),
+        ));
+        self.visitor.item(undecoded(&skipped.bytes, 0))
+    }
+
+    /// Decodes contiguous bytes.
+    fn decode_chunk(&mut self, mut chunk: Part) -> Result<(), V::Error> {
+        let source = SourceMap::new(std::mem::take(&mut chunk.places));
+        let mode = self.mode;
+        let item = match mode {
+            DecodeMode::Auto | DecodeMode::Messages(_) if chunk.bytes.is_empty() => {
+                return Err(PasteError::Empty.into());
+            }
+            DecodeMode::Auto | DecodeMode::Messages(_) => {
+                return self.messages.decode(&chunk, &source, &mut self.visitor);
+            }
+            DecodeMode::Request { api, version } => {
+                let stated = (api, version);
+                let items = decode_stated_requests(self.catalogue, stated, &chunk.bytes, &source);
+                return items
+                    .into_iter()
+                    .try_for_each(|item| self.visitor.item(item));
+            }
+            DecodeMode::Records => decode_records(chunk.bytes, source),
+            DecodeMode::Content(name) => decode_content(name, chunk.bytes, source),
+            DecodeMode::Structure {
+                plan,
+                lead,
+                is_version_fixed,
+            } => decode_structure(
+                self.catalogue,
+                plan,
+                lead,
+                is_version_fixed,
+                &chunk.bytes,
+                source,
+            )?,
+        };
+        self.visitor.item(item)
+    }
+}
+
+/// Applies the `show_secrets` option to every item on its way to the caller's visitor.
+struct WithSecrecy<'v, V> {
+    inner: &'v mut V,
+    show_secrets: bool,
+}
+
+impl<V: PasteVisitor> PasteVisitor for WithSecrecy<'_, V> {
+    type Error = V::Error;
+
+    fn item(&mut self, mut item: PasteItem) -> Result<(), V::Error> {
+        if self.show_secrets {
+            item.tree.set_secrecy(Secrecy::Show);
+        }
+        self.inner.item(item)
+    }
+
+    fn note(&mut self, note: PasteNote) {
+        self.inner.note(note);
+    }
+
+    fn wants_notes(&self) -> bool {
+        self.inner.wants_notes()
+    }
+
+    fn type_advice(&self) -> &'static str {
+        self.inner.type_advice()
+    }
+}

@@ -1,0 +1,221 @@
+//! Keeps the text around the bytes from changing the result.
+//!
+//! Each run of lines that holds bytes is parsed on its own. If that yields something recognised, it
+//! replaces whatever the ids, times and lists in the other lines added to the whole text.
+
+use super::{
+    error::PasteError,
+    interpret::{Interpretations, interpret, parse_outcome},
+    log_numbers,
+    options::PasteOptions,
+    rank::RankedInterpretation,
+    trial::{Fit, Trial, try_parts},
+};
+use crate::protocol::schema::Catalogue;
+use crate::text::hextext::{self, Family, Likeness, Lines, ParseWarning, Part};
+
+/// Larger input is parsed only as a whole, because every excerpt is decoded on trial.
+const MAX_INPUT_BYTES: usize = 1 << 20;
+
+/// The length of a UUID. Unrecognised parts up to this length may be ids.
+const MAX_ID_BYTES: usize = 16;
+
+/// The number of line ranges that the note lists.
+const MAX_LISTED_RANGES: usize = 8;
+
+/// Corrects `whole`, the result of parsing all of `input`, for the lines that are not bytes.
+pub(super) fn ignore_surroundings(
+    catalogue: &'static Catalogue,
+    input: &[u8],
+    options: PasteOptions,
+    whole: Result<Interpretations, PasteError>,
+) -> Result<Interpretations, PasteError> {
+    let (parts, family) = match &whole {
+        Ok(paste) => (paste.best.parsed.parts.as_slice(), paste.best.parsed.family),
+        Err(PasteError::Syntax(_) | PasteError::LogNumbers(_)) => (&[][..], None),
+        Err(_) => return whole,
+    };
+    // Raw bytes have no lines, and the lines between packets say how they belong together.
+    let needs_all = |part: &Part| part.places.is_empty() || part.way.is_some();
+    if input.len() > MAX_INPUT_BYTES || parts.iter().any(needs_all) {
+        return whole;
+    }
+    let Some(mut lines) = Lines::of(input).filter(|lines| !lines.are_all_bytes()) else {
+        return whole;
+    };
+    let trials = try_parts(catalogue, options, parts);
+    for (part, trial) in parts.iter().zip(&trials) {
+        mark_message(&mut lines, part, family, *trial);
+    }
+    if lines.excerpts().is_empty() && !parts.is_empty() {
+        let numbers = hextext::read_numbers(input);
+        let is_id = |part: &Part| {
+            let len = part.bytes.len();
+            len <= MAX_ID_BYTES
+                && likeness(&lines, part) == Likeness::Text
+                && numbers.iter().all(|number| number.value != len as i64)
+        };
+        if !numbers.is_empty() && parts.iter().all(is_id) {
+            let explained = log_numbers::explain(catalogue, &numbers);
+            return Err(PasteError::LogNumbers(explained));
+        }
+    }
+    let excerpts = read_excerpts(catalogue, options, &lines, &whole);
+    let all_parts = excerpts.iter().flat_map(|paste| &paste.best.parsed.parts);
+    let excerpt_trials = try_parts(catalogue, options, &Vec::from_iter(all_parts.cloned()));
+    let n_valid = |trials: &[Trial]| {
+        trials
+            .iter()
+            .filter(|trial| trial.fit == Fit::Sound)
+            .count()
+    };
+    let excerpted = combine(&lines, excerpts, &excerpt_trials);
+    let Some(mut excerpted) = excerpted.filter(|_| n_valid(&excerpt_trials) >= n_valid(&trials))
+    else {
+        return whole;
+    };
+    let read = &mut excerpted.best.parsed;
+    if !have_same_bytes(&read.parts, parts) {
+        read.warnings.splice(0..0, lines_note(&read.parts));
+        return Ok(excerpted);
+    }
+    whole.map(|mut paste| {
+        let is_about_bytes = |other: &RankedInterpretation| {
+            let mut parts = other.parsed.parts.iter();
+            other.is_exact() || parts.any(|part| likeness(&lines, part) == Likeness::Bytes)
+        };
+        paste.alternatives.retain(is_about_bytes);
+        paste
+    })
+}
+
+/// Marks the lines of a part as bytes if it is recognised or partly written like bytes. Unless it is
+/// valid, text at either end may be what spoils it and is left out.
+fn mark_message(lines: &mut Lines, part: &Part, family: Option<Family>, trial: Trial) {
+    let is_valid = trial.fit == Fit::Sound;
+    let mut places = part.places.clone();
+    places.sort();
+    places.dedup_by_key(|place| place.line);
+    let is_convincing = is_valid || trial.is_recognised() && places.len() > 1;
+    if !is_convincing && likeness(lines, part) < Likeness::Bytes {
+        return;
+    }
+    let least = match family {
+        _ if is_valid => Likeness::Text,
+        // Quotes and brackets show where the bytes end.
+        Some(Family::List | Family::Escaped | Family::BitSyntax) => Likeness::Text,
+        // Any number can be the offset of a distant row.
+        Some(Family::Dump) if !part.holes.is_empty() => Likeness::Bytes,
+        _ => Likeness::Numbers,
+    };
+    places.retain(|&place| lines.likeness(place) >= least);
+    if let (Some(&first), Some(&last)) = (places.first(), places.last()) {
+        lines.mark_as_bytes(first, last);
+    }
+}
+
+/// The greatest likeness among the lines of `part`.
+fn likeness(lines: &Lines, part: &Part) -> Likeness {
+    let all = part.places.iter().map(|&place| lines.likeness(place));
+    all.max().unwrap_or(Likeness::Text)
+}
+
+/// Parses each excerpt. Returns none if `whole` was rejected for a mistake in the bytes themselves.
+fn read_excerpts(
+    catalogue: &'static Catalogue,
+    options: PasteOptions,
+    lines: &Lines,
+    whole: &Result<Interpretations, PasteError>,
+) -> Vec<Interpretations> {
+    let mut pastes = Vec::new();
+    for excerpt in lines.excerpts() {
+        let candidates = parse_outcome(catalogue, lines.read(excerpt));
+        match candidates.and_then(|found| interpret(catalogue, found, options)) {
+            Ok(paste) => pastes.push(paste),
+            Err(PasteError::Syntax(error)) if matches!(whole, Err(PasteError::Syntax(first)) if *first == error) =>
+            {
+                return Vec::new();
+            }
+            Err(_) => {}
+        }
+    }
+    pastes
+}
+
+/// Makes one paste of `excerpts`, given the trials of all their parts. Returns `None` if nothing is
+/// recognised.
+///
+/// A part that does not decode stays only if it is written like bytes, and is long or in the
+/// notation of the most convincing part.
+fn combine(
+    lines: &Lines,
+    mut excerpts: Vec<Interpretations>,
+    trials: &[Trial],
+) -> Option<Interpretations> {
+    let readings = excerpts.iter().map(|paste| &paste.best.parsed);
+    let of_each_part = readings.flat_map(|parsed| parsed.parts.iter().map(move |_| parsed));
+    let recognised = of_each_part
+        .zip(trials)
+        .filter(|(_, trial)| trial.is_recognised());
+    let (main, _) = recognised.max_by_key(|(_, trial)| trial.score)?;
+    let (notation, evidence) = (main.notation, main.evidence.clone());
+    let mut trials = trials.iter();
+    excerpts.retain_mut(|paste| {
+        let parsed = &mut paste.best.parsed;
+        let is_main = parsed.notation == notation;
+        parsed.parts.retain(|part| {
+            trials.next().is_some_and(|trial| trial.fit > Fit::Nothing)
+                || likeness(lines, part) == Likeness::Bytes
+                    && (is_main || part.bytes.len() > MAX_ID_BYTES)
+        });
+        !parsed.parts.is_empty()
+    });
+    excerpts.into_iter().reduce(|mut all, next| {
+        let parsed = &mut all.best.parsed;
+        parsed.parts.extend(next.best.parsed.parts);
+        parsed.warnings.extend(next.best.parsed.warnings);
+        parsed.notation = notation;
+        parsed.evidence.clone_from(&evidence);
+        // An alternative for one excerpt is not one for the paste.
+        all.alternatives.clear();
+        all
+    })
+}
+
+fn have_same_bytes(some: &[Part], others: &[Part]) -> bool {
+    let is_same =
+        |(one, other): (&Part, &Part)| one.bytes == other.bytes && one.holes == other.holes;
+    some.len() == others.len() && some.iter().zip(others).all(is_same)
+}
+
+/// The note that says which lines `parts` were read from.
+fn lines_note(parts: &[Part]) -> Option<ParseWarning> {
+    let mut ranges: Vec<(u32, u32)> = Vec::new();
+    for part in parts {
+        let (first, last) = (
+            part.places.iter().min()?.line,
+            part.places.iter().max()?.line,
+        );
+        match ranges.last_mut() {
+            Some((_, end)) if first <= *end + 1 => *end = last,
+            _ => ranges.push((first, last)),
+        }
+    }
+    let listed = ranges.iter().take(MAX_LISTED_RANGES);
+    let listed = listed.map(|(first, last)| match first == last {
+        true => first.to_string(),
+        false => format!("{first}-{last}"),
+    });
+    let mut list = listed.collect::<Vec<_>>().join(", ");
+    if ranges.len() > MAX_LISTED_RANGES {
+        list += &format!(" and {} more ranges", ranges.len() - MAX_LISTED_RANGES);
+    }
+    let noun = match ranges.as_slice() {
+        [(first, last)] if first == last => "line",
+        _ => "lines",
+    };
+    Some(ParseWarning {
+        place: *parts.first()?.places.first()?,
+        text: format!("read the bytes in {noun} {list} and ignored the other lines as text"),
+    })
+}

@@ -1,0 +1,125 @@
+//! Decodes parts on trial, to see how convincingly each is Kafka.
+
+use std::cell::Cell;
+
+use super::{
+    error::PasteError,
+    evidence::CONVINCING,
+    item::{PasteItem, PasteNote, PasteVisitor},
+    options::PasteOptions,
+    parts::PartDecoder,
+};
+use crate::protocol::schema::Catalogue;
+use crate::text::hextext::Part;
+
+/// The score of an item that needed no ranking.
+const UNRANKED_SCORE: i32 = 2 * CONVINCING as i32;
+
+/// How well the bytes of an interpretation decode, from worst to best.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Fit {
+    /// The bytes resemble nothing known.
+    Nothing,
+    /// The size prefix is correct, or the bytes resemble a request or a standalone structure.
+    Partly,
+    /// Every byte decodes as part of a message or structure.
+    Sound,
+}
+
+impl Fit {
+    /// The value of `fit` in the JSON output.
+    pub fn name(self) -> &'static str {
+        match self {
+            Fit::Nothing => "none",
+            Fit::Partly => "partly",
+            Fit::Sound => "exact",
+        }
+    }
+
+    /// A phrase that completes "the bytes …".
+    pub fn verdict(self) -> &'static str {
+        match self {
+            Fit::Nothing => "do not form a message",
+            Fit::Partly => "look like messages",
+            Fit::Sound => "decode exactly",
+        }
+    }
+}
+
+/// How the items of one part decode.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Trial {
+    /// The fit of the worst item.
+    pub fit: Fit,
+    /// The total score of the recognised items; 0 if there is none.
+    pub score: i32,
+}
+
+impl Trial {
+    const EMPTY: Trial = Trial {
+        fit: Fit::Sound,
+        score: 0,
+    };
+
+    /// Whether any item is recognised.
+    pub(super) fn is_recognised(self) -> bool {
+        self.score > 0
+    }
+}
+
+/// Returns one result for each of `parts`. Responses are matched with earlier requests.
+pub(super) fn try_parts(
+    catalogue: &'static Catalogue,
+    options: PasteOptions,
+    parts: &[Part],
+) -> Vec<Trial> {
+    let current = Cell::new(Trial::EMPTY);
+    let mut tally = Tally(&current);
+    let mut decoder = PartDecoder::new(catalogue, options, &mut tally);
+    let trials = parts.iter().map(|part| {
+        let decoded = decoder.decode(part);
+        let trial = current.replace(Trial::EMPTY);
+        let fit = decoded.map_or(Fit::Nothing, |()| trial.fit);
+        Trial { fit, ..trial }
+    });
+    trials.collect()
+}
+
+/// How well `item` decodes, and its score.
+pub(super) fn item_fit(item: &PasteItem) -> (Fit, i32) {
+    let score = item.verdict.as_ref().map_or(UNRANKED_SCORE, |verdict| {
+        verdict.chosen.as_ref().map_or(0, |chosen| chosen.score)
+    });
+    // A few bytes can match a layout by chance, so that is only a partial fit.
+    let is_weak = item.is_guess && (score as f32) < 1.5 * CONVINCING;
+    let fit = match item.is_decoded {
+        false => Fit::Nothing,
+        true if is_weak || item.tree.has_errors() => Fit::Partly,
+        true => Fit::Sound,
+    };
+    (fit, score)
+}
+
+struct Tally<'a>(&'a Cell<Trial>);
+
+impl PasteVisitor for Tally<'_> {
+    type Error = PasteError;
+
+    fn item(&mut self, item: PasteItem) -> Result<(), PasteError> {
+        let (fit, score) = item_fit(&item);
+        let before = self.0.get();
+        // Another protocol is not decoded, but is recognised.
+        let is_recognised = item.is_decoded || item.verdict.is_some();
+        self.0.set(Trial {
+            fit: before.fit.min(fit),
+            score: before.score + if is_recognised { score } else { 0 },
+        });
+        Ok(())
+    }
+
+    fn note(&mut self, _: PasteNote) {}
+
+    fn wants_notes(&self) -> bool {
+        false
+    }
+}
