@@ -1,6 +1,6 @@
 //! Drives the TUI and reads the rows of its object tree.
 
-use kafscope::tui::{Exchanges, SessionSource};
+use kafscope::tui::SessionSource;
 use ratatui::{
     buffer::{Buffer, Cell},
     style::Modifier,
