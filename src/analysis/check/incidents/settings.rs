@@ -25,8 +25,15 @@ pub(super) enum Setting {
     BatchSize,
     Linger,
     Compression,
+    /// Waits for all in-sync replicas.
+    AcksAll,
     Idempotence,
+    /// Hashes keys with murmur2, as Java does by default.
+    JavaPartitioner,
     TransactionTimeout,
+    /// Asks for `read_committed`.
+    IsolationLevel,
+    GroupId,
     FetchMinBytes,
     FetchMaxWait,
     ResetToEarliest,
@@ -142,6 +149,10 @@ const JAVA: Table = &[
     (PollInterval, "max.poll.interval.ms"),
     (SessionTimeout, "session.timeout.ms"),
     (InstanceId, "group.instance.id"),
+    (AcksAll, "acks=all"),
+    (JavaPartitioner, "the default, without partitioner.class"),
+    (IsolationLevel, "isolation.level=read_committed"),
+    (GroupId, "group.id"),
 ];
 
 const LIBRDKAFKA: Table = &[
@@ -166,6 +177,10 @@ const LIBRDKAFKA: Table = &[
     (PollInterval, "max.poll.interval.ms"),
     (SessionTimeout, "session.timeout.ms"),
     (InstanceId, "group.instance.id"),
+    (AcksAll, "acks=all"),
+    (JavaPartitioner, "partitioner=murmur2_random"),
+    (IsolationLevel, "isolation.level=read_committed"),
+    (GroupId, "group.id"),
 ];
 
 const SARAMA: Table = &[
@@ -179,7 +194,10 @@ const SARAMA: Table = &[
     (BatchSize, "Producer.MaxMessageBytes"),
     (Linger, "Producer.Flush.Frequency"),
     (Compression, "Producer.Compression"),
-    (Idempotence, "Producer.Idempotent"),
+    (
+        Idempotence,
+        "Producer.Idempotent with Net.MaxOpenRequests=1",
+    ),
     (TransactionTimeout, "Producer.Transaction.Timeout"),
     (FetchMinBytes, "Consumer.Fetch.Min"),
     (FetchMaxWait, "Consumer.MaxWaitTime"),
@@ -187,6 +205,10 @@ const SARAMA: Table = &[
     (PollInterval, "Consumer.Group.Rebalance.Timeout"),
     (SessionTimeout, "Consumer.Group.Session.Timeout"),
     (InstanceId, "Consumer.Group.InstanceId"),
+    (AcksAll, "Producer.RequiredAcks=WaitForAll"),
+    (JavaPartitioner, "a Producer.Partitioner that uses murmur2"),
+    (IsolationLevel, "Consumer.IsolationLevel=ReadCommitted"),
+    (GroupId, "the groupID of NewConsumerGroup"),
 ];
 
 const FRANZ_GO: Table = &[
@@ -213,6 +235,13 @@ const FRANZ_GO: Table = &[
     (PollInterval, "kgo.RebalanceTimeout"),
     (SessionTimeout, "kgo.SessionTimeout"),
     (InstanceId, "kgo.InstanceID"),
+    (AcksAll, "kgo.RequiredAcks with AllISRAcks"),
+    (
+        JavaPartitioner,
+        "the default, without kgo.RecordPartitioner",
+    ),
+    (IsolationLevel, "kgo.FetchIsolationLevel with ReadCommitted"),
+    (GroupId, "kgo.ConsumerGroup"),
 ];
 
 const KAFKA_GO: Table = &[
@@ -229,6 +258,10 @@ const KAFKA_GO: Table = &[
     (FetchMaxWait, "ReaderConfig.MaxWait"),
     (PollInterval, "ReaderConfig.RebalanceTimeout"),
     (SessionTimeout, "ReaderConfig.SessionTimeout"),
+    (AcksAll, "Writer.RequiredAcks=RequireAll"),
+    (JavaPartitioner, "Writer.Balancer=Murmur2Balancer"),
+    (IsolationLevel, "ReaderConfig.IsolationLevel=ReadCommitted"),
+    (GroupId, "ReaderConfig.GroupID"),
 ];
 
 const KAFKAJS: Table = &[
@@ -247,6 +280,13 @@ const KAFKAJS: Table = &[
     (ResetToEarliest, "fromBeginning"),
     (PollInterval, "rebalanceTimeout"),
     (SessionTimeout, "sessionTimeout"),
+    (AcksAll, "acks: -1 in send()"),
+    (
+        JavaPartitioner,
+        "createPartitioner: Partitioners.DefaultPartitioner",
+    ),
+    (IsolationLevel, "readUncommitted: false"),
+    (GroupId, "groupId"),
 ];
 
 const KAFKA_PYTHON: Table = &[
@@ -272,6 +312,10 @@ const KAFKA_PYTHON: Table = &[
     (PollInterval, "max_poll_interval_ms"),
     (SessionTimeout, "session_timeout_ms"),
     (InstanceId, "group_instance_id"),
+    (AcksAll, "acks='all'"),
+    (JavaPartitioner, "the default partitioner"),
+    (IsolationLevel, "isolation_level='read_committed'"),
+    (GroupId, "group_id"),
 ];
 
 const AIOKAFKA: Table = &[
@@ -294,4 +338,8 @@ const AIOKAFKA: Table = &[
     (PollInterval, "max_poll_interval_ms or rebalance_timeout_ms"),
     (SessionTimeout, "session_timeout_ms"),
     (InstanceId, "group_instance_id"),
+    (AcksAll, "acks='all'"),
+    (JavaPartitioner, "the default partitioner"),
+    (IsolationLevel, "isolation_level='read_committed'"),
+    (GroupId, "group_id"),
 ];
