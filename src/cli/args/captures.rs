@@ -119,6 +119,10 @@ pub(in crate::cli) struct StatsArgs {
     #[arg(long, group = "account", conflicts_with_all = NOT_WITH_ACCOUNTS)]
     pub endings: bool,
 
+    /// Print what changed instead: brokers, leaders, topics and group members, in time order
+    #[arg(long, group = "account", conflicts_with_all = NOT_WITH_ACCOUNTS)]
+    pub timeline: bool,
+
     /// Sort the rows, largest first; -WHAT and WHAT:desc mean the same [default: exchanges]
     #[arg(long, value_name = "WHAT", allow_hyphen_values = true)]
     pub sort: Option<StatsSort>,

@@ -23,10 +23,10 @@ use crate::cli::{
     },
 };
 use crate::output::render::{
-    AccountBuilder, LineWidth, RowLimit, TimelineStyle, account_text, encrypted_json,
-    encrypted_text, endings_table, entity_table_json, entity_table_text, group_json, groups_text,
-    offsets_table, table_json, table_text, topic_clients_table, total_json, total_text,
-    transactions_json, transactions_text, waits_table,
+    AccountBuilder, LineWidth, RowLimit, TimelineStyle, account_text, changes_table,
+    encrypted_json, encrypted_text, endings_table, entity_table_json, entity_table_text,
+    group_json, groups_text, offsets_table, table_json, table_text, topic_clients_table,
+    total_json, total_text, transactions_json, transactions_text, waits_table,
 };
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Entity, Exchange, Index, Session};
@@ -114,11 +114,12 @@ fn run_on_capture(
     {
         output.note(&caveat);
     }
-    let accounts: [(bool, AccountBuilder); 4] = [
+    let accounts: [(bool, AccountBuilder); 5] = [
         (args.waits, waits_table),
         (args.offsets, offsets_table),
         (args.topic_clients, topic_clients_table),
         (args.endings, endings_table),
+        (args.timeline, changes_table),
     ];
     if let Some((_, build)) = accounts.into_iter().find(|&(is_wanted, _)| is_wanted) {
         let table = build(&session, &index, &keep);
@@ -326,7 +327,7 @@ fn width(args: &StatsArgs) -> LineWidth {
 
 /// The number of rows to print per table.
 fn extent(args: &StatsArgs) -> RowLimit {
-    match args.all {
+    match args.all || args.timeline && args.top.is_none() {
         true => RowLimit::All,
         false => RowLimit::Top(args.top.unwrap_or(DEFAULT_ROWS)),
     }

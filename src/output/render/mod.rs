@@ -34,8 +34,8 @@ pub use reference::{
     smallest_frame, smallest_tree, value_notation, version_fact, wire,
 };
 pub(crate) use report::{
-    AccountBuilder, account_text, ending_cells, ending_text, endings_table, offsets_table,
-    topic_clients_table, waits_table,
+    AccountBuilder, account_text, changes_table, ending_cells, ending_text, endings_table,
+    offsets_table, topic_clients_table, waits_table,
 };
 pub(crate) use report::{
     DifferenceText, TimelineStyle, coverage_json, coverage_lines, groups_text, wording,

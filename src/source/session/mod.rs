@@ -45,7 +45,8 @@ pub(crate) use redaction::write_redacted_capture;
 pub(crate) use redaction::{RedactedCopy, Selection, unconfirmed_exchanges};
 pub use retrieve::{DecodedMessage, Origin, ReassembledMessage};
 pub(crate) use retrieve::{
-    Entity, Partition, PartitionReader, PartitionRow, PartitionRules, Projection,
+    Entity, Partition, PartitionReader, PartitionRow, PartitionRules, Projection, TopicInstance,
+    TopicInstances,
 };
 pub use summary::{Facts, NoSummary, SchemaSummariser, Summariser};
 pub(crate) use tcp_segments::{AnalysisFlag, MAX_SEGMENTS, TcpFlags, TcpSegment, Window};

@@ -6,7 +6,12 @@ mod incidents_groups;
 mod incidents_network;
 mod incidents_partitions;
 mod incidents_requests;
+mod members;
+mod reads;
+mod survival;
 mod symptoms;
+mod topology;
+mod writes;
 
 use kafscope::schema::Direction;
 use serde_json::{Value as Json, json};

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use super::kind::IncidentKind;
 use crate::analysis::check::findings::Occurrence;
+use crate::analysis::stats::history::Absence;
 
 /// A failure or wasteful pattern, with its evidence. Strings from the wire are not escaped.
 #[derive(Clone, Debug, PartialEq)]
@@ -20,12 +21,26 @@ pub(crate) struct Incident {
     pub(crate) figures: Vec<(&'static str, i64)>,
     /// The exchanges or connections that prove it, in time order; never empty.
     pub(crate) evidence: Vec<Occurrence>,
+    pub(super) records: RecordHarm,
+    /// The share of the traffic that a note affects, from 0 to 1.
+    pub(super) share: f64,
+    /// What it assumes did not happen. It stands only if the capture would have shown that.
+    pub(super) absences: Vec<Absence>,
     /// Further exchanges whose errors or missing responses it accounts for.
     pub(super) explained_exchanges: Vec<u32>,
     /// Connections on which it accounts for every error and missing response.
     pub(super) explained_connections: Vec<u32>,
     /// The incidents that it caused.
     pub(crate) symptoms: Vec<Incident>,
+}
+
+/// What an incident did to records, in ascending order of harm.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum RecordHarm {
+    #[default]
+    Intact,
+    Duplicated,
+    Lost,
 }
 
 /// Whom an incident affects.
@@ -50,6 +65,9 @@ impl Incident {
             scope: Scope::default(),
             figures: Vec::new(),
             evidence,
+            records: RecordHarm::Intact,
+            share: 0.0,
+            absences: Vec::new(),
             explained_exchanges: Vec::new(),
             explained_connections: Vec::new(),
             symptoms: Vec::new(),

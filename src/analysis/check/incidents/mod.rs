@@ -6,6 +6,7 @@
 //! Invariant: a packet or message that is absent from the capture is never evidence.
 
 mod causes;
+mod context;
 mod endings;
 mod groups;
 mod incident;
@@ -20,6 +21,7 @@ mod producer_leak;
 mod requests;
 mod settings;
 mod traffic;
+mod writes;
 
 pub(super) use causes::Causes;
 pub(crate) use incident::{Incident, Scope};
@@ -42,9 +44,10 @@ pub(super) fn detect(session: &Session, index: &Index, endings: &Endings<'_>) ->
         requests::DETECTORS,
         groups::DETECTORS,
         partitions::DETECTORS,
+        writes::DETECTORS,
         &[persistent_error::detect, producer_leak::detect],
     ];
-    thread::scope(|scope| {
+    let mut incidents: Vec<Incident> = thread::scope(|scope| {
         let threads = families.map(|detectors| {
             let run = |detect: &Detector| detect(&traffic);
             scope.spawn(move || Vec::from_iter(detectors.iter().flat_map(run)))
@@ -53,7 +56,11 @@ pub(super) fn detect(session: &Session, index: &Index, endings: &Endings<'_>) ->
         threads
             .flat_map(|thread| thread.join().unwrap_or_else(|panic| resume_unwind(panic)))
             .collect()
-    })
+    });
+    for incident in &mut incidents {
+        incident.mark_inferred_names(&traffic);
+    }
+    incidents
 }
 
 /// Returns the incidents with evidence that `keep` selects, by descending impact.

@@ -1,4 +1,4 @@
-//! The capture as detectors see it. What several of them need is computed once, on first use.
+//! The capture as detectors see it. They reason from its history, and cite its exchanges.
 
 use std::{
     collections::{BTreeSet, HashMap, HashSet},
@@ -9,8 +9,11 @@ use super::{
     incident::{Incident, Scope},
     libraries::{self, Library},
 };
+use crate::analysis::check::findings::{Occurrence, occurrence_at};
 pub(super) use crate::analysis::stats::offsets::ClientKey;
-use crate::analysis::stats::{self, Fields, Group, endings::Endings, usable_exchange};
+use crate::analysis::stats::{
+    self, Fields, Group, endings::Endings, history::History, usable_exchange,
+};
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::{Exchange, Index, Session};
 
@@ -19,9 +22,9 @@ pub(super) struct Traffic<'a> {
     pub(super) session: &'a Session,
     pub(super) index: &'a Index,
     pub(super) endings: &'a Endings<'a>,
+    pub(super) history: History<'a>,
     /// Exchange numbers in time order, by API key.
     by_api: HashMap<i16, Vec<u32>>,
-    groups: OnceLock<Vec<Group>>,
     libraries: OnceLock<foldhash::HashMap<u32, Library>>,
     /// The numbers of the exchanges with errors, in ascending order, by connection.
     failures: OnceLock<HashMap<u32, Vec<u32>>>,
@@ -44,7 +47,7 @@ impl<'a> Traffic<'a> {
             index,
             endings,
             by_api,
-            groups: OnceLock::new(),
+            history: History::new(session, index, endings),
             libraries: OnceLock::new(),
             failures: OnceLock::new(),
         }
@@ -144,9 +147,18 @@ impl<'a> Traffic<'a> {
         scope
     }
 
+    /// Evidence in the response of exchange `n`.
+    pub(super) fn response_occurrence(&self, n: u32, detail: String) -> Option<Occurrence> {
+        let exchange = self.index.exchange(n as usize)?;
+        Some(Occurrence {
+            time: Some(exchange.response?.time),
+            detail,
+            ..occurrence_at(&exchange)
+        })
+    }
+
     /// The timelines of all groups.
     pub(super) fn groups(&self) -> &[Group] {
-        self.groups
-            .get_or_init(|| stats::groups(self.session, self.index, &|_| true))
+        self.history.groups()
     }
 }

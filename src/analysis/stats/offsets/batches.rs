@@ -3,6 +3,8 @@
 use std::ops::ControlFlow;
 
 use crate::message::tree::Secrecy;
+use crate::protocol::decode::log;
+use crate::protocol::event::{DynSink, FieldSink, Node, Scope, Value};
 use crate::protocol::records::{Extent, Overview};
 use crate::source::record_scan::{History, Mark, Record, Scanner};
 use crate::source::session::{Index, Partition, PartitionReader, Session};
@@ -18,11 +20,25 @@ pub(crate) fn batches(mut bytes: &[u8]) -> impl Iterator<Item = (Overview, &[u8]
     })
 }
 
-/// The number of records, without transaction markers. A compressed message set counts as one.
+/// The number of records, without transaction markers.
 pub(super) fn count_records(bytes: &[u8]) -> i64 {
     let data = batches(bytes).filter(|(batch, _)| !batch.attributes.is_control());
-    data.map(|(batch, _)| i64::from(batch.count().unwrap_or(1).max(0)))
-        .sum()
+    data.map(|(batch, bytes)| match batch.count() {
+        Some(count) => count.max(0).into(),
+        None => count_wrapped(bytes),
+    })
+    .sum()
+}
+
+/// The number of messages in a compressed message set, which no header states.
+fn count_wrapped(wrapper: &[u8]) -> i64 {
+    let mut n_messages = 0;
+    let mut count = |node: &Node, _: Value<'_>, _| n_messages += i64::from(node.name == "magic");
+    log(
+        wrapper,
+        &mut DynSink(&mut FieldSink(Scope::ALL, &mut count)),
+    );
+    (n_messages - 1).max(1)
 }
 
 /// Visits the application's records in exchange `n`, with credentials masked.
@@ -47,8 +63,7 @@ pub(crate) fn visit_records(
 
 /// The partition of a record, in the numbering of `reader`.
 pub(crate) fn partition_of(reader: &PartitionReader<'_>, record: &Record<'_>) -> Option<Partition> {
-    reader.partition(
-        record.provenance.topic.as_deref(),
-        record.provenance.partition?,
-    )
+    let from = &record.provenance;
+    let origin = (from.server.unwrap_or_default(), from.time.unwrap_or(0));
+    reader.partition_at(origin, from.topic.as_deref(), from.partition?)
 }

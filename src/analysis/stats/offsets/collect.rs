@@ -8,14 +8,18 @@ use std::{
 use foldhash::HashMap;
 
 use super::{
-    batches::count_records,
     client::{ClientKey, Consumer},
+    commits::{Coordination, is_accepted},
     duplicates::{Duplicate, Retries},
     flow::{Flow, Stored},
     log::{Log, Position, Replica, Watermarks, Writes},
+    names::InferredName,
     pass::{Pass, Passes},
 };
-use crate::analysis::stats::ExchangeFilter;
+use crate::analysis::stats::{
+    ExchangeFilter,
+    topology::{Topic, TopicPartition, Topology},
+};
 use crate::protocol::schema::{ApiKey, Direction, error_codes::OFFSET_OUT_OF_RANGE};
 use crate::source::session::{
     Exchange, Index, Message, Partition, PartitionReader, PartitionRules, Session,
@@ -43,6 +47,7 @@ pub(crate) struct Offsets<'a> {
     /// Complete only with [`Detail::Writes`].
     pub(crate) writes: HashMap<Partition, Writes>,
     pub(crate) duplicates: Vec<Duplicate>,
+    pub(crate) inferred: Vec<InferredName>,
     passes: HashMap<(u32, Partition), Passes>,
 }
 
@@ -69,27 +74,16 @@ pub(crate) struct Fetcher<'a> {
     pub(crate) empty: Vec<u32>,
 }
 
-/// The requests of a group to its coordinator.
-#[derive(Default)]
-pub(crate) struct Coordination<'a> {
-    /// The connections on which each client sent heartbeats.
-    pub(crate) members: BTreeMap<ClientKey<'a>, BTreeSet<u32>>,
-    /// Whether it tried to commit anything.
-    pub(crate) has_commits: bool,
-    stored: HashMap<Partition, Stored>,
-    /// The clients that committed a partition or asked for its offset.
-    users: foldhash::HashSet<(ClientKey<'a>, Partition)>,
-}
-
 impl<'a> Offsets<'a> {
     pub(crate) fn collect(
         session: &'a Session,
         index: &'a Index,
+        topology: &Topology,
         keep: ExchangeFilter<'_>,
         detail: Detail,
     ) -> Offsets<'a> {
         let mut offsets = Offsets {
-            reader: PartitionReader::new(session, RULES),
+            reader: PartitionReader::new(session, RULES).distinguishing(&topology.instances),
             logs: HashMap::default(),
             fetchers: HashMap::default(),
             fetched: HashMap::default(),
@@ -98,6 +92,7 @@ impl<'a> Offsets<'a> {
             flows: BTreeMap::new(),
             writes: HashMap::default(),
             duplicates: Vec::new(),
+            inferred: Vec::new(),
             passes: HashMap::default(),
         };
         let (mut produces, mut fetches, mut others) = (Vec::new(), Vec::new(), Vec::new());
@@ -138,9 +133,7 @@ impl<'a> Offsets<'a> {
         for (fetch, gap) in (fetches.into_iter()).filter_map(|(n, gap)| Some((exchange(n)?, gap))) {
             offsets.fetch(index, &fetch, gap, &mut retries);
         }
-        for other in others.into_iter().filter_map(exchange) {
-            offsets.coordinate(index, &other);
-        }
+        offsets.coordinate((session, index), others.into_iter().filter_map(exchange));
         let links = offsets.link_topic_ids(index);
         let has_counts = detail == Detail::Writes || !retries.is_empty();
         if has_counts || !offsets.logs.is_empty() {
@@ -164,6 +157,20 @@ impl<'a> Offsets<'a> {
         }
         offsets.follow(linked);
         offsets
+    }
+
+    /// The topic that has this number in the account.
+    pub(crate) fn topic(&self, topic: usize) -> Topic {
+        Topic {
+            name: self.reader.topic(Partition { topic, index: 0 }).into(),
+            instance: self.reader.instance(topic),
+        }
+    }
+
+    /// A partition of the account, as the topology identifies it.
+    pub(crate) fn identity(&self, Partition { topic, index }: Partition) -> TopicPartition {
+        let topic = self.topic(topic);
+        TopicPartition { topic, index }
     }
 
     /// The lowest and the highest end of each log.
@@ -280,88 +287,6 @@ impl<'a> Offsets<'a> {
         self.reader.body.has_records
     }
 
-    fn produce(&mut self, exchange: &Exchange, has_counts: bool) {
-        let mut counts: HashMap<Partition, i64> = HashMap::default();
-        if has_counts {
-            self.reader.read(exchange, Direction::Request);
-            for row in &self.reader.body.rows {
-                let count = count_records(self.reader.records(row));
-                self.writes.entry(row.partition).or_default().produced += count;
-                counts.insert(row.partition, count);
-            }
-        }
-        let Some(response) = exchange.response else {
-            return;
-        };
-        let broker = (response.source.addr, response.source.port);
-        let body = self.reader.read(exchange, Direction::Response);
-        for row in body.rows.iter().filter(|row| !row.has_error()) {
-            let Some(offset) = row.base_offset else {
-                continue;
-            };
-            let (n, time) = (exchange.n, response.time);
-            let at = Position { n, time, offset };
-            if let Some(log) = self.logs.get_mut(&(broker, row.partition)) {
-                log.appends.push(at);
-            }
-            if let Some(&count) = counts.get(&row.partition) {
-                let writes = self.writes.entry(row.partition).or_default();
-                writes.acknowledged.push((at, count));
-            }
-        }
-    }
-
-    fn coordinate(&mut self, index: &'a Index, exchange: &Exchange) {
-        let (api, n) = (exchange.api_key(), exchange.n);
-        let is_commit = matches!(api, ApiKey::OFFSET_COMMIT | ApiKey::TXN_OFFSET_COMMIT);
-        let is_heartbeat = matches!(
-            api,
-            ApiKey::HEARTBEAT
-                | ApiKey::SYNC_GROUP
-                | ApiKey::CONSUMER_GROUP_HEARTBEAT
-                | ApiKey::STREAMS_GROUP_HEARTBEAT
-        );
-        if !(is_commit || is_heartbeat || api == ApiKey::OFFSET_FETCH) {
-            return;
-        }
-        let (client, is_accepted) = (ClientKey::of(index, exchange), is_accepted(index, exchange));
-        let body = self.reader.read(exchange, Direction::Request);
-        if body.group.is_empty() {
-            return;
-        }
-        let group = self.groups.entry(body.group.clone()).or_default();
-        if is_heartbeat {
-            let connections = group.members.entry(client).or_default();
-            connections.insert(exchange.connection);
-        } else if is_commit {
-            group.has_commits = true;
-            let partitions = self.committed.entry(body.group.clone()).or_default();
-            for row in &body.rows {
-                let Some(offset) = row.committed_offset else {
-                    continue;
-                };
-                group.users.insert((client, row.partition));
-                let stored = group.stored.entry(row.partition).or_default();
-                stored.attempted = stored.attempted.max(Some(offset));
-                if is_accepted {
-                    let time = exchange.time();
-                    let positions = partitions.entry(row.partition).or_default();
-                    positions.push(Position { n, time, offset });
-                    if api == ApiKey::OFFSET_COMMIT && body.lacks_generation {
-                        stored.outside.push(n);
-                    }
-                }
-            }
-        } else if let Some(response) = exchange.response.filter(|_| is_accepted) {
-            for row in &self.reader.read(exchange, Direction::Response).rows {
-                let (time, offset) = (response.time, row.committed_offset.unwrap_or(-1));
-                group.users.insert((client, row.partition));
-                let stored = group.stored.entry(row.partition).or_default();
-                stored.resumes.push(Position { n, time, offset });
-            }
-        }
-    }
-
     /// Exchanges are ordered by their requests, but a long poll is answered much later.
     fn sort(&mut self) {
         for log in self.logs.values_mut() {
@@ -384,50 +309,6 @@ impl<'a> Offsets<'a> {
             writes.acknowledged.sort_by_key(|(at, _)| at.offset);
             writes.acknowledged.dedup_by_key(|(at, _)| at.offset);
         }
-    }
-
-    /// Without Metadata, a consumer fetches a topic by id and commits it by name. The two are the
-    /// same topic if they are the client's only unmatched ones and its commits advance. Returns
-    /// the new number of each such name.
-    fn link_topic_ids(&mut self, index: &'a Index) -> BTreeMap<usize, usize> {
-        let mut fetched: BTreeMap<ClientKey<'a>, BTreeSet<usize>> = BTreeMap::new();
-        for (connection, partition) in self.fetched.keys() {
-            if let Some(fetcher) = self.fetchers.get(connection) {
-                fetched
-                    .entry(fetcher.client)
-                    .or_default()
-                    .insert(partition.topic);
-            }
-        }
-        let mut committed: BTreeMap<ClientKey<'a>, BTreeSet<usize>> = BTreeMap::new();
-        for (partition, commits) in self.committed.values().flatten() {
-            if let (Some(first), Some(last)) = (commits.first(), commits.last())
-                && first.offset < last.offset
-                && let Some(exchange) = index.exchange(last.n as usize)
-            {
-                committed
-                    .entry(ClientKey::of(index, &exchange))
-                    .or_default()
-                    .insert(partition.topic);
-            }
-        }
-        let all_fetched: BTreeSet<usize> = fetched.values().flatten().copied().collect();
-        let mut links: BTreeMap<usize, usize> = BTreeMap::new();
-        for (client, names) in &committed {
-            let Some(ids) = fetched.get(client) else {
-                continue;
-            };
-            let ids: Vec<usize> = ids.difference(names).copied().collect();
-            let names: Vec<usize> = names.difference(&all_fetched).copied().collect();
-            if let (&[id], &[name]) = (ids.as_slice(), names.as_slice())
-                && !links.contains_key(&name)
-                && self.reader.is_unnamed(id)
-            {
-                self.reader.merge_topics(id, name);
-                links.insert(name, id);
-            }
-        }
-        links
     }
 
     /// Builds the flows. A Fetch request names no group, so it belongs to the only group for which
@@ -472,10 +353,4 @@ impl<'a> Offsets<'a> {
             self.flows.insert((consumer, partition), flow);
         }
     }
-}
-
-/// Whether the whole response was captured and has no error.
-fn is_accepted(index: &Index, exchange: &Exchange) -> bool {
-    exchange.response.is_some_and(|got| got.is_fully_captured())
-        && index.errors(exchange).is_empty()
 }

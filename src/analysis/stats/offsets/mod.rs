@@ -7,12 +7,15 @@
 mod batches;
 mod client;
 mod collect;
+mod commits;
 mod duplicates;
 mod flow;
 mod lag;
 mod log;
+mod names;
 mod pass;
 mod topic_clients;
+mod writes;
 
 pub(crate) use batches::{batches, partition_of, visit_records};
 pub(crate) use client::{ClientKey, Consumer};

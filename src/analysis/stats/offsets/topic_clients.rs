@@ -7,7 +7,9 @@ use super::{
     client::ClientKey,
     collect::{Detail, Offsets},
 };
-use crate::analysis::stats::{ExchangeFilter, software::Software, software::software};
+use crate::analysis::stats::{
+    ExchangeFilter, software::Software, software::software, topology::Topology,
+};
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::{Index, Session};
 
@@ -41,7 +43,8 @@ pub(crate) fn topic_clients<'a>(
     keep: ExchangeFilter<'_>,
 ) -> BTreeMap<TopicClient<'a>, Usage> {
     // The filter may hide the requests that name a client's group and software.
-    let mut offsets = Offsets::collect(session, index, &|_| true, Detail::Findings);
+    let topology = Topology::of(session, index);
+    let mut offsets = Offsets::collect(session, index, &topology, &|_| true, Detail::Findings);
     let software = software(session, index, &|_| true);
     let mut groups = BTreeMap::new();
     for ((consumer, partition), flow) in &offsets.flows {

@@ -15,8 +15,8 @@ pub(crate) use coverage::{coverage_json, coverage_lines};
 pub use findings::{finding_json, findings_summary, findings_text};
 pub(crate) use incidents::{entries_summary, entries_text, entry_details, entry_json};
 pub(crate) use stats::{
-    AccountBuilder, account_text, ending_cells, ending_text, endings_table, offsets_table,
-    topic_clients_table, waits_table,
+    AccountBuilder, account_text, changes_table, ending_cells, ending_text, endings_table,
+    offsets_table, topic_clients_table, waits_table,
 };
 pub use stats::{
     Glyphs, LineWidth, RowLimit, StatsLine, encrypted_json, encrypted_text, group_json, group_text,

@@ -121,6 +121,13 @@ impl Exchange {
         self.api.map_or(ApiKey::UNKNOWN, |(key, _)| ApiKey(key))
     }
 
+    /// The peer that receives its request and sends its response.
+    pub(crate) fn server(&self) -> Endpoint {
+        let receiver = self.request.map(|request| request.destination);
+        let sender = self.response.map(|response| response.source);
+        receiver.or(sender).unwrap_or_default()
+    }
+
     /// The message of one direction.
     pub fn message(&self, direction: Direction) -> Option<&Message> {
         match direction {

@@ -11,6 +11,7 @@ mod projection;
 mod reassembly;
 mod redacted;
 mod redecode;
+mod topic_instances;
 
 pub use decode_tree::DecodedMessage;
 pub(crate) use entities::Entity;
@@ -19,3 +20,4 @@ pub(crate) use partitions::{Partition, PartitionReader, PartitionRow, PartitionR
 pub(crate) use projection::Projection;
 pub(super) use reassembly::reassemble;
 pub use reassembly::{Origin, ReassembledMessage};
+pub(crate) use topic_instances::{TopicInstance, TopicInstances};

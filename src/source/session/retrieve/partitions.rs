@@ -1,16 +1,17 @@
 //! Reads what a message says about each of its partitions, without building a tree.
 
-use std::{borrow::Cow, ops::Range, sync::Arc};
+use std::{borrow::Cow, collections::BTreeMap, ops::Range, sync::Arc};
 
 use foldhash::{HashMap, HashSet};
 use uuid::Uuid;
 
+use super::topic_instances::{TopicInstance, TopicInstances};
 use crate::protocol::decode::{request, response};
 use crate::protocol::event::{Descend, Node, Problem, Role, Severity, Shape, Sink, Value};
 use crate::protocol::explain::Cluster;
 use crate::protocol::schema::{Catalogue, Direction};
 use crate::protocol::wire::{BufferId, Span};
-use crate::source::session::{Exchange, Kind, Session};
+use crate::source::session::{Endpoint, Exchange, Kind, Session};
 
 /// The rules in which the users of a [`PartitionReader`] differ.
 #[derive(Clone, Copy, Debug, Default)]
@@ -90,8 +91,10 @@ pub(crate) struct PartitionReader<'s> {
     session: &'s Session,
     cluster: Arc<Cluster>,
     rules: PartitionRules,
-    names: Vec<Arc<str>>,
-    by_name: HashMap<Arc<str>, usize>,
+    /// `None` if a name is taken to stand for one topic.
+    instances: Option<Arc<TopicInstances>>,
+    topics: Vec<(Arc<str>, TopicInstance)>,
+    by_name: HashMap<Arc<str>, BTreeMap<TopicInstance, usize>>,
     by_id: HashMap<Uuid, usize>,
     /// The topics that are known only by their id.
     unnamed: HashSet<usize>,
@@ -104,6 +107,8 @@ pub(crate) struct PartitionReader<'s> {
 /// The state within one message.
 #[derive(Debug, Default)]
 struct Position {
+    /// The server and the time of the exchange.
+    origin: (Endpoint, i64),
     topic: Option<usize>,
     /// Whether the previous field was a topic name, which a nil id does not replace.
     follows_name: bool,
@@ -125,7 +130,8 @@ impl<'s> PartitionReader<'s> {
             session,
             cluster: session.cluster(),
             rules,
-            names: Vec::new(),
+            instances: None,
+            topics: Vec::new(),
             by_name: HashMap::default(),
             by_id: HashMap::default(),
             unnamed: HashSet::default(),
@@ -135,11 +141,18 @@ impl<'s> PartitionReader<'s> {
         }
     }
 
+    /// Gives different numbers to topics that only share a name.
+    pub(crate) fn distinguishing(mut self, instances: &Arc<TopicInstances>) -> Self {
+        self.instances = (!instances.is_trivial()).then(|| Arc::clone(instances));
+        self
+    }
+
     /// Reads one message. The body is empty if it was not captured.
     pub(crate) fn read(&mut self, exchange: &Exchange, direction: Direction) -> &PartitionedBody {
         let mut rows = std::mem::take(&mut self.body).rows;
         rows.clear();
         (self.body.rows, self.position) = (rows, Position::default());
+        self.position.origin = (exchange.server(), exchange.time());
         let api = exchange.api.filter(|_| exchange.kind == Kind::Api);
         if let Some(((_, version), message)) = api.zip(exchange.message(direction)) {
             let (catalogue, api) = (Catalogue::current(), exchange.api_key());
@@ -165,7 +178,7 @@ impl<'s> PartitionReader<'s> {
 
     /// The name of a partition's topic, or else its id in base64; `None` if neither was captured.
     pub(crate) fn topic_name(&self, partition: Partition) -> Option<&Arc<str>> {
-        self.names.get(partition.topic)
+        self.topics.get(partition.topic).map(|(name, _)| name)
     }
 
     /// Like [`Self::topic_name`], but empty in place of `None`.
@@ -173,10 +186,34 @@ impl<'s> PartitionReader<'s> {
         self.topic_name(partition).map_or("", AsRef::as_ref)
     }
 
+    /// Which of the topics with its name a topic number stands for.
+    pub(crate) fn instance(&self, topic: usize) -> TopicInstance {
+        let topic = self.topics.get(topic);
+        topic.map(|&(_, instance)| instance).unwrap_or_default()
+    }
+
     /// The partition with this topic name and index, if a message has named the topic.
     pub(crate) fn partition(&self, topic: Option<&str>, index: i32) -> Option<Partition> {
-        let topic = topic.map_or(Some(NO_TOPIC), |name| self.by_name.get(name).copied())?;
+        self.partition_at(self.position.origin, topic, index)
+    }
+
+    /// Like [`Self::partition`], for a name that was used with a certain server at a certain time.
+    pub(crate) fn partition_at(
+        &self,
+        origin: (Endpoint, i64),
+        topic: Option<&str>,
+        index: i32,
+    ) -> Option<Partition> {
+        let topic = match topic {
+            Some(name) => self.number(name, self.instance_named(origin, name))?,
+            None => NO_TOPIC,
+        };
         Some(Partition { topic, index })
+    }
+
+    /// The number of a topic, if a message has named it.
+    pub(crate) fn number(&self, name: &str, instance: TopicInstance) -> Option<usize> {
+        self.by_name.get(name)?.get(&instance).copied()
     }
 
     /// A partition as Kafka writes it, e.g. `orders-0`.
@@ -191,29 +228,45 @@ impl<'s> PartitionReader<'s> {
 
     /// Gives the topic `unnamed` the name of the topic `named`, whose number is no longer used.
     pub(crate) fn merge_topics(&mut self, unnamed: usize, named: usize) {
-        if let Some(name) = self.names.get(named).cloned()
-            && let Some(slot) = self.names.get_mut(unnamed)
+        if let Some((name, instance)) = self.topics.get(named).cloned()
+            && let Some(slot) = self.topics.get_mut(unnamed)
         {
-            self.by_name.insert(Arc::clone(&name), unnamed);
-            *slot = name;
+            let numbers = self.by_name.entry(Arc::clone(&name)).or_default();
+            numbers.insert(instance, unnamed);
+            *slot = (name, instance);
         }
     }
 
+    fn instance_named(&self, (server, time): (Endpoint, i64), name: &str) -> TopicInstance {
+        let instances = self.instances.as_ref();
+        let named = instances.map(|all| all.named(all.cluster_of(server, time), name, time));
+        named.unwrap_or_default()
+    }
+
     fn number_of_name(&mut self, name: &str) -> usize {
-        if let Some(&number) = self.by_name.get(name) {
+        self.number_of(name, self.instance_named(self.position.origin, name))
+    }
+
+    fn number_of(&mut self, name: &str, instance: TopicInstance) -> usize {
+        if let Some(number) = self.number(name, instance) {
             return number;
         }
-        let name = Arc::<str>::from(name);
-        self.by_name.insert(Arc::clone(&name), self.names.len());
-        self.names.push(name);
-        self.names.len() - 1
+        let (name, number) = (Arc::<str>::from(name), self.topics.len());
+        let numbers = self.by_name.entry(Arc::clone(&name)).or_default();
+        numbers.insert(instance, number);
+        self.topics.push((name, instance));
+        number
     }
 
     fn number_of_id(&mut self, id: Uuid) -> usize {
         if let Some(&number) = self.by_id.get(&id) {
             return number;
         }
-        let number = self.number_of_name(&self.cluster.topic_or_id(id));
+        let name = self.cluster.topic_or_id(id);
+        let number = match self.instances.as_ref().and_then(|all| all.by_id.get(&id)) {
+            Some(&instance) => self.number_of(&name, instance),
+            None => self.number_of_name(&name),
+        };
         self.by_id.insert(id, number);
         if self.cluster.topic(id).is_none() {
             self.unnamed.insert(number);

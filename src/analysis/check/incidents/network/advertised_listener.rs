@@ -5,16 +5,14 @@ use std::{
     net::IpAddr,
 };
 
-use super::{
-    cluster::{Cluster, LazyCluster, Listener, View},
-    connections::{Connections, Link, canonical, outcome},
-};
+use super::connections::{Connections, Link, canonical, outcome};
 use crate::analysis::check::incidents::{
     incident::Incident,
     kind::IncidentKind,
     phrases::{duration, list},
     traffic::Traffic,
 };
+use crate::analysis::stats::topology::{Listener, Topology, View};
 use crate::protocol::event::{MILLISECOND, SECOND, counted};
 use crate::source::session::{Endpoint, Handshake};
 
@@ -32,11 +30,8 @@ struct Unreached<'c> {
     attempts: Vec<&'c Link<'c>>,
 }
 
-pub(super) fn detect(
-    traffic: &Traffic<'_>,
-    connections: &Connections<'_>,
-    cluster: &LazyCluster<'_, '_>,
-) -> Vec<Incident> {
+pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<Incident> {
+    let topology = &traffic.history.topology;
     if !connections.all().any(Link::has_failed) {
         return Vec::new();
     }
@@ -56,7 +51,7 @@ pub(super) fn detect(
         }
     }
     let mut views: HashMap<IpAddr, Vec<&View>> = HashMap::new();
-    for view in &cluster.get().views {
+    for view in &topology.views {
         views.entry(view.client).or_default().push(view);
     }
     // The listeners of all brokers are usually configured alike, so they are one incident.
@@ -66,7 +61,7 @@ pub(super) fn detect(
         if !reached.is_some_and(|reached| reached.contains(&server.addr))
             && let Some(views) = views.get(&client)
             && let Some(found) = Unreached::of(server, attempts, views)
-            && found.is_misconfigured(cluster.get(), reached.map_or(0, HashSet::len))
+            && found.is_misconfigured(topology, reached.map_or(0, HashSet::len))
             && let Some(response) = found.view.exchange.response
         {
             by_bootstrap_port
@@ -105,8 +100,13 @@ impl<'c> Unreached<'c> {
 
     /// Rules out a broker that died, and host names that the `n_reached` addresses with the same
     /// port can account for.
-    fn is_misconfigured(&self, cluster: &Cluster, n_reached: usize) -> bool {
-        let has_left = |at: &&Listener| cluster.omits_from(self.view.time, at.node);
+    fn is_misconfigured(&self, topology: &Topology, n_reached: usize) -> bool {
+        let has_left = |at: &&Listener| {
+            topology
+                .brokers
+                .first_omission(at.node, self.view.time)
+                .is_some()
+        };
         let is_resolved = self.listeners.iter().all(|at| at.address.is_some());
         // The connection that carried the Metadata may have gone to a bootstrap address.
         let may_be_unreached = is_resolved || n_reached <= self.listeners.len();
@@ -139,8 +139,10 @@ fn incident(traffic: &Traffic<'_>, group: &[Unreached<'_>]) -> Incident {
     let end = attempts.iter().map(|link| link.tcp.end).max();
     let elapsed = end.zip(start).map_or(0, |(end, start)| end - start);
     let detail = || format!("Metadata advertises {}", list(&advertised));
-    let evidence = (views.values().map(|view| view.occurrence(detail())))
-        .chain(attempts.iter().map(|link| link.failed_attempt()));
+    let evidence = (views
+        .values()
+        .filter_map(|view| traffic.response_occurrence(view.exchange.n, detail())))
+    .chain(attempts.iter().map(|link| link.failed_attempt()));
     let mut advice = "set advertised.listeners on the brokers to addresses that the client can \
                       reach, or open those ports to it"
         .to_owned();

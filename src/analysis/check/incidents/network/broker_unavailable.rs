@@ -3,12 +3,11 @@
 use std::collections::BTreeMap;
 
 use super::{
-    cluster::{Cluster, LazyCluster, LeaderMove, Partition},
     connections::{Connections, Link, canonical, outcome, scope_of},
     outages::{self, Outage, RECONNECT_BACKOFF, REQUEST_TIMEOUT, unanswered},
 };
 use crate::analysis::check::{
-    findings::{Occurrence, occurrence_at},
+    findings::Occurrence,
     incidents::{
         incident::Incident,
         kind::IncidentKind,
@@ -17,6 +16,7 @@ use crate::analysis::check::{
     },
 };
 use crate::analysis::stats::endings::{HANDOVER_ERRORS, Reason};
+use crate::analysis::stats::topology::{LeaderMove, Node, TopicPartition, Topology};
 use crate::protocol::event::{MILLISECOND, counted};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
@@ -44,18 +44,15 @@ const FAILOVER_ERRORS: &[&str] = &[
     "OFFSET_NOT_AVAILABLE",
 ];
 
-pub(super) fn detect(
-    traffic: &Traffic<'_>,
-    connections: &Connections<'_>,
-    cluster: &LazyCluster<'_, '_>,
-) -> Vec<Incident> {
+pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<Incident> {
+    let topology = &traffic.history.topology;
     let mut incidents = Vec::new();
+    let final_leaders = final_leaders(topology);
     let mut errors: Option<Vec<(i64, u32)>> = None;
-    for outage in outages::find(connections, cluster) {
-        let cluster = cluster.get();
-        let failover = Failover::of(&outage, cluster);
-        if !is_proven(&outage, &failover, cluster)
-            || has_left_cluster(&outage, &failover, cluster)
+    for outage in outages::find(connections, topology) {
+        let failover = Failover::of(&outage, topology, &final_leaders);
+        if !is_proven(&outage, &failover, topology)
+            || has_left_cluster(&outage, &failover, topology)
             || has_handed_over(&outage)
             || has_requested_shutdown(traffic, &outage)
         {
@@ -76,27 +73,45 @@ pub(super) fn detect(
     incidents
 }
 
+/// The partitions that each broker leads.
+type Leaders<'c> = BTreeMap<Node, Vec<&'c TopicPartition>>;
+
+/// The leaders according to the last Metadata about each partition.
+fn final_leaders(topology: &Topology) -> Leaders<'_> {
+    let mut leaders = Leaders::new();
+    for (partition, states) in &topology.partitions {
+        if let Some(last) = states.last() {
+            let (cluster, id) = (partition.topic.instance.cluster, last.row.leader);
+            leaders
+                .entry(Node { cluster, id })
+                .or_default()
+                .push(partition);
+        }
+    }
+    leaders
+}
+
 /// What became of the partitions that a broker led, as far as Metadata shows.
 #[derive(Default)]
 struct Failover<'c> {
     /// Partitions that it gave up shortly before the outage.
     n_handed_over: usize,
     /// Those that it led when the outage began, each with the move to its next leader.
-    stranded: BTreeMap<&'c Partition, Option<&'c LeaderMove>>,
+    stranded: BTreeMap<&'c TopicPartition, Option<&'c LeaderMove>>,
 }
 
 impl<'c> Failover<'c> {
-    fn of(outage: &Outage<'_>, cluster: &'c Cluster) -> Failover<'c> {
+    fn of(
+        outage: &Outage<'_>,
+        topology: &'c Topology,
+        final_leaders: &Leaders<'c>,
+    ) -> Failover<'c> {
         let mut failover = Failover::default();
         let Some(node) = outage.node else {
             return failover;
         };
-        let period = outage.start - REQUEST_TIMEOUT..outage.recovered.unwrap_or(i64::MAX);
-        for moved in cluster
-            .moves
-            .iter()
-            .filter(|moved| period.contains(&moved.time))
-        {
+        let later = topology.moves_from(outage.start - REQUEST_TIMEOUT).iter();
+        for moved in later.take_while(|moved| outage.recovered.is_none_or(|end| moved.time < end)) {
             // The controller takes seconds to notice a failure, so an earlier move was planned.
             if moved.time <= outage.start + RECONNECT_BACKOFF {
                 failover.n_handed_over += usize::from(moved.from == node);
@@ -111,7 +126,7 @@ impl<'c> Failover<'c> {
                 next.get_or_insert(moved);
             }
         }
-        for partition in cluster.still_led_by(node) {
+        for &partition in final_leaders.get(&node).into_iter().flatten() {
             failover.stranded.entry(partition).or_default();
         }
         failover
@@ -123,7 +138,7 @@ impl<'c> Failover<'c> {
 }
 
 /// Whether there is more evidence than connections that a broker may close when they are idle.
-fn is_proven(outage: &Outage<'_>, failover: &Failover<'_>, cluster: &Cluster) -> bool {
+fn is_proven(outage: &Outage<'_>, failover: &Failover<'_>, topology: &Topology) -> bool {
     let n_failed = outage
         .attempts
         .iter()
@@ -138,9 +153,12 @@ fn is_proven(outage: &Outage<'_>, failover: &Failover<'_>, cluster: &Cluster) ->
     }
     let is_interrupted = !outage.interrupted.is_empty();
     let is_fenced = || {
-        outage
-            .node
-            .is_some_and(|node| cluster.omits_from(outage.start, node))
+        outage.node.is_some_and(|node| {
+            topology
+                .brokers
+                .first_omission(node, outage.start)
+                .is_some()
+        })
     };
     n_failed >= MIN_FAILED_ATTEMPTS
         || is_interrupted && (n_failed > 0 || outage.attempts.len() >= MIN_UNSERVED_ATTEMPTS)
@@ -148,12 +166,12 @@ fn is_proven(outage: &Outage<'_>, failover: &Failover<'_>, cluster: &Cluster) ->
 }
 
 /// Whether Metadata shows that the broker had no role left when it stopped.
-fn has_left_cluster(outage: &Outage<'_>, failover: &Failover<'_>, cluster: &Cluster) -> bool {
+fn has_left_cluster(outage: &Outage<'_>, failover: &Failover<'_>, topology: &Topology) -> bool {
     // Without an interrupted connection, the outage may have begun long before it was noticed.
     if outage.interrupted.is_empty() && !failover.stranded.is_empty() {
         return false;
     }
-    let views = cluster.views_from(outage.start - REQUEST_TIMEOUT).iter();
+    let views = topology.views_from(outage.start - REQUEST_TIMEOUT).iter();
     let latest = views
         .take_while(|view| view.time <= outage.start + RECONNECT_BACKOFF)
         .last();
@@ -254,7 +272,7 @@ fn incident(traffic: &Traffic<'_>, outage: &Outage<'_>, failover: &Failover<'_>)
     let mut evidence: Vec<Occurrence> = interrupted.chain(attempts).collect();
     let (n_moved, n_stranded) = (failover.moves().count(), failover.stranded.len());
     if let Some(last) = failover.moves().max_by_key(|moved| moved.time) {
-        let (elapsed, (_, topic, index)) = (last.time - outage.start, &last.partition);
+        let elapsed = last.time - outage.start;
         let partitions = match n_moved == n_stranded {
             true => counted(n_moved, "partition"),
             false => format!("{n_moved} of {n_stranded} partitions"),
@@ -265,14 +283,9 @@ fn incident(traffic: &Traffic<'_>, outage: &Outage<'_>, failover: &Failover<'_>)
         );
         figures.push(("leader_moves", n_moved as i64));
         figures.push(("failover_ms", elapsed / MILLISECOND));
-        evidence.push(Occurrence {
-            time: Some(last.time),
-            detail: format!(
-                "Metadata names broker {} as the leader of {topic}-{index}",
-                last.to.id
-            ),
-            ..occurrence_at(&last.exchange)
-        });
+        let (leader, partition) = (last.to.id, &last.partition);
+        let detail = format!("Metadata names broker {leader} as the leader of {partition}");
+        evidence.extend(traffic.response_occurrence(last.n, detail));
     } else if n_stranded > 0 {
         summary += &format!(
             "; no new leader was seen for {}",
@@ -290,7 +303,7 @@ fn incident(traffic: &Traffic<'_>, outage: &Outage<'_>, failover: &Failover<'_>)
     let mut scope = scope_of(traffic, &links);
     scope
         .topics
-        .extend(failover.stranded.keys().map(|(_, topic, _)| topic.clone()));
+        .extend(failover.stranded.keys().map(|at| at.topic.name.to_string()));
     let open_requests = outage.interrupted.iter().flat_map(|link| unanswered(link));
     Incident {
         summary,

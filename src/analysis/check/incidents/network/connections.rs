@@ -1,13 +1,11 @@
 //! The TCP connections and connection attempts of a capture, by server.
 
-use std::{
-    collections::{BTreeMap, HashSet},
-    net::{IpAddr, Ipv4Addr},
-};
+use std::collections::{BTreeMap, HashSet};
 
 pub(super) use crate::analysis::check::incidents::links::scope_of;
 use crate::analysis::check::incidents::traffic::Traffic;
 pub(super) use crate::analysis::stats::endings::Link;
+pub(super) use crate::analysis::stats::topology::canonical;
 use crate::source::session::{Endpoint, Handshake};
 
 /// All connections of a capture.
@@ -45,14 +43,6 @@ impl<'a> Connections<'a> {
 
     pub(super) fn all(&self) -> impl Iterator<Item = &Link<'a>> {
         self.by_server.values().flatten()
-    }
-}
-
-/// The same address for both loopback addresses, and for an IPv4 address and its IPv6 mapping.
-pub(super) fn canonical(address: IpAddr) -> IpAddr {
-    match address {
-        IpAddr::V6(address) if address.is_loopback() => Ipv4Addr::LOCALHOST.into(),
-        _ => address.to_canonical(),
     }
 }
 

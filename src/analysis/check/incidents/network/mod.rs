@@ -2,7 +2,6 @@
 
 mod advertised_listener;
 mod broker_unavailable;
-mod cluster;
 mod connection_churn;
 mod connections;
 mod delays;
@@ -12,19 +11,17 @@ mod security_mismatch;
 mod slow_brokers;
 
 use super::{Detector, incident::Incident, traffic::Traffic};
-use cluster::LazyCluster;
 use connections::Connections;
 
 pub(super) const DETECTORS: &[Detector] = &[detect];
 
-/// Runs the detectors, which share one view of the connections and of the cluster.
+/// Runs the detectors, which share one view of the connections.
 fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let connections = Connections::of(traffic);
-    let cluster = LazyCluster::new(traffic);
     let mut incidents = security_mismatch::detect(traffic, &connections);
-    incidents.extend(advertised_listener::detect(traffic, &connections, &cluster));
-    incidents.extend(broker_unavailable::detect(traffic, &connections, &cluster));
-    slow_brokers::detect(traffic, &connections, &cluster, &mut incidents);
+    incidents.extend(advertised_listener::detect(traffic, &connections));
+    incidents.extend(broker_unavailable::detect(traffic, &connections));
+    slow_brokers::detect(traffic, &connections, &mut incidents);
     incidents.extend(network_stall::detect(traffic, &connections));
     incidents.extend(connection_churn::detect(traffic, &connections));
     incidents

@@ -2,10 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use super::{
-    cluster::{Cluster, LazyCluster, Node},
-    connections::{Connections, Link, is_broker},
-};
+use super::connections::{Connections, Link, is_broker};
+use crate::analysis::stats::topology::{Node, Topology};
 use crate::protocol::event::SECOND;
 use crate::source::session::{Endpoint, Exchange, Status};
 
@@ -35,10 +33,7 @@ pub(super) struct Outage<'c> {
 }
 
 /// Returns the outages. Those without failed attempts need further evidence.
-pub(super) fn find<'c>(
-    connections: &'c Connections<'c>,
-    cluster: &LazyCluster<'_, '_>,
-) -> Vec<Outage<'c>> {
+pub(super) fn find<'c>(connections: &'c Connections<'c>, topology: &Topology) -> Vec<Outage<'c>> {
     let mut of_ports = Vec::new();
     for (&server, links) in &connections.by_server {
         let mut port = Port {
@@ -55,14 +50,14 @@ pub(super) fn find<'c>(
             } else if link.last_heard().is_some() {
                 if !attempts.is_empty() {
                     let attempts = std::mem::take(&mut attempts);
-                    of_ports.extend(port.outage(attempts, Some(link.tcp.start), cluster));
+                    of_ports.extend(port.outage(attempts, Some(link.tcp.start), topology));
                 }
                 port.was_up = is_broker;
                 port.last_heard = port.last_heard.max(link.last_heard());
                 port.open.push(link);
             }
         }
-        of_ports.extend(port.outage(attempts, None, cluster));
+        of_ports.extend(port.outage(attempts, None, topology));
     }
     // Silence alone is weak evidence, so it only adds to an outage that failed attempts show.
     of_ports.sort_by_key(|outage| (outage.attempts.is_empty(), outage.start));
@@ -124,7 +119,7 @@ impl<'c> Port<'c> {
         &mut self,
         mut attempts: Vec<&'c Link<'c>>,
         recovered: Option<i64>,
-        cluster: &LazyCluster<'_, '_>,
+        topology: &Topology,
     ) -> Option<Outage<'c>> {
         let last_heard = self.last_heard;
         let last_accepted = self.open.last().map(|link| link.tcp.start);
@@ -156,17 +151,16 @@ impl<'c> Port<'c> {
         if attempts.is_empty() && !(self.was_up && interrupted.iter().any(has_open_request)) {
             return None;
         }
-        let cluster = cluster.get();
-        let node = identify(self.server, start, cluster);
+        let node = topology.broker_at(self.server, start);
         // Without an earlier connection, only Metadata shows that this is a broker that was up.
         let is_confirmed = |node: Node| {
             let last_attempt = attempts.last().map_or(start, |link| link.tcp.start);
-            let mut earlier = cluster
+            let mut earlier = topology
                 .views
                 .iter()
                 .take_while(|view| view.time < last_attempt);
             earlier.any(|view| !view.listeners_at(self.server).is_empty())
-                && (recovered.is_some() || cluster.omits_from(start, node))
+                && (recovered.is_some() || topology.brokers.first_omission(node, start).is_some())
         };
         (self.was_up || node.is_some_and(is_confirmed)).then(|| Outage {
             node,
@@ -176,21 +170,6 @@ impl<'c> Port<'c> {
             interrupted,
             attempts,
         })
-    }
-}
-
-/// The node that Metadata lists at `server`. Among several host names with its port, it is the one
-/// that leaves the cluster after `start`.
-pub(super) fn identify(server: Endpoint, start: i64, cluster: &Cluster) -> Option<Node> {
-    let mut listed = cluster.views.iter().map(|view| view.listeners_at(server));
-    let listeners = listed.find(|listeners| !listeners.is_empty())?;
-    let later = cluster.views_from(start);
-    let mut nodes = listeners.iter().map(|listener| listener.node);
-    match listeners.len() {
-        1 => nodes.next(),
-        _ => later
-            .iter()
-            .find_map(|view| nodes.clone().find(|&node| view.omits(node))),
     }
 }
 

@@ -6,14 +6,14 @@ use std::ops::Range;
 
 use super::{
     broker_unavailable::{failover_errors, has_error},
-    cluster::{Cluster, LazyCluster},
     connections::Connections,
     delays::{self, Delay, MIN_DELAY},
-    outages::{identify, unanswered},
+    outages::unanswered,
 };
 use crate::analysis::check::findings::{Occurrence, occurrence_at};
 use crate::analysis::check::incidents::phrases::{duration, list};
 use crate::analysis::check::incidents::{incident::Incident, kind::IncidentKind, traffic::Traffic};
+use crate::analysis::stats::topology::Topology;
 use crate::analysis::stats::{RequestClass, WaitPart, endings::HANDOVER_ERRORS};
 use crate::protocol::event::{MILLISECOND, SECOND, counted};
 use crate::source::session::{Endpoint, Handshake};
@@ -40,9 +40,9 @@ type Episode<'d> = (Vec<&'d Delay>, i64, i64);
 pub(super) fn detect(
     traffic: &Traffic<'_>,
     connections: &Connections<'_>,
-    cluster: &LazyCluster<'_, '_>,
     incidents: &mut Vec<Incident>,
 ) {
+    let topology = &traffic.history.topology;
     let mut delays = delays::find(traffic, connections);
     delays.sort_by_key(|delay| (delay.start, delay.exchange.n));
     for outage in (incidents.iter_mut()).filter(|it| it.kind == BrokerUnavailable) {
@@ -53,7 +53,7 @@ pub(super) fn detect(
     if delays.is_empty() {
         return;
     }
-    let context = Context::of(traffic, connections, cluster.get());
+    let context = Context::of(traffic, connections, topology);
     let mut by_cause: BTreeMap<_, Vec<Episode<'_>>> = BTreeMap::new();
     for (part, ..) in WaitPart::ALL {
         for mut episode in episodes(delays.iter().filter(|delay| delay.part == part)) {
@@ -117,7 +117,7 @@ fn has_between(times: &BTreeSet<i64>, (start, end): (i64, i64)) -> bool {
 /// What the rest of the capture says about the time of an episode.
 struct Context<'c, 'a> {
     traffic: &'c Traffic<'a>,
-    cluster: &'c Cluster,
+    topology: &'c Topology,
     /// For each server, when it began responses, and the periods of the connections that it served.
     servers: BTreeMap<Endpoint, (BTreeSet<i64>, Vec<Range<i64>>)>,
     /// When a leader or coordinator was seen to change.
@@ -125,8 +125,8 @@ struct Context<'c, 'a> {
 }
 
 impl<'c, 'a> Context<'c, 'a> {
-    fn of(traffic: &'c Traffic<'a>, connections: &Connections<'_>, cluster: &'c Cluster) -> Self {
-        let moves = cluster.moves.iter().filter(|moved| moved.from.id >= 0);
+    fn of(traffic: &'c Traffic<'a>, connections: &Connections<'_>, topology: &'c Topology) -> Self {
+        let moves = topology.moves.iter().filter(|moved| moved.from.id >= 0);
         let mut handovers = BTreeSet::from_iter(moves.map(|moved| moved.time));
         let mut servers: BTreeMap<_, (BTreeSet<_>, Vec<_>)> = BTreeMap::new();
         for link in connections.all() {
@@ -145,7 +145,7 @@ impl<'c, 'a> Context<'c, 'a> {
         }
         Context {
             traffic,
-            cluster,
+            topology,
             servers,
             handovers,
         }
@@ -189,9 +189,9 @@ impl<'c, 'a> Context<'c, 'a> {
     /// Whether a broker left Metadata, or lost its partitions, while these requests waited for it.
     fn is_fenced(&self, server: Endpoint, own: &[&Delay]) -> Option<bool> {
         let (start, end) = (own.first()?.start, own.iter().map(|it| it.end).max()?);
-        let later = self.cluster.views_from(start).iter();
+        let later = self.topology.views_from(start).iter();
         let mut during = later.take_while(|view| view.time <= end + MIN_DELAY);
-        let node = identify(server, start, self.cluster);
+        let node = self.topology.broker_at(server, start);
         let is_omitted = node.is_some_and(|node| during.any(|view| view.omits(node)));
         let is_rejected = |it: &&Delay| has_error(self.traffic, &it.exchange, HANDOVER_ERRORS);
         Some(match end - start {
@@ -223,7 +223,7 @@ impl<'c, 'a> Context<'c, 'a> {
                     LONG_DELAY
                 };
         let servers = BTreeSet::from_iter(delays.iter().map(|it| it.server)).into_iter();
-        let subject = list(servers.map(|at| match identify(at, first, self.cluster) {
+        let subject = list(servers.map(|at| match self.topology.broker_at(at, first) {
             Some(node) => format!("broker {} at {at}", node.id),
             None => format!("broker at {at}"),
         }));

@@ -28,26 +28,29 @@ const MAX_SPREAD: usize = 5;
 
 /// The number and time of an exchange.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Request {
+pub(in crate::analysis::check::incidents) struct Request {
     time: i64,
     n: u32,
 }
 
 impl Request {
-    pub(super) fn of(exchange: &Exchange) -> Request {
+    pub(in crate::analysis::check::incidents) fn of(exchange: &Exchange) -> Request {
         Request {
             time: exchange.time(),
             n: exchange.n,
         }
     }
 
-    pub(super) fn exchange(self, traffic: &Traffic<'_>) -> Option<Exchange> {
+    pub(in crate::analysis::check::incidents) fn exchange(
+        self,
+        traffic: &Traffic<'_>,
+    ) -> Option<Exchange> {
         traffic.index.exchange(self.n as usize)
     }
 }
 
 /// The bursts of at least `per_second` requests that each client sends over its connections.
-pub(super) fn by_client<'a>(
+pub(in crate::analysis::check::incidents) fn by_client<'a>(
     traffic: &Traffic<'a>,
     exchanges: impl Iterator<Item = Exchange>,
     per_second: usize,
@@ -73,7 +76,10 @@ pub(super) fn by_client<'a>(
 }
 
 /// The bursts of at least `per_second` among `requests`, which are in time order.
-pub(super) fn bursts(requests: &[Request], per_second: usize) -> Vec<Vec<Request>> {
+pub(in crate::analysis::check::incidents) fn bursts(
+    requests: &[Request],
+    per_second: usize,
+) -> Vec<Vec<Request>> {
     let runs = runs(requests, per_second).into_iter();
     let runs = runs.filter(|run| run.len() >= MIN_REQUESTS && is_sustained(run, 1));
     runs.map(<[Request]>::to_vec).collect()
@@ -105,15 +111,15 @@ fn span(requests: &[Request]) -> i64 {
 }
 
 /// The totals of a client's bursts.
-pub(super) struct Load {
-    pub(super) requests: usize,
+pub(in crate::analysis::check::incidents) struct Load {
+    pub(in crate::analysis::check::incidents) requests: usize,
     /// The time covered by at least one burst, in nanoseconds.
-    pub(super) duration: i64,
-    pub(super) per_second: i64,
+    pub(in crate::analysis::check::incidents) duration: i64,
+    pub(in crate::analysis::check::incidents) per_second: i64,
 }
 
 /// Starts an incident whose evidence is the requests of `bursts`; `None` if there are none.
-pub(super) fn incident(
+pub(in crate::analysis::check::incidents) fn incident(
     traffic: &Traffic<'_>,
     (kind, client): (IncidentKind, ClientKey<'_>),
     mut bursts: Vec<Vec<Request>>,

@@ -12,15 +12,24 @@ use crate::source::session::Partition;
 
 /// The first thing said about each exchange, and the partition that it concerns.
 #[derive(Default)]
-pub(super) struct Evidence(BTreeMap<u32, (Partition, String)>);
+pub(in crate::analysis::check::incidents) struct Evidence(BTreeMap<u32, (Partition, String)>);
 
 impl Evidence {
-    pub(super) fn add(&mut self, n: u32, partition: Partition, detail: String) {
+    pub(in crate::analysis::check::incidents) fn add(
+        &mut self,
+        n: u32,
+        partition: Partition,
+        detail: String,
+    ) {
         self.0.entry(n).or_insert((partition, detail));
     }
 
     /// Adds both ends of a jump.
-    pub(super) fn add_jump(&mut self, partition: Partition, Jump { from, to, cause }: &Jump) {
+    pub(in crate::analysis::check::incidents) fn add_jump(
+        &mut self,
+        partition: Partition,
+        Jump { from, to, cause }: &Jump,
+    ) {
         let verb = match cause {
             JumpCause::Reset => "commits",
             _ => "fetches from",
@@ -30,7 +39,7 @@ impl Evidence {
     }
 
     /// Starts an incident whose scope is that of the evidence, and `group`.
-    pub(super) fn incident(
+    pub(in crate::analysis::check::incidents) fn incident(
         self,
         (traffic, offsets): (&Traffic<'_>, &Offsets<'_>),
         kind: IncidentKind,
@@ -59,7 +68,7 @@ impl Evidence {
 }
 
 /// The flows of each consumer.
-pub(super) fn by_consumer<'o>(
+pub(in crate::analysis::check::incidents) fn by_consumer<'o>(
     offsets: &'o Offsets<'_>,
 ) -> BTreeMap<&'o Consumer<'o>, Vec<(Partition, &'o Flow)>> {
     let mut consumers: BTreeMap<_, Vec<_>> = BTreeMap::new();
@@ -70,7 +79,9 @@ pub(super) fn by_consumer<'o>(
 }
 
 /// The numbers of offsets that some jumps skipped and went back.
-pub(super) fn distances<'j>(jumps: impl IntoIterator<Item = &'j Jump>) -> (i64, i64) {
+pub(in crate::analysis::check::incidents) fn distances<'j>(
+    jumps: impl IntoIterator<Item = &'j Jump>,
+) -> (i64, i64) {
     let distances = jumps.into_iter().map(Jump::distance);
     distances.fold((0, 0), |(skipped, rewound): (i64, i64), by| {
         (
@@ -81,12 +92,12 @@ pub(super) fn distances<'j>(jumps: impl IntoIterator<Item = &'j Jump>) -> (i64, 
 }
 
 /// A number of offsets with its noun.
-pub(super) fn n_offsets(n: i64) -> String {
+pub(in crate::analysis::check::incidents) fn n_offsets(n: i64) -> String {
     counted(usize::try_from(n).unwrap_or(usize::MAX), "offset")
 }
 
 /// A key in quotes, shortened if it is long; `None` if it is null or redacted.
-pub(super) fn quoted_key(key: Option<&[u8]>) -> Option<String> {
+pub(in crate::analysis::check::incidents) fn quoted_key(key: Option<&[u8]>) -> Option<String> {
     const MAX_BYTES: usize = 40;
     let key = key.filter(|key| key.iter().any(|&byte| byte != b'*'))?;
     let start = key.get(..MAX_BYTES).unwrap_or(key);

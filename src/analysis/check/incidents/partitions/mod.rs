@@ -1,11 +1,9 @@
-//! Detectors for how clients write to and read from partitions.
+//! Detectors for how clients read from partitions.
 
-mod bursts;
+pub(super) mod bursts;
 mod busy_polling;
 mod consumer_lag;
-mod duplicate_writes;
-mod evidence;
-mod hanging_transaction;
+pub(super) mod evidence;
 mod hot_partition;
 mod metadata_storm;
 mod no_commits;
@@ -13,10 +11,8 @@ mod offset_out_of_range;
 mod skipped_records;
 mod stale_leader;
 mod stuck_consumer;
-mod tiny_batches;
 
 use super::{Detector, incident::Incident, traffic::Traffic};
-use crate::analysis::stats::offsets::{Detail, Offsets};
 use crate::source::session::PartitionRules;
 
 /// No incident rests on what follows a gap or an error in a message.
@@ -30,25 +26,22 @@ pub(super) const DETECTORS: &[Detector] = &[
     stale_leader::detect,
     detect_in_offsets,
     metadata_storm::detect,
-    tiny_batches::detect,
 ];
 
 /// Runs the detectors that share the account of offsets.
 fn detect_in_offsets(traffic: &Traffic<'_>) -> Vec<Incident> {
-    let offsets = Offsets::collect(traffic.session, traffic.index, &|_| true, Detail::Findings);
-    let lags = consumer_lag::detect(traffic, &offsets);
-    let mut incidents = hot_partition::detect(traffic, &offsets, &lags);
+    let offsets = traffic.history.offsets();
+    let lags = consumer_lag::detect(traffic, offsets);
+    let mut incidents = hot_partition::detect(traffic, offsets, &lags);
     incidents.extend(lags.into_iter().map(|lag| lag.incident));
     for detect in [
         busy_polling::detect,
-        duplicate_writes::detect,
-        hanging_transaction::detect,
         no_commits::detect,
         offset_out_of_range::detect,
         skipped_records::detect,
         stuck_consumer::detect,
     ] {
-        incidents.extend(detect(traffic, &offsets));
+        incidents.extend(detect(traffic, offsets));
     }
     incidents
 }

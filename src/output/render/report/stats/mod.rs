@@ -2,6 +2,7 @@
 
 mod account;
 pub(crate) mod cells;
+mod changes;
 mod chart;
 mod columns;
 mod compat;
@@ -25,6 +26,7 @@ mod waits;
 pub(crate) mod wording;
 
 pub(crate) use account::{AccountBuilder, account_text};
+pub(crate) use changes::changes_table;
 pub use chart::Glyphs;
 pub use compat::*;
 pub use encrypted::{encrypted_json, encrypted_text};

@@ -13,6 +13,7 @@ use crate::analysis::model::escape_unquoted;
 use crate::analysis::stats::{
     ExchangeFilter,
     offsets::{Consumer, Detail, Duplicate, Flow, Jump, Offsets, Position},
+    topology::Topology,
 };
 use crate::output::render::text::time_of_day;
 use crate::source::session::{Index, Partition, Session};
@@ -38,7 +39,8 @@ pub(crate) fn offsets_table(
     index: &Index,
     keep: ExchangeFilter<'_>,
 ) -> AccountTable {
-    let offsets = Offsets::collect(session, index, keep, Detail::Writes);
+    let topology = Topology::of(session, index);
+    let offsets = Offsets::collect(session, index, &topology, keep, Detail::Writes);
     let growth = offsets.growth();
     let mut duplicates: BTreeMap<Partition, Vec<&Duplicate>> = BTreeMap::new();
     for duplicate in &offsets.duplicates {
@@ -55,12 +57,12 @@ pub(crate) fn offsets_table(
     entries.sort_by_key(|&(at, consumer, flow)| {
         let is_sound =
             flow.skipped() == 0 && flow.stall().is_empty() && !duplicates.contains_key(&at);
-        (is_sound, offsets.reader.topic(at), at.index, consumer)
+        (is_sound, offsets.identity(at), consumer)
     });
     let rows = entries.into_iter().map(|(at, consumer, flow)| {
         let end = growth.get(&at).map(|(_, high)| high.offset);
         let duplicates = duplicates.get(&at).map_or(&[][..], Vec::as_slice);
-        row(&offsets, (at, end, duplicates), consumer, flow)
+        row((&offsets, &topology), (at, end, duplicates), consumer, flow)
     });
     AccountTable {
         noun: "partition",
@@ -76,7 +78,7 @@ pub(crate) fn offsets_table(
 }
 
 fn row(
-    offsets: &Offsets<'_>,
+    (offsets, topology): (&Offsets<'_>, &Topology),
     (partition, end, duplicates): (Partition, Option<i64>, &[&Duplicate]),
     consumer: Option<&Consumer<'_>>,
     flow: &Flow,
@@ -102,7 +104,20 @@ fn row(
     let duplicated: i64 = duplicates.iter().map(|it| it.repeated).sum();
     let stuck = flow.stall().first().map(|pass| pass.start.offset);
 
-    let label = escape_unquoted(&offsets.reader.label(partition));
+    let instance = offsets.reader.instance(partition.topic);
+    let cluster_id = topology.cluster_ids.get(instance.cluster);
+    let is_inferred = (offsets.inferred.iter()).any(|name| name.topic == partition.topic);
+    let mut label = offsets.reader.label(partition);
+    if let Some(id) = cluster_id.filter(|_| topology.cluster_ids.len() > 1) {
+        label += &format!(" in {id}");
+    }
+    if instance.generation > 0 {
+        label += &format!(" (recreation {})", instance.generation);
+    }
+    if is_inferred {
+        label += " (inferred)";
+    }
+    let label = escape_unquoted(&label);
     let name = escape_unquoted(&consumer.map(ToString::to_string).unwrap_or_default());
     let optional = |n: Option<i64>| n.map_or_else(TableCell::missing, number);
     let range = |ends: Option<(Position, Position)>| match ends {
@@ -175,6 +190,9 @@ fn row(
             "type": "offsets",
             "topic": offsets.reader.topic(partition),
             "partition": partition.index,
+            "cluster_id": cluster_id,
+            "recreations": instance.generation,
+            "topic_inferred": is_inferred,
             "group": group,
             "client_id": client.map(|client| client.id),
             "host": client.and_then(|client| client.address).map(|host| host.to_string()),

@@ -1,8 +1,12 @@
 //! `tiny-batches`: a producer sends about one small record per request, at a high rate.
 
-use super::bursts::{self, Request};
 use crate::analysis::check::incidents::{
-    incident::Incident, kind::IncidentKind, phrases::duration, settings::Setting, traffic::Traffic,
+    incident::Incident,
+    kind::IncidentKind,
+    partitions::bursts::{self, Request},
+    phrases::duration,
+    settings::Setting,
+    traffic::Traffic,
 };
 use crate::protocol::event::counted;
 use crate::protocol::schema::ApiKey;

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use super::evidence::Evidence;
 use crate::analysis::check::incidents::{
     incident::Incident,
     kind::IncidentKind,
     libraries::Library,
+    partitions::evidence::Evidence,
     requests::wording::{clients, times},
     settings::Setting,
     traffic::Traffic,

@@ -18,7 +18,7 @@ use crate::analysis::check::{
     },
 };
 use crate::analysis::stats::offsets::{Log, Offsets, Replica, Watermarks};
-use crate::analysis::stats::{self, Fields, Outcome, Transaction, Transactional};
+use crate::analysis::stats::{Fields, Outcome, Transaction, Transactional};
 use crate::protocol::event::{MILLISECOND, SECOND};
 use crate::source::session::Exchange;
 
@@ -63,10 +63,10 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
         for mut stall in stalls(traffic, &mut owners, replica, log) {
             let timeline = stall.owner.transactional_id.as_deref().and_then(|id| {
                 let timelines: &HashMap<_, _> = timelines.get_or_init(|| {
-                    let all = stats::transactions(traffic.session, traffic.index, &|_| true);
-                    (all.ids.into_iter().map(|seen| (seen.id.clone(), seen))).collect()
+                    let all = traffic.history.transactions().ids.iter();
+                    all.map(|seen| (&*seen.id, seen)).collect()
                 });
-                timelines.get(id)
+                timelines.get(id).copied()
             });
             if !is_hanging(traffic, &mut stall, timeline) {
                 continue;

@@ -1,0 +1,40 @@
+//! Reads what producers sent to each partition, and the offsets that brokers acknowledged.
+
+use foldhash::HashMap;
+
+use super::{batches::count_records, collect::Offsets, log::Position};
+use crate::protocol::schema::Direction;
+use crate::source::session::{Exchange, Partition};
+
+impl Offsets<'_> {
+    pub(super) fn produce(&mut self, exchange: &Exchange, has_counts: bool) {
+        let mut counts: HashMap<Partition, i64> = HashMap::default();
+        if has_counts {
+            self.reader.read(exchange, Direction::Request);
+            for row in &self.reader.body.rows {
+                let count = count_records(self.reader.records(row));
+                self.writes.entry(row.partition).or_default().produced += count;
+                counts.insert(row.partition, count);
+            }
+        }
+        let Some(response) = exchange.response else {
+            return;
+        };
+        let broker = (response.source.addr, response.source.port);
+        let body = self.reader.read(exchange, Direction::Response);
+        for row in body.rows.iter().filter(|row| !row.has_error()) {
+            let Some(offset) = row.base_offset else {
+                continue;
+            };
+            let (n, time) = (exchange.n, response.time);
+            let at = Position { n, time, offset };
+            if let Some(log) = self.logs.get_mut(&(broker, row.partition)) {
+                log.appends.push(at);
+            }
+            if let Some(&count) = counts.get(&row.partition) {
+                let writes = self.writes.entry(row.partition).or_default();
+                writes.acknowledged.push((at, count));
+            }
+        }
+    }
+}

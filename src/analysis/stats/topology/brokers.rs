@@ -1,0 +1,62 @@
+//! Where Metadata lists each broker, and when it omits one.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    net::IpAddr,
+};
+
+use foldhash::HashMap;
+
+use super::metadata::{Node, View};
+use crate::source::session::Endpoint;
+
+/// An index of the brokers in all views.
+#[derive(Default)]
+pub(crate) struct Brokers {
+    /// The addresses of each broker: its port and, unless it has a host name, its IP address.
+    pub(crate) addresses: BTreeMap<Node, BTreeSet<(Option<IpAddr>, u16)>>,
+    /// The index of the first view with each address.
+    listings: HashMap<(Option<IpAddr>, u16), usize>,
+    /// The times of the views that omit each broker.
+    omissions: HashMap<Node, Vec<i64>>,
+}
+
+impl Brokers {
+    pub(super) fn of(views: &[View]) -> Brokers {
+        let mut brokers = Brokers::default();
+        for (view_idx, view) in views.iter().enumerate() {
+            for listener in view.listeners() {
+                let address = (listener.address, listener.port);
+                let addresses = brokers.addresses.entry(listener.node).or_default();
+                addresses.insert(address);
+                brokers.listings.entry(address).or_insert(view_idx);
+            }
+        }
+        for view in views.iter().filter(|view| !view.listeners().is_empty()) {
+            let cluster = view.cluster();
+            let nodes = Node { cluster, id: 0 }..=Node {
+                cluster,
+                id: i64::MAX,
+            };
+            let listed = BTreeSet::from_iter(view.listeners().iter().map(|listener| listener.node));
+            for (&node, _) in brokers.addresses.range(nodes) {
+                if !listed.contains(&node) {
+                    brokers.omissions.entry(node).or_default().push(view.time);
+                }
+            }
+        }
+        brokers
+    }
+
+    /// The time of the first view from `time` on that omits `node`.
+    pub(crate) fn first_omission(&self, node: Node, time: i64) -> Option<i64> {
+        let times = self.omissions.get(&node)?;
+        times.get(times.partition_point(|&at| at < time)).copied()
+    }
+
+    pub(super) fn first_listing(&self, server: Endpoint) -> Option<usize> {
+        let addresses = [Some(server.addr), None].map(|address| (address, server.port));
+        let listings = addresses.iter().filter_map(|at| self.listings.get(at));
+        listings.min().copied()
+    }
+}

@@ -1,0 +1,66 @@
+//! The table of what changed in the clusters and their groups.
+
+use serde_json::json;
+
+use super::{
+    account::{AccountRow, AccountTable},
+    cells::{number, number_column, text, text_column},
+    rfc3339,
+};
+use crate::analysis::model::escape_unquoted;
+use crate::analysis::stats::{
+    ExchangeFilter,
+    endings::Endings,
+    history::{Change, History},
+};
+use crate::output::render::text::time_of_day;
+use crate::source::session::{Index, Session};
+
+/// The filter selects changes by the exchange that shows them; it hides no earlier state.
+pub(crate) fn changes_table(
+    session: &Session,
+    index: &Index,
+    keep: ExchangeFilter<'_>,
+) -> AccountTable {
+    let endings = Endings::of(session, index);
+    let history = History::new(session, index, &endings);
+    let is_kept = |change: &&Change| {
+        index
+            .exchange(change.n as usize)
+            .is_some_and(|it| keep(&it))
+    };
+    let changes = history.changes().all.iter().filter(is_kept);
+    AccountTable {
+        noun: "change",
+        columns: vec![
+            text_column("time", 15, 0),
+            number_column("exchange", "n", 1),
+            text_column("change", 30, 0),
+        ],
+        rows: changes.map(row).collect(),
+        note: Some("The time is when the capture first shows a change.".to_owned()),
+    }
+}
+
+fn row(change: &Change) -> AccountRow {
+    let description = escape_unquoted(&change.to_string());
+    AccountRow {
+        id: format!("{} {description}", change.n),
+        cells: vec![
+            text(time_of_day(change.time)),
+            number(change.n),
+            text(description),
+        ],
+        details: Vec::new(),
+        exchanges: vec![change.n],
+        json: json!({
+            "type": "change",
+            "kind": change.kind.name(),
+            "time": rfc3339(change.time),
+            "exchange": change.n,
+            "field": change.field,
+            "subject": change.subject.to_string(),
+            "message": change.kind.to_string(),
+        }),
+    }
+}

@@ -1,0 +1,1 @@
+//! Group membership, and operations that do not succeed.

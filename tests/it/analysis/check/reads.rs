@@ -1,0 +1,1 @@
+//! Whether records were read, and how long they waited.

@@ -1,0 +1,1 @@
+//! Findings survive lost packets and partial captures, and are ranked by harm.

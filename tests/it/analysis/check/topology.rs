@@ -1,0 +1,1 @@
+//! The identity of clusters and topics, their changes, and findings about leaders.

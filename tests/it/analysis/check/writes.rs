@@ -1,0 +1,1 @@
+//! Whether writes succeeded and stayed; guarantees and declared limits.
