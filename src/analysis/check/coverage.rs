@@ -2,8 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use crate::analysis::stats::encrypted;
-use crate::source::session::{Index, Session};
+use crate::analysis::stats::{
+    encrypted,
+    topology::{Node, Topology},
+};
+use crate::source::session::{Endpoint, Index, Session};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Coverage {
@@ -45,11 +48,21 @@ impl Coverage {
             .copied()
             .chain(hidden.map(|it| (it.server.addr, it.server.port)));
         let all = BTreeSet::from_iter(all);
-        let seen = BTreeSet::from_iter(
-            all.iter()
-                .filter_map(|&(addr, port)| cluster.node(addr, port)),
+        let topology = Topology::of(session, index);
+        let seen = BTreeSet::from_iter(all.iter().filter_map(|&(addr, port)| {
+            Some(Node {
+                cluster: (topology.instances).cluster_of(Endpoint { addr, port }, i64::MAX),
+                id: cluster.node(addr, port)?.into(),
+            })
+        }));
+        let listed = topology.brokers.addresses.keys();
+        let mut unseen_brokers = Vec::from_iter(
+            (listed.clone().filter(|node| !seen.contains(node)))
+                .filter_map(|node| i32::try_from(node.id).ok()),
         );
-        let mut unseen_brokers = Vec::from_iter(cluster.node_ids().filter(|id| !seen.contains(id)));
+        // Responses other than Metadata name brokers too.
+        let known = BTreeSet::from_iter(listed.chain(&seen).map(|node| node.id));
+        unseen_brokers.extend(cluster.node_ids().filter(|&id| !known.contains(&id.into())));
         unseen_brokers.sort_unstable();
         let n_listed_brokers = seen.len() + unseen_brokers.len();
         // A broker that is advertised by name cannot be matched, only counted.

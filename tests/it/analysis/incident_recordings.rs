@@ -22,10 +22,12 @@ macro_rules! kinds {
 }
 
 kinds! {
+    aborted_reads: "aborted-reads",
     advertised_listener: "advertised-listener",
     auth_failures: "auth-failures",
     broker_unavailable: "broker-unavailable",
     busy_polling: "busy-polling",
+    commit_off_by_one: "commit-off-by-one",
     commit_per_record: "commit-per-record",
     connection_churn: "connection-churn",
     consumer_lag: "consumer-lag",
@@ -35,16 +37,25 @@ kinds! {
     idle_consumers: "idle-consumers",
     idle_timeout: "idle-timeout",
     inconsistent_assignors: "inconsistent-assignors",
+    linger_wait: "linger-wait",
+    lost_records: "lost-records",
     metadata_storm: "metadata-storm",
+    min_bytes_wait: "min-bytes-wait",
     network_stall: "network-stall",
+    new_group_skip: "new-group-skip",
     no_commits: "no-commits",
+    non_member_commits: "non-member-commits",
+    offline_partition: "offline-partition",
     offset_out_of_range: "offset-out-of-range",
+    partitioner_mismatch: "partitioner-mismatch",
     poll_timeout: "poll-timeout",
     produce_failures: "produce-failures",
     producer_fenced: "producer-fenced",
     producer_leak: "producer-leak",
     rebalance_loop: "rebalance-loop",
+    rebalance_wait: "rebalance-wait",
     request_too_large: "request-too-large",
+    sasl_session_expiry: "sasl-session-expiry",
     security_mismatch: "security-mismatch",
     session_timeout: "session-timeout",
     slow_broker: "slow-broker",
@@ -54,7 +65,9 @@ kinds! {
     throttled: "throttled",
     tiny_batches: "tiny-batches",
     tls: "tls",
+    transaction_timeout: "transaction-timeout",
     unknown_topic: "unknown-topic",
+    unread_records: "unread-records",
 }
 
 #[test]

@@ -2,6 +2,7 @@
 //! are decoded once, which bounds the cost of a metadata storm.
 
 use std::{
+    fmt,
     hash::BuildHasher,
     net::{IpAddr, Ipv4Addr},
     sync::Arc,
@@ -257,6 +258,12 @@ impl Listener {
             port: row.int("Port")?.try_into().ok()?,
             address,
         })
+    }
+}
+
+impl fmt::Display for Listener {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}:{}", self.host, self.port)
     }
 }
 

@@ -101,6 +101,15 @@ impl Topology {
         self.views.get(self.brokers.first_listing(server)?)
     }
 
+    /// The listeners at `server` and their view, if several brokers advertise that one address.
+    pub(crate) fn shared_listeners(&self, server: Endpoint) -> Option<(&View, Vec<&Listener>)> {
+        let view = self.first_listing(server)?;
+        let mut listeners = view.listeners_at(server);
+        listeners.sort_by_key(|listener| &listener.host);
+        let mut by_host = listeners.chunk_by(|a, b| a.host == b.host);
+        Some((view, by_host.find(|same| same.len() > 1)?.to_vec()))
+    }
+
     /// The broker at `server`. Among several that Metadata lists with its port, it is the one that
     /// leaves the cluster first after `time`.
     pub(crate) fn broker_at(&self, server: Endpoint, time: i64) -> Option<Node> {

@@ -34,7 +34,8 @@ impl fmt::Display for TopicPartition {
 pub(crate) struct PartitionState {
     pub(crate) n: u32,
     pub(crate) time: i64,
-    /// The time of the last response that reported them.
+    /// The last response that reported them.
+    pub(crate) last_n: u32,
     pub(crate) last_time: i64,
     pub(crate) row: PartitionRow,
     /// The indexes of the topic and the partition in the first response.
@@ -42,6 +43,10 @@ pub(crate) struct PartitionState {
 }
 
 impl PartitionState {
+    pub(crate) fn has_leader(&self) -> bool {
+        self.row.leader >= 0
+    }
+
     /// The path of one of its fields in the response.
     pub(crate) fn field(&self, name: &str) -> String {
         let (topic_idx, partition_idx) = self.place;
@@ -160,7 +165,7 @@ pub(super) fn partitions(
                         continue;
                     }
                     if row == last.row {
-                        last.last_time = time;
+                        (last.last_n, last.last_time) = (n, time);
                         continue;
                     }
                     let [from, to] = [last.row.leader, row.leader].map(|id| Node { cluster, id });
@@ -175,6 +180,7 @@ pub(super) fn partitions(
                 states.push(PartitionState {
                     n,
                     time,
+                    last_n: n,
                     last_time: time,
                     row,
                     place: (topic_idx, partition_idx),

@@ -1,1 +1,220 @@
 //! The identity of clusters and topics, their changes, and findings about leaders.
+
+use kafscope::records::Codec;
+use serde_json::{Value as Json, json};
+
+use crate::support::{
+    batch_builder::{compress, message},
+    capture_builder::{Traffic, lines},
+    network_scene::{METADATA, Network, metadata},
+    payload::hex,
+    program::kafscope,
+};
+
+fn json_of(net: &Network, command: &[&str]) -> Vec<Json> {
+    lines(&kafscope(&[command, &["--json", "-"]].concat(), &net.file))
+}
+
+/// Metadata in which the first of `replicas` leads each of `n` partitions, if it is listed.
+fn layout(brokers: &[i32], replicas: &[i32], n: i32) -> Json {
+    let isr = Vec::from_iter(replicas.iter().filter(|id| brokers.contains(id)));
+    let leader = isr.first().map_or(-1, |&&id| id);
+    let partition = |index| json!({"PartitionIndex": index, "LeaderId": leader, "LeaderEpoch": 0, "ReplicaNodes": replicas, "IsrNodes": isr});
+    let mut response = metadata(brokers, leader);
+    response["Topics"][0]["Partitions"] = (0..n).map(partition).collect();
+    response
+}
+
+#[test]
+fn the_timeline_lists_each_change_once_with_the_field_that_shows_it() {
+    let mut net = Network::new();
+    let mut socket = net.connect(1, 9092);
+    for response in [
+        layout(&[1, 2], &[2, 1], 1),
+        layout(&[1], &[2, 1], 1),
+        layout(&[1], &[2, 1], 3),
+    ] {
+        for _ in 0..2 {
+            net.exchange(&mut socket, METADATA, &response);
+            net.wait(1_500);
+        }
+    }
+    let changes = json_of(&net, &["stats", "--timeline"]).into_iter();
+    let brief =
+        |change: Json| json!(["exchange", "kind", "subject", "field"].map(|name| &change[name]));
+    assert_eq!(
+        Json::from_iter(changes.map(brief)),
+        json!([
+            [3, "broker-left", "broker 2", "Brokers"],
+            [
+                3,
+                "leader-moved",
+                "partition orders-0",
+                "Topics[0].Partitions[0].LeaderId"
+            ],
+            [
+                5,
+                "partitions-added",
+                "topic orders",
+                "Topics[0].Partitions[2].PartitionIndex"
+            ],
+        ])
+    );
+}
+
+#[test]
+fn two_clusters_with_the_same_names_change_nothing_in_each_other() {
+    let mut net = Network::new();
+    let mut sockets = [1, 2].map(|broker| net.connect(broker, 9092));
+    for round in 0..6 {
+        let mut response = layout(&[1], &[1], 1 + round % 2);
+        response["ClusterId"] = json!(format!("cluster-{}", round % 2));
+        response["Brokers"][0]["Host"] = json!(format!("10.0.1.{}", 1 + round % 2));
+        net.exchange(&mut sockets[round as usize % 2], METADATA, &response);
+        net.wait(2_000);
+    }
+    assert_eq!(json_of(&net, &["stats", "--timeline"]), [] as [Json; 0]);
+    let coverage = json_of(&net, &["check", "--coverage"]).remove(0);
+    assert_eq!(coverage["brokers_listed"], 2, "{coverage}");
+}
+
+#[test]
+fn a_partition_is_offline_once_it_outlasts_a_failover() {
+    for (seconds, replicas, advice) in [
+        (8, &[2][..], None),
+        (10, &[2], Some("replication factor")),
+        (10, &[2, 3], Some("unclean election")),
+    ] {
+        let mut net = Network::new();
+        let mut socket = net.connect(1, 9092);
+        net.exchange(&mut socket, METADATA, &layout(&[1, 2, 3], replicas, 1));
+        for _ in 0..=seconds {
+            net.wait(1_000);
+            net.exchange(&mut socket, METADATA, &layout(&[1], replicas, 1));
+        }
+        match advice {
+            None => net.assert_healthy(),
+            Some(advice) => {
+                let found = net.only("offline-partition");
+                assert!(
+                    found["advice"].as_str().unwrap().contains(advice),
+                    "{found}"
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn a_shared_address_is_a_fault_only_if_requests_go_astray() {
+    for error in [0, 6] {
+        let mut net = Network::new();
+        let mut socket = net.connect(1, 9092);
+        let mut shared = metadata(&[1, 2], 2);
+        shared["Brokers"][1]["Host"] = json!("10.0.1.1");
+        net.exchange(&mut socket, METADATA, &shared);
+        let topic = json!({"Name": "orders", "Partitions": [{"ErrorCode": error}]});
+        for _ in 0..5 {
+            net.exchange(&mut socket, ("ListOffsets", 5), &json!({"Topics": [topic]}));
+            net.wait(1_000);
+        }
+        match error {
+            0 => net.assert_healthy(),
+            _ => assert_eq!(
+                net.only("advertised-listener")["figures"]["failed_attempts"],
+                5
+            ),
+        }
+    }
+}
+
+fn produce(traffic: &mut Traffic, records: Json, base_offset: i64) {
+    let topic = json!({"Name": "orders", "PartitionData": [{"Records": records}]});
+    let request = json!({"Acks": 1, "TopicData": [topic]});
+    let topic = json!({"Name": "orders", "PartitionResponses": [{"BaseOffset": base_offset}]});
+    traffic.exchange(
+        1,
+        "app",
+        ("Produce", 2),
+        &request,
+        &json!({"Responses": [topic]}),
+    );
+}
+
+/// The named members of each row of `stats --offsets`.
+fn account(traffic: &Traffic, pointers: &[&str]) -> Json {
+    let rows = traffic.json(&["stats", "--offsets"]).into_iter();
+    let members = |row: Json| Json::from_iter(pointers.iter().map(|at| json!(row.pointer(at))));
+    rows.map(members).collect()
+}
+
+#[test]
+fn a_name_stands_for_a_new_topic_after_a_deletion_or_with_a_new_id() {
+    for is_deletion_seen in [true, false] {
+        let mut traffic = Traffic::new();
+        for (id, n_records) in [(1, 5), (2, 2)] {
+            let mut response = layout(&[1], &[1], 1);
+            response["Topics"][0]["TopicId"] = json!(uuid::Uuid::from_u128(100 + id).to_string());
+            if !is_deletion_seen {
+                traffic.exchange(1, "app", ("Metadata", 12), &json!({}), &response);
+            }
+            for offset in 0..n_records {
+                produce(
+                    &mut traffic,
+                    json!([{"records": [{"value": "61"}]}]),
+                    offset,
+                );
+            }
+            if is_deletion_seen {
+                let deleted = json!({"Responses": [{"Name": "orders"}]});
+                traffic.exchange(1, "admin", ("DeleteTopics", 1), &json!({}), &deleted);
+            }
+        }
+        let members = ["/recreations", "/acknowledged", "/log_end"];
+        assert_eq!(account(&traffic, &members), json!([[0, 5, 5], [1, 2, 2]]));
+        assert_eq!(traffic.run(&["check"]).status, 0);
+    }
+}
+
+#[test]
+fn a_compressed_message_set_counts_as_its_messages() {
+    let inner = Vec::from_iter(
+        (0..10).flat_map(|offset| message(offset, 0, Some(1), None, Some(b"value"))),
+    );
+    let wrapper = message(9, 1, Some(1), None, Some(&compress(Codec::Gzip, &inner)));
+    let mut traffic = Traffic::new();
+    for offset in [0, 10, 20] {
+        produce(&mut traffic, json!(hex(&wrapper)), offset);
+    }
+    assert_eq!(
+        account(&traffic, &["/produced", "/log_end"]),
+        json!([[30, 30]])
+    );
+}
+
+fn commit(traffic: &mut Traffic, api: (&str, i16), offset: i64, errors: [i16; 2]) {
+    let offsets = [0, 1].map(|index| json!({"PartitionIndex": index, "CommittedOffset": offset}));
+    let mut request =
+        json!({"GroupId": "g", "Topics": [{"Name": "orders", "Partitions": offsets}]});
+    if api.0 == "TxnOffsetCommit" {
+        request["TransactionalId"] = json!("tx");
+    }
+    let results = [0, 1].map(|index| json!({"PartitionIndex": index, "ErrorCode": errors[index]}));
+    let response = json!({"Topics": [{"Name": "orders", "Partitions": results}]});
+    traffic.exchange(1, "app", api, &request, &response);
+}
+
+#[test]
+fn an_offset_is_committed_if_its_partition_succeeds_and_its_transaction_commits() {
+    let committed = |traffic: &Traffic| account(traffic, &["/committed/last/offset"]);
+    let mut traffic = Traffic::new();
+    commit(&mut traffic, ("OffsetCommit", 2), 10, [0, 0]);
+    commit(&mut traffic, ("OffsetCommit", 2), 20, [0, 12]);
+    assert_eq!(committed(&traffic), json!([[20], [10]]));
+    for (offset, is_committed, expected) in [(30, true, 30), (40, false, 30), (50, true, 50)] {
+        commit(&mut traffic, ("TxnOffsetCommit", 0), offset, [0, 0]);
+        let end = json!({"TransactionalId": "tx", "Committed": is_committed});
+        traffic.exchange(1, "app", ("EndTxn", 0), &end, &json!({}));
+        assert_eq!(committed(&traffic), json!([[expected], [expected]]));
+    }
+}

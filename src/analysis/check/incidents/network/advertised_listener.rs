@@ -120,9 +120,7 @@ fn incident(traffic: &Traffic<'_>, group: &[Unreached<'_>]) -> Incident {
         .flat_map(|found| found.attempts.clone())
         .collect();
     let listeners = group.iter().flat_map(|found| &found.listeners);
-    let advertised: BTreeSet<String> = listeners
-        .map(|at| format!("{}:{}", at.host, at.port))
-        .collect();
+    let advertised = BTreeSet::from_iter(listeners.map(ToString::to_string));
     let views = group
         .iter()
         .map(|found| (found.view.exchange.n, found.view));
@@ -151,7 +149,7 @@ fn incident(traffic: &Traffic<'_>, group: &[Unreached<'_>]) -> Incident {
     }
     Incident {
         summary: format!(
-            "Metadata sends {} to {}, which it never reaches: {} {} in {}",
+            "{} cannot reach {}, which Metadata advertises: {} {} in {}",
             list(&clients),
             list(&advertised),
             counted(attempts.len(), "connection attempt"),

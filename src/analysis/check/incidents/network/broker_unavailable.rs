@@ -1,9 +1,10 @@
 //! `broker-unavailable`: a broker stops serving without handing over its partitions first.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, net::IpAddr, ops::RangeInclusive};
 
 use super::{
     connections::{Connections, Link, canonical, outcome, scope_of},
+    offline_partition,
     outages::{self, Outage, RECONNECT_BACKOFF, REQUEST_TIMEOUT, unanswered},
 };
 use crate::analysis::check::{
@@ -20,7 +21,7 @@ use crate::analysis::stats::topology::{LeaderMove, Node, TopicPartition, Topolog
 use crate::protocol::event::{MILLISECOND, counted};
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::ApiKey;
-use crate::source::session::{Close, Exchange};
+use crate::source::session::{Close, Exchange, Handshake};
 
 /// Refusals or timeouts needed if no connection was interrupted; one can be a full listen queue.
 const MIN_FAILED_ATTEMPTS: usize = 2;
@@ -46,31 +47,42 @@ const FAILOVER_ERRORS: &[&str] = &[
 
 pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<Incident> {
     let topology = &traffic.history.topology;
-    let mut incidents = Vec::new();
+    let outages = outages::find(connections, topology);
+    if outages.is_empty() {
+        return Vec::new();
+    }
     let final_leaders = final_leaders(topology);
-    let mut errors: Option<Vec<(i64, u32)>> = None;
-    for outage in outages::find(connections, topology) {
+    let mut errors = failover_errors(traffic);
+    errors.sort_unstable();
+    let shutdowns = shutdown_requests(traffic);
+    let closed = connections.all();
+    let mut closed = Vec::from_iter(closed.filter_map(|link| Some((link.client_close()?, link))));
+    closed.sort_by_key(|&(time, _)| time);
+    let mut incidents = Vec::new();
+    for outage in outages {
         let failover = Failover::of(&outage, topology, &final_leaders);
         if !is_proven(&outage, &failover, topology)
             || has_left_cluster(&outage, &failover, topology)
             || has_handed_over(&outage)
-            || has_requested_shutdown(traffic, &outage)
+            || has_requested_shutdown(&shutdowns, &outage)
         {
             continue;
         }
         let mut incident = incident(traffic, &outage, &failover);
         let end = incident.period().map_or(outage.start, |(_, end)| end) + REQUEST_TIMEOUT;
-        let errors = errors.get_or_insert_with(|| failover_errors(traffic));
-        let during = errors
-            .iter()
-            .filter(|(time, _)| (outage.start..=end).contains(time));
-        incident.explained_exchanges.extend(during.map(|&(_, n)| n));
-        incident
-            .explained_exchanges
-            .extend(own_requests(connections, &outage));
+        let failed = during(&errors, outage.start..=end).copied();
+        let explained = failed.chain(own_requests(&closed, &outage));
+        incident.explained_exchanges.extend(explained);
         incidents.push(incident);
     }
     incidents
+}
+
+/// The items in a period, of a list that is sorted by time.
+fn during<T>(items: &[(i64, T)], period: RangeInclusive<i64>) -> impl Iterator<Item = &T> {
+    let n_earlier = items.partition_point(|(time, _)| time < period.start());
+    let later = items.iter().skip(n_earlier);
+    later.map_while(move |(time, item)| period.contains(time).then_some(item))
 }
 
 /// The partitions that each broker leads.
@@ -188,26 +200,29 @@ fn has_handed_over(outage: &Outage<'_>) -> bool {
     links.any(|link| link.ending.reason == Some(Reason::Shutdown))
 }
 
-/// Whether the broker asked the controller for a controlled shutdown.
-fn has_requested_shutdown(traffic: &Traffic<'_>, outage: &Outage<'_>) -> bool {
-    let requests = traffic
-        .of_api(ApiKey::BROKER_HEARTBEAT)
-        .chain(traffic.of_api(ApiKey::CONTROLLED_SHUTDOWN));
-    let period = outage.start - REQUEST_TIMEOUT..=outage.start;
-    requests
-        .filter(|exchange| period.contains(&exchange.time()))
-        .any(|exchange| {
-            traffic.request(&exchange).is_some_and(|request| {
-                let is_sender = match (outage.node, traffic.client(&exchange).address) {
-                    (Some(node), _) => request.int("BrokerId") == Some(node.id),
-                    (None, sender) => outage
-                        .servers
-                        .iter()
-                        .any(|at| Some(at.addr) == sender.map(canonical)),
-                };
-                is_sender && request.flag("WantShutDown").unwrap_or(true)
-            })
-        })
+/// The node id and the address of a broker that asks the controller for a controlled shutdown.
+type Sender = (Option<i64>, Option<IpAddr>);
+
+/// The requests for a controlled shutdown, in time order.
+fn shutdown_requests(traffic: &Traffic<'_>) -> Vec<(i64, Sender)> {
+    let apis = [ApiKey::BROKER_HEARTBEAT, ApiKey::CONTROLLED_SHUTDOWN].into_iter();
+    let requests = apis.flat_map(|api| traffic.of_api(api));
+    let mut shutdowns = Vec::from_iter(requests.filter_map(|exchange| {
+        let request = traffic.request(&exchange)?;
+        let address = traffic.client(&exchange).address.map(canonical);
+        let is_shutdown = request.flag("WantShutDown").unwrap_or(true);
+        is_shutdown.then(|| (exchange.time(), (request.int("BrokerId"), address)))
+    }));
+    shutdowns.sort_unstable();
+    shutdowns
+}
+
+fn has_requested_shutdown(shutdowns: &[(i64, Sender)], outage: &Outage<'_>) -> bool {
+    let mut senders = during(shutdowns, outage.start - REQUEST_TIMEOUT..=outage.start);
+    senders.any(|&(id, address)| match outage.node {
+        Some(node) => id == Some(node.id),
+        None => outage.servers.iter().any(|at| Some(at.addr) == address),
+    })
 }
 
 pub(super) fn has_error(traffic: &Traffic<'_>, exchange: &Exchange, names: &[&str]) -> bool {
@@ -231,12 +246,11 @@ pub(super) fn failover_errors(traffic: &Traffic<'_>) -> Vec<(i64, u32)> {
 }
 
 /// The requests that the broker left open on its own connections to other nodes.
-fn own_requests(connections: &Connections<'_>, outage: &Outage<'_>) -> Vec<u32> {
-    let own = connections.all().filter(|link| {
+fn own_requests(closed: &[(i64, &Link<'_>)], outage: &Outage<'_>) -> Vec<u32> {
+    let period = outage.start - RECONNECT_BACKOFF..=outage.start + RECONNECT_BACKOFF;
+    let own = during(closed, period).copied().filter(|link| {
         let client = canonical(link.connection.client.addr);
-        link.client_close()
-            .is_some_and(|time| (time - outage.start).abs() <= RECONNECT_BACKOFF)
-            && outage.servers.iter().any(|server| server.addr == client)
+        outage.servers.iter().any(|server| server.addr == client)
     });
     own.flat_map(unanswered)
         .map(|exchange| exchange.n)
@@ -262,7 +276,12 @@ fn incident(traffic: &Traffic<'_>, outage: &Outage<'_>, failover: &Failover<'_>)
         let attempts = counted(n_attempts, "connection attempt");
         symptoms.push(format!("{attempts} {}", outcome(&outage.attempts)));
     }
-    let mut summary = format!("went out of service: {}", list(symptoms));
+    let downtime = outage.recovered.map(|time| time - outage.start);
+    figures.extend(downtime.map(|nanos| ("downtime_ms", nanos / MILLISECOND)));
+    let mut summary = match downtime {
+        Some(nanos) => format!("went down for {}: {}", duration(nanos), list(symptoms)),
+        None => format!("went down and was not seen again: {}", list(symptoms)),
+    };
 
     let interrupted = outage
         .interrupted
@@ -292,12 +311,18 @@ fn incident(traffic: &Traffic<'_>, outage: &Outage<'_>, failover: &Failover<'_>)
             counted(n_stranded, "partition")
         );
     }
-    match outage.recovered.map(|time| time - outage.start) {
-        Some(elapsed) => {
-            summary += &format!("; it was back after {}", duration(elapsed));
-            figures.push(("downtime_ms", elapsed / MILLISECOND));
-        }
-        None => summary += "; it was not seen again",
+    let mut advice = advice(outage).to_owned();
+    let leaderless = failover.stranded.keys().filter_map(|&partition| {
+        let end = outage.recovered.unwrap_or(i64::MAX);
+        let state = traffic.history.topology.state_at(partition, end)?;
+        (!state.has_leader()).then_some((partition, state))
+    });
+    let leaderless = Vec::from_iter(leaderless);
+    if let Some((_, state)) = leaderless.first() {
+        let (reason, remedy) = offline_partition::explain(state);
+        let partitions = list(leaderless.iter().map(|(partition, _)| partition));
+        summary += &format!("; {partitions} had no leader meanwhile, because {reason}");
+        advice += &format!("; {remedy}");
     }
     let links = [outage.interrupted.as_slice(), outage.attempts.as_slice()].concat();
     let mut scope = scope_of(traffic, &links);
@@ -307,15 +332,28 @@ fn incident(traffic: &Traffic<'_>, outage: &Outage<'_>, failover: &Failover<'_>)
     let open_requests = outage.interrupted.iter().flat_map(|link| unanswered(link));
     Incident {
         summary,
-        advice: "look in the broker's log and on its host for a crash, an out-of-memory kill or a \
-                 network failure; stop brokers with SIGTERM so that leaders move first, since \
-                 failover otherwise takes broker.session.timeout.ms"
-            .to_owned(),
+        advice,
         scope,
         figures,
         explained_exchanges: open_requests.map(|exchange| exchange.n).collect(),
         explained_connections: outage.attempts.iter().map(|link| link.n).collect(),
         ..Incident::new(IncidentKind::BrokerUnavailable, subject, evidence)
+    }
+}
+
+/// A host that refuses connections is running, but the broker's process is not.
+fn advice(outage: &Outage<'_>) -> &'static str {
+    let has = |handshake| (outage.attempts.iter()).any(|link| link.tcp.handshake == handshake);
+    match (has(Handshake::Refused), has(Handshake::TimedOut)) {
+        (false, true) => "its host does not answer, so check that host and the network path to it",
+        (false, false) => {
+            "it stopped serving although its port accepts connections, so look in its log for a \
+             crash or a pause, and check any proxy in front of it"
+        }
+        (true, _) => {
+            "its process ended without handing over its partitions, so look in its log and that of \
+             its host for a crash or a kill; SIGTERM moves the leaders first"
+        }
     }
 }
 

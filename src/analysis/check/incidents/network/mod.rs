@@ -6,8 +6,10 @@ mod connection_churn;
 mod connections;
 mod delays;
 mod network_stall;
+mod offline_partition;
 mod outages;
 mod security_mismatch;
+mod shared_address;
 mod slow_brokers;
 
 use super::{Detector, incident::Incident, traffic::Traffic};
@@ -20,6 +22,8 @@ fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let connections = Connections::of(traffic);
     let mut incidents = security_mismatch::detect(traffic, &connections);
     incidents.extend(advertised_listener::detect(traffic, &connections));
+    incidents.extend(shared_address::detect(traffic, &connections));
+    incidents.extend(offline_partition::detect(traffic));
     incidents.extend(broker_unavailable::detect(traffic, &connections));
     slow_brokers::detect(traffic, &connections, &mut incidents);
     incidents.extend(network_stall::detect(traffic, &connections));

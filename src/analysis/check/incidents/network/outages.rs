@@ -61,18 +61,22 @@ pub(super) fn find<'c>(connections: &'c Connections<'c>, topology: &Topology) ->
     }
     // Silence alone is weak evidence, so it only adds to an outage that failed attempts show.
     of_ports.sort_by_key(|outage| (outage.attempts.is_empty(), outage.start));
-    let mut outages: Vec<Outage<'c>> = Vec::new();
+    let (mut outages, mut over): (Vec<Outage<'c>>, _) = (Vec::new(), Vec::new());
     for outage in of_ports {
-        match outages
-            .iter_mut()
-            .rev()
-            .find(|known| known.is_same(&outage))
-        {
+        if outage.attempts.is_empty() {
+            outages.splice(..0, over.drain(..));
+        } else {
+            // Setting these aside keeps the search linear.
+            let is_over = |known: &mut Outage<'_>| known.end() + RECONNECT_BACKOFF < outage.start;
+            over.extend(outages.extract_if(.., is_over));
+        }
+        match outages.iter_mut().rfind(|known| known.is_same(&outage)) {
             Some(known) => known.join(outage),
             None => outages.push(outage),
         }
     }
-    outages
+    over.append(&mut outages);
+    over
 }
 
 /// Whether a connection was accepted but not served, as by a proxy in front of a dead broker or by
@@ -155,11 +159,8 @@ impl<'c> Port<'c> {
         // Without an earlier connection, only Metadata shows that this is a broker that was up.
         let is_confirmed = |node: Node| {
             let last_attempt = attempts.last().map_or(start, |link| link.tcp.start);
-            let mut earlier = topology
-                .views
-                .iter()
-                .take_while(|view| view.time < last_attempt);
-            earlier.any(|view| !view.listeners_at(self.server).is_empty())
+            let listing = topology.first_listing(self.server);
+            listing.is_some_and(|view| view.time < last_attempt)
                 && (recovered.is_some() || topology.brokers.first_omission(node, start).is_some())
         };
         (self.was_up || node.is_some_and(is_confirmed)).then(|| Outage {

@@ -14,9 +14,10 @@ use crate::analysis::check::{
         traffic::{ClientKey, Traffic},
     },
 };
+use crate::analysis::stats::topology::{Topic, TopicPartition, canonical};
 use crate::protocol::event::{MILLISECOND, counted};
 use crate::protocol::schema::{ApiKey, Direction, error_codes::*};
-use crate::source::session::{Exchange, Partition, PartitionReader, PartitionRow};
+use crate::source::session::{Endpoint, Exchange, PartitionReader};
 
 /// What a broker answers if it does not lead the partition.
 const REJECTIONS: [i16; 2] = [NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH];
@@ -27,7 +28,7 @@ const MIN_REQUESTS: usize = 3;
 
 /// What one client experienced with one partition.
 #[derive(Default)]
-struct History {
+struct Experience {
     rejected: Vec<Exchange>,
     notices: Vec<Notice>,
 }
@@ -46,7 +47,7 @@ struct Notice {
 
 /// The requests on one connection that ignored one notice.
 struct Episode {
-    partition: Partition,
+    partition: TopicPartition,
     notice: Notice,
     stale: Vec<Exchange>,
     /// All rejections on the connection, including the excusable ones.
@@ -54,23 +55,22 @@ struct Episode {
 }
 
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
-    let mut reader = PartitionReader::new(traffic.session, RULES);
     let mut by_client: BTreeMap<ClientKey<'_>, Vec<Episode>> = BTreeMap::new();
-    for ((client, partition), history) in histories(traffic, &mut reader) {
-        let episodes = episodes(traffic, partition, history);
+    for ((client, partition), history) in histories(traffic) {
+        let episodes = episodes(traffic, &partition, history);
         by_client.entry(client).or_default().extend(episodes);
     }
     let clients = by_client.into_iter();
-    let incidents = clients.filter_map(|(who, seen)| incident(traffic, &reader, who, seen));
+    let incidents = clients.filter_map(|(who, seen)| incident(traffic, who, seen));
     incidents.collect()
 }
 
 /// The histories of the partitions for which a client was rejected often enough.
-fn histories<'a>(
-    traffic: &Traffic<'a>,
-    reader: &mut PartitionReader<'_>,
-) -> HashMap<(ClientKey<'a>, Partition), History> {
-    let mut histories: HashMap<_, History> = HashMap::default();
+fn histories<'a>(traffic: &Traffic<'a>) -> HashMap<(ClientKey<'a>, TopicPartition), Experience> {
+    let topology = &traffic.history.topology;
+    let mut reader =
+        PartitionReader::new(traffic.session, RULES).distinguishing(&topology.instances);
+    let mut histories: HashMap<_, Experience> = HashMap::default();
     let apis = [ApiKey::PRODUCE, ApiKey::FETCH, ApiKey::LIST_OFFSETS].into_iter();
     for exchange in apis.flat_map(|api| traffic.of_api(api)) {
         let errors = traffic.index.errors(&exchange);
@@ -83,29 +83,38 @@ fn histories<'a>(
             continue;
         }
         let client = traffic.client(&exchange);
-        let rows = &reader.read(&exchange, Direction::Response).rows;
-        for row in rows
+        reader.read(&exchange, Direction::Response);
+        for row in reader
+            .body
+            .rows
             .iter()
             .filter(|row| row.error.is_some_and(|code| REJECTIONS.contains(&code)))
         {
-            let history = histories.entry((client, row.partition)).or_default();
+            let topic = Topic {
+                name: reader.topic(row.partition).into(),
+                instance: reader.instance(row.partition.topic),
+            };
+            let index = row.partition.index;
+            let key = (client, TopicPartition { topic, index });
+            let history = histories.entry(key).or_default();
             history.rejected.push(exchange);
-            let hint = Notice::of(&exchange, row, true);
-            history
-                .notices
-                .extend(hint.filter(|hint| hint.leader.is_some()));
+            let hint = Notice::of(&exchange, (row.leader, row.leader_epoch), true);
+            (history.notices).extend(hint.filter(|hint| hint.leader.is_some()));
         }
     }
     histories.retain(|_, history| history.rejected.len() > MIN_REQUESTS);
-    let clients: BTreeSet<_> = histories.keys().map(|&(client, _)| client).collect();
-    for exchange in traffic.of_api(ApiKey::METADATA) {
-        let client = traffic.client(&exchange);
-        if !clients.contains(&client) {
-            continue;
-        }
-        for row in &reader.read(&exchange, Direction::Response).rows {
-            if let Some(history) = histories.get_mut(&(client, row.partition)) {
-                history.notices.extend(Notice::of(&exchange, row, false));
+    let clients: BTreeSet<_> = histories.keys().map(|(client, _)| *client).collect();
+    for view in &topology.views {
+        let client = traffic.client(&view.exchange);
+        for of_topic in view.topics().iter().filter(|_| clients.contains(&client)) {
+            let topic = view.topic(of_topic, &topology.instances);
+            for row in &of_topic.partitions {
+                let (topic, index) = (topic.clone(), row.index);
+                if let Some(history) = histories.get_mut(&(client, TopicPartition { topic, index }))
+                {
+                    let leader = (Some(row.leader).filter(|&id| id >= 0), row.epoch);
+                    (history.notices).extend(Notice::of(&view.exchange, leader, false));
+                }
             }
         }
     }
@@ -113,20 +122,28 @@ fn histories<'a>(
 }
 
 impl Notice {
-    fn of(exchange: &Exchange, row: &PartitionRow, is_hint: bool) -> Option<Notice> {
+    fn of(
+        exchange: &Exchange,
+        (leader, epoch): (Option<i64>, Option<i64>),
+        is_hint: bool,
+    ) -> Option<Notice> {
         Some(Notice {
             n: exchange.n,
             time: exchange.response?.last_time,
-            leader: row.leader,
-            epoch: row.leader_epoch,
+            leader,
+            epoch,
             is_hint,
         })
     }
 }
 
-fn episodes(traffic: &Traffic<'_>, partition: Partition, mut history: History) -> Vec<Episode> {
+fn episodes(
+    traffic: &Traffic<'_>,
+    partition: &TopicPartition,
+    mut history: Experience,
+) -> Vec<Episode> {
     let changes = changes(history.notices);
-    let cluster = traffic.session.cluster();
+    let topology = &traffic.history.topology;
     history
         .rejected
         .sort_by_key(|seen| (seen.connection, seen.time()));
@@ -141,7 +158,23 @@ fn episodes(traffic: &Traffic<'_>, partition: Partition, mut history: History) -
         let Some((request, response)) = first else {
             continue;
         };
-        let node = cluster.node(request.destination.addr, request.destination.port);
+        let (addr, port) = (
+            canonical(request.destination.addr),
+            request.destination.port,
+        );
+        let server = Endpoint { addr, port };
+        // The client cannot choose among brokers that share an address.
+        if topology.shared_listeners(server).is_some() {
+            continue;
+        }
+        let listeners = topology
+            .first_listing(server)
+            .map(|view| view.listeners_at(server));
+        let listener = listeners
+            .into_iter()
+            .flatten()
+            .find(|at| at.address.is_some());
+        let node = listener.map(|listener| listener.node.id);
         let mut stale: BTreeMap<usize, (Notice, Vec<Exchange>)> = BTreeMap::new();
         for exchange in rejected {
             let known = changes.partition_point(|notice| notice.time <= exchange.time());
@@ -149,7 +182,7 @@ fn episodes(traffic: &Traffic<'_>, partition: Partition, mut history: History) -
                 continue;
             };
             let is_elsewhere = notice.leader.is_some_and(|leader| match node {
-                Some(node) => leader != i64::from(node),
+                Some(node) => leader != node,
                 // Behind a host name or NAT: the leader changed after this broker's first rejection.
                 None => notice.time >= request.time && (known > 1 || notice.is_hint),
             });
@@ -165,7 +198,7 @@ fn episodes(traffic: &Traffic<'_>, partition: Partition, mut history: History) -
         for (notice, stale) in stale.into_values() {
             if stale.len() >= MIN_REQUESTS {
                 episodes.push(Episode {
-                    partition,
+                    partition: partition.clone(),
                     notice,
                     stale,
                     rejected: std::mem::take(&mut numbers),
@@ -195,15 +228,14 @@ fn changes(mut notices: Vec<Notice>) -> Vec<Notice> {
 
 fn incident(
     traffic: &Traffic<'_>,
-    reader: &PartitionReader<'_>,
     client: ClientKey<'_>,
     mut episodes: Vec<Episode>,
 ) -> Option<Incident> {
-    episodes.sort_by_key(|episode| (episode.notice.time, episode.partition));
+    episodes.sort_by(|a, b| (a.notice.time, &a.partition).cmp(&(b.notice.time, &b.partition)));
     let mut stale = BTreeMap::new();
     let mut longest = 0;
     for episode in &episodes {
-        let (label, notice) = (reader.label(episode.partition), episode.notice);
+        let (label, notice) = (&episode.partition, episode.notice);
         let (leader, n) = (notice.leader?, notice.n);
         for exchange in &episode.stale {
             longest = longest.max(exchange.time().saturating_sub(notice.time));
@@ -214,16 +246,18 @@ fn incident(
         }
     }
     let first = episodes.first()?;
-    let partitions: BTreeSet<_> = episodes.iter().map(|episode| episode.partition).collect();
+    let partitions: BTreeSet<_> = episodes.iter().map(|episode| &episode.partition).collect();
     let mut scope =
         traffic.scope_without_topics(episodes.iter().flat_map(|episode| &episode.stale));
-    let topics = partitions.iter().map(|&partition| reader.topic(partition));
-    scope.topics = topics.map(str::to_owned).collect();
+    let topics = partitions
+        .iter()
+        .map(|partition| partition.topic.name.to_string());
+    scope.topics = topics.collect();
     let summary = format!(
         "sent {} for {} to the former leader at {}, up to {} after {} named the new one (exchange \
          {})",
         counted(stale.len(), "request"),
-        list(partitions.iter().map(|&partition| reader.label(partition))),
+        list(&partitions),
         list(&scope.brokers),
         duration(longest),
         if first.notice.is_hint {

@@ -1,0 +1,131 @@
+//! `offline-partition`: a partition has no leader for longer than a failover takes.
+
+use std::collections::BTreeMap;
+
+use foldhash::HashMap;
+
+use crate::analysis::check::incidents::{
+    incident::{Incident, Scope},
+    kind::IncidentKind,
+    phrases::{duration, list},
+    traffic::Traffic,
+};
+use crate::analysis::stats::topology::{PartitionState, Topic, TopicPartition};
+use crate::protocol::event::{MILLISECOND, SECOND};
+use crate::protocol::schema::{ApiKey, error_codes::LEADER_NOT_AVAILABLE};
+
+/// A cluster replaces a failed leader within `broker.session.timeout.ms`.
+const MIN_OFFLINE: i64 = 9 * SECOND;
+
+/// A period in which Metadata reported no leader for a partition.
+struct Offline<'t> {
+    partition: &'t TopicPartition,
+    first: &'t PartitionState,
+    last_n: u32,
+    /// From the first of these reports to the last.
+    nanos: i64,
+    is_over: bool,
+}
+
+pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
+    let mut topics: BTreeMap<&Topic, Vec<Offline<'_>>> = BTreeMap::new();
+    for (partition, states) in &traffic.history.topology.partitions {
+        for offline in periods(partition, states) {
+            topics.entry(&partition.topic).or_default().push(offline);
+        }
+    }
+    let mut failed: HashMap<&str, Vec<u32>> = HashMap::default();
+    let responses = traffic.of_api(ApiKey::METADATA);
+    for exchange in responses.take_while(|_| !topics.is_empty()) {
+        if (traffic.index.errors(&exchange)).contains(&LEADER_NOT_AVAILABLE) {
+            for topic in traffic.index.topics(&exchange) {
+                failed.entry(topic).or_default().push(exchange.n);
+            }
+        }
+    }
+    let incidents = topics.into_iter().filter_map(|(topic, periods)| {
+        Some(Incident {
+            explained_exchanges: failed.remove(&*topic.name).unwrap_or_default(),
+            ..incident(traffic, topic, periods)?
+        })
+    });
+    incidents.collect()
+}
+
+fn periods<'t>(
+    partition: &'t TopicPartition,
+    states: &'t [PartitionState],
+) -> impl Iterator<Item = Offline<'t>> {
+    let runs = states.chunk_by(|a, b| a.has_leader() == b.has_leader());
+    runs.filter_map(move |run| {
+        let (first, last) = (run.first()?, run.last()?);
+        let nanos = last.last_time.saturating_sub(first.time);
+        (!first.has_leader() && nanos >= MIN_OFFLINE).then(|| Offline {
+            partition,
+            first,
+            last_n: last.last_n,
+            nanos,
+            is_over: states.last().is_some_and(|end| end.time > last.time),
+        })
+    })
+}
+
+fn incident(
+    traffic: &Traffic<'_>,
+    topic: &Topic,
+    mut periods: Vec<Offline<'_>>,
+) -> Option<Incident> {
+    periods.sort_by_key(|offline| (offline.partition, offline.first.time));
+    let evidence = periods.iter().flat_map(|offline| {
+        let detail = format!("Metadata names no leader for {}", offline.partition);
+        let reports = [offline.first.n, offline.last_n].into_iter();
+        reports.filter_map(move |n| traffic.response_occurrence(n, detail.clone()))
+    });
+    let evidence = evidence.collect();
+    let longest = periods.iter().max_by_key(|offline| offline.nanos)?;
+    let (reason, advice) = explain(longest.first);
+    let mut partitions = Vec::from_iter(periods.iter().map(|offline| offline.partition));
+    partitions.dedup();
+    let verb = match periods.iter().all(|offline| offline.is_over) {
+        true => "had no leader for",
+        false => "has had no leader for at least",
+    };
+    Some(Incident {
+        summary: format!(
+            "{} {verb} {}, because {reason}",
+            list(&partitions),
+            duration(longest.nanos),
+        ),
+        advice: advice.to_owned(),
+        scope: Scope {
+            topics: [topic.name.to_string()].into(),
+            ..Scope::default()
+        },
+        figures: vec![
+            ("partitions", partitions.len() as i64),
+            ("duration_ms", longest.nanos / MILLISECOND),
+        ],
+        ..Incident::new(
+            IncidentKind::OfflinePartition,
+            format!("topic {}", topic.name),
+            evidence,
+        )
+    })
+}
+
+/// Why no other broker can lead a partition in this state, and the advice.
+pub(super) fn explain(state: &PartitionState) -> (String, &'static str) {
+    match &*state.row.replicas {
+        [only] => (
+            format!("its only replica is on broker {only}"),
+            "start that broker with its data, then raise the topic's replication factor by \
+             reassigning its partitions (kafka-reassign-partitions.sh)",
+        ),
+        replicas => (
+            format!("none of its replicas {replicas:?} is both running and in sync"),
+            "start the broker that was last in sync; an unclean election \
+             (kafka-leader-election.sh) restores service sooner, but loses the records that only \
+             that broker has",
+        ),
+    }
+}

@@ -1,0 +1,90 @@
+//! `advertised-listener`: several brokers advertise one address, so requests reach the wrong one.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::{broker_unavailable::has_error, connections::Connections};
+use crate::analysis::check::{
+    findings::{Occurrence, occurrence_at},
+    incidents::{
+        incident::Incident,
+        kind::IncidentKind,
+        phrases::{duration, list},
+        traffic::Traffic,
+    },
+};
+use crate::analysis::stats::{
+    endings::HANDOVER_ERRORS,
+    topology::{Listener, View},
+};
+use crate::protocol::event::{MILLISECOND, SECOND, counted};
+use crate::source::session::Exchange;
+
+/// A proxy that routes each request by its content can serve all brokers at one address, so the
+/// rejections must outlast those of a leader change: three times `retry.backoff.max.ms`.
+const MIN_REJECTED: i64 = 3 * SECOND;
+
+/// A request and two retries.
+const MIN_REJECTIONS: usize = 3;
+
+pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<Incident> {
+    let topology = &traffic.history.topology;
+    let mut shared: BTreeMap<String, (&View, Vec<&Listener>, Vec<Exchange>)> = BTreeMap::new();
+    for (&server, links) in &connections.by_server {
+        let Some((view, listeners)) = topology.shared_listeners(server) else {
+            continue;
+        };
+        let address = list(BTreeSet::from_iter(
+            listeners.iter().map(ToString::to_string),
+        ));
+        let (.., rejected) = (shared.entry(address)).or_insert((view, listeners, Vec::new()));
+        let exchanges = links.iter().flat_map(|link| link.exchanges());
+        rejected.extend(exchanges.filter(|exchange| has_error(traffic, exchange, HANDOVER_ERRORS)));
+    }
+    let incidents = shared.into_iter().filter_map(|(address, found)| {
+        let (view, listeners, rejected) = found;
+        incident(traffic, &address, (view, &listeners), &rejected)
+    });
+    incidents.collect()
+}
+
+fn incident(
+    traffic: &Traffic<'_>,
+    address: &str,
+    (view, listeners): (&View, &[&Listener]),
+    rejected: &[Exchange],
+) -> Option<Incident> {
+    let times = || rejected.iter().map(Exchange::time);
+    let elapsed = times().max()?.saturating_sub(times().min()?);
+    if rejected.len() < MIN_REJECTIONS || elapsed < MIN_REJECTED {
+        return None;
+    }
+    let ids = list(BTreeSet::from_iter(listeners.iter().map(|at| at.node.id)));
+    let listing = format!("Metadata advertises {address} for brokers {ids}");
+    let rejections = rejected.iter().map(|exchange| Occurrence {
+        detail: "rejected by a broker that is not the leader or coordinator".to_owned(),
+        ..occurrence_at(exchange)
+    });
+    let listing = traffic.response_occurrence(view.exchange.n, listing);
+    let evidence = listing.into_iter().chain(rejections).collect();
+    Some(Incident {
+        summary: format!(
+            "brokers {ids} advertise the same address, so {} reached the wrong one in {}",
+            counted(rejected.len(), "request"),
+            duration(elapsed),
+        ),
+        advice: "give each broker its own host name or port in advertised.listeners, and route \
+                 that to this broker alone; a shared load balancer suits only bootstrap.servers"
+            .to_owned(),
+        scope: traffic.scope(rejected),
+        figures: vec![
+            ("addresses", 1),
+            ("failed_attempts", rejected.len() as i64),
+            ("duration_ms", elapsed / MILLISECOND),
+        ],
+        ..Incident::new(
+            IncidentKind::AdvertisedListener,
+            format!("listener {address}"),
+            evidence,
+        )
+    })
+}
