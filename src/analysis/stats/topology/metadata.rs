@@ -19,7 +19,7 @@ use crate::protocol::event::SECOND;
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::{Endpoint, Exchange, Index, Session, TopicInstances};
 
-/// A connection's repeats of one response are kept only this often.
+/// A connection's repeats of one response update the partitions only this often.
 const REPEAT_INTERVAL: i64 = SECOND;
 
 /// The size prefix and the correlation id.
@@ -41,14 +41,16 @@ pub(crate) struct View {
     pub(crate) time: i64,
     /// The [`canonical`] address that received it.
     pub(crate) client: IpAddr,
-    pub(super) body: Arc<Body>,
+    /// Whether its connection received the same body just before.
+    pub(super) is_repeat: bool,
+    body: Arc<Body>,
 }
 
 /// The content of a response, in wire order.
-pub(super) struct Body {
+struct Body {
     cluster: usize,
     listeners: Vec<Listener>,
-    pub(super) topics: Vec<TopicRow>,
+    topics: Vec<TopicRow>,
 }
 
 /// An advertised address.
@@ -97,7 +99,7 @@ pub(super) fn views(
         instances,
         cluster_ids: Vec::new(),
         bodies: HashMap::default(),
-        last_kept: HashMap::default(),
+        last_new: HashMap::default(),
         node_lists: HashSet::default(),
     };
     let exchanges = exchanges.into_iter();
@@ -113,8 +115,8 @@ struct Reader<'r> {
     cluster_ids: Vec<String>,
     /// By the hash of their version and bytes.
     bodies: HashMap<u64, Arc<Body>>,
-    /// The hash and time of each connection's last view.
-    last_kept: HashMap<u32, (u64, i64)>,
+    /// The hash and time of each connection's last view that is not a repeat.
+    last_new: HashMap<u32, (u64, i64)>,
     node_lists: HashSet<Arc<[i64]>>,
 }
 
@@ -123,12 +125,12 @@ impl Reader<'_> {
         let response = usable_exchange(self.session, &exchange)?.response?;
         let (time, frame) = (response.time, self.session.frame(&response));
         let hash = FixedState::default().hash_one((exchange.api, frame.bytes.get(BODY_AT..)));
-        let last = self.last_kept.get(&exchange.connection);
-        if last.is_some_and(|&(last, at)| last == hash && time.saturating_sub(at) < REPEAT_INTERVAL)
-        {
-            return None;
+        let last = self.last_new.get(&exchange.connection);
+        let is_repeat = last
+            .is_some_and(|&(last, at)| last == hash && time.saturating_sub(at) < REPEAT_INTERVAL);
+        if !is_repeat {
+            self.last_new.insert(exchange.connection, (hash, time));
         }
-        self.last_kept.insert(exchange.connection, (hash, time));
         if !self.bodies.contains_key(&hash) {
             let fields = fields(self.session, &exchange, Direction::Response)?;
             let cluster = match fields.text("ClusterId").filter(|id| !id.is_empty()) {
@@ -154,6 +156,7 @@ impl Reader<'_> {
             exchange,
             time,
             client: canonical(response.destination.addr),
+            is_repeat,
             body,
         })
     }

@@ -104,7 +104,8 @@ pub(super) fn add_generations(
 ) {
     let mut lives: HashMap<(usize, Arc<str>), Life> = HashMap::default();
     let mut actions = actions.iter().peekable();
-    for view in views.iter().map(Some).chain([None]) {
+    let views = views.iter().filter(|view| !view.is_repeat);
+    for view in views.map(Some).chain([None]) {
         let time = view.map_or(i64::MAX, |view| view.time);
         while let Some(action) = actions.next_if(|action| action.time <= time) {
             let key = (action.cluster, Arc::clone(&action.name));
@@ -149,7 +150,7 @@ pub(super) fn partitions(
 ) {
     let mut partitions: HashMap<_, Vec<PartitionState>> = HashMap::default();
     let mut moves = Vec::new();
-    for view in views {
+    for view in views.iter().filter(|view| !view.is_repeat) {
         let (n, time, cluster) = (view.exchange.n, view.time, view.cluster());
         for (topic_idx, of_topic) in view.topics().iter().enumerate() {
             let topic = view.topic(of_topic, instances);

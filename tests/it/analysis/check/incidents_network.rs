@@ -90,7 +90,7 @@ fn an_unreached_address_is_misconfigured_unless_its_broker_leaves() {
     net.assert_healthy();
     net.refuse(2, 9092, 3);
     let finding = net.only("advertised-listener");
-    assert_mentions(&finding, "client app to 10.0.1.2:9092");
+    assert_mentions(&finding, "client app cannot reach 10.0.1.2:9092");
     assert_eq!(finding["figures"]["failed_attempts"], 4);
     net.wait(5_000);
     net.exchange(&mut socket, METADATA, &metadata(&[1], 1));

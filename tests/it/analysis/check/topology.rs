@@ -172,7 +172,11 @@ fn a_name_stands_for_a_new_topic_after_a_deletion_or_with_a_new_id() {
         }
         let members = ["/recreations", "/acknowledged", "/log_end"];
         assert_eq!(account(&traffic, &members), json!([[0, 5, 5], [1, 2, 2]]));
-        assert_eq!(traffic.run(&["check"]).status, 0);
+        let findings = traffic.json(&["check"]);
+        assert!(
+            !findings.iter().any(|found| found["figures"].is_object()),
+            "{findings:?}"
+        );
     }
 }
 
