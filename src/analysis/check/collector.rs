@@ -159,8 +159,13 @@ impl Findings {
         }
         let routine = occurrence.n.and_then(|n| self.routine.get(&n)).copied();
         let at = self.insert(key, cause, occurrence, detail);
-        if let (Severity::Note, Kind::Unanswered | Kind::UnexpectedResponse | Kind::ErrorResponse) =
-            (severity, kind)
+        let can_be_routine = match kind {
+            Kind::Unanswered | Kind::UnexpectedResponse | Kind::ErrorResponse => true,
+            Kind::Incomplete => routine == Some(Routine::CaptureLoss),
+            _ => false,
+        };
+        if severity == Severity::Note
+            && can_be_routine
             && let Some(routine) = routine
             && let Some(count) = self
                 .n_routine
@@ -183,9 +188,9 @@ impl Findings {
     fn cause(&self, severity: Severity, kind: Kind, seen: &Occurrence) -> Option<Cause> {
         let incidents = self.incidents.as_ref()?;
         let defect = match kind {
-            Kind::LostFraming => (seen.connection)
-                .filter(|_| severity == Severity::Error)
-                .and_then(|connection| self.first_defects.get(&connection)),
+            Kind::LostFraming if severity == Severity::Error => {
+                (seen.connection).and_then(|connection| self.first_defects.get(&connection))
+            }
             Kind::Unanswered | Kind::UnexpectedResponse => {
                 (self.nearby_bad_request(seen)).or_else(|| self.lost_framing.get(&seen.connection?))
             }

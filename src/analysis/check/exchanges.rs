@@ -1,7 +1,7 @@
 //! Checks each exchange for a missing, unexpected or slow response, error codes, and an unknown API
 //! or version.
 
-use std::collections::HashMap;
+use std::{cell::LazyCell, collections::HashMap};
 
 use super::{
     Severity,
@@ -12,10 +12,11 @@ use super::{
 use crate::analysis::stats::{
     ExchangeFilter,
     endings::{Endings, Link, Outcome, Reason},
+    history::Blind,
 };
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
-use crate::source::session::{Exchange, Index, Kind as ExchangeKind, Session, Status};
+use crate::source::session::{Close, Exchange, Index, Kind as ExchangeKind, Session, Status};
 
 /// Nanoseconds allowed for processing and transit after a response is due.
 const GRACE_NANOS: i64 = 1_000_000_000;
@@ -29,6 +30,7 @@ pub(super) fn check(
     findings: &mut Findings,
 ) {
     let activity = Activity::of(index);
+    let blind = LazyCell::new(|| Blind::of(session, index, endings));
     let mut deadlines = Deadlines::default();
     for exchange in index.exchanges() {
         // Exchanges that the filter drops still delay the ones after them.
@@ -40,7 +42,8 @@ pub(super) fn check(
         if let Some(due) = due
             && let Some(link) = endings.link(exchange.connection)
         {
-            report_unanswered(link, &activity, &exchange, due, findings);
+            let watched_until = || blind.watched_until(link);
+            report_unanswered(link, &activity, &exchange, due, watched_until, findings);
         }
         let anomaly = match exchange.status {
             Status::Duplicate => Some("duplicate response to a request that was already answered"),
@@ -168,6 +171,7 @@ fn report_unanswered(
     activity: &Activity,
     exchange: &Exchange,
     due: i64,
+    watched_until: impl FnOnce() -> i64,
     findings: &mut Findings,
 ) {
     let sent = exchange.request.map_or(0, |request| request.last_time);
@@ -214,6 +218,9 @@ fn report_unanswered(
     } else if link.connection.is_closed_by_client() {
         let detail = "no response: the client closed the connection after the request";
         (Severity::Note, detail)
+    } else if is_interrupted_poll(link, exchange, due) {
+        let detail = "no response: the broker closed the connection during a long poll";
+        (Severity::Note, detail)
     } else if matches!(ending.outcome, Outcome::Server(_)) {
         let detail = match is_api_versions {
             true => {
@@ -231,6 +238,9 @@ fn report_unanswered(
         let detail =
             "no response yet: the capture ends while the broker may still be holding the request";
         (Severity::Note, detail)
+    } else if watched_until().saturating_sub(due) < GRACE_NANOS {
+        let detail = "no response in the capture, which may have missed the rest of the connection";
+        (Severity::Note, detail)
     } else {
         let detail = "no response to this or any later request on the connection";
         (Severity::Warning, detail)
@@ -243,6 +253,17 @@ fn report_unanswered(
         occurrence_at(exchange),
         detail,
     );
+}
+
+/// Whether the broker closed a connection in an orderly way while it held a fetch like those that it
+/// had answered. The consumer fetches again, so nothing is lost.
+fn is_interrupted_poll(link: &Link<'_>, exchange: &Exchange, due: i64) -> bool {
+    let is_in_time =
+        |(closed, how): (i64, Close)| how == Close::Fin && closed < due.saturating_add(GRACE_NANOS);
+    let is_precedent = |other: Exchange| other.api == exchange.api && other.response.is_some();
+    matches!(exchange.api_key(), ApiKey::FETCH | ApiKey::SHARE_FETCH)
+        && link.server_close().is_some_and(is_in_time)
+        && link.exchanges().any(is_precedent)
 }
 
 /// Whether this is a Produce request truncated before its first topic, so that `acks`, which

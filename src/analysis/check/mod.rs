@@ -5,6 +5,7 @@
 //! artefact of uncaptured data says so. Strings from the wire are not escaped. The caller prints
 //! the findings and decides which severity is a failure.
 
+mod capture_loss;
 mod client;
 mod collector;
 mod compat;
@@ -90,7 +91,9 @@ pub(crate) fn check_with_incidents(
     findings.set_incidents(incidents::Causes::of(&incidents));
     findings.set_routine(routine::by_exchange(index, &endings));
     collect(session, index, &endings, keep, options.slow, &mut findings);
-    report::merge(incidents, findings.finish_with_causes())
+    let mut entries = report::merge(incidents, findings.finish_with_causes());
+    capture_loss::merge(&mut entries, options.extent);
+    entries
 }
 
 /// Runs the checks whose findings can be symptoms of a malformed message or an incident.

@@ -212,7 +212,7 @@ impl Numbering {
     }
 
     fn apply(&self, entry: &mut Entry) {
-        for finding in &mut entry.findings {
+        for finding in entry.findings.iter_mut().chain(&mut entry.parts) {
             self.renumber(&mut finding.occurrences);
         }
         match &mut entry.root {

@@ -17,6 +17,8 @@ pub(crate) struct Entry {
     pub(crate) about: About,
     /// The error responses, unanswered requests and so on that follow from it.
     pub(crate) findings: Vec<Finding>,
+    /// The findings that the root sums up. JSON and `--all` list them in its place.
+    pub(crate) parts: Vec<Finding>,
 }
 
 /// An incident, or a finding that nothing else accounts for.
@@ -32,6 +34,7 @@ impl From<Finding> for Entry {
             root: Root::Finding(finding),
             about: About::default(),
             findings: Vec::new(),
+            parts: Vec::new(),
         }
     }
 }
@@ -92,6 +95,7 @@ pub(super) fn merge(
             root: Root::Incident(Box::new(incident)),
             about: About::default(),
             findings: Vec::new(),
+            parts: Vec::new(),
         })
         .collect();
     let mut roots: BTreeMap<usize, (Finding, About, Vec<Finding>)> = BTreeMap::new();
@@ -110,9 +114,9 @@ pub(super) fn merge(
     let mut roots: Vec<_> = roots.into_values().collect();
     roots.sort_by(|(a, ..), (b, ..)| by_impact(a, b));
     entries.extend(roots.into_iter().map(|(finding, about, findings)| Entry {
-        root: Root::Finding(finding),
         about,
         findings,
+        ..Entry::from(finding)
     }));
     for entry in &mut entries {
         entry.findings.sort_by(by_impact);

@@ -1,10 +1,10 @@
-//! Recognises the missing messages and error codes that healthy traffic has too.
+//! Recognises the missing messages and error codes that captures of healthy traffic have too.
 
 use foldhash::HashMap;
 
 use crate::analysis::stats::endings::Endings;
 use crate::protocol::schema::{ApiKey, error_codes::*};
-use crate::source::session::{Exchange, Index};
+use crate::source::session::{Exchange, Index, Message};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Routine {
@@ -14,10 +14,17 @@ pub(crate) enum Routine {
     StartUp,
     /// A request that a broker's controlled restart made fail.
     Restart,
+    /// The capture dropped some or all of a message.
+    CaptureLoss,
 }
 
 impl Routine {
-    pub(crate) const ALL: [Routine; 3] = [Routine::CaptureEdge, Routine::StartUp, Routine::Restart];
+    pub(crate) const ALL: [Routine; 4] = [
+        Routine::CaptureEdge,
+        Routine::StartUp,
+        Routine::Restart,
+        Routine::CaptureLoss,
+    ];
 }
 
 /// The reason for each exchange that has one, by exchange number.
@@ -43,12 +50,16 @@ pub(super) fn by_exchange(index: &Index, endings: &Endings<'_>) -> HashMap<u32, 
             [] if is_edge && from_client.packets > 0 && from_server.packets > 0 => {
                 Some(Routine::CaptureEdge)
             }
+            [] if from_client.lost + from_server.lost > 0 => Some(Routine::CaptureLoss),
             [_, ..] if codes.iter().all(is_start_up) => Some(Routine::StartUp),
             _ => None,
         }
     };
     let is_unusual = |it: &Exchange| {
-        it.request.is_none() || it.response.is_none() && it.answered || !index.errors(it).is_empty()
+        let is_partial = |message: Message| !message.is_fully_captured();
+        it.request.is_none_or(is_partial)
+            || it.response.map_or(it.answered, is_partial)
+            || !index.errors(it).is_empty()
     };
     let unusual = index.exchanges().filter(is_unusual);
     unusual

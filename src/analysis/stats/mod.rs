@@ -21,6 +21,7 @@ pub(crate) mod history;
 mod latency;
 pub(crate) mod offsets;
 mod partitions;
+pub(crate) mod periods;
 mod segment;
 mod software;
 mod stalls;

@@ -57,7 +57,9 @@ pub use crate::protocol::schema::Direction;
 pub use crate::traffic::capture::{
     BOOKMARKS_EXTENSION, Capture, CaptureWarning, Error, Finder, FoundInputs, Input, MappedFile,
 };
-pub(crate) use crate::traffic::flow::{Close, Handshake, MAX_STALLS, Stall, StallCause, Timeline};
+pub(crate) use crate::traffic::flow::{
+    Close, End, Handshake, MAX_STALLS, Stall, StallCause, Timeline,
+};
 pub use crate::traffic::flow::{Endpoint, GapCause, StreamStats};
 pub use crate::traffic::kafka::{Protocol, RequestHeader, Side};
 pub(crate) use crate::traffic::tls::Peer;

@@ -154,6 +154,12 @@ impl Connection {
         from: End,
         to: &mut Outlet<'_, impl Receiver>,
     ) -> isize {
+        let (half, peer) = (self.halves.of(from), self.halves.of(from.other()));
+        if half.is_ahead(segment.seq)
+            || peer.seen && segment.flags.has(Flags::ACK) && peer.is_ahead(segment.ack)
+        {
+            self.recorder.record_jump(segment.payload.time);
+        }
         self.recorder.record(segment, from, &*to.receiver);
         let pending_delta = self.process(segment, from, to);
         self.is_steady =

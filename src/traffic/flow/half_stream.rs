@@ -247,6 +247,12 @@ impl HalfStream {
         self.is_known() && (offset + margin < low || offset > high + margin)
     }
 
+    /// Whether `seq` lies beyond everything delivered, acknowledged or pending.
+    pub(super) fn is_ahead(&self, seq: u32) -> bool {
+        let high = self.next.max(self.acked).max(self.pending.end());
+        self.is_known() && self.offset(seq) > high
+    }
+
     /// Whether `seq` precedes the start of the stream.
     pub(super) fn is_before(&self, seq: u32) -> bool {
         self.is_known() && self.offset(seq) < self.first()

@@ -24,6 +24,7 @@ mod nat;
 mod pairs;
 mod pending;
 mod reassembler;
+mod sizes;
 mod sparse_vec;
 mod stream_start;
 mod timeline;

@@ -457,7 +457,7 @@ impl Reassembler {
         let pending_delta = flow.drain(&mut Outlet::new(id, to, &mut self.history));
         self.n_pending = self.n_pending.saturating_add_signed(pending_delta);
         let counts = flow.counts();
-        self.timelines.push((id, flow.recorder.finish()));
+        self.timelines.push((id, flow.recorder.finish(&counts)));
         let outlier = flow.outlier.take();
         *slot = Slot::Finished(Box::new(FinishedConnection {
             syns: Both {

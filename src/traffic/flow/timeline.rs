@@ -1,11 +1,15 @@
-//! Records when a connection was opened and closed, and when TCP itself delayed its data.
+//! Records when a connection was opened and closed, when TCP itself delayed its data, and when the
+//! capture missed some of it.
 //!
 //! Invariant: every fact rests on captured packets, so packet loss in the capture can hide a stall
 //! but cannot cause one.
 
+use std::ops::RangeInclusive;
+
 use super::acks::{Acks, MIN_ACK_DELAY};
 use super::half_stream::seq_precedes;
-use super::{Both, Close, End, FileOffset, Receiver};
+use super::sizes::Sizes;
+use super::{Both, Close, End, FileOffset, Receiver, StreamStats};
 use crate::traffic::net::{Flags, Segment};
 
 /// The shortest retransmission timeout (`TCP_RTO_MIN` in Linux). Earlier copies are tail-loss
@@ -18,6 +22,9 @@ const MIN_SYN_TIMEOUT: i64 = 900_000_000;
 /// One Ethernet segment. The congestion window never holds back a sender with less in flight.
 const MAX_SMALL_FLIGHT: u32 = 1460;
 
+/// The payload of a full Ethernet segment with TCP timestamps.
+const FULL_SEGMENT: u32 = 1448;
+
 /// Stalls recorded per connection, which is minutes of continuous stalling.
 pub(crate) const MAX_STALLS: usize = 4096;
 
@@ -29,6 +36,8 @@ pub(crate) struct Timeline {
     /// Time of the last packet.
     pub(crate) end: i64,
     pub(crate) handshake: Handshake,
+    /// The first packet is a SYN-ACK.
+    pub(crate) lacks_syn: bool,
     /// The first FIN or RST.
     pub(crate) close: Option<(i64, End, Close)>,
     /// When each end last sent new data.
@@ -39,6 +48,12 @@ pub(crate) struct Timeline {
     pub(crate) acks: Both<Acks>,
     /// In order of their end.
     pub(crate) stalls: Vec<Stall>,
+    pub(crate) sizes: Both<Sizes>,
+    /// The periods between two captured packets in which the sequence or acknowledgment numbers
+    /// jumped, in time order. Empty if every hole was filled later.
+    pub(crate) jumps: Vec<RangeInclusive<i64>>,
+    /// One end acknowledged data although no packet of the other was captured.
+    pub(crate) is_one_sided: bool,
 }
 
 /// How far the three-way handshake got.
@@ -96,20 +111,52 @@ struct SenderState {
     released: Option<i64>,
     /// Its last segment, if that had no payload: time, acknowledgment number and end of the header.
     bare_ack: Option<(i64, u32, FileOffset)>,
+    /// The first unacknowledged data that its segments skipped: when, and the sequence numbers.
+    hole: Option<(i64, u32, u32)>,
 }
 
 impl TimelineRecorder {
     /// A recorder for a connection whose first packet was captured at `start`.
     pub(super) fn new(start: i64) -> TimelineRecorder {
         let mut recorder = TimelineRecorder::default();
-        recorder.timeline.start = start;
+        (recorder.timeline.start, recorder.timeline.end) = (start, start);
         recorder
     }
 
-    pub(super) fn finish(&mut self) -> Timeline {
+    pub(super) fn finish(&mut self, counts: &Both<StreamStats>) -> Timeline {
+        for end in [End::A, End::B] {
+            self.finish_hole(end);
+        }
+        if counts.a.gaps + counts.b.gaps == 0 {
+            self.timeline.jumps = Vec::new();
+        }
+        self.timeline.is_one_sided &= counts.a.packets == 0 || counts.b.packets == 0;
         self.timeline.acks.a.finish();
         self.timeline.acks.b.finish();
         std::mem::take(&mut self.timeline)
+    }
+
+    /// Data that is lost before the capture point is never seen, but the receiver keeps asking for it.
+    fn finish_hole(&mut self, sender: End) {
+        if let Some((since, start, end)) = self.senders.of(sender).hole
+            && let Some((time, ack, _)) = self.senders.of(sender.other()).bare_ack
+            && ack == start
+            && time.saturating_sub(since) >= MIN_RTO
+        {
+            let len = end.wrapping_sub(start).min(FULL_SEGMENT);
+            self.timeline.sizes.of_mut(sender).timed_out(len, end);
+            self.add_stall(StallCause::Retransmission, sender, since, time);
+        }
+    }
+
+    /// Records that the next segment, captured at `time`, follows or acknowledges unseen data.
+    #[cold]
+    pub(super) fn record_jump(&mut self, time: i64) {
+        let Timeline { jumps, end, .. } = &mut self.timeline;
+        let is_full = jumps.len() >= MAX_STALLS;
+        let joined = jumps.pop_if(|last| is_full || last.end() >= end);
+        let start = joined.map_or(*end, |last| *last.start());
+        jumps.push(start.min(time)..=time.max(*end));
     }
 
     /// Records any segment.
@@ -133,6 +180,9 @@ impl TimelineRecorder {
                 timeline.close.get_or_insert((time, from, Close::Fin));
             }
             if flags.has(Flags::ACK) {
+                let acked = self.senders.of(from.other()).acked;
+                timeline.is_one_sided |=
+                    acked.is_some_and(|acked| seq_precedes(acked, segment.ack));
                 self.record_established(segment, from, capture);
             }
         }
@@ -157,6 +207,7 @@ impl TimelineRecorder {
                 .of_mut(from.other())
                 .acked
                 .get_or_insert(segment.ack);
+            self.timeline.lacks_syn |= before == Handshake::NotCaptured;
             if before == Handshake::TimedOut {
                 self.add_stall(StallCause::Retransmission, from.other(), start, time);
             } else if before == Handshake::Sent {
@@ -185,6 +236,7 @@ impl TimelineRecorder {
         let acked = &mut self.senders.of_mut(from.other()).acked;
         if acked.is_none_or(|acked| seq_precedes(acked, segment.ack)) {
             *acked = Some(segment.ack);
+            self.timeline.sizes.of_mut(peer).acked(segment.ack);
         }
     }
 
@@ -226,11 +278,24 @@ impl TimelineRecorder {
                 && sender.acked.is_some_and(|acked| seq_precedes(acked, end))
             {
                 self.timeline.acks.of_mut(from).is_retransmitted = true;
+                if sender
+                    .acked
+                    .is_some_and(|acked| !seq_precedes(acked, segment.seq))
+                {
+                    self.timeline.sizes.of_mut(from).timed_out(len, end);
+                }
                 self.add_stall(StallCause::Retransmission, from, sent, time);
             }
             return;
         }
-        let is_in_order = sender.next.replace(end) == Some(segment.seq);
+        let next = sender.next.replace(end);
+        let is_in_order = next == Some(segment.seq);
+        if let Some(next) = next.filter(|&next| seq_precedes(next, segment.seq)) {
+            let is_acked = |hole_end| sender.acked.is_some_and(|ack| !seq_precedes(ack, hole_end));
+            let open = sender.hole.filter(|&(.., hole_end)| !is_acked(hole_end));
+            sender.hole = open.or(Some((time, next, segment.seq)));
+        }
+        self.timeline.sizes.of_mut(from).sent(len, end);
         *self.timeline.last_data.of_mut(from) = Some(time);
         self.timeline.acks.of_mut(from).sent(end, time);
         if std::mem::take(&mut sender.is_at_start) && is_in_order {

@@ -1,4 +1,4 @@
-//! Orders incidents by impact and attributes symptoms to their cause.
+//! Attributes symptoms to their cause.
 
 use std::{
     cmp::Reverse,
@@ -7,7 +7,10 @@ use std::{
 
 use foldhash::HashMap;
 
-use super::{incident::Incident, kind::IncidentKind};
+use super::{
+    incident::{Incident, RecordHarm},
+    kind::IncidentKind,
+};
 use crate::analysis::check::findings::Occurrence;
 use crate::protocol::event::{SECOND, Severity};
 
@@ -15,41 +18,85 @@ use crate::protocol::event::{SECOND, Severity};
 /// backoff between retries (`reconnect.backoff.max.ms`, `retry.backoff.max.ms`).
 const PERIOD_MARGIN: i64 = SECOND;
 
-/// Sorts incidents by impact and moves each under the first one that caused it. Their evidence must
-/// be in time order.
+/// How long before its cause the evidence of an effect may begin, since it opens with the last good
+/// state: `auto.commit.interval.ms`.
+const MAX_LEAD: i64 = 5 * SECOND;
+
+/// How long after its cause a client may take to notice a discontinuity (`request.timeout.ms`).
+const MAX_NOTICE: i64 = 30 * SECOND;
+
+/// Moves each incident under the root of the chain that caused it. Their evidence must be in time
+/// order.
 pub(super) fn fold(mut incidents: Vec<Incident>) -> Vec<Incident> {
     incidents.sort_by(|a, b| {
-        let impact = |incident: &Incident| (incident.kind, Reverse(incident.evidence.len()));
-        (impact(a), &a.subject).cmp(&(impact(b), &b.subject))
+        let precedence = |incident: &Incident| (incident.kind, Reverse(incident.evidence.len()));
+        (precedence(a), &a.subject).cmp(&(precedence(b), &b.subject))
     });
     let kinds: BTreeSet<IncidentKind> = incidents.iter().map(|incident| incident.kind).collect();
-    let mut roots = Roots::default();
+    let mut candidates = Candidates::default();
     let mut causes = Vec::new();
     for incident in &incidents {
-        let cause = roots.cause_of(incident, &kinds);
-        if cause.is_none() {
-            roots.push(incident, &kinds);
-        }
-        causes.push(cause);
+        causes.push(candidates.cause_of(incident, &kinds));
+        candidates.push(incident, &kinds);
     }
-    let mut folded: Vec<Incident> = Vec::new();
+    let mut roots: Vec<Incident> = Vec::new();
+    let mut root_of: Vec<usize> = Vec::new();
     for (incident, cause) in incidents.into_iter().zip(causes) {
-        match cause.and_then(|idx| folded.get_mut(idx)) {
-            // Its errors are listed under the cause in any case.
-            Some(cause) if incident.kind == IncidentKind::PersistentError => {
-                let failed = incident.evidence.iter().filter_map(|seen| seen.n);
-                cause.explained_exchanges.extend(failed);
-            }
-            Some(cause) => cause.symptoms.push(incident),
-            None => folded.push(incident),
-        }
+        let root_idx = cause.and_then(|idx| root_of.get(idx).copied());
+        let separate = match root_idx.and_then(|idx| roots.get_mut(idx)) {
+            Some(root) => root.absorb(incident),
+            None => Some(incident),
+        };
+        let own_idx = separate.is_some().then_some(roots.len());
+        root_of.extend(own_idx.or(root_idx));
+        roots.extend(separate);
     }
-    folded
+    roots
 }
 
-/// The incidents without a cause, indexed so that an effect meets only those related to it.
+impl Incident {
+    /// Makes `effect` a symptom, or returns it if it must be read before its cause.
+    fn absorb(&mut self, mut effect: Incident) -> Option<Incident> {
+        if effect.kind == IncidentKind::PersistentError {
+            // Its errors are listed under the cause in any case.
+            let failed = effect.evidence.iter().filter_map(|seen| seen.n);
+            self.explained_exchanges.extend(failed);
+            return None;
+        }
+        // A stall passes, but what it did to the records stays.
+        if self.kind == IncidentKind::NetworkStall && effect.records > RecordHarm::Intact {
+            effect.summary += &format!(". The cause was a network stall ({})", self.subject);
+            return Some(effect);
+        }
+        if let Some(harm) = self.further_harm(&effect) {
+            let (subject, summary) = (&effect.subject, &effect.summary);
+            self.summary += &format!(". As a result, {harm} ({subject}: {summary})");
+            self.advice += &format!("; also {}", effect.advice);
+            self.records = self.records.max(effect.records);
+        }
+        self.symptoms.push(effect);
+        None
+    }
+
+    /// The lasting harm of an effect, if this incident does not name the like yet.
+    fn further_harm(&self, effect: &Incident) -> Option<&'static str> {
+        // Symptoms arrive in the order of their kinds.
+        let is_first = (self.symptoms.last()).is_none_or(|last| last.kind != effect.kind);
+        match (effect.kind, effect.records) {
+            (IncidentKind::OfflinePartition, _) if is_first => Some("partitions went offline"),
+            (_, records) if records <= self.records => None,
+            (_, RecordHarm::Duplicated) => Some("records were duplicated"),
+            (IncidentKind::LostRecords | IncidentKind::BrokenGuarantee, _) => {
+                Some("records were lost")
+            }
+            _ => Some("records were skipped"),
+        }
+    }
+}
+
+/// The possible causes, indexed so that an effect meets only those related to it.
 #[derive(Default)]
-struct Roots<'i> {
+struct Candidates<'i> {
     all: Vec<(&'i Incident, Option<(i64, i64)>)>,
     /// Ascending indices into `all`.
     by_link: HashMap<(IncidentKind, Link<'i>), Vec<usize>>,
@@ -66,30 +113,29 @@ enum Link<'i> {
     TransactionalId(&'i str),
 }
 
-impl<'i> Roots<'i> {
+impl<'i> Candidates<'i> {
     /// `kinds` are those of all incidents.
-    fn push(&mut self, root: &'i Incident, kinds: &BTreeSet<IncidentKind>) {
-        if kinds.iter().any(|&effect| root.kind.can_cause(effect)) {
-            let cited = root.evidence.iter().filter_map(|seen| seen.n);
-            let exchanges = cited.chain(root.explained_exchanges.iter().copied());
-            let connections = root.explained_connections.iter().copied();
+    fn push(&mut self, cause: &'i Incident, kinds: &BTreeSet<IncidentKind>) {
+        if kinds.iter().any(|&effect| cause.kind.can_cause(effect)) {
+            let cited = cause.evidence.iter().filter_map(|seen| seen.n);
+            let exchanges = cited.chain(cause.explained_exchanges.iter().copied());
+            let connections = cause.explained_connections.iter().copied();
             let links = exchanges
                 .map(Link::Exchange)
                 .chain(connections.map(Link::Connection));
-            for link in links.chain(parties(root)) {
-                let roots = self.by_link.entry((root.kind, link)).or_default();
-                if roots.last() != Some(&self.all.len()) {
-                    roots.push(self.all.len());
+            for link in links.chain(parties(cause)) {
+                let linked = self.by_link.entry((cause.kind, link)).or_default();
+                if linked.last() != Some(&self.all.len()) {
+                    linked.push(self.all.len());
                 }
             }
         }
-        self.all.push((root, root.period()));
+        self.all.push((cause, cause.period()));
     }
 
-    /// The first root that accounts for most of the evidence of `effect`, either explicitly or by
-    /// affecting the same party at the same time.
+    /// The first candidate that accounts for `effect`.
     fn cause_of(&self, effect: &'i Incident, kinds: &BTreeSet<IncidentKind>) -> Option<usize> {
-        // Roots are sorted by kind.
+        // Candidates are sorted by kind.
         let mut kinds = kinds.iter().filter(|kind| kind.can_cause(effect.kind));
         kinds.find_map(|&kind| {
             let linked = |link| {
@@ -105,8 +151,8 @@ impl<'i> Roots<'i> {
                     seen.n.map(Link::Exchange),
                     seen.connection.map(Link::Connection),
                 ];
-                for root_idx in links.into_iter().flatten().flat_map(linked) {
-                    explained.entry(root_idx).or_default().insert(evidence_idx);
+                for cause_idx in links.into_iter().flatten().flat_map(linked) {
+                    explained.entry(cause_idx).or_default().insert(evidence_idx);
                 }
             }
             let is_cause = |idx: &usize| self.is_cause(*idx, effect, explained.get(idx));
@@ -116,31 +162,47 @@ impl<'i> Roots<'i> {
         })
     }
 
-    /// `explained` are the indices of the evidence that the root accounts for explicitly.
+    /// Whether a candidate accounts for most of the evidence of `effect`: explicitly, as for the
+    /// indices in `explained`, or by affecting the same party first and at the same time.
     fn is_cause(
         &self,
-        root_idx: usize,
+        cause_idx: usize,
         effect: &Incident,
         explained: Option<&BTreeSet<usize>>,
     ) -> bool {
-        let Some(&(root, period)) = self.all.get(root_idx) else {
+        let candidate = self.all.get(cause_idx);
+        let Some(&(cause, period)) = candidate.filter(|it| it.0.impact <= effect.impact) else {
             return false;
         };
-        let evidence = &effect.evidence;
-        let concurrent = period
+        let (evidence, kind) = (&effect.evidence, effect.kind);
+        // A few early occurrences of a frequent effect may be ordinary ones.
+        let onset = evidence.get(evidence.len() / 10).and_then(|seen| seen.time);
+        let precedes = |&(start, _): &(i64, i64)| {
+            onset >= Some(start.saturating_sub(MAX_LEAD))
+                || cause.kind.shows_late()
+                || kind.is_discontinuity()
+        };
+        let after = match kind.is_discontinuity() {
+            true => MAX_NOTICE,
+            false => PERIOD_MARGIN,
+        };
+        let concurrent = (period.filter(precedes))
             .map(|(start, end)| {
                 let start = Some(start.saturating_sub(PERIOD_MARGIN));
-                let end = Some(end.saturating_add(PERIOD_MARGIN));
+                let end = Some(end.saturating_add(after));
                 evidence.partition_point(|seen| seen.time < start)
                     ..evidence.partition_point(|seen| seen.time <= end)
             })
-            .filter(|range| !range.is_empty() && root.scope.overlaps(&effect.scope))
+            .filter(|range| !range.is_empty() && cause.scope.overlaps(&effect.scope))
             .unwrap_or_default();
         let others = explained
             .into_iter()
             .flatten()
             .filter(|idx| !concurrent.contains(idx));
-        (concurrent.len() + others.count()) * 2 > evidence.len()
+        // These can outlast their cause, so it is enough that they began with it.
+        let is_aftermath = kind.is_discontinuity() || kind.is_lasting();
+        is_aftermath && !concurrent.is_empty()
+            || (concurrent.len() + others.count()) * 2 > evidence.len()
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::kind::IncidentKind;
+use super::kind::{Impact, IncidentKind};
 use crate::analysis::check::findings::Occurrence;
 use crate::analysis::stats::history::Absence;
 
@@ -21,6 +21,10 @@ pub(crate) struct Incident {
     pub(crate) figures: Vec<(&'static str, i64)>,
     /// The exchanges or connections that prove it, in time order; never empty.
     pub(crate) evidence: Vec<Occurrence>,
+    /// When it ended, if that was after its last evidence began.
+    pub(super) end: Option<i64>,
+    pub(super) impact: Impact,
+    /// Includes the harm of its symptoms.
     pub(super) records: RecordHarm,
     /// The share of the traffic that a note affects, from 0 to 1.
     pub(super) share: f64,
@@ -65,7 +69,13 @@ impl Incident {
             scope: Scope::default(),
             figures: Vec::new(),
             evidence,
-            records: RecordHarm::Intact,
+            end: None,
+            impact: kind.impact(),
+            records: match kind {
+                IncidentKind::LostRecords | IncidentKind::SkippedRecords => RecordHarm::Lost,
+                IncidentKind::DuplicateWrites => RecordHarm::Duplicated,
+                _ => RecordHarm::Intact,
+            },
             share: 0.0,
             absences: Vec::new(),
             explained_exchanges: Vec::new(),
@@ -74,10 +84,10 @@ impl Incident {
         }
     }
 
-    /// The times of the first and the last evidence, in nanoseconds since 1970.
+    /// From the first evidence to its end, in nanoseconds since 1970.
     pub(crate) fn period(&self) -> Option<(i64, i64)> {
         let times = || self.evidence.iter().filter_map(|seen| seen.time);
-        times().min().zip(times().max())
+        times().min().zip(times().max().max(self.end))
     }
 }
 

@@ -1,8 +1,9 @@
-//! The kinds of incidents, their severity, and which can cause which.
+//! The kinds of incidents, their impact, and which can cause which.
 
 use crate::protocol::event::Severity;
 
-/// The kind of an incident, by descending impact. The names are part of the JSON contract.
+/// The kind of an incident. A cause is declared before its effects. The names are part of the JSON
+/// contract.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum IncidentKind {
     Tls,
@@ -11,17 +12,19 @@ pub(crate) enum IncidentKind {
     AuthFailures,
     SaslSessionExpiry,
     BrokerUnavailable,
-    OfflinePartition,
     SlowBroker,
     SlowReplication,
+    RequestTooLarge,
+    IdleTimeout,
+    Throttled,
+    NetworkStall,
+    OfflinePartition,
     LostRecords,
     BrokenGuarantee,
     TransactionTimeout,
     ProducerFenced,
     UnknownTopic,
     StaleLeader,
-    RequestTooLarge,
-    IdleTimeout,
     ProduceFailures,
     DuplicateWrites,
     HangingTransaction,
@@ -30,17 +33,15 @@ pub(crate) enum IncidentKind {
     StuckConsumer,
     PollTimeout,
     SessionTimeout,
-    RebalanceWait,
     NonMemberCommits,
     NoCommits,
     RebalanceLoop,
-    Throttled,
-    NetworkStall,
+    RebalanceWait,
+    SkippedRecords,
+    PersistentError,
     UnreadRecords,
     HotPartition,
     ConsumerLag,
-    SkippedRecords,
-    PersistentError,
     LongWait,
     ConnectionChurn,
     PartitionerMismatch,
@@ -55,6 +56,23 @@ pub(crate) enum IncidentKind {
     CommitPerRecord,
     BusyPolling,
     TinyBatches,
+}
+
+/// What an incident does to its clients, worst first. A cause is at least as bad as its effect.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Impact {
+    /// They cannot get through to a broker that serves them.
+    Outage,
+    /// Their operations fail.
+    Failure,
+    /// Records stay unread.
+    Standstill,
+    /// They get their results late.
+    Delay,
+    /// They get them late, and the capture does not show why.
+    UnexplainedDelay,
+    /// They work, but not as well as they could.
+    Waste,
 }
 
 impl IncidentKind {
@@ -116,77 +134,160 @@ impl IncidentKind {
 
     /// Failures are warnings; wasteful patterns are notes.
     pub(crate) fn severity(self) -> Severity {
-        match self >= Self::ConnectionChurn {
-            true => Severity::Note,
-            false => Severity::Warning,
+        match self.impact() {
+            Impact::Waste => Severity::Note,
+            _ => Severity::Warning,
         }
+    }
+
+    /// The impact of an incident, unless its detector finds a worse one.
+    pub(super) fn impact(self) -> Impact {
+        use IncidentKind::*;
+        match self {
+            Throttled | NetworkStall | HotPartition | ConsumerLag => Impact::Delay,
+            UnreadRecords => Impact::Standstill,
+            LongWait => Impact::UnexplainedDelay,
+            _ if self <= IdleTimeout => Impact::Outage,
+            _ if self < ConnectionChurn => Impact::Failure,
+            _ => Impact::Waste,
+        }
+    }
+
+    /// Whether it is a state that lasts. Any traffic that ended it would have gone on, so a short
+    /// blind period cannot hide that.
+    pub(super) fn is_lasting(self) -> bool {
+        use IncidentKind::*;
+        matches!(
+            self,
+            OfflinePartition | HangingTransaction | UnreadRecords | ConsumerLag | IdleConsumers
+        )
+    }
+
+    /// Whether its evidence compares a log or a position before and after the event.
+    pub(super) fn is_discontinuity(self) -> bool {
+        use IncidentKind::*;
+        matches!(
+            self,
+            LostRecords | BrokenGuarantee | OffsetOutOfRange | SkippedRecords
+        )
+    }
+
+    /// Whether its evidence appears only when it has been doing harm for a while.
+    pub(super) fn shows_late(self) -> bool {
+        use IncidentKind::*;
+        matches!(
+            self,
+            TransactionTimeout | PollTimeout | SessionTimeout | RebalanceWait | HotPartition
+        )
     }
 
     /// Whether an incident of this kind can be the cause of one of kind `effect`.
     pub(super) fn can_cause(self, effect: Self) -> bool {
         use IncidentKind::*;
         let effects: &[Self] = match self {
+            _ if self >= effect => return false,
             SecurityMismatch if effect == AuthFailures => return true,
+            BrokerUnavailable if matches!(effect, OfflinePartition | LostRecords) => return true,
+            // To a consumer, a response that never arrives looks like one that it cannot handle.
+            NetworkStall if matches!(effect, StuckConsumer | PollTimeout) => return true,
             // These name harm, not its cause, so any failure can account for them.
-            _ if matches!(effect, PersistentError | LongWait) => return self < PersistentError,
+            _ if matches!(effect, PersistentError | LongWait) => return true,
             Tls | SecurityMismatch | AdvertisedListener | AuthFailures => &[
                 BrokerUnavailable,
                 StaleLeader,
-                UnreadRecords,
                 ProduceFailures,
+                UnreadRecords,
+                ConsumerLag,
                 ConnectionChurn,
                 MetadataStorm,
                 BusyPolling,
             ],
-            BrokerUnavailable | SlowBroker | SlowReplication => &[
-                OfflinePartition,
-                UnreadRecords,
+            BrokerUnavailable | SlowBroker | SlowReplication | NetworkStall => &[
                 SlowBroker,
                 SlowReplication,
-                StaleLeader,
                 IdleTimeout,
+                NetworkStall,
+                TransactionTimeout,
+                StaleLeader,
                 ProduceFailures,
                 DuplicateWrites,
                 SessionTimeout,
                 RebalanceLoop,
-                NetworkStall,
+                RebalanceWait,
+                UnreadRecords,
                 ConsumerLag,
                 ConnectionChurn,
                 MetadataStorm,
                 BusyPolling,
             ],
-            OfflinePartition => &[ProduceFailures, UnreadRecords, ConsumerLag, MetadataStorm],
-            RebalanceWait => &[UnreadRecords, ConsumerLag],
-            NoCommits => &[SkippedRecords],
-            UnknownTopic | StaleLeader => &[ProduceFailures, MetadataStorm, BusyPolling],
-            ProducerFenced => &[ProduceFailures, ConnectionChurn],
-            RequestTooLarge | IdleTimeout => &[
+            SaslSessionExpiry | RequestTooLarge | IdleTimeout => &[
+                IdleTimeout,
+                NetworkStall,
+                LostRecords,
                 ProduceFailures,
                 DuplicateWrites,
-                NetworkStall,
                 ConnectionChurn,
                 MetadataStorm,
             ],
+            Throttled => &[NetworkStall, ConsumerLag],
+            OfflinePartition => &[
+                LostRecords,
+                StaleLeader,
+                ProduceFailures,
+                UnreadRecords,
+                ConsumerLag,
+                MetadataStorm,
+                BusyPolling,
+            ],
+            LostRecords | BrokenGuarantee => &[
+                BrokenGuarantee,
+                OffsetOutOfRange,
+                StuckConsumer,
+                SkippedRecords,
+                UnreadRecords,
+                ConnectionChurn,
+                MetadataStorm,
+            ],
+            TransactionTimeout => &[
+                ProducerFenced,
+                ProduceFailures,
+                HangingTransaction,
+                ConsumerLag,
+                ProducerLeak,
+            ],
+            ProducerFenced => &[ProduceFailures, ConnectionChurn],
+            UnknownTopic | StaleLeader => {
+                &[ProduceFailures, UnreadRecords, MetadataStorm, BusyPolling]
+            }
             ProduceFailures => &[DuplicateWrites, MetadataStorm, TinyBatches],
-            HangingTransaction | OffsetOutOfRange => &[ConsumerLag, SkippedRecords, BusyPolling],
-            StuckConsumer => &[
+            HangingTransaction | OffsetOutOfRange => {
+                &[SkippedRecords, UnreadRecords, ConsumerLag, BusyPolling]
+            }
+            StuckConsumer | PollTimeout | SessionTimeout => &[
                 PollTimeout,
                 SessionTimeout,
+                NonMemberCommits,
                 NoCommits,
                 RebalanceLoop,
+                RebalanceWait,
+                UnreadRecords,
                 ConsumerLag,
                 ConnectionChurn,
                 MetadataStorm,
             ],
-            PollTimeout | SessionTimeout => {
-                &[SessionTimeout, NoCommits, RebalanceLoop, ConsumerLag]
-            }
-            InconsistentAssignors | RebalanceLoop => &[ConsumerLag, ConnectionChurn, MetadataStorm],
-            Throttled => &[NetworkStall, ConsumerLag],
-            NetworkStall | HotPartition => &[ConsumerLag],
+            NonMemberCommits | NoCommits => &[NoCommits, SkippedRecords],
+            InconsistentAssignors | RebalanceLoop | RebalanceWait | PersistentError => &[
+                RebalanceWait,
+                UnreadRecords,
+                ConsumerLag,
+                ConnectionChurn,
+                MetadataStorm,
+            ],
+            UnreadRecords => &[HotPartition, ConsumerLag, IdleConsumers],
+            HotPartition => &[ConsumerLag],
             ConnectionChurn => &[ProducerLeak, MetadataStorm, TinyBatches, CommitPerRecord],
             _ => &[],
         };
-        self != effect && effects.contains(&effect)
+        effects.contains(&effect)
     }
 }

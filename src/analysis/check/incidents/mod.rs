@@ -1,7 +1,7 @@
 //! Detects operational incidents: failures and wasteful patterns in well-formed traffic.
 //!
 //! Each detector is a function from [`Traffic`] to incidents and knows nothing of the others;
-//! `causes` then folds symptoms under their cause. The thresholds are listed in docs/FINDINGS.md.
+//! `causes` then folds symptoms under their cause, and `ranking` orders the rest. The thresholds are listed in docs/FINDINGS.md.
 //!
 //! Invariant: a packet or message that is absent from the capture is never evidence.
 
@@ -18,6 +18,7 @@ mod partitions;
 mod persistent_error;
 mod phrases;
 mod producer_leak;
+mod ranking;
 mod requests;
 mod settings;
 mod traffic;
@@ -57,13 +58,23 @@ pub(super) fn detect(session: &Session, index: &Index, endings: &Endings<'_>) ->
             .flat_map(|thread| thread.join().unwrap_or_else(|panic| resume_unwind(panic)))
             .collect()
     });
+    incidents.retain(|incident| !rests_on_blindness(incident, &traffic));
     for incident in &mut incidents {
         incident.mark_inferred_names(&traffic);
     }
     incidents
 }
 
-/// Returns the incidents with evidence that `keep` selects, by descending impact.
+/// Whether the capture may have missed something that an incident assumes did not happen.
+fn rests_on_blindness(incident: &Incident, traffic: &Traffic<'_>) -> bool {
+    let mut absences = incident.absences.iter();
+    absences.any(|absence| match incident.kind.is_lasting() {
+        true => traffic.history.blind().hides_most_of(absence),
+        false => traffic.history.blind().hides(absence),
+    })
+}
+
+/// Returns the incidents with evidence that `keep` selects, worst first.
 pub(super) fn rank(
     mut incidents: Vec<Incident>,
     index: &Index,
@@ -78,5 +89,7 @@ pub(super) fn rank(
     for incident in &mut incidents {
         incident.evidence.sort_by_key(|seen| (seen.time, seen.n));
     }
-    causes::fold(incidents)
+    let mut roots = causes::fold(incidents);
+    ranking::sort(&mut roots, index);
+    roots
 }

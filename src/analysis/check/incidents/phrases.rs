@@ -14,6 +14,24 @@ pub(super) fn duration(nanos: i64) -> String {
     format!("{} {unit}", amount.trim_end_matches(".0"))
 }
 
+/// How often and for how long, e.g. `once, for 7.2 s` or `twice, for about 6 s each`.
+pub(super) fn occasions(lengths: &[i64]) -> String {
+    let longest = lengths.iter().copied().max().unwrap_or(0);
+    let how_often = match lengths.len() {
+        1 => return format!("once, for {}", duration(longest)),
+        2 => "twice".to_owned(),
+        n => format!("{n} times"),
+    };
+    if lengths.iter().any(|&length| length < longest - longest / 4) {
+        return format!("{how_often}, for up to {}", duration(longest));
+    }
+    let total = lengths.iter().copied().fold(0, i64::saturating_add);
+    let mean = total / lengths.len().max(1) as i64;
+    let unit = if mean < SECOND { MILLISECOND } else { SECOND };
+    let rounded = mean.saturating_add(unit / 2) / unit * unit;
+    format!("{how_often}, for about {} each", duration(rounded))
+}
+
 /// Lists the first three names and counts the rest, e.g. `a, b, c and 2 more`.
 pub(super) fn list(names: impl IntoIterator<Item = impl ToString>) -> String {
     const MAX_LISTED: usize = 3;

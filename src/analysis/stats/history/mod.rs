@@ -89,7 +89,8 @@ impl<'a> History<'a> {
     }
 
     pub(crate) fn blind(&self) -> &Blind {
-        self.blind.get_or_init(|| Blind::of(self))
+        self.blind
+            .get_or_init(|| Blind::of(self.session, self.index, self.endings))
     }
 
     pub(crate) fn changes(&self) -> &Changes {

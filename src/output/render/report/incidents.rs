@@ -34,6 +34,9 @@ pub(crate) fn entries_text(
                 paragraph(out, &label, name.len() + 1, &headline, width)?;
                 incidents.extend(std::iter::once(&**incident).chain(&incident.symptoms));
             }
+            Root::Finding(_) if extent == Extent::All && !entry.parts.is_empty() => {
+                findings_text(out, &entry.parts, palette, extent)?;
+            }
             Root::Finding(finding) => {
                 findings_text(out, std::slice::from_ref(finding), palette, extent)?;
             }
@@ -86,6 +89,7 @@ fn routine_text<'e>(entries: impl Iterator<Item = &'e Entry> + Clone) -> Option<
                 "{} cut by the capture's start or end",
                 counted(n, "exchange")
             ),
+            Routine::CaptureLoss => format!("{} missing in whole or part", counted(n, "message")),
             Routine::StartUp => counted(n, "start-up error"),
             Routine::Restart => format!(
                 "{} during a controlled restart",
@@ -190,7 +194,10 @@ pub(crate) fn entries_summary(entries: &[Entry]) -> String {
 pub(crate) fn entry_json(entry: &Entry, extent: Extent) -> Vec<Json> {
     let mut lines = match &entry.root {
         Root::Incident(incident) => vec![incident_json(incident, extent)],
-        Root::Finding(finding) => finding_json(finding, extent),
+        Root::Finding(finding) if entry.parts.is_empty() => finding_json(finding, extent),
+        Root::Finding(_) => (entry.parts.iter())
+            .flat_map(|part| finding_json(part, extent))
+            .collect(),
     };
     for mut line in (entry.findings.iter()).flat_map(|finding| finding_json(finding, extent)) {
         if let Some(members) = line.as_object_mut() {

@@ -24,18 +24,21 @@ const MIN_RECONNECTS: usize = 15;
 const WINDOW: i64 = 60 * SECOND;
 
 pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<Incident> {
-    let mut by_client: BTreeMap<ClientKey<'_>, Vec<&Link<'_>>> = BTreeMap::new();
-    for link in connections.all().filter(|link| is_short_lived(link)) {
+    // Each client's short-lived connections, and the number of its exchanges on any connection.
+    let mut by_client: BTreeMap<ClientKey<'_>, (Vec<&Link<'_>>, usize)> = BTreeMap::new();
+    for link in connections.all() {
         let mut client = link.client(traffic);
         client.id = without_instance_number(client.id);
-        by_client.entry(client).or_default().push(link);
+        let (short_lived, n_exchanges) = by_client.entry(client).or_default();
+        short_lived.extend(is_short_lived(link).then_some(link));
+        *n_exchanges += link.exchange_numbers.len();
     }
-    let churning = by_client.iter().filter(|(_, links)| {
+    let churning = by_client.iter().filter(|(_, (links, _))| {
         let mut by_server = links.chunk_by(|a, b| a.connection.server == b.connection.server);
         by_server.any(reconnects_often)
     });
     churning
-        .map(|(client, links)| incident(traffic, *client, links))
+        .map(|(client, (links, n_exchanges))| incident(traffic, *client, links, *n_exchanges))
         .collect()
 }
 
@@ -74,7 +77,12 @@ fn reconnects_often(links: &[&Link<'_>]) -> bool {
     windows.any(|(first, last)| last - first <= WINDOW)
 }
 
-fn incident(traffic: &Traffic<'_>, client: ClientKey<'_>, links: &[&Link<'_>]) -> Incident {
+fn incident(
+    traffic: &Traffic<'_>,
+    client: ClientKey<'_>,
+    links: &[&Link<'_>],
+    n_exchanges: usize,
+) -> Incident {
     let mut lifetimes: Vec<i64> = links.iter().filter_map(|link| lifetime(link)).collect();
     lifetimes.sort_unstable();
     let median = lifetimes
@@ -117,6 +125,7 @@ fn incident(traffic: &Traffic<'_>, client: ClientKey<'_>, links: &[&Link<'_>]) -
             ("duration_ms", elapsed / MILLISECOND),
             ("median_lifetime_ms", median / MILLISECOND),
         ],
+        share: n_requests as f64 / n_exchanges.max(1) as f64,
         ..Incident::new(
             IncidentKind::ConnectionChurn,
             client.to_string(),

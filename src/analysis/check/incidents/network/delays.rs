@@ -36,7 +36,6 @@ pub(super) struct Delay {
 }
 
 pub(super) fn find(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<Delay> {
-    let capture_end = connections.all().map(|link| link.tcp.end).max();
     let (mut delays, mut runs) = (Vec::new(), Vec::new());
     for link in connections.all() {
         let mut slow: HashMap<ApiKey, Vec<Delay>> = HashMap::default();
@@ -55,8 +54,9 @@ pub(super) fn find(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<
                 .filter(|it| it.len() >= MIN_RUN)
                 .flatten(),
         );
-        let end = link.tcp.close.map(|(time, ..)| time).or(capture_end);
-        let open = unanswered(link).filter_map(|exchange| delay(traffic, exchange, end?));
+        let closed = link.tcp.close.map(|(time, ..)| time);
+        let end = || closed.unwrap_or_else(|| traffic.history.blind().watched_until(link));
+        let open = unanswered(link).filter_map(|exchange| delay(traffic, exchange, end()));
         delays.extend(open.filter(|delay| delay.nanos >= MIN_DELAY));
     }
     let key = |delay: &Delay| (delay.exchange.api_key(), delay.class);
@@ -64,7 +64,14 @@ pub(super) fn find(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<
     let fast = HashMap::from_iter(keys.filter_map(|it| Some((it, first_fast_run(traffic, it)?))));
     runs.retain(|delay| fast.get(&key(delay)).is_some_and(|&time| time <= delay.end));
     delays.extend(runs);
+    delays.retain(|delay| !follows_drop(traffic, delay));
     delays
+}
+
+/// Whether a request may have queued behind one that the capture dropped, or been answered unseen.
+fn follows_drop(traffic: &Traffic<'_>, delay: &Delay) -> bool {
+    let link = traffic.endings.link(delay.exchange.connection);
+    link.is_some_and(|link| link.has_dropped(delay.exchange.time()..=delay.end))
 }
 
 fn first_fast_run(traffic: &Traffic<'_>, (api, class): (ApiKey, RequestClass)) -> Option<i64> {

@@ -1,6 +1,7 @@
 //! Detectors for brokers that clients cannot reach or that are slow, and for connections and TCP.
 
 mod advertised_listener;
+mod black_hole;
 mod broker_unavailable;
 mod connection_churn;
 mod connections;

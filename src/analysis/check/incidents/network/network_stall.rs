@@ -2,13 +2,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::connections::{Connections, Link, is_broker, scope_of};
+use super::{
+    black_hole,
+    connections::{Connections, Link, is_broker, scope_of},
+};
 use crate::analysis::check::{
     findings::Occurrence,
     incidents::{
         incident::Incident,
-        kind::IncidentKind,
-        phrases::{duration, list},
+        kind::{Impact, IncidentKind},
+        phrases::{duration, list, occasions},
         settings::Setting,
         traffic::Traffic,
     },
@@ -22,6 +25,9 @@ const MIN_ZERO_WINDOW: i64 = 200 * MILLISECOND;
 
 /// One stall of this length is reported: TCP's initial retransmission timeout.
 const LONG_STALL: i64 = SECOND;
+
+/// A retransmission that outlasts `heartbeat.interval.ms` can make requests and sessions time out.
+const BLOCKING_STALL: i64 = 3 * SECOND;
 
 /// Shorter stalls must add up to two minimum retransmission timeouts. Delayed ACKs, which also hit
 /// a short administrative session without harm, must add up to [`LONG_STALL`].
@@ -45,12 +51,16 @@ impl Delay<'_> {
 }
 
 pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<Incident> {
+    let mut incidents = black_hole::detect(traffic, connections);
+    let explained = incidents.iter().flat_map(|it| &it.explained_connections);
+    let explained = BTreeSet::from_iter(explained.copied());
+    let is_stalled = |link: &&Link<'_>| !link.tcp.stalls.is_empty() && !explained.contains(&link.n);
     let mut by_cause: BTreeMap<(StallCause, bool), Vec<Delay<'_>>> = BTreeMap::new();
     let brokers = connections
         .by_server
         .values()
         .filter(|links| is_broker(links));
-    for link in brokers.flatten().filter(|link| !link.tcp.stalls.is_empty()) {
+    for link in brokers.flatten().filter(is_stalled) {
         let exchanges: Vec<Exchange> = link
             .exchanges()
             .filter(|seen| seen.request.is_some())
@@ -67,10 +77,10 @@ pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Ve
             }
         }
     }
-    let groups = by_cause.into_iter();
-    groups
-        .filter_map(|((cause, is_request), delays)| incident(traffic, cause, is_request, &delays))
-        .collect()
+    for ((cause, is_request), delays) in by_cause {
+        incidents.extend(incident(traffic, cause, is_request, &delays));
+    }
+    incidents
 }
 
 /// Matches a stall with its exchange; `None` if it cost no time that the network is to blame for.
@@ -149,35 +159,28 @@ fn incident(
         true => ("request", "client", "broker"),
         false => ("response", "broker", "client"),
     };
+    let occasions = occasions(&Vec::from_iter(delays.iter().map(Delay::nanos)));
     let library = traffic.library(links.iter().map(|link| link.n));
     let (what, detail, advice) = match cause {
         StallCause::Retransmission => (
-            format!(
-                "{} delayed data by up to {}",
-                counted(n, "TCP retransmission timeout"),
-                duration(longest)
-            ),
+            format!("packet loss held up data {occasions} (TCP retransmission timeout)"),
             "waiting for a retransmission",
-            "find where packets are dropped between client and broker: interface error counters, \
-             a saturated link, a firewall or an MTU mismatch"
+            "find the hop between client and broker that drops packets, by its interface's drop and \
+             error counters"
                 .to_owned(),
         ),
         StallCause::ZeroWindow => (
-            format!(
-                "the {receiver} stopped reading for up to {} ({})",
-                duration(longest),
-                counted(n, "TCP zero window")
-            ),
+            format!("the {receiver} stopped reading {occasions} (TCP zero window)"),
             "with the receive window closed",
             match is_request {
                 true => {
-                    "check the broker for pauses and busy network threads (num.network.threads, \
-                         queued.max.requests), or raise its socket.receive.buffer.bytes"
+                    "find what keeps the broker's network threads from reading, starting with its \
+                     RequestQueueSize: they stop when it reaches queued.max.requests"
                         .to_owned()
                 }
                 false => format!(
-                    "check the client for pauses and long gaps between polls{}",
-                    library.mention(", or raise ", Setting::ReceiveBuffer),
+                    "shorten the client's pauses between polls{}",
+                    library.mention(", or absorb them with a larger ", Setting::ReceiveBuffer),
                 ),
             },
         ),
@@ -237,6 +240,11 @@ fn incident(
             ("lost_ms", total / MILLISECOND),
             ("longest_ms", longest / MILLISECOND),
         ],
+        end: delays.iter().map(|delay| delay.stall.end).max(),
+        impact: match cause {
+            StallCause::Retransmission if longest >= BLOCKING_STALL => Impact::Outage,
+            _ => Impact::Delay,
+        },
         ..Incident::new(IncidentKind::NetworkStall, subject, evidence.collect())
     })
 }

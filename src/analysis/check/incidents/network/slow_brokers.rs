@@ -2,7 +2,6 @@
 //! replication (`slow-replication`), or to nothing that the capture shows (`long-wait`).
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::ops::Range;
 
 use super::{
     broker_unavailable::{failover_errors, has_error},
@@ -11,11 +10,12 @@ use super::{
     outages::unanswered,
 };
 use crate::analysis::check::findings::{Occurrence, occurrence_at};
-use crate::analysis::check::incidents::phrases::{duration, list};
+use crate::analysis::check::incidents::phrases::{duration, list, occasions};
 use crate::analysis::check::incidents::{incident::Incident, kind::IncidentKind, traffic::Traffic};
-use crate::analysis::stats::topology::Topology;
 use crate::analysis::stats::{RequestClass, WaitPart, endings::HANDOVER_ERRORS};
+use crate::analysis::stats::{history::Subject, periods::Periods, topology::Topology};
 use crate::protocol::event::{MILLISECOND, SECOND, counted};
+use crate::protocol::schema::ApiKey;
 use crate::source::session::{Endpoint, Handshake};
 use IncidentKind::{BrokerUnavailable, LongWait, SlowBroker, SlowReplication};
 
@@ -45,11 +45,7 @@ pub(super) fn detect(
     let topology = &traffic.history.topology;
     let mut delays = delays::find(traffic, connections);
     delays.sort_by_key(|delay| (delay.start, delay.exchange.n));
-    for outage in (incidents.iter_mut()).filter(|it| it.kind == BrokerUnavailable) {
-        let (start, end) = outage.period().unwrap_or_default();
-        let during = delays.extract_if(.., |it| start <= it.end && it.start <= end + MIN_FAILOVER);
-        (outage.explained_exchanges).extend(during.map(|delay| delay.exchange.n));
-    }
+    leave_to_outages(&mut delays, incidents);
     if delays.is_empty() {
         return;
     }
@@ -91,6 +87,21 @@ pub(super) fn detect(
     }
 }
 
+/// Moves each delay to the earliest outage that it overlaps. They are in the order of their start.
+fn leave_to_outages(delays: &mut Vec<Delay>, incidents: &mut [Incident]) {
+    let outages = (incidents.iter_mut()).filter(|it| it.kind == BrokerUnavailable);
+    let mut outages = Vec::from_iter(outages.filter_map(|it| Some((it.period()?, it))));
+    outages.sort_by_key(|&(period, _)| period);
+    let mut outages = outages.into_iter().peekable();
+    delays.retain(|delay| {
+        while (outages.next_if(|((_, end), _)| end + MIN_FAILOVER < delay.start)).is_some() {}
+        let during = (outages.peek_mut()).filter(|((start, _), _)| *start <= delay.end);
+        during
+            .map(|(_, outage)| outage.explained_exchanges.push(delay.exchange.n))
+            .is_none()
+    });
+}
+
 /// Joins delays that are in the order of their start.
 fn episodes<'d>(delays: impl Iterator<Item = &'d Delay>) -> Vec<Episode<'d>> {
     let mut episodes: Vec<Episode<'d>> = Vec::new();
@@ -119,7 +130,7 @@ struct Context<'c, 'a> {
     traffic: &'c Traffic<'a>,
     topology: &'c Topology,
     /// For each server, when it began responses, and the periods of the connections that it served.
-    servers: BTreeMap<Endpoint, (BTreeSet<i64>, Vec<Range<i64>>)>,
+    servers: BTreeMap<Endpoint, (BTreeSet<i64>, Periods)>,
     /// When a leader or coordinator was seen to change.
     handovers: BTreeSet<i64>,
 }
@@ -141,12 +152,15 @@ impl<'c, 'a> Context<'c, 'a> {
                 times.insert(time - time % (10 * MILLISECOND));
                 handovers.extend(has_error(traffic, &it, HANDOVER_ERRORS).then_some(time));
             }
-            served.extend(since.map(|since| since..link.tcp.close.map_or(i64::MAX, |it| it.0)));
+            served.extend(since.map(|since| since..=link.tcp.close.map_or(i64::MAX, |it| it.0)));
         }
+        let servers = servers.into_iter();
+        let servers =
+            servers.map(|(at, (times, served))| (at, (times, Periods::from_iter(served))));
         Context {
             traffic,
             topology,
-            servers,
+            servers: servers.collect(),
             handovers,
         }
     }
@@ -155,21 +169,23 @@ impl<'c, 'a> Context<'c, 'a> {
     /// that need no other node wait for it. Replication is, if a leader goes on answering meanwhile.
     fn attribute(&self, (delays, start, end): &mut Episode<'_>) -> Option<IncidentKind> {
         delays.first().filter(|it| it.part == WaitPart::Broker)?;
-        let blame = |server: Endpoint| {
-            let own = Vec::from_iter(delays.iter().copied().filter(|it| it.server == server));
+        let mut by_server: BTreeMap<Endpoint, Vec<&Delay>> = BTreeMap::new();
+        for &delay in delays.iter() {
+            by_server.entry(delay.server).or_default().push(delay);
+        }
+        let blame = |(server, own): (Endpoint, Vec<&Delay>)| {
             let local = own.iter().filter(|it| it.class == RequestClass::Local);
             let local = covered(&episodes(local.copied()));
             let is_silent = !self.is_responsive(own.iter().max_by_key(|it| it.nanos)?);
             let is_slow = local * 2 >= *end - *start || local > 0 && is_silent;
             // A broker that is starting has no earlier connection.
-            (self.servers.get(&server)?.1.iter()).find(|served| served.contains(start))?;
+            (self.servers.get(&server)).filter(|(_, served)| served.contains(*start))?;
             match (is_slow || is_silent) && self.is_fenced(server, &own)? {
                 true => Some((BrokerUnavailable, server)),
                 false => is_slow.then_some((SlowBroker, server)),
             }
         };
-        let servers = BTreeSet::from_iter(delays.iter().map(|it| it.server));
-        let blamed = BTreeSet::from_iter(servers.into_iter().filter_map(blame));
+        let blamed = BTreeSet::from_iter(by_server.into_iter().filter_map(blame));
         if let Some(&(kind, _)) = blamed.first() {
             delays.retain(|it| blamed.contains(&(kind, it.server)));
             return Some(kind);
@@ -222,27 +238,30 @@ impl<'c, 'a> Context<'c, 'a> {
                 } else {
                     LONG_DELAY
                 };
-        let servers = BTreeSet::from_iter(delays.iter().map(|it| it.server)).into_iter();
-        let subject = list(servers.map(|at| match self.topology.broker_at(at, first) {
+        (is_harmful || kind == BrokerUnavailable).then_some(())?;
+        let servers = BTreeSet::from_iter(delays.iter().map(|it| it.server));
+        let node = |&at: &Endpoint| self.topology.broker_at(at, first);
+        let subject = list(servers.iter().map(|at| match node(at) {
             Some(node) => format!("broker {} at {at}", node.id),
             None => format!("broker at {at}"),
         }));
-        let (what, advice) = describe(kind);
-        let summary = format!(
-            "{what}: {} waited in {} of {} in total; {}",
-            counted(delays.len(), "request"),
-            counted(episodes.len(), "period"),
-            duration(total),
-            occurrence(worst).detail,
-        );
-        let mut evidence = Vec::from_iter(delays.iter().map(|it| occurrence(it)));
-        // The period of the incident lasts until the waiting ended.
-        if let [_, .., last] = evidence.as_mut_slice() {
-            last.time = delays.last().map(|it| it.end);
-        }
-        (is_harmful || kind == BrokerUnavailable).then(|| Incident {
-            summary,
-            advice: advice.to_owned(),
+        let lengths = Vec::from_iter(episodes.iter().map(|(_, start, end)| end - start));
+        let occasions = occasions(&lengths);
+        let what = match kind {
+            BrokerUnavailable => format!("stopped answering {occasions}, and was fenced"),
+            SlowBroker if worst.nanos < MIN_DELAY => format!("slowed down {occasions}"),
+            SlowBroker => format!("stalled {occasions}"),
+            SlowReplication => format!("replication held up writes {occasions}"),
+            _ => format!("responses were overdue {occasions}"),
+        };
+        let evidence = Vec::from_iter(delays.iter().map(|it| occurrence(it)));
+        let incident = Incident {
+            summary: format!(
+                "{what}. {} waited; at worst, {}",
+                counted(delays.len(), "request"),
+                occurrence(worst).detail,
+            ),
+            advice: self.advice(kind, &delays, worst).to_owned(),
             scope: self.traffic.scope(delays.iter().map(|it| &it.exchange)),
             figures: vec![
                 ("requests", delays.len() as i64),
@@ -250,8 +269,50 @@ impl<'c, 'a> Context<'c, 'a> {
                 ("duration_ms", total / MILLISECOND),
                 ("longest_ms", worst.nanos / MILLISECOND),
             ],
+            end: delays.iter().map(|it| it.end).max(),
             ..Incident::new(kind, subject, evidence)
-        })
+        };
+        if kind != LongWait {
+            return Some(incident);
+        }
+        let brokers = servers.iter().filter_map(node).map(Subject::Broker);
+        let partitions = self.topology.partitions.keys();
+        let partitions = partitions.filter(|at| incident.scope.topics.contains(&*at.topic.name));
+        let subjects = Vec::from_iter(brokers.chain(partitions.cloned().map(Subject::Partition)));
+        let onset = delays.iter().map(|it| it.exchange.time()).min()?;
+        Some(incident.after_last_change(self.traffic, &subjects, onset))
+    }
+
+    /// The remedy for the part of the broker or of the path in which the time went.
+    fn advice(&self, kind: IncidentKind, delays: &[&Delay], worst: &Delay) -> &'static str {
+        let are_all = |api| delays.iter().all(|it| it.exchange.api_key() == api);
+        match (kind, worst.part) {
+            (SlowReplication, _) => {
+                "find the in-sync follower that lags, by its replica fetcher's MaxLag, and repair \
+                 or stop it; it holds up writes until replica.lag.time.max.ms removes it from the ISR"
+            }
+            (LongWait, WaitPart::Sending | WaitPart::Network | WaitPart::Receiving) => {
+                "the time went in transit, so look for congestion or packet loss on the path"
+            }
+            (LongWait, _) => {
+                "compare the broker's RequestQueueTimeMs, LocalTimeMs and RemoteTimeMs for this \
+                 API; if they are low, the time went in a proxy or on the path"
+            }
+            _ if worst.nanos >= MIN_DELAY && !self.is_responsive(worst) => {
+                "it answered nobody meanwhile, so look for a pause of the whole process: in its \
+                 garbage collection log first, then on its host"
+            }
+            _ if are_all(ApiKey::API_VERSIONS) => {
+                "only new connections waited, so compare their number with max.connections"
+            }
+            _ if are_all(ApiKey::PRODUCE) => {
+                "only writes waited, so check the latency of the broker's log disks"
+            }
+            _ => {
+                "it kept answering, so it is overloaded: check RequestHandlerAvgIdlePercent, and \
+                 move partitions off it or raise num.io.threads"
+            }
+        }
     }
 }
 
@@ -266,23 +327,5 @@ fn occurrence(Delay { exchange, wait, .. }: &Delay) -> Occurrence {
     Occurrence {
         detail: format!("{api} {verb} {} ({parts})", duration(wait.total())),
         ..occurrence_at(exchange)
-    }
-}
-
-/// What happened, and the advice.
-fn describe(kind: IncidentKind) -> (&'static str, &'static str) {
-    const PAUSES: &str = "look on the broker's host for garbage collection pauses, swapping, a \
-        suspended virtual machine or a stalled disk; time in a proxy in front of it counts as its \
-        own. If only new connections wait, check max.connections";
-    const FOLLOWER: &str = "find the in-sync follower that lags, by its replica fetcher's MaxLag, \
-        and check its pauses, disk and network; it holds up writes until replica.lag.time.max.ms \
-        removes it from the ISR. If only one leader is affected, check that broker's disk too";
-    const SPLIT: &str = "for broker or queue time, compare the broker's RequestQueueTimeMs, \
-        LocalTimeMs and RemoteTimeMs; otherwise check the path for congestion and packet loss";
-    match kind {
-        BrokerUnavailable => ("stopped answering and was fenced", PAUSES),
-        SlowBroker => ("even requests that need no other node were slow", PAUSES),
-        SlowReplication => ("replicated writes were slow, unlike others", FOLLOWER),
-        _ => ("responses were overdue", SPLIT),
     }
 }

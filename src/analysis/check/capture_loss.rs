@@ -1,0 +1,70 @@
+//! Merges the findings about packets that the capture lacks. They have one cause and one remedy,
+//! however many hosts they hit.
+
+use super::{
+    Severity,
+    findings::{Extent, Finding, Kind},
+    report::{Entry, Root},
+};
+use crate::protocol::event::counted;
+
+/// Replaces the entries about capture loss with one, in the place of the first.
+pub(super) fn merge(entries: &mut Vec<Entry>, extent: Extent) {
+    let is_cause = |finding: &Finding| matches!(finding.kind, Kind::Gap | Kind::SnapCut);
+    let Some(first_idx) = entries.iter().position(|it| loss(it).is_some_and(is_cause)) else {
+        return;
+    };
+    let merged = entries.extract_if(first_idx.., |entry| loss(entry).is_some());
+    let parts = Vec::from_iter(merged.filter_map(|entry| loss(&entry).cloned()));
+    let causes = || parts.iter().filter(|part| is_cause(part));
+    let limit = match extent {
+        Extent::First(limit) => limit,
+        Extent::All => usize::MAX,
+    };
+    let occurrences = causes().flat_map(|part| part.occurrences.iter().cloned());
+    let descriptions = [Kind::Gap, Kind::SnapCut].map(|kind| describe(kind, &parts));
+    let finding = Finding {
+        severity: Severity::Warning,
+        kind: causes().next().map_or(Kind::Gap, |part| part.kind),
+        subject: "capture".to_owned(),
+        detail: Vec::from_iter(descriptions.into_iter().flatten()).join(". Also, "),
+        count: causes().map(|part| part.count).sum(),
+        occurrences: occurrences.take(limit).collect(),
+        removed: None,
+    };
+    let entry = Entry {
+        parts,
+        ..Entry::from(finding)
+    };
+    entries.insert(first_idx, entry);
+}
+
+/// The finding of an entry, if missing packets account for it. Lost framing is a warning only then.
+fn loss(entry: &Entry) -> Option<&Finding> {
+    let Root::Finding(finding) = &entry.root else {
+        return None;
+    };
+    let is_loss = matches!(
+        finding.kind,
+        Kind::Gap | Kind::SnapCut | Kind::LostFraming | Kind::Unlisted
+    );
+    (is_loss && finding.severity == Severity::Warning).then_some(finding)
+}
+
+/// `parts` has one finding of a kind for each host.
+fn describe(kind: Kind, parts: &[Finding]) -> Option<String> {
+    let n_hosts = parts.iter().filter(|part| part.kind == kind).count();
+    let (what, remedy) = match kind {
+        Kind::SnapCut => (
+            "were truncated by the snap length",
+            "capture whole packets (tcpdump -s 0)",
+        ),
+        _ => (
+            "were not captured",
+            "capture with a larger buffer (tcpdump -B) or a narrower filter",
+        ),
+    };
+    let hosts = counted(n_hosts, "host");
+    (n_hosts > 0)
+        .then(|| format!("packets from {hosts} {what}, so an incident may be missed; {remedy}"))
+}

@@ -1,0 +1,162 @@
+//! `network-stall` in a path MTU black hole: a router drops large packets without telling their
+//! sender (RFC 2923 section 2.1).
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    net::IpAddr,
+};
+
+use super::connections::{Connections, Link, is_broker, scope_of};
+use crate::analysis::check::findings::Occurrence;
+use crate::analysis::check::incidents::{
+    incident::Incident,
+    kind::{Impact, IncidentKind},
+    phrases::{duration, list},
+    traffic::Traffic,
+};
+use crate::protocol::event::{MILLISECOND, SECOND, counted};
+use crate::source::session::{End, Handshake, Stall, StallCause};
+
+/// Every IPv4 path carries a segment of the default MSS (RFC 9293 section 3.7.1).
+const DEFAULT_MSS: u32 = 536;
+
+/// By then a segment has been retransmitted at least twice, so its loss is no accident.
+const MIN_STALL: i64 = SECOND;
+
+/// One direction of a connection.
+#[derive(Clone, Copy)]
+struct Flow<'c> {
+    link: &'c Link<'c>,
+    sender: End,
+}
+
+/// A flow that ended with a segment of `len` bytes unacknowledged.
+struct Stuck<'c> {
+    flow: Flow<'c>,
+    len: u32,
+    stall: Stall,
+}
+
+/// Returns one incident for the responses that are lost, and one for the requests.
+pub(super) fn detect(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<Incident> {
+    let of_direction = |is_request: bool| {
+        let mut by_path: BTreeMap<(IpAddr, IpAddr), Vec<Flow<'_>>> = BTreeMap::new();
+        let brokers = connections.by_server.values().filter(|it| is_broker(it));
+        for link in brokers.flatten() {
+            let (connection, client) = (link.connection, link.connection.client_end());
+            let sender = if is_request { client } else { client.other() };
+            let path = by_path.entry((connection.client.addr, connection.server.addr));
+            path.or_default().push(Flow { link, sender });
+        }
+        let paths = by_path.values().filter_map(|flows| black_hole(flows));
+        let (stuck, passed): (Vec<_>, Vec<_>) = paths.unzip();
+        let stuck = Vec::from_iter(stuck.into_iter().flatten());
+        incident(traffic, &stuck, passed.into_iter().max()?, is_request)
+    };
+    [false, true].into_iter().filter_map(of_direction).collect()
+}
+
+/// The stuck flows of a path and the largest segment that passed it, if size alone decides.
+fn black_hole<'c>(flows: &[Flow<'c>]) -> Option<(Vec<Stuck<'c>>, u32)> {
+    let stuck = Vec::from_iter(flows.iter().filter_map(|flow| flow.stuck()));
+    let smallest = stuck.iter().map(|stuck| stuck.len).min()?;
+    let onset = stuck.iter().map(|stuck| stuck.stall.start).min()?;
+    let later = flows.iter().filter(|it| it.passes_after(onset + MIN_STALL));
+    let passed = later.map(|flow| flow.largest_acked()).max()?;
+    // A firewall that has forgotten one connection drops it in both directions.
+    let is_alive = |stuck: &Stuck<'_>| stuck.flow.is_heard_after(stuck.stall.start + MIN_STALL);
+    (smallest > passed.max(DEFAULT_MSS) && (stuck.len() > 1 || stuck.iter().all(is_alive)))
+        .then_some((stuck, passed))
+}
+
+impl<'c> Flow<'c> {
+    fn stuck(self) -> Option<Stuck<'c>> {
+        let len = self.link.tcp.sizes.of(self.sender).never_acked()?;
+        let is_own = |stall: &&Stall| {
+            (stall.cause, stall.sender) == (StallCause::Retransmission, self.sender)
+        };
+        let stall = *self.link.tcp.stalls.iter().rfind(is_own)?;
+        (stall.end - stall.start >= MIN_STALL).then_some(Stuck {
+            flow: self,
+            len,
+            stall,
+        })
+    }
+
+    fn largest_acked(self) -> u32 {
+        self.link.tcp.sizes.of(self.sender).largest_acked
+    }
+
+    /// Whether a handshake or data got through after `time`.
+    fn passes_after(self, time: i64) -> bool {
+        let tcp = self.link.tcp;
+        let unacked = tcp.acks.of(self.sender).outstanding_since;
+        tcp.handshake == Handshake::Completed && tcp.start > time
+            || unacked.or(*tcp.last_data.of(self.sender)) > Some(time) && self.largest_acked() > 0
+    }
+
+    /// Whether the receiver sent data or closed the connection after `time`.
+    fn is_heard_after(self, time: i64) -> bool {
+        let (tcp, receiver) = (self.link.tcp, self.sender.other());
+        let closed = tcp.close.filter(|&(_, end, _)| end == receiver);
+        closed.map(|(at, ..)| at).max(*tcp.last_data.of(receiver)) > Some(time)
+    }
+}
+
+fn incident(
+    traffic: &Traffic<'_>,
+    stuck: &[Stuck<'_>],
+    passed: u32,
+    is_request: bool,
+) -> Option<Incident> {
+    let links = Vec::from_iter(stuck.iter().map(|stuck| stuck.flow.link));
+    let smallest = stuck.iter().map(|stuck| stuck.len).min()?;
+    let lengths = || stuck.iter().map(|it| it.stall.end - it.stall.start);
+    let (total, longest) = (lengths().fold(0, i64::saturating_add), lengths().max()?);
+    let scope = scope_of(traffic, &links);
+    let hosts = BTreeSet::from_iter(links.iter().map(|link| link.connection.client.addr));
+    let (clients, brokers) = (list(hosts), list(&scope.brokers));
+    let (subject, messages) = match is_request {
+        true => (format!("path from {clients} to {brokers}"), "requests"),
+        false => (format!("path from {brokers} to {clients}"), "responses"),
+    };
+    let evidence = stuck.iter().map(|Stuck { flow, len, stall }| {
+        let stuck_for = duration(stall.end - stall.start);
+        let detail = format!("a segment of {len} bytes was still unacknowledged after {stuck_for}");
+        let begun = flow
+            .link
+            .exchanges()
+            .take_while(|it| it.time() <= stall.start);
+        Occurrence {
+            n: begun.last().map(|exchange| exchange.n),
+            ..flow.link.occurrence(stall.start, detail)
+        }
+    });
+    let incident = Incident::new(IncidentKind::NetworkStall, subject, evidence.collect());
+    Some(Incident {
+        summary: format!(
+            "large {messages} never arrive: segments of {smallest} bytes go unacknowledged while \
+             smaller ones pass, which blocked {} for up to {}",
+            counted(links.len(), "connection"),
+            duration(longest),
+        ),
+        advice: format!(
+            "the path's MTU is lower than both hosts assume: clamp the TCP MSS below {smallest} \
+             bytes where the path narrows, usually at a tunnel or VPN, or lower the hosts' MTU to \
+             match; no Kafka setting helps"
+        ),
+        scope,
+        figures: vec![
+            ("stalls", stuck.len() as i64),
+            ("connections", links.len() as i64),
+            ("lost_ms", total / MILLISECOND),
+            ("longest_ms", longest / MILLISECOND),
+            ("lost_segment_bytes", smallest.into()),
+            ("passed_segment_bytes", passed.into()),
+        ],
+        impact: Impact::Outage,
+        end: stuck.iter().map(|stuck| stuck.stall.end).max(),
+        explained_connections: links.iter().map(|link| link.n).collect(),
+        ..incident
+    })
+}
