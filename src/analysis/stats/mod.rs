@@ -45,7 +45,9 @@ pub use groups::{
     Assigned, AssignmentTarget, Coordinator, Epoch, Event, Group, GroupEventKind, GroupKind,
     Member, Task, groups,
 };
-pub(crate) use groups::{GroupAnalysis, PollTimeout, PollTimeoutSign, Rebalance, Trigger};
+pub(crate) use groups::{
+    GroupAnalysis, Holdup, MemberWait, PollTimeout, PollTimeoutSign, Rebalance, Trigger,
+};
 pub use latency::{Latencies, MAX_EXACT_LATENCIES, Quantiles};
 pub(crate) use partitions::partition_exchanges;
 pub(crate) use segment::partition_stats;

@@ -482,7 +482,7 @@ errors! {
         "Wait until the old instance leaves or times out, or use another id."
         "KIP-848"
     112 UNSUPPORTED_ASSIGNOR false
-        "The coordinator has no assignor with that name, or the members do not agree on one."
+        "The coordinator has no assignor with that name."
         "Use an assignor listed in group.consumer.assignors, such as uniform or range."
         "KIP-848"
     113 STALE_MEMBER_EPOCH false

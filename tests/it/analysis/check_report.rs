@@ -44,7 +44,7 @@ fn an_error_that_no_rule_names_is_a_warning_once_it_persists() {
         (&[(RETRIABLE, 6), (0, 4), (RETRIABLE, 6)], false),
         (&[(27, 40)], false),
     ] {
-        let traffic = answered_with(("ListGroups", 2), repeated(runs));
+        let traffic = answered_with(("UpdateFeatures", 0), repeated(runs));
         let expected = Vec::from_iter(persists.then_some("persistent-error"));
         assert_eq!(incidents(&traffic), expected, "{runs:?}");
         assert_eq!(traffic.run(&["check"]).status, i32::from(persists));

@@ -48,6 +48,7 @@ kinds! {
     offline_partition: "offline-partition",
     offset_out_of_range: "offset-out-of-range",
     partitioner_mismatch: "partitioner-mismatch",
+    persistent_error: "persistent-error",
     poll_timeout: "poll-timeout",
     produce_failures: "produce-failures",
     producer_fenced: "producer-fenced",

@@ -7,7 +7,9 @@ use super::{
     poll_timeouts::{PollTimeout, poll_timeouts},
     rebalance::{Rebalance, Trigger},
     triggers,
+    waits::{MemberWait, waits},
 };
+use crate::source::session::Index;
 
 /// The rebalances and faults of a group. Strings from the wire are not escaped.
 #[derive(Clone, Debug)]
@@ -35,6 +37,24 @@ impl<'g> GroupAnalysis<'g> {
             poll_timeouts,
             member_names: member_names(group),
         }
+    }
+
+    /// The lasting waits for a member, in order of their start.
+    pub(crate) fn waits(&self, index: &Index) -> Vec<MemberWait> {
+        waits(self.group, index)
+    }
+
+    /// Whether a loop was going on at `time`.
+    pub(crate) fn is_in_loop(&self, time: i64) -> bool {
+        let epoch = self
+            .group
+            .epochs
+            .partition_point(|epoch| epoch.start < time);
+        let epoch = epoch.min(self.group.epochs.len().saturating_sub(1));
+        let next = self.loops.partition_point(|range| range.end <= epoch);
+        self.loops
+            .get(next)
+            .is_some_and(|range| range.contains(&epoch))
     }
 
     /// A member's client id, followed by `#1`, `#2` and so on if several members share it.

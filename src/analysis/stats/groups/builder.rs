@@ -1,10 +1,10 @@
 //! Accumulates group timelines and looks up groups, members and epochs by id.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use super::{
     Coordinator, Epoch, Event, Group, GroupEventKind, GroupKind, Member, expiry,
-    fetch_pauses::FetchPauses,
+    fetch_pauses::FetchPauses, jobs::Jobs,
 };
 use crate::analysis::stats::Failure;
 use crate::protocol::explain::Cluster;
@@ -23,9 +23,12 @@ pub(super) struct GroupsBuilder<'s> {
     pub(super) index: &'s Index,
     pub(super) cluster: std::sync::Arc<Cluster>,
     pub(super) fetch_pauses: FetchPauses,
+    jobs: Jobs,
     groups: Vec<Group>,
     by_id: HashMap<Box<str>, usize>,
     members: HashMap<(usize, Box<str>), usize>,
+    /// The group, first exchange and member of each entry in an [`Epoch::members`].
+    enrolled: HashSet<(usize, u32, usize)>,
     nodes: Nodes,
 }
 
@@ -36,9 +39,11 @@ impl<'s> GroupsBuilder<'s> {
             index,
             cluster: session.cluster(),
             fetch_pauses: FetchPauses::default(),
+            jobs: Jobs::default(),
             groups: Vec::new(),
             by_id: HashMap::new(),
             members: HashMap::new(),
+            enrolled: HashSet::new(),
             nodes: HashMap::new(),
         }
     }
@@ -136,8 +141,7 @@ impl<'s> GroupsBuilder<'s> {
         // Exchanges arrive in request order but an epoch starts at a response, so this request may
         // predate an epoch that is already recorded.
         for epoch in group.epochs.iter_mut().rev().take(MAX_RECENT_EPOCHS) {
-            let mut last_seen_before = epoch.last_seen_before.iter_mut();
-            if let Some((_, last)) = last_seen_before.find(|(member, _)| *member == at)
+            if let Some(last) = epoch.last_seen_before.get_mut(&at)
                 && time < epoch.start
             {
                 *last = time.max(*last);
@@ -230,13 +234,29 @@ impl<'s> GroupsBuilder<'s> {
         }
     }
 
-    /// Returns the epoch with this number, starting it at this exchange if it is new. Only recent
-    /// epochs match, because numbering restarts when a group is emptied and recreated.
+    /// Records that a member left with the exchange's request.
+    pub(super) fn leave(&mut self, group: usize, member: Option<usize>, exchange: &Exchange) {
+        let (Some(at), index) = (member, self.index) else {
+            return;
+        };
+        let fetches = self.fetch_pauses.leave(index, exchange, group, at);
+        let members = self.groups.get_mut(group).map(|group| &mut group.members);
+        if let Some(member) = members.and_then(|members| members.get_mut(at)) {
+            let commit = (member.last_commit.take()).and_then(|n| index.exchange(n as usize));
+            member.left = Some(exchange.time());
+            member.has_finished = self.jobs.has_finished(self.session, group, commit, fetches);
+        }
+    }
+
+    /// Returns the epoch with this number after adding `members` to it, starting it at this exchange
+    /// if it is new. Only recent epochs match, because numbering restarts when a group is emptied
+    /// and recreated.
     pub(super) fn epoch(
         &mut self,
         group: usize,
         number: i64,
         (time, n): (i64, u32),
+        members: impl IntoIterator<Item = usize>,
     ) -> Option<&mut Epoch> {
         let epochs = &self.groups.get(group)?.epochs;
         let recent = epochs.iter().enumerate().rev().take(MAX_RECENT_EPOCHS);
@@ -262,7 +282,10 @@ impl<'s> GroupsBuilder<'s> {
                 epoch
             }
         };
-        self.groups.get_mut(group)?.epochs.get_mut(at)
+        let epoch = self.groups.get_mut(group)?.epochs.get_mut(at)?;
+        let is_new = |member: &usize| self.enrolled.insert((group, epoch.n, *member));
+        epoch.members.extend(members.into_iter().filter(is_new));
+        Some(epoch)
     }
 
     /// The most recent member with this group instance id.

@@ -76,16 +76,12 @@ pub(super) fn join(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
         .filter_map(|row| builder.member(group, row.text("MemberId")?, message.time))
         .collect();
     let requested_at = exchange.request.map(|request| request.time);
-    if let Some(epoch) = builder.epoch(group, number, at) {
+    let is_complete = !listed.is_empty() && message.is_fully_captured();
+    if let Some(epoch) = builder.epoch(group, number, at, listed.into_iter().chain(member)) {
         epoch.leader = leader.or(epoch.leader);
         epoch.protocol = non_empty(response.text("ProtocolName")).or(epoch.protocol.take());
         epoch.asked = epoch.asked.into_iter().chain(requested_at).min();
-        epoch.is_complete |= !listed.is_empty() && message.is_fully_captured();
-        for member in listed.into_iter().chain(member) {
-            if !epoch.members.contains(&member) {
-                epoch.members.push(member);
-            }
-        }
+        epoch.is_complete |= is_complete;
     }
     let what = GroupEventKind::Joined {
         epoch: number,
@@ -137,7 +133,7 @@ pub(super) fn sync(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
     }
     let number = request.int("GenerationId").unwrap_or(-1);
     let at = (message.time, exchange.n);
-    if let Some(epoch) = builder.epoch(group, number, at) {
+    if let Some(epoch) = builder.epoch(group, number, at, None) {
         epoch.settled = epoch.settled.max(Some(message.time));
     }
     let assignment = response.inner("Assignment").and_then(consumer_protocol);
@@ -171,7 +167,10 @@ fn count_request(
         count(group);
     }
     if let Some(member) = builder.member_mut(group, member) {
-        record_progress(member, &request, exchange.time());
+        if member.instance_id.is_none() {
+            member.instance_id = non_empty(request.text("GroupInstanceId"));
+        }
+        record_progress(member, &request, exchange);
     }
     // These are the most frequent group requests, and the index usually has their error codes.
     if exchange.is_looked_into {
@@ -186,15 +185,16 @@ fn count_request(
 }
 
 /// Records the time of a request that commits other offsets than the previous one.
-fn record_progress(member: &mut Member, request: &Fields, time: i64) {
+fn record_progress(member: &mut Member, request: &Fields, exchange: &Exchange) {
     let partitions = request
         .rows("Topics")
         .flat_map(|row| row.rows("Partitions"));
     let offsets = partitions.filter_map(|row| row.int("CommittedOffset"));
     let sum = offsets.reduce(i64::wrapping_add);
+    member.last_commit = sum.map(|_| exchange.n).or(member.last_commit);
     if sum.is_some() && sum != member.committed {
         member.committed = sum;
-        member.progress.push(time);
+        member.progress.push(exchange.time());
     }
 }
 
@@ -220,16 +220,7 @@ pub(super) fn leave(builder: &mut GroupsBuilder<'_>, exchange: &Exchange) {
             builder.errors(group, exchange, member, &errors);
             return;
         }
-        if let Some(entry) = builder.group_mut(group)
-            && let Some(member) = member.and_then(|member| entry.members.get_mut(member))
-        {
-            member.left = Some(exchange.time());
-        }
-        if let Some(member) = member {
-            builder
-                .fetch_pauses
-                .leave(builder.index, exchange, group, member);
-        }
+        builder.leave(group, member, exchange);
         let what = GroupEventKind::Left {
             reason: non_empty(row.text("Reason")),
             comes_back: false,

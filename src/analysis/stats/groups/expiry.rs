@@ -38,6 +38,9 @@ fn expired_classic(group: &Group) -> Vec<Event> {
     let pairs = group.epochs.iter().zip(group.epochs.iter().skip(1));
     for (epoch, next) in pairs.filter(|(_, next)| next.is_complete) {
         let stays: HashSet<usize> = next.members.iter().copied().collect();
+        let instances: HashSet<&str> = (next.members.iter())
+            .filter_map(|&at| group.members.get(at)?.instance_id.as_deref())
+            .collect();
         let missing = epoch
             .members
             .iter()
@@ -48,7 +51,10 @@ fn expired_classic(group: &Group) -> Vec<Event> {
             };
             let between = epoch.asked.unwrap_or(epoch.start)..=next.start;
             let mut left = left.get(&at).into_iter().flatten();
-            if left.any(|time| between.contains(time)) || is_replaced(group, member, next) {
+            // A static member rejoins under a new member id.
+            let is_replaced =
+                (member.instance_id.as_deref()).is_some_and(|id| instances.contains(id));
+            if left.any(|time| between.contains(time)) || is_replaced {
                 continue;
             }
             expired.push(Event {
@@ -65,18 +71,13 @@ fn expired_classic(group: &Group) -> Vec<Event> {
     expired
 }
 
-/// Whether a static member rejoined under a new member id.
-fn is_replaced(group: &Group, member: &Member, next: &Epoch) -> bool {
-    let members = next.members.iter();
-    let mut members = members.filter_map(|&member| group.members.get(member));
-    member.instance_id.is_some() && members.any(|other| other.instance_id == member.instance_id)
-}
-
 /// When the member was last seen before `next` began; it may reappear later.
 fn last_seen(next: &Epoch, at: usize, member: &Member) -> i64 {
-    let mut last_seen_before = next.last_seen_before.iter();
-    let expired = last_seen_before.find(|(member, _)| *member == at);
-    let last = expired.map_or(member.last, |&(_, time)| time);
+    let last = next
+        .last_seen_before
+        .get(&at)
+        .copied()
+        .unwrap_or(member.last);
     // A request that is rejected does not renew the session.
     let evicted = member.silence_before_eviction.as_ref();
     evicted.map_or(last, |(_, silence)| last.min(silence.start))
@@ -92,11 +93,8 @@ fn expired_heartbeat_based(group: &Group) -> Vec<Event> {
         .filter(|(_, member)| member.left.is_none() && end - member.last > timeout)
         .map(|(at, member)| Event {
             time: member.last + timeout,
-            n: group
-                .events
-                .iter()
-                .rev()
-                .find(|event| event.member == Some(at))
+            n: (member.last_event)
+                .and_then(|idx| group.events.get(idx))
                 .map_or(0, |event| event.n),
             member: Some(at),
             what: GroupEventKind::Gone {

@@ -11,6 +11,9 @@ use crate::source::session::{Exchange, Index};
 /// Twice the default `fetch.max.wait.ms`, for which a closing consumer may wait.
 const GRACE: i64 = 1_000_000_000;
 
+/// How many of a member's fetches are kept to find the log ends: a first one from several brokers.
+const MAX_FIRST_FETCHES: usize = 4;
+
 /// The index of a client id, and the client's address.
 type Client = (Option<usize>, IpAddr);
 
@@ -28,6 +31,8 @@ struct Fetches {
     last_with_records: Option<i64>,
     /// Connections are numbered in order, so a higher number is a new connection.
     newest_connection: u32,
+    /// The first exchanges with records since its last leave.
+    first_with_records: Vec<u32>,
     /// A leave with no Fetch after it yet.
     leave: Option<Leave>,
 }
@@ -52,24 +57,25 @@ impl FetchPauses {
             .extend(leave.filter(|leave| is_same_consumer && time - leave.time > GRACE));
         fetches.last = time;
         fetches.newest_connection = fetches.newest_connection.max(exchange.connection);
+        if exchange.records > 0 && fetches.first_with_records.len() < MAX_FIRST_FETCHES {
+            fetches.first_with_records.push(exchange.n);
+        }
         if exchange.records > 0 && is_intact(index, exchange.connection) {
             fetches.last_with_records = Some(time);
         }
     }
 
+    /// Returns the client's first fetches with records since its previous leave; `None` if it has
+    /// never fetched.
     pub(super) fn leave(
         &mut self,
         index: &Index,
         exchange: &Exchange,
         group: usize,
         member: usize,
-    ) {
-        let fetches = client(index, exchange).and_then(|client| self.clients.get_mut(&client));
-        if let Some(fetches) = fetches
-            && fetches
-                .last_with_records
-                .is_some_and(|time| fetches.last - time <= GRACE)
-        {
+    ) -> Option<Vec<Exchange>> {
+        let fetches = self.clients.get_mut(&client(index, exchange)?)?;
+        if (fetches.last_with_records).is_some_and(|time| fetches.last - time <= GRACE) {
             fetches.leave = Some(Leave {
                 group,
                 member,
@@ -78,6 +84,8 @@ impl FetchPauses {
                 pause: exchange.time() - fetches.last,
             });
         }
+        let first = fetches.first_with_records.drain(..);
+        Some(first.filter_map(|n| index.exchange(n as usize)).collect())
     }
 
     /// Adds the pauses to their members.

@@ -5,7 +5,7 @@
 //! epoch and, when it changes, a new assignment.
 
 use super::{
-    GroupEventKind, GroupKind, JoinRequest, Member,
+    GroupEventKind, GroupKind, Holdup, JoinRequest, Member, MemberWait,
     assignment::{tasks, topic_partitions},
     builder::GroupsBuilder,
 };
@@ -18,6 +18,10 @@ use crate::source::session::Exchange;
 const JOIN_EPOCH: i64 = 0;
 const LEAVE_EPOCH: i64 = -1;
 const STATIC_LEAVE_EPOCH: i64 = -2;
+
+/// The statuses with which a Streams coordinator assigns no tasks: missing source topics,
+/// incorrectly partitioned topics and missing internal topics.
+const TOPIC_STATUSES: std::ops::RangeInclusive<i64> = 1..=3;
 
 pub(super) fn heartbeat(builder: &mut GroupsBuilder<'_>, exchange: &Exchange, kind: GroupKind) {
     let Some(request) = fields(builder.session, exchange, Direction::Request) else {
@@ -46,8 +50,14 @@ pub(super) fn heartbeat(builder: &mut GroupsBuilder<'_>, exchange: &Exchange, ki
             if request_epoch >= JOIN_EPOCH {
                 record_join(member, exchange, request_epoch == JOIN_EPOCH);
             }
+            if request
+                .array("TopicPartitions")
+                .or(request.array("ActiveTasks"))
+                .is_some()
+            {
+                (member.ownership_reports).push((exchange.time(), exchange.n));
+            }
             if leaves {
-                member.left = Some(exchange.time());
                 member.epoch = None;
             }
         }
@@ -60,11 +70,7 @@ pub(super) fn heartbeat(builder: &mut GroupsBuilder<'_>, exchange: &Exchange, ki
         previous_epoch,
     };
     if leaves {
-        if let Some(member) = member {
-            builder
-                .fetch_pauses
-                .leave(builder.index, exchange, group, member);
-        }
+        builder.leave(group, member, exchange);
         let what = GroupEventKind::Left {
             reason: None,
             comes_back: request_epoch == STATIC_LEAVE_EPOCH,
@@ -81,6 +87,9 @@ pub(super) fn heartbeat(builder: &mut GroupsBuilder<'_>, exchange: &Exchange, ki
     if !errors.is_empty() {
         builder.errors(group, exchange, member, &errors);
         return;
+    }
+    if let Some(entry) = builder.member_mut(group, member) {
+        record_status(entry, member, &response, (message.time, exchange.n));
     }
     let waited = exchange.latency().unwrap_or(0);
     handle_response(
@@ -205,6 +214,28 @@ fn record_join(member: &mut Member, exchange: &Exchange, is_new: bool) {
     }
 }
 
+/// Starts, extends or ends the period in which a Streams coordinator withholds tasks.
+fn record_status(member: &mut Member, at: Option<usize>, response: &Fields, (time, n): (i64, u32)) {
+    let is_about_topics = |row: &&Fields| {
+        let code = row.int("StatusCode");
+        code.is_some_and(|code| TOPIC_STATUSES.contains(&code))
+    };
+    let status = response.rows("Status").find(is_about_topics);
+    let open = member.withheld.last_mut().filter(|wait| !wait.is_over);
+    match (status, open) {
+        (Some(_), Some(wait)) => wait.period.end = time,
+        (None, Some(wait)) => wait.is_over = true,
+        (Some(status), None) => member.withheld.push(MemberWait {
+            period: time..time,
+            is_over: false,
+            n,
+            member: at,
+            holdup: Holdup::Topics(status.text("StatusDetail").unwrap_or_default().into()),
+        }),
+        (None, None) => {}
+    }
+}
+
 /// Records that a member moved to a new epoch.
 fn enter_epoch(
     builder: &mut GroupsBuilder<'_>,
@@ -213,11 +244,8 @@ fn enter_epoch(
     at: (i64, u32),
     member: Option<usize>,
 ) {
-    if let Some(entry) = builder.epoch(group, epoch, at) {
+    if let Some(entry) = builder.epoch(group, epoch, at, member) {
         entry.settled = entry.settled.max(Some(at.0));
-        if let Some(member) = member.filter(|member| !entry.members.contains(member)) {
-            entry.members.push(member);
-        }
     }
     let members = builder.group_mut(group).map(|group| &mut group.members);
     let entry = member.and_then(|member| members?.get_mut(member));

@@ -11,13 +11,15 @@ mod classic;
 mod expiry;
 mod fetch_pauses;
 mod heartbeats;
+mod jobs;
 mod loops;
 mod ownership;
 mod poll_timeouts;
 mod rebalance;
 mod triggers;
+mod waits;
 
-use std::{net::IpAddr, ops::Range};
+use std::{collections::HashMap, net::IpAddr, ops::Range};
 
 use super::{ExchangeFilter, Failure, usable::usable_exchange};
 use crate::protocol::schema::ApiKey;
@@ -27,6 +29,7 @@ pub(crate) use analysis::GroupAnalysis;
 pub use assignment::{Assigned, AssignmentTarget, Task};
 pub(crate) use poll_timeouts::{PollTimeout, PollTimeoutSign};
 pub(crate) use rebalance::{Rebalance, Trigger};
+pub(crate) use waits::{Holdup, MemberWait};
 
 /// The group protocol, as determined from the members' requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -121,6 +124,14 @@ pub struct Member {
     committed: Option<i64>,
     /// From its last Fetch to its leave, in time order, where the consumer outlived the leave.
     fetch_pauses: Vec<Range<i64>>,
+    /// The exchange of its last commit.
+    last_commit: Option<u32>,
+    /// It read to the end and committed before it left.
+    has_finished: bool,
+    /// The time and exchange of each heartbeat that lists the partitions or tasks it owns.
+    ownership_reports: Vec<(i64, u32)>,
+    /// The periods in which a Streams coordinator told it that the topics do not fit the topology.
+    withheld: Vec<MemberWait>,
 }
 
 impl Member {
@@ -128,6 +139,21 @@ impl Member {
     pub(crate) fn client(&self) -> &str {
         let client_id = self.client_id.as_deref().filter(|id| !id.is_empty());
         client_id.unwrap_or(&self.id)
+    }
+
+    /// When the coordinator last heard from it as a member; `None` if that was not captured.
+    fn last_accepted(&self) -> Option<i64> {
+        self.last_request?;
+        match &self.silence_before_eviction {
+            Some((_, silence)) => (silence.start > self.first).then_some(silence.start),
+            None => Some(self.last),
+        }
+    }
+
+    /// The sorted topics and patterns that it subscribed to at `time`.
+    pub(crate) fn subscription_at(&self, time: i64) -> Option<&[Box<str>]> {
+        let join = self.join_at(time).filter(|_| !self.has_gaps)?;
+        join.subscription.as_deref()
     }
 
     /// Its last join request at or before `time`.
@@ -179,7 +205,7 @@ pub struct Epoch {
     /// When the last member received its assignment or this epoch.
     pub settled: Option<i64>,
     /// When each member of the previous epoch was last seen before this one began.
-    pub(super) last_seen_before: Vec<(usize, i64)>,
+    pub(super) last_seen_before: HashMap<usize, i64>,
 }
 
 impl Epoch {
@@ -200,6 +226,19 @@ pub struct Event {
     /// Index into [`Group::members`].
     pub member: Option<usize>,
     pub what: GroupEventKind,
+}
+
+impl Event {
+    /// The assignment that the member received in this event.
+    pub(crate) fn assignment(&self) -> Option<&[Assigned]> {
+        match &self.what {
+            GroupEventKind::Joined { assignment, .. }
+            | GroupEventKind::Assigned { assignment, .. }
+            | GroupEventKind::Moved { assignment, .. } => assignment.as_deref(),
+            GroupEventKind::AssignedNothing { .. } => Some(&[]),
+            _ => None,
+        }
+    }
 }
 
 /// The kind of a group event, with its details.

@@ -291,11 +291,32 @@ fn add_heartbeat_joins(group: &Group, changes: &mut Vec<Change>) {
     }
 }
 
-/// The place of a departed member, which a joining member can take.
-struct Vacancy<'g> {
-    client: &'g str,
-    until: i64,
-    n_restarts: usize,
+/// The places of departed members, which joining members can take.
+#[derive(Default)]
+struct Vacancies<'g> {
+    /// Until when each is open, and its restarts so far; `None` once it is taken.
+    places: Vec<Option<(i64, usize)>>,
+    /// Indexes into `places` by client id, and all of them under `None`.
+    stacks: HashMap<Option<&'g str>, Vec<usize>>,
+}
+
+impl<'g> Vacancies<'g> {
+    fn open(&mut self, client: &'g str, until: i64, n_restarts: usize) {
+        for key in [Some(client), None] {
+            self.stacks.entry(key).or_default().push(self.places.len());
+        }
+        self.places.push(Some((until, n_restarts)));
+    }
+
+    /// Takes the latest open place of a client id, or of any, and returns its restarts. `time` must
+    /// not decrease between calls.
+    fn take(&mut self, client: Option<&'g str>, time: i64) -> Option<usize> {
+        let stack = self.stacks.get_mut(&client)?;
+        std::iter::from_fn(|| stack.pop()).find_map(|at| {
+            let (until, n_restarts) = self.places.get_mut(at)?.take()?;
+            (until >= time).then_some(n_restarts)
+        })
+    }
 }
 
 /// Drops repeated arrivals and departures, and counts restarts in succession.
@@ -308,9 +329,9 @@ fn track_membership(group: &Group, changes: &mut Vec<Change>) {
         _ => change.time,
     });
     let is_classic = group.kind == Some(GroupKind::Classic);
-    // The arrival time and the restarts of each present member; `None` once it has departed.
-    let mut states: HashMap<usize, Option<(i64, usize)>> = HashMap::new();
-    let mut vacancies: Vec<Vacancy<'_>> = Vec::new();
+    // The arrival time, first epoch and restarts of each present member; `None` once it has departed.
+    let mut states: HashMap<usize, Option<(i64, usize, usize)>> = HashMap::new();
+    let mut vacancies = Vacancies::default();
     changes.retain_mut(|change| {
         let client = group.members.get(change.member).map_or("", Member::client);
         match &mut change.kind {
@@ -318,35 +339,40 @@ fn track_membership(group: &Group, changes: &mut Vec<Change>) {
             ChangeKind::Departure { last_seen } => {
                 let n_restarts = match states.insert(change.member, None) {
                     Some(None) => return false,
-                    Some(Some((since, n))) if *last_seen - since <= STABLE_PERIOD => n,
+                    Some(Some((_, epoch, _))) if is_job(group, change.member, epoch) => 0,
+                    Some(Some((since, _, n))) if *last_seen - since <= STABLE_PERIOD => n,
                     _ => 0,
                 };
                 let until = change.time.saturating_add(REPLACEMENT_PERIOD);
-                vacancies.push(Vacancy {
-                    client,
-                    until,
-                    n_restarts,
-                });
+                vacancies.open(client, until, n_restarts);
             }
             ChangeKind::Arrival { n_restarts } => {
                 if !is_classic && matches!(states.get(&change.member), Some(Some(_))) {
                     return false;
                 }
-                vacancies.retain(|vacancy| vacancy.until >= change.time);
-                let own = vacancies
-                    .iter()
-                    .rposition(|vacancy| vacancy.client == client);
-                if let Some(at) = own.or(vacancies.len().checked_sub(1)) {
-                    *n_restarts = vacancies.remove(at).n_restarts + 1;
-                }
+                let own = vacancies.take(Some(client), change.time);
+                let taken = own.or_else(|| vacancies.take(None, change.time));
+                *n_restarts = taken.map_or(0, |n| n + 1);
                 if own.is_some() {
                     change.trigger = Trigger::Restarted;
                 }
-                states.insert(change.member, Some((change.time, *n_restarts)));
+                states.insert(
+                    change.member,
+                    Some((change.time, change.epoch, *n_restarts)),
+                );
             }
         }
         true
     });
+}
+
+/// Whether a member had the group to itself from `epoch` on, and left with its work done. The commit
+/// or the leave that shows it may lie in a gap.
+fn is_job(group: &Group, at: usize, epoch: usize) -> bool {
+    let is_alone = group.epochs.get(epoch).is_some_and(|epoch| {
+        epoch.members == [at] && epoch.leader.is_none_or(|leader| leader == at)
+    });
+    is_alone && (group.members.get(at)).is_some_and(|member| member.has_finished || member.has_gaps)
 }
 
 /// Recognises second rounds for which no member gave a reason. Partitions are meant to have no

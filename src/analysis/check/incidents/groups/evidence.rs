@@ -1,17 +1,22 @@
 //! Turns parts of a group's timeline into the evidence and scope of an incident.
 
-use std::ops::RangeInclusive;
+use std::ops::Range;
 
 use crate::analysis::check::{
     findings::{Occurrence, occurrence_at},
-    incidents::{incident::Scope, libraries::Library, traffic::Traffic},
+    incidents::{incident::Scope, libraries::Library, settings::Setting, traffic::Traffic},
 };
-use crate::analysis::stats::{Group, GroupEventKind, Member};
+use crate::analysis::stats::{
+    Group, GroupAnalysis, GroupEventKind, GroupKind, Member, history::Absence,
+};
 use crate::protocol::event::SECOND;
 use crate::protocol::schema::error_codes::*;
 
 /// Members learn of a rebalance with their next heartbeat, by default within 5 s.
 pub(super) const AFTERMATH: i64 = 5 * SECOND;
+
+/// A new member waits one heartbeat for others to revoke its partitions, and one to receive them.
+pub(super) const MIN_SETTLED: i64 = 2 * AFTERMATH;
 
 /// The errors that rebalances cause.
 const MEMBERSHIP_ERRORS: [i16; 7] = [
@@ -59,18 +64,78 @@ pub(super) fn library<'m>(
     traffic.library(requests.map(|(connection, _)| connection))
 }
 
-/// The group's exchanges in `period` that a rebalance made fail or left unanswered.
-pub(super) fn disrupted(
+/// `lead` and the setting of the session timeout, which only a classic member chooses itself.
+pub(super) fn session_timeout_setting(
+    lead: &str,
+    kind: Option<GroupKind>,
+    library: Library,
+) -> String {
+    match kind {
+        Some(GroupKind::Classic) => library.mention(lead, Setting::SessionTimeout),
+        Some(kind) => format!(
+            "{lead}the broker's group.{}.session.timeout.ms",
+            kind.name()
+        ),
+        None => format!("{lead}the session timeout"),
+    }
+}
+
+/// Mentions the instance id only to the kinds of group that are known to have static members.
+pub(super) fn static_membership(lead: &str, kind: Option<GroupKind>, library: Library) -> String {
+    match kind {
+        Some(GroupKind::Classic | GroupKind::Consumer) => {
+            library.mention(lead, Setting::InstanceId)
+        }
+        _ => String::new(),
+    }
+}
+
+/// The assumption that a member sent its coordinator nothing in `period` beyond what was captured.
+pub(super) fn silence(
     traffic: &Traffic<'_>,
-    group: &Group,
-    period: RangeInclusive<i64>,
+    member: &Member,
+    period: Range<i64>,
+) -> Option<Absence> {
+    let connection = traffic.index.connection(member.last_request?.0)?;
+    Some(Absence {
+        period,
+        client: Some(connection.client.addr),
+        server: Some(connection.server),
+    })
+}
+
+/// The exchanges in `periods` that start a rebalance, or that one disrupted.
+pub(super) fn consequences(
+    traffic: &Traffic<'_>,
+    analysis: &GroupAnalysis<'_>,
+    periods: impl IntoIterator<Item = Range<i64>>,
 ) -> Vec<u32> {
+    let mut periods = Vec::from_iter(periods);
+    periods.sort_by_key(|period| period.start);
+    periods.dedup_by(|later, earlier| {
+        let overlaps = later.start <= earlier.end;
+        if overlaps {
+            earlier.end = earlier.end.max(later.end);
+        }
+        overlaps
+    });
+    let is_within = |time: i64| {
+        let period = periods.get(periods.partition_point(|period| period.end <= time));
+        period.is_some_and(|period| period.contains(&time))
+    };
+    let triggers = analysis.rebalances.iter().filter(|of| is_within(of.time));
+    let disrupted = (periods.iter()).flat_map(|period| disrupted(traffic, analysis.group, period));
+    triggers.map(|of| of.n).chain(disrupted).collect()
+}
+
+/// The group's exchanges in `period` that a rebalance made fail or left unanswered.
+fn disrupted(traffic: &Traffic<'_>, group: &Group, period: &Range<i64>) -> Vec<u32> {
     let start = group
         .events
-        .partition_point(|event| event.time < *period.start());
+        .partition_point(|event| event.time < period.start);
     let events = group.events.iter().skip(start);
     let mut numbers = Vec::new();
-    for event in events.take_while(|event| event.time <= *period.end()) {
+    for event in events.take_while(|event| event.time < period.end) {
         match event.what {
             GroupEventKind::Asked { .. } => numbers.push(event.n),
             GroupEventKind::Failed(failure) if MEMBERSHIP_ERRORS.contains(&failure.code) => {

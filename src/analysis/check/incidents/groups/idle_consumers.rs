@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::evidence::{AFTERMATH, occurrence, scope};
+use super::evidence::{AFTERMATH, MIN_SETTLED, occurrence, scope};
 use crate::analysis::check::incidents::{
     incident::Incident,
     kind::IncidentKind,
@@ -11,9 +11,6 @@ use crate::analysis::check::incidents::{
 };
 use crate::analysis::stats::{Event, Group, GroupEventKind, GroupKind};
 use crate::protocol::event::{MILLISECOND, counted};
-
-/// A new member waits one heartbeat for others to revoke its partitions, and one to receive them.
-const MIN_IDLE: i64 = 2 * AFTERMATH;
 
 pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let groups = traffic.groups().iter();
@@ -39,26 +36,13 @@ fn incident(traffic: &Traffic<'_>, group: &Group) -> Option<Incident> {
         .saturating_sub(AFTERMATH);
     let events = group.events.iter().take_while(|it| it.time <= end);
     for (at, event) in events.filter_map(|it| Some((it.member?, it))) {
-        let n_partitions = match &event.what {
-            GroupEventKind::AssignedNothing { .. } => 0,
-            GroupEventKind::Assigned {
-                assignment: Some(topics),
-                ..
-            }
-            | GroupEventKind::Joined {
-                assignment: Some(topics),
-                ..
-            }
-            | GroupEventKind::Moved {
-                assignment: Some(topics),
-                ..
-            } => topics.iter().map(|topic| topic.partitions.len()).sum(),
-            GroupEventKind::Left { .. } | GroupEventKind::Gone { .. } => {
-                owned.remove(&at);
-                continue;
-            }
-            _ => continue,
+        if let GroupEventKind::Left { .. } | GroupEventKind::Gone { .. } = event.what {
+            owned.remove(&at);
+        }
+        let Some(topics) = event.assignment() else {
+            continue;
         };
+        let n_partitions = topics.iter().map(|topic| topic.partitions.len()).sum();
         if owned
             .get(&at)
             .is_none_or(|&(before, _)| before != n_partitions)
@@ -70,7 +54,7 @@ fn incident(traffic: &Traffic<'_>, group: &Group) -> Option<Incident> {
     let idle = owned.iter().filter_map(|(&at, &(n, event))| {
         let member = group.members.get(at)?;
         let time = member.last.saturating_sub(event.time);
-        (n == 0 && time >= MIN_IDLE).then_some((member, event.n, time))
+        (n == 0 && time >= MIN_SETTLED).then_some((member, event.n, time))
     });
     let idle = Vec::from_iter(idle);
     let longest = idle

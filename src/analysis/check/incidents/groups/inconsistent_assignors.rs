@@ -5,9 +5,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::analysis::check::{
     findings::occurrence_at,
-    incidents::{incident::Incident, kind::IncidentKind, phrases::list, traffic::Traffic},
+    incidents::{
+        incident::Incident,
+        kind::IncidentKind,
+        phrases::list,
+        requests::wording::{clients, quoted, times},
+        traffic::Traffic,
+    },
 };
-use crate::protocol::event::counted;
 use crate::protocol::schema::{ApiKey, error_codes::*};
 use crate::source::session::Exchange;
 
@@ -52,24 +57,36 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
                 None => (list(&refusals.assignors), protocols.next_back()),
             };
         let exchanges = &refusals.exchanges;
-        let clients =
-            BTreeSet::from_iter(exchanges.iter().map(|it| traffic.client(it).to_string()));
+        let is_unsupported =
+            |it: &&Exchange| traffic.index.errors(it).contains(&UNSUPPORTED_ASSIGNOR);
+        let (reason, advice) = match exchanges.iter().find(is_unsupported) {
+            Some(refused) => {
+                let response = traffic.response(refused).unwrap_or_default();
+                (
+                    "which the broker does not have".to_owned()
+                        + &quoted(response.text("ErrorMessage")),
+                    "set group.remote.assignor to one of the broker's group.consumer.assignors, or \
+                     leave it unset",
+                )
+            }
+            None => (
+                uses.map_or("which the group does not support".to_owned(), |uses| {
+                    format!("while the group uses {uses}")
+                }),
+                "give every member an assignor that all others have, under the same name, or use \
+                 separate groups for different libraries and applications",
+            ),
+        };
         let mut scope = traffic.scope(exchanges);
         scope.groups.insert(group.id.to_string());
         let evidence = exchanges.iter().map(occurrence_at).collect();
         incidents.push(Incident {
             summary: format!(
-                "{} was refused {} with {offers}, {}",
-                list(clients),
-                counted(exchanges.len(), "time"),
-                uses.map_or("which the group does not support".to_owned(), |uses| {
-                    format!("while the group uses {uses}")
-                }),
+                "{} could not join: it was refused {} with {offers}, {reason}",
+                clients(exchanges.iter().map(|it| traffic.client(it))),
+                times(exchanges.len()),
             ),
-            advice:
-                "give every member an assignor that all others have, under the same name, or use \
-                     separate groups for different libraries and applications"
-                    .to_owned(),
+            advice: advice.to_owned(),
             scope,
             figures: vec![("failed_requests", exchanges.len() as i64)],
             ..Incident::new(

@@ -2,25 +2,19 @@
 
 use std::collections::BTreeSet;
 
-use super::evidence::{AFTERMATH, disrupted, library, occurrence, scope};
+use super::evidence::{AFTERMATH, consequences, library, occurrence, scope, silence};
 use crate::analysis::check::incidents::{
     incident::Incident,
     kind::IncidentKind,
     phrases::{alternatives, duration, list},
+    requests::wording::times,
     settings::Setting,
     traffic::Traffic,
 };
 use crate::analysis::stats::{GroupAnalysis, Member, PollTimeout, PollTimeoutSign};
-use crate::protocol::event::{MILLISECOND, counted};
+use crate::protocol::event::MILLISECOND;
 
-pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
-    let groups = traffic.groups().iter().map(GroupAnalysis::of);
-    groups
-        .filter_map(|analysis| incident(traffic, &analysis))
-        .collect()
-}
-
-fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> Option<Incident> {
+pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> Option<Incident> {
     let (group, timeouts) = (analysis.group, &analysis.poll_timeouts);
     let (first, last) = timeouts.first().zip(timeouts.last())?;
     let members = timeouts
@@ -49,7 +43,7 @@ fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> Option<Incid
             " ({})",
             duration(ms.saturating_mul(MILLISECOND))
         )),
-        counted(timeouts.len(), "time"),
+        times(timeouts.len()),
     );
     if let Some(absence) = absence {
         summary += &format!(", rejoining up to {} later", duration(absence));
@@ -65,13 +59,15 @@ fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> Option<Incid
         .time
         .saturating_add(absence.unwrap_or(0))
         .saturating_add(AFTERMATH);
-    let period = first.time..=end;
-    let rebalances = analysis
-        .rebalances
-        .iter()
-        .filter(|of| period.contains(&of.time));
-    let mut explained_exchanges: Vec<u32> = rebalances.map(|of| of.n).collect();
-    explained_exchanges.extend(disrupted(traffic, group, period));
+    let explained_exchanges = consequences(traffic, analysis, std::iter::once(first.time..end));
+    // An inferred timeout rests on a poll interval without a commit or a join.
+    let absences = timeouts.iter().filter(|_| !is_stated).filter_map(|of| {
+        let member = group.members.get(of.member)?;
+        let start = of
+            .time
+            .saturating_sub(of.interval_ms?.saturating_mul(MILLISECOND));
+        silence(traffic, member, start.max(member.first)..of.time)
+    });
     let evidence = timeouts.iter();
     let evidence = evidence.filter_map(|of| occurrence(traffic, of.n, detail(analysis, of)));
     let subject = format!("group {}", group.id);
@@ -87,6 +83,7 @@ fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> Option<Incid
             .into_iter()
             .filter_map(|(name, value)| Some((name, value?)))
             .collect(),
+        absences: absences.collect(),
         explained_exchanges,
         ..Incident::new(IncidentKind::PollTimeout, subject, evidence.collect())
     })

@@ -1,28 +1,25 @@
 //! `rebalance-loop`: a group keeps rebalancing without becoming stable.
 
-use super::evidence::{AFTERMATH, disrupted, library, occurrence, scope};
+use super::evidence::{
+    AFTERMATH, consequences, library, occurrence, scope, session_timeout_setting, static_membership,
+};
 use crate::analysis::check::incidents::{
     incident::Incident,
     kind::IncidentKind,
     libraries::Library,
     phrases::{alternatives, duration},
+    requests::wording::times,
     settings::Setting,
     traffic::Traffic,
 };
 use crate::analysis::stats::{GroupAnalysis, GroupKind, Rebalance, Trigger};
 use crate::protocol::event::{MILLISECOND, counted};
+use crate::protocol::schema::error_codes::FENCED_INSTANCE_ID;
 
 /// Causes named in the summary.
 const MAX_NAMED_CAUSES: usize = 2;
 
-pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
-    let groups = traffic.groups().iter().map(GroupAnalysis::of);
-    groups
-        .filter_map(|analysis| incident(traffic, &analysis))
-        .collect()
-}
-
-fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> Option<Incident> {
+pub(super) fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> Option<Incident> {
     let group = analysis.group;
     let loops = analysis.loops.iter();
     let loops = loops.filter_map(|range| analysis.rebalances.get(range.clone()));
@@ -33,7 +30,7 @@ fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> Option<Incid
     let causes = analysis.count_causes(&rebalances);
     let named = causes.iter().take(MAX_NAMED_CAUSES);
     let named: Vec<String> = named
-        .map(|(cause, n)| format!("{cause} ({})", counted(*n, "time")))
+        .map(|(cause, n)| format!("{cause} ({})", times(*n)))
         .collect();
     let mut summary = format!(
         "{} in {}",
@@ -60,7 +57,11 @@ fn incident(traffic: &Traffic<'_>, analysis: &GroupAnalysis<'_>) -> Option<Incid
             ("duration_ms", span / MILLISECOND),
             ("unowned_partitions", n_unowned as i64),
         ],
-        explained_exchanges: disrupted(traffic, group, first.time..=end.saturating_add(AFTERMATH)),
+        explained_exchanges: consequences(
+            traffic,
+            analysis,
+            std::iter::once(first.time..end.saturating_add(AFTERMATH)),
+        ),
         ..Incident::new(IncidentKind::RebalanceLoop, subject, evidence.collect())
     })
 }
@@ -85,16 +86,6 @@ fn restarts(kind: Option<GroupKind>, library: Library) -> String {
         + &static_membership(lead, kind, library)
 }
 
-/// Mentions the instance id only to the kinds of group that are known to have static members.
-fn static_membership(lead: &str, kind: Option<GroupKind>, library: Library) -> String {
-    match kind {
-        Some(GroupKind::Classic | GroupKind::Consumer) => {
-            library.mention(lead, Setting::InstanceId)
-        }
-        _ => String::new(),
-    }
-}
-
 fn remedy(trigger: &Trigger, kind: Option<GroupKind>, library: Library) -> Option<String> {
     Some(match trigger {
         Trigger::Joined | Trigger::Restarted | Trigger::SecondRound => return None,
@@ -104,26 +95,20 @@ fn remedy(trigger: &Trigger, kind: Option<GroupKind>, library: Library) -> Optio
             "do less work between polls",
         ]),
         Trigger::SessionExpired => alternatives(&[
-            "look for crashes, long pauses or network faults in the consumer",
-            &match kind {
-                Some(GroupKind::Classic) => library.mention("raise ", Setting::SessionTimeout),
-                Some(GroupKind::Consumer) => {
-                    "raise the broker's group.consumer.session.timeout.ms".to_owned()
-                }
-                Some(GroupKind::Share) => {
-                    "raise the broker's group.share.session.timeout.ms".to_owned()
-                }
-                Some(GroupKind::Streams) => {
-                    "raise the broker's group.streams.session.timeout.ms".to_owned()
-                }
-                None => "raise the session timeout".to_owned(),
-            },
+            "find out why the consumer stops without leaving",
+            &session_timeout_setting("if it only pauses, raise ", kind, library),
         ]),
+        Trigger::Rejected {
+            code: FENCED_INSTANCE_ID,
+            ..
+        } => {
+            "give each process its own instance id".to_owned()
+                + &static_membership(" with ", kind, library)
+        }
         Trigger::Rejected { .. } => {
             "look in the coordinator's log for why it drops members or starts generations without \
              them"
                 .to_owned()
-                + &static_membership(", and check that no two members share ", kind, library)
         }
         Trigger::SubscriptionChanged | Trigger::MetadataChanged => {
             "subscribe once rather than repeatedly, and narrow any pattern that matches \

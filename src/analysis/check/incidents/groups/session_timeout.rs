@@ -1,26 +1,26 @@
 //! `session-timeout`: a member that is still running is evicted because it sent nothing for longer
 //! than its session timeout.
 
-use std::{
-    cell::LazyCell,
-    collections::{BTreeMap, BTreeSet},
-};
+use std::collections::{BTreeMap, BTreeSet};
 
-use super::evidence::{AFTERMATH, disrupted, library, occurrence, scope};
+use super::evidence::{
+    AFTERMATH, consequences, library, occurrence, scope, session_timeout_setting, silence,
+};
 use crate::analysis::check::incidents::{
     incident::Incident,
     kind::IncidentKind,
+    libraries::Library,
     phrases::{alternatives, duration, list},
-    settings::Setting,
+    requests::wording::times,
     traffic::Traffic,
 };
-use crate::analysis::stats::{Group, GroupAnalysis, GroupEventKind, Member};
-use crate::protocol::event::{MILLISECOND, SECOND, counted};
+use crate::analysis::stats::{GroupAnalysis, GroupEventKind, Member};
+use crate::protocol::event::{MILLISECOND, SECOND};
 
 /// Stands for the timeout of a member whose join was not captured: `group.min.session.timeout.ms`.
 const MIN_SESSION_TIMEOUT: i64 = 6 * SECOND;
 
-struct Eviction<'g> {
+pub(super) struct Eviction<'g> {
     member: &'g Member,
     /// The exchange that shows it.
     n: u32,
@@ -28,17 +28,13 @@ struct Eviction<'g> {
     time: i64,
 }
 
-pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
-    let groups = traffic.groups().iter();
-    groups
-        .filter_map(|group| incident(traffic, group))
-        .collect()
-}
-
-/// The evictions by member index. A member that closed its connection has stopped, perhaps on
-/// purpose: static members and Kafka Streams do not leave their group.
-fn evictions<'g>(traffic: &Traffic<'_>, group: &'g Group) -> BTreeMap<usize, Eviction<'g>> {
-    let has_loops = LazyCell::new(|| !GroupAnalysis::of(group).loops.is_empty());
+/// The evictions by member index, apart from poll timeouts. A member that closed its connection has
+/// stopped.
+pub(super) fn evictions<'g>(
+    traffic: &Traffic<'_>,
+    analysis: &GroupAnalysis<'g>,
+) -> BTreeMap<usize, Eviction<'g>> {
+    let group = analysis.group;
     let gone = group.events.iter().filter_map(|event| {
         let GroupEventKind::Gone {
             since,
@@ -57,7 +53,7 @@ fn evictions<'g>(traffic: &Traffic<'_>, group: &'g Group) -> BTreeMap<usize, Evi
             .last_exchange()
             .is_some_and(|it| it.time() > event.time);
         let is_open = close.is_none_or(|time| time > event.time);
-        let is_running = (is_used_again || is_open && !*has_loops)
+        let is_running = (is_used_again || is_open && analysis.loops.is_empty())
             && traffic.index.exchange(n as usize)?.response.is_some();
         is_running.then_some((event.member?, event.n, since..event.time))
     });
@@ -79,7 +75,11 @@ fn evictions<'g>(traffic: &Traffic<'_>, group: &'g Group) -> BTreeMap<usize, Evi
         };
         (eviction.silence() >= timeout.unwrap_or(MIN_SESSION_TIMEOUT)).then_some((at, eviction))
     });
-    evictions.collect()
+    let mut evictions = BTreeMap::from_iter(evictions);
+    for timeout in &analysis.poll_timeouts {
+        evictions.remove(&timeout.member);
+    }
+    evictions
 }
 
 impl Eviction<'_> {
@@ -88,33 +88,20 @@ impl Eviction<'_> {
     }
 }
 
-fn incident(traffic: &Traffic<'_>, group: &Group) -> Option<Incident> {
-    let mut evictions = evictions(traffic, group);
-    if evictions.is_empty() {
-        return None;
-    }
-    let analysis = GroupAnalysis::of(group);
-    for timeout in &analysis.poll_timeouts {
-        evictions.remove(&timeout.member);
-    }
+pub(super) fn incident(
+    traffic: &Traffic<'_>,
+    analysis: &GroupAnalysis<'_>,
+    evictions: &BTreeMap<usize, Eviction<'_>>,
+) -> Option<Incident> {
+    let group = analysis.group;
     let members = || evictions.values().map(|it| it.member);
     let longest = evictions.values().map(Eviction::silence).max()?;
     let timeout_ms = members().filter_map(|it| it.session_timeout_ms).min();
     let timeout = timeout_ms.map(|ms| format!(" of {}", duration(ms.saturating_mul(MILLISECOND))));
-    let mut explained_exchanges = Vec::new();
-    for it in evictions.values() {
-        let period = it.silent_since..=it.time.saturating_add(AFTERMATH);
-        let first = analysis
-            .rebalances
-            .partition_point(|of| of.time < it.silent_since);
-        let rebalances = analysis.rebalances.iter().skip(first);
-        explained_exchanges.extend(
-            rebalances
-                .take_while(|of| period.contains(&of.time))
-                .map(|of| of.n),
-        );
-        explained_exchanges.extend(disrupted(traffic, group, period));
-    }
+    let periods = (evictions.values()).map(|it| it.silent_since..it.time.saturating_add(AFTERMATH));
+    let absences = evictions.values();
+    let absences = absences.filter_map(|it| silence(traffic, it.member, it.silent_since..it.time));
+    let library = library(traffic, members());
     let evidence = evictions.iter().filter_map(|(&at, it)| {
         let (name, silence) = (analysis.member_name(at), duration(it.silence()));
         occurrence(
@@ -130,26 +117,36 @@ fn incident(traffic: &Traffic<'_>, group: &Group) -> Option<Incident> {
     ];
     Some(Incident {
         summary: format!(
-            "{} sent no heartbeat for up to {}, longer than the session timeout{}, and was evicted {}",
+            "{} was evicted {}, after sending no heartbeat for up to {}, longer than the session timeout{}",
             list(BTreeSet::from_iter(members().map(Member::client))),
+            times(evictions.len()),
             duration(longest),
             timeout.unwrap_or_default(),
-            counted(evictions.len(), "time"),
         ),
         advice: alternatives(&[
-            "find what stops its heartbeats, such as a slow handler on the heartbeat's thread, a \
-             garbage collection or a CPU limit",
-            &library(traffic, members()).mention("raise ", Setting::SessionTimeout),
+            remedy(library),
+            &session_timeout_setting("raise ", group.kind, library),
         ]),
         scope: scope(group, members()),
         figures: (figures.into_iter())
             .filter_map(|(name, value)| Some((name, value?)))
             .collect(),
-        explained_exchanges,
+        absences: absences.collect(),
+        explained_exchanges: consequences(traffic, analysis, periods),
         ..Incident::new(
             IncidentKind::SessionTimeout,
             format!("group {}", group.id),
             evidence.collect(),
         )
     })
+}
+
+/// What stops heartbeats depends on where the library sends them from.
+fn remedy(library: Library) -> &'static str {
+    match library {
+        Library::KafkaJs => "call heartbeat() during slow handlers",
+        Library::Aiokafka => "keep blocking work off the event loop, which sends the heartbeats",
+        Library::Other | Library::Unknown => "keep slow work off the thread that sends heartbeats",
+        _ => "find what pauses the whole process, since heartbeats do not wait for the handler",
+    }
 }

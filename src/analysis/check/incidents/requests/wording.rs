@@ -45,7 +45,7 @@ pub(super) fn api_name(exchange: &Exchange) -> &'static str {
 }
 
 /// The error table's advice for a code, as a clause.
-pub(super) fn general_advice(code: i16) -> String {
+pub(crate) fn general_advice(code: i16) -> String {
     let sentence = ErrorCode(code).advice().unwrap_or("Check the broker's log");
     let mut chars = sentence.trim_end_matches('.').chars();
     let first = chars.next().map(|first| first.to_ascii_lowercase());
@@ -61,7 +61,7 @@ pub(super) fn epoch_advice(library: Library) -> String {
 }
 
 /// Quotes a broker's error message for the end of a summary, shortened if it is long.
-pub(super) fn quoted(message: Option<&str>) -> String {
+pub(crate) fn quoted(message: Option<&str>) -> String {
     const MAX_CHARS: usize = 120;
     let Some(message) = message else {
         return String::new();

@@ -1,0 +1,116 @@
+//! `non-member-commits`: a consumer that never joined commits under the id of an active group. A
+//! coordinator accepts a commit without a generation only while the group is empty.
+
+use std::collections::{BTreeMap, HashMap, HashSet};
+
+use crate::analysis::check::{
+    findings::occurrence_at,
+    incidents::{
+        incident::Incident,
+        kind::IncidentKind,
+        phrases::duration,
+        requests::wording::clients,
+        settings::Setting,
+        traffic::{ClientKey, Traffic},
+    },
+};
+use crate::protocol::event::{MILLISECOND, SECOND, counted};
+use crate::protocol::schema::{ApiKey, error_codes::UNKNOWN_MEMBER_ID};
+use crate::source::session::Exchange;
+
+/// Only a member sends these.
+const MEMBERSHIP_APIS: [ApiKey; 6] = [
+    ApiKey::JOIN_GROUP,
+    ApiKey::SYNC_GROUP,
+    ApiKey::HEARTBEAT,
+    ApiKey::LEAVE_GROUP,
+    ApiKey::CONSUMER_GROUP_HEARTBEAT,
+    ApiKey::STREAMS_GROUP_HEARTBEAT,
+];
+
+/// An evicted member stops fetching within this time: twice `fetch.max.wait.ms`.
+const LAST_FETCH: i64 = SECOND;
+
+/// The refused commits of each client, by group id.
+type Refusals<'a> = BTreeMap<String, BTreeMap<ClientKey<'a>, Vec<Exchange>>>;
+
+pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
+    let refusals = refusals(traffic);
+    if refusals.is_empty() {
+        return Vec::new();
+    }
+    let (mut member_connections, mut member_clients) = (HashSet::new(), HashSet::new());
+    for exchange in MEMBERSHIP_APIS.iter().flat_map(|&api| traffic.of_api(api)) {
+        member_connections.insert(exchange.connection);
+        member_clients.insert(traffic.client(&exchange));
+    }
+    let fetches = traffic.of_api(ApiKey::FETCH);
+    let last_fetches: HashMap<ClientKey<'_>, i64> =
+        fetches.map(|it| (traffic.client(&it), it.time())).collect();
+    // An evicted member also commits without a generation, but it stops reading and then rejoins.
+    // The fetches of a client id that members use too may be theirs, so its refusals must last.
+    let is_outsider = |(client, commits): &(ClientKey<'_>, Vec<Exchange>)| {
+        let Some((first, last)) = commits.first().zip(commits.last()) else {
+            return false;
+        };
+        let reads_on = |time: &i64| time - first.time() > LAST_FETCH;
+        last_fetches.get(client).is_some_and(reads_on)
+            && !(commits.iter()).any(|it| member_connections.contains(&it.connection))
+            && (!member_clients.contains(client) || last.time() - first.time() > LAST_FETCH)
+    };
+    let incidents = refusals.into_iter().filter_map(|(group, by_client)| {
+        let outsiders = by_client.into_iter().filter(is_outsider);
+        let commits = Vec::from_iter(outsiders.flat_map(|(_, commits)| commits));
+        incident(traffic, group, &commits)
+    });
+    incidents.collect()
+}
+
+fn refusals<'a>(traffic: &Traffic<'a>) -> Refusals<'a> {
+    let mut refusals = Refusals::new();
+    let commits = traffic.of_api(ApiKey::OFFSET_COMMIT);
+    for commit in commits.filter(|it| traffic.index.errors(it).contains(&UNKNOWN_MEMBER_ID)) {
+        if let Some(request) = traffic.request(&commit)
+            && let Some(group) = request.text("GroupId")
+            && (request.int("GenerationIdOrMemberEpoch")).is_none_or(|generation| generation < 0)
+        {
+            let by_client = refusals.entry(group.to_owned()).or_default();
+            (by_client.entry(traffic.client(&commit)).or_default()).push(commit);
+        }
+    }
+    refusals
+}
+
+fn incident(traffic: &Traffic<'_>, group: String, commits: &[Exchange]) -> Option<Incident> {
+    let times = || commits.iter().map(Exchange::time);
+    let span = times().max()? - times().min()?;
+    let library = traffic.library(commits.iter().map(|it| it.connection));
+    let subject = format!("group {group}");
+    let mut scope = traffic.scope(commits);
+    scope.groups.insert(group);
+    let over = (span > 0).then(|| format!(" in {}", duration(span)));
+    Some(Incident {
+        summary: format!(
+            "{} committed offsets without joining the group, which has active members. The \
+             coordinator refused {}{} with UNKNOWN_MEMBER_ID, so that progress is not saved",
+            clients(commits.iter().map(|it| traffic.client(it))),
+            counted(commits.len(), "commit"),
+            over.unwrap_or_default(),
+        ),
+        advice: format!(
+            "give a consumer that assigns its own partitions its own group{}, or let it subscribe \
+             and join this one",
+            library.mention(" with ", Setting::GroupId),
+        ),
+        scope,
+        figures: vec![
+            ("failed_requests", commits.len() as i64),
+            ("duration_ms", span / MILLISECOND),
+        ],
+        ..Incident::new(
+            IncidentKind::NonMemberCommits,
+            subject,
+            commits.iter().map(occurrence_at).collect(),
+        )
+    })
+}

@@ -1,0 +1,177 @@
+//! `rebalance-wait`: a rebalance or an assignment waits for one member for a lasting time.
+
+use std::collections::HashSet;
+
+use super::evidence::{
+    AFTERMATH, consequences, library, occurrence, scope, session_timeout_setting, silence,
+    static_membership,
+};
+use crate::analysis::check::incidents::{
+    incident::Incident,
+    kind::IncidentKind,
+    libraries::Library,
+    phrases::{alternatives, duration},
+    settings::Setting,
+    traffic::Traffic,
+};
+use crate::analysis::stats::{
+    GroupAnalysis, GroupKind, Holdup, Member, MemberWait, allowed_wait,
+    history::{Absence, Subject},
+};
+use crate::protocol::event::MILLISECOND;
+use crate::protocol::schema::error_codes::*;
+
+/// Reports the longest wait and counts the others. Those for a member that has a poll timeout, is
+/// among the `evicted` or dies in a loop are left to those findings.
+pub(super) fn incident(
+    traffic: &Traffic<'_>,
+    analysis: &GroupAnalysis<'_>,
+    evicted: impl Iterator<Item = usize>,
+) -> Option<Incident> {
+    let group = analysis.group;
+    let timed_out = analysis.poll_timeouts.iter().map(|timeout| timeout.member);
+    let timed_out: HashSet<usize> = timed_out.chain(evicted).collect();
+    let mut waits = analysis.waits(traffic.index);
+    waits.retain(|wait| {
+        let is_silence = matches!(wait.holdup, Holdup::Session | Holdup::Takeover);
+        let member = wait.member.and_then(|at| group.members.get(at));
+        let has_moved = member.is_some_and(|member| has_lost_coordinator(traffic, member));
+        let is_explained = wait.member.is_some_and(|at| timed_out.contains(&at))
+            || (is_silence && (has_moved || analysis.is_in_loop(wait.period.end)));
+        !is_explained && !is_overdue(traffic, wait)
+    });
+    let longest = waits.iter().max_by_key(|wait| wait.duration())?;
+    let member = longest.member.and_then(|at| group.members.get(at));
+    let mut summary = describe(analysis, longest);
+    if waits.len() > 1 {
+        summary += &format!(". This is the longest of {} waits", waits.len());
+    }
+    let library = match member.filter(|member| member.last_request.is_some()) {
+        Some(member) => library(traffic, [member]),
+        None => library(traffic, &group.members),
+    };
+    let evidence = waits.iter();
+    let evidence = evidence.filter_map(|it| occurrence(traffic, it.n, describe(analysis, it)));
+    let periods = (waits.iter()).map(|it| it.period.start..it.period.end.saturating_add(AFTERMATH));
+    let figures = [
+        ("waits", Some(waits.len() as i64)),
+        ("longest_ms", Some(longest.duration() / MILLISECOND)),
+        (
+            "session_timeout_ms",
+            member.and_then(|it| it.session_timeout_ms),
+        ),
+    ];
+    let incident = Incident {
+        summary,
+        advice: advice(&longest.holdup, group.kind, library),
+        scope: scope(group, &group.members),
+        figures: (figures.into_iter())
+            .filter_map(|(name, value)| Some((name, value?)))
+            .collect(),
+        absences: Vec::from_iter(absence(traffic, longest, member)),
+        explained_exchanges: consequences(traffic, analysis, periods),
+        ..Incident::new(
+            IncidentKind::RebalanceWait,
+            format!("group {}", group.id),
+            evidence.collect(),
+        )
+    };
+    let subjects = [Subject::Group(group.id.clone())];
+    Some(incident.after_last_change(traffic, &subjects, longest.period.start))
+}
+
+/// Whether a member's last request found its coordinator moving. It has not stopped then, and what
+/// follows belongs to that broker's restart or failure.
+fn has_lost_coordinator(traffic: &Traffic<'_>, member: &Member) -> bool {
+    let last = (member.last_request).and_then(|(_, n)| traffic.index.exchange(n as usize));
+    let is_move = |code: &i16| {
+        matches!(
+            *code,
+            NOT_COORDINATOR | COORDINATOR_NOT_AVAILABLE | COORDINATOR_LOAD_IN_PROGRESS
+        )
+    };
+    last.is_some_and(|last| traffic.index.errors(&last).iter().any(is_move))
+}
+
+/// Whether a JoinGroup has outlasted its rebalance timeout, so that the coordinator is at fault.
+fn is_overdue(traffic: &Traffic<'_>, wait: &MemberWait) -> bool {
+    let request = traffic.index.exchange(wait.n as usize);
+    let pending = request.filter(|it| it.response.is_none());
+    pending.is_some_and(|it| wait.duration() > allowed_wait(traffic.session, traffic.index, &it))
+}
+
+/// What a wait assumes did not happen. A late response shows its wait by itself.
+fn absence(traffic: &Traffic<'_>, wait: &MemberWait, member: Option<&Member>) -> Option<Absence> {
+    let request = traffic.index.exchange(wait.n as usize)?;
+    match wait.holdup {
+        _ if request.response.is_none() => Some(Absence {
+            period: wait.period.clone(),
+            client: Some(traffic.index.connection(request.connection)?.client.addr),
+            server: Some(request.server()),
+        }),
+        // A leave would have come in place of the next heartbeat.
+        Holdup::Session => {
+            let last = member?.last.min(wait.period.start);
+            silence(traffic, member?, last..last.saturating_add(AFTERMATH))
+        }
+        Holdup::Takeover | Holdup::Revocation => silence(traffic, member?, wait.period.clone()),
+        Holdup::Rejoin | Holdup::Sync | Holdup::Unseen | Holdup::Topics(_) => None,
+    }
+}
+
+fn describe(analysis: &GroupAnalysis<'_>, wait: &MemberWait) -> String {
+    let name = wait.member.map_or("", |at| analysis.member_name(at));
+    let member = wait.member.and_then(|at| analysis.group.members.get(at));
+    let at_least = if wait.is_over { "" } else { "at least " };
+    let time = format!("{at_least}{}", duration(wait.duration()));
+    let session = || {
+        let timeout = member.and_then(|member| member.session_timeout_ms);
+        let timeout = timeout.map(|ms| format!(" ({})", duration(ms.saturating_mul(MILLISECOND))));
+        format!(
+            "the session timeout{} of {name}, which stopped without leaving the group",
+            timeout.unwrap_or_default()
+        )
+    };
+    match &wait.holdup {
+        Holdup::Session => format!("a rebalance waited {time} for {}", session()),
+        Holdup::Takeover => format!(
+            "partitions went unread for {time}, until {}, had passed",
+            session()
+        ),
+        Holdup::Rejoin => format!("a rebalance waited {time} for {name} to rejoin"),
+        Holdup::Sync => {
+            format!("a rebalance waited {time} for the assignment from its leader, {name}")
+        }
+        Holdup::Revocation => format!("partitions waited {time} for {name} to give them up"),
+        Holdup::Unseen => {
+            format!("a rebalance waited {time} for a member whose requests are not in the capture")
+        }
+        Holdup::Topics(status) => {
+            format!("{name} was assigned no tasks for {time}; the coordinator says \"{status}\"")
+        }
+    }
+}
+
+fn advice(holdup: &Holdup, kind: Option<GroupKind>, library: Library) -> String {
+    match holdup {
+        Holdup::Session | Holdup::Takeover => alternatives(&[
+            "close the consumer before its process ends so that it leaves the group",
+            &static_membership("let its successor take its place with ", kind, library),
+            &session_timeout_setting("lower ", kind, library),
+        ]),
+        Holdup::Rejoin | Holdup::Revocation => format!(
+            "shorten that member's work between polls and in its rebalance callback, as it gives \
+             up its partitions only afterwards{}",
+            library.mention("; lower ", Setting::MaxPollRecords),
+        ),
+        Holdup::Sync => "find what delays the leader between JoinGroup and SyncGroup, where it \
+                         fetches the topics' metadata and runs the assignor"
+            .to_owned(),
+        Holdup::Unseen => "capture at the coordinator, or read its log, to find the member that \
+                           was slow to rejoin or did not leave"
+            .to_owned(),
+        Holdup::Topics(_) => "create the topics that the coordinator names, with the partitions \
+                              that the topology needs"
+            .to_owned(),
+    }
+}

@@ -1,0 +1,133 @@
+//! What each API does for an application, and which of its errors harm that.
+
+use crate::analysis::stats::Fields;
+use crate::protocol::explain::ErrorCode;
+use crate::protocol::schema::{ApiKey, error_codes::*};
+
+/// The FindCoordinator `KeyType` of a group.
+const GROUP_KEY: i64 = 0;
+
+/// The requests without which an application cannot work, and what each does.
+const OPERATIONS: [(ApiKey, &str); 16] = [
+    (ApiKey::FIND_COORDINATOR, "find the coordinator of"),
+    (ApiKey::JOIN_GROUP, "join"),
+    (ApiKey::SYNC_GROUP, "get its assignment in"),
+    (ApiKey::HEARTBEAT, "stay in"),
+    (ApiKey::CONSUMER_GROUP_HEARTBEAT, "take part in"),
+    (ApiKey::SHARE_GROUP_HEARTBEAT, "take part in"),
+    (ApiKey::STREAMS_GROUP_HEARTBEAT, "take part in"),
+    (ApiKey::OFFSET_FETCH, "read the offsets of"),
+    (ApiKey::OFFSET_COMMIT, "commit offsets to"),
+    (ApiKey::TXN_OFFSET_COMMIT, "commit offsets to"),
+    (ApiKey::FETCH, "fetch records"),
+    (ApiKey::SHARE_FETCH, "fetch records for"),
+    (ApiKey::LIST_OFFSETS, "look up offsets"),
+    (ApiKey::INIT_PRODUCER_ID, "get a producer id"),
+    (ApiKey::END_TXN, "end a transaction"),
+    (ApiKey::CREATE_TOPICS, "create a topic"),
+];
+
+/// What a request tries to do, such as `join group billing`.
+pub(super) fn describe(api: ApiKey, request: &Fields) -> String {
+    let Some((_, operation)) = OPERATIONS.iter().find(|(other, _)| *other == api) else {
+        return format!("complete {api}");
+    };
+    match (api, group(api, request)) {
+        (_, Some(group)) => format!("{operation} group {group}"),
+        (ApiKey::FIND_COORDINATOR, None) => format!("{operation} its transactions"),
+        _ => (*operation).to_owned(),
+    }
+}
+
+/// The first group that a request is about.
+pub(super) fn group(api: ApiKey, request: &Fields) -> Option<&str> {
+    if api == ApiKey::FIND_COORDINATOR {
+        let key = request
+            .text("Key")
+            .or(request.texts("CoordinatorKeys").next());
+        return key.filter(|_| request.int("KeyType").unwrap_or(GROUP_KEY) == GROUP_KEY);
+    }
+    let row = request.rows("Groups").next().unwrap_or(request);
+    row.text("GroupId")
+}
+
+/// Whether a code is a failure that harms the client and that no other detector judges.
+pub(super) fn is_failure(api: ApiKey, code: i16) -> bool {
+    match (api, code) {
+        (ApiKey::PRODUCE | ApiKey::GET_TELEMETRY_SUBSCRIPTIONS | ApiKey::PUSH_TELEMETRY, _) => {
+            false
+        }
+        (
+            ApiKey::METADATA | ApiKey::FETCH | ApiKey::SHARE_FETCH | ApiKey::LIST_OFFSETS,
+            UNKNOWN_TOPIC_OR_PARTITION | UNKNOWN_TOPIC_ID,
+        ) => false,
+        // These are steps of a protocol, or answers to a question.
+        (ApiKey::API_VERSIONS, UNSUPPORTED_VERSION)
+        | (ApiKey::OFFSET_FETCH, GROUP_ID_NOT_FOUND)
+        | (
+            _,
+            MEMBER_ID_REQUIRED
+            | REBALANCE_IN_PROGRESS
+            | CONCURRENT_TRANSACTIONS
+            | UNSTABLE_OFFSET_COMMIT
+            | TOPIC_ALREADY_EXISTS
+            | ELECTION_NOT_NEEDED
+            | REPLICA_NOT_AVAILABLE
+            | FETCH_SESSION_ID_NOT_FOUND,
+        ) => false,
+        // A refusal answers a read-only request too. A retriable error says that the cluster cannot.
+        _ if is_read_only_admin(api) => {
+            is_retriable(code) && !matches!(code, UNKNOWN_TOPIC_OR_PARTITION | UNKNOWN_TOPIC_ID)
+        }
+        _ => true,
+    }
+}
+
+/// Kafka names all of these after `Describe` or `List`. Consumers need ListOffsets.
+fn is_read_only_admin(api: ApiKey) -> bool {
+    let name = api.name().filter(|_| api != ApiKey::LIST_OFFSETS);
+    name.is_some_and(|name| name.contains("Describe") || name.starts_with("List"))
+}
+
+fn is_retriable(code: i16) -> bool {
+    ErrorCode(code).is_retriable() == Some(true)
+}
+
+/// Whether one failure stops an application, so that it is harm without any retry.
+pub(super) fn is_fatal(api: ApiKey, code: i16) -> bool {
+    // A client recovers from these with other requests, or the error has a detector of its own.
+    let is_judged_elsewhere = matches!(
+        code,
+        OFFSET_OUT_OF_RANGE
+            | ILLEGAL_GENERATION
+            | UNKNOWN_MEMBER_ID
+            | FENCED_MEMBER_EPOCH
+            | STALE_MEMBER_EPOCH
+            | INVALID_PRODUCER_EPOCH
+            | PRODUCER_FENCED
+            | TOPIC_AUTHORIZATION_FAILED
+            | GROUP_AUTHORIZATION_FAILED
+            | CLUSTER_AUTHORIZATION_FAILED
+            | TRANSACTIONAL_ID_AUTHORIZATION_FAILED
+    );
+    OPERATIONS.iter().any(|(other, _)| *other == api) && !is_retriable(code) && !is_judged_elsewhere
+}
+
+/// Whether a code sends the client to another broker.
+pub(super) fn is_redirect(code: i16) -> bool {
+    matches!(
+        code,
+        NOT_LEADER_OR_FOLLOWER | FENCED_LEADER_EPOCH | NOT_COORDINATOR | NOT_CONTROLLER
+    )
+}
+
+/// The older API that clients try when a broker refuses this one.
+pub(super) fn fallback(api: ApiKey) -> Option<ApiKey> {
+    match api {
+        ApiKey::CONSUMER_GROUP_HEARTBEAT => Some(ApiKey::JOIN_GROUP),
+        ApiKey::CONSUMER_GROUP_DESCRIBE => Some(ApiKey::DESCRIBE_GROUPS),
+        ApiKey::DESCRIBE_TOPIC_PARTITIONS | ApiKey::DESCRIBE_CLUSTER => Some(ApiKey::METADATA),
+        ApiKey::INCREMENTAL_ALTER_CONFIGS => Some(ApiKey::ALTER_CONFIGS),
+        _ => None,
+    }
+}
