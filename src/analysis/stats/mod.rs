@@ -28,6 +28,7 @@ mod stalls;
 mod table;
 mod tally;
 mod time_buckets;
+mod topic_clients;
 pub(crate) mod topology;
 mod transactions;
 mod usable;
@@ -57,6 +58,7 @@ pub(crate) use stalls::Stalls;
 pub(crate) use table::{Attributions, report};
 pub use table::{Key, Row, Stats, Table, stats};
 pub use tally::{Tally, is_unanswered};
+pub(crate) use topic_clients::{ClientRole, topic_clients};
 pub use transactions::{
     Event as TransactionEvent, Fault, FaultKind, Outcome, Producer, Sequence, Transaction,
     TransactionEventKind, Transactional, Transactions, transactions,

@@ -229,7 +229,7 @@ impl IncidentKind {
                 ConnectionChurn,
                 MetadataStorm,
             ],
-            Throttled => &[NetworkStall, ConsumerLag],
+            Throttled => &[NetworkStall, UnreadRecords, ConsumerLag],
             OfflinePartition => &[
                 LostRecords,
                 StaleLeader,

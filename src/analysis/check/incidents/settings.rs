@@ -21,6 +21,8 @@ pub(super) enum Setting {
     /// Sets TCP_NODELAY, where that is up to the application.
     NoDelay,
     MetadataMaxAge,
+    /// Rebalances when partitions are added, where that is optional.
+    WatchPartitions,
     AutoCreateTopics,
     BatchSize,
     Linger,
@@ -250,6 +252,7 @@ const KAFKA_GO: Table = &[
     (Password, "Dialer.SASLMechanism or Transport.SASL"),
     (IdleTimeout, "Transport.IdleTimeout"),
     (MetadataMaxAge, "Transport.MetadataTTL"),
+    (WatchPartitions, "ReaderConfig.WatchPartitionChanges"),
     (AutoCreateTopics, "Writer.AllowAutoTopicCreation"),
     (BatchSize, "Writer.BatchBytes"),
     (Linger, "Writer.BatchTimeout and Writer.BatchSize"),

@@ -27,6 +27,7 @@ use crate::source::session::{Endpoint, Index, Session};
 
 pub(crate) use analysis::GroupAnalysis;
 pub use assignment::{Assigned, AssignmentTarget, Task};
+pub(crate) use ownership::{Tenure, rosters, tenures};
 pub(crate) use poll_timeouts::{PollTimeout, PollTimeoutSign};
 pub(crate) use rebalance::{Rebalance, Trigger};
 pub(crate) use waits::{Holdup, MemberWait};

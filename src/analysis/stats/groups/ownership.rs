@@ -1,10 +1,17 @@
-//! Finds the partitions that a rebalance leaves without an owner.
+//! Reads who owns what from the assignments in a timeline: for how long each member held its
+//! partitions, and which partitions a rebalance left without an owner.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::{
+    collections::{BTreeMap, BTreeSet, HashMap, HashSet},
+    ops::Range,
+};
 
 use super::{
-    Assigned, AssignmentTarget, Epoch, Event, Group, GroupEventKind, GroupKind,
+    Assigned, AssignmentTarget, Epoch, Event, Group, GroupEventKind, GroupKind, Member,
     rebalance::{Rebalance, Trigger},
+};
+use crate::protocol::schema::error_codes::{
+    FENCED_INSTANCE_ID, FENCED_MEMBER_EPOCH, UNKNOWN_MEMBER_ID,
 };
 
 /// How long members may take to reconcile an assignment: `group.consumer.max.heartbeat.interval.ms`.
@@ -13,25 +20,185 @@ const RECONCILIATION: i64 = 15_000_000_000;
 /// The highest epoch in which a KIP-848 group can have its first member.
 const MAX_INITIAL_EPOCH: i64 = 2;
 
+/// The errors that tell a member that it is no longer one.
+const EVICTIONS: [i16; 3] = [UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH, FENCED_INSTANCE_ID];
+
+/// The period in which a member holds one assignment.
+pub(crate) struct Tenure<'g> {
+    /// Index into [`Group::members`].
+    pub(crate) member: usize,
+    pub(crate) period: Range<i64>,
+    /// The assignment and its exchange; `None` if it was made before the capture began.
+    pub(crate) assignment: Option<&'g [Assigned]>,
+    pub(crate) n: Option<u32>,
+    /// The time and exchange of the JoinGroup request with which it asked for its next one.
+    pub(crate) rejoin: Option<(i64, u32)>,
+    /// The exchange in which it left or learnt of its eviction, if that ended the tenure.
+    pub(crate) departure: Option<u32>,
+}
+
+/// A generation of a classic group in which the capture shows every member's assignment.
+pub(crate) struct Roster<'g> {
+    pub(crate) period: Range<i64>,
+    /// The exchange that begins it.
+    pub(crate) n: u32,
+    /// For each topic, the member that subscribes to it and stays longest.
+    pub(crate) subscribers: BTreeMap<&'g str, usize>,
+}
+
+/// The tenures of all members, in the order of their start.
+pub(crate) fn tenures(group: &Group) -> Vec<Tenure<'_>> {
+    let earlier = group.members.iter().enumerate().filter(|(_, member)| {
+        member.last_request.is_some()
+            && (member.joins.first()).is_none_or(|join| !join.is_new && member.first < join.time)
+    });
+    let mut tenures = Vec::from_iter(earlier.map(|(member, _)| Tenure::new(member, None)));
+    let mut latest: HashMap<usize, usize> =
+        (tenures.iter().map(|tenure| tenure.member).zip(0..)).collect();
+    let is_classic = group.kind == Some(GroupKind::Classic);
+    let mut n_superseded = 0;
+    for event in &group.events {
+        if let GroupEventKind::Began { epoch } = event.what
+            && let Some(epoch) = group.epochs.get(epoch).filter(|_| is_classic)
+        {
+            for tenure in tenures.iter_mut().skip(n_superseded) {
+                tenure.end_by(epoch.settled.unwrap_or(epoch.start));
+            }
+            n_superseded = tenures.len();
+        }
+        let Some(member) = event.member else {
+            continue;
+        };
+        if let Some(tenure) = latest.get(&member).and_then(|&idx| tenures.get_mut(idx)) {
+            tenure.update(event);
+        }
+        if assignment(event).is_some() {
+            latest.insert(member, tenures.len());
+            tenures.push(Tenure::new(member, Some(event)));
+        }
+    }
+    for tenure in tenures.iter_mut().filter(|_| is_classic) {
+        let member = group.members.get(tenure.member);
+        tenure.rejoin = member.and_then(|member| first_join(member, &tenure.period));
+    }
+    tenures
+}
+
+impl<'g> Tenure<'g> {
+    fn new(member: usize, event: Option<&'g Event>) -> Tenure<'g> {
+        Tenure {
+            member,
+            period: event.map_or(i64::MIN, |event| event.time)..i64::MAX,
+            assignment: event.and_then(assignment),
+            n: event.map(|event| event.n),
+            rejoin: None,
+            departure: None,
+        }
+    }
+
+    /// The topics and indexes of its partitions, as far as the assignment names them.
+    pub(crate) fn partitions(&self) -> impl Iterator<Item = (&'g str, i32)> + use<'g> {
+        partitions(self.assignment.unwrap_or_default())
+    }
+
+    /// Applies an event of its member.
+    fn update(&mut self, event: &Event) {
+        let is_departure = match &event.what {
+            GroupEventKind::Left { .. } => true,
+            GroupEventKind::Failed(failure) if EVICTIONS.contains(&failure.code) => true,
+            GroupEventKind::Gone { .. } | GroupEventKind::Assigned { .. } => false,
+            // A new epoch may complete a revocation that began before the capture.
+            GroupEventKind::Moved { .. } if self.assignment.is_none() => false,
+            _ if assignment(event).is_some() => false,
+            _ => return,
+        };
+        if is_departure && event.time < self.period.end {
+            self.departure = Some(event.n);
+        }
+        self.end_by(event.time);
+    }
+
+    fn end_by(&mut self, time: i64) {
+        self.period.end = self.period.end.min(time);
+    }
+}
+
+fn first_join(member: &Member, period: &Range<i64>) -> Option<(i64, u32)> {
+    let n_earlier = (member.joins).partition_point(|join| join.time < period.start);
+    let join = member.joins.get(n_earlier)?;
+    (join.time < period.end).then_some((join.time, join.n))
+}
+
+/// The rosters of a classic group, in time order.
+pub(crate) fn rosters(group: &Group) -> Vec<Roster<'_>> {
+    let epochs = epochs(group).filter(|_| group.kind == Some(GroupKind::Classic));
+    let rosters = epochs.filter_map(|(epoch_idx, events, end)| {
+        let epoch = group.epochs.get(epoch_idx)?;
+        let assigned = events.iter().filter(|event| assignment(event).is_some());
+        let assigned: HashSet<usize> = assigned.filter_map(|event| event.member).collect();
+        if !epoch.is_complete || !epoch.members.iter().all(|idx| assigned.contains(idx)) {
+            return None;
+        }
+        let members = epoch.members.iter();
+        let mut members =
+            Vec::from_iter(members.filter_map(|&idx| Some((idx, group.members.get(idx)?))));
+        members.sort_by_key(|(_, member)| member.last);
+        let mut subscribers = BTreeMap::new();
+        for (idx, member) in members {
+            subscribers.extend(subscription(member, epoch).map(|topic| (topic, idx)));
+        }
+        let has_left = |event: &&Event| matches!(event.what, GroupEventKind::Left { .. });
+        let end = events.iter().find(has_left).map_or(end, |left| left.time);
+        Some(Roster {
+            period: epoch.settled?..end,
+            n: epoch.n,
+            subscribers,
+        })
+    });
+    rosters.collect()
+}
+
+/// The index of each epoch, its events, and when the next one begins.
+fn epochs(group: &Group) -> impl Iterator<Item = (usize, &[Event], i64)> {
+    let is_start = |event: &Event| matches!(event.what, GroupEventKind::Began { .. });
+    let periods = group.events.chunk_by(move |_, next| !is_start(next));
+    let starts = periods.clone().skip(1).filter_map(<[Event]>::first);
+    let ends = starts.map(|event| event.time).chain([i64::MAX]);
+    periods
+        .zip(ends)
+        .filter_map(|(events, end)| match events.first()?.what {
+            GroupEventKind::Began { epoch } => Some((epoch, events, end)),
+            _ => None,
+        })
+}
+
+/// The assignment that an event gives to its member.
+fn assignment(event: &Event) -> Option<&[Assigned]> {
+    match &event.what {
+        GroupEventKind::Joined { assignment, .. }
+        | GroupEventKind::Assigned { assignment, .. }
+        | GroupEventKind::Moved { assignment, .. } => assignment.as_deref(),
+        GroupEventKind::AssignedNothing { .. } => Some(&[]),
+        _ => None,
+    }
+}
+
+/// The topics with which a member joined an epoch.
+fn subscription<'g>(member: &'g Member, epoch: &Epoch) -> impl Iterator<Item = &'g str> + use<'g> {
+    let topics = (member.join_at(epoch.start)).and_then(|join| join.subscription.as_ref());
+    topics.into_iter().flatten().map(|topic| &**topic)
+}
+
 /// Fills in [`Rebalance::unowned`] wherever the capture shows every member's assignment.
 pub(super) fn add_unowned(group: &Group, rebalances: &mut [Rebalance]) {
     let mut owners = Owners::default();
     // No response lists the members of a KIP-848 group. All are known only if the capture has the
     // group's start and the trigger of every epoch.
     let mut has_all_members = (group.epochs.first()).is_some_and(|e| e.number <= MAX_INITIAL_EPOCH);
-    let is_start = |event: &Event| matches!(event.what, GroupEventKind::Began { .. });
-    let mut periods = group.events.chunk_by(|_, next| !is_start(next)).peekable();
-    while let Some(events) = periods.next() {
-        let Some(GroupEventKind::Began { epoch: at }) = events.first().map(|event| &event.what)
-        else {
+    for (at, events, end) in epochs(group) {
+        let (Some(epoch), Some(rebalance)) = (group.epochs.get(at), rebalances.get_mut(at)) else {
             continue;
         };
-        let (Some(epoch), Some(rebalance)) = (group.epochs.get(*at), rebalances.get_mut(*at))
-        else {
-            continue;
-        };
-        let next = periods.peek().and_then(|events| events.first());
-        let end = next.map_or(i64::MAX, |event| event.time);
         has_all_members &= rebalance.trigger != Trigger::Unknown;
         events.iter().for_each(|event| owners.assign(event));
         let members = match group.kind {
@@ -75,21 +242,8 @@ struct Owners<'g> {
 
 impl<'g> Owners<'g> {
     fn assign(&mut self, event: &'g Event) {
-        let assignment: &[Assigned] = match &event.what {
-            GroupEventKind::Joined {
-                assignment: Some(assignment),
-                ..
-            }
-            | GroupEventKind::Assigned {
-                assignment: Some(assignment),
-                ..
-            }
-            | GroupEventKind::Moved {
-                assignment: Some(assignment),
-                ..
-            } => assignment,
-            GroupEventKind::AssignedNothing { .. } => &[],
-            _ => return,
+        let Some(assignment) = assignment(event) else {
+            return;
         };
         self.by_member
             .extend(event.member.map(|at| (at, assignment)));
@@ -112,10 +266,7 @@ impl<'g> Owners<'g> {
         for at in members {
             let member = group.members.get(*at).filter(|member| !member.has_gaps)?;
             owned.extend(partitions(self.by_member.get(at)?));
-            let topics = member
-                .join_at(epoch.start)
-                .and_then(|join| join.subscription.as_ref());
-            subscribed.extend(topics.into_iter().flatten().map(|topic| &**topic));
+            subscribed.extend(subscription(member, epoch));
         }
         let topics = self
             .known

@@ -4,6 +4,7 @@
 mod blind;
 mod changes;
 mod declarations;
+mod duties;
 mod ownership;
 
 use std::sync::OnceLock;
@@ -11,7 +12,8 @@ use std::sync::OnceLock;
 pub(crate) use blind::*;
 pub(crate) use changes::{Change, Changes, Subject};
 pub(crate) use declarations::*;
-pub(crate) use ownership::*;
+pub(crate) use duties::{Duties, Duty, DutyState};
+pub(crate) use ownership::Ownership;
 
 use super::{
     endings::Endings,
@@ -31,7 +33,7 @@ pub(crate) struct History<'a> {
     offsets: OnceLock<Offsets<'a>>,
     groups: OnceLock<Vec<Group>>,
     transactions: OnceLock<Transactions>,
-    ownership: OnceLock<Ownership>,
+    ownership: OnceLock<Ownership<'a>>,
     declarations: OnceLock<Declarations>,
     blind: OnceLock<Blind>,
     changes: OnceLock<Changes>,
@@ -80,8 +82,9 @@ impl<'a> History<'a> {
         (self.transactions).get_or_init(|| transactions(self.session, self.index, &|_| true))
     }
 
-    pub(crate) fn ownership(&self) -> &Ownership {
-        self.ownership.get_or_init(|| Ownership::of(self))
+    pub(crate) fn ownership(&self) -> &Ownership<'a> {
+        self.ownership
+            .get_or_init(|| Ownership::new(&self.topology, self.offsets()))
     }
 
     pub(crate) fn declarations(&self) -> &Declarations {

@@ -5,7 +5,8 @@ use std::ops::ControlFlow;
 use crate::message::tree::Secrecy;
 use crate::protocol::decode::log;
 use crate::protocol::event::{DynSink, FieldSink, Node, Scope, Value};
-use crate::protocol::records::{Extent, Overview};
+use crate::protocol::records::{BATCH_HEADER_LEN, ControlType, Extent, Overview};
+use crate::protocol::wire::{BufferId, Cursor};
 use crate::source::record_scan::{History, Mark, Record, Scanner};
 use crate::source::session::{Index, Partition, PartitionReader, Session};
 
@@ -20,8 +21,17 @@ pub(crate) fn batches(mut bytes: &[u8]) -> impl Iterator<Item = (Overview, &[u8]
     })
 }
 
+/// The type of the record in a control batch, which is never compressed.
+pub(super) fn marker_type(batch: &[u8]) -> Option<ControlType> {
+    let mut record = Cursor::new(batch.get(BATCH_HEADER_LEN..)?, BufferId::FRAME);
+    let (_length, _attributes) = (record.varint().ok()?, record.i8().ok()?);
+    let (_timestamp_delta, _offset_delta) = (record.varlong().ok()?, record.varint().ok()?);
+    let key_len = usize::try_from(record.varint().ok()?).ok()?;
+    ControlType::of_key(record.take(key_len).ok()?)
+}
+
 /// The number of records, without transaction markers.
-pub(super) fn count_records(bytes: &[u8]) -> i64 {
+pub(crate) fn count_records(bytes: &[u8]) -> i64 {
     let data = batches(bytes).filter(|(batch, _)| !batch.attributes.is_control());
     data.map(|(batch, bytes)| match batch.count() {
         Some(count) => count.max(0).into(),

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use super::{
-    log::Position,
+    log::{Position, latest},
     pass::{MIN_RESOLVED, Pass},
 };
 use crate::protocol::event::SECOND;
@@ -46,6 +46,8 @@ pub(crate) enum JumpCause {
     Uncommitted,
     /// The group has no committed offset, so its reset policy applied.
     NoOffset,
+    /// The partition was added to a topic that the group reads, and its reset policy applied.
+    NewPartition,
     /// The client chose another offset.
     Seek,
     /// A client outside the group committed another offset.
@@ -54,11 +56,11 @@ pub(crate) enum JumpCause {
 
 /// What a coordinator knows about a group and a partition, in time order.
 #[derive(Default)]
-pub(super) struct Stored {
+pub(crate) struct Stored {
     /// The OffsetFetch responses, with -1 for no offset.
-    pub(super) resumes: Vec<Position>,
+    pub(crate) resumes: Vec<Position>,
     /// The highest offset that a commit asked for, even if it failed.
-    pub(super) attempted: Option<i64>,
+    pub(crate) attempted: Option<i64>,
     /// The exchanges with accepted commits that no member sent.
     pub(super) outside: Vec<u32>,
 }
@@ -71,6 +73,7 @@ impl JumpCause {
             JumpCause::OutOfRange => "out-of-range",
             JumpCause::Uncommitted => "uncommitted",
             JumpCause::NoOffset => "no-offset",
+            JumpCause::NewPartition => "new-partition",
             JumpCause::Seek => "seek",
             JumpCause::Reset => "reset",
         }
@@ -85,7 +88,7 @@ impl Jump {
 }
 
 impl Flow {
-    pub(super) fn new(mut passes: Vec<Pass>, stored: &Stored, commits: &[Position]) -> Flow {
+    pub(crate) fn new(mut passes: Vec<Pass>, stored: &Stored, commits: &[Position]) -> Flow {
         passes.sort_by_key(|pass| (pass.start.time, pass.start.n));
         let mut flow = Flow::default();
         let (mut previous, mut reached): (Option<&Pass>, Option<Position>) = (None, None);
@@ -128,6 +131,23 @@ impl Flow {
         Flow { passes, ..flow }
     }
 
+    /// Records the offsets that a group passed over at the start of a partition that was added while
+    /// it read the topic. `first_sign` is the exchange and time that first show the partition.
+    pub(crate) fn start_on_new_partition(&mut self, (n, time): (u32, i64), stored: &Stored) {
+        let Some(pass) = self.passes.first() else {
+            return;
+        };
+        let resume = latest(&stored.resumes, pass.start.time);
+        if let Some((offset, _)) = pass.bounds
+            && offset < pass.start.offset
+            && resume.is_some_and(|resume| resume.offset < 0 && resume.time > pass.last_gap)
+        {
+            let (from, to) = (Position { n, time, offset }, pass.start);
+            let cause = JumpCause::NewPartition;
+            self.jumps.insert(0, Jump { from, to, cause });
+        }
+    }
+
     /// The number of offsets that it jumped over.
     pub(crate) fn skipped(&self) -> i64 {
         let distances = self.jumps.iter().map(|jump| jump.distance().max(0));
@@ -138,11 +158,6 @@ impl Flow {
     pub(crate) fn stall(&self) -> &[Pass] {
         self.passes.get(self.stall.clone()).unwrap_or_default()
     }
-}
-
-fn latest(positions: &[Position], time: i64) -> Option<Position> {
-    let later = positions.partition_point(|at| at.time <= time);
-    positions.get(later.checked_sub(1)?).copied()
 }
 
 /// Compares the start of `pass` with the furthest offset `reached` and with the committed one.

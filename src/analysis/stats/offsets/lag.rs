@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use foldhash::HashMap;
 
 use super::{
-    client::ClientKey,
-    collect::{Fetcher, Offsets},
-    log::{Log, Position, Replica},
+    collect::Offsets,
+    fetches::Fetcher,
+    log::{Log, Position, Replica, latest},
 };
 use crate::protocol::event::SECOND;
 use crate::source::session::Partition;
@@ -22,56 +22,24 @@ pub(crate) struct Sample {
 }
 
 /// For each partition, the times at which connections began to fetch it, and their numbers.
-type Starts = BTreeMap<Partition, Vec<(i64, u32)>>;
+pub(crate) type Starts = BTreeMap<Partition, Vec<(i64, u32)>>;
+
+/// A lower bound of the readable end of a log over time. Both times and offsets increase.
+pub(crate) struct Timeline(pub(crate) Vec<Position>);
 
 /// Looks up where a log ended at a given time.
 pub(crate) struct Ends<'r, 'a> {
     offsets: &'r Offsets<'a>,
-    /// The times at which each end advanced and its new offsets, by replica and `read_committed`.
-    timelines: HashMap<(Replica, bool), Vec<(i64, i64)>>,
-    /// By client, and again by its host alone.
-    fetchers: HashMap<ClientKey<'a>, Starts>,
+    /// By replica and `read_committed`.
+    timelines: HashMap<(Replica, bool), Timeline>,
 }
 
 impl<'r, 'a> Ends<'r, 'a> {
     pub(crate) fn new(offsets: &'r Offsets<'a>) -> Self {
-        let mut fetchers: HashMap<_, Starts> = HashMap::default();
-        for (&(connection, partition), positions) in &offsets.fetched {
-            if let Some((fetcher, first)) = offsets.fetchers.get(&connection).zip(positions.first())
-            {
-                for client in [fetcher.client, host(fetcher.client)] {
-                    let starts = fetchers
-                        .entry(client)
-                        .or_default()
-                        .entry(partition)
-                        .or_default();
-                    starts.push((first.time, connection));
-                }
-            }
-        }
-        for starts in fetchers.values_mut().flat_map(Starts::values_mut) {
-            starts.sort_unstable();
-        }
         Ends {
             offsets,
             timelines: HashMap::default(),
-            fetchers,
         }
-    }
-
-    /// The connection that fetched what `client` commits at `time`. A transactional producer
-    /// commits for a consumer with another client id on the same host.
-    pub(crate) fn fetcher(
-        &self,
-        client: ClientKey<'a>,
-        partition: Partition,
-        time: i64,
-    ) -> Option<&'r Fetcher<'a>> {
-        let starts = |client| self.fetchers.get(&client)?.get(&partition);
-        let starts = starts(client).or_else(|| starts(host(client)))?;
-        // A consumer with a backlog can commit several times before it fetches again.
-        let (_, connection) = latest(starts, time).or(starts.first().copied())?;
-        self.offsets.fetchers.get(&connection)
     }
 
     pub(crate) fn sample(
@@ -83,14 +51,8 @@ impl<'r, 'a> Ends<'r, 'a> {
         let replica = (by.broker, partition);
         let log = self.offsets.logs.get(&replica)?;
         let ends = self.timelines.entry((replica, by.is_read_committed));
-        let ends = ends.or_insert_with(|| timeline(log, by.is_read_committed));
-        let (_, end) = latest(ends, at.time)?;
-        let available = ends.get(ends.partition_point(|&(_, end)| end <= at.offset));
-        Some(Sample {
-            at,
-            lag: (end - at.offset).max(0),
-            delay: available.map_or(0, |&(since, _)| at.time.saturating_sub(since).max(0)),
-        })
+        ends.or_insert_with(|| Timeline::of(&[log], by.is_read_committed))
+            .sample(at)
     }
 
     /// The total lag of a group over `partitions` at its commits, at most one sample per second.
@@ -115,13 +77,13 @@ impl<'r, 'a> Ends<'r, 'a> {
             };
             for (&partition, starts) in partitions {
                 let commits = commits.get(&partition).map_or(&[][..], Vec::as_slice);
-                let Some((_, connection)) = latest(starts, at.time) else {
+                let begun = starts.get(..starts.partition_point(|&(time, _)| time <= at.time))?;
+                let Some(&(_, connection)) = begun.last() else {
                     continue;
                 };
                 let fetched = |connection| self.offsets.fetched.get(&(connection, partition));
                 let initial = fetched(starts.first()?.1)?.first()?;
-                let committed = commits.get(..commits.partition_point(|c| c.time <= at.time))?;
-                let offset = match (committed.last(), commits.first()) {
+                let offset = match (latest(commits, at.time), commits.first()) {
                     (Some(last), _) => last.offset,
                     // The consumer was behind its fetches when the capture began.
                     (None, Some(next)) if next.offset < initial.offset => return None,
@@ -142,43 +104,38 @@ impl<'r, 'a> Ends<'r, 'a> {
         });
         totals.collect()
     }
+}
 
-    /// The partitions that `members` fetch.
-    pub(crate) fn fetched_by(&self, members: impl IntoIterator<Item = ClientKey<'a>>) -> Starts {
-        let mut partitions = Starts::new();
-        let fetched = members.into_iter().filter_map(|by| self.fetchers.get(&by));
-        for (&partition, starts) in fetched.flatten() {
-            partitions.entry(partition).or_default().extend(starts);
+impl Timeline {
+    /// Combines the observations of some replicas of a partition.
+    pub(crate) fn of(logs: &[&Log], is_read_committed: bool) -> Timeline {
+        let watermarks = logs.iter().flat_map(|log| &log.watermarks);
+        let mut ends = Vec::from_iter(watermarks.clone().map(|seen| Position {
+            n: seen.n,
+            time: seen.time,
+            offset: if is_read_committed {
+                seen.stable
+            } else {
+                seen.high
+            },
+        }));
+        // A slow consumer fetches rarely, and producers show how far the log has grown since.
+        if !is_read_committed || watermarks.clone().all(|seen| seen.stable == seen.high) {
+            ends.extend(logs.iter().flat_map(|log| &log.appends));
         }
-        for starts in partitions.values_mut() {
-            starts.sort_unstable();
-        }
-        partitions
+        ends.sort_by_key(|end| (end.time, end.offset, end.n));
+        ends.dedup_by(|later, earlier| later.offset <= earlier.offset);
+        Timeline(ends)
     }
-}
 
-fn host(client: ClientKey<'_>) -> ClientKey<'_> {
-    ClientKey { id: "", ..client }
-}
-
-/// The last entry at or before `time`.
-fn latest<T: Copy>(entries: &[(i64, T)], time: i64) -> Option<(i64, T)> {
-    let later = entries.partition_point(|&(at, _)| at <= time);
-    entries.get(later.checked_sub(1)?).copied()
-}
-
-/// A lower bound of the readable end of a log over time; both members increase.
-fn timeline(log: &Log, is_read_committed: bool) -> Vec<(i64, i64)> {
-    let watermarks = log.watermarks.iter();
-    let mut ends: Vec<(i64, i64)> = match is_read_committed {
-        true => watermarks.map(|seen| (seen.time, seen.stable)).collect(),
-        false => watermarks.map(|seen| (seen.time, seen.high)).collect(),
-    };
-    // A slow consumer fetches rarely, and producers show how far the log has grown since.
-    if !is_read_committed || log.watermarks.iter().all(|seen| seen.stable == seen.high) {
-        ends.extend(log.appends.iter().map(|seen| (seen.time, seen.offset)));
-        ends.sort();
+    /// Compares a position with the end at its time; `None` if that is not known yet.
+    pub(crate) fn sample(&self, at: Position) -> Option<Sample> {
+        let end = latest(&self.0, at.time)?;
+        let available = (self.0).get(self.0.partition_point(|end| end.offset <= at.offset));
+        Some(Sample {
+            at,
+            lag: (end.offset - at.offset).max(0),
+            delay: available.map_or(0, |since| at.time.saturating_sub(since.time).max(0)),
+        })
     }
-    ends.dedup_by(|later, earlier| later.1 <= earlier.1);
-    ends
 }

@@ -53,3 +53,9 @@ impl Log {
         watermarks.chain(self.appends.iter().copied())
     }
 }
+
+/// The last of `positions`, which are in time order, at or before `time`.
+pub(crate) fn latest(positions: &[Position], time: i64) -> Option<Position> {
+    let later = positions.partition_point(|at| at.time <= time);
+    positions.get(later.checked_sub(1)?).copied()
+}

@@ -1,12 +1,25 @@
-//! Infers the names of topics that are fetched by an id which no Metadata response explains.
+//! Infers the names of topics that are fetched by an id which no Metadata response explains. A
+//! group commits such a topic by name, at offsets that its members have fetched.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
     sync::Arc,
 };
 
-use super::{client::ClientKey, collect::Offsets, log::Position};
-use crate::source::session::{Index, Partition};
+use foldhash::{HashMap, HashSet};
+
+use super::{
+    client::ClientKey,
+    collect::Offsets,
+    log::{Position, latest},
+};
+use crate::source::session::Partition;
+
+/// One equal offset can be a coincidence.
+const MIN_MATCHES: usize = 2;
+/// An offset that more topics have in common tells none of them apart. Likewise for a client id that
+/// more groups share on one host.
+const MAX_AMBIGUITY: usize = 4;
 
 /// A topic whose name and id are linked only by a consumer's commits and fetches.
 pub(crate) struct InferredName {
@@ -18,61 +31,172 @@ pub(crate) struct InferredName {
     pub(crate) proof: Position,
 }
 
-impl<'a> Offsets<'a> {
-    /// Without Metadata, a consumer fetches a topic by id and commits it by name. The two are the
-    /// same topic if they are the client's only unmatched ones and its commits advance. Returns
-    /// the new number of each such name.
-    pub(super) fn link_topic_ids(&mut self, index: &'a Index) -> BTreeMap<usize, usize> {
-        let mut fetched: BTreeMap<ClientKey<'a>, BTreeSet<usize>> = BTreeMap::new();
-        for (connection, partition) in self.fetched.keys() {
-            if let Some(fetcher) = self.fetchers.get(connection) {
-                fetched
-                    .entry(fetcher.client)
-                    .or_default()
-                    .insert(partition.topic);
-            }
-        }
-        let mut committed: BTreeMap<ClientKey<'a>, BTreeSet<usize>> = BTreeMap::new();
-        let mut proofs: BTreeMap<usize, Position> = BTreeMap::new();
-        for (partition, commits) in self.committed.values().flatten() {
-            if let (Some(first), Some(last)) = (commits.first(), commits.last())
-                && first.offset < last.offset
-                && let Some(exchange) = index.exchange(last.n as usize)
-            {
-                let proof = proofs.entry(partition.topic).or_insert(*first);
-                *proof = std::cmp::min_by_key(*proof, *first, |at| at.n);
-                committed
-                    .entry(ClientKey::of(index, &exchange))
-                    .or_default()
-                    .insert(partition.topic);
-            }
-        }
-        let all_fetched: BTreeSet<usize> = fetched.values().flatten().copied().collect();
-        let mut links: BTreeMap<usize, usize> = BTreeMap::new();
-        for (client, names) in &committed {
-            let Some(ids) = fetched.get(client) else {
+/// The commits of a group, by partition.
+type Commits = HashMap<Partition, Vec<Position>>;
+
+/// What the clients of a group fetch.
+#[derive(Default)]
+struct Fetches {
+    /// The fetch offsets in topics without a name, in time order.
+    unnamed: HashMap<Partition, Vec<Position>>,
+    named: HashSet<usize>,
+    /// Whether some of them may belong to another group.
+    is_shared: bool,
+}
+
+impl Offsets<'_> {
+    /// Gives each topic whose name can be inferred the number of that name, and returns the new
+    /// numbers by the old.
+    pub(super) fn link_topic_ids(&mut self) -> BTreeMap<usize, usize> {
+        let mut links = BTreeMap::new();
+        let mut taken = self.reader.topics_with_ids();
+        let partitions = self.readings.keys();
+        let fetched = HashSet::from_iter(partitions.map(|(_, partition)| partition.topic));
+        let mut inferred = Vec::new();
+        for (group, fetches) in self.fetches_by_group() {
+            let Some(commits) = self.committed.get(group) else {
                 continue;
             };
-            let ids: Vec<usize> = ids.difference(names).copied().collect();
-            let names: Vec<usize> = names.difference(&all_fetched).copied().collect();
-            if let (&[id], &[name]) = (ids.as_slice(), names.as_slice())
-                && !links.contains_key(&name)
-                && self.reader.is_unnamed(id)
-                && let Some(&proof) = proofs.get(&name)
-            {
-                let unnamed = Partition {
-                    topic: id,
-                    index: 0,
-                };
-                self.inferred.push(InferredName {
-                    topic: id,
-                    id: self.reader.topic(unnamed).into(),
-                    proof,
-                });
-                self.reader.merge_topics(id, name);
-                links.insert(name, id);
+            let mut pairs = matching_pairs(commits, &fetches);
+            if pairs.is_empty() {
+                let sole = sole_pair(commits, &fetches);
+                pairs.extend(sole.filter(|(name, _)| !fetched.contains(name)));
+            }
+            let by_name = by_topic(commits);
+            let commits_of = |name: usize| by_name.get(&name).map_or(&[][..], Vec::as_slice);
+            pairs.retain(|&(name, id)| is_consistent(commits_of(name), id, &fetches));
+            for (name, id) in unique(pairs) {
+                let firsts = commits_of(name).iter().filter_map(|(_, all)| all.first());
+                if let Some(&proof) = firsts.min_by_key(|commit| commit.n)
+                    && !links.contains_key(&id)
+                    && taken.insert(name)
+                {
+                    links.insert(id, name);
+                    let (topic, id) = (name, self.topic(id).name);
+                    inferred.push(InferredName { topic, id, proof });
+                }
             }
         }
+        self.inferred = inferred;
+        self.reader.merge_topics(&links);
         links
     }
+
+    /// The groups whose clients fetch a topic without a name.
+    fn fetches_by_group(&self) -> BTreeMap<&String, Fetches> {
+        let mut groups_of: HashMap<ClientKey<'_>, Vec<&String>> = HashMap::default();
+        for (id, group) in &self.groups {
+            for &client in group.clients.keys() {
+                groups_of.entry(client).or_default().push(id);
+            }
+        }
+        let mut by_group: BTreeMap<&String, Fetches> = BTreeMap::new();
+        for (&(connection, partition), positions) in &self.fetched {
+            let fetcher = self.fetchers.get(&connection);
+            let groups = fetcher.and_then(|fetcher| groups_of.get(&fetcher.client));
+            let Some(groups) = groups.filter(|groups| groups.len() <= MAX_AMBIGUITY) else {
+                continue;
+            };
+            for group in groups {
+                let fetches = by_group.entry(group).or_default();
+                fetches.is_shared |= groups.len() > 1;
+                if self.reader.is_unnamed(partition.topic) {
+                    (fetches.unnamed.entry(partition).or_default()).extend(positions);
+                } else {
+                    fetches.named.insert(partition.topic);
+                }
+            }
+        }
+        by_group.retain(|_, fetches| !fetches.unnamed.is_empty());
+        for fetches in by_group.values_mut() {
+            for positions in fetches.unnamed.values_mut() {
+                positions.sort_by_key(|at| (at.time, at.n));
+            }
+        }
+        by_group
+    }
+}
+
+/// The names and ids for which several commits equal a fetch offset in the same partition.
+fn matching_pairs(commits: &Commits, fetches: &Fetches) -> BTreeSet<(usize, usize)> {
+    let mut names_at: HashMap<(i32, i64), BTreeSet<usize>> = HashMap::default();
+    for (partition, commits) in commits {
+        for commit in commits.iter().filter(|commit| commit.offset > 0) {
+            let names = names_at.entry((partition.index, commit.offset));
+            names.or_default().insert(partition.topic);
+        }
+    }
+    let mut matches: BTreeMap<(usize, usize), BTreeSet<i64>> = BTreeMap::new();
+    for (partition, positions) in &fetches.unnamed {
+        for at in positions {
+            let names = names_at.get(&(partition.index, at.offset));
+            let names = names.filter(|names| names.len() <= MAX_AMBIGUITY);
+            for &name in names.into_iter().flatten() {
+                let offsets = matches.entry((name, partition.topic)).or_default();
+                offsets.insert(at.offset);
+            }
+        }
+    }
+    matches
+        .retain(|(name, _), offsets| offsets.len() >= MIN_MATCHES && !fetches.named.contains(name));
+    matches.into_keys().collect()
+}
+
+/// The group's only unmatched name and id, if its commits advance. A slow consumer commits within
+/// what it has fetched, so no offsets need be equal.
+fn sole_pair(commits: &Commits, fetches: &Fetches) -> Option<(usize, usize)> {
+    let id = fetches.unnamed.keys().next()?.topic;
+    let unmatched = (commits.iter()).filter(|(at, _)| !fetches.named.contains(&at.topic));
+    let name = unmatched.clone().next()?.0.topic;
+    let advances = |commits: &[Position]| {
+        (commits.first().zip(commits.last()))
+            .is_some_and(|(first, last)| first.offset < last.offset)
+    };
+    let is_sole = !fetches.is_shared
+        && fetches.unnamed.keys().all(|at| at.topic == id)
+        && unmatched.clone().all(|(at, _)| at.topic == name)
+        && unmatched.clone().any(|(_, commits)| advances(commits));
+    is_sole.then_some((name, id))
+}
+
+fn by_topic(commits: &Commits) -> HashMap<usize, Vec<(i32, &[Position])>> {
+    let mut topics: HashMap<usize, Vec<(i32, &[Position])>> = HashMap::default();
+    for (partition, commits) in commits {
+        (topics.entry(partition.topic).or_default()).push((partition.index, commits));
+    }
+    topics
+}
+
+/// Whether the topic `id` is never fetched from below the offset that was last committed.
+fn is_consistent(commits: &[(i32, &[Position])], id: usize, fetches: &Fetches) -> bool {
+    commits.iter().all(|&(index, commits)| {
+        let positions = fetches.unnamed.get(&Partition { topic: id, index });
+        (positions.into_iter().flatten())
+            .all(|at| latest(commits, at.time).is_none_or(|commit| commit.offset <= at.offset))
+    })
+}
+
+/// The pairs that remain the only choice for their name or id as others are settled.
+fn unique(mut pairs: BTreeSet<(usize, usize)>) -> Vec<(usize, usize)> {
+    let mut settled = Vec::new();
+    for _ in 0..MAX_AMBIGUITY {
+        let mut ids_of: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
+        for &(name, id) in &pairs {
+            ids_of.entry(name).or_default().push(id);
+        }
+        // The names that can only be a certain id.
+        let mut claims: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
+        for (name, ids) in ids_of {
+            if let [id] = *ids {
+                claims.entry(id).or_default().push(name);
+            }
+        }
+        for (&id, names) in &claims {
+            if let [name] = **names {
+                settled.push((name, id));
+            }
+        }
+        pairs.retain(|(_, id)| !claims.contains_key(id));
+    }
+    settled
 }

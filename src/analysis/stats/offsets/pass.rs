@@ -1,17 +1,18 @@
 //! Splits the fetches of a partition on one connection into passes, each without a seek.
 
-use super::{batches::batches, log::Position};
+use super::log::Position;
 use crate::protocol::event::SECOND;
 use crate::protocol::schema::error_codes::OFFSET_OUT_OF_RANGE;
 use crate::source::session::PartitionRow;
 
 /// After a longer pause, another member or broker may have served the partition meanwhile: two long
 /// polls (`fetch.max.wait.ms`).
-const MAX_PAUSE: i64 = SECOND;
+pub(super) const MAX_PAUSE: i64 = SECOND;
 /// An error that a retry resolves matters only if it lasted this long (`request.timeout.ms`).
 pub(super) const MIN_RESOLVED: i64 = 30 * SECOND;
 
 /// Consecutive fetches, each of which continues where the previous one ended.
+#[derive(Clone)]
 pub(crate) struct Pass {
     pub(crate) connection: u32,
     /// The first fetch offset; -1 if a fetch session was given it before the capture began.
@@ -36,7 +37,7 @@ pub(crate) struct Pass {
 
 /// The passes of one connection over one partition.
 #[derive(Default)]
-pub(super) struct Passes(pub(super) Vec<Pass>);
+pub(crate) struct Passes(pub(crate) Vec<Pass>);
 
 impl Passes {
     pub(super) fn request(&mut self, connection: u32, at: Position, last_gap: i64) {
@@ -72,7 +73,8 @@ impl Passes {
         });
     }
 
-    pub(super) fn response(&mut self, (n, time): (u32, i64), row: &PartitionRow, records: &[u8]) {
+    /// `end` is the offset after the last batch in the response.
+    pub(super) fn response(&mut self, (n, time): (u32, i64), row: &PartitionRow, end: Option<i64>) {
         let Some(pass) = self.0.last_mut() else {
             return;
         };
@@ -90,8 +92,6 @@ impl Passes {
         pass.answered = Some(time);
         let start = row.log_start_offset.unwrap_or(0);
         pass.bounds = (pass.bounds).or(row.high_watermark.map(|high| (start, high)));
-        let last = batches(records).last();
-        let end = last.map(|(batch, _)| batch.last_offset.saturating_add(1));
         if let Some(offset) = end.filter(|&end| end > offset) {
             pass.end = pass.end.max(offset);
             pass.delivery.get_or_insert(Position { n, time, offset });

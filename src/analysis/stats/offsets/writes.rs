@@ -28,9 +28,8 @@ impl Offsets<'_> {
             };
             let (n, time) = (exchange.n, response.time);
             let at = Position { n, time, offset };
-            if let Some(log) = self.logs.get_mut(&(broker, row.partition)) {
-                log.appends.push(at);
-            }
+            let log = self.logs.entry((broker, row.partition)).or_default();
+            log.appends.push(at);
             if let Some(&count) = counts.get(&row.partition) {
                 let writes = self.writes.entry(row.partition).or_default();
                 writes.acknowledged.push((at, count));

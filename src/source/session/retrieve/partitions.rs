@@ -226,14 +226,16 @@ impl<'s> PartitionReader<'s> {
         self.unnamed.contains(&topic)
     }
 
-    /// Gives the topic `unnamed` the name of the topic `named`, whose number is no longer used.
-    pub(crate) fn merge_topics(&mut self, unnamed: usize, named: usize) {
-        if let Some((name, instance)) = self.topics.get(named).cloned()
-            && let Some(slot) = self.topics.get_mut(unnamed)
-        {
-            let numbers = self.by_name.entry(Arc::clone(&name)).or_default();
-            numbers.insert(instance, unnamed);
-            *slot = (name, instance);
+    /// The numbers of the topics that a message has given by id.
+    pub(crate) fn topics_with_ids(&self) -> HashSet<usize> {
+        self.by_id.values().copied().collect()
+    }
+
+    /// From now on, reads each topic whose number is a key of `links` as the topic that it maps to.
+    pub(crate) fn merge_topics(&mut self, links: &BTreeMap<usize, usize>) {
+        let by_name = self.by_name.values_mut().flat_map(BTreeMap::values_mut);
+        for number in by_name.chain(self.by_id.values_mut()) {
+            *number = links.get(number).copied().unwrap_or(*number);
         }
     }
 

@@ -1,1 +1,491 @@
 //! Whether records were read, and how long they waited.
+
+use super::*;
+use crate::support::random::Random;
+
+const SECOND: u64 = 1_000_000;
+const PRODUCER: u8 = 9;
+/// The connection to the coordinator, which also carries the fetches.
+const MEMBER: u8 = 1;
+
+/// A topic that gets two records per partition and second, and one consumer of it.
+struct Scene {
+    traffic: Traffic,
+    group: &'static str,
+    /// By partition, the end of the log and the offset after the last record received.
+    ends: Vec<i64>,
+    positions: Vec<i64>,
+    /// The fields of a Fetch request, apart from its topics.
+    settings: Json,
+}
+
+impl Scene {
+    fn new(n_partitions: usize) -> Scene {
+        Scene {
+            traffic: Traffic::new(),
+            group: "billing",
+            ends: vec![100; n_partitions],
+            positions: vec![100; n_partitions],
+            settings: json!({"ReplicaId": -1, "MaxWaitMs": 500, "MinBytes": 1, "SessionEpoch": -1}),
+        }
+    }
+
+    /// Runs the producer, and calls `consumer` with the number of each second.
+    fn run(&mut self, seconds: usize, mut consumer: impl FnMut(&mut Scene, usize)) {
+        for second in 0..seconds {
+            let next = self.traffic.now + SECOND;
+            self.produce();
+            consumer(self, second);
+            self.traffic.now = self.traffic.now.max(next);
+        }
+    }
+
+    /// Fetches and commits some partitions once a second.
+    fn read(&mut self, seconds: usize, partitions: &[usize]) {
+        self.run(seconds, |scene, _| {
+            scene.fetch(partitions);
+            scene.commit(partitions, 0);
+            scene.heartbeat();
+        });
+    }
+
+    fn produce(&mut self) {
+        let ends = self.ends.iter().enumerate();
+        let acks = Vec::from_iter(ends.map(|(at, end)| json!({"Index": at, "BaseOffset": end})));
+        let response = json!({"Responses": [{"Name": "orders", "PartitionResponses": acks}]});
+        (self.traffic).exchange(
+            PRODUCER,
+            "shop",
+            ("Produce", 9),
+            &json!({"Acks": -1}),
+            &response,
+        );
+        self.ends.iter_mut().for_each(|end| *end += 2);
+    }
+
+    fn call(&mut self, api: (&str, i16), mut request: Json, response: Json) {
+        request["GroupId"] = json!(self.group);
+        (self.traffic).exchange(MEMBER, "app", api, &request, &response);
+    }
+
+    fn fetch(&mut self, partitions: &[usize]) {
+        let (request, response) = self.fetch_messages(partitions);
+        (self.traffic).exchange(MEMBER, "app", ("Fetch", 12), &request, &response);
+    }
+
+    fn fetch_messages(&mut self, partitions: &[usize]) -> (Json, Json) {
+        let (mut asked, mut got) = (Vec::new(), Vec::new());
+        for &at in partitions {
+            let (from, end) = (self.positions[at], self.ends[at]);
+            let records = vec![json!({}); (end - from) as usize];
+            let batches = Vec::from_iter(
+                (from < end).then(|| json!({"base_offset": from, "records": records})),
+            );
+            asked.push(json!({"Partition": at, "FetchOffset": from}));
+            got.push(
+                json!({"PartitionIndex": at, "HighWatermark": end, "LastStableOffset": end,
+                "LogStartOffset": 0, "Records": batches}),
+            );
+            self.positions[at] = end;
+        }
+        let mut request = self.settings.clone();
+        request["Topics"] = json!([{"Topic": "orders", "Partitions": asked}]);
+        let response = json!({"Responses": [{"Topic": "orders", "Partitions": got}]});
+        (request, response)
+    }
+
+    /// Commits the positions less `shortfall`.
+    fn commit(&mut self, partitions: &[usize], shortfall: i64) {
+        let offset = |&at: &usize| json!({"PartitionIndex": at, "CommittedOffset": self.positions[at] - shortfall});
+        let request = json!({"MemberId": "m", "GenerationIdOrMemberEpoch": 1, "Topics": [
+            {"Name": "orders", "Partitions": Vec::from_iter(partitions.iter().map(offset))}]});
+        self.call(("OffsetCommit", 8), request, json!({}));
+    }
+
+    fn resume(&mut self, offsets: &[i64]) {
+        let offsets = offsets.iter().enumerate();
+        let rows =
+            offsets.map(|(at, offset)| json!({"PartitionIndex": at, "CommittedOffset": offset}));
+        let response = json!({"Topics": [{"Name": "orders", "Partitions": Vec::from_iter(rows)}]});
+        self.call(("OffsetFetch", 7), json!({}), response);
+    }
+
+    fn heartbeat(&mut self) {
+        self.call(("Heartbeat", 4), json!({"MemberId": "m"}), json!({}));
+    }
+
+    /// Joins as the leader of `members`, and is assigned `partitions`.
+    fn join(&mut self, members: &[&str], partitions: &[u8]) {
+        let topic = "0000000100066f7264657273";
+        let request = json!({"MemberId": "m", "ProtocolType": "consumer", "SessionTimeoutMs": 45_000,
+            "Protocols": [{"Name": "range", "Metadata": format!("0000{topic}ffffffff")}]});
+        let members = Vec::from_iter(members.iter().map(|id| json!({"MemberId": id})));
+        let response = json!({"GenerationId": 1, "MemberId": "m", "Leader": "m", "Members": members,
+            "ProtocolType": "consumer", "ProtocolName": "range"});
+        self.call(("JoinGroup", 7), request, response);
+        let indexes = Vec::from_iter(partitions.iter().map(|at| format!("{at:08x}"))).concat();
+        let assignment = format!("0000{topic}{:08x}{indexes}ffffffff", partitions.len());
+        let request = json!({"MemberId": "m", "GenerationId": 1, "ProtocolType": "consumer"});
+        let response = json!({"ProtocolType": "consumer", "Assignment": assignment});
+        self.call(("SyncGroup", 5), request, response);
+    }
+
+    fn leave(&mut self) {
+        self.call(("LeaveGroup", 1), json!({"MemberId": "m"}), json!({}));
+        self.disconnect();
+    }
+
+    fn disconnect(&mut self) {
+        for direction in [Direction::Request, Direction::Response] {
+            self.traffic.close(MEMBER, direction, SegmentKind::Fin);
+        }
+    }
+
+    fn add_partition(&mut self) {
+        self.ends.push(0);
+        self.positions.push(0);
+    }
+
+    /// The findings that are incidents.
+    fn incidents(&self) -> Vec<Json> {
+        let all = self.traffic.json(&["check"]).into_iter();
+        all.filter(|finding| finding["advice"].is_string())
+            .collect()
+    }
+
+    #[track_caller]
+    fn only(&self, kind: &str, phrase: &str) -> Json {
+        let mut found = self.incidents();
+        assert_eq!(found.len(), 1, "{found:#?}");
+        let found = found.remove(0);
+        assert_eq!(found["kind"], kind);
+        assert!(found.to_string().contains(phrase), "{found:#}");
+        found
+    }
+
+    #[track_caller]
+    fn assert_quiet(&self) {
+        assert_eq!(self.incidents(), [] as [Json; 0]);
+    }
+}
+
+#[test]
+fn a_partition_is_unread_exactly_if_its_pause_lasts() {
+    let mut random = Random(47);
+    for _ in 0..12 {
+        let all = Vec::from_iter(0..2 + random.below(3));
+        let paused = random.below(all.len());
+        let others = Vec::from_iter(all.iter().copied().filter(|&at| at != paused));
+        let (seconds, resumes) = ([10, 22, 36][random.below(3)], random.below(2) == 0);
+        let mut scene = Scene::new(all.len());
+        if random.below(2) == 0 {
+            scene.join(&["m"], &Vec::from_iter(0..all.len() as u8));
+        }
+        scene.read(2 + random.below(5), &all);
+        let repeats_commits = random.below(2) == 0;
+        scene.run(seconds, |scene, _| {
+            scene.fetch(&others);
+            scene.commit(if repeats_commits { &all } else { &others }, 0);
+            scene.heartbeat();
+        });
+        scene.read(if resumes { 3 } else { 0 }, &all);
+        if seconds > if resumes { 30 } else { 15 } {
+            let found = scene.only(
+                "unread-records",
+                &format!("nobody read orders-{paused} for"),
+            );
+            assert!(found["message"].to_string().contains("stopped fetching"));
+            let waited = found["figures"]["duration_ms"].as_u64().unwrap();
+            assert!(waited.abs_diff(seconds as u64 * 1_000) <= 2_100, "{waited}");
+        } else {
+            scene.assert_quiet();
+        }
+    }
+}
+
+#[test]
+fn a_partition_stays_in_a_fetch_session_until_it_is_forgotten() {
+    let idling = |forgotten: Json| {
+        let mut scene = Scene::new(1);
+        scene.settings["SessionEpoch"] = json!(0);
+        scene.read(2, &[0]);
+        scene.run(20, |scene, second| {
+            let mut request = scene.settings.clone();
+            request["SessionEpoch"] = json!(second + 1);
+            if second == 0 {
+                request["ForgottenTopicsData"] = forgotten.clone();
+            }
+            (scene.traffic).exchange(MEMBER, "app", ("Fetch", 12), &request, &json!({}));
+            scene.heartbeat();
+        });
+        scene
+    };
+    // The broker does not offer the records, as when they are not replicated yet.
+    idling(json!([])).assert_quiet();
+    idling(json!([{"Topic": "orders", "Partitions": [0]}])).only("unread-records", "orders-0");
+}
+
+#[test]
+fn a_partition_is_unassigned_only_if_no_unseen_member_can_own_it() {
+    let reading_one = |members: Option<&[&str]>| {
+        let mut scene = Scene::new(2);
+        members.inspect(|members| scene.join(members, &[0]));
+        scene.read(20, &[0]);
+        scene
+    };
+    reading_one(Some(&["m"])).only("unread-records", "not assigned to any member");
+    reading_one(Some(&["m", "elsewhere"])).assert_quiet();
+    reading_one(None).assert_quiet();
+
+    // Nobody can have been given a new partition without a rebalance.
+    let mut scene = Scene::new(1);
+    scene.read(3, &[0]);
+    scene.add_partition();
+    scene.read(20, &[0]);
+    let found = scene.only("unread-records", "restart one member");
+    assert_eq!(found["client_ids"], json!(["app"]));
+}
+
+#[test]
+fn a_member_that_vanishes_is_noticed_and_one_that_finishes_is_not() {
+    let ending = |n_partitions, end: fn(&mut Scene)| {
+        let mut scene = Scene::new(n_partitions);
+        scene.read(5, &[0]);
+        end(&mut scene);
+        scene.run(20, |_, _| {});
+        scene
+    };
+    ending(1, Scene::disconnect).only("unread-records", "without leaving the group");
+    ending(1, Scene::leave).assert_quiet();
+    // The member that reads the other partition is not captured, and may have taken over.
+    ending(2, Scene::disconnect).assert_quiet();
+    let dropped_leave = |scene: &mut Scene| {
+        scene.traffic.lose(MEMBER, Direction::Request, 40);
+        scene.disconnect();
+    };
+    ending(1, dropped_leave).assert_quiet();
+}
+
+#[test]
+fn the_last_member_may_leave_only_after_committing_what_was_waiting() {
+    let leaving = |commits: bool| {
+        let mut scene = Scene::new(1);
+        scene.run(10, |_, _| {});
+        scene.join(&["m"], &[0]);
+        scene.resume(&[100]);
+        scene.fetch(&[0]);
+        if commits {
+            scene.commit(&[0], 0);
+        }
+        scene.leave();
+        scene.run(20, |_, _| {});
+        scene
+    };
+    leaving(true).assert_quiet();
+    leaving(false).only("unread-records", "has no members");
+}
+
+#[test]
+fn a_member_may_take_time_for_its_backlog_or_poll_rarely() {
+    let holding = |backlog: i64| {
+        let mut scene = Scene::new(1);
+        scene.ends[0] += backlog;
+        scene.join(&["m"], &[0]);
+        scene.fetch(&[0]);
+        scene.run(25, |scene, _| scene.heartbeat());
+        scene
+    };
+    holding(2).only("unread-records", "stopped fetching");
+    holding(200).assert_quiet();
+
+    let mut scene = Scene::new(1);
+    for _ in 0..3 {
+        scene.read(2, &[0]);
+        scene.run(35, |scene, _| scene.heartbeat());
+    }
+    scene.assert_quiet();
+}
+
+#[test]
+fn a_client_that_fetches_ahead_is_judged_by_its_commits() {
+    let committing_until = |last: usize| {
+        let mut scene = Scene::new(1);
+        scene.run(40, |scene, second| {
+            scene.fetch(&[0]);
+            scene.heartbeat();
+            if second % 5 == 0 && second <= last {
+                scene.commit(&[0], 0);
+            }
+        });
+        scene
+    };
+    committing_until(15).only("unread-records", "stopped committing");
+    committing_until(30).assert_quiet();
+}
+
+#[test]
+fn a_response_that_is_never_acknowledged_delivers_nothing() {
+    let retrying = |is_retransmitted: bool| {
+        let mut scene = Scene::new(1);
+        scene.heartbeat();
+        for _ in 0..4 {
+            scene.traffic.reopen(MEMBER);
+            scene.resume(&[100]);
+            scene.produce();
+            scene.positions[0] = 100;
+            scene.fetch(&[0]);
+            scene.traffic.wait(2 * SECOND);
+            if is_retransmitted {
+                (scene.traffic).lose(MEMBER, Direction::Response, 2_u32.wrapping_neg());
+                scene.traffic.send(MEMBER, Direction::Response, &[0, 0]);
+            }
+        }
+        json!(scene.incidents()).to_string()
+    };
+    assert!(retrying(false).contains("stuck-consumer"));
+    assert!(!retrying(true).contains("stuck-consumer"));
+}
+
+#[test]
+fn a_group_skips_records_if_it_starts_a_new_partition_at_its_end() {
+    let starting = |at_end: bool, is_established: bool| {
+        let mut scene = Scene::new(1);
+        scene.run(3, |_, _| {});
+        scene.add_partition();
+        scene.run(4, |_, _| {});
+        scene.resume(&[if is_established { 100 } else { -1 }, -1]);
+        scene.positions[1] = if at_end { scene.ends[1] } else { 0 };
+        scene.read(2, &[0, 1]);
+        scene
+    };
+    let found = starting(true, true).only("skipped-records", "the partition was new");
+    assert_eq!(found["figures"]["skipped_offsets"], 8);
+    starting(false, true).assert_quiet();
+    starting(true, false).assert_quiet();
+}
+
+#[test]
+fn a_client_skips_records_if_it_comes_back_in_a_new_group_at_the_end() {
+    let returning = |group, skips: bool| {
+        let mut scene = Scene::new(1);
+        scene.group = "billing-1f";
+        scene.read(3, &[0]);
+        scene.leave();
+        scene.run(5, |_, _| {});
+        scene.traffic.reopen(MEMBER);
+        scene.group = group;
+        scene.resume(&[-1]);
+        scene.positions[0] = if skips { scene.ends[0] } else { 0 };
+        scene.read(3, &[0]);
+        scene
+    };
+    let scene = returning("billing-c4", true);
+    let found = scene.only("new-group-skip", "billing-c4");
+    assert_eq!(found["figures"]["skipped_offsets"], 10);
+    let rows = scene.traffic.json(&["stats", "--offsets"]).into_iter();
+    let rows = rows.filter(|row| row["type"] == "offsets");
+    let starts = rows.map(|row| json!([row["group"], row["fetched"]["first"]["offset"]]));
+    let expected = json!([["billing-1f", 100], ["billing-c4", 116]]);
+    assert_eq!(json!(Vec::from_iter(starts)), expected);
+    returning("billing-c4", false).assert_quiet();
+}
+
+#[test]
+fn commits_are_off_by_one_only_if_none_is_right() {
+    let committing = |shortfall: fn(usize) -> i64| {
+        let mut scene = Scene::new(1);
+        scene.run(8, |scene, second| {
+            scene.fetch(&[0]);
+            scene.commit(&[0], shortfall(second));
+        });
+        scene
+    };
+    committing(|_| 1).only("commit-off-by-one", "8 of 8 times");
+    committing(|_| 0).assert_quiet();
+    committing(|_| 2).assert_quiet();
+    committing(|second| i64::from(second != 5)).assert_quiet();
+}
+
+#[test]
+fn a_minimum_delays_records_only_with_a_long_wait() {
+    let waiting = |min_bytes: i64, seconds: u64, max_wait_ms: u64| {
+        let mut scene = Scene::new(1);
+        scene.settings["MinBytes"] = json!(min_bytes);
+        scene.settings["MaxWaitMs"] = json!(max_wait_ms);
+        for _ in 0..3 {
+            scene.ends[0] += 2;
+            let (request, response) = scene.fetch_messages(&[0]);
+            let pending = scene.traffic.ask(MEMBER, "app", ("Fetch", 12), &request);
+            scene.traffic.wait(seconds * SECOND);
+            scene.traffic.answer(&pending, &response);
+        }
+        scene
+    };
+    let found = waiting(10_000, 4, 4_000).only("min-bytes-wait", "fetch.min.bytes");
+    assert_eq!(found["figures"]["records"], 6);
+    waiting(1, 4, 4_000).assert_quiet();
+    waiting(10, 4, 4_000).assert_quiet();
+    waiting(10_000, 0, 100).assert_quiet();
+}
+
+#[test]
+fn aborted_records_count_only_for_their_producer_and_without_isolation() {
+    let reading = |isolation: i8| {
+        let mut scene = Scene::new(1);
+        let data = |offset: i64, id: i64| json!({"base_offset": offset, "attributes": 0x10, "producer_id": id, "records": [{}, {}]});
+        let marker = |offset: i64, id: i64, ty: u8| {
+            json!({"base_offset": offset, "attributes": 0x30, "producer_id": id,
+                "records": [{"key": format!("{ty:08x}"), "value": "000000000000"}]})
+        };
+        scene.settings["IsolationLevel"] = json!(isolation);
+        for batches in [
+            json!([data(100, 7), marker(102, 7, 1), data(103, 7), data(105, 8)]),
+            json!([data(107, 7), marker(109, 7, 0), marker(110, 8, 1)]),
+        ] {
+            scene.ends[0] = 111;
+            scene.positions[0] = batches[0]["base_offset"].as_i64().unwrap();
+            let (request, mut response) = scene.fetch_messages(&[0]);
+            response["Responses"][0]["Partitions"][0]["Records"] = batches;
+            (scene.traffic).exchange(MEMBER, "app", ("Fetch", 12), &request, &response);
+        }
+        scene
+    };
+    let found = reading(0).only("aborted-reads", "read_uncommitted");
+    assert_eq!(found["figures"]["records"], 4);
+    reading(1).assert_quiet();
+}
+
+#[test]
+fn an_inferred_name_is_never_wrong() {
+    let (mut random, mut n_inferred) = (Random(5), 0);
+    for round in 0..10 {
+        // Topics with the same start and rate cannot be told apart.
+        let n_topics = 2 + random.below(3);
+        let shapes = (0..n_topics).map(|_| (3 * random.below(1 + round), 1 + random.below(2)));
+        let shapes = Vec::from_iter(shapes);
+        let mut traffic = Traffic::new();
+        for second in 0..8 {
+            for (topic, (start, rate)) in shapes.iter().enumerate() {
+                let (id, offset) = (format!("{:032x}", topic + 2), start + rate * second);
+                let id = format!("00000000-0000-0000-0000-{}", &id[20..]);
+                let request = json!({"MaxWaitMs": 500, "MinBytes": 1, "Topics": [
+                    {"TopicId": id, "Partitions": [{"FetchOffset": offset}]}]});
+                let response = json!({"Responses": [{"TopicId": id, "Partitions": [
+                    {"HighWatermark": 1_000 + topic}]}]});
+                traffic.exchange(MEMBER, "app", ("Fetch", 16), &request, &response);
+                let request = json!({"GroupId": "billing", "Topics": [
+                    {"Name": format!("t{topic}"), "Partitions": [{"CommittedOffset": offset}]}]});
+                traffic.exchange(MEMBER, "app", ("OffsetCommit", 8), &request, &json!({}));
+            }
+            traffic.wait(SECOND);
+        }
+        for row in traffic.json(&["stats", "--offsets"]) {
+            if row["topic_inferred"] == true {
+                let topic = row["log_end"].as_i64().unwrap() - 1_000;
+                assert_eq!(row["topic"], format!("t{topic}"), "{shapes:?}");
+                n_inferred += 1;
+            }
+        }
+    }
+    assert!(n_inferred >= 15, "{n_inferred}");
+}

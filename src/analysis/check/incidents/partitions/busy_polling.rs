@@ -68,7 +68,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
             ),
         };
         incident.summary = format!(
-            "{} Fetch requests in {} ({} per second) returned no records, because {cause}",
+            "sent {} Fetch requests in {} ({} per second) that returned no records, because {cause}",
             load.requests,
             duration(load.duration),
             load.per_second,

@@ -2,11 +2,10 @@
 //!
 //! Both fetch offsets and committed offsets are positions: a client that prefetches into a local
 //! queue keeps fetching at the end of the log while its commits fall behind. Lag is measured only
-//! when a position is stated, so the interval between commits does not count as lag.
+//! when a position is stated, so the interval between commits does not count as lag. A position that
+//! stands still is not lag either, but `unread-records`.
 
 use std::collections::{BTreeMap, BTreeSet};
-
-use foldhash::HashMap;
 
 use crate::analysis::check::{
     findings::{Occurrence, occurrence_at},
@@ -14,10 +13,13 @@ use crate::analysis::check::{
         incident::Incident,
         kind::IncidentKind,
         phrases::{duration, list},
-        traffic::{ClientKey, Traffic},
+        traffic::Traffic,
     },
 };
-use crate::analysis::stats::offsets::{Consumer, Ends, Offsets, Position, Sample};
+use crate::analysis::stats::{
+    history::Ownership,
+    offsets::{Consumer, Ends, Offsets, Sample, Starts},
+};
 use crate::protocol::event::{MILLISECOND, SECOND};
 use crate::source::session::Partition;
 
@@ -52,15 +54,11 @@ pub(super) struct Lag {
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Lag> {
     let mut ends = Ends::new(offsets);
     let mut consumers: BTreeMap<Consumer<'_>, BTreeMap<Partition, Progress>> = BTreeMap::new();
-    let mut groups: HashMap<(ClientKey<'_>, Partition), BTreeSet<&str>> = HashMap::default();
-    let mut members: BTreeMap<ClientKey<'_>, BTreeSet<&str>> = BTreeMap::new();
+    let ownership = traffic.history.ownership();
     for (group, partitions) in &offsets.committed {
         for (&partition, commits) in partitions {
             let samples = commits.iter().filter_map(|&at| {
-                let client = traffic.client(&traffic.index.exchange(at.n as usize)?);
-                groups.entry((client, partition)).or_default().insert(group);
-                members.entry(client).or_default().insert(group);
-                let fetcher = ends.fetcher(client, partition, at.time)?;
+                let fetcher = ownership.fetcher(offsets, (group, partition), at.time)?;
                 ends.sample(fetcher, partition, at)
             });
             let progress = Progress::of(samples.collect(), true);
@@ -71,15 +69,10 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Lag> {
     let mut fetched: Vec<_> = offsets.fetched.iter().collect();
     fetched.sort_by_key(|(key, _)| **key);
     for (&(connection, partition), positions) in fetched {
-        let Some(fetcher) = offsets.fetchers.get(&connection) else {
+        // Where several groups share a client id, their commits distinguish them.
+        let consumer = ownership.consumers.get(&(connection, partition)).cloned();
+        let Some((consumer, fetcher)) = consumer.zip(offsets.fetchers.get(&connection)) else {
             continue;
-        };
-        let groups = groups.get(&(fetcher.client, partition));
-        let consumer = match groups.map(|groups| (groups.first(), groups.len())) {
-            Some((Some(&group), 1)) => Consumer::Group(group.to_owned()),
-            // Several groups share the client id; their commits distinguish them.
-            Some(_) => continue,
-            None => Consumer::Client(fetcher.client),
         };
         let samples = positions.iter();
         let samples = samples.filter_map(|&at| ends.sample(fetcher, partition, at));
@@ -91,18 +84,8 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Lag> {
             partitions.insert(partition, progress);
         }
     }
-    let mut exclusive: BTreeMap<&str, Vec<ClientKey<'_>>> = BTreeMap::new();
-    for (&client, groups) in members.iter().filter(|(_, groups)| groups.len() == 1) {
-        for group in groups {
-            exclusive.entry(group).or_default().push(client);
-        }
-    }
     let incidents = consumers.into_iter().filter_map(|(consumer, partitions)| {
-        let total = match &consumer {
-            Consumer::Group(group) => (offsets.committed.get(group).zip(exclusive.get(&**group)))
-                .map(|(commits, members)| total(&mut ends, commits, members)),
-            Consumer::Client(_) => None,
-        };
+        let total = (consumer.group()).and_then(|id| total(&mut ends, (offsets, ownership), id));
         let lagging = match total.filter(|(all, seen)| all.len() > 1 && seen.growth.is_some()) {
             Some(total) => vec![total],
             // A consumer works through a backlog one partition at a time, while the others grow.
@@ -114,17 +97,30 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Lag> {
     incidents.collect()
 }
 
-/// A group's progress in all the partitions that its members fetch from the topics that it commits.
-fn total<'a>(
-    ends: &mut Ends<'_, 'a>,
-    commits: &HashMap<Partition, Vec<Position>>,
-    members: &[ClientKey<'a>],
-) -> (Vec<Partition>, Progress) {
+/// A group's progress in the topics that it commits, over the partitions of the members that do so.
+fn total(
+    ends: &mut Ends<'_, '_>,
+    (offsets, ownership): (&Offsets<'_>, &Ownership<'_>),
+    group: &str,
+) -> Option<(Vec<Partition>, Progress)> {
+    let (commits, clients) = (
+        offsets.committed.get(group)?,
+        &offsets.groups.get(group)?.clients,
+    );
     let topics: BTreeSet<usize> = commits.keys().map(|partition| partition.topic).collect();
-    let mut partitions = ends.fetched_by(members.iter().copied());
-    partitions.retain(|partition, _| topics.contains(&partition.topic));
+    let mut partitions = ownership.fetches.get(group)?.clone();
+    partitions.retain(|&partition, starts| {
+        starts.retain(|&(_, connection)| {
+            let (key, fetcher) = ((connection, partition), offsets.fetchers.get(&connection));
+            let contact = fetcher.and_then(|fetcher| clients.get(&fetcher.client));
+            contact.is_some_and(|contact| contact.has_commits)
+                && ownership.consumers.contains_key(&key)
+                && offsets.fetched.contains_key(&key)
+        });
+        topics.contains(&partition.topic) && !starts.is_empty()
+    });
     let progress = Progress::of(ends.totals(commits, &partitions), true);
-    (partitions.into_keys().collect(), progress)
+    Some((partitions.into_keys().collect(), progress))
 }
 
 impl Progress {
@@ -133,6 +129,10 @@ impl Progress {
         let mut pairs = samples.iter().zip(samples.iter().skip(1));
         let seek = pairs.rposition(|(before, after)| after.at.offset < before.at.offset);
         samples.drain(..seek.map_or(0, |at| at + 1));
+        let still = samples
+            .chunk_by(|a, b| a.at.offset == b.at.offset)
+            .next_back();
+        samples.truncate(samples.len() - still.map_or(0, |still| still.len() - 1));
         let ends = samples.first().zip(samples.last());
         Progress {
             is_committed,
@@ -231,16 +231,13 @@ fn lag(
     let period = end.saturating_sub(start);
     let incident = Incident {
         summary: format!(
-            "lag on {} grew from {from} to {to} records in {}: {produced} per second were produced \
-             and {consumed} consumed, leaving it at least {} behind",
+            "fell at least {} behind on {}: it reads {consumed} of the {produced} records written \
+             per second, so its lag grew from {from} to {to} in {}",
+            duration(delay),
             list(affected.iter().map(|&seen| offsets.reader.label(seen))),
             duration(period),
-            duration(delay),
         ),
-        advice: "process records faster or add consumers, up to one per partition; beyond that, \
-                 add partitions, which remaps keys and makes consumers that start at the latest offset \
-                 skip the first records there"
-            .to_owned(),
+        advice: advice(traffic, consumer, &affected).to_owned(),
         scope,
         figures: vec![
             ("partitions", affected.len() as i64),
@@ -258,4 +255,31 @@ fn lag(
         partitions: affected,
         gained: to.saturating_sub(from),
     })
+}
+
+/// More consumers help only if a client that is behind reads several partitions.
+fn advice(
+    traffic: &Traffic<'_>,
+    consumer: &Consumer<'_>,
+    partitions: &[Partition],
+) -> &'static str {
+    let (offsets, ownership) = (traffic.history.offsets(), traffic.history.ownership());
+    let Some(group) = consumer.group() else {
+        return "process records faster, or divide the partitions among more consumers";
+    };
+    let client_of = |at| Some(ownership.fetcher(offsets, (group, at), i64::MAX)?.client);
+    let behind = BTreeSet::from_iter(partitions.iter().filter_map(|&at| client_of(at)));
+    let all = ownership
+        .fetches
+        .get(group)
+        .into_iter()
+        .flat_map(Starts::keys);
+    let theirs = all.filter(|&&at| client_of(at).is_some_and(|client| behind.contains(&client)));
+    match theirs.count() > behind.len() {
+        true => "add consumers to the group, up to one per partition, or process records faster",
+        false => {
+            "process records faster; more consumers help only if these read further partitions on \
+             brokers that were not captured, or after adding partitions, which remaps keys"
+        }
+    }
 }

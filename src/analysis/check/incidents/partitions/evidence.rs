@@ -4,9 +4,16 @@ use std::collections::BTreeMap;
 
 use crate::analysis::check::{
     findings::{Occurrence, occurrence_at},
-    incidents::{incident::Incident, kind::IncidentKind, traffic::Traffic},
+    incidents::{
+        incident::{Incident, RecordHarm},
+        kind::IncidentKind,
+        traffic::Traffic,
+    },
 };
-use crate::analysis::stats::offsets::{Consumer, Flow, Jump, JumpCause, Offsets};
+use crate::analysis::stats::{
+    history::Absence,
+    offsets::{Consumer, Flow, Jump, JumpCause, Offsets, Position},
+};
 use crate::protocol::event::counted;
 use crate::source::session::Partition;
 
@@ -68,11 +75,11 @@ impl Evidence {
 }
 
 /// The flows of each consumer.
-pub(in crate::analysis::check::incidents) fn by_consumer<'o>(
-    offsets: &'o Offsets<'_>,
-) -> BTreeMap<&'o Consumer<'o>, Vec<(Partition, &'o Flow)>> {
+pub(super) fn by_consumer<'t>(
+    traffic: &'t Traffic<'_>,
+) -> BTreeMap<&'t Consumer<'t>, Vec<(Partition, &'t Flow)>> {
     let mut consumers: BTreeMap<_, Vec<_>> = BTreeMap::new();
-    for ((consumer, partition), flow) in &offsets.flows {
+    for ((consumer, partition), flow) in &traffic.history.ownership().flows {
         (consumers.entry(consumer).or_default()).push((*partition, flow));
     }
     consumers
@@ -94,6 +101,37 @@ pub(in crate::analysis::check::incidents) fn distances<'j>(
 /// A number of offsets with its noun.
 pub(in crate::analysis::check::incidents) fn n_offsets(n: i64) -> String {
     counted(usize::try_from(n).unwrap_or(usize::MAX), "offset")
+}
+
+/// A number of records with its noun.
+pub(super) fn n_records(n: i64) -> String {
+    counted(usize::try_from(n).unwrap_or(usize::MAX), "record")
+}
+
+/// The share of `part` in `whole`, from 0 to 1.
+pub(super) fn share(part: i64, whole: i64) -> f64 {
+    (part as f64 / whole.max(1) as f64).min(1.0)
+}
+
+impl RecordHarm {
+    /// The harm of jumps that skipped and went back over these numbers of offsets.
+    pub(super) fn of_jumps(skipped: i64, rewound: i64) -> RecordHarm {
+        match (skipped, rewound) {
+            (1.., _) => RecordHarm::Lost,
+            (_, 1..) => RecordHarm::Duplicated,
+            _ => RecordHarm::Intact,
+        }
+    }
+}
+
+/// That the consumer did nothing else between stating two positions, with any broker.
+pub(super) fn nothing_between(traffic: &Traffic<'_>, from: Position, to: Position) -> Absence {
+    let request = (traffic.index.exchange(from.n as usize)).and_then(|it| it.request);
+    Absence {
+        period: from.time.min(to.time)..from.time.max(to.time),
+        client: request.map(|request| request.source.addr),
+        server: None,
+    }
 }
 
 /// A key in quotes, shortened if it is long; `None` if it is null or redacted.

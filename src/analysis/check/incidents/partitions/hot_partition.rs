@@ -32,7 +32,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>, lags: &[Lag])
     if lagging.is_empty() {
         return Vec::new();
     }
-    let flows = offsets.flows.iter();
+    let flows = traffic.history.ownership().flows.iter();
     let flows = flows.filter_map(|((_, partition), flow)| Some((*partition, flow.passes.last()?)));
     let waiting = flows.filter(|(_, pass)| pass.position.offset == pass.end);
     let waiting = BTreeSet::from_iter(waiting.map(|(partition, _)| partition));

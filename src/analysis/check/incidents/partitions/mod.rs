@@ -1,16 +1,21 @@
 //! Detectors for how clients read from partitions.
 
+mod aborted_reads;
 pub(super) mod bursts;
 mod busy_polling;
+mod commit_off_by_one;
 mod consumer_lag;
 pub(super) mod evidence;
 mod hot_partition;
 mod metadata_storm;
+mod min_bytes_wait;
+mod new_group_skip;
 mod no_commits;
 mod offset_out_of_range;
 mod skipped_records;
 mod stale_leader;
 mod stuck_consumer;
+mod unread_records;
 
 use super::{Detector, incident::Incident, traffic::Traffic};
 use crate::source::session::PartitionRules;
@@ -35,11 +40,16 @@ fn detect_in_offsets(traffic: &Traffic<'_>) -> Vec<Incident> {
     let mut incidents = hot_partition::detect(traffic, offsets, &lags);
     incidents.extend(lags.into_iter().map(|lag| lag.incident));
     for detect in [
+        aborted_reads::detect,
         busy_polling::detect,
+        commit_off_by_one::detect,
+        min_bytes_wait::detect,
+        new_group_skip::detect,
         no_commits::detect,
         offset_out_of_range::detect,
         skipped_records::detect,
         stuck_consumer::detect,
+        unread_records::detect,
     ] {
         incidents.extend(detect(traffic, offsets));
     }

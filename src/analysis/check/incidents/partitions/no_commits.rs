@@ -2,9 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use super::evidence::{Evidence, by_consumer, distances, n_offsets};
+use super::evidence::{Evidence, by_consumer, distances, n_offsets, nothing_between};
 use crate::analysis::check::incidents::{
-    incident::Incident, kind::IncidentKind, phrases::duration, traffic::Traffic,
+    incident::{Incident, RecordHarm},
+    kind::IncidentKind,
+    phrases::duration,
+    traffic::Traffic,
 };
 use crate::analysis::stats::offsets::{COMMIT_INTERVAL, JumpCause, Offsets, Pass};
 use crate::protocol::event::{MILLISECOND, SECOND};
@@ -15,7 +18,7 @@ const MIN_WITH_RESTART: i64 = 3 * COMMIT_INTERVAL / 2;
 const MIN_WITHOUT_RESTART: i64 = 120 * SECOND;
 
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
-    let consumers = by_consumer(offsets).into_iter();
+    let consumers = by_consumer(traffic).into_iter();
     let incidents = consumers.filter_map(|(consumer, flows)| {
         let id = consumer.group()?;
         let group = offsets.groups.get(id).filter(|group| !group.has_commits)?;
@@ -35,7 +38,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
             (offsets.fetchers.get(&pass.connection)).is_some_and(|it| watched.contains(&it.client))
         };
         let mut evidence = Evidence::default();
-        let (mut jumps, mut longest) = (Vec::new(), 0);
+        let (mut jumps, mut passes) = (Vec::new(), Vec::new());
         for (partition, flow) in flows {
             let mut restarted = None;
             for jump in &flow.jumps {
@@ -48,7 +51,7 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
             // Up to a restart, OffsetFetch proves that nothing was committed.
             let is_proven = |pass: &&Pass| Some(pass.start.time) < restarted || is_watched(pass);
             for pass in flow.passes.iter().filter(is_proven) {
-                longest = longest.max(pass.duration());
+                passes.push(pass);
                 for at in [pass.start, pass.position] {
                     evidence.add(
                         at.n,
@@ -58,6 +61,14 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
                 }
             }
         }
+        let pass = passes.into_iter().max_by_key(|pass| pass.duration())?;
+        let longest = pass.duration();
+        // A restart proves the lack of commits; its extent rests on the fetches just before it.
+        let absence = match jumps.first() {
+            Some(jump) if jump.distance() > 0 => Some((jump.from, jump.to)),
+            Some(_) => None,
+            None => Some((pass.start, pass.position)),
+        };
         let (skipped, rewound) = distances(jumps);
         let (min_duration, consequence) = match (skipped, rewound) {
             (0, 0) => (
@@ -88,6 +99,8 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
                 ("skipped_offsets", skipped),
                 ("rewound_offsets", rewound),
             ],
+            records: RecordHarm::of_jumps(skipped, rewound),
+            absences: Vec::from_iter(absence.map(|(from, to)| nothing_between(traffic, from, to))),
             ..evidence.incident((traffic, offsets), kind, subject, Some(id))
         })
     });

@@ -6,15 +6,18 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::evidence::{Evidence, distances, n_offsets};
+use super::evidence::{Evidence, distances, n_offsets, nothing_between};
 use crate::analysis::check::incidents::{
-    incident::Incident,
+    incident::{Incident, RecordHarm},
     kind::IncidentKind,
     requests::wording::{clients, times},
     settings::Setting,
     traffic::Traffic,
 };
-use crate::analysis::stats::offsets::{Flow, Jump, JumpCause, Offsets, Position};
+use crate::analysis::stats::{
+    history::Subject,
+    offsets::{Flow, Jump, JumpCause, Offsets, Position},
+};
 use crate::protocol::event::{SECOND, counted};
 use crate::source::session::Partition;
 
@@ -36,7 +39,7 @@ struct Topic {
 /// Reports one incident per topic.
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
     let mut topics: BTreeMap<usize, Topic> = BTreeMap::new();
-    for ((consumer, partition), flow) in &offsets.flows {
+    for ((consumer, partition), flow) in &traffic.history.ownership().flows {
         let topic = topics.entry(partition.topic).or_default();
         let before = topic.positions.len();
         topic.add(offsets, *partition, flow);
@@ -142,8 +145,8 @@ fn report(traffic: &Traffic<'_>, offsets: &Offsets<'_>, topic: Topic) -> Option<
              are not deleted unread"
         }
         _ => {
-            "check for a wrong seek or commit, a recreated topic, or a log truncated by an \
-             unclean leader election"
+            "find out why the position lay beyond the end of the log, which has either shrunk or \
+             never reached it"
         }
     };
     incident.advice = format!(
@@ -152,11 +155,17 @@ fn report(traffic: &Traffic<'_>, offsets: &Offsets<'_>, topic: Topic) -> Option<
             .library_of(&incident)
             .mention(" with ", Setting::ResetToEarliest),
     );
+    incident.records = RecordHarm::of_jumps(skipped, rewound);
+    // Without an error code, a commit that was not captured could explain it.
+    let jump = topic.jumps.first().filter(|_| n_failed == 0);
+    incident.absences =
+        Vec::from_iter(jump.map(|(_, it)| nothing_between(traffic, it.from, it.to)));
     incident.figures = vec![
         ("failed_requests", n_failed as i64),
         ("partitions", partitions.len() as i64),
         ("skipped_offsets", skipped),
         ("rewound_offsets", rewound),
     ];
-    Some(incident)
+    let subjects = [Subject::Partition(offsets.identity(partition))];
+    Some(incident.after_last_change(traffic, &subjects, first.time))
 }

@@ -2,21 +2,27 @@
 //!
 //! A consumer without a group is free to seek, so it is not reported.
 
-use super::evidence::{Evidence, by_consumer, distances, n_offsets};
+use super::evidence::{Evidence, by_consumer, distances, n_offsets, nothing_between};
 use crate::analysis::check::incidents::{
-    incident::Incident, kind::IncidentKind, settings::Setting, traffic::Traffic,
+    incident::{Incident, RecordHarm},
+    kind::IncidentKind,
+    settings::Setting,
+    traffic::Traffic,
 };
-use crate::analysis::stats::offsets::{Jump, JumpCause, Offsets};
+use crate::analysis::stats::{
+    history::Subject,
+    offsets::{Jump, JumpCause, Offsets},
+};
 
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
-    let consumers = by_consumer(offsets).into_iter();
+    let consumers = by_consumer(traffic).into_iter();
     let incidents = consumers.filter_map(|(consumer, flows)| {
         let group = consumer.group()?;
         let mut evidence = Evidence::default();
         let mut skips = Vec::new();
         for (partition, flow) in flows {
             for jump in flow.jumps.iter().filter(|jump| jump.distance() > 0) {
-                if !matches!(jump.cause, JumpCause::Rejected | JumpCause::OutOfRange) {
+                if is_skip(traffic, jump) {
                     evidence.add_jump(partition, jump);
                     skips.push((partition, jump));
                 }
@@ -26,6 +32,8 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
         let (skipped, _) = distances(skips.iter().map(|(_, jump)| *jump));
         let (kind, subject) = (IncidentKind::SkippedRecords, consumer.to_string());
         let mut incident = evidence.incident((traffic, offsets), kind, subject, Some(group));
+        let connection = traffic.index.exchange(to.n as usize)?.connection;
+        let earliest = (traffic.library([connection])).mention(" with ", Setting::ResetToEarliest);
         let (how, remedy) = match cause {
             JumpCause::Reset => (
                 "a client outside the group committed the later offset",
@@ -34,9 +42,12 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
             JumpCause::NoOffset => (
                 "it had no committed offset when it resumed",
                 format!(
-                    "commit before giving up a partition, and start at the earliest offset{}",
-                    (traffic.library_of(&incident)).mention(" with ", Setting::ResetToEarliest)
+                    "commit before giving up a partition, and start at the earliest offset{earliest}"
                 ),
+            ),
+            JumpCause::NewPartition => (
+                "the partition was new and the group started at its end",
+                format!("start on new partitions at the earliest offset{earliest}"),
             ),
             _ => (
                 "the client moved its own position",
@@ -55,7 +66,19 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
              (kafka-consumer-groups.sh --reset-offsets), which repeats those after them"
         );
         incident.figures = vec![("ranges", skips.len() as i64), ("skipped_offsets", skipped)];
-        Some(incident)
+        incident.records = RecordHarm::Lost;
+        let subjects = [Subject::Partition(offsets.identity(partition))];
+        Some(incident.after_last_change(traffic, &subjects, to.time))
     });
     incidents.collect()
+}
+
+/// Whether a jump forward stays within the log, and no packet that was dropped can explain it.
+fn is_skip(traffic: &Traffic<'_>, jump: &Jump) -> bool {
+    match jump.cause {
+        JumpCause::Rejected | JumpCause::OutOfRange => false,
+        // OffsetFetch proves that the group had read nothing.
+        JumpCause::NewPartition => true,
+        _ => !(traffic.history.blind()).hides(&nothing_between(traffic, jump.from, jump.to)),
+    }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use foldhash::HashMap;
 
-use super::evidence::{Evidence, by_consumer, quoted_key};
+use super::evidence::{Evidence, by_consumer, nothing_between, quoted_key};
 use crate::analysis::check::incidents::{
     incident::Incident, kind::IncidentKind, phrases::duration, traffic::Traffic,
 };
@@ -47,7 +47,7 @@ struct Suspect {
 
 pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
     let mut timelines: Option<HashMap<&str, &Group>> = None;
-    let consumers = by_consumer(offsets).into_iter();
+    let consumers = by_consumer(traffic).into_iter();
     let incidents = consumers.filter_map(|(consumer, flows)| {
         let stalls = flows.iter().map(|(at, flow)| (*at, flow.stall()));
         let mut stalls = Vec::from_iter(stalls.filter(|(_, passes)| match consumer {
@@ -106,9 +106,10 @@ fn incident(
     let (first, last) = (passes.first()?.start, passes.last()?.start);
     let period = last.time.saturating_sub(first.time);
     let mut summary = format!(
-        "fetched {} from offset {}, {} times in {}, without getting past it",
-        offsets.reader.label(partition),
+        "is stuck at offset {} of {}: it received the records there {} times in {} and never got \
+         past them",
         first.offset,
+        offsets.reader.label(partition),
         passes.len(),
         duration(period),
     );
@@ -148,6 +149,7 @@ fn incident(
              --reset-offsets) loses that record"
         ),
         figures,
+        absences: vec![nothing_between(traffic, first, last)],
         ..evidence.incident((traffic, offsets), kind, subject, consumer.group())
     };
     // Each attempt ends with its connections, and abandons the fetches in flight.

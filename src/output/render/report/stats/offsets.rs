@@ -12,6 +12,7 @@ use super::{
 use crate::analysis::model::escape_unquoted;
 use crate::analysis::stats::{
     ExchangeFilter,
+    history::Ownership,
     offsets::{Consumer, Detail, Duplicate, Flow, Jump, Offsets, Position},
     topology::Topology,
 };
@@ -41,18 +42,16 @@ pub(crate) fn offsets_table(
 ) -> AccountTable {
     let topology = Topology::of(session, index);
     let offsets = Offsets::collect(session, index, &topology, keep, Detail::Writes);
+    let flows = Ownership::new(&topology, &offsets).flows;
     let growth = offsets.growth();
     let mut duplicates: BTreeMap<Partition, Vec<&Duplicate>> = BTreeMap::new();
     for duplicate in &offsets.duplicates {
         (duplicates.entry(duplicate.partition).or_default()).push(duplicate);
     }
-    let read = BTreeSet::from_iter(offsets.flows.keys().map(|(_, partition)| partition));
+    let read = BTreeSet::from_iter(flows.keys().map(|(_, partition)| partition));
     let unread = offsets.writes.keys().filter(|at| !read.contains(at));
     let nothing = Flow::default();
-    let flows = offsets
-        .flows
-        .iter()
-        .map(|((by, at), flow)| (*at, Some(by), flow));
+    let flows = flows.iter().map(|((by, at), flow)| (*at, Some(by), flow));
     let mut entries = Vec::from_iter(flows.chain(unread.map(|&at| (at, None, &nothing))));
     entries.sort_by_key(|&(at, consumer, flow)| {
         let is_sound =
@@ -84,8 +83,7 @@ fn row(
     flow: &Flow,
 ) -> AccountRow {
     let group = consumer.and_then(Consumer::group);
-    let commits = group.and_then(|id| offsets.committed.get(id)?.get(&partition));
-    let commits = commits.map_or(&[][..], Vec::as_slice);
+    let commits = group.map_or(&[][..], |id| offsets.commits(id, partition));
     let writes = offsets.writes.get(&partition);
     let acks = writes.map_or(&[][..], |writes| &writes.acknowledged);
     let produced = writes.map_or(0, |writes| writes.produced);

@@ -7,10 +7,7 @@ use super::{
     cells::{TableCell, TableColumn, bytes, number, number_column, text, text_column},
 };
 use crate::analysis::model::escape_unquoted;
-use crate::analysis::stats::{
-    ExchangeFilter,
-    offsets::{ClientRole, topic_clients},
-};
+use crate::analysis::stats::{ClientRole, ExchangeFilter, topic_clients};
 use crate::protocol::event::SECOND;
 use crate::source::session::{Index, Session};
 

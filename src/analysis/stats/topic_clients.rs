@@ -3,12 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
-    batches::{batches, count_records},
-    client::ClientKey,
-    collect::{Detail, Offsets},
-};
-use crate::analysis::stats::{
-    ExchangeFilter, software::Software, software::software, topology::Topology,
+    ExchangeFilter,
+    history::Ownership,
+    offsets::{ClientKey, Detail, Offsets, batches, count_records},
+    software::{Software, software},
+    topology::Topology,
 };
 use crate::protocol::schema::{ApiKey, Direction};
 use crate::source::session::{Index, Session};
@@ -47,7 +46,8 @@ pub(crate) fn topic_clients<'a>(
     let mut offsets = Offsets::collect(session, index, &topology, &|_| true, Detail::Findings);
     let software = software(session, index, &|_| true);
     let mut groups = BTreeMap::new();
-    for ((consumer, partition), flow) in &offsets.flows {
+    let ownership = Ownership::new(&topology, &offsets);
+    for ((consumer, partition), flow) in &ownership.flows {
         let connections = flow.passes.iter().map(|pass| pass.connection);
         groups.extend(connections.map(|at| ((at, partition.topic), consumer.group())));
     }

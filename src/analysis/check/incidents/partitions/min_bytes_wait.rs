@@ -1,0 +1,148 @@
+//! `min-bytes-wait`: brokers hold records back because a consumer asks for more than have arrived.
+
+use std::collections::BTreeMap;
+
+use super::evidence::{Evidence, n_records, share};
+use crate::analysis::check::incidents::{
+    incident::Incident,
+    kind::IncidentKind,
+    phrases::duration,
+    settings::Setting,
+    traffic::{ClientKey, Traffic},
+};
+use crate::analysis::stats::offsets::{Delivery, Ends, Fetcher, Offsets, Position};
+use crate::protocol::event::{MILLISECOND, SECOND};
+use crate::source::session::Partition;
+
+/// Twice the default `fetch.max.wait.ms`, which is the usual price of larger fetches.
+const MIN_DELAY: i64 = SECOND;
+/// Fewer fetches can be the last ones of a backlog.
+const MIN_FETCHES: usize = 3;
+
+/// The partitions with records in one response.
+type Response<'o> = Vec<(Partition, &'o Delivery)>;
+
+/// The fetches of one client that were held.
+#[derive(Default)]
+struct Held {
+    evidence: Evidence,
+    n_fetches: usize,
+    n_records: i64,
+    /// The records in all responses, held or not.
+    n_delivered: i64,
+    longest: i64,
+    max_wait_ms: i64,
+}
+
+pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
+    let is_patient = |fetcher: &&Fetcher<'_>| {
+        fetcher.min_bytes > 1 && fetcher.max_wait_ms >= MIN_DELAY / MILLISECOND
+    };
+    let mut responses: BTreeMap<(u32, u32), Response<'_>> = BTreeMap::new();
+    for (&(connection, partition), reading) in &offsets.readings {
+        if offsets
+            .fetchers
+            .get(&connection)
+            .filter(is_patient)
+            .is_some()
+        {
+            for delivery in &reading.deliveries {
+                let response = responses.entry((connection, delivery.end.n)).or_default();
+                response.push((partition, delivery));
+            }
+        }
+    }
+    let mut ends = Ends::new(offsets);
+    let mut clients: BTreeMap<(ClientKey<'_>, i64), Held> = BTreeMap::new();
+    for ((connection, n), mut response) in responses {
+        response.sort_by_key(|&(partition, _)| partition);
+        let latency = (traffic.index.exchange(n as usize)).and_then(|fetch| fetch.latency());
+        let Some((fetcher, latency)) = offsets.fetchers.get(&connection).zip(latency) else {
+            continue;
+        };
+        let held = clients
+            .entry((fetcher.client, fetcher.min_bytes))
+            .or_default();
+        let sizes = response.iter().map(|(_, delivery)| delivery.n_offsets());
+        held.n_delivered = sizes.fold(held.n_delivered, i64::saturating_add);
+        if let Some(delay) = delay(&mut ends, fetcher, &response, latency) {
+            held.add(fetcher, &response, delay);
+        }
+    }
+    clients.retain(|_, held| held.n_fetches >= MIN_FETCHES);
+    let clients = clients.into_iter();
+    (clients.map(|(client, held)| incident(traffic, offsets, client, held))).collect()
+}
+
+/// For how long the minimum held the records of a response back, at most; `None` if it did not.
+fn delay(
+    ends: &mut Ends<'_, '_>,
+    fetcher: &Fetcher<'_>,
+    response: &Response<'_>,
+    latency: i64,
+) -> Option<i64> {
+    let waits = response.iter().filter_map(|&(partition, delivery)| {
+        let offset = delivery.start;
+        let first = Position {
+            offset,
+            ..delivery.end
+        };
+        Some(ends.sample(fetcher, partition, first)?.delay.min(latency))
+    });
+    let max_wait = fetcher.max_wait_ms.saturating_mul(MILLISECOND);
+    let bytes: u64 = response.iter().map(|(_, delivery)| delivery.bytes).sum();
+    let minimum = fetcher.min_bytes.unsigned_abs();
+    // A broker's timer is not exact, and a slower response has another reason.
+    let has_expired = latency >= max_wait / 10 * 9 && bytes < minimum;
+    match waits.max().unwrap_or(0) {
+        _ if latency > max_wait.saturating_add(MIN_DELAY) => None,
+        waited if waited >= MIN_DELAY && bytes / 2 < minimum => Some(waited),
+        _ => has_expired.then_some(latency),
+    }
+}
+
+impl Held {
+    fn add(&mut self, fetcher: &Fetcher<'_>, response: &Response<'_>, delay: i64) {
+        for &(partition, delivery) in response {
+            let detail = format!("held for up to {}", duration(delay));
+            self.evidence.add(delivery.end.n, partition, detail);
+            self.n_records = self.n_records.saturating_add(delivery.n_offsets());
+        }
+        self.n_fetches += 1;
+        self.longest = self.longest.max(delay);
+        self.max_wait_ms = self.max_wait_ms.max(fetcher.max_wait_ms);
+    }
+}
+
+fn incident(
+    traffic: &Traffic<'_>,
+    offsets: &Offsets<'_>,
+    (client, min_bytes): (ClientKey<'_>, i64),
+    held: Held,
+) -> Incident {
+    let (kind, subject) = (IncidentKind::MinBytesWait, client.to_string());
+    let incident = (held.evidence).incident((traffic, offsets), kind, subject, None);
+    let library = traffic.library_of(&incident);
+    Incident {
+        summary: format!(
+            "received {} up to {} late, because it asks for at least {min_bytes} bytes in each \
+             fetch (MinBytes) and fewer arrive",
+            n_records(held.n_records),
+            duration(held.longest),
+        ),
+        advice: format!(
+            "ask for 1 byte{}, or bound the delay with a shorter wait{}",
+            library.mention(" with ", Setting::FetchMinBytes),
+            library.mention(" in ", Setting::FetchMaxWait),
+        ),
+        figures: vec![
+            ("requests", held.n_fetches as i64),
+            ("records", held.n_records),
+            ("longest_ms", held.longest / MILLISECOND),
+            ("min_bytes", min_bytes),
+            ("max_wait_ms", held.max_wait_ms),
+        ],
+        share: share(held.n_records, held.n_delivered),
+        ..incident
+    }
+}

@@ -1,0 +1,143 @@
+//! `new-group-skip`: a client comes back in a new group, which starts at the end of the log, and so
+//! skips what was written while it was away.
+
+use std::{collections::BTreeMap, net::IpAddr};
+
+use foldhash::HashMap;
+
+use super::evidence::{Evidence, distances, n_records, nothing_between, share};
+use crate::analysis::check::incidents::{
+    incident::{Incident, RecordHarm},
+    kind::IncidentKind,
+    phrases::list,
+    settings::Setting,
+    traffic::{ClientKey, Traffic},
+};
+use crate::analysis::stats::offsets::{Flow, Jump, JumpCause, Offsets, Position, latest};
+use crate::source::session::Partition;
+
+/// What the runs of an application have in common. Java derives the default client id from the group
+/// id, and a container gets a new address.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+enum Identity<'a> {
+    Host(Option<IpAddr>),
+    ClientId(&'a str),
+}
+
+/// A group's way through a partition, by one client.
+struct Run<'o> {
+    group: &'o str,
+    partition: Partition,
+    client: ClientKey<'o>,
+    start: Position,
+    /// The offset after the last record received, and when the group last moved on.
+    end: Position,
+    /// Whether it started without a committed offset, after the start of the log.
+    has_started_late: bool,
+}
+
+pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
+    let flows = traffic.history.ownership().flows.iter();
+    let runs = flows.filter_map(|((by, at), flow)| Run::of(offsets, (by.group()?, *at), flow));
+    let mut runs = Vec::from_iter(runs);
+    runs.sort_by_key(|run| run.start.time);
+    let mut previous: HashMap<(Identity<'_>, Partition), &Run<'_>> = HashMap::default();
+    let mut skips: BTreeMap<ClientKey<'_>, Vec<[&Run<'_>; 2]>> = BTreeMap::new();
+    for run in &runs {
+        let ClientKey { id, address } = run.client;
+        let identities = [Identity::Host(address), Identity::ClientId(id)];
+        let keys = identities.map(|identity| (identity, run.partition));
+        let mut earlier = keys.iter().filter_map(|key| previous.get(key).copied());
+        let before = earlier.find(|before| {
+            before.end.time < run.start.time && before.end.offset < run.start.offset
+        });
+        if let Some(before) = before.filter(|before| run.continues(before)) {
+            skips.entry(run.client).or_default().push([before, run]);
+        }
+        // A tool that only looks at records has no position to lose.
+        if !offsets.commits(run.group, run.partition).is_empty() {
+            previous.extend(keys.map(|key| (key, run)));
+        }
+    }
+    let skips = skips.iter();
+    (skips.filter_map(|(client, skips)| incident(traffic, offsets, client, skips))).collect()
+}
+
+impl<'o> Run<'o> {
+    fn of(
+        offsets: &Offsets<'o>,
+        (group, partition): (&'o str, Partition),
+        flow: &Flow,
+    ) -> Option<Run<'o>> {
+        let (first, last) = flow.passes.first().zip(flow.passes.last())?;
+        let stored = offsets.groups.get(group)?.stored.get(&partition)?;
+        let resume = latest(&stored.resumes, first.start.time);
+        let commit = offsets.commits(group, partition).last();
+        Some(Run {
+            group,
+            partition,
+            client: offsets.fetchers.get(&first.connection)?.client,
+            start: first.start,
+            end: Position {
+                offset: last.end.max(commit.map_or(0, |commit| commit.offset)),
+                time: (last.position.time).max(commit.map_or(i64::MIN, |commit| commit.time)),
+                n: last.position.n,
+            },
+            has_started_late: resume.is_some_and(|resume| resume.offset < 0)
+                && (first.bounds).is_some_and(|(log_start, _)| log_start < first.start.offset),
+        })
+    }
+
+    /// Whether this is the application of `before` in a new group. A generated group id has a fixed
+    /// part, unless the client id and the host both stay the same.
+    fn continues(&self, before: &Run<'_>) -> bool {
+        let pairs = self.group.bytes().zip(before.group.bytes());
+        let n_common = pairs.take_while(|(new, old)| new == old).count();
+        let is_alike = n_common > 0 && self.group.len().abs_diff(before.group.len()) <= 1;
+        self.has_started_late && (self.client == before.client || is_alike)
+    }
+}
+
+fn incident(
+    traffic: &Traffic<'_>,
+    offsets: &Offsets<'_>,
+    client: &ClientKey<'_>,
+    skips: &[[&Run<'_>; 2]],
+) -> Option<Incident> {
+    let mut evidence = Evidence::default();
+    let mut jumps = Vec::new();
+    for [before, run] in skips {
+        let (from, to, cause) = (before.end, run.start, JumpCause::NoOffset);
+        let jump = Jump { from, to, cause };
+        evidence.add_jump(run.partition, &jump);
+        jumps.push(jump);
+    }
+    let (skipped, _) = distances(&jumps);
+    let spans =
+        (skips.iter()).map(|[before, run]| run.end.offset.saturating_sub(before.start.offset));
+    let covered = spans.fold(0, i64::saturating_add);
+    let [before, run] = skips.first()?;
+    let (kind, subject) = (IncidentKind::NewGroupSkip, client.to_string());
+    let incident = evidence.incident((traffic, offsets), kind, subject, Some(run.group));
+    let first_fetch = traffic.index.exchange(run.start.n as usize)?;
+    let library = traffic.library([first_fetch.connection]);
+    Some(Incident {
+        summary: format!(
+            "skipped at least {} of {} that were written while it was away: it stopped in group {} and came \
+             back in the new group {}, which started at the latest offset",
+            n_records(skipped),
+            list(&incident.scope.topics),
+            before.group,
+            run.group,
+        ),
+        advice: format!(
+            "keep the same group id{} across restarts, so that it resumes at its committed offsets",
+            library.mention(" in ", Setting::GroupId),
+        ),
+        figures: vec![("ranges", jumps.len() as i64), ("skipped_offsets", skipped)],
+        records: RecordHarm::Lost,
+        absences: vec![nothing_between(traffic, before.end, run.start)],
+        share: share(skipped, covered),
+        ..incident
+    })
+}

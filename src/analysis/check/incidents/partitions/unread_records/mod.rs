@@ -1,0 +1,223 @@
+//! `unread-records`: records are appended to a partition of a topic that a group reads, and nobody
+//! reads them for a lasting time. It is judged by the clock, so it needs no word from the consumer.
+
+mod progress;
+mod waits;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::evidence::{Evidence, n_records};
+use crate::analysis::check::incidents::{
+    incident::Incident,
+    kind::IncidentKind,
+    libraries::Library,
+    phrases::{duration, list},
+    settings::Setting,
+    traffic::Traffic,
+};
+use crate::analysis::stats::{
+    Member,
+    history::{Absence, Duties, Subject},
+    offsets::{COMMIT_INTERVAL, Offsets},
+};
+use crate::protocol::event::MILLISECOND;
+use crate::protocol::explain::ErrorCode;
+use crate::source::session::{Exchange, Partition};
+use waits::{LogEnds, Obstacle, Search, Wait, length};
+
+/// Reports one incident for each group and obstacle.
+pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
+    let accounts = (offsets, traffic.history.ownership());
+    let log_ends = LogEnds::of(offsets);
+    let mut incidents = Vec::new();
+    for duties in Duties::of_groups(traffic.index, traffic.groups(), accounts) {
+        let mut by_obstacle: BTreeMap<Obstacle, Vec<Wait>> = BTreeMap::new();
+        for wait in Search::new(traffic.index, accounts, &duties, &log_ends).waits() {
+            if has_unseen_ending(traffic, &duties, &wait) {
+                continue;
+            }
+            by_obstacle.entry(wait.obstacle).or_default().push(wait);
+        }
+        let waits = by_obstacle.values();
+        incidents.extend(waits.filter_map(|waits| incident(traffic, offsets, &duties, waits)));
+    }
+    incidents
+}
+
+/// Whether the capture may have dropped how a member left or came back.
+fn has_unseen_ending(traffic: &Traffic<'_>, duties: &Duties<'_>, wait: &Wait) -> bool {
+    let member = duties.group().members.get(wait.duty.member);
+    let request = member.and_then(|member| exchange(traffic, member.last_request?.1));
+    let since = wait.duty.period.start;
+    matches!(wait.obstacle, Obstacle::SilentOwner | Obstacle::NoMembers)
+        && traffic.history.blind().hides(&Absence {
+            period: since..since.saturating_add(COMMIT_INTERVAL),
+            client: member.and_then(|member| member.host),
+            server: request.map(|request| request.server()),
+        })
+}
+
+fn incident(
+    traffic: &Traffic<'_>,
+    offsets: &Offsets<'_>,
+    duties: &Duties<'_>,
+    waits: &[Wait],
+) -> Option<Incident> {
+    let group = duties.group();
+    let longest = waits.iter().max_by_key(|wait| length(&wait.period))?;
+    let mut evidence = Evidence::default();
+    for wait in waits {
+        for sign in wait.signs {
+            let detail = format!("has unread records before offset {}", sign.offset);
+            evidence.add(sign.n, wait.partition, detail);
+        }
+    }
+    let (kind, subject) = (IncidentKind::UnreadRecords, format!("group {}", group.id));
+    let mut incident = evidence.incident((traffic, offsets), kind, subject, Some(&group.id));
+    let members = BTreeSet::from_iter(waits.iter().map(|wait| wait.duty.member));
+    let members = Vec::from_iter(members.iter().filter_map(|&idx| group.members.get(idx)));
+    let client_ids = members.iter().filter_map(|it| it.client_id.as_deref());
+    incident.scope.client_ids = client_ids.map(str::to_owned).collect();
+    let requests = members.iter().filter_map(|member| member.last_request);
+    let library = traffic.library(requests.map(|(connection, _)| connection));
+
+    let partitions = BTreeSet::from_iter(waits.iter().map(|wait| wait.partition));
+    let records = (waits.iter().map(|wait| wait.n_records)).fold(0, i64::saturating_add);
+    let period = length(&longest.period);
+    let owners = list(BTreeSet::from_iter(members.iter().map(|it| it.client())));
+    incident.summary = format!(
+        "nobody read {} for {}, while at least {} waited: {}",
+        list(partitions.iter().map(|&at| offsets.reader.label(at))),
+        duration(period),
+        n_records(records),
+        state(traffic, duties, (longest, partitions.len()), &owners),
+    );
+    incident.advice = advice(traffic, longest, &partitions, library);
+    incident.figures = vec![
+        ("partitions", partitions.len() as i64),
+        ("records", records),
+        ("duration_ms", period / MILLISECOND),
+    ];
+    incident.absences = absences(traffic, longest, group.members.get(longest.duty.member)?);
+    let subjects = partitions.iter().map(|&at| offsets.identity(at));
+    let subjects = subjects.map(Subject::Partition);
+    let subjects = Vec::from_iter(subjects.chain([Subject::Group(group.id.clone())]));
+    let onset = waits.iter().map(|wait| wait.period.start).min()?;
+    Some(incident.after_last_change(traffic, &subjects, onset))
+}
+
+/// What state the partitions were in.
+fn state(
+    traffic: &Traffic<'_>,
+    duties: &Duties<'_>,
+    (wait, n_partitions): (&Wait, usize),
+    owners: &str,
+) -> String {
+    let (they_are, them) = match n_partitions {
+        1 => ("the partition is", "it"),
+        _ => ("the partitions are", "them"),
+    };
+    let n = wait.duty.n;
+    match wait.obstacle {
+        Obstacle::Unassigned => format!("{they_are} not assigned to any member"),
+        Obstacle::NoMembers => format!(
+            "the group has no members, since {owners} went without finishing (exchange {n})"
+        ),
+        Obstacle::SilentOwner => format!(
+            "{they_are} still assigned to {owners}, which stopped without leaving the group (its \
+             last request is exchange {n})"
+        ),
+        Obstacle::Rebalance => match duties.awaited(wait.period.start) {
+            Some(member) => format!("the group is waiting for {} to rejoin", member.client()),
+            None => format!("{owners} is waiting for a rebalance to end (exchange {n})"),
+        },
+        Obstacle::NotFetched => format!(
+            "{they_are} assigned to {owners}, which stays in the group but has stopped fetching \
+             {them}"
+        ),
+        Obstacle::FailedFetches => {
+            let n = wait.failure.unwrap_or(n);
+            let errors = exchange(traffic, n).map(|fetch| traffic.index.errors(&fetch));
+            let code = errors.and_then(|errors| ErrorCode(*errors.first()?).name());
+            let outcome = match code {
+                Some(name) => format!("fail with {name}"),
+                None => "get responses that it never acknowledges".to_owned(),
+            };
+            format!("{they_are} assigned to {owners}, whose fetches {outcome} (exchange {n})")
+        }
+        Obstacle::NotProcessed => format!(
+            "{they_are} assigned to {owners}, which still fetches {them} but has stopped committing"
+        ),
+    }
+}
+
+fn advice(
+    traffic: &Traffic<'_>,
+    wait: &Wait,
+    partitions: &BTreeSet<Partition>,
+    library: Library,
+) -> String {
+    let added = &traffic.history.ownership().added;
+    match wait.obstacle {
+        Obstacle::Unassigned if partitions.iter().all(|at| added.contains_key(at)) => {
+            let sooner = match library {
+                Library::KafkaGo => library.mention(" with ", Setting::WatchPartitions),
+                _ => library.mention(" with a lower ", Setting::MetadataMaxAge),
+            };
+            format!(
+                "restart one member, so that the group rebalances and assigns the new partitions, \
+                 and start them at the earliest offset{}; let the members notice new partitions \
+                 sooner{sooner}",
+                library.mention(" with ", Setting::ResetToEarliest),
+            )
+        }
+        Obstacle::Unassigned => "restart the group's leader, whose metadata or assignor left the \
+                                 partitions out, so that the group rebalances"
+            .to_owned(),
+        Obstacle::NoMembers => {
+            "start a consumer in the group, and look in the log of the last one for why it ended"
+                .to_owned()
+        }
+        Obstacle::SilentOwner => format!(
+            "find out why the member died or froze, and restart it; its partitions move to another \
+             member only when its session expires{}",
+            library.mention(" after ", Setting::SessionTimeout),
+        ),
+        Obstacle::Rebalance => {
+            "let every member return to its poll loop promptly, since a rebalance waits for the \
+             slowest"
+                .to_owned()
+        }
+        Obstacle::NotFetched => {
+            "resume what the application has paused, or else take a thread dump \
+                                 to see where its handler is blocked; more consumers would not help"
+                .to_owned()
+        }
+        Obstacle::FailedFetches => {
+            "resolve the failure of the fetches; the records stay in the log until then".to_owned()
+        }
+        Obstacle::NotProcessed => {
+            "take a thread dump to see where the application is blocked, since \
+                                   its client goes on fetching in the background"
+                .to_owned()
+        }
+    }
+}
+
+/// The member told its coordinator nothing else, and did not fetch from the partition's broker.
+fn absences(traffic: &Traffic<'_>, wait: &Wait, member: &Member) -> Vec<Absence> {
+    let [_, last] = wait.signs;
+    let at_broker = (wait.obstacle != Obstacle::Unassigned).then_some(last.n);
+    let at_coordinator = member.last_request.map(|(_, n)| n);
+    let exchanges = at_broker.into_iter().chain(at_coordinator);
+    let absences = exchanges.map(|n| Absence {
+        period: wait.period.clone(),
+        client: member.host,
+        server: exchange(traffic, n).map(|exchange| exchange.server()),
+    });
+    absences.collect()
+}
+
+fn exchange(traffic: &Traffic<'_>, n: u32) -> Option<Exchange> {
+    traffic.index.exchange(n as usize)
+}

@@ -1,0 +1,176 @@
+//! What one consumer connection asked of one partition, and what it received.
+
+use std::ops::Range;
+
+use super::{
+    batches::{batches, marker_type},
+    log::Position,
+    pass::Passes,
+};
+use crate::protocol::records::ControlType;
+use crate::protocol::schema::error_codes::OFFSET_OUT_OF_RANGE;
+use crate::source::session::PartitionRow;
+
+/// The type of the control record that ends an aborted transaction.
+const ABORT: ControlType = ControlType(0);
+/// No more transactions than this are followed at once, which bounds the cost of a batch.
+const MAX_OPEN_TRANSACTIONS: usize = 256;
+
+/// The fetches of a partition on one connection. Each list is in time order.
+#[derive(Default)]
+pub(crate) struct Reading {
+    pub(crate) passes: Passes,
+    pub(crate) deliveries: Vec<Delivery>,
+    /// The responses that had an error or never reached the client, with their times.
+    pub(crate) failures: Vec<(i64, u32)>,
+    /// The responses with an abort marker, and how many records of its transaction were received.
+    pub(crate) aborts: Vec<(u32, i64)>,
+    listings: Vec<Listing>,
+    /// The producer id of each open transaction, and how many of its records were received.
+    open: Vec<(i64, i64)>,
+}
+
+/// The batches of a partition in one response.
+#[derive(Clone, Copy)]
+pub(crate) struct Delivery {
+    /// The offset after the last batch.
+    pub(crate) end: Position,
+    /// The first offset that the consumer wanted.
+    pub(crate) start: i64,
+    /// The offset of the last record that is not a transaction marker.
+    pub(crate) last_record: Option<i64>,
+    pub(crate) bytes: u64,
+}
+
+/// Consecutive fetches that include the partition.
+struct Listing {
+    /// From the first to the last message that names it.
+    named: Range<i64>,
+    /// Whether the last of them removes it from the fetch session.
+    is_forgotten: bool,
+}
+
+impl Reading {
+    /// When the connection was first seen to fetch the partition.
+    pub(crate) fn start(&self) -> Option<i64> {
+        self.listings.first().map(|listing| listing.named.start)
+    }
+
+    /// The number of offsets that it received.
+    pub(crate) fn n_delivered(&self) -> i64 {
+        let sizes = self.deliveries.iter().map(Delivery::n_offsets);
+        sizes.fold(0, i64::saturating_add)
+    }
+
+    /// Whether a fetch at `time` would include the partition. It stays in a fetch session until it
+    /// is forgotten (KIP-227), or until one of the `full_fetches` omits it.
+    pub(super) fn is_listed(&self, time: i64, full_fetches: &[i64]) -> bool {
+        let n_begun = (self.listings).partition_point(|listing| listing.named.start <= time);
+        let listing = n_begun.checked_sub(1).and_then(|at| self.listings.get(at));
+        listing.is_some_and(|listing| {
+            let last = listing.named.end;
+            let next_full = full_fetches.get(full_fetches.partition_point(|&full| full <= last));
+            time <= last || (!listing.is_forgotten && next_full.is_none_or(|&full| time < full))
+        })
+    }
+
+    /// Records that the fetch sent at `time` includes the partition. `last_full` is the time of the
+    /// last full fetch before it.
+    pub(super) fn list(&mut self, time: i64, last_full: Option<i64>) {
+        match self.listings.last_mut() {
+            Some(last) if !last.is_forgotten && last_full <= Some(last.named.end) => {
+                last.named.end = time;
+            }
+            _ => self.listings.push(Listing {
+                named: time..time,
+                is_forgotten: false,
+            }),
+        }
+    }
+
+    /// Removes the partition from the fetch session, after the request has listed it.
+    pub(super) fn forget(&mut self) {
+        if let Some(last) = self.listings.last_mut() {
+            last.is_forgotten = true;
+        }
+    }
+
+    /// Records the partition's part of a response that reached the client.
+    pub(super) fn receive(
+        &mut self,
+        connection: u32,
+        (n, time): (u32, i64),
+        row: &PartitionRow,
+        records: &[u8],
+    ) {
+        if self.passes.0.is_empty() && row.error == Some(OFFSET_OUT_OF_RANGE) {
+            let offset = -1;
+            (self.passes).request(connection, Position { n, time, offset }, time);
+        }
+        if row.has_error() {
+            self.failures.push((time, n));
+        }
+        let delivery = self.delivery((n, time), records);
+        let end = delivery.map(|delivery| delivery.end.offset);
+        self.passes.response((n, time), row, end);
+        self.deliveries.extend(delivery);
+    }
+
+    fn delivery(&mut self, (n, time): (u32, i64), records: &[u8]) -> Option<Delivery> {
+        let wanted = self.passes.0.last().map(|pass| pass.position.offset);
+        let (mut first, mut last, mut last_record) = (None, None, None);
+        for (batch, bytes) in batches(records) {
+            first = first.or(batch.base_offset);
+            last = Some(batch.last_offset);
+            if !batch.attributes.is_control() {
+                last_record = last;
+            }
+            let Some(header) = batch.batch.filter(|_| batch.attributes.is_transactional()) else {
+                continue;
+            };
+            match batch.attributes.is_control() {
+                true => self.end_transaction(header.producer_id, marker_type(bytes), n),
+                false => self.add_to_transaction(header.producer_id, header.records_count),
+            }
+        }
+        let offset = last?.saturating_add(1);
+        let start = wanted.max(first).unwrap_or(offset - 1);
+        (start < offset).then_some(Delivery {
+            end: Position { n, time, offset },
+            start,
+            last_record,
+            bytes: records.len() as u64,
+        })
+    }
+
+    fn add_to_transaction(&mut self, producer_id: i64, n_records: i32) {
+        let n_records = i64::from(n_records.max(0));
+        let has_room = self.open.len() < MAX_OPEN_TRANSACTIONS;
+        match self.open.iter_mut().find(|(id, _)| *id == producer_id) {
+            Some((_, n_received)) => *n_received += n_records,
+            None if has_room => self.open.push((producer_id, n_records)),
+            None => {}
+        }
+    }
+
+    fn end_transaction(&mut self, producer_id: i64, marker: Option<ControlType>, n: u32) {
+        if let Some(at) = self.open.iter().position(|(id, _)| *id == producer_id) {
+            let (_, n_received) = self.open.swap_remove(at);
+            if marker == Some(ABORT) {
+                self.aborts.push((n, n_received));
+            }
+        }
+    }
+
+    /// Forgets the open transactions, whose markers may be in a response that was not captured.
+    pub(super) fn lose_track(&mut self) {
+        self.open.clear();
+    }
+}
+
+impl Delivery {
+    /// The number of offsets that it covers.
+    pub(crate) fn n_offsets(&self) -> i64 {
+        self.end.offset.saturating_sub(self.start)
+    }
+}
