@@ -206,6 +206,11 @@ fn report_unanswered(
     } else if ending.reason == Some(Reason::Shutdown) {
         let detail = "no response: the broker handed over its partitions and shut down";
         (Severity::Note, detail)
+    } else if ending.reason == Some(Reason::UnofferedVersion) {
+        let detail = "no response: the broker closed the connection on a version that its \
+                      ApiVersions response does not list; configure the client for this broker's \
+                      release";
+        (Severity::Warning, detail)
     } else if ending.reason == Some(Reason::Stale) {
         let detail = "no response: the connection was reset at its first use in the capture, and \
                       may have been closed before it began";

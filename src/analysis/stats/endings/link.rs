@@ -4,6 +4,7 @@ use std::sync::LazyLock;
 
 use super::{Ending, MAX_REACTION, Outcome};
 use crate::protocol::event::MILLISECOND;
+use crate::protocol::schema::ApiKey;
 use crate::source::session::{
     Close, Connection, Exchange, Handshake, Index, Protocol, Session, StallCause, Timeline,
 };
@@ -142,6 +143,17 @@ impl<'a> Link<'a> {
             .pending
             .or(self.exchange_numbers.last().copied())?;
         self.index.exchange(n as usize)
+    }
+
+    /// The last Produce request with `acks=0` before the server closed the connection, if it
+    /// answered no later request.
+    pub(crate) fn last_unacknowledged(&self) -> Option<Exchange> {
+        let (closed, _) = self.server_close()?;
+        let mut open = self
+            .exchanges()
+            .rev()
+            .take_while(|it| it.response.is_none());
+        open.find(|it| it.api_key() == ApiKey::PRODUCE && !it.answered && it.time() <= closed)
     }
 
     /// Whether no response came after this exchange's request.

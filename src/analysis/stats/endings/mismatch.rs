@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::{Link, Reason};
+use super::{Link, Reason, declared::offers};
 use crate::analysis::stats::{fields, usable_exchange};
 use crate::protocol::schema::{ApiKey, Direction, error_codes::ILLEGAL_SASL_STATE};
 use crate::source::session::{Exchange, Protocol, Session};
@@ -71,9 +71,13 @@ impl Listener {
             listener.serves_tls |= link.has_tls_session();
             listener.serves_plaintext |= link.connection.tls.is_none()
                 && link.exchanges().any(|exchange| exchange.response.is_some());
+            // Only the requests need to be complete, since authentication comes first.
             if let Some(first) = first_request(link)
-                && link.is_fully_captured()
-                && first.response.is_some()
+                && link.connection.from_start
+                && link.connection.counts.a.lost == 0
+                && link
+                    .exchanges()
+                    .any(|it| it.n >= first.n && it.response.is_some())
                 && !link.index.errors(&first).contains(&ILLEGAL_SASL_STATE)
             {
                 listener.serves_sasl |= is_api(&first, ApiKey::SASL_HANDSHAKE);
@@ -128,8 +132,13 @@ fn sasl_rejection(
         is_illegal.then_some(())?;
         (Mismatch::UnexpectedSasl, true)
     } else {
-        let is_dropped =
-            link.is_fully_captured() && link.server_close().is_some() && first.response.is_none();
+        // A write with `acks=0` gets no response anyway, so it needs a port that is seen to use SASL.
+        let is_dropped = link.is_fully_captured()
+            && link.server_close().is_some()
+            && link
+                .exchanges()
+                .all(|it| it.n < first.n || it.response.is_none())
+            && (first.answered || listener.serves_sasl);
         let is_suspect = (is_dropped || is_illegal)
             && !listener.serves_without_sasl
             && !is_api(&first, ApiKey::SASL_AUTHENTICATE)
@@ -164,11 +173,5 @@ fn is_supported(
     };
     let usable = usable_exchange(session, &handshake);
     let response = usable.and_then(|it| fields(session, &it, Direction::Response));
-    response.is_some_and(|response| {
-        response.rows("ApiKeys").any(|api| {
-            let versions = api.int("MinVersion").zip(api.int("MaxVersion"));
-            api.int("ApiKey") == Some(key.into())
-                && versions.is_some_and(|(min, max)| (min..=max).contains(&i64::from(version)))
-        })
-    })
+    response.and_then(|response| offers(&response, (key, version))) == Some(true)
 }

@@ -3,6 +3,7 @@
 //!
 //! Invariant: a [`Reason`] needs evidence; a close that several causes could explain has none.
 
+mod declared;
 mod link;
 mod mismatch;
 mod reasons;
@@ -69,6 +70,7 @@ impl<'a> Endings<'a> {
         links.sort_by_key(|link| (link.connection.server, link.tcp.start));
         for links in links.chunk_by_mut(|a, b| a.connection.server == b.connection.server) {
             restarts.extend(restarts::explain(links));
+            declared::explain(session, links);
             mismatch::explain(session, links);
             reasons::explain(links);
         }

@@ -23,6 +23,16 @@ pub(crate) enum Reason {
     Tls(TlsFailure),
     /// The request has a version that Kafka 4 removed.
     RemovedVersion,
+    /// The broker's ApiVersions response does not list the version of the request.
+    UnofferedVersion,
+    /// The request came after the SASL session's lifetime, which a response declared or else the
+    /// closes imply.
+    SessionExpired {
+        lifetime: i64,
+        is_declared: bool,
+    },
+    /// It was closed after a Produce request with `acks=0`, as the broker does instead of an error.
+    RefusedWrite,
     /// The request is larger than the largest that the server answered, which has this size.
     TooLarge(u32),
     /// It failed when used after a longer idle time than this, the longest that the client survived.
@@ -79,6 +89,16 @@ fn find(links: &[Link<'_>]) -> Vec<Option<Reason>> {
         let closed = link.server_close().map(|(time, _)| time);
         let idle = ending.idle.filter(|&idle| idle >= MIN_IDLE);
         let is_abandoned = ending.outcome == Outcome::Abandoned;
+        if let Some((write, closed)) = link.last_unacknowledged().zip(closed)
+            && write.request.is_some_and(|sent| {
+                sent.is_fully_captured() && closed.saturating_sub(sent.last_time) <= MAX_REACTION
+            })
+            && ending.pending.is_none_or(|n| n > write.n)
+            && !write.api.is_some_and(is_removed)
+            && is_serving(closed)
+        {
+            return Some(Reason::RefusedWrite);
+        }
         let Some(sent) = ending
             .sent
             .filter(|&sent| is_abandoned || closed >= Some(sent))
@@ -169,6 +189,9 @@ impl Reason {
             Reason::Mismatch(..) => "security-mismatch",
             Reason::Tls(_) => "tls",
             Reason::RemovedVersion => "removed-version",
+            Reason::UnofferedVersion => "unsupported-version",
+            Reason::SessionExpired { .. } => "sasl-session-expiry",
+            Reason::RefusedWrite => "refused-write",
             Reason::TooLarge(_) => "request-too-large",
             Reason::IdleTimeout(_) => "idle-timeout",
             Reason::Stale => "stale",
@@ -185,6 +208,9 @@ impl fmt::Display for Reason {
             Reason::Tls(failure) => return failure.fmt(f),
             Reason::Shutdown => "controlled shutdown",
             Reason::RemovedVersion => "removed version",
+            Reason::UnofferedVersion => "unsupported version",
+            Reason::SessionExpired { .. } => "SASL session expired",
+            Reason::RefusedWrite => "write with acks=0 refused",
             Reason::TooLarge(_) => "request too large",
             Reason::IdleTimeout(_) => "idle timeout",
             Reason::Stale => "reset at first use",

@@ -113,6 +113,16 @@ impl Changes {
             .get(subjects.iter().filter_map(last_of).chain(of_topics).max()?)
     }
 
+    /// Whether partitions were added to a topic.
+    pub(crate) fn has_grown(&self, topic: &Topic) -> bool {
+        let indexes = self.by_subject.get(&Subject::Topic(topic.clone()));
+        let mut changes = indexes
+            .into_iter()
+            .flatten()
+            .filter_map(|&idx| self.all.get(idx));
+        changes.any(|change| matches!(change.kind, ChangeKind::PartitionsAdded { .. }))
+    }
+
     fn add(
         &mut self,
         (time, n): (i64, u32),

@@ -8,9 +8,11 @@ use super::{
     commits::Coordination,
     duplicates::{Duplicate, Retries},
     fetches::Fetcher,
+    guarantees::Audit,
     log::{Log, Position, Replica, Writes},
     names::InferredName,
     reading::Reading,
+    truncations::Truncation,
 };
 use crate::analysis::stats::{
     ExchangeFilter,
@@ -42,6 +44,8 @@ pub(crate) struct Offsets<'a> {
     /// Complete only with [`Detail::Writes`].
     pub(crate) writes: HashMap<Partition, Writes>,
     pub(crate) duplicates: Vec<Duplicate>,
+    pub(crate) truncations: Vec<Truncation>,
+    pub(crate) audit: Audit,
     pub(crate) inferred: Vec<InferredName>,
 }
 
@@ -71,6 +75,8 @@ impl<'a> Offsets<'a> {
             groups: BTreeMap::new(),
             writes: HashMap::default(),
             duplicates: Vec::new(),
+            truncations: Vec::new(),
+            audit: Audit::default(),
             inferred: Vec::new(),
             readings: HashMap::default(),
         };
@@ -128,13 +134,13 @@ impl<'a> Offsets<'a> {
             offsets.coordinate((session, index), others());
         }
         let has_counts = detail == Detail::Writes || !retries.is_empty();
-        if has_counts || !offsets.logs.is_empty() || !offsets.groups.is_empty() {
-            for produce in produces.into_iter().filter_map(exchange) {
-                offsets.produce(&produce, has_counts);
-            }
+        for produce in produces.into_iter().filter_map(exchange) {
+            offsets.produce(&produce, has_counts);
         }
 
         offsets.sort();
+        offsets.find_truncations((session, index), topology, others());
+        offsets.settle_breaches(index);
         offsets.duplicates = retries.stored(&offsets.writes, linked);
         offsets
     }
@@ -172,6 +178,7 @@ impl<'a> Offsets<'a> {
             let merged = self.logs.entry((broker, linked(partition))).or_default();
             merged.watermarks.extend(log.watermarks);
         }
+        self.audit.renumber(&linked);
         self.fetched = (take(&mut self.fetched).into_iter())
             .map(|((connection, at), positions)| ((connection, linked(at)), positions))
             .collect();

@@ -14,15 +14,19 @@ use super::{
 };
 use crate::protocol::event::{MILLISECOND, SECOND};
 use crate::protocol::records::MAGIC_AT;
-use crate::protocol::schema::Direction;
+use crate::protocol::schema::{Direction, error_codes::*};
 use crate::source::record_scan::{Outcome, Record};
 use crate::source::session::{Exchange, Index, Partition, PartitionReader, Session, Status};
 
-/// The errors that can follow an append: NOT_LEADER_OR_FOLLOWER, REQUEST_TIMED_OUT and
-/// NOT_ENOUGH_REPLICAS_AFTER_APPEND.
-const AFTER_APPEND: [i16; 3] = [6, 7, 20];
-/// The responses that a connection can lose when it ends (`max.in.flight.requests.per.connection`).
-const MAX_IN_FLIGHT: usize = 5;
+/// The errors that can follow an append.
+const AFTER_APPEND: [i16; 3] = [
+    NOT_LEADER_OR_FOLLOWER,
+    REQUEST_TIMED_OUT,
+    NOT_ENOUGH_REPLICAS_AFTER_APPEND,
+];
+/// The requests that a producer leaves unanswered (`max.in.flight.requests.per.connection`), and so
+/// the batches of it that a broker remembers.
+pub(super) const MAX_IN_FLIGHT: usize = 5;
 /// No client is expected to give up on a request sooner.
 const MIN_TIMEOUT: i64 = SECOND;
 /// `retry.backoff.ms` less its jitter.
@@ -234,7 +238,7 @@ fn is_doubtful(index: &Index, exchange: &Exchange, later: usize) -> bool {
             || (index.errors(exchange).iter()).any(|code| AFTER_APPEND.contains(code)))
 }
 
-fn crc(batch: &[u8]) -> [u8; 4] {
+pub(super) fn crc(batch: &[u8]) -> [u8; 4] {
     let bytes = batch.get(MAGIC_AT + 1..).and_then(<[u8]>::first_chunk);
     bytes.copied().unwrap_or_default()
 }

@@ -163,6 +163,9 @@ impl<'a> Offsets<'a> {
             let Some(high) = row.high_watermark.filter(|_| !row.has_error()) else {
                 continue;
             };
+            if let Some(consumer) = consumer {
+                (self.audit).add(exchange, consumer.is_read_committed, row, records);
+            }
             let stable = row.last_stable_offset.unwrap_or(high).min(high);
             let log = self.logs.entry((broker, row.partition)).or_default();
             let is_idle = |last: &Watermarks| [last.high, last.stable, stable] == [high; 3];

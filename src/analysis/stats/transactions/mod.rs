@@ -103,6 +103,11 @@ impl Outcome {
 }
 
 impl Transactional {
+    /// Whether the capture separates its transactions, by their EndTxn requests or their epochs.
+    pub(crate) fn shows_ends(&self) -> bool {
+        self.coordinator.is_some() || self.bumps_epoch
+    }
+
     /// Closes the open transaction with an unknown outcome, because its end was not captured.
     fn abandon_open(&mut self) {
         let open = self

@@ -4,7 +4,10 @@ use super::{group, incident};
 use crate::analysis::check::incidents::{
     incident::Incident, kind::IncidentKind, phrases::duration, settings::Setting, traffic::Traffic,
 };
-use crate::analysis::stats::endings::{Link, Outcome, Reason};
+use crate::analysis::stats::{
+    endings::{Link, Outcome, Reason},
+    history::Absence,
+};
 use crate::protocol::event::{MILLISECOND, SECOND, counted};
 use crate::source::session::Close;
 
@@ -23,6 +26,16 @@ fn survived(link: &Link<'_>) -> Option<i64> {
         Reason::IdleTimeout(survived) => Some(survived),
         _ => None,
     }
+}
+
+/// The silence that preceded the lost request.
+fn idleness(link: &Link<'_>) -> Option<Absence> {
+    let (sent, idle) = link.ending.sent.zip(link.ending.idle)?;
+    (!link.ending.is_idle_partial).then(|| Absence {
+        period: sent.saturating_sub(idle)..sent,
+        client: Some(link.connection.client.addr),
+        server: Some(link.connection.server),
+    })
 }
 
 /// `suspects` include connections that failed alike, but prove nothing.
@@ -66,7 +79,7 @@ fn of_host(traffic: &Traffic<'_>, suspects: &[&Link<'_>]) -> Option<Incident> {
     let library = traffic.library(links.iter().map(|link| link.n));
     Some(Incident {
         summary: format!(
-            "lost {}: the first request after an idle period {}, while the broker served other connections{bounds}",
+            "lost {} that had been idle: the next request {}, while the broker served other connections{bounds}",
             counted(links.len(), "connection"),
             effect(links.first()?),
         ),
@@ -79,6 +92,12 @@ fn of_host(traffic: &Traffic<'_>, suspects: &[&Link<'_>]) -> Option<Incident> {
             ),
         ),
         figures,
+        absences: Vec::from_iter(
+            links
+                .iter()
+                .filter_map(|link| idleness(link))
+                .min_by_key(|it| it.period.end - it.period.start),
+        ),
         explained_connections: suspects.iter().map(|link| link.n).collect(),
         ..incident(traffic, IncidentKind::IdleTimeout, &links, |link| {
             format!("the request {}", effect(link))

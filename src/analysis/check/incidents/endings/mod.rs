@@ -1,13 +1,15 @@
 //! Detectors for connections whose ending harmed the client.
 
 mod idle_timeout;
+mod refused_writes;
 mod request_too_large;
+mod sasl_session_expiry;
 mod tls;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use super::{
-    Detector, incident::Incident, kind::IncidentKind, links::scope_of, phrases::list,
+    Detector, incident::Incident, kind::IncidentKind, links::scope_of, requests::wording::clients,
     traffic::Traffic,
 };
 use crate::analysis::check::findings::Occurrence;
@@ -20,6 +22,8 @@ fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let mut incidents = tls::detect(traffic, links);
     incidents.extend(request_too_large::detect(traffic, links));
     incidents.extend(idle_timeout::detect(traffic, links));
+    incidents.extend(sasl_session_expiry::detect(traffic, links));
+    incidents.extend(refused_writes::detect(traffic, links));
     incidents
 }
 
@@ -44,7 +48,7 @@ fn incident(
     links: &[&Link<'_>],
     detail: impl Fn(&Link<'_>) -> String,
 ) -> Incident {
-    let clients = BTreeSet::from_iter(links.iter().map(|link| link.client(traffic).to_string()));
+    let subject = clients(links.iter().map(|link| link.client(traffic)));
     let evidence = links.iter().map(|link| Occurrence {
         n: link.ending.pending,
         ..link.occurrence(link.ending.sent.unwrap_or(link.tcp.start), detail(link))
@@ -52,6 +56,6 @@ fn incident(
     Incident {
         scope: scope_of(traffic, links),
         explained_connections: links.iter().map(|link| link.n).collect(),
-        ..Incident::new(kind, list(clients), evidence.collect())
+        ..Incident::new(kind, subject, evidence.collect())
     }
 }

@@ -97,12 +97,12 @@ fn of_cause(traffic: &Traffic<'_>, links: &[&Link<'_>]) -> Option<Incident> {
     let mut figures = vec![("connections", links.len() as i64)];
     figures.extend(clearest.alert.map(|it| ("alert", it.description.into())));
     let basis = match clearest.alert {
-        Some(_) => "probably",
-        None => "inferred from record sizes and the close:",
+        Some(_) => "",
+        None => " (inferred from record sizes and the close)",
     };
     Some(Incident {
         summary: format!(
-            "{} to {} failed: {clearest}; {basis} {cause}",
+            "{} to {} failed, probably because {cause}: {clearest}{basis}",
             counted(links.len(), "TLS connection"),
             list(&incident.scope.brokers),
         ),

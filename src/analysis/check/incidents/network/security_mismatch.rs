@@ -77,9 +77,9 @@ fn incident(traffic: &Traffic<'_>, mismatch: Mismatch, links: &[&Link<'_>]) -> I
     let subject = format!("listener {}", list(&scope.brokers));
     Incident {
         summary: format!(
-            "{mismatch}: {} from {} {effect}",
+            "{} cannot connect, with {mismatch}: {} {effect}",
+            list(&clients),
             counted(links.len(), "connection"),
-            list(&clients)
         ),
         advice: format!(
             "make the client use {protocol}{}, or use the port of a listener that has the client's \

@@ -1,5 +1,6 @@
 //! What each API does for an application, and which of its errors harm that.
 
+use crate::analysis::check::incidents::requests::is_read_only_admin;
 use crate::analysis::stats::Fields;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::{ApiKey, error_codes::*};
@@ -81,12 +82,6 @@ pub(super) fn is_failure(api: ApiKey, code: i16) -> bool {
         }
         _ => true,
     }
-}
-
-/// Kafka names all of these after `Describe` or `List`. Consumers need ListOffsets.
-fn is_read_only_admin(api: ApiKey) -> bool {
-    let name = api.name().filter(|_| api != ApiKey::LIST_OFFSETS);
-    name.is_some_and(|name| name.contains("Describe") || name.starts_with("List"))
 }
 
 fn is_retriable(code: i16) -> bool {

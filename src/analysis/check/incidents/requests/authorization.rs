@@ -12,7 +12,7 @@ use crate::analysis::check::incidents::{
 };
 use crate::protocol::event::counted;
 use crate::protocol::explain::ErrorCode;
-use crate::protocol::schema::error_codes::*;
+use crate::protocol::schema::{ApiKey, error_codes::*};
 
 fn is_denial(code: i16) -> bool {
     matches!(
@@ -33,7 +33,8 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     });
     let apis = BTreeMap::from_iter(denied.map(|it| (api_name(&it), it.api_key())));
     let mut by_client: BTreeMap<(String, i16), Vec<Streak<'_>>> = BTreeMap::new();
-    for api in apis.into_values() {
+    // Dashboards ask for more than they may see, and go on without it.
+    for api in apis.into_values().filter(|&api| !is_read_only_admin(api)) {
         for streak in streaks(traffic, traffic.of_api(api), is_denial) {
             if streak.recovery.is_none() || streak.persists() {
                 let code = streak.failures.last().map_or(NONE, |last| last.code);
@@ -48,6 +49,12 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     denied
         .map(|((client, code), streaks)| report(traffic, client, code, &streaks))
         .collect()
+}
+
+/// Kafka names all of these after `Describe` or `List`. Consumers need ListOffsets.
+pub(crate) fn is_read_only_admin(api: ApiKey) -> bool {
+    let name = api.name().filter(|_| api != ApiKey::LIST_OFFSETS);
+    name.is_some_and(|name| name.contains("Describe") || name.starts_with("List"))
 }
 
 fn report(traffic: &Traffic<'_>, client: String, code: i16, streaks: &[Streak<'_>]) -> Incident {

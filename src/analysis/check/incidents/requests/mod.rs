@@ -6,10 +6,14 @@ mod outcomes;
 mod produce_failures;
 mod producer_fenced;
 mod recent_requests;
+mod refusals;
 mod streaks;
 mod throttled;
 mod unknown_topic;
 pub(super) mod wording;
+
+pub(super) use authorization::is_read_only_admin;
+pub(super) use producer_fenced::TRANSACTIONAL_APIS;
 
 use super::Detector;
 

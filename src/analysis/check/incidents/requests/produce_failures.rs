@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use super::{
     outcomes::Target,
     recent_requests::RecentRequests,
-    streaks::{Failure, Streak, incident, longest, streaks},
+    refusals::{Diagnosis, diagnose},
+    streaks::{Failure, Streak, absence, incident, longest, streaks},
     wording::{clients, epoch_advice, general_advice, named, quoted},
 };
 use crate::analysis::check::incidents::{
@@ -187,11 +188,19 @@ fn report(
         traffic.of_api(ApiKey::PRODUCE).count(),
     );
     let consequence = match verdict {
-        Verdict::Final => "the error is final".to_owned(),
+        Verdict::Final => "those records were not written".to_owned(),
         Verdict::Persistent => format!("retries failed for {}", duration(lasted)),
     };
+    let library = traffic.library_of(&incident);
+    let diagnosis = streaks
+        .first()
+        .and_then(|streak| diagnose(traffic, streak, library));
+    let (cause, remedy) = match diagnosis {
+        Some(Diagnosis { cause, remedy }) => (format!("; {cause}"), remedy),
+        None => (String::new(), None),
+    };
     incident.summary = format!(
-        "{n_failed} of {n_requests} Produce requests failed with {} for {}; {consequence}{}",
+        "{n_failed} of {n_requests} Produce requests failed with {} for {}; {consequence}{cause}{}",
         ErrorCode(code),
         clients(streaks.iter().map(|streak| streak.client)),
         quoted(streaks.iter().find_map(|streak| streak.message.as_deref())),
@@ -202,15 +211,14 @@ fn report(
         ("requests", n_requests as i64),
         ("duration_ms", lasted / MILLISECOND),
     ];
-    let library = traffic.library_of(&incident);
-    incident.advice = match code {
+    if verdict == Verdict::Persistent {
+        incident.absences.extend(absence(traffic, &streaks));
+    }
+    incident.advice = remedy.unwrap_or_else(|| match code {
         MESSAGE_TOO_LARGE => format!(
             "raise max.message.bytes on the topic, or keep records and batches below it{}",
             library.mention(" with ", Setting::BatchSize),
         ),
-        INVALID_REQUIRED_ACKS => "require acknowledgement by all in-sync replicas; fewer can lose \
-                                  records when a leader fails"
-            .to_owned(),
         OUT_OF_ORDER_SEQUENCE_NUMBER => {
             "look in the broker's log for a truncation or an unclean leader election, which loses \
              acknowledged records; restart the producer and send the failed records again"
@@ -222,6 +230,6 @@ fn report(
         }
         INVALID_PRODUCER_EPOCH | PRODUCER_FENCED => epoch_advice(library),
         _ => general_advice(code),
-    };
+    });
     incident
 }

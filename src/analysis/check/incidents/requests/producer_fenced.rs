@@ -19,7 +19,8 @@ use crate::protocol::schema::{
 };
 use crate::source::session::Exchange;
 
-const APIS: [ApiKey; 6] = [
+/// The APIs in which a producer states its epoch.
+pub(crate) const TRANSACTIONAL_APIS: [ApiKey; 6] = [
     ApiKey::PRODUCE,
     ApiKey::INIT_PRODUCER_ID,
     ApiKey::ADD_PARTITIONS_TO_TXN,
@@ -72,7 +73,10 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
 
 fn rejections(traffic: &Traffic<'_>) -> BTreeMap<String, History> {
     let mut histories: BTreeMap<String, History> = BTreeMap::new();
-    for exchange in APIS.into_iter().flat_map(|api| traffic.of_api(api)) {
+    for exchange in TRANSACTIONAL_APIS
+        .into_iter()
+        .flat_map(|api| traffic.of_api(api))
+    {
         let mut codes = traffic.index.errors(&exchange).iter().copied();
         let code = codes.find(|&code| matches!(code, INVALID_PRODUCER_EPOCH | PRODUCER_FENCED));
         let Some((code, request)) = code.and_then(|code| Some((code, traffic.request(&exchange)?)))

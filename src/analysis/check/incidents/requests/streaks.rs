@@ -14,6 +14,7 @@ use crate::analysis::check::{
         traffic::{ClientKey, Traffic},
     },
 };
+use crate::analysis::stats::history::Absence;
 use crate::protocol::event::{MILLISECOND, SECOND};
 use crate::protocol::explain::ErrorCode;
 use crate::source::session::Exchange;
@@ -182,6 +183,22 @@ pub(super) fn streaks<'a>(
 /// The longest duration of some streaks.
 pub(super) fn longest(streaks: &[Streak<'_>]) -> i64 {
     streaks.iter().map(Streak::duration).max().unwrap_or(0)
+}
+
+/// The success that would make the last of some streaks harmless, unless one lasted too long for
+/// that.
+pub(super) fn absence(traffic: &Traffic<'_>, streaks: &[Streak<'_>]) -> Option<Absence> {
+    let ends = streaks
+        .iter()
+        .filter_map(|streak| Some((streak.failures.last()?, streak.client)));
+    let (last, client) = ends.max_by_key(|(last, _)| last.answered)?;
+    let exchange = last.exchange(traffic)?;
+    // A client that keeps failing retries within `retry.backoff.max.ms`.
+    (longest(streaks) < MIN_RESOLVED).then(|| Absence {
+        period: last.answered..last.answered.saturating_add(SECOND),
+        client: client.address,
+        server: Some(exchange.server()),
+    })
 }
 
 /// Starts an incident with each failed exchange as evidence, and their clients and brokers as its

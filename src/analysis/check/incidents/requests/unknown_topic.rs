@@ -103,15 +103,15 @@ fn report(
     let partitions: Option<BTreeSet<String>> = partitions.collect();
     let (n_failed, lasted) = (incident.evidence.len(), longest(streaks));
     incident.summary = format!(
-        "{} got {} for {} in {} over {}",
+        "{} kept asking for {}, which the broker does not know: {} got {} over {}",
         clients(streaks.iter().map(|streak| streak.client)),
-        ErrorCode(code),
         partitions
             .as_ref()
             .map_or("the topic".to_owned(), |partitions| {
                 named("partition", partitions.iter().map(String::as_str))
             }),
         counted(n_failed, "request"),
+        ErrorCode(code),
         duration(lasted),
     );
     let end = incident.period().map(|(_, end)| end);

@@ -18,7 +18,8 @@ use crate::protocol::schema::error_codes::NOT_LEADER_OR_FOLLOWER;
 
 /// Reports one incident per topic. The retries after a leader change are left to `stats`, since
 /// every controlled restart causes them.
-pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
+pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
+    let offsets = traffic.history.offsets();
     let mut topics: BTreeMap<usize, Vec<&Duplicate>> = BTreeMap::new();
     for duplicate in &offsets.duplicates {
         if duplicate.error != Some(NOT_LEADER_OR_FOLLOWER) {
@@ -51,7 +52,7 @@ fn incident(traffic: &Traffic<'_>, offsets: &Offsets<'_>, all: &[&Duplicate]) ->
         (None, Some(_)) => "was acknowledged too late or in vain".to_owned(),
     };
     incident.summary = format!(
-        "{} stored twice: {} sent a stored batch again {}, without a producer id; the first \
+        "stored {} twice: {} sent a stored batch again {}, without a producer id; the first \
          {outcome} and is at offsets {} and {} of partition {}",
         counted(records as usize, "record"),
         clients(all.iter().map(|it| traffic.client(&it.first))),
@@ -66,11 +67,12 @@ fn incident(traffic: &Traffic<'_>, offsets: &Offsets<'_>, all: &[&Duplicate]) ->
             "kafka-go has no idempotent producer, so let consumers discard repeats".to_owned()
         }
         _ => format!(
-            "make the producer idempotent{}, so that brokers discard its retries",
-            library.mention(" with ", Setting::Idempotence)
+            "make the producer idempotent{}{}, so that brokers discard its retries",
+            library.mention(" with ", Setting::Idempotence),
+            library.mention(", which needs ", Setting::AcksAll),
         ),
     };
-    incident.advice = format!("{remedy}; and find out why responses are lost or late");
+    incident.advice = remedy;
     incident.figures = vec![("batches", all.len() as i64), ("records", records)];
     Some(incident)
 }

@@ -7,6 +7,7 @@ use std::{
 
 use foldhash::HashMap;
 
+use super::transaction_timeout::DEFAULT_TIMEOUT_MS;
 use crate::analysis::check::{
     findings::{Occurrence, occurrence_at},
     incidents::{
@@ -23,7 +24,7 @@ use crate::protocol::event::{MILLISECOND, SECOND};
 use crate::source::session::Exchange;
 
 /// The default `transaction.timeout.ms`, which no ordinary transaction exceeds.
-const DEFAULT_TIMEOUT: i64 = 60 * SECOND;
+const DEFAULT_TIMEOUT: i64 = DEFAULT_TIMEOUT_MS * MILLISECOND;
 /// The limit if the producer has given up: the interval at which the coordinator looks for
 /// expired transactions (`transaction.abort.timed.out.transaction.cleanup.interval.ms`).
 const ABANDONED_TIMEOUT: i64 = 10 * SECOND;
@@ -55,7 +56,8 @@ struct Owner {
     has_disconnected: bool,
 }
 
-pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incident> {
+pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
+    let offsets = traffic.history.offsets();
     let timelines = OnceCell::new();
     let mut owners = Owners::default();
     let mut by_subject: BTreeMap<String, Vec<Stall<'_>>> = BTreeMap::new();
@@ -276,16 +278,17 @@ fn incident(
     let longest = stalls.first()?;
     let (owner, stable, high) = (&longest.owner, longest.last.stable, longest.last.high);
     let mut summary = format!(
-        "the last stable offset of {} stayed at {stable} for {} while the high watermark reached \
-         {high}",
-        offsets.reader.label(longest.replica.1),
+        "an open transaction held back {} for {}: the last stable offset of {} stayed at {stable} \
+         while the high watermark reached {high}",
+        match blocked.is_empty() {
+            true => "read_committed consumers".to_owned(),
+            false => list(&blocked),
+        },
         duration(longest.duration()),
+        offsets.reader.label(longest.replica.1),
     );
     if partitions.len() > 1 {
         summary += &format!(" ({} partitions are affected)", partitions.len());
-    }
-    if !blocked.is_empty() {
-        summary += &format!(", blocking {}", list(&blocked));
     }
     let mut figures = vec![
         ("partitions", partitions.len() as i64),

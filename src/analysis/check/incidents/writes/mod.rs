@@ -1,13 +1,24 @@
 //! Detectors for whether writes succeed and stay, and for how producers batch them.
 
+mod broken_guarantee;
 mod duplicate_writes;
 mod hanging_transaction;
+mod linger_wait;
+mod lost_records;
+mod partitioner_mismatch;
 mod tiny_batches;
+mod transaction_timeout;
 
 use super::Detector;
 
+/// Those that need no offsets come first, while another thread builds them.
 pub(super) const DETECTORS: &[Detector] = &[
     tiny_batches::detect,
-    |traffic| duplicate_writes::detect(traffic, traffic.history.offsets()),
-    |traffic| hanging_transaction::detect(traffic, traffic.history.offsets()),
+    linger_wait::detect,
+    partitioner_mismatch::detect,
+    transaction_timeout::detect,
+    lost_records::detect,
+    broken_guarantee::detect,
+    duplicate_writes::detect,
+    hanging_transaction::detect,
 ];

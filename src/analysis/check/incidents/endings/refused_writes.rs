@@ -1,0 +1,121 @@
+//! `lost-records` with `acks=0`: a broker can refuse such a write only by closing the connection.
+
+use std::collections::BTreeSet;
+
+use super::{group, incident};
+use crate::analysis::check::{
+    findings::{Occurrence, occurrence_at},
+    incidents::{
+        incident::Incident, kind::IncidentKind, phrases::list, requests::wording::times,
+        settings::Setting, traffic::Traffic,
+    },
+};
+use crate::analysis::stats::{
+    endings::{Link, Reason},
+    history::Subject,
+};
+use crate::protocol::event::counted;
+use crate::source::session::Exchange;
+
+/// Reports one incident per client.
+pub(super) fn detect(traffic: &Traffic<'_>, links: &[Link<'_>]) -> Vec<Incident> {
+    if !links.iter().any(is_refused) {
+        return Vec::new();
+    }
+    let by_client = group(links, |link| {
+        let has_such_writes = link
+            .exchanges()
+            .any(|exchange| is_unacknowledged(&exchange));
+        has_such_writes.then(|| link.client(traffic))
+    });
+    let clients = by_client.values();
+    clients
+        .filter_map(|links| of_client(traffic, links))
+        .collect()
+}
+
+fn is_refused(link: &Link<'_>) -> bool {
+    link.ending.reason == Some(Reason::RefusedWrite)
+}
+
+fn is_unacknowledged(exchange: &Exchange) -> bool {
+    !exchange.answered && exchange.records > 0
+}
+
+fn of_client(traffic: &Traffic<'_>, all: &[&Link<'_>]) -> Option<Incident> {
+    let links = Vec::from_iter(all.iter().copied().filter(|link| is_refused(link)));
+    let (mut refused, mut unread, mut accepted_bytes) = (Vec::new(), Vec::new(), 0);
+    let size = |exchange: &Exchange| exchange.request.map_or(0, |sent| sent.size);
+    for link in all {
+        let last = link.last_unacknowledged();
+        refused.extend(last.filter(|_| is_refused(link)));
+        for exchange in link.exchanges().filter(is_unacknowledged) {
+            match last {
+                Some(last) if exchange.n > last.n && is_refused(link) => unread.push(exchange),
+                Some(last) if exchange.n >= last.n => {}
+                _ => accepted_bytes = accepted_bytes.max(size(&exchange)),
+            }
+        }
+    }
+    // Anything may close one connection.
+    (refused.len() > 1 || !unread.is_empty()).then_some(())?;
+    let lost = || refused.iter().chain(&unread);
+    let records: i64 = lost().map(|exchange| i64::from(exchange.records)).sum();
+    let scope = traffic.scope(lost());
+    let mut summary = format!(
+        "lost about {} sent with acks=0: a broker closed the connection after a Produce \
+         request for {} {}, which is how it refuses such a write",
+        counted(records, "record"),
+        list(&scope.topics),
+        times(refused.len()),
+    );
+    let library = traffic.library(links.iter().map(|link| link.n));
+    let mut advice = format!(
+        "ask for acknowledgements{}, so that the producer learns of the error",
+        library.mention(" with ", Setting::AcksAll),
+    );
+    let refused_bytes = refused.iter().map(size).min()?;
+    // The margin keeps a chance difference from being taken for a limit.
+    if accepted_bytes > 0 && refused_bytes / 2 > accepted_bytes {
+        summary += &format!(
+            "; those requests had {refused_bytes} bytes or more, and the others at most \
+             {accepted_bytes}"
+        );
+        advice += "; keep batches below the topic's max.message.bytes, or raise it";
+    } else {
+        advice +=
+            "; the broker logs it as \"Closing connection due to error during produce request\"";
+    }
+    let cite = |exchanges: &'_ [Exchange], detail: &str| {
+        Vec::from_iter(exchanges.iter().map(|exchange| Occurrence {
+            detail: detail.to_owned(),
+            ..occurrence_at(exchange)
+        }))
+    };
+    let mut evidence = cite(&refused, "the broker closed the connection in reply");
+    evidence.extend(cite(
+        &unread,
+        "sent after the broker had closed the connection",
+    ));
+    let onset = refused.iter().map(Exchange::time).min()?;
+    let topology = &traffic.history.topology;
+    let topics = refused.iter().flat_map(|exchange| {
+        let (names, cluster) = (
+            traffic.index.topics(exchange),
+            topology.cluster_of(exchange),
+        );
+        names.map(move |name| Subject::Topic(topology.topic(cluster, name, onset)))
+    });
+    let subjects = Vec::from_iter(BTreeSet::from_iter(topics));
+    let incident = Incident {
+        summary,
+        advice,
+        scope,
+        evidence,
+        figures: vec![("records", records), ("connections", links.len() as i64)],
+        ..incident(traffic, IncidentKind::LostRecords, &links, |_| {
+            String::new()
+        })
+    };
+    Some(incident.after_last_change(traffic, &subjects, onset))
+}

@@ -1,0 +1,63 @@
+//! `sasl-session-expiry`: a client does not authenticate again, so the broker closes its connections
+//! (KIP-368).
+
+use super::{group, incident};
+use crate::analysis::check::incidents::{
+    incident::{Incident, RecordHarm},
+    kind::IncidentKind,
+    phrases::duration,
+    traffic::Traffic,
+};
+use crate::analysis::stats::endings::{Link, Reason};
+use crate::protocol::event::{MILLISECOND, counted};
+
+/// Reports one incident, since the limit is the listener's.
+pub(super) fn detect(traffic: &Traffic<'_>, links: &[Link<'_>]) -> Option<Incident> {
+    let links = group(links, |link| lifetime(link).map(drop)).remove(&())?;
+    let lifetimes = links.iter().filter_map(|link| lifetime(link));
+    let (lifetime, is_declared) = lifetimes.min_by_key(|&(nanos, known)| (!known, nanos))?;
+    let cause = match is_declared {
+        true => format!("their SASL sessions expired after {}", duration(lifetime)),
+        false => format!(
+            "their SASL sessions seem to expire after about {}, although no response states a \
+             lifetime",
+            duration(lifetime)
+        ),
+    };
+    let has_unacknowledged = links
+        .iter()
+        .any(|link| link.last_unacknowledged().is_some());
+    let (records, consequence) = match has_unacknowledged {
+        true => (RecordHarm::Lost, ", and records sent with acks=0 were lost"),
+        false => (RecordHarm::Intact, ""),
+    };
+    Some(Incident {
+        summary: format!(
+            "brokers closed {} because {cause}; the client did not authenticate again, so its \
+             next request failed each time{consequence}",
+            counted(links.len(), "connection"),
+        ),
+        advice: "use a client library that re-authenticates (KIP-368), or replace connections \
+                 before their session ends; sessions last for the listener's \
+                 connections.max.reauth.ms, or until the token expires"
+            .to_owned(),
+        figures: vec![
+            ("connections", links.len() as i64),
+            ("session_lifetime_ms", lifetime / MILLISECOND),
+        ],
+        records,
+        ..incident(traffic, IncidentKind::SaslSessionExpiry, &links, |_| {
+            "closed on the first request after the session expired".to_owned()
+        })
+    })
+}
+
+fn lifetime(link: &Link<'_>) -> Option<(i64, bool)> {
+    match link.ending.reason? {
+        Reason::SessionExpired {
+            lifetime,
+            is_declared,
+        } => Some((lifetime, is_declared)),
+        _ => None,
+    }
+}

@@ -1,0 +1,192 @@
+//! Says why a broker refused a batch, from the batch and from what was declared about its topic.
+
+use super::{
+    outcomes::{Layout, Target},
+    streaks::Streak,
+};
+use crate::analysis::check::incidents::{
+    libraries::Library,
+    phrases::{duration, list},
+    settings::Setting,
+    traffic::Traffic,
+};
+use crate::analysis::stats::{
+    Fields, history::TopicLimit, offsets::visit_records, topology::TopicPartition,
+};
+use crate::protocol::event::{MILLISECOND, SECOND, counted};
+use crate::protocol::records::LOG_OVERHEAD;
+use crate::protocol::schema::error_codes::*;
+use crate::source::session::Exchange;
+
+/// A cause that the capture shows, as a clause, and its remedy.
+pub(super) struct Diagnosis {
+    pub(super) cause: String,
+    pub(super) remedy: Option<String>,
+}
+
+/// The last batch of a streak.
+struct Refusal<'t, 'a> {
+    traffic: &'t Traffic<'a>,
+    exchange: Exchange,
+    request: Fields,
+    target: &'t Target,
+}
+
+pub(super) fn diagnose(
+    traffic: &Traffic<'_>,
+    streak: &Streak<'_>,
+    library: Library,
+) -> Option<Diagnosis> {
+    let failure = streak.failures.last()?;
+    let exchange = failure.exchange(traffic)?;
+    let refusal = Refusal {
+        traffic,
+        request: traffic.request(&exchange)?,
+        exchange,
+        target: &streak.target,
+    };
+    match failure.code {
+        MESSAGE_TOO_LARGE => refusal.size(),
+        NOT_ENOUGH_REPLICAS | NOT_ENOUGH_REPLICAS_AFTER_APPEND => refusal.replicas(),
+        REQUEST_TIMED_OUT => refusal.timeout(),
+        INVALID_TIMESTAMP => refusal.timestamp(),
+        INVALID_RECORD => refusal.missing_key(streak.message.as_deref()?),
+        INVALID_REQUIRED_ACKS => Some(Diagnosis {
+            cause: format!("the request had acks={}", refusal.request.int("Acks")?),
+            remedy: Some(format!(
+                "require acknowledgement by all in-sync replicas{}; fewer can lose records when a \
+                 leader fails",
+                library.mention(" with ", Setting::AcksAll),
+            )),
+        }),
+        _ => None,
+    }
+}
+
+impl Refusal<'_, '_> {
+    fn size(&self) -> Option<Diagnosis> {
+        let bytes = self.batch_field("batch_length")? + LOG_OVERHEAD as i64;
+        let mut cause = format!("a refused batch had {bytes} bytes");
+        if let Some(limit) = self.limit(TopicLimit::MaxMessageBytes) {
+            cause += &format!(", and max.message.bytes is {limit}");
+        }
+        let remedy = None;
+        Some(Diagnosis { cause, remedy })
+    }
+
+    fn replicas(&self) -> Option<Diagnosis> {
+        // In a transaction, these codes also stand for errors of the coordinator (KIP-890).
+        self.request
+            .text("TransactionalId")
+            .is_none()
+            .then_some(())?;
+        let (topology, time) = (&self.traffic.history.topology, self.exchange.time());
+        let partition = TopicPartition {
+            topic: topology.topic(topology.cluster_of(&self.exchange), &self.target.name, time),
+            index: self.target.partition?.try_into().ok()?,
+        };
+        let row = &topology.state_at(&partition, time)?.row;
+        let (n_replicas, minimum) = (
+            row.replicas.len(),
+            self.limit(TopicLimit::MinInsyncReplicas),
+        );
+        let missing = Vec::from_iter(row.replicas.iter().filter(|id| !row.isr.contains(id)));
+        let remedy = match minimum {
+            Some(minimum) if minimum > n_replicas as i64 => {
+                format!("add replicas, or lower min.insync.replicas to {n_replicas}")
+            }
+            // Metadata may predate the failure of a follower, but a lone replica has none.
+            _ if n_replicas == 1 => "add replicas, or lower min.insync.replicas to 1".to_owned(),
+            _ if missing.is_empty() => return None,
+            _ => format!(
+                "bring the replicas on broker {} back in sync",
+                list(missing)
+            ),
+        };
+        let needed = minimum.map_or(String::new(), |n| {
+            format!(", and min.insync.replicas is {n}")
+        });
+        Some(Diagnosis {
+            cause: format!(
+                "{partition} had {} of {} in sync{needed}",
+                row.isr.len(),
+                counted(n_replicas, "replica"),
+            ),
+            remedy: Some(remedy),
+        })
+    }
+
+    fn timeout(&self) -> Option<Diagnosis> {
+        let timeout = self.request.int("TimeoutMs")?.saturating_mul(MILLISECOND);
+        let has_waited =
+            self.request.int("Acks") == Some(-1) && self.exchange.latency()? >= timeout;
+        let remedy = match timeout {
+            ..SECOND => "raise the timeout of the producer's requests, which is 30 s in Java",
+            _ => "find the follower of that partition that is slow to replicate",
+        };
+        has_waited.then(|| Diagnosis {
+            cause: format!(
+                "the followers did not confirm within the request's TimeoutMs of {}",
+                duration(timeout)
+            ),
+            remedy: Some(remedy.to_owned()),
+        })
+    }
+
+    fn timestamp(&self) -> Option<Diagnosis> {
+        let (timestamp, now) = (self.batch_field("max_timestamp")?, self.exchange.time());
+        let units = [
+            ("nanoseconds", 1),
+            ("microseconds", 1_000),
+            ("seconds", SECOND),
+        ];
+        let is_now = |nanos: i64| (now / 2..now.saturating_mul(2)).contains(&nanos);
+        let mut units = units.into_iter();
+        let (unit, _) =
+            units.find(|&(_, nanos)| timestamp.checked_mul(nanos).is_some_and(is_now))?;
+        Some(Diagnosis {
+            cause: format!("its timestamps are in {unit}"),
+            remedy: Some(
+                "give timestamps in milliseconds since 1970, or let the library set them"
+                    .to_owned(),
+            ),
+        })
+    }
+
+    /// INVALID_RECORD has many causes, and most topics accept records without a key.
+    fn missing_key(&self, message: &str) -> Option<Diagnosis> {
+        message.contains("without key").then_some(())?;
+        let (traffic, mut n_records, mut n_keyless) = (self.traffic, 0, 0);
+        visit_records(
+            (traffic.session, traffic.index),
+            self.exchange.n,
+            |record| {
+                n_records += 1;
+                n_keyless += usize::from(record.key.is_none());
+            },
+        );
+        Some(Diagnosis {
+            cause: format!("the last such request had {n_keyless} of {n_records} records without a key"),
+            remedy: Some(
+                "give every record for a compacted topic a key, since one without fails its whole batch"
+                    .to_owned(),
+            ),
+        })
+    }
+
+    fn limit(&self, limit: TopicLimit) -> Option<i64> {
+        let history = &self.traffic.history;
+        let topic = (
+            history.topology.cluster_of(&self.exchange),
+            &*self.target.name,
+        );
+        (history.declarations()).topic_limit(topic, limit, self.exchange.time())
+    }
+
+    fn batch_field(&self, name: &str) -> Option<i64> {
+        let cluster = self.traffic.session.cluster();
+        let rows = Layout::of_request(&self.exchange)?.rows(&cluster, &self.request);
+        let (_, row) = rows.into_iter().find(|(target, _)| target == self.target)?;
+        row.inner("Records")?.inner("RecordBatch")?.int(name)
+    }
+}

@@ -1,0 +1,125 @@
+//! `broken-guarantee`: responses contradict what Kafka guarantees, so the broker or a proxy is at
+//! fault.
+
+use std::collections::BTreeMap;
+
+use crate::analysis::check::incidents::{
+    incident::{Incident, RecordHarm},
+    kind::IncidentKind,
+    partitions::evidence::Evidence,
+    traffic::Traffic,
+};
+use crate::analysis::stats::{
+    history::Absence,
+    offsets::{Breach, Guarantee},
+};
+use crate::protocol::event::counted;
+
+/// Reports one incident per guarantee, since a faulty broker breaks it for every topic.
+pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
+    let offsets = traffic.history.offsets();
+    let within_epoch = offsets.truncations.iter().filter(|cut| cut.is_within_epoch);
+    let reuses = within_epoch.map(|cut| Breach {
+        guarantee: Guarantee::UniqueOffsets,
+        partition: cut.partition,
+        at: cut.resumed,
+        other: cut.reached,
+    });
+    let mut by_guarantee: BTreeMap<Guarantee, Vec<Breach>> = BTreeMap::new();
+    for breach in offsets.audit.breaches.iter().copied().chain(reuses) {
+        by_guarantee
+            .entry(breach.guarantee)
+            .or_default()
+            .push(breach);
+    }
+    let guarantees = by_guarantee.values();
+    guarantees
+        .filter_map(|breaches| incident(traffic, breaches))
+        .collect()
+}
+
+/// What a response did, what that means for clients, and its harm to records.
+fn describe(breach: &Breach) -> (String, &'static str, RecordHarm) {
+    let (offset, other) = (breach.at.offset, breach.other.offset);
+    match breach.guarantee {
+        Guarantee::UniqueOffsets => (
+            format!("went back from offset {other} to {offset} within one leader epoch"),
+            "different records got the same offsets",
+            RecordHarm::Lost,
+        ),
+        Guarantee::StoredOnce => (
+            format!("stored one batch of an idempotent producer at offsets {other} and {offset}"),
+            "consumers get its records twice",
+            RecordHarm::Duplicated,
+        ),
+        Guarantee::CommitKept => (
+            format!("returned the committed offset {offset} after it had accepted {other}"),
+            "the group reads records again",
+            RecordHarm::Intact,
+        ),
+        Guarantee::RecordsBelowHigh => (
+            format!("delivered records up to offset {offset}, past the high watermark {other}"),
+            "consumers get records that may not be replicated",
+            RecordHarm::Intact,
+        ),
+        Guarantee::RecordsBelowStable => (
+            format!("delivered records up to offset {offset}, past the last stable offset {other}"),
+            "read_committed consumers get records of open transactions",
+            RecordHarm::Intact,
+        ),
+        Guarantee::AscendingOffsets => (
+            format!("put offset {offset} after {other} in one response"),
+            "consumers skip or repeat records",
+            RecordHarm::Intact,
+        ),
+        Guarantee::StableWithinHigh => (
+            format!("gave the last stable offset {offset}, above the high watermark {other}"),
+            "consumers cannot tell where the log ends",
+            RecordHarm::Intact,
+        ),
+        Guarantee::StartWithinHigh => (
+            format!("gave the log start offset {offset}, above the high watermark {other}"),
+            "consumers cannot tell which offsets exist",
+            RecordHarm::Intact,
+        ),
+    }
+}
+
+fn incident(traffic: &Traffic<'_>, breaches: &[Breach]) -> Option<Incident> {
+    let offsets = traffic.history.offsets();
+    let first = breaches
+        .iter()
+        .min_by_key(|it| (it.at.time, it.partition))?;
+    let mut evidence = Evidence::default();
+    for breach in breaches {
+        evidence.add(breach.at.n, breach.partition, describe(breach).0);
+    }
+    let detail = format!("states offset {}", first.other.offset);
+    evidence.add(first.other.n, first.partition, detail);
+    let subject = format!("partition {}", offsets.reader.label(first.partition));
+    let kind = IncidentKind::BrokenGuarantee;
+    let mut incident = evidence.incident((traffic, offsets), kind, subject, None);
+    let (deed, consequence, records) = describe(first);
+    incident.summary = format!(
+        "the broker {deed}, so {consequence} ({})",
+        counted(breaches.len(), "such case"),
+    );
+    incident.advice = "Kafka's protocol rules this out and no client setting causes it; report \
+                       these exchanges to the maker of the broker, or of a proxy before it"
+        .to_owned();
+    incident.records = records;
+    incident.figures = vec![
+        ("cases", breaches.len() as i64),
+        ("offset", first.at.offset),
+        ("contradicted_offset", first.other.offset),
+    ];
+    if first.guarantee == Guarantee::CommitKept {
+        // Another commit may have moved the group back.
+        incident.absences.push(Absence {
+            period: first.other.time..first.at.time,
+            client: None,
+            server: Some(traffic.index.exchange(first.at.n as usize)?.server()),
+        });
+    }
+    Some(incident)
+}

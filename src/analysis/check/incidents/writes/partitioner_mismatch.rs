@@ -1,0 +1,215 @@
+//! `partitioner-mismatch`: producers put the same key in different partitions.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use foldhash::{HashMap, HashSet};
+
+use crate::analysis::check::{
+    findings::{Occurrence, occurrence_at},
+    incidents::{
+        incident::Incident,
+        kind::IncidentKind,
+        libraries::Library,
+        partitions::evidence::quoted_key,
+        phrases::list,
+        requests::wording::clients,
+        settings::Setting,
+        traffic::{ClientKey, Traffic},
+    },
+};
+use crate::analysis::stats::{offsets::visit_records, topology::Topic};
+use crate::protocol::schema::ApiKey;
+use crate::source::session::Exchange;
+
+/// The first requests of each producer and topic that are decoded.
+const MAX_REQUESTS: usize = 100;
+/// The limits of the whole sample. Each request counts as at least one packet.
+const MAX_SAMPLE_BYTES: u64 = 2 << 20;
+const MIN_REQUEST_BYTES: u32 = 1_500;
+const MAX_SAMPLE_RECORDS: u64 = 20_000;
+
+/// An application may write one or two keys to every partition on purpose, as markers.
+const MIN_KEYS: usize = 3;
+
+/// Where one producer sent one key.
+#[derive(Clone, Copy)]
+struct Placement {
+    n: u32,
+    partition: i32,
+    /// The records that it sent with this key, to any partition.
+    n_records: usize,
+}
+
+/// The keys of one topic in the sample.
+#[derive(Default)]
+struct Keys<'a> {
+    /// The first placement by each producer.
+    placements: HashMap<Vec<u8>, BTreeMap<ClientKey<'a>, Placement>>,
+    /// The producers that sent a key to several partitions, and so do not partition by key.
+    spreaders: HashSet<ClientKey<'a>>,
+}
+
+/// Reports one incident per topic.
+pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
+    let topology = &traffic.history.topology;
+    let mut topics: BTreeMap<Topic, Keys<'_>> = BTreeMap::new();
+    for exchange in sample(traffic) {
+        let (n, client) = (exchange.n, traffic.client(&exchange));
+        let cluster = topology.cluster_of(&exchange);
+        visit_records((traffic.session, traffic.index), n, |record| {
+            let from = record.provenance;
+            if let Some((name, partition)) = from.topic.as_deref().zip(from.partition)
+                && let Some(key) = record.key.filter(|_| quoted_key(record.key).is_some())
+            {
+                let keys = topics.entry(topology.topic(cluster, name, exchange.time()));
+                keys.or_default().add(key, client, n, partition);
+            }
+        });
+    }
+    let topics = topics.iter();
+    topics
+        .filter_map(|(topic, keys)| incident(traffic, topic, keys))
+        .collect()
+}
+
+/// The first requests to the topics that have several producers, taken from each in turn.
+fn sample(traffic: &Traffic<'_>) -> Vec<Exchange> {
+    let index = traffic.index;
+    let mut by_connection: HashMap<_, Vec<u32>> = HashMap::default();
+    for exchange in traffic.of_api(ApiKey::PRODUCE) {
+        let numbers = by_connection.entry((exchange.connection, exchange.topics));
+        let numbers = numbers.or_default();
+        if numbers.len() < MAX_REQUESTS && index.errors(&exchange).is_empty() {
+            numbers.push(exchange.n);
+        }
+    }
+    let exchange = |n: &u32| index.exchange(*n as usize);
+    let mut topics: HashMap<&str, HashMap<ClientKey<'_>, Vec<u32>>> = HashMap::default();
+    for numbers in by_connection.values() {
+        let Some(first) = numbers.first().and_then(exchange) else {
+            continue;
+        };
+        for topic in index.topics(&first) {
+            let producers = topics.entry(topic).or_default();
+            (producers.entry(traffic.client(&first)).or_default()).extend(numbers);
+        }
+    }
+    let mut turns = BTreeSet::new();
+    let shared = topics.into_values().filter(|producers| producers.len() > 1);
+    for mut numbers in shared.flat_map(HashMap::into_values) {
+        numbers.sort_unstable();
+        turns.extend(numbers.into_iter().take(MAX_REQUESTS).enumerate());
+    }
+    let (mut taken, mut bytes, mut records) = (HashSet::default(), 0, 0);
+    let numbers = turns.iter().filter(|(_, n)| taken.insert(*n));
+    let within_limits = |exchange: &Exchange| {
+        let size = exchange.request.map_or(0, |sent| sent.size);
+        bytes += u64::from(size.max(MIN_REQUEST_BYTES));
+        records += u64::from(exchange.records);
+        bytes <= MAX_SAMPLE_BYTES && records <= MAX_SAMPLE_RECORDS
+    };
+    numbers
+        .filter_map(|(_, n)| exchange(n))
+        .take_while(within_limits)
+        .collect()
+}
+
+impl<'a> Keys<'a> {
+    fn add(&mut self, key: &[u8], client: ClientKey<'a>, n: u32, partition: i32) {
+        let producers = self.placements.entry(key.to_vec()).or_default();
+        let first = producers.entry(client).or_insert(Placement {
+            n,
+            partition,
+            n_records: 0,
+        });
+        first.n_records += 1;
+        if first.partition != partition {
+            self.spreaders.insert(client);
+        }
+    }
+
+    /// A producer that keeps its keys together, and one that put this key elsewhere.
+    fn disagreement(
+        &self,
+        producers: &BTreeMap<ClientKey<'a>, Placement>,
+    ) -> Option<[(ClientKey<'a>, Placement); 2]> {
+        let all = || {
+            producers
+                .iter()
+                .map(|(&client, &placement)| (client, placement))
+        };
+        let keyed = all().find(|(client, _)| !self.spreaders.contains(client))?;
+        let other = all().find(|(_, other)| other.partition != keyed.1.partition)?;
+        Some([keyed, other])
+    }
+}
+
+fn incident(traffic: &Traffic<'_>, topic: &Topic, keys: &Keys<'_>) -> Option<Incident> {
+    let shared = keys.placements.iter().filter(|(_, by)| by.len() > 1);
+    let n_shared = shared.clone().count();
+    let split = shared.filter_map(|(key, by)| Some((key, keys.disagreement(by)?)));
+    let split = BTreeMap::from_iter(split);
+    if split.len() < MIN_KEYS || traffic.history.changes().has_grown(topic) {
+        return None;
+    }
+    let mut cited: BTreeMap<u32, (Exchange, String)> = BTreeMap::new();
+    for (key, pair) in &split {
+        for (_, Placement { n, partition, .. }) in pair {
+            let detail = format!("key {} in partition {partition}", quoted_key(Some(key))?);
+            (cited.entry(*n)).or_insert((traffic.index.exchange(*n as usize)?, detail));
+        }
+    }
+    let evidence = cited.values().map(|(exchange, detail)| Occurrence {
+        detail: detail.clone(),
+        ..occurrence_at(exchange)
+    });
+    let subject = format!("topic {}", topic.name);
+    let mut incident = Incident::new(
+        IncidentKind::PartitionerMismatch,
+        subject,
+        evidence.collect(),
+    );
+    let exchanges = || cited.values().map(|(exchange, _)| exchange);
+    let (key, [(first, here), (second, there)]) = split.first_key_value()?;
+    incident.summary = format!(
+        "{} put the same keys in different partitions, so the records of a key are not in order: \
+         {} of the {n_shared} keys that they share in a sample, such as {}, which {first} sent to \
+         partition {} and {second} to {}",
+        clients(exchanges().map(|exchange| traffic.client(exchange))),
+        split.len(),
+        quoted_key(Some(key))?,
+        here.partition,
+        there.partition,
+    );
+    let settings = exchanges().filter_map(|exchange| {
+        let library =
+            Some(traffic.library([exchange.connection])).filter(|&it| it != Library::Java)?;
+        let client = traffic.client(exchange);
+        Some(format!(
+            "{} in {client}",
+            library.name(Setting::JavaPartitioner)?
+        ))
+    });
+    let settings = match list(BTreeSet::from_iter(settings)) {
+        names if names.is_empty() => names,
+        names => format!(", with {names}"),
+    };
+    incident.advice = format!(
+        "give all producers one partitioner, such as Java's murmur2 hash{settings}; this moves \
+         their keys, so let consumers catch up first"
+    );
+    incident.scope = traffic.scope_without_topics(exchanges());
+    incident.scope.topics.insert(topic.name.to_string());
+    let (mut n_records, mut n_affected) = (0, 0);
+    for (key, producers) in &keys.placements {
+        let of_key: usize = producers.values().map(|it| it.n_records).sum();
+        n_records += of_key;
+        n_affected += if split.contains_key(key) { of_key } else { 0 };
+    }
+    incident.share = n_affected as f64 / n_records as f64;
+    incident.figures = vec![
+        ("keys", split.len() as i64),
+        ("shared_keys", n_shared as i64),
+    ];
+    Some(incident)
+}

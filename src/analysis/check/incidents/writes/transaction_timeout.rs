@@ -1,0 +1,208 @@
+//! `transaction-timeout`: transactions outlast the timeout that their producer declared, or the
+//! coordinator refuses that timeout.
+
+use std::collections::BTreeMap;
+
+use crate::analysis::check::{
+    findings::{Occurrence, occurrence_at},
+    incidents::{
+        incident::Incident,
+        kind::IncidentKind,
+        phrases::duration,
+        requests::{
+            TRANSACTIONAL_APIS,
+            wording::{clients, times},
+        },
+        settings::Setting,
+        traffic::Traffic,
+    },
+};
+use crate::analysis::stats::{Failure, Transaction, TransactionEventKind, Transactional};
+use crate::protocol::event::{MILLISECOND, counted};
+use crate::protocol::explain::ErrorCode;
+use crate::protocol::schema::{ApiKey, error_codes::*};
+use crate::source::session::Exchange;
+
+/// The default `transaction.timeout.ms`.
+pub(super) const DEFAULT_TIMEOUT_MS: i64 = 60_000;
+
+/// What a producer gets once the coordinator has aborted its transaction.
+const AFTER_ABORT: [i16; 4] = [
+    INVALID_PRODUCER_EPOCH,
+    INVALID_TXN_STATE,
+    PRODUCER_FENCED,
+    TRANSACTION_ABORTABLE,
+];
+
+/// A transaction that was rejected when it was older than its timeout.
+struct Expiry<'t> {
+    transaction: &'t Transaction,
+    failure: Failure,
+    rejected: Exchange,
+    age: i64,
+    /// `None` if the capture does not show it.
+    timeout_ms: Option<i64>,
+}
+
+/// Reports one incident per transactional id.
+pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
+    let has_error = |api: ApiKey, codes: &[i16]| {
+        let mut exchanges = traffic.of_api(api);
+        exchanges.any(|it| {
+            traffic
+                .index
+                .errors(&it)
+                .iter()
+                .any(|code| codes.contains(code))
+        })
+    };
+    let mut incidents = Vec::new();
+    if has_error(ApiKey::INIT_PRODUCER_ID, &[INVALID_TRANSACTION_TIMEOUT]) {
+        incidents.extend(refused_timeouts(traffic));
+    }
+    // The timelines are expensive, and ordinary traffic has none of these errors.
+    if TRANSACTIONAL_APIS
+        .into_iter()
+        .any(|api| has_error(api, &AFTER_ABORT))
+    {
+        let ids = traffic.history.transactions().ids.iter();
+        incidents.extend(ids.filter_map(|timeline| expired(traffic, timeline)));
+    }
+    incidents
+}
+
+fn refused_timeouts(traffic: &Traffic<'_>) -> Vec<Incident> {
+    // Applications such as Flink make up an id for each transaction, so the timeout is the subject.
+    let mut by_timeout: BTreeMap<i64, (Vec<Exchange>, Vec<String>)> = BTreeMap::new();
+    for (id, declarations) in &traffic.history.declarations().transaction_timeouts {
+        for declared in declarations {
+            if let Some((ms, exchange)) =
+                (declared.value).zip(traffic.index.exchange(declared.n as usize))
+                && traffic.index.errors(&exchange) == [INVALID_TRANSACTION_TIMEOUT]
+            {
+                let (exchanges, ids) = by_timeout.entry(ms).or_default();
+                exchanges.push(exchange);
+                ids.push(id.to_string());
+            }
+        }
+    }
+    let incidents = by_timeout.into_iter().map(|(ms, (exchanges, ids))| {
+        let subject = clients(exchanges.iter().map(|it| traffic.client(it)));
+        let evidence = exchanges.iter().map(occurrence_at).collect();
+        let mut incident = Incident::new(IncidentKind::TransactionTimeout, subject, evidence);
+        incident.summary = format!(
+            "cannot start transactions: the coordinator refused its transaction timeout of {} {} \
+             with INVALID_TRANSACTION_TIMEOUT",
+            duration(ms.saturating_mul(MILLISECOND)),
+            times(exchanges.len()),
+        );
+        incident.advice = format!(
+            "choose a positive timeout within the brokers' transaction.max.timeout.ms (15 min by \
+             default){}, or raise that limit",
+            (traffic.library_of(&incident)).mention(" in ", Setting::TransactionTimeout),
+        );
+        incident.scope = traffic.scope(&exchanges);
+        incident.scope.transactional_ids.extend(ids);
+        incident.figures = vec![
+            ("failed_requests", exchanges.len() as i64),
+            ("transaction_timeout_ms", ms),
+        ];
+        incident
+    });
+    incidents.collect()
+}
+
+fn expired(traffic: &Traffic<'_>, timeline: &Transactional) -> Option<Incident> {
+    let (mut expiries, mut explained): (Vec<Expiry<'_>>, _) = (Vec::new(), Vec::new());
+    let mut is_aborted = false;
+    for event in &timeline.events {
+        match event.what {
+            TransactionEventKind::Failed(failure) if is_aborted => {
+                explained.extend([event.n, failure.last]);
+            }
+            TransactionEventKind::Failed(failure) => {
+                let transaction = event
+                    .transaction
+                    .and_then(|idx| timeline.transactions.get(idx));
+                let expiry = transaction
+                    .and_then(|open| expiry(traffic, timeline, open, (event.n, failure)));
+                is_aborted = expiry.is_some();
+                explained.extend(is_aborted.then_some(failure.last));
+                expiries.extend(expiry);
+            }
+            TransactionEventKind::Initialised { .. } | TransactionEventKind::Ended { .. } => {
+                is_aborted = false;
+            }
+            _ => {}
+        }
+    }
+    let longest = expiries.iter().max_by_key(|expiry| expiry.age)?;
+    let timeout_ms = longest.timeout_ms.unwrap_or(DEFAULT_TIMEOUT_MS);
+    let evidence = expiries.iter().map(|expiry| Occurrence {
+        detail: format!(
+            "{} after {}",
+            ErrorCode(expiry.failure.code),
+            duration(expiry.age)
+        ),
+        ..occurrence_at(&expiry.rejected)
+    });
+    let subject = format!("transactional id {}", timeline.id);
+    let mut incident = Incident::new(
+        IncidentKind::TransactionTimeout,
+        subject,
+        evidence.collect(),
+    );
+    let n_records: u64 = expiries.iter().map(|it| it.transaction.records).sum();
+    incident.summary = format!(
+        "the coordinator aborted {} with {} for taking too long: {} stayed open for up to {}, \
+         {} {}, and {} failed with {}",
+        counted(expiries.len(), "transaction"),
+        counted(n_records, "record"),
+        if expiries.len() == 1 { "it" } else { "they" },
+        duration(longest.age),
+        match longest.timeout_ms {
+            Some(_) => "with a timeout of",
+            None => "while the default timeout is",
+        },
+        duration(timeout_ms.saturating_mul(MILLISECOND)),
+        longest.rejected.api_key(),
+        ErrorCode(longest.failure.code),
+    );
+    incident.advice = format!(
+        "commit sooner, or raise the timeout above {}{}, within the brokers' \
+         transaction.max.timeout.ms",
+        duration(longest.age),
+        (traffic.library_of(&incident)).mention(" with ", Setting::TransactionTimeout),
+    );
+    incident.scope = traffic.scope(expiries.iter().map(|expiry| &expiry.rejected));
+    let partitions = expiries.iter().flat_map(|it| &it.transaction.partitions);
+    (incident.scope.topics).extend(partitions.map(|(topic, _)| topic.to_string()));
+    (incident.scope.transactional_ids).insert(timeline.id.to_string());
+    incident.explained_exchanges = explained;
+    incident.figures = vec![
+        ("transactions", expiries.len() as i64),
+        ("records", n_records as i64),
+        ("duration_ms", longest.age / MILLISECOND),
+    ];
+    (incident.figures).extend(longest.timeout_ms.map(|ms| ("transaction_timeout_ms", ms)));
+    Some(incident)
+}
+
+fn expiry<'t>(
+    traffic: &Traffic<'_>,
+    timeline: &Transactional,
+    transaction: &'t Transaction,
+    (n, failure): (u32, Failure),
+) -> Option<Expiry<'t>> {
+    (AFTER_ABORT.contains(&failure.code) && timeline.shows_ends()).then_some(())?;
+    let (begun, rejected) = transaction.begun.zip(traffic.index.exchange(n as usize))?;
+    let age = rejected.response?.time.saturating_sub(begun);
+    let timeout_ms = (traffic.history.declarations()).transaction_timeout(&timeline.id, begun);
+    (age / MILLISECOND >= timeout_ms.unwrap_or(DEFAULT_TIMEOUT_MS)).then_some(Expiry {
+        transaction,
+        failure,
+        rejected,
+        age,
+        timeout_ms,
+    })
+}
