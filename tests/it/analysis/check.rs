@@ -497,11 +497,17 @@ fn real_captures_have_their_expected_findings() {
     );
     has("midstream_tansu.pcap", &["note unexpected-response"]);
     has("kafka0822_cluster.pcap", &["warning removed-version"]);
-    // Unlike Apache Kafka, this broker responds to Produce requests with acks=0.
+    // Unlike Apache Kafka, this broker responds to Produce requests with acks=0. It also fails
+    // an InitProducerId request.
     let clean = kinds("full_same_as_snaplen.pcap");
     assert_eq!(
         clean,
-        ["warning unexpected-response", "note error-response"]
+        [
+            "warning persistent-error",
+            "note error-response",
+            "warning unexpected-response",
+            "note error-response"
+        ]
     );
 }
 

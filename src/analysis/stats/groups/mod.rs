@@ -301,6 +301,20 @@ impl Group {
     pub fn rebalancing(&self) -> i64 {
         self.epochs.iter().filter_map(Epoch::took).sum()
     }
+
+    /// The index of each epoch, its events, and when the next one begins.
+    pub(crate) fn epoch_events(&self) -> impl Iterator<Item = (usize, &[Event], i64)> {
+        let is_start = |event: &Event| matches!(event.what, GroupEventKind::Began { .. });
+        let periods = self.events.chunk_by(move |_, next| !is_start(next));
+        let starts = periods.clone().skip(1).filter_map(<[Event]>::first);
+        let ends = starts.map(|event| event.time).chain([i64::MAX]);
+        periods
+            .zip(ends)
+            .filter_map(|(events, end)| match events.first()?.what {
+                GroupEventKind::Began { epoch } => Some((epoch, events, end)),
+                _ => None,
+            })
+    }
 }
 
 /// Builds the timelines of all groups, in order of first appearance.

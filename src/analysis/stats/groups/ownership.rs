@@ -72,7 +72,7 @@ pub(crate) fn tenures(group: &Group) -> Vec<Tenure<'_>> {
         if let Some(tenure) = latest.get(&member).and_then(|&idx| tenures.get_mut(idx)) {
             tenure.update(event);
         }
-        if assignment(event).is_some() {
+        if event.assignment().is_some() {
             latest.insert(member, tenures.len());
             tenures.push(Tenure::new(member, Some(event)));
         }
@@ -89,7 +89,7 @@ impl<'g> Tenure<'g> {
         Tenure {
             member,
             period: event.map_or(i64::MIN, |event| event.time)..i64::MAX,
-            assignment: event.and_then(assignment),
+            assignment: event.and_then(Event::assignment),
             n: event.map(|event| event.n),
             rejoin: None,
             departure: None,
@@ -109,7 +109,7 @@ impl<'g> Tenure<'g> {
             GroupEventKind::Gone { .. } | GroupEventKind::Assigned { .. } => false,
             // A new epoch may complete a revocation that began before the capture.
             GroupEventKind::Moved { .. } if self.assignment.is_none() => false,
-            _ if assignment(event).is_some() => false,
+            _ if event.assignment().is_some() => false,
             _ => return,
         };
         if is_departure && event.time < self.period.end {
@@ -131,10 +131,12 @@ fn first_join(member: &Member, period: &Range<i64>) -> Option<(i64, u32)> {
 
 /// The rosters of a classic group, in time order.
 pub(crate) fn rosters(group: &Group) -> Vec<Roster<'_>> {
-    let epochs = epochs(group).filter(|_| group.kind == Some(GroupKind::Classic));
+    let epochs = group
+        .epoch_events()
+        .filter(|_| group.kind == Some(GroupKind::Classic));
     let rosters = epochs.filter_map(|(epoch_idx, events, end)| {
         let epoch = group.epochs.get(epoch_idx)?;
-        let assigned = events.iter().filter(|event| assignment(event).is_some());
+        let assigned = events.iter().filter(|event| event.assignment().is_some());
         let assigned: HashSet<usize> = assigned.filter_map(|event| event.member).collect();
         if !epoch.is_complete || !epoch.members.iter().all(|idx| assigned.contains(idx)) {
             return None;
@@ -158,31 +160,6 @@ pub(crate) fn rosters(group: &Group) -> Vec<Roster<'_>> {
     rosters.collect()
 }
 
-/// The index of each epoch, its events, and when the next one begins.
-fn epochs(group: &Group) -> impl Iterator<Item = (usize, &[Event], i64)> {
-    let is_start = |event: &Event| matches!(event.what, GroupEventKind::Began { .. });
-    let periods = group.events.chunk_by(move |_, next| !is_start(next));
-    let starts = periods.clone().skip(1).filter_map(<[Event]>::first);
-    let ends = starts.map(|event| event.time).chain([i64::MAX]);
-    periods
-        .zip(ends)
-        .filter_map(|(events, end)| match events.first()?.what {
-            GroupEventKind::Began { epoch } => Some((epoch, events, end)),
-            _ => None,
-        })
-}
-
-/// The assignment that an event gives to its member.
-fn assignment(event: &Event) -> Option<&[Assigned]> {
-    match &event.what {
-        GroupEventKind::Joined { assignment, .. }
-        | GroupEventKind::Assigned { assignment, .. }
-        | GroupEventKind::Moved { assignment, .. } => assignment.as_deref(),
-        GroupEventKind::AssignedNothing { .. } => Some(&[]),
-        _ => None,
-    }
-}
-
 /// The topics with which a member joined an epoch.
 fn subscription<'g>(member: &'g Member, epoch: &Epoch) -> impl Iterator<Item = &'g str> + use<'g> {
     let topics = (member.join_at(epoch.start)).and_then(|join| join.subscription.as_ref());
@@ -195,7 +172,7 @@ pub(super) fn add_unowned(group: &Group, rebalances: &mut [Rebalance]) {
     // No response lists the members of a KIP-848 group. All are known only if the capture has the
     // group's start and the trigger of every epoch.
     let mut has_all_members = (group.epochs.first()).is_some_and(|e| e.number <= MAX_INITIAL_EPOCH);
-    for (at, events, end) in epochs(group) {
+    for (at, events, end) in group.epoch_events() {
         let (Some(epoch), Some(rebalance)) = (group.epochs.get(at), rebalances.get_mut(at)) else {
             continue;
         };
@@ -242,7 +219,7 @@ struct Owners<'g> {
 
 impl<'g> Owners<'g> {
     fn assign(&mut self, event: &'g Event) {
-        let Some(assignment) = assignment(event) else {
+        let Some(assignment) = event.assignment() else {
             return;
         };
         self.by_member

@@ -27,11 +27,7 @@ pub(super) fn detect(traffic: &Traffic<'_>) -> Vec<Incident> {
     let mut incidents = Vec::new();
     for group in groups {
         let (mut shared, mut unwanted) = (Vec::new(), Vec::new());
-        let is_start = |event: &Event| matches!(event.what, GroupEventKind::Began { .. });
-        let mut generations = group.events.chunk_by(|_, next| !is_start(next)).peekable();
-        while let Some(events) = generations.next() {
-            let next = generations.peek().and_then(|events| events.first());
-            let end = next.map_or(i64::MAX, |event| event.time);
+        for (_, events, end) in group.epoch_events() {
             let mut owners = HashMap::new();
             for grant in events.iter().flat_map(|event| grants(group, event)) {
                 let key = (grant.generation, grant.topic, grant.partition);

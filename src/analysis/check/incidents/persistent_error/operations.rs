@@ -9,7 +9,7 @@ use crate::protocol::schema::{ApiKey, error_codes::*};
 const GROUP_KEY: i64 = 0;
 
 /// The requests without which an application cannot work, and what each does.
-const OPERATIONS: [(ApiKey, &str); 16] = [
+const OPERATIONS: [(ApiKey, &str); 15] = [
     (ApiKey::FIND_COORDINATOR, "find the coordinator of"),
     (ApiKey::JOIN_GROUP, "join"),
     (ApiKey::SYNC_GROUP, "get its assignment in"),
@@ -25,7 +25,6 @@ const OPERATIONS: [(ApiKey, &str); 16] = [
     (ApiKey::LIST_OFFSETS, "look up offsets"),
     (ApiKey::INIT_PRODUCER_ID, "get a producer id"),
     (ApiKey::END_TXN, "end a transaction"),
-    (ApiKey::CREATE_TOPICS, "create a topic"),
 ];
 
 /// What a request tries to do, such as `join group billing`.

@@ -29,9 +29,8 @@ pub(super) fn waits(group: &Group, index: &Index) -> Vec<MemberWait> {
         let member = wait.member.and_then(|at| group.members.get(at));
         wait.holdup != Holdup::Session || member.is_some_and(|member| !member.has_gaps)
     });
-    let is_start = |event: &Event| matches!(event.what, GroupEventKind::Began { .. });
-    let generations = group.events.chunk_by(|_, next| !is_start(next));
-    waits.extend(generations.filter_map(|events| finder.for_leader(events)));
+    let generations = group.epoch_events();
+    waits.extend(generations.filter_map(|(epoch, events, _)| finder.for_leader(epoch, events)));
     waits
 }
 
@@ -207,10 +206,7 @@ impl<'g> Finder<'g> {
     }
 
     /// The wait between the start of a generation and its first answer to a SyncGroup.
-    fn for_leader(&self, events: &[Event]) -> Option<MemberWait> {
-        let GroupEventKind::Began { epoch } = events.first()?.what else {
-            return None;
-        };
+    fn for_leader(&self, epoch: usize, events: &[Event]) -> Option<MemberWait> {
         let epoch = self.group.epochs.get(epoch)?;
         let syncs = events.iter().filter_map(|event| {
             let exchange = self.index.exchange(event.n as usize)?;
