@@ -117,11 +117,11 @@ pub(super) fn incident(
     ];
     Some(Incident {
         summary: format!(
-            "{} was evicted {}, after sending no heartbeat for up to {}, longer than the session timeout{}",
+            "the coordinator evicted {} after up to {} without a heartbeat, longer than the session timeout{} ({})",
             list(BTreeSet::from_iter(members().map(Member::client))),
-            times(evictions.len()),
             duration(longest),
             timeout.unwrap_or_default(),
+            times(evictions.len()),
         ),
         advice: alternatives(&[
             remedy(library),
