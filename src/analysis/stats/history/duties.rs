@@ -12,7 +12,7 @@ use foldhash::{HashMap, HashSet};
 
 use super::ownership::Ownership;
 use crate::analysis::stats::{
-    groups::{Group, GroupKind, Member, Tenure, rosters, tenures},
+    groups::{Group, GroupKind, Tenure, rosters, tenures},
     offsets::{ClientKey, Offsets},
 };
 use crate::protocol::event::{MILLISECOND, SECOND};
@@ -142,13 +142,6 @@ impl<'h> Duties<'h> {
         duties.retain(|duty| !duty.period.is_empty());
         duties.sort_by_key(|duty| duty.period.start);
         duties
-    }
-
-    /// A member that has not asked to rejoin by `time`, so that a rebalance waits for it.
-    pub(crate) fn awaited(&self, time: i64) -> Option<&'h Member> {
-        let mut current = self.tenures.iter().filter(|it| it.period.contains(&time));
-        let awaited = current.find(|tenure| tenure.rejoin.is_none_or(|(asked, _)| time < asked))?;
-        self.group.members.get(awaited.member)
     }
 
     fn add_tenures(&mut self, offsets: &Offsets<'_>, ownership: &Ownership<'_>) {

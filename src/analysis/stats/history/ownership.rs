@@ -99,7 +99,8 @@ impl<'a> Ownership<'a> {
             ];
             let claims = ties.iter().find_map(|tie| claims.get(tie));
             let mut later = claims.into_iter().flatten().peekable();
-            // Before its first group or after its last, a client is taken to be in that one.
+            // Before its first group or after its last, a client is taken to be in that one, unless
+            // the connection is done before the client enters it.
             let (mut nearest, mut current) = (later.peek().copied(), Vec::new());
             for (time, connection) in starts {
                 while let Some(claim) = later.next_if(|(period, _)| period.start <= time) {
@@ -107,8 +108,11 @@ impl<'a> Ownership<'a> {
                     nearest = Some(claim);
                 }
                 current.retain(|(period, _)| time < period.end);
-                let candidates = current.iter().copied();
-                let candidates = candidates.chain(nearest.filter(|_| current.is_empty()));
+                let fetcher = offsets.fetchers.get(&connection);
+                let fallback = nearest.filter(|(period, _)| {
+                    current.is_empty() && fetcher.is_some_and(|it| !it.has_ended_by(period.start))
+                });
+                let candidates = current.iter().copied().chain(fallback);
                 let groups = BTreeSet::from_iter(candidates.map(|&(_, group)| group));
                 self.add_fetch((client, partition), (time, connection), &groups);
             }

@@ -21,6 +21,8 @@ pub(crate) struct Coordination<'a> {
     pub(crate) members: BTreeMap<ClientKey<'a>, BTreeSet<u32>>,
     /// Whether it tried to commit anything.
     pub(crate) has_commits: bool,
+    /// Whether a commit was captured only in part, so that it may have had further partitions.
+    pub(crate) has_truncated_commits: bool,
     pub(crate) stored: HashMap<Partition, Stored>,
     pub(crate) clients: BTreeMap<ClientKey<'a>, Contact>,
 }
@@ -178,6 +180,7 @@ impl<'a> Offsets<'a> {
         }
         let group = self.groups.entry(body.group.clone()).or_default();
         group.has_commits = true;
+        group.has_truncated_commits |= exchange.request.is_some_and(|it| !it.is_fully_captured());
         self.committed.entry(body.group.clone()).or_default();
         let (n, time) = (exchange.n, exchange.time());
         let contact = group.contact(index, exchange);

@@ -183,6 +183,11 @@ impl<'a> Offsets<'a> {
 }
 
 impl Fetcher<'_> {
+    /// Whether it had stopped fetching for good by `time`.
+    pub(crate) fn has_ended_by(&self, time: i64) -> bool {
+        self.active.last().is_none_or(|period| period.end < time)
+    }
+
     /// Whether the response that the broker finished sending at `time` reached the client.
     fn has_received(&self, time: i64) -> bool {
         self.unreachable_since.is_none_or(|since| time < since)

@@ -307,6 +307,49 @@ fn a_member_may_take_time_for_its_backlog_or_poll_rarely() {
 }
 
 #[test]
+fn a_member_may_leave_the_fetching_to_other_clients() {
+    let driving = |has_executor: bool| {
+        let mut scene = Scene::new(1);
+        scene.join(&["m"], &[0]);
+        scene.run(20, |scene, _| {
+            scene.heartbeat();
+            if has_executor {
+                let (request, response) = scene.fetch_messages(&[0]);
+                (scene.traffic).exchange(2, "executor", ("Fetch", 12), &request, &response);
+            }
+        });
+        scene
+    };
+    driving(false).only("unread-records", "orders-0");
+    driving(true).assert_quiet();
+}
+
+#[test]
+fn fetches_belong_to_no_group_that_their_client_enters_only_afterwards() {
+    let mut scene = Scene::new(1);
+    scene.run(3, |scene, _| scene.fetch(&[0]));
+    scene.disconnect();
+    scene.run(5, |_, _| {});
+    scene.traffic.reopen(MEMBER);
+    scene.resume(&[-1]);
+    scene.positions[0] = scene.ends[0];
+    scene.read(3, &[0]);
+    scene.assert_quiet();
+}
+
+#[test]
+fn partitions_that_are_cut_off_a_commit_do_not_lag() {
+    let mut scene = Scene::new(3);
+    scene.run(30, |scene, _| {
+        scene.fetch(&[0, 1, 2]);
+        scene.traffic.n_cut = 30;
+        scene.commit(&[0, 1, 2], 0);
+        scene.traffic.n_cut = 0;
+    });
+    scene.assert_quiet();
+}
+
+#[test]
 fn a_client_that_fetches_ahead_is_judged_by_its_commits() {
     let committing_until = |last: usize| {
         let mut scene = Scene::new(1);

@@ -103,10 +103,9 @@ fn total(
     (offsets, ownership): (&Offsets<'_>, &Ownership<'_>),
     group: &str,
 ) -> Option<(Vec<Partition>, Progress)> {
-    let (commits, clients) = (
-        offsets.committed.get(group)?,
-        &offsets.groups.get(group)?.clients,
-    );
+    let coordination = offsets.groups.get(group);
+    let clients = &coordination.filter(|it| !it.has_truncated_commits)?.clients;
+    let commits = offsets.committed.get(group)?;
     let topics: BTreeSet<usize> = commits.keys().map(|partition| partition.topic).collect();
     let mut partitions = ownership.fetches.get(group)?.clone();
     partitions.retain(|&partition, starts| {

@@ -16,7 +16,7 @@ use crate::analysis::check::incidents::{
     traffic::Traffic,
 };
 use crate::analysis::stats::{
-    Member,
+    Group, GroupAnalysis, Member,
     history::{Absence, Duties, Subject},
     offsets::{COMMIT_INTERVAL, Offsets},
 };
@@ -127,8 +127,8 @@ fn state(
             "{they_are} still assigned to {owners}, which stopped without leaving the group (its \
              last request is exchange {n})"
         ),
-        Obstacle::Rebalance => match duties.awaited(wait.period.start) {
-            Some(member) => format!("the group is waiting for {} to rejoin", member.client()),
+        Obstacle::Rebalance => match awaited(traffic, duties.group(), wait) {
+            Some(member) => format!("a rebalance is waiting for {}", member.client()),
             None => format!("{owners} is waiting for a rebalance to end (exchange {n})"),
         },
         Obstacle::NotFetched => format!(
@@ -149,6 +149,14 @@ fn state(
             "{they_are} assigned to {owners}, which still fetches {them} but has stopped committing"
         ),
     }
+}
+
+/// The member for which a rebalance was waiting.
+fn awaited<'g>(traffic: &Traffic<'_>, group: &'g Group, wait: &Wait) -> Option<&'g Member> {
+    let holdups = GroupAnalysis::of(group).waits(traffic.index).into_iter();
+    let mut holdups = holdups.filter(|holdup| holdup.period.start < wait.period.end);
+    let holdup = holdups.find(|holdup| wait.period.start < holdup.period.end)?;
+    group.members.get(holdup.member?)
 }
 
 fn advice(

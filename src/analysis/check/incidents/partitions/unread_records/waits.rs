@@ -201,6 +201,7 @@ impl<'s> Search<'s> {
             DutyState::Assigned if failure.is_some() => Obstacle::FailedFetches,
             // The broker withholds the records, which are not committed or replicated yet.
             _ if self.is_fetched(partition, &middle) => return None,
+            DutyState::Assigned if self.is_delegated(partition) => return None,
             DutyState::Assigned => Obstacle::NotFetched,
             DutyState::Rebalancing => Obstacle::Rebalance,
             DutyState::Unassigned => Obstacle::Unassigned,
@@ -228,12 +229,9 @@ impl<'s> Search<'s> {
         let &[_, .., (_, committed)] = steps.as_slice() else {
             return None;
         };
-        let stored = self
-            .offsets
-            .groups
-            .get(self.group)?
-            .stored
-            .get(&partition)?;
+        let group = self.offsets.groups.get(self.group);
+        let group = group.filter(|group| !group.has_truncated_commits)?;
+        let stored = group.stored.get(&partition)?;
         let &(_, connection) = self.ownership.fetches_of(self.group, partition).last()?;
         let deliveries = &self
             .offsets
@@ -331,6 +329,13 @@ impl<'s> Search<'s> {
             let mut times = [period.start, period.end].into_iter();
             times.any(|time| self.offsets.is_fetching(connection, partition, time))
         })
+    }
+
+    /// Whether only clients outside the group fetch the partition, as the executors of a framework
+    /// do whose driver is the member.
+    fn is_delegated(&self, partition: Partition) -> bool {
+        !self.ownership.fetches.contains_key(self.group)
+            && (self.ownership.fetches_without_group).contains_key(&partition)
     }
 
     /// Whether a client began to fetch the partition whose group the capture does not show.
