@@ -78,12 +78,9 @@ impl Incident {
         None
     }
 
-    /// The lasting harm of an effect, if this incident does not name the like yet.
+    /// What an effect did to records, if that is worse than what this incident names.
     fn further_harm(&self, effect: &Incident) -> Option<&'static str> {
-        // Symptoms arrive in the order of their kinds.
-        let is_first = (self.symptoms.last()).is_none_or(|last| last.kind != effect.kind);
         match (effect.kind, effect.records) {
-            (IncidentKind::OfflinePartition, _) if is_first => Some("partitions went offline"),
             (_, records) if records <= self.records => None,
             (_, RecordHarm::Duplicated) => Some("records were duplicated"),
             (IncidentKind::LostRecords | IncidentKind::BrokenGuarantee, _) => {
@@ -176,7 +173,8 @@ impl<'i> Candidates<'i> {
         };
         let (evidence, kind) = (&effect.evidence, effect.kind);
         // A few early occurrences of a frequent effect may be ordinary ones.
-        let onset = evidence.get(evidence.len() / 10).and_then(|seen| seen.time);
+        let onset_idx = evidence.len() / 10;
+        let onset = evidence.get(onset_idx).and_then(|seen| seen.time);
         let precedes = |&(start, _): &(i64, i64)| {
             onset >= Some(start.saturating_sub(MAX_LEAD))
                 || cause.kind.shows_late()
@@ -195,12 +193,17 @@ impl<'i> Candidates<'i> {
             })
             .filter(|range| !range.is_empty() && cause.scope.overlaps(&effect.scope))
             .unwrap_or_default();
+        let is_onset_explained = explained.is_some_and(|indices| indices.contains(&onset_idx));
+        if !is_onset_explained && period.is_some_and(|period| !precedes(&period)) {
+            return false;
+        }
         let others = explained
             .into_iter()
             .flatten()
             .filter(|idx| !concurrent.contains(idx));
         // These can outlast their cause, so it is enough that they began with it.
-        let is_aftermath = kind.is_discontinuity() || kind.is_lasting();
+        let is_aftermath =
+            kind.is_discontinuity() || kind.is_lasting() || kind == IncidentKind::ConsumerLag;
         is_aftermath && !concurrent.is_empty()
             || (concurrent.len() + others.count()) * 2 > evidence.len()
     }

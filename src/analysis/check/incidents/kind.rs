@@ -159,8 +159,14 @@ impl IncidentKind {
         use IncidentKind::*;
         matches!(
             self,
-            OfflinePartition | HangingTransaction | UnreadRecords | ConsumerLag | IdleConsumers
+            OfflinePartition | HangingTransaction | StuckConsumer | UnreadRecords | IdleConsumers
         )
+    }
+
+    /// Whether it sums up separate events, of which one is enough to report it.
+    pub(super) fn is_recurring(self) -> bool {
+        use IncidentKind::*;
+        matches!(self, DuplicateWrites | PollTimeout | SessionTimeout)
     }
 
     /// Whether its evidence compares a log or a position before and after the event.

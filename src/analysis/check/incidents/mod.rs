@@ -67,11 +67,15 @@ pub(super) fn detect(session: &Session, index: &Index, endings: &Endings<'_>) ->
 
 /// Whether the capture may have missed something that an incident assumes did not happen.
 fn rests_on_blindness(incident: &Incident, traffic: &Traffic<'_>) -> bool {
-    let mut absences = incident.absences.iter();
-    absences.any(|absence| match incident.kind.is_lasting() {
+    let is_hidden = |absence| match incident.kind.is_lasting() {
         true => traffic.history.blind().hides_most_of(absence),
         false => traffic.history.blind().hides(absence),
-    })
+    };
+    let mut absences = incident.absences.iter();
+    match incident.kind.is_recurring() {
+        true => !incident.absences.is_empty() && absences.all(is_hidden),
+        false => absences.any(is_hidden),
+    }
 }
 
 /// Returns the incidents with evidence that `keep` selects, worst first.

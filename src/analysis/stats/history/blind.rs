@@ -68,7 +68,7 @@ impl Blind {
         let capture = capture.unwrap_or(0..=0);
         let is_relevant = |link: &&Link<'_>| link.is_kafka || link.connection.protocol.is_none();
         let links = Vec::from_iter(endings.links.iter().filter(is_relevant));
-        let hosts = covered_hosts(session, &links, *capture.end());
+        let hosts = covered_hosts(session, &links, &capture);
         let mut by_parties: HashMap<Parties, (Vec<Period>, Period)> = HashMap::default();
         for link in &links {
             let [client, server] = ends(link);
@@ -112,6 +112,11 @@ impl Blind {
         let hidden = Periods::from_iter(self.hidden(absence));
         let hidden = hidden.within(ALWAYS).map(|part| length(&part));
         hidden.fold(0, i64::saturating_add) > length(&self.period(absence)) / 2
+    }
+
+    /// Whether it dropped packets of any connection within `period`.
+    pub(crate) fn has_dropped(&self, period: Period) -> bool {
+        self.drops.within(period).next().is_some()
     }
 
     /// Until when a connection is known to have stayed open and silent after its last packet.
@@ -195,7 +200,11 @@ fn is_open(link: &Link<'_>) -> bool {
 /// When the capture covers each host. One that appears in the middle of its connections may have
 /// been active before. One that disappears in the middle of them, without a sign of trouble, is no
 /// longer captured.
-fn covered_hosts(session: &Session, links: &[&Link<'_>], end: i64) -> HashMap<IpAddr, Period> {
+fn covered_hosts(
+    session: &Session,
+    links: &[&Link<'_>],
+    capture: &Period,
+) -> HashMap<IpAddr, Period> {
     let mut by_host: HashMap<IpAddr, Vec<&Link<'_>>> = HashMap::default();
     for link in links {
         let [client, server] = ends(link);
@@ -211,14 +220,17 @@ fn covered_hosts(session: &Session, links: &[&Link<'_>], end: i64) -> HashMap<Ip
         let open = || links.iter().filter(|link| is_open(link));
         let is_overdue = |request: Exchange| {
             let due = allowed_wait(session, first.index, &request).saturating_add(MAX_REACTION);
-            last.saturating_add(due) < end
+            last.saturating_add(due) < *capture.end()
         };
         let has_vanished = open().count() > 1
             && heard >= Some(last.saturating_sub(MAX_REACTION))
             && open()
                 .filter_map(|link| link.ending.pending.and(link.last_exchange()))
                 .any(is_overdue);
-        let since = (first.tcp.handshake == Handshake::NotCaptured).then(|| *span(first).start());
+        let since = Some(*span(first).start()).filter(|since| {
+            first.tcp.handshake == Handshake::NotCaptured
+                && since.saturating_sub(MAX_REACTION) > *capture.start()
+        });
         Some(since.unwrap_or(i64::MIN)..=if has_vanished { last } else { i64::MAX })
     };
     let hosts = by_host.into_iter();

@@ -254,3 +254,95 @@ fn a_slow_broker_is_described_by_its_stalls() {
         "{message}"
     );
 }
+
+#[test]
+fn a_long_poll_is_no_delay_if_its_acknowledgment_was_missed() {
+    let whole = Recording::read("java-4.4.0-healthy-idle-three-nodes.pcap.zst");
+    let bare_ack_len = whole.records.iter().map(Vec::len).min().unwrap();
+    let is_kept =
+        |idx: usize| idx < whole.records.len() / 3 || whole.records[idx].len() > bare_ack_len;
+    let mut found = raised(&whole.keep(is_kept));
+    found.retain(|[_, kind, _]| !ABOUT_THE_CAPTURE.contains(&kind.as_str()));
+    assert!(found.is_empty(), "{found:?}");
+}
+
+/// The incidents in several unrelated recordings, read as one capture.
+fn ranked(names: &[&str]) -> Vec<String> {
+    let paths = Vec::from_iter(
+        names
+            .iter()
+            .map(|name| format!("{RECORDINGS}/{name}.pcap.zst")),
+    );
+    let paths = paths.iter().map(String::as_str);
+    let args = Vec::from_iter(["check", "--json"].into_iter().chain(paths));
+    let mut found = lines(&kafscope(&args, ""));
+    found.retain(|line| line["figures"].is_object());
+    Vec::from_iter(
+        found
+            .iter()
+            .map(|line| line["kind"].as_str().unwrap().to_owned()),
+    )
+}
+
+#[test]
+fn harm_to_records_comes_before_outages_failures_and_delays() {
+    let found = ranked(&[
+        "java-4.4.0-throttled-three-nodes",
+        "java-4.4.0-produce-failures-three-nodes",
+        "kafkajs-4.4.0-idle-timeout-reset",
+        "kafkajs-4.4.0-duplicate-writes",
+    ]);
+    let expected = [
+        "duplicate-writes",
+        "idle-timeout",
+        "produce-failures",
+        "throttled",
+    ];
+    assert_eq!(found, expected);
+}
+
+#[test]
+fn notes_are_ordered_by_their_share_of_a_clients_traffic() {
+    let found = ranked(&["java-4.4.0-producer-leak", "librdkafka-4.4.0-busy-polling"]);
+    assert_eq!(found, ["busy-polling", "producer-leak"]);
+}
+
+#[test]
+fn a_failure_is_not_the_symptom_of_a_later_stall() {
+    let failing_from = |first_second: u64| {
+        let mut net = Network::new();
+        let (mut failing, mut slow) = (net.bootstrap(1, 9092), net.bootstrap(2, 9092));
+        let mut pending = Vec::new();
+        for second in 0..40 {
+            if second == 15 {
+                pending = net.ask(&mut slow, METADATA, &metadata(&[1, 2], 2));
+                net.wait(1);
+                net.packet(&mut slow, SERVER, ".", &[]);
+            }
+            if second >= first_second {
+                let unavailable = json!({"ErrorCode": 15});
+                net.exchange(&mut failing, ("FindCoordinator", 3), &unavailable);
+            }
+            net.wait(1_000);
+        }
+        net.packet(&mut slow, SERVER, ".", &pending);
+        kinds(&net)
+    };
+    assert_eq!(failing_from(15), ["slow-broker"]);
+    assert_eq!(failing_from(0), ["slow-broker", "persistent-error"]);
+}
+
+#[test]
+fn a_cause_names_the_records_that_its_effect_lost() {
+    let path = format!("{RECORDINGS}/java-4.4.0-broker-unavailable-unclean-election.pcap.zst");
+    let first = lines(&kafscope(&["check", "--json", &path], "")).remove(0);
+    let symptoms = first["symptoms"].as_array().unwrap();
+    let loss = symptoms
+        .iter()
+        .find(|it| it["kind"] == "lost-records")
+        .unwrap();
+    for member in ["message", "advice"] {
+        let text = first[member].as_str().unwrap();
+        assert!(text.contains(loss[member].as_str().unwrap()), "{text}");
+    }
+}

@@ -31,9 +31,10 @@ fn survived(link: &Link<'_>) -> Option<i64> {
 /// The silence that preceded the lost request.
 fn idleness(link: &Link<'_>) -> Option<Absence> {
     let (sent, idle) = link.ending.sent.zip(link.ending.idle)?;
-    (!link.ending.is_idle_partial).then(|| Absence {
+    Some(Absence {
         period: sent.saturating_sub(idle)..sent,
-        client: Some(link.connection.client.addr),
+        // A host that was idle from the start has not been seen before.
+        client: (!link.ending.is_idle_partial).then_some(link.connection.client.addr),
         server: Some(link.connection.server),
     })
 }

@@ -71,7 +71,9 @@ pub(super) fn find(traffic: &Traffic<'_>, connections: &Connections<'_>) -> Vec<
 /// Whether a request may have queued behind one that the capture dropped, or been answered unseen.
 fn follows_drop(traffic: &Traffic<'_>, delay: &Delay) -> bool {
     let link = traffic.endings.link(delay.exchange.connection);
-    link.is_some_and(|link| link.has_dropped(delay.exchange.time()..=delay.end))
+    let sent = delay.exchange.time();
+    let end = delay.exchange.response.map_or(delay.end, |_| sent);
+    link.is_some_and(|link| link.has_dropped(sent..=end))
 }
 
 fn first_fast_run(traffic: &Traffic<'_>, (api, class): (ApiKey, RequestClass)) -> Option<i64> {
@@ -95,18 +97,25 @@ fn delay(traffic: &Traffic<'_>, exchange: Exchange, end: i64) -> Option<Delay> {
     let wait = is_long.then(|| Wait::until(session, index, &exchange, end))??;
     let ahead = iter::successors(Some(exchange), |it| index.served_before(it));
     let is_open = |it: &Exchange| it.response.is_none_or(|it| it.last_time > exchange.time());
-    let mut ahead = ahead.take(MAX_QUEUE_DEPTH).take_while(is_open);
+    let ahead = ahead.take(MAX_QUEUE_DEPTH).take_while(is_open);
     let is_held = |it: Exchange| match it.request {
         // A producer's connection has no long polls.
         None => api != ApiKey::PRODUCE,
         _ if index.throttle_ms(&it) > Some(0) => true,
         _ => it.n != exchange.n && allowed_wait(session, index, &it) > 0,
     };
-    let mut parts = WaitPart::ALL.map(|(part, ..)| (wait.part(part).unwrap_or(0), part));
+    let nanos_of = |part| wait.part(part).unwrap_or(0);
+    // If the capture missed an acknowledgment, even a long poll is of unknown cause.
+    let unspent = || allowed_wait(session, index, &exchange) - nanos_of(WaitPart::Intended);
+    let mut parts = WaitPart::ALL.map(|(part, ..)| match (nanos_of(part), part) {
+        (nanos, WaitPart::Unknown) if nanos >= least => (nanos - unspent(), part),
+        other => other,
+    });
     parts.sort_unstable();
     let (nanos, mut part) = parts.into_iter().rfind(|&(nanos, part)| match part {
         WaitPart::Intended | WaitPart::Throttle => false,
-        _ => nanos >= least && !(part == WaitPart::Queue && ahead.any(is_held)),
+        WaitPart::Queue | WaitPart::Unknown => nanos >= least && !ahead.clone().any(is_held),
+        _ => nanos >= least,
     })?;
     // An uncaptured request at the head of the queue waits for the broker in the place of this one.
     let previous = index.served_before(&exchange);

@@ -192,6 +192,8 @@ impl<'c, 'a> Context<'c, 'a> {
         }
         let is_write = |it: &&Delay| it.class == RequestClass::Replicated;
         (delays.iter()).find(|it| is_write(it) && self.is_responsive(it))?;
+        // The capture may have dropped the requests that show a stalled broker.
+        (!self.traffic.history.blind().has_dropped(*start..=*end)).then_some(())?;
         delays.retain(is_write);
         Some(SlowReplication)
     }

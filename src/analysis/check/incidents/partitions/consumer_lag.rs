@@ -17,7 +17,7 @@ use crate::analysis::check::{
     },
 };
 use crate::analysis::stats::{
-    history::Ownership,
+    history::{Absence, Ownership},
     offsets::{Consumer, Ends, Offsets, Sample, Starts},
 };
 use crate::protocol::event::{MILLISECOND, SECOND};
@@ -222,6 +222,13 @@ fn lag(
         consumed += read / seconds;
         produced += (read + (peak.lag - first.lag) as f64) / seconds;
     }
+    // A commit that the capture dropped leaves a position stale for one interval.
+    let is_marginal = to.saturating_sub(from) as f64 <= produced * (MIN_DELAY / SECOND) as f64;
+    let other_commits = is_marginal.then_some(Absence {
+        period: start..end,
+        client: None,
+        server: None,
+    });
     let (consumed, produced) = (consumed.round() as i64, produced.round() as i64);
     let mut scope = traffic.scope_without_topics(&exchanges);
     let topics = affected.iter().map(|&seen| offsets.reader.topic(seen));
@@ -247,6 +254,7 @@ fn lag(
             ("produced_per_second", produced),
             ("consumed_per_second", consumed),
         ],
+        absences: Vec::from_iter(other_commits),
         ..Incident::new(IncidentKind::ConsumerLag, consumer.to_string(), evidence)
     };
     Some(Lag {

@@ -11,7 +11,10 @@ use crate::analysis::check::incidents::{
     settings::Setting,
     traffic::Traffic,
 };
-use crate::analysis::stats::offsets::{Duplicate, Offsets};
+use crate::analysis::stats::{
+    history::Absence,
+    offsets::{Duplicate, Offsets},
+};
 use crate::protocol::event::counted;
 use crate::protocol::explain::ErrorCode;
 use crate::protocol::schema::error_codes::NOT_LEADER_OR_FOLLOWER;
@@ -73,6 +76,15 @@ fn incident(traffic: &Traffic<'_>, offsets: &Offsets<'_>, all: &[&Duplicate]) ->
         ),
     };
     incident.advice = remedy;
+    // A write that the capture dropped may be what is stored at the first offset.
+    let other_writes = all.iter().map(|it| {
+        it.first.response.is_none().then_some(Absence {
+            period: it.first.time()..it.retry?.time,
+            client: traffic.client(&it.first).address,
+            server: Some(it.first.server()),
+        })
+    });
+    incident.absences = other_writes.collect::<Option<_>>().unwrap_or_default();
     incident.figures = vec![("batches", all.len() as i64), ("records", records)];
     Some(incident)
 }
