@@ -14,6 +14,8 @@ use crate::traffic::write_cached;
 /// Three brokers, with Java producers, consumers and admin clients. Little-endian pcap, Ethernet.
 const RECORDING: &str = "tests/data/apache/4.4.0/java.pcap.gz";
 
+const CLUSTER_ID: &[u8] = b"a2Fmc2NvcGUtaW50ZXJvcA";
+
 const FILE_HEADER_LEN: usize = 24;
 const RECORD_HEADER_LEN: usize = 16;
 
@@ -23,9 +25,10 @@ const ADDRESSES_AT: [usize; 2] = [RECORD_HEADER_LEN + 26, RECORD_HEADER_LEN + 30
 
 const RECORDS_PER_BATCH: u64 = 100;
 
-/// The path of a capture of about `megabytes`. Each repetition is later and has its own addresses.
+/// The path of a capture of about `megabytes`. Each repetition is later, and is a cluster with
+/// its own id and addresses.
 pub fn cluster_capture(megabytes: u64) -> String {
-    write_cached(format!("target/bench/cluster-{megabytes}.pcap"), |out| {
+    write_cached(format!("target/bench/clusters-{megabytes}.pcap"), |out| {
         let mut recording = Vec::new();
         GzDecoder::new(File::open(RECORDING).unwrap())
             .read_to_end(&mut recording)
@@ -47,6 +50,9 @@ pub fn cluster_capture(megabytes: u64) -> String {
                 assert_eq!(packet[ETHER_TYPE_AT..][..2], [8, 0], "expected IPv4");
                 for at in ADDRESSES_AT {
                     packet[at + 1..at + 3].copy_from_slice(&(round as u16).to_be_bytes());
+                }
+                if let Some(at) = memchr::memmem::find(&packet, CLUSTER_ID) {
+                    packet[at..at + 8].copy_from_slice(format!("{round:08x}").as_bytes());
                 }
                 out.write_all(&packet).unwrap();
             }

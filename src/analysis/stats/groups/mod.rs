@@ -19,9 +19,9 @@ mod rebalance;
 mod triggers;
 mod waits;
 
-use std::{collections::HashMap, net::IpAddr, ops::Range};
+use std::{collections::BTreeMap, collections::HashMap, net::IpAddr, ops::Range};
 
-use super::{ExchangeFilter, Failure, usable::usable_exchange};
+use super::{ExchangeFilter, Failure, topology::Topology, usable::usable_exchange};
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Endpoint, Index, Session};
 
@@ -317,31 +317,44 @@ impl Group {
     }
 }
 
-/// Builds the timelines of all groups, in order of first appearance.
+/// Builds the timelines of all groups, by cluster and then in order of first appearance. Two
+/// clusters can each have a group with the same id.
 pub fn groups(session: &Session, index: &Index, keep: ExchangeFilter<'_>) -> Vec<Group> {
-    let mut builder = builder::GroupsBuilder::new(session, index);
+    groups_in(session, index, &Topology::of(session, index), keep)
+}
+
+pub(super) fn groups_in(
+    session: &Session,
+    index: &Index,
+    topology: &Topology,
+    keep: ExchangeFilter<'_>,
+) -> Vec<Group> {
+    let mut builders = BTreeMap::new();
     let kept = index.exchanges_by_time().filter(|exchange| keep(exchange));
     for exchange in kept.filter_map(|exchange| usable_exchange(session, &exchange)) {
+        let builder = builders.entry(topology.cluster_of(&exchange));
+        let builder = builder.or_insert_with(|| builder::GroupsBuilder::new(session, index));
         match exchange.api_key() {
             ApiKey::FETCH => builder.fetch_pauses.fetch(index, &exchange),
-            ApiKey::OFFSET_COMMIT => classic::offset_commit(&mut builder, &exchange),
-            ApiKey::OFFSET_FETCH => classic::offset_fetch(&mut builder, &exchange),
-            ApiKey::FIND_COORDINATOR => classic::find_coordinator(&mut builder, &exchange),
-            ApiKey::JOIN_GROUP => classic::join(&mut builder, &exchange),
-            ApiKey::SYNC_GROUP => classic::sync(&mut builder, &exchange),
-            ApiKey::HEARTBEAT => classic::heartbeat(&mut builder, &exchange),
-            ApiKey::LEAVE_GROUP => classic::leave(&mut builder, &exchange),
+            ApiKey::OFFSET_COMMIT => classic::offset_commit(builder, &exchange),
+            ApiKey::OFFSET_FETCH => classic::offset_fetch(builder, &exchange),
+            ApiKey::FIND_COORDINATOR => classic::find_coordinator(builder, &exchange),
+            ApiKey::JOIN_GROUP => classic::join(builder, &exchange),
+            ApiKey::SYNC_GROUP => classic::sync(builder, &exchange),
+            ApiKey::HEARTBEAT => classic::heartbeat(builder, &exchange),
+            ApiKey::LEAVE_GROUP => classic::leave(builder, &exchange),
             ApiKey::CONSUMER_GROUP_HEARTBEAT => {
-                heartbeats::heartbeat(&mut builder, &exchange, GroupKind::Consumer);
+                heartbeats::heartbeat(builder, &exchange, GroupKind::Consumer);
             }
             ApiKey::SHARE_GROUP_HEARTBEAT => {
-                heartbeats::heartbeat(&mut builder, &exchange, GroupKind::Share);
+                heartbeats::heartbeat(builder, &exchange, GroupKind::Share);
             }
             ApiKey::STREAMS_GROUP_HEARTBEAT => {
-                heartbeats::heartbeat(&mut builder, &exchange, GroupKind::Streams);
+                heartbeats::heartbeat(builder, &exchange, GroupKind::Streams);
             }
             _ => {}
         }
     }
-    builder.finish()
+    let builders = builders.into_values();
+    builders.flat_map(builder::GroupsBuilder::finish).collect()
 }

@@ -70,6 +70,9 @@ pub(crate) enum ChangeKind {
     Rebalanced(i64),
 }
 
+/// By time and exchange, the number of a topic's partitions when it grew, and the state that shows it.
+type Sizes<'t> = BTreeMap<(i64, u32), (i32, &'t PartitionState)>;
+
 impl Changes {
     pub(super) fn of(topology: &Topology, groups: &[Group], offsets: &Offsets<'_>) -> Changes {
         let mut changes = Changes::default();
@@ -175,9 +178,7 @@ impl Changes {
     }
 
     fn add_topics(&mut self, topology: &Topology) {
-        // The number of partitions at each time that it grew, and the state that shows it.
-        let mut sizes: BTreeMap<&Topic, BTreeMap<(i64, u32), (i32, &PartitionState)>> =
-            BTreeMap::new();
+        let mut sizes: BTreeMap<&Topic, Sizes<'_>> = BTreeMap::new();
         for (partition, states) in &topology.partitions {
             let Some(first) = states.first() else {
                 continue;

@@ -17,7 +17,7 @@ pub(crate) use ownership::Ownership;
 
 use super::{
     endings::Endings,
-    groups::{Group, groups},
+    groups::{Group, groups_in},
     offsets::{Detail, Offsets},
     topology::Topology,
     transactions::{Transactions, transactions},
@@ -64,17 +64,10 @@ impl<'a> History<'a> {
         })
     }
 
-    /// The timelines of all groups. Two clusters can each have a group with the same id.
+    /// The timelines of all groups.
     pub(crate) fn groups(&self) -> &[Group] {
-        self.groups.get_or_init(|| {
-            let clusters = self.topology.clusters();
-            let of_cluster = |&cluster: &usize| {
-                groups(self.session, self.index, &|exchange| {
-                    clusters.len() == 1 || self.topology.cluster_of(exchange) == cluster
-                })
-            };
-            clusters.iter().flat_map(of_cluster).collect()
-        })
+        let build = || groups_in(self.session, self.index, &self.topology, &|_| true);
+        self.groups.get_or_init(build)
     }
 
     /// The transactions. Building them decodes every Produce request.

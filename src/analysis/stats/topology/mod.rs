@@ -55,18 +55,12 @@ impl Topology {
         }
     }
 
-    /// The numbers of all clusters that an exchange can belong to.
-    pub(crate) fn clusters(&self) -> Vec<usize> {
-        match self.cluster_ids.len() {
-            0 | 1 => vec![0],
-            n => (0..n).chain([self.instances.other_cluster]).collect(),
-        }
-    }
-
     /// The number of the cluster that answers an exchange.
     pub(crate) fn cluster_of(&self, exchange: &Exchange) -> usize {
-        let server = exchange.server();
-        self.instances.cluster_of(server, exchange.time())
+        match self.cluster_ids.len() {
+            0 | 1 => 0,
+            _ => (self.instances).cluster_of(exchange.server(), exchange.time()),
+        }
     }
 
     /// The topic that had `name` in a cluster at `time`.

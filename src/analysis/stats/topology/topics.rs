@@ -119,7 +119,10 @@ pub(super) fn add_generations(
             .filter(|row| !row.partitions.is_empty())
         {
             let life = lives.entry((cluster, Arc::clone(&topic.name))).or_default();
-            if let Some(id) = topic.id.filter(|id| !instances.by_id.contains_key(id)) {
+            if let Some(id) = topic
+                .id
+                .filter(|&id| !instances.by_id.contains_key(&(cluster, id)))
+            {
                 if life.id.is_some() {
                     life.begin_generation(time);
                 }
@@ -128,7 +131,7 @@ pub(super) fn add_generations(
                     cluster,
                     generation,
                 };
-                instances.by_id.insert(id, instance);
+                instances.by_id.insert((cluster, id), instance);
                 (life.id, life.awaits_creation) = (Some(id), false);
             }
             life.exists = true;
@@ -195,7 +198,10 @@ pub(super) fn partitions(
 impl View {
     /// The topic that one of its rows describes.
     pub(crate) fn topic(&self, row: &TopicRow, instances: &TopicInstances) -> Topic {
-        let by_id = row.id.and_then(|id| instances.by_id.get(&id)).copied();
+        let by_id = row
+            .id
+            .and_then(|id| instances.by_id.get(&(self.cluster(), id)))
+            .copied();
         let by_name = || instances.named(self.cluster(), &row.name, self.time);
         Topic {
             name: Arc::clone(&row.name),

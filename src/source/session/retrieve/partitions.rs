@@ -95,7 +95,8 @@ pub(crate) struct PartitionReader<'s> {
     instances: Option<Arc<TopicInstances>>,
     topics: Vec<(Arc<str>, TopicInstance)>,
     by_name: HashMap<Arc<str>, BTreeMap<TopicInstance, usize>>,
-    by_id: HashMap<Uuid, usize>,
+    /// By cluster and id.
+    by_id: HashMap<(usize, Uuid), usize>,
     /// The topics that are known only by their id.
     unnamed: HashSet<usize>,
     pub(crate) body: PartitionedBody,
@@ -261,15 +262,21 @@ impl<'s> PartitionReader<'s> {
     }
 
     fn number_of_id(&mut self, id: Uuid) -> usize {
-        if let Some(&number) = self.by_id.get(&id) {
+        let (server, time) = self.position.origin;
+        let cluster = self
+            .instances
+            .as_ref()
+            .map(|all| all.cluster_of(server, time));
+        let key = (cluster.unwrap_or(0), id);
+        if let Some(&number) = self.by_id.get(&key) {
             return number;
         }
         let name = self.cluster.topic_or_id(id);
-        let number = match self.instances.as_ref().and_then(|all| all.by_id.get(&id)) {
+        let number = match self.instances.as_ref().and_then(|all| all.by_id.get(&key)) {
             Some(&instance) => self.number_of(&name, instance),
             None => self.number_of_name(&name),
         };
-        self.by_id.insert(id, number);
+        self.by_id.insert(key, number);
         if self.cluster.topic(id).is_none() {
             self.unnamed.insert(number);
         }

@@ -26,7 +26,8 @@ pub(crate) struct TopicInstances {
     pub(crate) other_cluster: usize,
     /// By cluster and name, when each generation after the first began.
     pub(crate) generations: HashMap<(usize, Arc<str>), Vec<i64>>,
-    pub(crate) by_id: HashMap<Uuid, TopicInstance>,
+    /// By cluster and id. A cluster that was cloned from another has the same topic ids.
+    pub(crate) by_id: HashMap<(usize, Uuid), TopicInstance>,
 }
 
 impl TopicInstances {

@@ -70,10 +70,14 @@ fn two_clusters_with_the_same_names_change_nothing_in_each_other() {
         let mut response = layout(&[1], &[1], 1 + round % 2);
         response["ClusterId"] = json!(format!("cluster-{}", round % 2));
         response["Brokers"][0]["Host"] = json!(format!("10.0.1.{}", 1 + round % 2));
-        net.exchange(&mut sockets[round as usize % 2], METADATA, &response);
+        let socket = &mut sockets[round as usize % 2];
+        net.exchange(socket, METADATA, &response);
+        net.exchange(socket, ("Heartbeat", 1), &json!({}));
         net.wait(2_000);
     }
     assert_eq!(json_of(&net, &["stats", "--timeline"]), [] as [Json; 0]);
+    let groups = json_of(&net, &["stats", "--groups"]).into_iter();
+    assert_eq!(groups.filter(|line| line["type"] == "group").count(), 2);
     let coverage = json_of(&net, &["check", "--coverage"]).remove(0);
     assert_eq!(coverage["brokers_listed"], 2, "{coverage}");
 }
