@@ -72,7 +72,7 @@ impl Recording {
                 ip.header().source().into(),
                 ip.header().destination().into(),
             ),
-            LaxNetSlice::Arp(_) => unreachable!(),
+            LaxNetSlice::Arp(_) => panic!("a TCP segment in an ARP packet"),
         };
         let mut ends = [(tcp.source_port(), from), (tcp.destination_port(), to)];
         ends.sort();
