@@ -53,7 +53,7 @@ fn an_error_that_no_rule_names_is_a_warning_once_it_persists() {
 
 #[test]
 fn an_error_that_a_rule_names_is_not_reported_twice() {
-    let traffic = answered_with(("ListGroups", 2), repeated(&[(31, 10)]));
+    let traffic = answered_with(("UpdateFeatures", 0), repeated(&[(31, 10)]));
     assert_eq!(incidents(&traffic), ["auth-failures"]);
     assert!(!traffic.run(&["check"]).stdout.contains("persistent-error"));
 }

@@ -166,7 +166,10 @@ impl IncidentKind {
     /// Whether it sums up separate events, of which one is enough to report it.
     pub(super) fn is_recurring(self) -> bool {
         use IncidentKind::*;
-        matches!(self, DuplicateWrites | PollTimeout | SessionTimeout)
+        matches!(
+            self,
+            IdleTimeout | DuplicateWrites | PollTimeout | SessionTimeout
+        )
     }
 
     /// Whether its evidence compares a log or a position before and after the event.

@@ -42,6 +42,8 @@ pub(crate) struct Duplicate {
     pub(crate) first: Exchange,
     /// The offset at which the first attempt was stored, once that is known.
     pub(crate) offset: Option<i64>,
+    /// If only a hole between acknowledged offsets shows that, the time of the write before it.
+    pub(crate) hole_since: Option<i64>,
     /// The error that the first attempt got.
     pub(crate) error: Option<i16>,
     /// The first of the repeated records in the retry.
@@ -118,6 +120,7 @@ impl Retries {
                         partition: row.partition,
                         first: exchange,
                         offset: None,
+                        hole_since: None,
                         error: None,
                         retry: None,
                         repeated: 0,
@@ -189,16 +192,17 @@ impl Retries {
         writes: &HashMap<Partition, Writes>,
         linked: impl Fn(Partition) -> Partition,
     ) -> Vec<Duplicate> {
-        let mut holes: HashMap<Partition, Vec<(Position, i64)>> = HashMap::default();
+        let mut holes: HashMap<Partition, Vec<(Position, i64, i64)>> = HashMap::default();
         for (&partition, &unsettled) in &self.unsettled {
             let partition = linked(partition);
             let acknowledged = writes
                 .get(&partition)
                 .map_or(&[][..], |it| &it.acknowledged);
             let pairs = acknowledged.iter().zip(acknowledged.iter().skip(1));
-            let found = pairs.map(|((at, n), (next, _))| (*next, at.offset.saturating_add(*n)));
-            let found = Vec::from_iter(found.filter(|(next, start)| *start < next.offset));
-            let sizes = found.iter().map(|(next, start)| next.offset - start);
+            let found =
+                pairs.map(|((at, n), (next, _))| (*next, at.offset.saturating_add(*n), at.time));
+            let found = Vec::from_iter(found.filter(|(next, start, _)| *start < next.offset));
+            let sizes = found.iter().map(|(next, start, _)| next.offset - start);
             if sizes.fold(0, i64::saturating_add) <= unsettled {
                 holes.insert(partition, found);
             }
@@ -208,13 +212,14 @@ impl Retries {
             let Some((holes, retry)) = holes.get_mut(&attempt.partition).zip(attempt.retry) else {
                 continue;
             };
-            let before = holes.partition_point(|(next, _)| next.offset <= retry.offset);
+            let before = holes.partition_point(|(next, ..)| next.offset <= retry.offset);
             let earlier = holes.iter_mut().take(before).rev();
-            let mut since = earlier.take_while(|(next, _)| next.time >= attempt.first.time());
-            if let Some((_, start)) = since.find(|(next, start)| {
+            let mut since = earlier.take_while(|(next, ..)| next.time >= attempt.first.time());
+            if let Some((_, start, previous)) = since.find(|(next, start, _)| {
                 next.offset - *start >= attempt.records
                     && attempt.offset.is_none_or(|at| at == *start)
             }) {
+                attempt.hole_since = attempt.offset.is_none().then_some(*previous);
                 attempt.offset = Some(*start);
                 *start += attempt.records;
             }

@@ -93,12 +93,7 @@ fn of_host(traffic: &Traffic<'_>, suspects: &[&Link<'_>]) -> Option<Incident> {
             ),
         ),
         figures,
-        absences: Vec::from_iter(
-            links
-                .iter()
-                .filter_map(|link| idleness(link))
-                .min_by_key(|it| it.period.end - it.period.start),
-        ),
+        absences: links.iter().filter_map(|link| idleness(link)).collect(),
         explained_connections: suspects.iter().map(|link| link.n).collect(),
         ..incident(traffic, IncidentKind::IdleTimeout, &links, |link| {
             format!("the request {}", effect(link))

@@ -76,11 +76,11 @@ fn incident(traffic: &Traffic<'_>, offsets: &Offsets<'_>, all: &[&Duplicate]) ->
         ),
     };
     incident.advice = remedy;
-    // A write that the capture dropped may be what is stored at the first offset.
+    // A write that the capture dropped may be what fills a hole.
     let other_writes = all.iter().map(|it| {
-        it.first.response.is_none().then_some(Absence {
-            period: it.first.time()..it.retry?.time,
-            client: traffic.client(&it.first).address,
+        Some(Absence {
+            period: it.hole_since?..it.retry?.time,
+            client: None,
             server: Some(it.first.server()),
         })
     });
