@@ -58,6 +58,7 @@ impl<'a> Ownership<'a> {
         };
         ownership.attribute(offsets);
         ownership.follow(offsets);
+        ownership.follow_recreations(offsets);
         ownership
     }
 
@@ -174,6 +175,31 @@ impl<'a> Ownership<'a> {
                 flow.start_on_new_partition(first_sign, stored);
             }
             self.flows.insert((consumer, partition), flow);
+        }
+    }
+
+    fn follow_recreations(&mut self, offsets: &Offsets<'a>) {
+        let jumps = self
+            .flows
+            .iter()
+            .filter_map(|((consumer, partition), flow)| {
+                let mut instance = offsets.reader.instance(partition.topic);
+                instance.generation = instance.generation.checked_sub(1)?;
+                let topic = (offsets.reader).number(offsets.reader.topic(*partition), instance)?;
+                let old = (
+                    consumer.clone(),
+                    Partition {
+                        topic,
+                        ..*partition
+                    },
+                );
+                let jump = flow.jump_after_recreation(self.flows.get(&old)?)?;
+                Some(((consumer.clone(), *partition), jump))
+            });
+        for (key, jump) in Vec::from_iter(jumps) {
+            if let Some(flow) = self.flows.get_mut(&key) {
+                flow.jumps.insert(0, jump);
+            }
         }
     }
 }

@@ -48,6 +48,8 @@ pub(crate) enum JumpCause {
     NoOffset,
     /// The partition was added to a topic that the group reads, and its reset policy applied.
     NewPartition,
+    /// The topic was recreated, and the consumer kept its position in the old one.
+    Recreated,
     /// The client chose another offset.
     Seek,
     /// A client outside the group committed another offset.
@@ -74,6 +76,7 @@ impl JumpCause {
             JumpCause::Uncommitted => "uncommitted",
             JumpCause::NoOffset => "no-offset",
             JumpCause::NewPartition => "new-partition",
+            JumpCause::Recreated => "recreated",
             JumpCause::Seek => "seek",
             JumpCause::Reset => "reset",
         }
@@ -146,6 +149,20 @@ impl Flow {
             let cause = JumpCause::NewPartition;
             self.jumps.insert(0, Jump { from, to, cause });
         }
+    }
+
+    /// The jump over the start of a recreated topic, if it went on where its flow through the `old`
+    /// topic ended.
+    pub(crate) fn jump_after_recreation(&self, old: &Flow) -> Option<Jump> {
+        let (last, first) = (old.passes.last()?, self.passes.first()?);
+        let ((offset, _), to) = (first.bounds?, first.start);
+        let from = Position {
+            offset,
+            ..last.position
+        };
+        let cause = JumpCause::Recreated;
+        let is_kept = (last.position.offset..=last.end).contains(&to.offset);
+        (is_kept && offset < to.offset).then_some(Jump { from, to, cause })
     }
 
     /// The number of offsets that it jumped over.

@@ -532,3 +532,30 @@ fn an_inferred_name_is_never_wrong() {
     }
     assert!(n_inferred >= 15, "{n_inferred}");
 }
+
+#[test]
+fn a_position_that_outlives_its_topic_skips_the_start_of_the_new_one() {
+    for starts_again in [false, true] {
+        let mut scene = Scene::new(1);
+        scene.read(3, &[0]);
+        let deleted = json!({"Responses": [{"Name": "orders"}]});
+        (scene.traffic).exchange(2, "admin", ("DeleteTopics", 4), &json!({}), &deleted);
+        scene.ends[0] = 300;
+        if starts_again {
+            scene.positions[0] = 0;
+        }
+        scene.read(3, &[0]);
+        let findings = scene.traffic.json(&["check"]).into_iter();
+        let skips = findings.filter(|found| found["kind"] == "skipped-records");
+        let skipped =
+            Json::from_iter(skips.map(|found| found["figures"]["skipped_offsets"].clone()));
+        assert_eq!(
+            skipped,
+            if starts_again {
+                json!([])
+            } else {
+                json!([106])
+            }
+        );
+    }
+}

@@ -49,6 +49,10 @@ pub(super) fn detect(traffic: &Traffic<'_>, offsets: &Offsets<'_>) -> Vec<Incide
                 "the partition was new and the group started at its end",
                 format!("start on new partitions at the earliest offset{earliest}"),
             ),
+            JumpCause::Recreated => (
+                "the topic was recreated and the group kept its old position",
+                "stop a topic's consumers before deleting it".to_owned(),
+            ),
             _ => (
                 "the client moved its own position",
                 "look for a seek in the application or its error handler".to_owned(),
