@@ -284,7 +284,8 @@ fn drops(index: &Index, links: &[Link<'_>]) -> Periods {
     Periods::from_iter(bounds)
 }
 
-/// The pauses before connections that begin with a SYN-ACK or with their first request.
+/// The pauses before connections that begin with a SYN-ACK or with their first request, or that
+/// appear only to be closed by their client, as one does that was opened a moment earlier.
 fn missed_handshakes(index: &Index, links: &[Link<'_>]) -> Vec<Period> {
     let has_handshake = |link: &&Link<'_>| link.tcp.handshake == Handshake::Completed;
     let Some(first_seen) = links
@@ -297,8 +298,12 @@ fn missed_handshakes(index: &Index, links: &[Link<'_>]) -> Vec<Period> {
     };
     let missed = links.iter().filter(|link| {
         let first = link.exchanges().next().map(|first| first.api_key());
+        let is_brief = |closed: i64| closed.saturating_sub(link.tcp.start) <= MAX_REACTION;
         let lacks_syn = match link.tcp.handshake {
-            Handshake::NotCaptured => first == Some(ApiKey::API_VERSIONS),
+            Handshake::NotCaptured => {
+                first == Some(ApiKey::API_VERSIONS)
+                    || first.is_some() && link.client_close().is_some_and(is_brief)
+            }
             _ => link.tcp.lacks_syn && link.connection.counts.a.packets > 0,
         };
         lacks_syn && link.tcp.start > first_seen

@@ -346,3 +346,26 @@ fn a_cause_names_the_records_that_its_effect_lost() {
         assert!(text.contains(loss[member].as_str().unwrap()), "{text}");
     }
 }
+
+#[test]
+fn a_brief_connection_without_its_handshake_shows_that_packets_were_dropped() {
+    for has_handshake in [true, false] {
+        let mut net = Network::new();
+        let mut steady = net.bootstrap(1, 9092);
+        let mut waiting = net.connect(2, 9092);
+        net.ask(&mut waiting, METADATA, &json!({}));
+        net.packet(&mut waiting, SERVER, ".", &[]);
+        net.wait(200);
+        let mut brief = match has_handshake {
+            true => net.connect(1, 9092),
+            false => net.socket(1, 9092),
+        };
+        for _ in 0..2 {
+            net.exchange(&mut brief, METADATA, &metadata(&[1, 2], 2));
+        }
+        net.close(&mut brief, CLIENT);
+        net.wait(10_000);
+        net.exchange(&mut steady, METADATA, &metadata(&[1, 2], 2));
+        assert_eq!(net.findings().is_empty(), !has_handshake);
+    }
+}
