@@ -75,10 +75,12 @@ impl Lines {
         line.map_or(Likeness::Text, |line| line.likeness)
     }
 
-    /// Whether every line that is not blank holds bytes.
+    /// Whether every line that is not blank holds bytes. Without any text around it, a word of hex
+    /// is not taken for an id.
     pub(crate) fn are_all_bytes(&self) -> bool {
-        let mut lines = self.0.iter();
-        lines.all(|line| line.likeness == Likeness::Bytes || line.normalised.is_empty())
+        let lines = || self.0.iter().filter(|line| !line.normalised.is_empty());
+        lines().all(|line| line.likeness == Likeness::Bytes)
+            || lines().all(|line| is_hex(&line.normalised) && line.normalised.len() % 2 == 0)
     }
 
     /// Records that the lines from `first` to `last` hold bytes, whatever they look like.

@@ -480,7 +480,7 @@ fn fail_on_fails_for_undecoded_input() {
     }
     // ApiVersions v0, followed by a separate piece that is not a message.
     let request = "0000000a00120000000000010000";
-    let both = format!("{request}\n\n160303007a010000760303");
+    let both = format!("{request}\n\n00000000");
     let run = kafscope(&["decode", "--fail-on", "error"], &both);
     assert_eq!(run.status, 1, "{}", run.stdout);
     assert!(run.stderr.contains("1 of 2 items"), "{}", run.stderr);
