@@ -196,7 +196,7 @@ fn views_summarise_the_capture_and_link_to_exchanges() {
         }
         tui.press("<esc>");
     }
-    tui.press("P <enter>");
+    tui.press("P j <enter>");
     assert!(
         tui.heading()
             .contains("exchange 35, 1 of 20 in unexpected-response"),
@@ -339,7 +339,7 @@ fn escape_closes_the_inspector_and_returns_to_the_previous_view() {
     assert!(tui.shows("swapped"));
     tui.press("<esc>");
     assert!(!tui.shows("swapped"));
-    tui.press("P <enter>");
+    tui.press("P j <enter>");
     assert!(tui.heading().contains("exchange 35, 1 of 20"));
     tui.press("n <esc>");
     assert!(tui.heading().starts_with("▌findings"), "{}", tui.heading());
@@ -567,7 +567,7 @@ fn pasted_log_numbers_point_to_the_decode_command() {
 #[test]
 fn all_occurrences_of_a_problem_are_reachable() {
     let mut tui = workload_tui();
-    tui.press("P <enter>");
+    tui.press("P j <enter>");
     assert!(tui.shows("response: ProduceResponse"));
     tui.press("G");
     assert!(tui.heading().contains("20 of 20 in unexpected-response"));
@@ -579,7 +579,7 @@ fn all_occurrences_of_a_problem_are_reachable() {
 #[test]
 fn footer_shows_truncated_lines_and_pending_keys() {
     let mut session = Session::on(SessionSource::new(capture(), Catalogue::current()), 80, 24);
-    session.press("P");
+    session.press("P j");
     let screen = session.screen(80, 24);
     assert!(screen.contains("response to a req…"), "{screen}");
     assert!(screen.contains("request that expects none"), "{screen}");
