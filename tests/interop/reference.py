@@ -11,7 +11,7 @@ from release import Release
 
 
 def decode(release: Release, recording: Path) -> list[Json]:
-    """Decodes every message with Kafka's classes, and stores the result for tests/it/protocol/apache.rs."""
+    """Decodes every message with Kafka's classes, and stores the result for `cargo test`."""
     lines = [
         f"{frame.client} {frame.server} {frame.kind} {frame.data.hex()}\n"
         for frame in frames(gzip.decompress(recording.read_bytes()))
