@@ -48,7 +48,7 @@ impl Coverage {
             .copied()
             .chain(hidden.map(|it| (it.server.addr, it.server.port)));
         let all = BTreeSet::from_iter(all);
-        let topology = Topology::of(session, index);
+        let topology = Topology::of_brokers(session, index);
         let seen = BTreeSet::from_iter(all.iter().filter_map(|&(addr, port)| {
             Some(Node {
                 cluster: (topology.instances).cluster_of(Endpoint { addr, port }, i64::MAX),

@@ -16,7 +16,20 @@ pub(crate) fn fields(
     exchange: &Exchange,
     direction: Direction,
 ) -> Option<Fields> {
-    let mut collector = FieldCollector::default();
+    fields_except(session, exchange, direction, None)
+}
+
+/// Like [`fields`], but omits the arrays named `skipped`, which saves building them.
+pub(super) fn fields_except(
+    session: &Session,
+    exchange: &Exchange,
+    direction: Direction,
+    skipped: Option<&'static str>,
+) -> Option<Fields> {
+    let mut collector = FieldCollector {
+        skipped,
+        ..FieldCollector::default()
+    };
     session.decode_dyn(exchange, direction, &mut collector)?;
     Some(collector.root)
 }
@@ -171,6 +184,7 @@ impl Fields {
 struct FieldCollector {
     root: Fields,
     open: Vec<OpenNode>,
+    skipped: Option<&'static str>,
 }
 
 /// A node that has been entered and not yet left.
@@ -210,6 +224,9 @@ impl Sink for FieldCollector {
         let (open, descend) = match node.shape {
             Shape::Frame | Shape::Header { .. } => (OpenNode::Transparent, Descend::Skip),
             Shape::Array { of: "Record", .. } if !self.is_control() => {
+                (OpenNode::Transparent, Descend::Skip)
+            }
+            Shape::Array { .. } if self.skipped == Some(node.name) => {
                 (OpenNode::Transparent, Descend::Skip)
             }
             Shape::Array { len: None, .. } => {

@@ -320,7 +320,7 @@ impl Group {
 /// Builds the timelines of all groups, by cluster and then in order of first appearance. Two
 /// clusters can each have a group with the same id.
 pub fn groups(session: &Session, index: &Index, keep: ExchangeFilter<'_>) -> Vec<Group> {
-    groups_in(session, index, &Topology::of(session, index), keep)
+    groups_in(session, index, &Topology::of_brokers(session, index), keep)
 }
 
 pub(super) fn groups_in(

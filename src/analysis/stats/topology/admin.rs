@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::analysis::stats::{
-    fields::{Fields, fields},
+    fields::{Fields, fields, fields_except},
     usable::usable_exchange,
 };
 use crate::protocol::schema::{ApiKey, Direction};
@@ -83,7 +83,8 @@ fn decode(session: &Session, exchange: &Exchange) -> Option<(Fields, Fields)> {
     let is_dry_run = request
         .flag("ValidateOnly")
         .or(request.flag("validateOnly"));
-    let response = fields(session, &usable, Direction::Response)?;
+    // A CreateTopics response repeats every setting of the topic.
+    let response = fields_except(session, &usable, Direction::Response, Some("Configs"))?;
     (is_dry_run != Some(true)).then_some((request, response))
 }
 

@@ -55,6 +55,19 @@ impl Topology {
         }
     }
 
+    /// Only the clusters and their brokers, which take much less to read.
+    pub(crate) fn of_brokers(session: &Session, index: &Index) -> Topology {
+        let mut instances = TopicInstances::default();
+        let (cluster_ids, views) = metadata::views(session, index, &mut instances);
+        Topology {
+            cluster_ids,
+            brokers: Brokers::of(&views),
+            views,
+            instances: Arc::new(instances),
+            ..Topology::default()
+        }
+    }
+
     /// The number of the cluster that answers an exchange.
     pub(crate) fn cluster_of(&self, exchange: &Exchange) -> usize {
         match self.cluster_ids.len() {
