@@ -224,7 +224,9 @@ fn lag(
     }
     // A commit that the capture dropped leaves a position stale for one interval.
     let is_marginal = to.saturating_sub(from) as f64 <= produced * (MIN_DELAY / SECOND) as f64;
-    let other_commits = is_marginal.then_some(Absence {
+    // A total keeps each partition's last position, even if a dropped rebalance moved it elsewhere.
+    let is_total = affected.len() > lagging.len();
+    let other_commits = (is_marginal || is_total).then_some(Absence {
         period: start..end,
         client: None,
         server: None,
