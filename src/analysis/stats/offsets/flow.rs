@@ -134,7 +134,7 @@ impl Flow {
         Flow { passes, ..flow }
     }
 
-    /// Records the offsets that a group passed over at the start of a partition that was added while
+    /// Records the offsets that a group skipped at the start of a partition that was added while
     /// it read the topic. `first_sign` is the exchange and time that first show the partition.
     pub(crate) fn start_on_new_partition(&mut self, (n, time): (u32, i64), stored: &Stored) {
         let Some(pass) = self.passes.first() else {
