@@ -19,6 +19,7 @@ mod proxy;
 mod records;
 mod reference;
 mod rows;
+mod stats;
 mod topic;
 pub(super) mod usage_error;
 mod value_schemas;
@@ -29,7 +30,7 @@ use std::path::{Path, PathBuf};
 use clap::{CommandFactory, Parser, Subcommand, ValueEnum};
 use clap_complete::Shell;
 
-pub(super) use captures::{CheckArgs, ListArgs, ShowArgs, StatsArgs, StatsBy, StatsSort};
+pub(super) use captures::{CheckArgs, ListArgs, ShowArgs};
 pub(super) use codec::{DecodeArgs, EncodeArgs};
 pub(super) use exchange_options::ExchangeOptions;
 pub(super) use export::{ExportArgs, ExportFormat};
@@ -43,6 +44,7 @@ pub(super) use reference::{
     SchemaArgs, SiteArgs,
 };
 pub(super) use rows::RowArgs;
+pub(super) use stats::{StatsArgs, StatsBy, StatsSort};
 pub(super) use topic::TopicArg;
 
 /// The definition of the command line, with examples in its help.

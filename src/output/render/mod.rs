@@ -8,7 +8,7 @@ mod document;
 mod list;
 mod message;
 mod reference;
-mod report;
+pub(crate) mod report;
 mod text;
 
 pub use compat::*;

@@ -4,7 +4,7 @@ mod comparison;
 mod coverage;
 mod findings;
 mod incidents;
-mod stats;
+pub(crate) mod stats;
 
 pub(crate) use comparison::DifferenceText;
 pub use comparison::{

@@ -1,0 +1,1 @@
+//! Selects the part of a capture that shows one finding.

@@ -1,0 +1,1 @@
+//! The fields and TCP segments that prove findings.

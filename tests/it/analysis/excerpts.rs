@@ -1,0 +1,1 @@
+//! The excerpts of `export --finding`.

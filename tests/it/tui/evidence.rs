@@ -1,0 +1,1 @@
+//! From a finding to the bytes that prove it.

@@ -1,0 +1,1 @@
+//! Applying a diagnosis, and copying the result.
