@@ -18,7 +18,7 @@ use crate::files::ensure_temporary_directory;
 use crate::platform;
 use crate::protocol::schema::{Catalogue, load_release};
 use args::{Args, usage_error, wildcards};
-use support::{output::Output, value_schemas};
+use support::{input_kind, output::Output, value_schemas};
 
 /// The result of a command that ran without an error. It determines the exit status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,9 +45,10 @@ fn run_words(words: &[OsString]) -> ExitCode {
         Err(status) => return status,
     };
     args.join_hex_arguments();
-    args.restrict_records_to_period();
+    args.restrict_records();
     platform::report_truncated_maps();
     ensure_temporary_directory();
+    args.restrict_to_topic(input_kind::may_have_batches);
     let mut output = Output::new(args.color);
     let result = args
         .split_api_versions()
@@ -80,7 +81,7 @@ fn run_words(words: &[OsString]) -> ExitCode {
 /// Parses the command line. Prints help, the version or a usage error, and fails with the exit
 /// status, if there is nothing to run.
 fn parse(words: &[OsString]) -> Result<Args, ExitCode> {
-    let matches = args::command().try_get_matches_from(words);
+    let matches = args::parser().try_get_matches_from(words);
     let parsed = match matches.and_then(|mut matches| Args::from_arg_matches_mut(&mut matches)) {
         Ok(args) if args.command.is_some() && args.misplaced_argument().is_none() => {
             return Ok(args);

@@ -32,7 +32,7 @@ pub(in crate::cli) fn split_version(
         .map_err(|_| anyhow!("{spec}: invalid version \"{text}\"; expected NAME:VERSION"))?;
     match requested {
         Some(requested) if requested != inline => {
-            Err(anyhow!("{name}:{inline} contradicts --version {requested}"))
+            Err(anyhow!("{name}:{inline} contradicts version {requested}"))
         }
         _ => Ok((name, Some(inline))),
     }

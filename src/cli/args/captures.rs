@@ -12,8 +12,8 @@ pub(in crate::cli) struct ListArgs {
     #[command(flatten)]
     pub exchange_options: ExchangeOptions,
 
-    /// Captures (files, directories or patterns), merged by time; log segments or their directories;
-    /// one index file; or - for standard input. For a pipe, rows are printed as responses arrive.
+    /// Captures, log segments, an index file, or - for standard input. A directory or pattern stands
+    /// for its files, and captures are merged by time. For a pipe, rows are printed as responses arrive.
     /// Compressed, piped and followed input is spooled to an unnamed file in TMPDIR (on Windows, TMP)
     #[arg(value_name = "INPUT", required_unless_present = "live")]
     pub inputs: Vec<PathBuf>,
@@ -75,8 +75,8 @@ pub(in crate::cli) struct CheckArgs {
     #[command(flatten)]
     pub exchange_options: ExchangeOptions,
 
-    /// Captures (files, directories or patterns), merged by time; log segments or their
-    /// directories; one index file; or - for standard input
+    /// Captures, log segments, an index file, or - for standard input. A directory or pattern stands
+    /// for its files, and captures are merged by time
     #[arg(value_name = "INPUT", required_unless_present = "live")]
     pub inputs: Vec<PathBuf>,
 

@@ -9,12 +9,8 @@ const EXAMPLES: &str = include_str!("examples.txt");
 /// The number of a command's examples that `-h` shows.
 const BRIEF_EXAMPLES: usize = 3;
 
-/// `root` and its subcommands with their examples.
-pub(super) fn attach(root: Command) -> Command {
-    with_examples(root).mut_subcommands(with_examples)
-}
-
-fn with_examples(command: Command) -> Command {
+/// `command` with its examples.
+pub(super) fn attach(command: Command) -> Command {
     let heading = format!("[{}]", command.get_name());
     let lines = EXAMPLES.lines().skip_while(|line| *line != heading).skip(1);
     let style = *command.get_styles().get_header();

@@ -27,7 +27,7 @@ struct FilterFlags {
 /// `--since` and `--until`, as operands of a filter.
 #[derive(Debug, Args)]
 pub(in crate::cli) struct PeriodArgs {
-    /// Only from this time on, in UTC: 10:00:30, 2026-11-01 or 2026-11-01T10:00:30
+    /// Only from this time on, in UTC, e.g. 10:00:30, 2026-11-01 or 2026-11-01T10:00:30
     #[arg(long, value_name = "TIME", value_parser = parse_time)]
     since: Option<String>,
 
@@ -38,16 +38,22 @@ pub(in crate::cli) struct PeriodArgs {
 
 impl PeriodArgs {
     /// Adds the conditions on the timestamp `variable` to `filter`.
-    pub(super) fn restrict(&self, filter: Option<String>, variable: &str) -> Option<String> {
+    pub(super) fn restrict(&self, mut filter: Option<String>, variable: &str) -> Option<String> {
         let bounds = [(">=", &self.since), ("<", &self.until)].into_iter();
         let conditions = bounds.filter_map(|(operator, time)| {
             Some(format!("{variable} {operator} {}", time.as_ref()?))
         });
-        match conditions.collect::<Vec<_>>().join(" && ").as_str() {
-            "" => filter,
-            period => Some(conjunction(&filter.unwrap_or_default(), period)),
-        }
+        conditions.for_each(|condition| require(&mut filter, &condition));
+        filter
     }
+}
+
+/// Adds `condition` to `filter`.
+pub(super) fn require(filter: &mut Option<String>, condition: &str) {
+    *filter = Some(conjunction(
+        filter.as_deref().unwrap_or_default(),
+        condition,
+    ));
 }
 
 fn parse_time(text: &str) -> Result<String, &'static str> {

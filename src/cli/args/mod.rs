@@ -12,6 +12,7 @@ mod exchange_options;
 mod export;
 mod fail_on;
 mod filter;
+mod help;
 pub(super) mod hex_argument;
 mod input;
 mod live;
@@ -30,6 +31,8 @@ use std::path::{Path, PathBuf};
 use clap::{CommandFactory, Parser, Subcommand, ValueEnum};
 use clap_complete::Shell;
 
+use crate::analysis::query::text_literal;
+
 pub(super) use captures::{CheckArgs, ListArgs, ShowArgs};
 pub(super) use codec::{DecodeArgs, EncodeArgs};
 pub(super) use exchange_options::ExchangeOptions;
@@ -47,9 +50,14 @@ pub(super) use rows::RowArgs;
 pub(super) use stats::{StatsArgs, StatsBy, StatsSort};
 pub(super) use topic::TopicArg;
 
-/// The definition of the command line, with examples in its help.
+/// The definition of the command line.
 pub(super) fn command() -> clap::Command {
-    value_schemas::hide_where_unused(examples::attach(Args::command()))
+    help::arrange(Args::command())
+}
+
+/// The same for parsing and `--help`, which lists the commands in groups.
+pub(super) fn parser() -> clap::Command {
+    help::group_commands(command())
 }
 
 /// Dissects and annotates Kafka protocol traffic, byte by byte.
@@ -59,9 +67,9 @@ pub(super) struct Args {
     #[command(subcommand)]
     pub command: Option<Command>,
 
-    /// Captures or log segments to open in the TUI, or to list if standard output is not a
-    /// terminal; - for standard input. May also be hex digits, or a file of hex text or raw bytes,
-    /// read as by decode. A number after them opens that exchange
+    /// Captures, log segments, hex text or raw bytes to open in the TUI. Hex digits can stand in
+    /// place of a file, and - for standard input. A number after them opens that exchange. If
+    /// standard output is not a terminal, they are printed as by list or decode
     #[arg(value_name = "INPUT")]
     pub inputs: Vec<PathBuf>,
 
@@ -106,10 +114,53 @@ impl Args {
         }
     }
 
-    /// Adds `--since` and `--until` to the filter of `records`, where they apply to the timestamp.
-    pub(super) fn restrict_records_to_period(&mut self) {
+    /// Adds `--since`, `--until` and `--key` to the filter of `records`. The period applies to the
+    /// record's timestamp.
+    pub(super) fn restrict_records(&mut self) {
         if let Some(Command::Records(args)) = &mut self.command {
             args.filter = args.period.restrict(args.filter.take(), "record_time");
+            if let Some(key) = &args.key {
+                filter::require(&mut args.filter, &format!("key == {}", text_literal(key)));
+            }
+        }
+    }
+
+    /// Moves `--topic` into the filter, unless it names the topic of stored batches: that is, unless
+    /// `has_batches` holds for the first input.
+    pub(super) fn restrict_to_topic(&mut self, has_batches: impl Fn(&Path, &TopicArg) -> bool) {
+        let is_records = matches!(self.command, Some(Command::Records(_)));
+        let (first, input, filter) = match &mut self.command {
+            None => (
+                first(&self.inputs),
+                &mut self.input,
+                &mut self.filter.filter,
+            ),
+            Some(Command::List(it)) => (first(&it.inputs), &mut it.input, &mut it.filter.filter),
+            Some(Command::Stats(it)) => (first(&it.inputs), &mut it.input, &mut it.filter.filter),
+            Some(Command::Check(it)) => (first(&it.inputs), &mut it.input, &mut it.filter.filter),
+            Some(Command::Records(it)) => (first(&it.inputs), &mut it.input, &mut it.filter),
+            Some(Command::Show(it)) => (
+                first(&it.inputs_and_numbers),
+                &mut it.input,
+                &mut it.filter.filter,
+            ),
+            Some(Command::Export(it)) => (
+                first(&it.inputs_and_numbers),
+                &mut it.input,
+                &mut it.filter.filter,
+            ),
+            Some(_) => return,
+        };
+        let Some(name) = input.topic.name.as_deref().map(text_literal) else {
+            return;
+        };
+        if first.is_some_and(|path| has_batches(path, &input.topic)) {
+            return;
+        }
+        input.topic.name = None;
+        match is_records {
+            true => filter::require(filter, &format!("topic == {name}")),
+            false => filter::require(filter, &format!("{name} in topics")),
         }
     }
 
@@ -153,6 +204,10 @@ impl Args {
     }
 }
 
+fn first(inputs: &[impl AsRef<Path>]) -> Option<&Path> {
+    inputs.first().map(AsRef::as_ref)
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum ColorWhen {
     /// On a terminal, unless NO_COLOR is set
@@ -169,15 +224,15 @@ pub(super) enum Command {
     Show(ShowArgs),
     /// Print one line per record of a capture or log segment
     Records(RecordsArgs),
-    /// Count exchanges by API, client, topic and more, or trace groups and transactions
+    /// Count exchanges, or trace groups, transactions and incidents
     Stats(StatsArgs),
-    /// Name the incidents and defects in a capture; exits with status 1 on a warning or error
+    /// Name the incidents and defects; status 1 on a warning or error
     Check(CheckArgs),
     /// Decode pasted hex or raw bytes
     Decode(DecodeArgs),
     /// Encode a request or response from JSON values
     Encode(EncodeArgs),
-    /// Export exchanges or messages as HTML, Markdown, SVG, JSON, CSV, Parquet or a smaller capture
+    /// Write HTML, Markdown, SVG, JSON, CSV, Parquet or a capture
     Export(ExportArgs),
     /// Print the documented layout of one version of an API
     Layout(LayoutArgs),
@@ -189,7 +244,7 @@ pub(super) enum Command {
     Diff(DiffArgs),
     /// List all APIs with their versions
     Apis(ApisArgs),
-    /// Explain an error code
+    /// Explain an error code or a kind of finding
     Error(ErrorArgs),
     /// Generate the protocol reference as a static website
     Site(SiteArgs),

@@ -12,8 +12,8 @@ pub(in crate::cli) struct RecordsArgs {
     #[command(flatten)]
     pub exchange_options: ExchangeOptions,
 
-    /// Captures (files, directories or patterns), merged by time; log segments or their
-    /// directories; or - for standard input
+    /// Captures, log segments, or - for standard input. A directory or pattern stands for its files,
+    /// and captures are merged by time
     #[arg(value_name = "INPUT", required_unless_present = "live")]
     pub inputs: Vec<PathBuf>,
 
@@ -38,6 +38,10 @@ pub(in crate::cli) struct RecordsArgs {
     /// value.amount > 100, timestamp > "10:00:30".
     #[arg(long, value_name = "EXPR")]
     pub filter: Option<String>,
+
+    /// Only records with this key
+    #[arg(long, value_name = "TEXT", allow_hyphen_values = true)]
+    pub key: Option<String>,
 
     #[command(flatten)]
     pub period: PeriodArgs,

@@ -6,15 +6,32 @@ use clap::ValueEnum;
 
 use super::{api_spec::parse_version, auxiliary::AuxiliaryArgs};
 
+/// The version after an API's name, or as `--version`.
+#[derive(Debug, clap::Args)]
+pub(in crate::cli) struct VersionArg {
+    /// Version of the API [default: the newest; for schema, all]
+    #[arg(value_name = "VERSION", value_parser = parse_version)]
+    operand: Option<i16>,
+
+    #[arg(long, hide = true, value_name = "N", conflicts_with = "operand")]
+    #[arg(value_parser = parse_version, allow_negative_numbers = true)]
+    version: Option<i16>,
+}
+
+impl VersionArg {
+    pub(in crate::cli) fn get(&self) -> Option<i16> {
+        self.operand.or(self.version)
+    }
+}
+
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct LayoutArgs {
     /// API by name or key
     #[arg(value_name = "API")]
     pub api: String,
 
-    /// API version [default: the newest]
-    #[arg(long, value_name = "N", value_parser = parse_version, allow_negative_numbers = true)]
-    pub version: Option<i16>,
+    #[command(flatten)]
+    pub version: VersionArg,
 
     /// Only the request
     #[arg(long, conflicts_with = "response")]
@@ -52,14 +69,12 @@ pub(in crate::cli) enum LayoutPart {
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct SchemaArgs {
-    /// API name or key, or the name of any definition, e.g. OffsetCommitKey; append :VERSION to
-    /// show only that version
-    #[arg(value_name = "NAME[:VERSION]")]
+    /// API name or key, or the name of any definition, e.g. OffsetCommitKey
+    #[arg(value_name = "NAME")]
     pub name: String,
 
-    /// Show only this version
-    #[arg(long, value_name = "N", value_parser = parse_version, allow_negative_numbers = true)]
-    pub version: Option<i16>,
+    #[command(flatten)]
+    pub version: VersionArg,
 
     /// Only the request
     #[arg(long, conflicts_with = "response")]
@@ -80,9 +95,8 @@ pub(in crate::cli) struct ExampleArgs {
     #[arg(value_name = "API")]
     pub api: String,
 
-    /// API version [default: the newest]
-    #[arg(long, value_name = "N", value_parser = parse_version, allow_negative_numbers = true)]
-    pub version: Option<i16>,
+    #[command(flatten)]
+    pub version: VersionArg,
 
     /// Only the request
     #[arg(long, conflicts_with = "response")]
@@ -229,7 +243,7 @@ impl Listener {
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct ErrorArgs {
-    /// Error code or name, e.g. 3 or UNKNOWN_TOPIC_OR_PARTITION
+    /// Error code or name, or kind of finding, e.g. 3, UNKNOWN_TOPIC_OR_PARTITION or poll-timeout
     #[arg(value_name = "CODE-OR-NAME", allow_negative_numbers = true)]
     pub code: String,
 

@@ -1,13 +1,13 @@
-//! `--topic`, shared by the commands that read log segments or pasted batches.
+//! `--topic`, which selects a topic or names that of stored batches.
 
 use crate::source::log_segment::is_topic_name;
 
 /// The `--topic` option.
 #[derive(Clone, Debug, Default, clap::Args)]
 pub(in crate::cli) struct TopicArg {
-    /// Topic of log segments or pasted batches, e.g. __consumer_offsets, which determines how their
-    /// records are decoded; in a broker's log directory, read only this topic [default: from the
-    /// directory name]
+    /// Only this topic of a capture or a broker's log directory. For segment files and pasted
+    /// batches, the topic that they are from, e.g. __consumer_offsets, which determines how their
+    /// records are decoded [default: from the directory name]
     #[arg(long = "topic", id = "topic", value_name = "NAME", value_parser = parse_topic)]
     pub name: Option<String>,
 }

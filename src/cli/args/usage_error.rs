@@ -13,7 +13,7 @@ use crate::analysis::query::{Filter, RecordFilter, text_literal};
 use crate::protocol::schema::{ApiKey, nearest};
 
 /// What other tools call a command.
-const COMMAND_SYNONYMS: [(&str, &str); 9] = [
+const COMMAND_SYNONYMS: [(&str, &str); 12] = [
     ("version", "--version"),
     ("ls", "list"),
     ("cat", "records"),
@@ -22,6 +22,9 @@ const COMMAND_SYNONYMS: [(&str, &str); 9] = [
     ("statistics", "stats"),
     ("groups", "stats --groups"),
     ("transactions", "stats --transactions"),
+    ("connections", "stats --endings"),
+    ("timeline", "stats --timeline"),
+    ("lag", "stats --lag"),
     ("findings", "check"),
 ];
 

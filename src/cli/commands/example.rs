@@ -16,7 +16,7 @@ use crate::protocol::wire::BufferId;
 
 pub(super) fn run(args: &ExampleArgs, output: &mut Output) -> anyhow::Result<Outcome> {
     let catalogue = Catalogue::current();
-    let (api, version) = api_spec::api_and_version(&args.api, args.version)?;
+    let (api, version) = api_spec::api_and_version(&args.api, args.version.get())?;
     let cut = screen::truncation(args.wide);
     let palette = output.palette();
     let mut text = String::new();

@@ -13,7 +13,7 @@ use crate::output::render::{
 use crate::protocol::schema::{ApiKey, Catalogue, Direction};
 
 pub(super) fn run(args: &LayoutArgs, output: &mut Output) -> anyhow::Result<Outcome> {
-    let (api, version) = api_spec::api_and_version(&args.api, args.version)?;
+    let (api, version) = api_spec::api_and_version(&args.api, args.version.get())?;
     let directions = api_spec::directions(args.request, args.response);
     let cut = screen::truncation(args.wide);
     let palette = output.palette();

@@ -13,7 +13,7 @@ use crate::protocol::schema::{ApiKey, Catalogue, Direction, narrowed, nearest};
 use crate::text::paste::structure_spec::is_records;
 
 pub(super) fn run(args: &SchemaArgs, output: &mut Output) -> anyhow::Result<Outcome> {
-    let (name, version) = api_spec::split_version(&args.name, args.version)?;
+    let (name, version) = api_spec::split_version(&args.name, args.version.get())?;
     let catalogue = Catalogue::current();
     let mut text = String::new();
     for (idx, name) in definitions(args, name)?.into_iter().enumerate() {

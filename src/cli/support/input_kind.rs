@@ -13,7 +13,7 @@ use std::{
 use anyhow::anyhow;
 
 use super::{index_input, input, output::Output, paste_input, segment_input};
-use crate::cli::args::{ExchangeOptions, InputArgs, hex_argument};
+use crate::cli::args::{ExchangeOptions, InputArgs, TopicArg, hex_argument};
 use crate::source::log_segment::{Logs, index::IndexFile};
 use crate::text::hextext;
 use crate::text::paste::DumpCapture;
@@ -131,6 +131,12 @@ fn reject_followed_text(paths: &[PathBuf], follows: bool) -> anyhow::Result<()> 
         )),
         None => Ok(()),
     }
+}
+
+/// Whether `path` is a broker's file or directory, or a paste that is not known to be a dump.
+pub(in crate::cli) fn may_have_batches(path: &Path, topic: &TopicArg) -> bool {
+    let is_dump = || path.is_file() && may_be_dump(path);
+    segment_input::is_log(path, topic) || (Sniffed::of(path).is_paste() && !is_dump())
 }
 
 /// Whether `path` is a dump or, for standard input, which is not consumed, may be one.

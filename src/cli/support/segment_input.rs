@@ -105,12 +105,17 @@ pub(in crate::cli) fn open_logs(
     }))
 }
 
-/// Fails if `--topic` is given for inputs that are captures.
+/// Whether [`open_logs`] takes `path` for a log, be it one that it rejects.
+pub(super) fn is_log(path: &Path, topic: &TopicArg) -> bool {
+    (Found::default().add(path, topic.name.as_deref())).unwrap_or(true)
+}
+
+/// Fails if `--topic` was taken for the topic of batches, but the input has turned out to be traffic.
 pub(in crate::cli) fn reject_topic(topic: &TopicArg) -> anyhow::Result<()> {
     match &topic.name {
         None => Ok(()),
         Some(name) => Err(anyhow!(
-            "--topic applies only to log segments and pasted batches; for a capture, use --filter \
+            "--topic does not apply to these messages; use --filter \
              '\"{name}\" in topics'"
         )),
     }

@@ -186,7 +186,6 @@ fn invalid_arguments_are_explained() {
         (["--columns", "value..a"], "expected a path"),
         (["--sort", "offset:up"], "expected asc or desc"),
         (["--delimiter", ","], "applies only to --raw"),
-        (["--topic", "orders"], "applies only to log segments"),
     ] {
         let run = run(CLUSTER, &args);
         assert!(

@@ -14,11 +14,30 @@ fn run(line: &str) -> Run {
 /// The command lines in the examples of a help page.
 fn examples(help: &str) -> Vec<String> {
     let page = run(help).stdout;
-    let (_, examples) = page.split_once("\nExamples:\n").expect(help);
-    assert!(examples.lines().all(|line| line.len() <= 80), "{examples}");
-    let lines = examples.lines().map(str::trim);
+    let (start, rest) = page.split_once("\nExamples:\n").expect(help);
+    assert!(!start.contains("Options:"), "{page}");
+    let examples = rest
+        .lines()
+        .take_while(|line| line.is_empty() || line.starts_with(' '));
+    assert!(examples.clone().all(|line| line.len() <= 80), "{page}");
+    let lines = examples.map(str::trim);
     let lines = lines.filter(|line| !line.starts_with('#') && line.contains("kafscope "));
     lines.map(str::to_owned).collect()
+}
+
+/// Every command, according to the completion script.
+fn commands() -> Vec<String> {
+    let script = run("completions fish").stdout;
+    let lines = script
+        .lines()
+        .filter(|line| line.contains("__fish_kafscope_needs_command\" -a"));
+    let names = lines.filter_map(|line| line.split(" -a \"").nth(1)?.split('"').next());
+    let names: Vec<String> = names
+        .filter(|name| *name != "help")
+        .map(String::from)
+        .collect();
+    assert!(names.len() >= 17, "{names:?}");
+    names
 }
 
 /// The part of an example that a test can run: no other program but `echo`, and no redirection.
@@ -49,13 +68,7 @@ fn every_command_has_examples_that_work() {
         fs::copy(samples.join(sample), dir.path().join(name)).unwrap();
     }
     let programs = Path::new(env!("CARGO_BIN_EXE_kafscope")).parent().unwrap();
-    let help = run("--help").stdout;
-    let list = help.split("Commands:\n").nth(1).unwrap();
-    let rows = list.lines().take_while(|row| !row.is_empty());
-    let names = rows.filter_map(|row| row[2..].split(' ').next());
-    let names: Vec<&str> = names.filter(|name| !matches!(*name, "" | "help")).collect();
-    assert!(names.len() >= 17, "{names:?}");
-    for name in names.into_iter().chain([""]) {
+    for name in commands().iter().map(String::as_str).chain([""]) {
         let [brief, all] = ["-h", "--help"].map(|flag| examples(&format!("{name} {flag}")));
         assert!(!brief.is_empty() && all.starts_with(&brief), "{name}");
         for example in all {
@@ -86,7 +99,7 @@ fn typos_get_a_suggestion_and_the_right_help_page() {
         ("list FILE --colour=never", "--color", "list"),
         ("list FILE --top 3", "--limit", "list"),
         ("export FILE --json", "--format json", "export"),
-        ("layout Produce 9", "--version 9", "layout"),
+        ("connections FILE", "stats --endings", "stats"),
         ("stats FILE --by api,topci", "topic", "stats"),
         ("stats FILE --sort -latncy", "latency", "stats"),
         ("check FILE --fail-on warn", "warning", "check"),
@@ -113,6 +126,9 @@ fn commands_share_their_spellings() {
         ),
         ("stats FILE --sort bytes:desc", "stats FILE --sort bytes"),
         ("schema Produce --version 9", "schema Produce:9"),
+        ("schema Produce 9", "schema Produce:9"),
+        ("layout DeleteTopics 5", "layout DeleteTopics --version 5"),
+        ("example Heartbeat v1", "example Heartbeat:1"),
         ("layout Heartbeat --version v1", "layout Heartbeat:1"),
         (
             &format!("{response} Heartbeat:0"),
@@ -124,5 +140,68 @@ fn commands_share_their_spellings() {
         assert_eq!(first.stdout, second.stdout, "{one}");
     }
     let conflict = run("schema Produce:8 --version 9").stderr;
-    assert!(conflict.contains("contradicts --version 9"), "{conflict}");
+    assert!(conflict.contains("contradicts version 9"), "{conflict}");
+}
+
+#[test]
+fn brief_help_fits_a_screen_and_the_full_help_has_the_rest() {
+    let page = |args: &[&str], columns: &str| {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_kafscope"));
+        let output = command.args(args).env("COLUMNS", columns).output().unwrap();
+        String::from_utf8(output.stdout).unwrap()
+    };
+    for columns in ["80", "100"] {
+        let program = page(&["-h"], columns);
+        assert!(program.lines().count() <= 50, "{program}");
+        for name in commands() {
+            assert!(program.contains(&format!("\n  {name} ")), "{name}");
+            let brief = page(&[&name, "-h"], columns);
+            assert!(brief.lines().count() <= 40, "{brief}");
+        }
+    }
+    let full = page(&["check", "--help"], "100");
+    let order = [
+        "Examples:",
+        "--fail-on <",
+        "Input:",
+        "--keylog",
+        "Live capture:",
+        "--key-schema",
+    ];
+    let positions = order.map(|text| full.find(text).expect(text));
+    assert!(positions.is_sorted(), "{full}");
+}
+
+#[test]
+fn topic_and_key_select_from_a_capture() {
+    let capture = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/cluster.pcap.zst");
+    let of_topic = r#""orders" in topics"#;
+    let cases: [(&[&str], &[&str], &str); 6] = [
+        (&["list"], &["--topic", "orders"], of_topic),
+        (&["stats"], &["--topic", "orders"], of_topic),
+        (&["show"], &["--topic", "orders"], of_topic),
+        (
+            &["export", "--format", "csv"],
+            &["--topic", "orders"],
+            of_topic,
+        ),
+        (&["records"], &["--topic", "orders"], r#"topic == "orders""#),
+        (
+            &["records"],
+            &[
+                "--key",
+                "order-1004",
+                "--filter",
+                r#"api == "Fetch" || offset < 0"#,
+            ],
+            r#"key == "order-1004" && api == "Fetch""#,
+        ),
+    ];
+    for (command, options, filter) in cases {
+        let run = |options: &[&str]| kafscope(&[command, &[capture], options].concat(), "");
+        let selected = run(options);
+        assert_eq!(selected.status, 0, "{command:?}: {}", selected.stderr);
+        assert_eq!(selected.stdout, run(&["--filter", filter]).stdout);
+        assert_ne!(selected.stdout, run(&[]).stdout, "{command:?}");
+    }
 }

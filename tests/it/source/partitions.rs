@@ -132,7 +132,8 @@ fn a_directory_with_a_capture_is_read_as_captures() {
     let run = kafscope(&["list", &partition], "");
     assert!(run.stdout.contains("ApiVersions"), "{}", run.stderr);
     let run = kafscope(&["list", &partition, "--topic", "orders"], "");
-    assert!(run.stderr.contains("--topic applies only to log segments"));
+    let filtered = kafscope(&["list", &partition, "--filter", "'orders' in topics"], "");
+    assert_eq!((run.stdout, run.stderr), (filtered.stdout, filtered.stderr));
 }
 
 #[test]

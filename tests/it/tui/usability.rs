@@ -304,10 +304,6 @@ fn usage_mistakes_get_the_working_command() {
             "list FILE --port 9092",
             "Kafka servers are on ports 21092 and 21192",
         ),
-        (
-            "records FILE --key order-1004",
-            r#"--filter 'key == "order-1004"'?"#,
-        ),
         ("records FILE --partition=2", "--filter 'partition == 2'?"),
         (
             "list FILE --client-id app",

@@ -165,7 +165,7 @@ fn write_capture(
 ) -> anyhow::Result<(Totals, String)> {
     if let Some(topic) = &args.input.topic.name {
         return Err(anyhow!(
-            "--topic applies only to log segments; for a capture, use --filter 'topic == \"{topic}\"'"
+            "--topic does not apply to these messages; use --filter 'topic == \"{topic}\"'"
         ));
     }
     // The last row to arrive may sort first, and a Parquet file is unreadable until it ends.

@@ -1,0 +1,117 @@
+//! Arranges the help pages: examples first, then a command's own options, then those that commands
+//! share, under headings. `-h` omits the shared options and gives the first clause of the others.
+
+use clap::{Arg, Args, Command};
+
+use super::{
+    examples,
+    input::InputArgs,
+    live::{LiveArgs, WindowArg},
+    value_schemas::{self, ValueSchemaArgs},
+};
+
+const TEMPLATE_START: &str = "{about-with-newline}\n{usage-heading} {usage}{after-help}\n\n";
+
+/// The commands by what they work on.
+const COMMAND_GROUPS: [(&str, &[&str]); 3] = [
+    (
+        "Commands for captures and logs",
+        &["check", "list", "show", "records", "stats", "export"],
+    ),
+    ("Commands for bytes", &["decode", "encode", "diff"]),
+    (
+        "Reference",
+        &[
+            "layout",
+            "schema",
+            "example",
+            "apis",
+            "error",
+            "site",
+            "completions",
+            "man",
+        ],
+    ),
+];
+
+/// `root` and its commands with their help arranged.
+pub(super) fn arrange(root: Command) -> Command {
+    let shared = shared_options();
+    let arrange_page = |command: Command| {
+        let command = examples::attach(command).help_template(page_template(""));
+        command.mut_args(|arg| arrange_option(arg, &shared))
+    };
+    value_schemas::hide_where_unused(arrange_page(root).mut_subcommands(arrange_page))
+}
+
+/// Replaces clap's flat list of commands with groups. Completions and the manual page omit hidden
+/// commands, so they do not use this.
+pub(super) fn group_commands(root: Command) -> Command {
+    let (header, literal) = (
+        root.get_styles().get_header(),
+        root.get_styles().get_literal(),
+    );
+    let mut list = String::new();
+    for (heading, names) in COMMAND_GROUPS {
+        list += &format!("{header}{heading}:{header:#}\n");
+        for command in names.iter().filter_map(|name| root.find_subcommand(name)) {
+            let (name, about) = (command.get_name(), command.get_about().cloned());
+            list += &format!(
+                "  {literal}{name:<12}{literal:#} {}\n",
+                about.unwrap_or_default()
+            );
+        }
+        list.push('\n');
+    }
+    root.override_usage("kafscope [OPTIONS] [INPUT]...\n       kafscope COMMAND ...")
+        .help_template(page_template(&list))
+        .mut_subcommands(|command| command.hide(true))
+}
+
+fn page_template(commands: &str) -> String {
+    format!("{TEMPLATE_START}{commands}{{all-args}}")
+}
+
+/// The id and the heading of each shared option.
+fn shared_options() -> Vec<(String, &'static str)> {
+    let sets: [(&str, fn(Command) -> Command); 4] = [
+        ("Input", InputArgs::augment_args),
+        ("Live capture", LiveArgs::augment_args),
+        ("Live capture", WindowArg::augment_args),
+        ("Values and definitions", ValueSchemaArgs::augment_args),
+    ];
+    let mut shared = vec![
+        ("follow".to_owned(), "Live capture"),
+        ("schemas".to_owned(), "Values and definitions"),
+        ("color".to_owned(), "Output"),
+    ];
+    for (heading, add_options) in sets {
+        let options = add_options(Command::new(""));
+        shared.extend((options.get_arguments()).map(|arg| (arg.get_id().to_string(), heading)));
+    }
+    shared
+}
+
+fn arrange_option(arg: Arg, shared: &[(String, &'static str)]) -> Arg {
+    if let Some(&(_, heading)) = shared.iter().find(|(id, _)| arg.get_id() == id) {
+        let arg = arg.hide_short_help(true);
+        return match arg.get_help_heading() {
+            Some(_) => arg,
+            None => arg.help_heading(heading),
+        };
+    }
+    let Some(help) = arg.get_help().map(ToString::to_string) else {
+        return arg;
+    };
+    let long = arg
+        .get_long_help()
+        .map_or(help.clone(), ToString::to_string);
+    arg.help(first_clause(&help).to_owned()).long_help(long)
+}
+
+/// `help` up to its first full stop, semicolon, example or default.
+fn first_clause(help: &str) -> &str {
+    let ends = [". ", "; ", ", e.g. ", " [default"].into_iter();
+    let end = ends.filter_map(|end| help.find(end)).min();
+    end.and_then(|end| help.get(..end)).unwrap_or(help)
+}
