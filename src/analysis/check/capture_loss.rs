@@ -3,14 +3,14 @@
 
 use super::{
     Severity,
-    findings::{Extent, Finding, Kind},
+    findings::{Cited, Extent, Finding, Kind},
     report::{Entry, Root},
 };
 use crate::protocol::event::counted;
 
 /// Replaces the entries about capture loss with one, in the place of the first.
 pub(super) fn merge(entries: &mut Vec<Entry>, extent: Extent) {
-    let is_cause = |finding: &Finding| matches!(finding.kind, Kind::Gap | Kind::SnapCut);
+    let is_cause = |finding: &Cited| matches!(finding.kind, Kind::Gap | Kind::SnapCut);
     let Some(first_idx) = entries.iter().position(|it| loss(it).is_some_and(is_cause)) else {
         return;
     };
@@ -32,15 +32,17 @@ pub(super) fn merge(entries: &mut Vec<Entry>, extent: Extent) {
         occurrences: occurrences.take(limit).collect(),
         removed: None,
     };
+    let evidence = causes().flat_map(|part| part.evidence.iter().cloned());
+    let evidence = evidence.take(limit).collect();
     let entry = Entry {
         parts,
-        ..Entry::from(finding)
+        ..Entry::from(Cited { finding, evidence })
     };
     entries.insert(first_idx, entry);
 }
 
 /// The finding of an entry, if missing packets account for it. Lost framing is a warning only then.
-fn loss(entry: &Entry) -> Option<&Finding> {
+fn loss(entry: &Entry) -> Option<&Cited> {
     let Root::Finding(finding) = &entry.root else {
         return None;
     };
@@ -52,7 +54,7 @@ fn loss(entry: &Entry) -> Option<&Finding> {
 }
 
 /// `parts` has one finding of a kind for each host.
-fn describe(kind: Kind, parts: &[Finding]) -> Option<String> {
+fn describe(kind: Kind, parts: &[Cited]) -> Option<String> {
     let n_hosts = parts.iter().filter(|part| part.kind == kind).count();
     let (what, remedy) = match kind {
         Kind::SnapCut => (

@@ -8,7 +8,8 @@ use std::{
 use super::{
     Severity,
     client::RemovedVersions,
-    findings::{Extent, Finding, Kind, Occurrence},
+    evidence::{Evidence, Pointer},
+    findings::{Cited, Extent, Finding, Kind, Occurrence},
     incidents::Causes,
     routine::Routine,
 };
@@ -22,7 +23,7 @@ const SYMPTOM_WINDOW: i64 = 1_000_000_000;
 #[derive(Debug)]
 pub(super) struct Findings {
     extent: Extent,
-    findings: Vec<(Finding, Option<Cause>)>,
+    findings: Vec<(Cited, Option<Cause>)>,
     by_key: HashMap<(FindingKey, Option<Cause>), usize>,
     /// `None` if symptoms are to remain ordinary findings.
     incidents: Option<Causes>,
@@ -37,6 +38,50 @@ pub(super) struct Findings {
     routine: foldhash::HashMap<u32, Routine>,
     /// By the index of a finding.
     n_routine: HashMap<usize, RoutineCounts>,
+}
+
+/// An occurrence, and the field or segment that shows it.
+#[derive(Debug)]
+pub(super) struct Sighting {
+    occurrence: Occurrence,
+    pointer: Option<Pointer>,
+}
+
+impl Sighting {
+    /// Something about a file as a whole, which no field or segment shows.
+    pub(super) fn of_file(detail: String) -> Sighting {
+        Sighting {
+            occurrence: Occurrence {
+                detail,
+                ..Occurrence::default()
+            },
+            pointer: None,
+        }
+    }
+}
+
+/// If the detail is empty, that of the finding says what the evidence shows.
+impl From<Evidence> for Sighting {
+    fn from(evidence: Evidence) -> Sighting {
+        let Evidence {
+            n,
+            connection,
+            batch,
+            time,
+            detail,
+            pointer,
+        } = evidence;
+        Sighting {
+            occurrence: Occurrence {
+                n,
+                connection,
+                batch,
+                time,
+                detail,
+            },
+            pointer: Some(pointer),
+        }
+    }
 }
 
 /// A number of occurrences for each of [`Routine::ALL`].
@@ -103,10 +148,10 @@ impl Findings {
         severity: Severity,
         kind: Kind,
         subject: String,
-        occurrence: Occurrence,
+        seen: impl Into<Sighting>,
         detail: impl FnOnce() -> String,
     ) {
-        self.add_attributed((severity, kind, subject, ""), occurrence, detail);
+        self.add_attributed((severity, kind, subject, ""), seen.into(), detail);
     }
 
     /// Like [`Self::add`], but keeps a separate finding for each distinct `cause`.
@@ -115,50 +160,45 @@ impl Findings {
         severity: Severity,
         kind: Kind,
         subject: String,
-        occurrence: Occurrence,
+        evidence: Evidence,
         cause: &'static str,
     ) {
         let detail = || cause.to_owned();
-        self.add_attributed((severity, kind, subject, cause), occurrence, detail);
+        self.add_attributed((severity, kind, subject, cause), evidence.into(), detail);
     }
 
     /// Adds the error that makes a message malformed, and the problems that follow from it.
     pub(super) fn add_defect(
         &mut self,
         is_request: bool,
-        (key, occurrence, detail): (FindingKey, Occurrence, String),
-        consequences: impl Iterator<Item = (FindingKey, Occurrence, String)>,
+        (key, evidence, detail): (FindingKey, Evidence, String),
+        consequences: impl Iterator<Item = (FindingKey, Evidence, String)>,
     ) {
-        let (connection, time) = (occurrence.connection, occurrence.time);
-        let at = self.insert(key.clone(), None, occurrence, || detail);
+        let (connection, time) = (evidence.connection, evidence.time);
+        let at = self.insert(key.clone(), None, evidence.into(), || detail);
         if let Some(connection) = connection {
             self.first_defects.entry(connection).or_insert(at);
             if let (true, Some(time)) = (is_request, time) {
                 self.bad_requests.insert((connection, time), at);
             }
         }
-        for (other, occurrence, detail) in consequences {
+        for (other, evidence, detail) in consequences {
             let is_symptom = self.incidents.is_some() && other != key;
             let cause = is_symptom.then_some(Cause::Finding(at));
-            self.insert(other, cause, occurrence, || detail);
+            self.insert(other, cause, evidence.into(), || detail);
         }
     }
 
-    fn add_attributed(
-        &mut self,
-        key: FindingKey,
-        occurrence: Occurrence,
-        detail: impl FnOnce() -> String,
-    ) {
+    fn add_attributed(&mut self, key: FindingKey, seen: Sighting, detail: impl FnOnce() -> String) {
         let (severity, kind, ..) = key;
-        let connection = occurrence.connection;
-        let cause = self.cause(severity, kind, &occurrence);
+        let Occurrence { n, connection, .. } = seen.occurrence;
+        let cause = self.cause(severity, kind, &seen.occurrence);
         // An incident of the same name says all of it.
         if kind == Kind::Tls && severity == Severity::Warning && cause.is_some() {
             return;
         }
-        let routine = occurrence.n.and_then(|n| self.routine.get(&n)).copied();
-        let at = self.insert(key, cause, occurrence, detail);
+        let routine = n.and_then(|n| self.routine.get(&n)).copied();
+        let at = self.insert(key, cause, seen, detail);
         let can_be_routine = match kind {
             Kind::Unanswered | Kind::UnexpectedResponse | Kind::ErrorResponse => true,
             Kind::Incomplete => routine == Some(Routine::CaptureLoss),
@@ -218,7 +258,10 @@ impl Findings {
         &mut self,
         key: FindingKey,
         cause: Option<Cause>,
-        occurrence: Occurrence,
+        Sighting {
+            occurrence,
+            pointer,
+        }: Sighting,
         detail: impl FnOnce() -> String,
     ) -> usize {
         let at = *(self.by_key.entry((key, cause))).or_insert_with_key(|(key, _)| {
@@ -231,16 +274,31 @@ impl Findings {
                 occurrences: Vec::new(),
                 removed: None,
             };
-            self.findings.push((finding, cause));
+            let evidence = Vec::new();
+            self.findings.push((Cited { finding, evidence }, cause));
             self.findings.len() - 1
         });
-        if let Some((finding, _)) = self.findings.get_mut(at) {
+        if let Some((Cited { finding, evidence }, _)) = self.findings.get_mut(at) {
             finding.count += 1;
             let is_below_limit = match self.extent {
                 Extent::All => true,
                 Extent::First(limit) => finding.occurrences.len() < limit,
             };
             if is_below_limit {
+                let code = || self.by_subject.get(&finding.subject)?.error_code;
+                evidence.extend(pointer.map(|pointer| Evidence {
+                    n: occurrence.n,
+                    connection: occurrence.connection,
+                    batch: occurrence.batch,
+                    time: occurrence.time,
+                    detail: match occurrence.detail.as_str() {
+                        "" => {
+                            code().map_or_else(|| finding.detail.clone(), |code| code.to_string())
+                        }
+                        own => own.to_owned(),
+                    },
+                    pointer,
+                }));
                 finding.occurrences.push(occurrence);
             }
         }
@@ -279,15 +337,19 @@ impl Findings {
     }
 
     /// Returns the findings in the order of [`by_impact`].
-    pub(super) fn finish(self) -> Vec<Finding> {
-        let findings = self.findings.into_iter().map(|(finding, _)| finding);
-        let mut findings: Vec<Finding> = findings.collect();
+    pub(super) fn finish(self) -> Vec<Cited> {
+        let mut findings = Vec::from_iter(self.findings.into_iter().map(|(finding, _)| finding));
         findings.sort_by(by_impact);
         findings
     }
 
+    /// Like [`Self::finish`], without the evidence.
+    pub(super) fn finish_released(self) -> Vec<Finding> {
+        Vec::from_iter(self.finish().into_iter().map(|cited| cited.finding))
+    }
+
     /// Returns the findings with their causes, in the order that [`Cause::Finding`] refers to.
-    pub(super) fn finish_with_causes(self) -> Vec<(Finding, About, Option<Cause>)> {
+    pub(super) fn finish_with_causes(self) -> Vec<(Cited, About, Option<Cause>)> {
         let findings = self.findings.into_iter().enumerate();
         let findings = findings.map(|(at, (finding, cause))| {
             let mut about = self
@@ -304,7 +366,7 @@ impl Findings {
 }
 
 /// Orders by descending severity, then kind, then descending count.
-pub(super) fn by_impact(a: &Finding, b: &Finding) -> Ordering {
-    let impact = |of: &Finding| (Reverse(of.severity), of.kind, Reverse(of.count));
+pub(super) fn by_impact(a: &Cited, b: &Cited) -> Ordering {
+    let impact = |of: &Cited| (Reverse(of.severity), of.kind, Reverse(of.count));
     (impact(a), &a.subject).cmp(&(impact(b), &b.subject))
 }

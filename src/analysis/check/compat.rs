@@ -20,5 +20,5 @@ pub fn check_segment(file: &MappedFile, extent: Extent) -> (Vec<Finding>, u64) {
         check_batch(&batch, |sink| batch.decode_into(file, sink), &mut findings);
     }
     order.finish(&mut findings);
-    (findings.finish(), segment.n())
+    (findings.finish_released(), segment.n())
 }

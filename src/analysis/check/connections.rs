@@ -5,7 +5,8 @@ use std::collections::{HashMap, HashSet};
 use super::{
     Severity,
     collector::Findings,
-    findings::{Kind, Occurrence},
+    evidence::{Evidence, SegmentRef, Sign},
+    findings::Kind,
 };
 use crate::source::session::{Endpoint, Index, Protocol};
 
@@ -53,17 +54,13 @@ pub(super) fn check(index: &Index, findings: &mut Findings) {
             .first
             .filter(|first| first.sender(connection) == client);
         let client_size: Vec<i32> = client_size.map(|first| first.size).into_iter().collect();
-        let occurrence = Occurrence {
-            connection: Some(n),
-            detail: format!("from {client}{}", describe_sizes(&client_size)),
-            ..Occurrence::default()
-        };
+        let evidence = first_data(n, format!("from {client}{}", describe_sizes(&client_size)));
         let group_idx = *by_subject.entry(subject.clone()).or_insert(groups.len());
         match groups.get_mut(group_idx) {
-            Some(group) => group.add(occurrence, &client_size),
+            Some(group) => group.add(evidence, &client_size),
             None => groups.push(ConnectionGroup {
                 subject,
-                occurrences: vec![occurrence],
+                evidence: vec![evidence],
                 distinct: client_size.iter().copied().collect(),
                 sizes: client_size,
             }),
@@ -71,9 +68,9 @@ pub(super) fn check(index: &Index, findings: &mut Findings) {
     }
     for group in groups {
         let sizes = describe_sizes(&group.sizes);
-        for occurrence in group.occurrences {
+        for evidence in group.evidence {
             let (severity, kind) = (Severity::Warning, Kind::NotKafka);
-            findings.add(severity, kind, group.subject.clone(), occurrence, || {
+            findings.add(severity, kind, group.subject.clone(), evidence, || {
                 format!("other connections to this port use Kafka{sizes}")
             });
         }
@@ -82,33 +79,40 @@ pub(super) fn check(index: &Index, findings: &mut Findings) {
 
 /// Reports a partly captured connection, which may hold only the middle of a long message.
 fn report_undetermined(client: Endpoint, n: u32, findings: &mut Findings) {
-    let occurrence = Occurrence {
-        connection: Some(n),
-        detail: format!("no Kafka message found between {client} and a broker"),
-        ..Occurrence::default()
-    };
+    let evidence = first_data(
+        n,
+        format!("no Kafka message found between {client} and a broker"),
+    );
     let description = "no Kafka message found in the captured part of a connection to a broker";
     findings.add_with_cause(
         Severity::Note,
         Kind::GivenUp,
         client.addr.to_string(),
-        occurrence,
+        evidence,
         description,
     );
+}
+
+fn first_data(connection: u32, detail: String) -> Evidence {
+    Evidence::segment(
+        SegmentRef::first(connection, Sign::Data, None),
+        None,
+        detail,
+    )
 }
 
 /// Connections that share one finding.
 struct ConnectionGroup {
     subject: String,
-    occurrences: Vec<Occurrence>,
+    evidence: Vec<Evidence>,
     /// The distinct values of their first four bytes, read as a size prefix.
     sizes: Vec<i32>,
     distinct: HashSet<i32>,
 }
 
 impl ConnectionGroup {
-    fn add(&mut self, occurrence: Occurrence, sizes: &[i32]) {
-        self.occurrences.push(occurrence);
+    fn add(&mut self, evidence: Evidence, sizes: &[i32]) {
+        self.evidence.push(evidence);
         for &size in sizes {
             if self.distinct.insert(size) {
                 self.sizes.push(size);

@@ -7,7 +7,8 @@ use super::{
     Severity,
     collector::Findings,
     deadlines::Deadlines,
-    findings::{Kind, Occurrence, occurrence_at},
+    evidence::{Evidence, FieldRef, SegmentRef, Sign},
+    findings::Kind,
 };
 use crate::analysis::stats::{
     ExchangeFilter,
@@ -63,7 +64,11 @@ pub(super) fn check(
                     severity,
                     kind,
                     api(&exchange),
-                    occurrence_at(&exchange),
+                    Evidence::field(
+                        &exchange,
+                        FieldRef::response(&["correlation_id"]),
+                        String::new(),
+                    ),
                     detail,
                 );
             }
@@ -81,7 +86,7 @@ pub(super) fn check(
                 Severity::Note,
                 kind,
                 subject,
-                occurrence_at(&exchange),
+                Evidence::field(&exchange, FieldRef::error(code.0), String::new()),
                 || {
                     code.meaning()
                         .unwrap_or("no known Kafka release has this error code")
@@ -92,15 +97,13 @@ pub(super) fn check(
         if let (Some(slow), Some(latency)) = (slow, exchange.latency_to_last())
             && latency >= slow
         {
-            let occurrence = Occurrence {
-                detail: format!("{} ms", latency / 1_000_000),
-                ..occurrence_at(&exchange)
-            };
+            let detail = format!("{} ms", latency / 1_000_000);
+            let evidence = Evidence::arrival(&exchange, Direction::Response, detail);
             findings.add(
                 Severity::Warning,
                 Kind::Slow,
                 api(&exchange),
-                occurrence,
+                evidence,
                 || format!("responses took {} ms or more", slow / 1_000_000),
             );
         }
@@ -250,14 +253,16 @@ fn report_unanswered(
         let detail = "no response to this or any later request on the connection";
         (Severity::Warning, detail)
     };
-    let subject = api(exchange);
-    findings.add_with_cause(
-        severity,
-        Kind::Unanswered,
-        subject,
-        occurrence_at(exchange),
-        detail,
-    );
+    let field = match ending.reason {
+        Some(Reason::UnofferedVersion) => FieldRef::request(&["request_api_version"]),
+        _ => FieldRef::request(&["correlation_id"]),
+    };
+    let mut evidence = Evidence::field(exchange, field, String::new());
+    let is_cut_off = link.is_pending(exchange) && !has_gaps && link.tcp.close.is_some();
+    if is_cut_off && ending.reason != Some(Reason::UnofferedVersion) {
+        evidence = evidence.shown_by(SegmentRef::first(link.n, Sign::Close, None));
+    }
+    findings.add_with_cause(severity, Kind::Unanswered, api(exchange), evidence, detail);
 }
 
 /// Whether the broker closed a connection in an orderly way while it held a fetch like those that it
@@ -320,13 +325,11 @@ fn report_orphan_response(
         let detail = "no request on the connection has this correlation id";
         (Severity::Warning, detail)
     };
-    let occurrence = Occurrence {
-        detail: format!("correlation id {}", exchange.correlation_id),
-        ..occurrence_at(exchange)
-    };
+    let id = format!("correlation id {}", exchange.correlation_id);
+    let evidence = Evidence::field(exchange, FieldRef::response(&["correlation_id"]), id);
     let subject = "response".to_owned();
     let kind = Kind::UnexpectedResponse;
-    findings.add_with_cause(severity, kind, subject, occurrence, detail);
+    findings.add_with_cause(severity, kind, subject, evidence, detail);
 }
 
 /// Whether a response has the correlation id of a recent unanswered request, with its bytes reversed.
@@ -352,7 +355,7 @@ fn check_api_known(exchange: &Exchange, findings: &mut Findings) {
             Severity::Warning,
             kind,
             subject,
-            occurrence_at(exchange),
+            Evidence::field(exchange, FieldRef::identity(exchange), String::new()),
             || "no known Kafka release has this API key".to_owned(),
         );
         return;
@@ -364,7 +367,11 @@ fn check_api_known(exchange: &Exchange, findings: &mut Findings) {
             Severity::Warning,
             kind,
             subject,
-            occurrence_at(exchange),
+            Evidence::field(
+                exchange,
+                FieldRef::request(&["request_api_version"]),
+                String::new(),
+            ),
             || format!("known versions are {}", definition.ever),
         );
     }

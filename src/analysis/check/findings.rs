@@ -1,6 +1,8 @@
 //! The finding types.
 
-use super::{Severity, client::RemovedVersions};
+use std::ops::{Deref, DerefMut};
+
+use super::{Severity, client::RemovedVersions, evidence::Evidence};
 use crate::source::session::Exchange;
 
 /// The kinds of findings. Their names are part of the JSON contract.
@@ -121,6 +123,40 @@ pub struct Occurrence {
     pub time: Option<i64>,
     /// A description specific to this occurrence; may be empty.
     pub detail: String,
+}
+
+impl From<&Evidence> for Occurrence {
+    fn from(evidence: &Evidence) -> Occurrence {
+        Occurrence {
+            n: evidence.n,
+            connection: evidence.connection,
+            batch: evidence.batch,
+            time: evidence.time,
+            detail: evidence.detail.clone(),
+        }
+    }
+}
+
+/// A finding with its evidence, for which the released [`Finding`] has no room.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Cited {
+    pub(crate) finding: Finding,
+    /// One piece for each occurrence that was kept, unless it concerns a file as a whole.
+    pub(crate) evidence: Vec<Evidence>,
+}
+
+impl Deref for Cited {
+    type Target = Finding;
+
+    fn deref(&self) -> &Finding {
+        &self.finding
+    }
+}
+
+impl DerefMut for Cited {
+    fn deref_mut(&mut self) -> &mut Finding {
+        &mut self.finding
+    }
 }
 
 /// An occurrence located at the exchange, with no detail.

@@ -2,14 +2,14 @@
 
 use super::{
     Extent, Severity,
-    collector::Findings,
-    findings::{Finding, Kind, Occurrence},
+    collector::{Findings, Sighting},
+    findings::{Cited, Kind},
 };
 use crate::protocol::event::{Code, FieldRef};
 use crate::source::log_segment::index::{IndexFile, entry_problems, file_problems};
 
 /// Returns the findings, most severe first.
-pub(crate) fn check_index_file(file: &IndexFile, extent: Extent) -> Vec<Finding> {
+pub(crate) fn check_index_file(file: &IndexFile, extent: Extent) -> Vec<Cited> {
     let mut findings = Findings::new(extent);
     let in_entries = (0..file.n_entries()).flat_map(|idx| entry_problems(file, idx));
     let problems = file_problems(file).into_iter().chain(in_entries);
@@ -23,13 +23,8 @@ pub(crate) fn check_index_file(file: &IndexFile, extent: Extent) -> Vec<Finding>
             FieldRef::Field(field) => format!("{}.{field}", file.layout().name),
             _ => file.layout().name.to_owned(),
         };
-        let occurrence = Occurrence {
-            detail: problem.message.clone(),
-            ..Occurrence::default()
-        };
-        findings.add(problem.severity, kind, subject, occurrence, || {
-            problem.message
-        });
+        let seen = Sighting::of_file(problem.message.clone());
+        findings.add(problem.severity, kind, subject, seen, || problem.message);
     }
     findings.finish()
 }

@@ -6,7 +6,8 @@
 use super::{
     Severity,
     collector::Findings,
-    findings::{Kind, Occurrence, occurrence_at},
+    evidence::{Evidence, FieldRef},
+    findings::Kind,
     problems::{PathProblem, ProblemCollector},
     tolerated::{self, Tolerated},
 };
@@ -61,11 +62,9 @@ pub(super) fn check(
                 };
                 findings.describe(&subject, direction, None);
                 let is_new = !findings.has(severity, kind, &subject);
-                let occurrence = Occurrence {
-                    detail: format!("[{}] {}", problem.code, problem.message),
-                    ..occurrence_at(exchange)
-                };
-                let mut detail = occurrence.detail.clone();
+                let mut detail = format!("[{}] {}", problem.code, problem.message);
+                let field = FieldRef::problem(direction, problem.code, Some(problem.span));
+                let evidence = Evidence::field(exchange, field, detail.clone());
                 if is_new
                     && is_accepted
                     && let Some(how) = tolerated::explanation(session, exchange, &problem)
@@ -79,14 +78,14 @@ pub(super) fn check(
                         detail = format!("{detail}; {repair}");
                     }
                 }
-                described.push(((severity, kind, subject, ""), occurrence, detail));
+                described.push(((severity, kind, subject, ""), evidence, detail));
             }
             let mut described = described.into_iter();
             if has_defect && let Some(cause) = described.next() {
                 findings.add_defect(direction == Direction::Request, cause, &mut described);
             }
-            for ((severity, kind, subject, _), occurrence, detail) in described {
-                findings.add(severity, kind, subject, occurrence, || detail);
+            for ((severity, kind, subject, _), evidence, detail) in described {
+                findings.add(severity, kind, subject, evidence, || detail);
             }
         }
         Ok(())
@@ -109,10 +108,9 @@ pub(super) fn check_completeness(index: &Index, keep: ExchangeFilter<'_>, findin
                 continue;
             };
             if !message.is_fully_captured() && keep(&exchange) {
-                let occurrence = Occurrence {
-                    detail: format!("{} of {} bytes", message.captured, message.size),
-                    ..occurrence_at(&exchange)
-                };
+                let detail = format!("{} of {} bytes", message.captured, message.size);
+                let gap = FieldRef::problem(direction, Code::Gap, None);
+                let evidence = Evidence::field(&exchange, gap, detail);
                 let subject = message_name(&exchange, direction);
                 let cause = match message.ended {
                     Some(_) => "the connection ended in the middle of the message",
@@ -120,7 +118,7 @@ pub(super) fn check_completeness(index: &Index, keep: ExchangeFilter<'_>, findin
                 };
                 let kind = Kind::Incomplete;
                 findings.describe(&subject, direction, None);
-                findings.add_with_cause(Severity::Note, kind, subject, occurrence, cause);
+                findings.add_with_cause(Severity::Note, kind, subject, evidence, cause);
             }
         }
     }

@@ -12,6 +12,7 @@ mod compat;
 mod connections;
 mod coverage;
 mod deadlines;
+mod evidence;
 pub(crate) mod excerpt;
 mod exchanges;
 mod findings;
@@ -32,12 +33,14 @@ mod tolerated;
 pub use client::{Client, ClientUsage, RemovedVersions};
 pub use compat::*;
 pub(crate) use coverage::Coverage;
+pub(crate) use evidence::{Evidence, FieldRef, Place, Pointer, SegmentRef, places};
+pub(crate) use findings::Cited;
 pub use findings::{Extent, Finding, Kind, Occurrence};
 pub(crate) use incidents::{Incident, Scope};
 pub(crate) use index_file::check_index_file;
 pub(crate) use redacted::{Differences, check_redacted, kinds, redact_capture};
-pub(crate) use report::{Entry, Root};
-pub(crate) use routine::Routine;
+pub(crate) use report::{Entry, Root, routine_summary};
+
 pub(crate) use segment::check_logs;
 
 pub use crate::protocol::event::Severity;
@@ -68,7 +71,7 @@ pub fn check(
     let mut findings = collector::Findings::new(options.extent);
     messages::check(session, index, keep, &mut findings);
     collect(session, index, &endings, keep, options.slow, &mut findings);
-    findings.finish()
+    findings.finish_released()
 }
 
 /// Like [`check`], but also detects incidents and lists symptoms under their cause.

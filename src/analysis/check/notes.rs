@@ -5,10 +5,12 @@ use std::{borrow::Cow, collections::HashSet};
 
 use super::{
     Severity,
-    collector::Findings,
-    findings::{Kind, Occurrence},
+    collector::{Findings, Sighting},
+    evidence::{Evidence, SegmentRef, Sign},
+    findings::Kind,
 };
 use crate::analysis::stats::ExchangeFilter;
+use crate::protocol::schema::Direction;
 use crate::source::session::{CaptureWarning, GapCause, Index, Note, Subject};
 
 pub(super) fn check(index: &Index, keep: ExchangeFilter<'_>, findings: &mut Findings) {
@@ -22,13 +24,12 @@ pub(super) fn check(index: &Index, keep: ExchangeFilter<'_>, findings: &mut Find
             subject,
             detail,
         } = classify(index, note);
-        let occurrence = Occurrence {
-            connection: note.connection,
-            detail: text.clone(),
-            ..Occurrence::default()
+        let seen = match segment(index, note) {
+            Some(segment) => Evidence::segment(segment, None, text.clone()).into(),
+            None => Sighting::of_file(text.clone()),
         };
         let detail = || detail.map_or(text, Cow::into_owned);
-        findings.add(severity, kind, subject, occurrence, detail);
+        findings.add(severity, kind, subject, seen, detail);
     }
     if index.n_more_notes() > 0 {
         let detail = || format!("{} more capture notes are not listed", index.n_more_notes());
@@ -36,7 +37,7 @@ pub(super) fn check(index: &Index, keep: ExchangeFilter<'_>, findings: &mut Find
             Severity::Warning,
             Kind::Unlisted,
             "capture".to_owned(),
-            Occurrence::default(),
+            Sighting::of_file(String::new()),
             detail,
         );
     }
@@ -72,6 +73,36 @@ fn note_text(note: &Note) -> String {
         }
         .to_string(),
     }
+}
+
+/// The segment that shows what a note says; `None` if it is about an input or a key log.
+fn segment(index: &Index, note: &Note) -> Option<SegmentRef> {
+    let numbered = |packet| Some(SegmentRef::numbered(note.connection, packet));
+    let sender = |from: &str| {
+        let client = index.connection(note.connection?)?.client;
+        Some(match client.to_string() == from {
+            true => Direction::Request,
+            false => Direction::Response,
+        })
+    };
+    let (sign, sender) = match &note.subject {
+        Subject::Conflict { packet, .. } => return numbered(*packet),
+        Subject::Disorder(disorder) => return numbered(disorder.packet),
+        Subject::Unread(link) => return numbered(link.packet),
+        Subject::Translated(first) => return numbered(first.packet),
+        Subject::TlsAlert { from, .. } => {
+            let sender = sender(from).unwrap_or(Direction::Response);
+            return Some(SegmentRef::last_data(index, note.connection?, sender));
+        }
+        Subject::Gap { from, len, lost } => match lost {
+            GapCause::Segment => (Sign::AfterGap(*len), sender(from)),
+            GapCause::SnapLength => (Sign::Truncated, sender(from)),
+        },
+        Subject::LostFraming { from } => (Sign::Unframed, sender(from)),
+        Subject::GivenUp { from, .. } => (Sign::Data, sender(from)),
+        _ => (Sign::Data, None),
+    };
+    Some(SegmentRef::first(note.connection?, sign, sender))
 }
 
 /// How a note is reported.

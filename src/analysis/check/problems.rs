@@ -12,6 +12,7 @@ const MAX_PROBLEMS: usize = 1_000;
 pub(super) struct PathProblem {
     pub(super) severity: Severity,
     pub(super) code: Code,
+    pub(super) span: Span,
     pub(super) path: String,
     pub(super) message: String,
 }
@@ -105,6 +106,7 @@ impl Sink for ProblemCollector {
         self.list.push(PathProblem {
             severity: problem.severity,
             code: problem.code,
+            span: problem.span,
             path,
             message: problem.message,
         });

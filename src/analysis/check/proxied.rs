@@ -3,8 +3,10 @@
 use super::{
     Severity,
     collector::Findings,
-    findings::{Kind, Occurrence},
+    evidence::{Evidence, SegmentRef, Sign},
+    findings::Kind,
 };
+use crate::protocol::schema::Direction;
 use crate::source::session::{Index, ProxyHeader};
 
 pub(super) fn check(index: &Index, findings: &mut Findings) {
@@ -13,14 +15,12 @@ pub(super) fn check(index: &Index, findings: &mut Findings) {
             continue;
         };
         let proxy = connection.client;
-        let occurrence = Occurrence {
-            connection: Some(n),
-            detail: match client {
-                Some(client) => format!("{proxy} is a proxy for {client}"),
-                None => format!("{proxy} sent a PROXY header without a client address"),
-            },
-            ..Occurrence::default()
+        let shown = match client {
+            Some(client) => format!("{proxy} is a proxy for {client}"),
+            None => format!("{proxy} sent a PROXY header without a client address"),
         };
+        let header = SegmentRef::first(n, Sign::Data, Direction::Request);
+        let evidence = Evidence::segment(header, None, shown);
         let detail = || {
             format!(
                 "connections start with a PROXY protocol header (the client is in \
@@ -29,6 +29,6 @@ pub(super) fn check(index: &Index, findings: &mut Findings) {
             )
         };
         let (severity, kind) = (Severity::Note, Kind::Proxied);
-        findings.add(severity, kind, proxy.addr.to_string(), occurrence, detail);
+        findings.add(severity, kind, proxy.addr.to_string(), evidence, detail);
     }
 }

@@ -9,7 +9,8 @@ use super::{
     Severity,
     client::{Client, ClientUsage, RemovedVersions},
     collector::Findings,
-    findings::{Kind, Occurrence, occurrence_at},
+    evidence::{Evidence, FieldRef},
+    findings::Kind,
 };
 use crate::analysis::stats::{ExchangeFilter, endings::is_removed, software};
 use crate::protocol::schema::ApiKey;
@@ -60,7 +61,7 @@ impl Removal {
 #[derive(Default)]
 struct Usage {
     counts: BTreeMap<(i16, i16), u64>,
-    occurrences: Vec<Occurrence>,
+    evidence: Vec<Evidence>,
 }
 
 pub(super) fn check(
@@ -79,10 +80,10 @@ fn report(removal: Removal, clients: HashMap<Client, Usage>, findings: &mut Find
     for (subject, (mut uses, mut users)) in group_by_versions(clients) {
         users.sort_by(|a, b| b.count.cmp(&a.count).then(a.client.cmp(&b.client)));
         let names = list_clients(&users);
-        uses.occurrences.sort_by_key(|occurrence| occurrence.n);
-        for occurrence in uses.occurrences {
+        uses.evidence.sort_by_key(|evidence| evidence.n);
+        for evidence in uses.evidence {
             let (kind, subject) = (Kind::RemovedVersion, subject.clone());
-            findings.add(severity, kind, subject, occurrence, || {
+            findings.add(severity, kind, subject, evidence, || {
                 format!("{why}; used by {names}")
             });
         }
@@ -114,17 +115,19 @@ fn usage_by_client(
             software: software.get(&exchange.connection).cloned(),
             address: connection.map(|connection| connection.client.addr),
         };
-        let occurrence = Occurrence {
-            detail: format!("{client} uses {} {version}", ApiKey(key)),
-            ..occurrence_at(&exchange)
-        };
+        let detail = format!("{client} uses {} {version}", ApiKey(key));
+        let evidence = Evidence::field(
+            &exchange,
+            FieldRef::request(&["request_api_version"]),
+            detail,
+        );
         let uses = clients
             .entry(removal)
             .or_default()
             .entry(client)
             .or_default();
         *uses.counts.entry((key, version)).or_default() += 1;
-        uses.occurrences.push(occurrence);
+        uses.evidence.push(evidence);
     }
     clients
 }
@@ -138,12 +141,12 @@ fn group_by_versions(
         let (all, users) = groups.entry(list_versions(&uses)).or_default();
         users.push(ClientUsage {
             client,
-            count: uses.occurrences.len() as u64,
+            count: uses.evidence.len() as u64,
         });
         for (version, count) in uses.counts {
             *all.counts.entry(version).or_default() += count;
         }
-        all.occurrences.extend(uses.occurrences);
+        all.evidence.extend(uses.evidence);
     }
     groups
 }
@@ -200,7 +203,7 @@ mod tests {
     fn groups_clients_that_use_the_same_versions() {
         let uses = |counts: &[((i16, i16), u64)]| Usage {
             counts: counts.iter().copied().collect(),
-            occurrences: Vec::new(),
+            evidence: Vec::new(),
         };
         let clients = HashMap::from([
             (client("a".into()), uses(&[((3, 0), 1), ((1, 2), 12)])),

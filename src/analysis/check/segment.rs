@@ -5,12 +5,18 @@ use std::{mem, ptr};
 use super::{
     Extent, Severity,
     collector::Findings,
-    findings::{Finding, Kind, Occurrence},
+    evidence::{Evidence, FieldRef, Pointer},
+    findings::{Cited, Kind},
     problems::ProblemCollector,
 };
 use crate::parallel::map_in_order;
 use crate::protocol::event::n_bytes;
+use crate::protocol::schema::Direction;
 use crate::source::log_segment::{Batch, Ending, Logs, StoredBatch};
+
+/// The first two fields of a batch, and of an entry of a message set.
+const OFFSET: &[&str] = &["base_offset", "offset"];
+const SIZE: &[&str] = &["batch_length", "message_size"];
 
 /// Checks all segments of each partition. Returns the findings, most severe first, and the number
 /// of batches. `proceed` receives the number of each batch and ends the check by returning false.
@@ -18,7 +24,7 @@ pub(crate) fn check_logs<'l>(
     logs: &'l Logs,
     extent: Extent,
     proceed: &mut dyn FnMut(u64) -> bool,
-) -> (Vec<Finding>, u64) {
+) -> (Vec<Cited>, u64) {
     let mut findings = Findings::new(extent);
     let mut order = OffsetOrder::default();
     // The first batch of each file.
@@ -63,8 +69,8 @@ pub(crate) fn check_logs<'l>(
 }
 
 /// Adds the file to the detail of each occurrence. `starts` has the first batch of each file.
-fn name_files(finding: &mut Finding, starts: &[StoredBatch<'_>]) {
-    for occurrence in &mut finding.occurrences {
+fn name_files(Cited { finding, evidence }: &mut Cited, starts: &[StoredBatch<'_>]) {
+    for (occurrence, piece) in finding.occurrences.iter_mut().zip(evidence) {
         let n_started = starts.partition_point(|start| Some(start.batch.n) <= occurrence.batch);
         if let Some(start) = n_started.checked_sub(1).and_then(|idx| starts.get(idx)) {
             let suffix = format!(" (in {})", start.file.path.display());
@@ -72,6 +78,7 @@ fn name_files(finding: &mut Finding, starts: &[StoredBatch<'_>]) {
                 finding.detail += &suffix;
             }
             occurrence.detail += &suffix;
+            piece.detail += &suffix;
         }
     }
 }
@@ -167,8 +174,8 @@ impl OffsetOrder {
             let detail = format!("offsets {from} to {to} are missing");
             let cause = "offsets are missing between batches: removed by compaction, or lost";
             let subject = "offsets".to_owned();
-            let occurrence = occurrence_at(&jump.batch, detail);
-            findings.add_with_cause(Severity::Note, Kind::OffsetGap, subject, occurrence, cause);
+            let evidence = cite(&jump.batch, FieldRef::request(OFFSET).in_batch(), detail);
+            findings.add_with_cause(Severity::Note, Kind::OffsetGap, subject, evidence, cause);
         }
         self.trusted = Some(jump.last);
         self.rewound = None;
@@ -192,7 +199,7 @@ fn report_out_of_order(batch: &Batch, detail: String, findings: &mut Findings) {
         Severity::Error,
         kind,
         subject,
-        occurrence_at(batch, detail),
+        cite(batch, FieldRef::request(OFFSET).in_batch(), detail),
         cause,
     );
 }
@@ -215,14 +222,11 @@ pub(super) fn check_batch(
             false => format!("batch at {}", problem.path),
         };
         let detail = format!("[{}] {}", problem.code, problem.message);
-        let occurrence = occurrence_at(batch, detail.clone());
-        findings.add(
-            problem.severity,
-            problem.kind(),
-            subject,
-            occurrence,
-            || detail,
-        );
+        let field = FieldRef::problem(Direction::Request, problem.code, Some(problem.span));
+        let evidence = cite(batch, field, detail.clone());
+        findings.add(problem.severity, problem.kind(), subject, evidence, || {
+            detail
+        });
     }
 }
 
@@ -238,7 +242,7 @@ fn report_bad_ending(batch: &Batch, ending: Ending, findings: &mut Findings) {
                 Severity::Warning,
                 kind,
                 subject,
-                occurrence_at(batch, detail),
+                cite(batch, FieldRef::request(SIZE).in_batch(), detail),
                 cause,
             );
             return;
@@ -257,18 +261,20 @@ fn report_bad_ending(batch: &Batch, ending: Ending, findings: &mut Findings) {
         ),
     };
     let (kind, subject) = (Kind::Malformed, "batch".to_owned());
-    let occurrence = occurrence_at(batch, detail.clone());
-    findings.add(Severity::Error, kind, subject, occurrence, || detail);
+    let evidence = cite(batch, FieldRef::request(SIZE).in_batch(), detail.clone());
+    findings.add(Severity::Error, kind, subject, evidence, || detail);
 }
 
-fn occurrence_at(batch: &Batch, detail: String) -> Occurrence {
+fn cite(batch: &Batch, field: FieldRef, detail: String) -> Evidence {
     let ms = batch.overview.and_then(|overview| overview.max_timestamp);
-    Occurrence {
+    Evidence {
+        n: None,
+        connection: None,
         batch: Some(batch.n),
         time: ms
             .filter(|&ms| ms >= 0)
             .map(|ms| ms.saturating_mul(1_000_000)),
         detail,
-        ..Occurrence::default()
+        pointer: Pointer::Field(field),
     }
 }

@@ -3,7 +3,7 @@
 use std::fmt::Write;
 
 use crate::analysis::check::{
-    Coverage, Entry, Extent, Finding, Options, check_index_file, check_logs, check_with_incidents,
+    Cited, Coverage, Entry, Extent, Options, check_index_file, check_logs, check_with_incidents,
 };
 use crate::analysis::query::{Filter, Matches};
 use crate::cli::{
@@ -109,7 +109,7 @@ fn run_on_logs(args: &CheckArgs, logs: &Logs, output: &mut Output) -> anyhow::Re
 /// Prints the findings about a broker's file. `checked` counts its batches or entries.
 fn print_file_findings(
     args: &CheckArgs,
-    findings: Vec<Finding>,
+    findings: Vec<Cited>,
     checked: &str,
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {

@@ -3,7 +3,10 @@
 use std::collections::BTreeSet;
 
 use super::kind::{Impact, IncidentKind};
-use crate::analysis::check::findings::Occurrence;
+use crate::analysis::check::{
+    evidence::{Evidence, Renumbering},
+    findings::Occurrence,
+};
 use crate::analysis::stats::history::Absence;
 
 /// A failure or wasteful pattern, with its evidence. Strings from the wire are not escaped.
@@ -21,6 +24,9 @@ pub(crate) struct Incident {
     pub(crate) figures: Vec<(&'static str, i64)>,
     /// The exchanges or connections that prove it, in time order; never empty.
     pub(crate) evidence: Vec<Occurrence>,
+    pub(super) cited: Vec<Evidence>,
+    /// The separate times at which it happened, if there were several.
+    pub(super) periods: Vec<(i64, i64)>,
     /// When it ended, if that was after its last evidence began.
     pub(super) end: Option<i64>,
     pub(super) impact: Impact,
@@ -69,6 +75,8 @@ impl Incident {
             scope: Scope::default(),
             figures: Vec::new(),
             evidence,
+            cited: Vec::new(),
+            periods: Vec::new(),
             end: None,
             impact: kind.impact(),
             records: match kind {
@@ -81,6 +89,41 @@ impl Incident {
             explained_exchanges: Vec::new(),
             explained_connections: Vec::new(),
             symptoms: Vec::new(),
+        }
+    }
+
+    /// The fields and segments that prove it, in time order; never empty.
+    pub(crate) fn evidence(&self) -> &[Evidence] {
+        &self.cited
+    }
+
+    /// The index of the evidence that the summary names.
+    pub(crate) fn most_telling(&self) -> usize {
+        0
+    }
+
+    /// The separate times at which it happened, in time order.
+    pub(crate) fn periods(&self) -> Vec<(i64, i64)> {
+        match self.periods.as_slice() {
+            [_, _, ..] => self.periods.clone(),
+            _ => Vec::from_iter(self.period()),
+        }
+    }
+
+    pub(in crate::analysis::check) fn renumber(
+        &mut self,
+        exchange: Renumbering<'_>,
+        connection: Renumbering<'_>,
+    ) {
+        for seen in &mut self.evidence {
+            seen.n = seen.n.and_then(exchange);
+            seen.connection = seen.connection.and_then(connection);
+        }
+        for piece in &mut self.cited {
+            piece.renumber(exchange, connection);
+        }
+        for symptom in &mut self.symptoms {
+            symptom.renumber(exchange, connection);
         }
     }
 

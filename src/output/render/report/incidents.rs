@@ -7,13 +7,17 @@ use serde_json::{Map, Value as Json, json};
 use super::findings::{
     finding_json, findings_text, locations, occurrence_text, occurrences_json, severity_counts,
 };
-use crate::analysis::check::{Entry, Extent, Incident, Kind, Root, Routine, Scope, Severity};
+use crate::analysis::check::{
+    Entry, Extent, Incident, Kind, Root, Scope, Severity, routine_summary,
+};
 use crate::analysis::model::{DetailLabel, escape_str, escape_unquoted, timestamp};
 use crate::output::render::text::{Palette, time_of_day, wrap};
 use crate::protocol::event::counted;
 
 /// The exchanges or connections that a line of text lists.
 const LISTED_EVIDENCE: usize = 5;
+
+const LISTED_PERIODS: usize = 3;
 
 /// Writes the entries. Incidents are wrapped to `width`, if there is one.
 pub(crate) fn entries_text(
@@ -23,7 +27,7 @@ pub(crate) fn entries_text(
     extent: Extent,
     width: Option<usize>,
 ) -> fmt::Result {
-    let is_folded = |entry: &&Entry| entry.about.routine.is_some() && extent != Extent::All;
+    let is_folded = |entry: &&Entry| entry.is_routine() && extent != Extent::All;
     for entry in entries.iter().filter(|entry| !is_folded(entry)) {
         let mut incidents = Vec::new();
         match &entry.root {
@@ -35,10 +39,12 @@ pub(crate) fn entries_text(
                 incidents.extend(std::iter::once(&**incident).chain(&incident.symptoms));
             }
             Root::Finding(_) if extent == Extent::All && !entry.parts.is_empty() => {
-                findings_text(out, &entry.parts, palette, extent)?;
+                for part in &entry.parts {
+                    findings_text(out, std::slice::from_ref(&part.finding), palette, extent)?;
+                }
             }
             Root::Finding(finding) => {
-                findings_text(out, std::slice::from_ref(finding), palette, extent)?;
+                findings_text(out, std::slice::from_ref(&finding.finding), palette, extent)?;
             }
         }
         let dim = palette.dim();
@@ -62,8 +68,10 @@ pub(crate) fn entries_text(
             }
         }
     }
-    match routine_text(entries.iter().filter(is_folded)) {
-        Some(text) => {
+    match routine_summary(entries).filter(|_| extent != Extent::All) {
+        Some(parts) => {
+            let notes = counted(entries.iter().filter(is_folded).count(), "note");
+            let text = format!("[routine] {parts} ({notes}, listed by --all)");
             let (name, style) = (Severity::Note.name(), palette.severity(Severity::Note));
             paragraph(
                 out,
@@ -75,31 +83,6 @@ pub(crate) fn entries_text(
         }
         None => Ok(()),
     }
-}
-
-/// Sums up the notes that healthy traffic has too; `None` if there are none.
-fn routine_text<'e>(entries: impl Iterator<Item = &'e Entry> + Clone) -> Option<String> {
-    let parts = Routine::ALL.into_iter().filter_map(|routine| {
-        let counts = entries.clone().filter_map(|entry| entry.about.routine);
-        let n: u64 = counts
-            .filter_map(|it| it.get(routine as usize).copied())
-            .sum();
-        (n > 0).then(|| match routine {
-            Routine::CaptureEdge => format!(
-                "{} cut by the capture's start or end",
-                counted(n, "exchange")
-            ),
-            Routine::CaptureLoss => format!("{} missing in whole or part", counted(n, "message")),
-            Routine::StartUp => counted(n, "start-up error"),
-            Routine::Restart => format!(
-                "{} during a controlled restart",
-                counted(n, "failed request")
-            ),
-        })
-    });
-    let parts = Vec::from_iter(parts).join(", ");
-    let notes = counted(entries.count(), "note");
-    (!parts.is_empty()).then(|| format!("[routine] {parts} ({notes}, listed by --all)"))
 }
 
 /// Writes `text` after a label that is `indent` columns wide, with a hanging indent.
@@ -143,13 +126,7 @@ pub(crate) fn entry_details(entry: &Entry) -> Vec<(DetailLabel, String)> {
         return findings.collect();
     };
     let mut details = Vec::new();
-    details.extend(incident.period().map(|(start, end)| match start == end {
-        true => (DetailLabel::When, time_of_day(start)),
-        false => (
-            DetailLabel::When,
-            format!("{} to {}", time_of_day(start), time_of_day(end)),
-        ),
-    }));
+    details.extend(periods_text(&incident.periods()).map(|text| (DetailLabel::When, text)));
     details.push((DetailLabel::Evidence, evidence_text(incident)));
     for symptom in &incident.symptoms {
         let text = format!("[{}] {}", symptom.kind.name(), headline(symptom));
@@ -161,6 +138,23 @@ pub(crate) fn entry_details(entry: &Entry) -> Vec<(DetailLabel, String)> {
         escape_unquoted(&incident.advice).to_string(),
     ));
     details
+}
+
+/// Lists the first periods, e.g. `08:13:24.102 to 08:13:30.311, 08:13:41.007 to 08:13:47.120`.
+fn periods_text(periods: &[(i64, i64)]) -> Option<String> {
+    let listed = periods
+        .iter()
+        .take(LISTED_PERIODS)
+        .map(|&(start, end)| match start == end {
+            true => time_of_day(start),
+            false => format!("{} to {}", time_of_day(start), time_of_day(end)),
+        });
+    let listed = Vec::from_iter(listed).join(", ");
+    let &(_, end) = periods.last()?;
+    Some(match periods.len().saturating_sub(LISTED_PERIODS) {
+        0 => listed,
+        more => format!("{listed} and {more} more until {}", time_of_day(end)),
+    })
 }
 
 /// Lists the first exchanges or else connections, e.g. `exchanges 7, 9 and 40 more`.

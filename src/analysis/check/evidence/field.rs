@@ -1,0 +1,308 @@
+//! Describes a field by its name and by what encloses it, which holds in every version of a message.
+
+use std::sync::Arc;
+
+use super::Place;
+use crate::message::tree::{NodeId, Tree};
+use crate::protocol::event::{Code, Role, Shape, Value};
+use crate::protocol::schema::Direction;
+use crate::protocol::wire::Span;
+use crate::source::session::Exchange;
+
+/// The names that a field has in different APIs or versions, the preferred one first.
+type Names = &'static [&'static str];
+
+/// A field of a request, a response or a stored batch.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct FieldRef {
+    side: Direction,
+    /// What encloses it, outermost first.
+    within: Vec<Within>,
+    target: Target,
+}
+
+/// Selects structs by one of their fields.
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Within {
+    /// By name or id.
+    Topic(Arc<str>),
+    Partition(i32),
+    Text(Names, Arc<str>),
+    Int(Names, i64),
+    /// Every batch, or entry of a message set.
+    Batches,
+    /// The record with this offset.
+    Record(i64),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Target {
+    Named(Names),
+    /// This error code, or else any but 0.
+    Error(Option<i16>),
+    /// The field of a problem with this code, if possible the one with this span.
+    Problem(Code, Option<Span>),
+}
+
+impl FieldRef {
+    fn new(side: Direction, target: Target) -> FieldRef {
+        FieldRef {
+            side,
+            within: Vec::new(),
+            target,
+        }
+    }
+
+    /// A field of the request. A stored batch counts as one.
+    pub(in crate::analysis::check) fn request(names: Names) -> FieldRef {
+        FieldRef::new(Direction::Request, Target::Named(names))
+    }
+
+    pub(in crate::analysis::check) fn response(names: Names) -> FieldRef {
+        FieldRef::new(Direction::Response, Target::Named(names))
+    }
+
+    /// The field of the response with this error code, or else with any.
+    pub(in crate::analysis::check) fn error(code: impl Into<Option<i16>>) -> FieldRef {
+        FieldRef::new(Direction::Response, Target::Error(code.into()))
+    }
+
+    pub(in crate::analysis::check) fn problem(
+        side: Direction,
+        code: Code,
+        span: Option<Span>,
+    ) -> FieldRef {
+        FieldRef::new(side, Target::Problem(code, span))
+    }
+
+    /// The header field that says what a message is, if the message itself is the evidence.
+    pub(in crate::analysis::check) fn identity(exchange: &Exchange) -> FieldRef {
+        match exchange.request {
+            Some(_) => FieldRef::request(&["request_api_key"]),
+            None => FieldRef::response(&["correlation_id"]),
+        }
+    }
+
+    pub(in crate::analysis::check) fn in_topic(self, topic: impl Into<Arc<str>>) -> FieldRef {
+        self.inside(Within::Topic(topic.into()))
+    }
+
+    pub(in crate::analysis::check) fn in_partition(
+        self,
+        topic: impl Into<Arc<str>>,
+        partition: i32,
+    ) -> FieldRef {
+        self.in_topic(topic).inside(Within::Partition(partition))
+    }
+
+    /// In the struct that has a string field with this value, such as a group or member id.
+    pub(in crate::analysis::check) fn beside_text(
+        self,
+        names: Names,
+        value: impl Into<Arc<str>>,
+    ) -> FieldRef {
+        self.inside(Within::Text(names, value.into()))
+    }
+
+    /// In the struct that has an integer field with this value, such as a node or producer id.
+    pub(in crate::analysis::check) fn beside_int(
+        self,
+        names: Names,
+        value: impl Into<i64>,
+    ) -> FieldRef {
+        self.inside(Within::Int(names, value.into()))
+    }
+
+    /// In a batch. Without this or [`Self::in_record`], records are not searched.
+    pub(in crate::analysis::check) fn in_batch(self) -> FieldRef {
+        self.inside(Within::Batches)
+    }
+
+    pub(in crate::analysis::check) fn in_record(self, offset: i64) -> FieldRef {
+        self.in_batch().inside(Within::Record(offset))
+    }
+
+    fn inside(mut self, within: Within) -> FieldRef {
+        self.within.push(within);
+        self
+    }
+
+    /// The message that has the field.
+    pub(crate) fn side(&self) -> Direction {
+        self.side
+    }
+
+    /// The field in the tree of its message. If the message lacks it, because of its version or a
+    /// gap, this is the innermost struct that would have it. `None` only for an empty tree.
+    pub(crate) fn find(&self, tree: &Tree) -> Option<NodeId> {
+        let mut scopes = vec![tree.nodes().next()?];
+        for within in &self.within {
+            match within.narrow(tree, &scopes) {
+                Some(inner) if inner.is_empty() => {
+                    // An error of the whole request or topic replaces those of its parts.
+                    let error = matches!(self.target, Target::Error(_));
+                    let found = error.then(|| self.target.find(tree, &scopes)).flatten();
+                    return found.or_else(|| nearest(tree, &scopes));
+                }
+                Some(inner) => scopes = inner,
+                None => {}
+            }
+        }
+        let anywhere = || match self.target {
+            Target::Error(_) => self.target.find(tree, &[NodeId::ROOT]),
+            _ => None,
+        };
+        (self.target.find(tree, &scopes).or_else(anywhere)).or_else(|| nearest(tree, &scopes))
+    }
+
+    /// The side and path of the field that [`Self::find`] finds.
+    pub(crate) fn place(&self, tree: &Tree) -> Option<Place> {
+        Some(Place::Field {
+            side: self.side,
+            path: tree.path(self.find(tree)?),
+        })
+    }
+}
+
+impl Within {
+    /// The structs in `scopes` that it selects; `None` if none has the field to select by.
+    fn narrow(&self, tree: &Tree, scopes: &[NodeId]) -> Option<Vec<NodeId>> {
+        let has_role = |id: &NodeId, is_wanted: fn(Role) -> bool| {
+            tree.node(*id).is_some_and(|node| is_wanted(node.role))
+        };
+        let descendants = scopes.iter().flat_map(|&scope| tree.descendants(scope));
+        let is_batch =
+            |id: &NodeId| has_role(id, |role| matches!(role, Role::Batch | Role::Message));
+        let (mut selected, mut undecided) = (Vec::new(), Vec::new());
+        match self {
+            Within::Batches => {
+                selected.extend(scopes.iter().copied().chain(descendants).filter(is_batch))
+            }
+            &Within::Record(absolute) => {
+                let is_offset = |id: &NodeId| {
+                    (tree.node(*id)).is_some_and(|node| node.role == Role::Offset { absolute })
+                };
+                let records = descendants
+                    .filter(is_offset)
+                    .filter_map(|id| tree.parent(id));
+                // A batch or a compressed message has the offset of one of the records in it.
+                selected.extend(records.max());
+            }
+            _ => {
+                let mut keys = fields(tree, scopes)
+                    .filter(|&id| self.is_key(tree, id))
+                    .peekable();
+                keys.peek()?;
+                for key in keys {
+                    match self.matches(tree, key) {
+                        Some(true) => selected.extend(owner(tree, key)),
+                        Some(false) => {}
+                        None => undecided.extend(owner(tree, key)),
+                    }
+                }
+            }
+        }
+        Some(if selected.is_empty() {
+            undecided
+        } else {
+            selected
+        })
+    }
+
+    fn is_key(&self, tree: &Tree, id: NodeId) -> bool {
+        tree.value(id).is_some()
+            && tree.node(id).is_some_and(|node| match self {
+                Within::Topic(_) => matches!(node.role, Role::TopicName | Role::TopicId),
+                Within::Partition(_) => node.role == Role::Partition,
+                Within::Text(names, _) | Within::Int(names, _) => names.contains(&node.name),
+                Within::Batches | Within::Record(_) => false,
+            })
+    }
+
+    /// `None` for a topic id without a known name, which the analysis may have inferred.
+    fn matches(&self, tree: &Tree, key: NodeId) -> Option<bool> {
+        Some(match (self, tree.value(key)?) {
+            (Within::Topic(topic), Value::Uuid(id)) => {
+                id.to_string() == **topic || tree.cluster().topic(id)? == &**topic
+            }
+            (Within::Topic(text) | Within::Text(_, text), Value::String(bytes, _)) => {
+                String::from_utf8_lossy(bytes) == **text
+            }
+            (&Within::Partition(partition), value) => int(value) == Some(partition.into()),
+            (&Within::Int(_, wanted), value) => int(value) == Some(wanted),
+            _ => false,
+        })
+    }
+}
+
+impl Target {
+    fn find(self, tree: &Tree, scopes: &[NodeId]) -> Option<NodeId> {
+        match self {
+            Target::Named(names) => names.iter().find_map(|&name| {
+                fields(tree, scopes).find(|&id| tree.node(id).is_some_and(|node| node.name == name))
+            }),
+            Target::Error(wanted) => fields(tree, scopes).find(|&id| {
+                let code = tree.value(id).and_then(int).unwrap_or(0);
+                tree.node(id)
+                    .is_some_and(|node| node.role == Role::ErrorCode)
+                    && wanted.map_or(code != 0, |wanted| code == i64::from(wanted))
+            }),
+            Target::Problem(code, span) => {
+                let mut alike = (tree.problems().iter()).filter(|found| found.problem.code == code);
+                let exact = alike.clone().find(|found| Some(found.problem.span) == span);
+                let found = exact.or_else(|| alike.next())?;
+                let Span { buffer, at, .. } = found.problem.span;
+                Some(tree.at(buffer, at).unwrap_or(found.node))
+            }
+        }
+    }
+}
+
+/// The nodes below `scopes` in wire order, without the content of records fields.
+fn fields<'t>(tree: &'t Tree, scopes: &'t [NodeId]) -> impl Iterator<Item = NodeId> + 't {
+    scopes.iter().flat_map(move |&scope| {
+        let end = tree.after(scope);
+        let next = move |&id: &NodeId| match tree.node(id)?.role {
+            Role::Records => tree.after(id),
+            _ => tree.children(id).next().or_else(|| tree.after(id)),
+        };
+        std::iter::successors(tree.children(scope).next(), next)
+            .take_while(move |&id| Some(id) != end)
+    })
+}
+
+/// The struct that a field belongs to. An element of an array stands for itself.
+fn owner(tree: &Tree, field: NodeId) -> Option<NodeId> {
+    if tree.node(field)?.index.is_some() {
+        return Some(field);
+    }
+    tree.ancestors(field).find(|&id| {
+        let shape = tree.node(id).map(|node| node.shape);
+        !matches!(
+            shape,
+            Some(Shape::TaggedFields { .. } | Shape::TaggedField { .. })
+        )
+    })
+}
+
+/// The first of `scopes`, or in place of the whole message the field that identifies it.
+fn nearest(tree: &Tree, scopes: &[NodeId]) -> Option<NodeId> {
+    let scope = *scopes.first()?;
+    if !tree.path(scope).is_empty() {
+        return Some(scope);
+    }
+    let identity = Target::Named(&["request_api_key", "correlation_id"]);
+    (identity.find(tree, &[NodeId::ROOT]))
+        .or_else(|| tree.nodes().rfind(|&id| tree.value(id).is_some()))
+        .or(Some(scope))
+}
+
+fn int(value: Value<'_>) -> Option<i64> {
+    match value {
+        Value::Int8(int) => Some(int.into()),
+        Value::Int16(int) => Some(int.into()),
+        Value::Int32(int) => Some(int.into()),
+        Value::Int64(int) => Some(int),
+        _ => None,
+    }
+}

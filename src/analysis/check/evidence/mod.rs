@@ -1,0 +1,154 @@
+//! Evidence: the field or TCP segment that proves a finding, and what it shows.
+//!
+//! A pointer only describes its place. Nothing is decoded until somebody asks where it is.
+
+mod field;
+mod segment;
+
+pub(crate) use field::FieldRef;
+pub(crate) use segment::SegmentRef;
+pub(super) use segment::Sign;
+
+use crate::parallel::map_in_order;
+use crate::protocol::schema::{Catalogue, Direction};
+use crate::source::session::{Exchange, Index, Session};
+
+/// One piece of evidence. Strings from the wire are not escaped.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Evidence {
+    /// The exchange number, from 1. A field is in this exchange, or else in `batch`.
+    pub(crate) n: Option<u32>,
+    /// The connection number, from 1.
+    pub(crate) connection: Option<u32>,
+    /// The batch number in a log segment, from 1.
+    pub(crate) batch: Option<u64>,
+    /// Nanoseconds since 1970.
+    pub(crate) time: Option<i64>,
+    /// A few words on what it shows, such as `committed 120, log end 640`.
+    pub(crate) detail: String,
+    pub(crate) pointer: Pointer,
+}
+
+/// Describes where a piece of evidence is.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Pointer {
+    Field(FieldRef),
+    Segment(SegmentRef),
+}
+
+/// Where a pointer leads.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Place {
+    /// `path` is written like that of a problem: `Topics[0].Partitions[2].ErrorCode`.
+    Field { side: Direction, path: String },
+    /// `packet` counts from 1, over all inputs.
+    Segment { packet: u64 },
+}
+
+impl Evidence {
+    /// A field of an exchange. If its message was not captured, the other one stands for it.
+    pub(super) fn field(exchange: &Exchange, field: FieldRef, detail: String) -> Evidence {
+        let field = match exchange.message(field.side()) {
+            Some(_) => field,
+            None => FieldRef::identity(exchange),
+        };
+        Evidence {
+            n: Some(exchange.n),
+            connection: Some(exchange.connection),
+            batch: None,
+            time: Some(exchange.time()),
+            detail,
+            pointer: Pointer::Field(field),
+        }
+    }
+
+    /// A segment of a connection, at `time` if that is known.
+    pub(super) fn segment(segment: SegmentRef, time: Option<i64>, detail: String) -> Evidence {
+        Evidence {
+            n: None,
+            connection: segment.connection(),
+            batch: None,
+            time,
+            detail,
+            pointer: Pointer::Segment(segment),
+        }
+    }
+
+    /// The segment with which one message of an exchange arrived, if its time is the evidence.
+    pub(super) fn arrival(exchange: &Exchange, side: Direction, detail: String) -> Evidence {
+        let field = Evidence::field(exchange, FieldRef::identity(exchange), detail);
+        match SegmentRef::of_message(exchange, side) {
+            Some(segment) => field.shown_by(segment),
+            None => field,
+        }
+    }
+
+    /// The same evidence about an exchange, but with a segment as its place.
+    pub(super) fn shown_by(self, segment: SegmentRef) -> Evidence {
+        let pointer = Pointer::Segment(segment);
+        Evidence { pointer, ..self }
+    }
+
+    /// Decodes the message or reads the packets again. For several pieces, [`places`] is faster.
+    /// Evidence in a log segment has no place in a capture.
+    pub(crate) fn place(&self, session: &Session, index: &Index) -> Option<Place> {
+        match &self.pointer {
+            Pointer::Segment(segment) => {
+                let packet = segment.packet(session, index)?;
+                Some(Place::Segment { packet })
+            }
+            Pointer::Field(field) => {
+                let exchange = index.exchange(self.n? as usize)?;
+                let side = field.side();
+                let message = session.decode_message(Catalogue::current(), &exchange, side)?;
+                field.place(&message.tree)
+            }
+        }
+    }
+
+    pub(super) fn renumber(&mut self, exchange: Renumbering<'_>, connection: Renumbering<'_>) {
+        self.n = self.n.and_then(exchange);
+        self.connection = self.connection.and_then(connection);
+        if let Pointer::Segment(segment) = &mut self.pointer {
+            segment.renumber(exchange, connection);
+        }
+    }
+}
+
+/// Gives the number that an exchange or connection has in another copy of the capture.
+pub(crate) type Renumbering<'a> = &'a dyn Fn(u32) -> Option<u32>;
+
+/// The place of each piece. Messages are decoded on all cores, and packets are read at most once.
+pub(crate) fn places(
+    session: &Session,
+    index: &Index,
+    evidence: &[&Evidence],
+) -> Vec<Option<Place>> {
+    let segments = evidence.iter().filter_map(|piece| match &piece.pointer {
+        Pointer::Segment(segment) => Some(segment),
+        Pointer::Field(_) => None,
+    });
+    let mut packets = segment::packets(session, index, segments).into_iter();
+    let size = |piece: &&Evidence| match &piece.pointer {
+        Pointer::Field(field) => (piece.n.and_then(|n| index.exchange(n as usize)))
+            .and_then(|exchange| Some(exchange.message(field.side())?.captured as usize))
+            .unwrap_or(1),
+        Pointer::Segment(_) => 1,
+    };
+    let decode = |piece: &&Evidence| match piece.pointer {
+        Pointer::Field(_) => piece.place(session, index),
+        Pointer::Segment(_) => None,
+    };
+    let mut places = Vec::with_capacity(evidence.len());
+    // Collecting cannot fail.
+    let _ = map_in_order(evidence.iter().copied(), size, decode, |piece, place| {
+        places.push(match piece.pointer {
+            Pointer::Field(_) => place,
+            Pointer::Segment(_) => {
+                (packets.next().flatten()).map(|packet| Place::Segment { packet })
+            }
+        });
+        Ok(())
+    });
+    places
+}
