@@ -28,6 +28,7 @@ mod removed_versions;
 mod report;
 mod routine;
 mod segment;
+pub(crate) mod timeline;
 mod tolerated;
 
 pub use client::{Client, ClientUsage, RemovedVersions};
@@ -47,7 +48,7 @@ pub use crate::protocol::event::Severity;
 
 use std::{panic::resume_unwind, thread};
 
-use crate::analysis::stats::{ExchangeFilter, endings::Endings};
+use crate::analysis::stats::{ExchangeFilter, endings::Endings, history::History};
 use crate::source::session::{Index, Session};
 
 /// Options for [`check`].
@@ -81,11 +82,21 @@ pub(crate) fn check_with_incidents(
     keep: ExchangeFilter<'_>,
     options: Options,
 ) -> Vec<Entry> {
-    let endings = Endings::of(session, index);
+    check_with_history(session, index, &Endings::of(session, index), keep, options).0
+}
+
+/// Like [`check_with_incidents`], but also returns the history that the detectors have built.
+pub(crate) fn check_with_history<'a>(
+    session: &'a Session,
+    index: &'a Index,
+    endings: &'a Endings<'a>,
+    keep: ExchangeFilter<'_>,
+    options: Options,
+) -> (Vec<Entry>, History<'a>) {
     let mut findings = collector::Findings::with_symptoms(options.extent);
     // These two decode most of the capture, and neither needs the other's result.
-    let detected = thread::scope(|scope| {
-        let detection = scope.spawn(|| incidents::detect(session, index, &endings));
+    let (detected, history) = thread::scope(|scope| {
+        let detection = scope.spawn(|| incidents::detect(session, index, endings));
         messages::check(session, index, keep, &mut findings);
         detection
             .join()
@@ -93,11 +104,11 @@ pub(crate) fn check_with_incidents(
     });
     let incidents = incidents::rank(detected, index, keep);
     findings.set_incidents(incidents::Causes::of(&incidents));
-    findings.set_routine(routine::by_exchange(index, &endings));
-    collect(session, index, &endings, keep, options.slow, &mut findings);
+    findings.set_routine(routine::by_exchange(index, endings));
+    collect(session, index, endings, keep, options.slow, &mut findings);
     let mut entries = report::merge(incidents, findings.finish_with_causes());
     capture_loss::merge(&mut entries, options.extent);
-    entries
+    (entries, history)
 }
 
 /// Runs the checks whose findings can be symptoms of a malformed message or an incident.

@@ -33,7 +33,7 @@ use super::{
     evidence::{Evidence, FieldRef, SegmentRef, Sign},
     findings::Occurrence,
 };
-use crate::analysis::stats::{ExchangeFilter, endings::Endings};
+use crate::analysis::stats::{ExchangeFilter, endings::Endings, history::History};
 use crate::source::session::{Index, Session};
 use traffic::Traffic;
 
@@ -41,7 +41,11 @@ type Detector = fn(&Traffic<'_>) -> Vec<Incident>;
 
 /// Runs all detectors, each family on its own thread. They see the whole capture, because a filter
 /// could hide the retry that succeeded.
-pub(super) fn detect(session: &Session, index: &Index, endings: &Endings<'_>) -> Vec<Incident> {
+pub(super) fn detect<'a>(
+    session: &'a Session,
+    index: &'a Index,
+    endings: &'a Endings<'a>,
+) -> (Vec<Incident>, History<'a>) {
     let traffic = Traffic::new(session, index, endings);
     let families = [
         network::DETECTORS,
@@ -66,7 +70,7 @@ pub(super) fn detect(session: &Session, index: &Index, endings: &Endings<'_>) ->
     for incident in &mut incidents {
         incident.mark_inferred_names(&traffic);
     }
-    incidents
+    (incidents, traffic.history)
 }
 
 /// Whether the capture may have missed something that an incident assumes did not happen.

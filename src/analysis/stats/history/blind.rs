@@ -133,7 +133,7 @@ impl Blind {
     }
 
     /// The parts of its period in which the capture was blind. They may overlap.
-    fn hidden(&self, absence: &Absence) -> impl Iterator<Item = Period> {
+    pub(crate) fn hidden(&self, absence: &Absence) -> impl Iterator<Item = Period> {
         let period = self.period(absence);
         let client = absence.client.map(canonical);
         let server = absence.server.map(|server| Endpoint {

@@ -10,7 +10,7 @@ mod ownership;
 use std::sync::OnceLock;
 
 pub(crate) use blind::*;
-pub(crate) use changes::{Change, Changes, Subject};
+pub(crate) use changes::{Change, ChangeKind, Changes, Subject};
 pub(crate) use declarations::*;
 pub(crate) use duties::{Duties, Duty, DutyState};
 pub(crate) use ownership::Ownership;

@@ -2,8 +2,7 @@
 
 use std::collections::HashSet;
 
-use crate::analysis::check::{Entry, Extent, Options, check_with_incidents};
-use crate::analysis::stats::activity;
+use crate::analysis::check::{Entry, Extent, Options};
 use crate::output::render::html::{self, Overview};
 use crate::source::session::{Exchange, Index, Session};
 
@@ -92,9 +91,5 @@ pub(super) fn overview(
     }
     let keep = |exchange: &Exchange| is_selected.get(exchange.n as usize) == Some(&true);
     let exchanges = numbers.iter().filter_map(|&n| index.exchange(n));
-    Overview {
-        entries: entries
-            .unwrap_or_else(|| check_with_incidents(session, index, &keep, CHECK_OPTIONS)),
-        activity: activity(session, index, exchanges, Overview::MAX_INTERVALS),
-    }
+    Overview::of(session, index, exchanges, &keep, entries, CHECK_OPTIONS)
 }

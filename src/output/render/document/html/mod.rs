@@ -16,6 +16,7 @@ mod message;
 mod overview;
 pub mod page;
 mod problems;
+mod timeline;
 mod tree;
 mod wire;
 

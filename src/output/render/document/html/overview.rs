@@ -3,13 +3,14 @@
 use std::fmt::{self, Write};
 
 use super::severity_class;
-use crate::analysis::check::{Entry, Root, Severity};
+use crate::analysis::check::{Entry, Options, Root, Severity, check_with_incidents};
 use crate::analysis::model::{DetailLabel, escape_str, escape_unquoted};
-use crate::analysis::stats::{Activity, Interval, Measure};
+use crate::analysis::stats::{Activity, ExchangeFilter, Interval, Measure, activity};
 use crate::output::render::{
     report::{entries_summary, entry_details},
     text::{Markup, latency_text, time_of_day},
 };
+use crate::source::session::{Exchange, Index, Session};
 
 /// The size of one chart in SVG units, which are stretched to the page's width.
 const CHART_HEIGHT: f64 = 60.0;
@@ -29,6 +30,21 @@ impl Overview {
     pub(crate) const LINKED_EVIDENCE: usize = 5;
     /// The most intervals that a chart can show.
     pub(crate) const MAX_INTERVALS: usize = 100;
+
+    /// The overview of `exchanges`, which `keep` selects. They are checked unless `entries` are given.
+    pub(crate) fn of(
+        session: &Session,
+        index: &Index,
+        exchanges: impl Iterator<Item = Exchange> + Clone,
+        keep: ExchangeFilter<'_>,
+        entries: Option<Vec<Entry>>,
+        options: Options,
+    ) -> Overview {
+        Overview {
+            entries: entries.unwrap_or_else(|| check_with_incidents(session, index, keep, options)),
+            activity: activity(session, index, exchanges, Overview::MAX_INTERVALS),
+        }
+    }
 
     /// The exchanges that the findings link to, most important first.
     pub(crate) fn evidence(&self) -> impl Iterator<Item = u32> {

@@ -1,0 +1,1 @@
+//! Places the findings on the timeline of their capture.

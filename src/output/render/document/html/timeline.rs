@@ -1,0 +1,1 @@
+//! Draws the lanes of the timeline, and the time axis of all charts.
