@@ -326,6 +326,7 @@ impl App {
                 let lines = note_lines(tree, width).take(usize::from(height));
                 u16::try_from(lines.count()).unwrap_or(height)
             }),
+            has_long_status: status_bar::is_long(self),
             grid_width: self.panes.grid_width(),
             grid_rows: self.panes.grid_rows(self.is_paired()),
             is_paired: self.is_paired(),

@@ -59,6 +59,9 @@ impl App {
             }
             None => {}
         }
+        if self.screen().covers_panes() {
+            self.layout.follow_focus();
+        }
         match self.screen() {
             Screen::Pager => self.on_pager_mouse(event),
             Screen::Table => self.on_table_mouse(event),
@@ -182,8 +185,12 @@ impl App {
         } else if let Some(rows) = vertical_scroll(event) {
             return self.move_cursor(pane, rows);
         } else if event.kind == MouseEventKind::Down(MouseButton::Left) {
-            self.layout.focus = pane;
+            self.layout.focus_in_place(pane);
             let is_double = self.mouse.click(at);
+            if is_double && pane == Pane::Exchanges {
+                // This opens the row, like a key.
+                self.layout.follow_focus();
+            }
             match pane {
                 Pane::Exchanges if self.detour.is_some() => {
                     let ui = DrawContext::new(self.theme, &self.keymap, &self.layout);

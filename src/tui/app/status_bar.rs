@@ -14,18 +14,54 @@ use crate::tui::{
     keys::Action,
     message::OpenMessage,
     source::records::RecordRow,
-    widgets::{draw_wrapped, text_at},
+    widgets::{draw_wrapped, text_at, truncate_start},
 };
 
 /// Maximum number of raw bytes shown for the selected field.
 const MAX_RAW_BYTES: usize = 8;
+
+/// A path is not shortened to fewer cells than this.
+const MIN_PATH_WIDTH: usize = 24;
+
+/// The gaps after a path and its range, and the mark of a line that is cut.
+const AROUND_PATH_WIDTH: usize = 13;
 
 /// From this width, the hint line also has the number of exchanges of a fully indexed input.
 const MIN_COUNT_WIDTH: u16 = 100;
 
 /// Draws notices and progress, then any problem at the cursor, then the selected field's details.
 pub(super) fn draw(app: &App, area: Rect, buffer: &mut Buffer) {
-    let mut parts: Vec<(String, Style)> = Vec::new();
+    if let Some(first) = app.pending_key {
+        let continuations = app.keymap.continuations(first).join(", ");
+        let text = format!("{first} ... {continuations}");
+        draw_wrapped(buffer, area, &[(&text, app.theme.dim())], "");
+        return;
+    }
+    // Details never share a line with a message, and give way to it.
+    let n_lines = draw_parts(buffer, area, &messages(app), "");
+    let rest = Rect {
+        y: area.y + n_lines,
+        height: area.height - n_lines,
+        ..area
+    };
+    let has_more = !app.screen().covers_panes();
+    let more = has_more.then(|| format!(" {} more", app.keymap.name_of(Action::Whole)));
+    draw_parts(buffer, rest, &details(app, rest), &more.unwrap_or_default());
+}
+
+/// Whether there is more to show than the selected field and a notice, which the next key removes.
+pub(super) fn is_long(app: &App) -> bool {
+    let (screen, pane) = (app.screen(), app.layout.enlarged());
+    screen.covers_panes()
+        || (screen, pane) == (Screen::Linked, Pane::Exchanges)
+        || pane == Pane::Grid
+        || app.panes.message().is_some_and(OpenMessage::has_trouble)
+        || messages(app).len() > usize::from(app.notice.is_some())
+}
+
+/// Notices, progress and warnings.
+fn messages(app: &App) -> Vec<(String, Style)> {
+    let mut parts = Vec::new();
     if let Some(n_searched) = app.search.progress() {
         let unit = match app.pastes.is_shown() {
             true => "messages",
@@ -65,12 +101,6 @@ pub(super) fn draw(app: &App, area: Rect, buffer: &mut Buffer) {
         let text = format!("{key} on another message compares it with {}", marked.label);
         parts.push((text, app.theme.mark()));
     }
-    if let Some(first) = app.pending_key {
-        let continuations = app.keymap.continuations(first).join(", ");
-        let text = format!("{first} ... {continuations}");
-        draw_wrapped(buffer, area, &[(&text, app.theme.dim())], "");
-        return;
-    }
     let note = app
         .list
         .selected_exchange()
@@ -81,7 +111,7 @@ pub(super) fn draw(app: &App, area: Rect, buffer: &mut Buffer) {
             app.theme.mark(),
         ));
     }
-    let is_in_list = app.layout.focus == Pane::Exchanges && app.screen() == Screen::Exchanges;
+    let is_in_list = app.layout.enlarged() == Pane::Exchanges && app.screen() == Screen::Exchanges;
     let stalled = (app.list.selected_row()).filter(|row| is_in_list && row.is_stalled);
     if let Some(nanos) = stalled.and_then(|row| row.latency_to_last) {
         let text = format!(
@@ -90,7 +120,12 @@ pub(super) fn draw(app: &App, area: Rect, buffer: &mut Buffer) {
         );
         parts.push((text, app.theme.warning()));
     }
-    let messages = std::mem::take(&mut parts);
+    parts
+}
+
+/// The details of the selection, for `area`.
+fn details(app: &App, area: Rect) -> Vec<(String, Style)> {
+    let mut parts = Vec::new();
     match (app.screen(), app.panes.message()) {
         // The pager covers the message, so show its selected line instead if that is truncated.
         (Screen::Pager, _) => {
@@ -118,19 +153,10 @@ pub(super) fn draw(app: &App, area: Rect, buffer: &mut Buffer) {
                     .map(|text| (text, Style::new())),
             );
         }
-        (_, Some(message)) => field(app, message, &mut parts),
+        (_, Some(message)) => field(app, message, area, &mut parts),
         (_, None) => {}
     }
-    // Details never share a line with a message, and give way to it.
-    let n_lines = draw_parts(buffer, area, &messages, "");
-    let rest = Rect {
-        y: area.y + n_lines,
-        height: area.height - n_lines,
-        ..area
-    };
-    let has_more = !app.screen().covers_panes();
-    let more = has_more.then(|| format!(" {} more", app.keymap.name_of(Action::Whole)));
-    draw_parts(buffer, rest, &parts, &more.unwrap_or_default());
+    parts
 }
 
 fn draw_parts(buffer: &mut Buffer, area: Rect, parts: &[(String, Style)], more: &str) -> u16 {
@@ -145,7 +171,7 @@ pub(super) fn overflows_into_hints(app: &App, area: Rect) -> bool {
     area.height == 1 && notice.is_some_and(|notice| notice.text().width() > usize::from(area.width))
 }
 
-fn field(app: &App, message: &OpenMessage, parts: &mut Vec<(String, Style)>) {
+fn field(app: &App, message: &OpenMessage, area: Rect, parts: &mut Vec<(String, Style)>) {
     let id = message.selected();
     let Some(columns) = node_text(&message.tree, id, message.wording(), Truncation::Short) else {
         return;
@@ -164,13 +190,16 @@ fn field(app: &App, message: &OpenMessage, parts: &mut Vec<(String, Style)>) {
         problem(app, message, &found.problem, parts);
     }
     let path = message.tree.path(id);
-    parts.push((
-        if path.is_empty() { columns.name } else { path },
-        Style::new(),
-    ));
+    let path = if path.is_empty() { columns.name } else { path };
+    // A long path must not push the type off a single line.
+    let reserved = columns.range.len() + columns.ty.width() + AROUND_PATH_WIDTH;
+    let room = (area.area() as usize).saturating_sub(reserved);
+    let path = truncate_start(&path, room.max(MIN_PATH_WIDTH));
+    parts.push((path.into_owned(), Style::new()));
     if found.is_none() {
         parts.push((columns.range, app.theme.dim()));
     }
+    parts.push((columns.ty.into_owned(), app.theme.dim()));
     if message.tree.value(id).is_some() && !message.tree.overlaps_gap(span) {
         let bytes = message.tree.bytes(span);
         let text = match message.tree.is_hidden(id) {
@@ -192,7 +221,10 @@ fn field(app: &App, message: &OpenMessage, parts: &mut Vec<(String, Style)>) {
             "the file"
         };
         let location = provenance::byte(origin, message.byte, file);
-        parts.push((location, app.theme.dim()));
+        let used: usize = parts.iter().map(|(text, _)| text.width() + 2).sum();
+        if area.height > 1 || used + location.width() <= usize::from(area.width) {
+            parts.push((location, app.theme.dim()));
+        }
     }
 }
 

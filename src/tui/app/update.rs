@@ -60,9 +60,13 @@ impl App {
     pub(super) fn handle(&mut self, msg: Msg) -> Effect {
         match msg {
             Msg::Key(event) if event.kind == KeyEventKind::Release => {}
-            Msg::Key(event) => return self.on_key(event),
+            Msg::Key(event) => {
+                self.layout.follow_focus();
+                return self.on_key(event);
+            }
             Msg::Mouse(event) => return self.on_mouse(event),
             Msg::Paste(text) => {
+                self.layout.follow_focus();
                 self.notice = None;
                 match &mut self.prompt {
                     Some(prompt) => prompt.insert(&text),

@@ -22,6 +22,8 @@ pub(crate) struct Areas {
     /// The grid below `other`.
     pub other_grid: Rect,
     pub inspector: Rect,
+    /// The part of `grid` that its bytes leave free, for the selected field.
+    pub field: Rect,
     pub notes: Rect,
     pub status: Rect,
     pub hints: Rect,
@@ -70,11 +72,8 @@ const MIN_LIST_HEIGHT: u16 = LIST_HEADER_ROWS as u16 + MIN_CONTENT_ROWS;
 const MIN_TREE_HEIGHT: u16 = TREE_HEADER_ROWS as u16 + MIN_CONTENT_ROWS;
 const MIN_GRID_HEIGHT: u16 = GRID_HEADER_ROWS as u16 + MIN_CONTENT_ROWS;
 
-/// Preferred height of the list on a small screen.
-const SMALL_SCREEN_LIST_HEIGHT: u16 = 10;
-
-/// Rows reserved for a stacked tree and grid before the list may exceed a third of the screen.
-const STACKED_MESSAGE_HEIGHT: u16 = 29;
+/// From this height, the status area always has two lines.
+const TALL_SCREEN_HEIGHT: u16 = 28;
 
 /// Minimum height in which both tree and grid are shown below a large list.
 const MIN_HEIGHT_BELOW_LARGE_LIST: u16 = 14;
@@ -91,6 +90,9 @@ const INSPECTOR_HEIGHT: u16 = 17;
 /// From this width, a pane stays usable while the inspector covers part of it.
 const INSPECTOR_OVERLAP_WIDTH: u16 = INSPECTOR_WIDTH + 20;
 
+/// Minimum width in which the selected field is shown beside the grid.
+const MIN_FIELD_WIDTH: u16 = 32;
+
 /// Minimum width of a pane, however the dividers are moved.
 const MIN_PANE_WIDTH: u16 = 30;
 
@@ -100,8 +102,12 @@ pub(super) fn compute(layout: &ScreenLayout, content: LayoutContent) -> Areas {
     // A screen this small shows only the focused pane.
     let tiny = area.height < 12 || area.width < 40;
     let bars = if area.height < 6 { 0 } else { 1 };
-    // A problem or error advice needs two status lines; a small screen can spare only one.
-    let status = if area.height < 20 { bars } else { 2 };
+    let is_long = content.has_long_status || area.height >= TALL_SCREEN_HEIGHT;
+    let status = if is_long && area.height >= 20 {
+        2
+    } else {
+        bars
+    };
     let notes = match layout.zoomed || tiny {
         true => 0,
         false => content.note_rows.min(area.height / 4 + 1),
@@ -136,7 +142,7 @@ pub(super) fn compute(layout: &ScreenLayout, content: LayoutContent) -> Areas {
     let min = min_message_height(content, main.width);
     let has_all = main.height >= MIN_LIST_HEIGHT + min;
     // If only two panes fit, keep the tree: it explains both the exchange and the byte.
-    let (has_list, has_grid) = match layout.focus {
+    let (has_list, has_grid) = match layout.enlarged() {
         _ if has_all => (true, true),
         Pane::Exchanges => (true, false),
         Pane::Tree | Pane::Grid => (false, true),
@@ -150,11 +156,11 @@ pub(super) fn compute(layout: &ScreenLayout, content: LayoutContent) -> Areas {
     let [exchanges, message] =
         Layout::vertical([Constraint::Length(rows), Constraint::Fill(1)]).areas(main);
     areas.exchanges = exchanges;
-    if content.list_share == ListShare::Large && message.height < MIN_HEIGHT_BELOW_LARGE_LIST {
-        match layout.focus {
-            Pane::Tree => areas.tree = message,
-            Pane::Exchanges | Pane::Grid => areas.grid = message,
-        }
+    if content.list_share == ListShare::Large
+        && layout.enlarged() == Pane::Exchanges
+        && message.height < MIN_HEIGHT_BELOW_LARGE_LIST
+    {
+        areas.grid = message;
         place_inspector(layout, content, &mut areas, main);
         return areas;
     }
@@ -164,7 +170,37 @@ pub(super) fn compute(layout: &ScreenLayout, content: LayoutContent) -> Areas {
     };
     divide_sides(layout, content, trees, &mut areas);
     place_inspector(layout, content, &mut areas, main);
+    areas.field = beside_bytes(content, areas.grid);
     areas
+}
+
+/// The automatic heights of the list and the grid; the tree gets the rest. They do not depend on
+/// the message, so the list keeps its height as its cursor moves.
+fn shares(layout: &ScreenLayout, list_share: ListShare) -> (u16, u16) {
+    let (list, grid) = match (layout.enlarged(), list_share) {
+        (Pane::Exchanges, ListShare::Large) => (52, 20),
+        (Pane::Exchanges, _) => (41, 20),
+        (Pane::Tree, _) => (14, 20),
+        (Pane::Grid, _) => (14, 46),
+    };
+    let rows = |percent: u32| {
+        let rows = u32::from(layout.screen().height) * percent / 100;
+        u16::try_from(rows).unwrap_or(u16::MAX)
+    };
+    (rows(list), rows(grid))
+}
+
+/// The part of `grid` below its title and right of its bytes, if that is wide enough to use.
+fn beside_bytes(content: LayoutContent, grid: Rect) -> Rect {
+    match grid.width.checked_sub(content.grid_width + 1) {
+        Some(width @ MIN_FIELD_WIDTH..) => Rect {
+            x: grid.right() - width,
+            y: grid.y + 1,
+            width,
+            height: grid.height.saturating_sub(1),
+        },
+        _ => Rect::default(),
+    }
 }
 
 /// Whether the grid is beside the tree at this width. In a pair, each grid is below its tree.
@@ -190,8 +226,7 @@ fn exchanges_rows(layout: &ScreenLayout, content: LayoutContent, main: Rect, res
     };
     let rows = match layout.splits.exchanges {
         Some(rows) => rows.max(MIN_LIST_HEIGHT),
-        None if content.list_share == ListShare::Large => (main.height * 3 / 5).min(needed),
-        None => list_rows(main, is_grid_beside_tree(content, main.width)).min(needed),
+        None => (shares(layout, content.list_share).0.max(MIN_LIST_HEIGHT)).min(needed),
     };
     rows.min(main.height.saturating_sub(reserved))
 }
@@ -217,7 +252,8 @@ fn divide_message(
             .grid_rows
             .and_then(|rows| rows.checked_add(GRID_HEADER_ROWS));
         let needed = needed.and_then(|rows| u16::try_from(rows).ok());
-        let mut default = grid_rows(message.height).min(needed.unwrap_or(u16::MAX));
+        let (_, share) = shares(layout, content.list_share);
+        let mut default = share.min(needed.unwrap_or(u16::MAX));
         // Make the grid as tall as the inspector beside it.
         if layout.show_inspector && !content.is_paired && inspector_fits_beside(content, message) {
             let max = message
@@ -267,26 +303,6 @@ fn divide_sides(layout: &ScreenLayout, content: LayoutContent, trees: Rect, area
         };
         (areas.grid, areas.other_grid) = (below(areas.tree), below(areas.other));
     }
-}
-
-/// The maximum automatic height of the list: about a third of `main`. A small screen gives it
-/// more because of its two header rows, and so does a large one where the message has space to
-/// spare. It does not depend on the message, so the list keeps its height as the cursor moves.
-fn list_rows(main: Rect, is_grid_beside: bool) -> u16 {
-    let height = main.height;
-    let on_small = (height * 2 / 5).min(SMALL_SCREEN_LIST_HEIGHT);
-    let min = (height * 3 / 10).clamp(MIN_LIST_HEIGHT, 18).max(on_small);
-    let reserved = match is_grid_beside {
-        true => 0,
-        false => STACKED_MESSAGE_HEIGHT,
-    };
-    let on_large = (height * 9 / 20).min(height.saturating_sub(reserved));
-    min.max(on_large)
-}
-
-/// The default height of the grid when it shares `height` rows with the tree above it.
-fn grid_rows(height: u16) -> u16 {
-    (height * 2 / 5).max((height / 2).min(5))
 }
 
 /// Clamps `wanted` to `min..=max`. Unlike `clamp`, `max` wins if the bounds cross.
@@ -405,6 +421,7 @@ mod tests {
             list_len: 1_000,
             list_share: ListShare::Normal,
             note_rows: 0,
+            has_long_status: false,
             grid_width: 76,
             grid_rows: None,
             is_paired: layout.allows_pair(),
@@ -431,25 +448,5 @@ mod tests {
             rows += area.width as usize * area.height as usize;
         }
         assert!(rows <= screen.area() as usize, "{screen}");
-    }
-
-    #[test]
-    fn default_heights_grow_with_the_screen() {
-        // An 80x24 screen leaves 19 rows for the panes.
-        let narrow = |height| list_rows(Rect::new(0, 0, 80, height), false);
-        let wide = |height| list_rows(Rect::new(0, 0, 200, height), true);
-        let (list, all) = (narrow(19), 19);
-        let grid = grid_rows(all - list);
-        let tree = all - list - grid;
-        assert_eq!((list, tree, grid), (7, 7, 5));
-        // The list gets nearly half of a large screen sooner when tree and grid are side by side.
-        assert_eq!((narrow(35), grid_rows(25)), (10, 10));
-        assert_eq!((narrow(45), wide(35), wide(45)), (16, 15, 20));
-        assert_eq!((narrow(77), wide(77)), (34, 34));
-        for height in 10..200 {
-            assert!(narrow(height) <= narrow(height + 1), "{height}");
-            assert!(wide(height) <= wide(height + 1), "{height}");
-            assert!(narrow(height) <= wide(height), "{height}");
-        }
     }
 }

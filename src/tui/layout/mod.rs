@@ -19,7 +19,7 @@ pub(super) const GRID_HEADER_ROWS: usize = 2;
 pub(super) const MIN_PAIR_WIDTH: u16 = 160;
 
 /// The width in which a tree has all its columns, even that of a Fetch response with records.
-const FULL_TREE_WIDTH: u16 = 160;
+pub(super) const FULL_TREE_WIDTH: u16 = 160;
 
 /// Cells by which one key press moves a divider.
 const DIVIDER_STEP: i32 = 2;
@@ -43,6 +43,8 @@ pub(super) struct ScreenLayout {
     /// Width and height of the terminal.
     pub size: (u16, u16),
     pub focus: Pane,
+    /// The pane that stays large after a click, so that nothing moves under the pointer.
+    held: Option<Pane>,
     /// Whether the focused pane fills the screen.
     pub zoomed: bool,
     pub show_inspector: bool,
@@ -59,6 +61,8 @@ pub(super) struct LayoutContent {
     pub list_share: ListShare,
     /// Number of lines in the notes of the open message.
     pub note_rows: u16,
+    /// Whether the status area has more to show than the selected field.
+    pub has_long_status: bool,
     /// Width of a full grid for the open message.
     pub grid_width: u16,
     /// Number of rows that the longest grid needs, if known.
@@ -74,9 +78,9 @@ pub(super) struct LayoutContent {
 pub(super) enum ListShare {
     /// One row, which cannot have the focus.
     Heading,
-    /// About a third.
+    /// Nearly half while it has the focus.
     Normal,
-    /// More than half. On a short screen the grid is shown without the tree.
+    /// More than half while it has the focus; a short screen then has the grid without the tree.
     Large,
     /// The whole screen, when no message is open.
     All,
@@ -132,6 +136,20 @@ impl ScreenLayout {
 
     pub(super) fn areas(&self, content: LayoutContent) -> Areas {
         areas::compute(self, content)
+    }
+
+    /// The pane that gets the most room.
+    pub(super) fn enlarged(&self) -> Pane {
+        self.held.unwrap_or(self.focus)
+    }
+
+    /// Moves the focus to a clicked pane, which grows only after [`Self::follow_focus`].
+    pub(super) fn focus_in_place(&mut self, pane: Pane) {
+        (self.held, self.focus) = (Some(self.enlarged()), pane);
+    }
+
+    pub(super) fn follow_focus(&mut self) {
+        self.held = None;
     }
 
     /// Whether side-by-side display is both enabled and possible.

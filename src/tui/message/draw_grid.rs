@@ -278,7 +278,9 @@ impl Grid<'_> {
         } = *self;
         let selected = message.span();
         let in_buffer = message.buffer();
-        let is_selected = selected.contains(in_buffer, at);
+        // A whole message is selected on opening, and would fill the grid.
+        let is_chosen = ui.focus != Pane::Exchanges || !message.is_whole(message.selected());
+        let is_selected = is_chosen && selected.contains(in_buffer, at);
         let mut style = byte_style(ui.theme, owner);
         if message.highlights.has_byte(in_buffer, at) {
             style = style.patch(ui.theme.matching_row());

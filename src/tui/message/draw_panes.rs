@@ -3,16 +3,13 @@
 use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::{
-    draw_grid, draw_inspector,
+    draw_field, draw_grid, draw_inspector,
     draw_tree::{self, TreePane},
     open_message::OpenMessage,
     panes::MessagePanes,
+    tree_window::TreeWindow,
 };
-use crate::tui::{
-    Pane, Side,
-    layout::{Areas, TREE_HEADER_ROWS},
-    widgets::DrawContext,
-};
+use crate::tui::{Pane, Side, layout::Areas, widgets::DrawContext};
 
 /// Cells by which one key press scrolls the tree horizontally.
 const HSCROLL_STEP: usize = 8;
@@ -66,16 +63,17 @@ impl MessagePanes {
 
     /// Scrolls every pane so that its cursor is visible.
     pub(crate) fn scroll_to_cursor(&mut self, areas: &Areas) {
+        let options = &self.tree_options;
         let scroll = |message: Option<&mut OpenMessage>, tree: Rect, grid| {
             if let Some(message) = message {
                 draw_grid::scroll_to_cursor(message, grid);
-                message.scroll_tree(usize::from(tree.height).saturating_sub(TREE_HEADER_ROWS));
-                // A grid on its own is centred once, too.
-                message.is_centring &= grid.is_empty();
+                message.scroll = TreeWindow::new(options, message, tree).scroll_to_cursor();
+                message.is_centring &= tree.is_empty() && grid.is_empty();
             }
         };
         scroll(self.active.as_mut(), areas.tree, areas.grid);
-        scroll(self.other_mut(), areas.other, areas.other_grid);
+        let other = self.other.as_mut().and_then(|(_, it)| it.as_mut());
+        scroll(other, areas.other, areas.other_grid);
     }
 
     /// Draws the trees and the grids. `side` is the side selected in the list.
@@ -120,6 +118,9 @@ impl MessagePanes {
             buffer,
         );
         draw_grid::draw(ui, self.message(), self.edit_cursor, areas.grid, buffer);
+        if let Some(message) = self.message() {
+            draw_field::draw(ui, message, areas.field, buffer);
+        }
     }
 
     pub(crate) fn draw_inspector(&self, ui: DrawContext<'_>, area: Rect, buffer: &mut Buffer) {

@@ -1,11 +1,10 @@
 //! Draws the object tree.
 
-use ratatui::{buffer::Buffer, layout::Rect};
+use ratatui::{buffer::Buffer, layout::Rect, style::Modifier};
 
 use super::{
-    open_message::OpenMessage,
-    scroll_marks::ScrollMarks,
-    tree_lines::{TreeLines, TreeOptions},
+    ancestors::ancestors_line, open_message::OpenMessage, scroll_marks::ScrollMarks,
+    tree_lines::TreeLines, tree_options::TreeOptions, tree_window::TreeWindow,
 };
 use crate::analysis::model::{Truncation, Wording, node_text};
 use crate::message::annotate::Interpretation;
@@ -14,12 +13,11 @@ use crate::protocol::event::{Severity, counted};
 use crate::tui::{
     Pane, Side,
     keys::Action,
-    layout::TREE_HEADER_ROWS,
     widgets::{
         DrawContext, draw_title,
         scrollbar::{self, Mark},
         scrolled_line::{self, Segment},
-        text_at,
+        text_at, truncate_start,
     },
 };
 
@@ -84,25 +82,16 @@ pub(super) fn draw(ui: DrawContext<'_>, pane: &TreePane<'_>, area: Rect, buffer:
     if errors > 0 {
         text.push_str(&format!(", {} ({key})", counted(errors, "error")));
     }
-    let area = draw_title(ui.theme, focused, &text, area, buffer);
-    let marks = ScrollMarks::for_tree(message);
-    let bar = scrollbar::Scrolled {
-        len: message.rows().len(),
-        first: message.scroll,
-        marks: &[
-            (Mark::Problem, &marks.problems),
-            (Mark::Hit, &marks.matches),
-        ],
-    };
-    scrollbar::draw(ui.theme, &bar, area, buffer);
-    draw_rows(
-        ui,
-        pane.options,
-        message,
-        focused,
-        content_area(area),
-        buffer,
-    );
+    let below_title = draw_title(ui.theme, focused, &text, area, buffer);
+    let window = TreeWindow::new(pane.options, message, area);
+    if let Some(parent) = window.pinned() {
+        let line = ancestors_line(message, parent);
+        let line = truncate_start(&line, usize::from(area.width));
+        let style = ui.theme.dim().add_modifier(Modifier::BOLD);
+        text_at(buffer, below_title, 0, 0, &line, style);
+    }
+    draw_scrollbar(ui, window, buffer);
+    draw_rows(ui, pane.options, window, focused, buffer);
 }
 
 /// The number of cells by which the longest visible line exceeds a pane that occupies `area`.
@@ -112,27 +101,20 @@ pub(crate) fn overflow(
     message: &OpenMessage,
     area: Rect,
 ) -> usize {
-    let area = rows_area(area);
-    let lines = TreeLines::new(options, message, None, usize::from(area.height));
-    excess(&lines.segments(ui.theme), area)
+    let window = TreeWindow::new(options, message, area);
+    let lines = TreeLines::new(options, window, None);
+    excess(&lines.segments(ui.theme), content_area(window))
 }
 
 /// Whether a pane that occupies `area` shows descriptions.
 pub(super) fn has_descriptions(options: &TreeOptions, message: &OpenMessage, area: Rect) -> bool {
-    visible_lines(options, message, rows_area(area)).has_descriptions()
+    visible_lines(options, TreeWindow::new(options, message, area)).has_descriptions()
 }
 
-fn visible_lines<'m>(options: &TreeOptions, message: &'m OpenMessage, area: Rect) -> TreeLines<'m> {
-    let width = (message.hscroll == 0).then_some(usize::from(area.width));
-    TreeLines::new(options, message, width, usize::from(area.height))
-}
-
-/// The pane without its title and scrollbar.
-fn rows_area(area: Rect) -> Rect {
-    content_area(Rect {
-        height: area.height.saturating_sub(TREE_HEADER_ROWS as u16),
-        ..area
-    })
+fn visible_lines<'m>(options: &TreeOptions, window: TreeWindow<'m>) -> TreeLines<'m> {
+    let width = usize::from(content_area(window).width);
+    let is_fitted = window.message.hscroll == 0;
+    TreeLines::new(options, window, is_fitted.then_some(width))
 }
 
 fn excess(lines: &[Vec<Segment>], area: Rect) -> usize {
@@ -140,34 +122,45 @@ fn excess(lines: &[Vec<Segment>], area: Rect) -> usize {
     widest.unwrap_or(0).saturating_sub(usize::from(area.width))
 }
 
-/// The pane without its scrollbar.
-fn content_area(area: Rect) -> Rect {
+/// The area of the rows without the scrollbar.
+fn content_area(window: TreeWindow<'_>) -> Rect {
+    let area = window.rows_area();
     Rect {
         width: area.width.saturating_sub(scrollbar::WIDTH),
         ..area
     }
 }
 
+fn draw_scrollbar(ui: DrawContext<'_>, window: TreeWindow<'_>, buffer: &mut Buffer) {
+    let message = window.message;
+    let marks = ScrollMarks::for_tree(message);
+    let line_of = window.line_numbers();
+    let lines = |rows: Vec<usize>| Vec::from_iter(rows.into_iter().map(&line_of));
+    let (problems, matches) = (lines(marks.problems), lines(marks.matches));
+    let bar = scrollbar::Scrolled {
+        len: line_of(message.rows().len()),
+        first: line_of(message.scroll),
+        marks: &[(Mark::Problem, &problems), (Mark::Hit, &matches)],
+    };
+    scrollbar::draw(ui.theme, &bar, window.rows_area(), buffer);
+}
+
 fn draw_rows(
     ui: DrawContext<'_>,
     options: &TreeOptions,
-    message: &OpenMessage,
+    window: TreeWindow<'_>,
     focused: bool,
-    area: Rect,
     buffer: &mut Buffer,
 ) {
-    let lines = visible_lines(options, message, area).segments(ui.theme);
+    let (message, area) = (window.message, content_area(window));
+    let lines = visible_lines(options, window).segments(ui.theme);
     // Vertical scrolling may have brought shorter rows into view.
     let skip = message.hscroll.min(excess(&lines, area));
     for (y, segments) in (0..area.height).zip(&lines) {
         scrolled_line::draw(buffer, area, y, segments, skip, ui.theme.dim());
-        if message.scroll + usize::from(y) == message.cursor {
-            let line = Rect {
-                y: area.y + y,
-                height: 1,
-                ..area
-            };
-            ui.theme.paint_selection(focused, line, buffer);
-        }
+    }
+    let selected = window.lines().position(|id| id == message.selected());
+    if let Some(line) = selected.and_then(|y| area.rows().nth(y)) {
+        ui.theme.paint_selection(focused, line, buffer);
     }
 }

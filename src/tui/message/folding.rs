@@ -3,12 +3,13 @@
 //! A message can have a million nodes, so folding or unfolding a node updates only the rows below
 //! it.
 //!
-//! Invariant: `rows` holds exactly the nodes with no folded ancestor, in document order.
+//! Invariant: `rows` holds exactly the listed nodes with no folded ancestor, in document order.
 
 use std::collections::HashMap;
 
 use crate::message::tree::{NodeId, Tree};
 use crate::protocol::event::Shape;
+use crate::protocol::wire::BufferId;
 
 /// Trees with at most this many nodes start fully unfolded.
 const MAX_UNFOLDED_NODES: usize = 400;
@@ -41,11 +42,17 @@ pub(super) struct Folding {
     mode: FoldMode,
     /// Nodes toggled individually since the last reset.
     overrides: HashMap<NodeId, bool>,
+    /// Where the problems start, ascending.
+    problems: Vec<(BufferId, usize)>,
 }
 
 impl Folding {
     pub(super) fn new(tree: &Tree, mode: FoldMode) -> Folding {
+        let spans = tree.problems().iter().map(|found| found.problem.span);
+        let mut problems = Vec::from_iter(spans.map(|span| (span.buffer, span.at)));
+        problems.sort_unstable();
         let mut folding = Folding {
+            problems,
             unfolded: Vec::new(),
             rows: Vec::new(),
             mode,
@@ -65,7 +72,7 @@ impl Folding {
             || (mode == FoldMode::BySize && tree.len() <= MAX_UNFOLDED_NODES)
         {
             self.unfolded.fill(u64::MAX);
-            self.rows = tree.nodes().collect();
+            self.rows = Vec::from_iter(tree.nodes().filter(|&id| self.is_listed(tree, id)));
             return;
         }
         // Only the top levels can start unfolded, and folded subtrees are skipped.
@@ -92,6 +99,16 @@ impl Folding {
     /// The visible nodes.
     pub(super) fn rows(&self) -> &[NodeId] {
         &self.rows
+    }
+
+    /// Whether a node can have a row. The punctuation of JSON has none unless it has a problem.
+    pub(super) fn is_listed(&self, tree: &Tree, id: NodeId) -> bool {
+        if !tree.is_syntax(id) {
+            return true;
+        }
+        let span = tree.span(id);
+        let idx = (self.problems).partition_point(|&start| start < (span.buffer, span.at));
+        (self.problems.get(idx)).is_some_and(|&(buffer, at)| span.contains(buffer, at))
     }
 
     pub(super) fn mode(&self) -> FoldMode {
@@ -176,7 +193,7 @@ impl Folding {
             .then(|| tree.children(id).next())
             .flatten();
         while let Some(id) = next.filter(|&id| end.is_none_or(|end| id < end)) {
-            rows.push(id);
+            rows.extend(self.is_listed(tree, id).then_some(id));
             next = match self.is_unfolded(id) {
                 true => tree.children(id).next().or_else(|| tree.after(id)),
                 false => tree.after(id),

@@ -1,8 +1,10 @@
 //! The message panes: the object tree, the hex grid with its editor, and the data inspector.
 
+mod ancestors;
 mod borrowing;
 mod cache;
 mod decode_as;
+mod draw_field;
 mod draw_grid;
 mod draw_inspector;
 mod draw_panes;
@@ -27,6 +29,9 @@ mod summary;
 #[cfg(test)]
 pub(super) mod tests;
 mod tree_lines;
+mod tree_options;
+mod tree_widths;
+mod tree_window;
 mod value_cell;
 mod view_state;
 
@@ -39,4 +44,4 @@ pub(super) use highlights::Highlights;
 pub(super) use notes::{draw_notes, note_lines, notes_view};
 pub(super) use open_message::OpenMessage;
 pub(super) use panes::MessagePanes;
-pub(super) use tree_lines::TreeColumn;
+pub(super) use tree_options::TreeColumn;

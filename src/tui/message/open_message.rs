@@ -17,7 +17,7 @@ use crate::protocol::event::{Role, Section, Shape};
 use crate::protocol::wire::{BufferId, Span};
 use crate::source::record_scan::record_node;
 use crate::source::session::Origin;
-use crate::tui::{DecodedMessage, Pattern, Step, widgets::scroll_to_show};
+use crate::tui::{DecodedMessage, Pattern, Step};
 
 /// A message shown in the object tree and the hex grid.
 #[derive(Debug)]
@@ -193,7 +193,21 @@ impl OpenMessage {
     }
 
     pub(crate) fn has_children(&self, id: NodeId) -> bool {
-        self.tree.children(id).next().is_some()
+        (self.tree.children(id)).any(|child| self.folding.is_listed(&self.tree, child))
+    }
+
+    /// Whether the message has a problem or an error code.
+    pub(crate) fn has_trouble(&self) -> bool {
+        let errors = self.leaves.errors_in(&self.tree, NodeId::ROOT);
+        !errors.is_empty() || !self.tree.problems().is_empty()
+    }
+
+    /// Whether node `id` is the root or the body, which the title of the tree names.
+    pub(super) fn is_whole(&self, id: NodeId) -> bool {
+        let shape = self.tree.node(id).map(|node| node.shape);
+        (self.tree.parent(id)).is_none_or(|parent| {
+            parent == NodeId::ROOT && matches!(shape, Some(Shape::Body { .. }))
+        })
     }
 
     /// The name of the body structure, which messages must share for their nodes to correspond.
@@ -224,14 +238,6 @@ impl OpenMessage {
         let path_of = |id| self.tree.path(id).to_lowercase();
         let exact = self.tree.nodes().find(|&id| path_of(id) == wanted);
         exact.or_else(|| self.tree.nodes().find(|&id| path_of(id).contains(&wanted)))
-    }
-
-    /// Scrolls the tree so that the selected row is among the `height` visible ones.
-    pub(super) fn scroll_tree(&mut self, height: usize) {
-        if height > 0 && std::mem::take(&mut self.is_centring) {
-            self.scroll = self.cursor.saturating_sub((height - 1) / 2);
-        }
-        self.scroll = scroll_to_show(self.scroll, self.cursor, height, self.rows().len());
     }
 
     /// Moves the tree cursor by `rows`.
@@ -334,7 +340,8 @@ impl OpenMessage {
     /// Unfolds everything or, if nothing is folded, folds everything below the body.
     pub(crate) fn toggle_all(&mut self) {
         let id = self.selected();
-        let mode = match self.rows().len() == self.tree.len() {
+        let is_open = |&id: &NodeId| self.is_unfolded(id) || !self.has_children(id);
+        let mode = match self.rows().iter().all(is_open) {
             true => FoldMode::Folded,
             false => FoldMode::Unfolded,
         };

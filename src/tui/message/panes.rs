@@ -17,15 +17,12 @@ use super::{
     open_message::OpenMessage,
     pending_jump::PendingJump,
     side_choice::SideChoice,
-    tree_lines::TreeOptions,
+    tree_options::TreeOptions,
+    tree_window::TreeWindow,
 };
 use crate::message::tree::Secrecy;
 use crate::protocol::wire::{BufferId, Span};
-use crate::tui::{
-    DecodedMessage, Pane, Row, Side, Step,
-    keys::Action,
-    layout::{Areas, TREE_HEADER_ROWS},
-};
+use crate::tui::{DecodedMessage, Pane, Row, Side, Step, keys::Action, layout::Areas};
 
 /// The tree and grid panes. Methods that return a `&'static str` return a notice for the user.
 #[derive(Debug, Default)]
@@ -336,10 +333,13 @@ impl MessagePanes {
         Ok(())
     }
 
-    /// Moves the cursor of the tree or the grid by `rows`.
+    /// Moves the cursor of the tree or the grid by `rows` rows of the screen.
     pub(crate) fn move_cursor(&mut self, pane: Pane, rows: isize, areas: &Areas) {
         match (pane, &mut self.active) {
-            (Pane::Tree, Some(message)) => message.move_cursor(rows),
+            (Pane::Tree, Some(message)) => {
+                let window = TreeWindow::new(&self.tree_options, message, areas.tree);
+                message.move_cursor(window.rows_in(rows));
+            }
             (Pane::Grid, Some(message)) => draw_grid::move_cursor(message, areas.grid, rows),
             _ => {}
         }
@@ -363,10 +363,8 @@ impl MessagePanes {
             if let Some(byte) = draw_grid::byte_at(message, area, at) {
                 message.select_byte(byte);
             }
-        } else if let Some(row) = usize::from(at.y - area.y).checked_sub(TREE_HEADER_ROWS)
-            && message.scroll + row < message.rows().len()
-        {
-            message.select_row(message.scroll + row);
+        } else if let Some(id) = TreeWindow::new(&self.tree_options, message, area).node_at(at.y) {
+            message.select(id);
             if is_double {
                 message.toggle();
             }

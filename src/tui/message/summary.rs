@@ -44,6 +44,14 @@ impl Summary {
     }
 }
 
+/// What the header of a batch says, as far as it was decoded.
+pub(super) struct BatchFacts {
+    /// The first and the last offset.
+    pub offsets: Option<(i64, i64)>,
+    count: Option<String>,
+    pub attributes: Option<String>,
+}
+
 /// Summarises the nodes of one tree.
 #[derive(Clone, Copy)]
 pub(super) struct Summariser<'a> {
@@ -102,7 +110,7 @@ impl<'a> Summariser<'a> {
     }
 
     /// The partition, topic, broker or API that a struct is about.
-    fn subject(self, id: NodeId) -> Option<String> {
+    pub(super) fn subject(self, id: NodeId) -> Option<String> {
         let text = |role| self.bare_text(self.with_role(id, role)?);
         if let Some(partition) = text(Role::Partition) {
             let mut enclosing = std::iter::once(id).chain(self.tree.ancestors(id));
@@ -171,6 +179,16 @@ impl<'a> Summariser<'a> {
 
     /// The offsets, record count and attributes of a batch.
     fn batch(self, id: NodeId) -> String {
+        let batch = self.batch_facts(id);
+        let offsets = batch.offsets.map(|(first, last)| match first == last {
+            true => format!("offset {first}"),
+            false => format!("offsets {first}-{last}"),
+        });
+        let parts = [offsets, batch.count, batch.attributes];
+        parts.into_iter().flatten().collect::<Vec<_>>().join(", ")
+    }
+
+    pub(super) fn batch_facts(self, id: NodeId) -> BatchFacts {
         let (mut offsets, mut count, mut attributes) = (None, None, None);
         for (child, node) in self.fields(id) {
             match (node.role, self.tree.value(child)) {
@@ -185,12 +203,11 @@ impl<'a> Summariser<'a> {
                 _ => {}
             }
         }
-        let offsets = offsets.map(|(first, last)| match first == last {
-            true => format!("offset {first}"),
-            false => format!("offsets {first}-{last}"),
-        });
-        let parts = [offsets, count, attributes.map(String::from)];
-        parts.into_iter().flatten().collect::<Vec<_>>().join(", ")
+        BatchFacts {
+            offsets,
+            count,
+            attributes: attributes.map(String::from),
+        }
     }
 
     /// The start of what an array, bytes field or tagged field contains, to follow its `size`.

@@ -17,6 +17,12 @@ const FOLDED_WIDTH: usize = 56;
 /// The most that the summary of an unfolded node takes, since the rows below it repeat it.
 const UNFOLDED_WIDTH: usize = 32;
 
+/// The most that a value takes at the expense of other columns. A UUID fits.
+const ESSENTIAL_VALUE_WIDTH: usize = 36;
+
+/// The same for a summary without an error.
+const ESSENTIAL_SUMMARY_WIDTH: usize = 16;
+
 /// Number of bytes shown of a text value.
 const MAX_TEXT_BYTES: usize = 256;
 
@@ -46,6 +52,15 @@ impl ValueCell {
         let fitting = self.forms.iter().rfind(|form| form.width() <= width);
         let form = fitting.or(self.forms.first());
         cut_to_width(form.map_or("", String::as_str), width)
+    }
+
+    /// The width for which other columns make room.
+    pub(super) fn essential_width(&self) -> usize {
+        let limit = match self.is_summary && !self.has_error {
+            true => ESSENTIAL_SUMMARY_WIDTH,
+            false => ESSENTIAL_VALUE_WIDTH,
+        };
+        self.forms.first().map_or(0, |form| form.width().min(limit))
     }
 
     fn of_leaf(message: &OpenMessage, id: NodeId, printed: &str) -> ValueCell {
@@ -112,7 +127,7 @@ impl ValueCell {
 }
 
 /// Drops an incomplete UTF-8 sequence from the end of `text`.
-fn whole_characters(text: &[u8]) -> &[u8] {
+pub(super) fn whole_characters(text: &[u8]) -> &[u8] {
     let rest = text.utf8_chunks().last().map_or(0, |it| it.invalid().len());
     text.get(..text.len() - rest).unwrap_or(text)
 }

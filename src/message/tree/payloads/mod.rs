@@ -16,6 +16,9 @@ use crate::protocol::value_format::{
 use crate::protocol::wire::{BufferId, Cursor};
 use splicer::{Splicer, node};
 
+/// The name of the leaves that hold the punctuation and white space of JSON.
+const SYNTAX: &str = "syntax";
+
 /// The state and results of [`Tree::decode_payloads`].
 #[derive(Clone, Debug, Default)]
 pub(super) struct Payloads {
@@ -48,6 +51,11 @@ pub(crate) struct PayloadValue {
 }
 
 impl Tree {
+    /// Whether node `id` is only punctuation or white space between the members of a JSON value.
+    pub(crate) fn is_syntax(&self, id: NodeId) -> bool {
+        (self.node(id)).is_some_and(|node| node.role == Role::Encoding && node.name == SYNTAX)
+    }
+
     /// Decodes the keys and values that have a known format. This renumbers the nodes.
     pub(crate) fn decode_payloads(&mut self) {
         if std::mem::replace(&mut self.payloads.is_final, true) {

@@ -2,7 +2,7 @@
 
 use std::{borrow::Cow, ops::Range, sync::Arc};
 
-use super::{Detail, PayloadValue};
+use super::{Detail, PayloadValue, SYNTAX};
 use crate::message::tree::{Buffer, Entry, NodeId, Stored};
 use crate::protocol::event::{Meaning, Node, Prefix, Role, Section, Shape, Value};
 use crate::protocol::value_format::{Content, Decoded, Field, Format, SchemaId, Slot};
@@ -307,12 +307,7 @@ impl Splicer {
         let len = range.len();
         let (name, ty, about, stored) = match self.format {
             _ if len == 0 => return,
-            Some(Format::Json) => (
-                "syntax",
-                "text",
-                "",
-                Stored::String(Prefix::None, len as u32),
-            ),
+            Some(Format::Json) => (SYNTAX, "text", "", Stored::String(Prefix::None, len as u32)),
             Some(Format::Protobuf) => (
                 "tag",
                 "bytes",

@@ -8,7 +8,7 @@ mod log_number;
 mod object_tree;
 mod problems;
 pub mod provenance;
-pub(crate) mod tree_columns;
+mod tree_columns;
 
 pub(super) use byte_runs::{ByteRun, GridRow, grid_rows};
 pub use error_notes::notes;

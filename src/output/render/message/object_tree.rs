@@ -4,7 +4,7 @@ use std::{fmt, iter};
 
 use unicode_width::UnicodeWidthStr;
 
-use super::tree_columns::{Fit, GAP, TreeRow, Widths};
+use super::tree_columns::{GAP, TreeRow, Widths};
 use crate::analysis::model::{Truncation, Wording, length_note_len, node_text};
 use crate::message::tree::{NodeId, Tree};
 use crate::output::render::text::{Palette, fitted_width};
@@ -99,13 +99,7 @@ impl<W: fmt::Write> TreeWriter<'_, '_, W> {
 
     fn measure_and_write(&mut self) -> fmt::Result {
         let rows = std::mem::take(&mut self.buffered);
-        // Printed text has no other way to show a whole value.
-        let fit = fitted_width(self.truncation).map(|width| Fit {
-            width,
-            value_width: usize::MAX,
-            keeps_meaning: false,
-        });
-        let widths = Widths::measure(&rows, fit);
+        let widths = Widths::measure(&rows, fitted_width(self.truncation));
         self.widths = Some(widths);
         rows.iter().try_for_each(|row| self.write(row, widths))
     }

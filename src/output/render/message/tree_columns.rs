@@ -1,8 +1,8 @@
-//! Lays out the rows of an object tree in columns, for text output and for the TUI.
+//! Lays out the rows of an object tree in columns, for text output.
 //!
 //! Invariants: a fitted row is one line with a name, a value and a range, and a greater width never
-//! has fewer columns. Space is taken from long values, the meaning, the type, the indentation and
-//! the other values, in that order.
+//! has fewer columns. Space is taken from the meaning, the type, the indentation and the values, in
+//! that order: printed text has no other way to show a whole value.
 
 use std::borrow::Cow;
 
@@ -13,7 +13,7 @@ use crate::message::tree::NodeId;
 use crate::output::render::text::cut_to_width;
 
 /// Spaces between columns.
-pub(crate) const GAP: usize = 2;
+pub(super) const GAP: usize = 2;
 
 /// The widest value that other rows are padded to. Without truncation, a value can be megabytes
 /// long.
@@ -21,9 +21,6 @@ const MAX_ALIGNED_VALUE_WIDTH: usize = 160;
 
 /// Less of a meaning than this says nothing.
 const MIN_MEANING_WIDTH: usize = 20;
-
-/// A long value does not grow into the room for this much of a meaning.
-const COMFORTABLE_MEANING_WIDTH: usize = 32;
 
 /// A name is shortened before its value gets less than this.
 const MIN_VALUE_WIDTH: usize = 12;
@@ -35,39 +32,29 @@ const MIN_NAME_WIDTH: usize = 14;
 const LEVEL_WIDTH: usize = 4;
 const COMPACT_LEVEL_WIDTH: usize = 2;
 
-/// The width that rows must fit, and what to keep if they do not.
-#[derive(Clone, Copy)]
-pub(crate) struct Fit {
-    pub(crate) width: usize,
-    /// A longer value is shortened to this before any column is dropped.
-    pub(crate) value_width: usize,
-    /// Whether the meaning is shown at the expense of all other columns.
-    pub(crate) keeps_meaning: bool,
-}
-
 /// One node of the tree.
-pub(crate) struct TreeRow {
+pub(super) struct TreeRow {
     /// The tree-drawing prefix, in ASCII.
-    pub(crate) branch: String,
-    pub(crate) columns: NodeText,
+    pub(super) branch: String,
+    pub(super) columns: NodeText,
     /// The bytes at the end of the value, such as ` (int16 len=7)`, that are dropped first.
-    pub(crate) length_note_len: usize,
-    pub(crate) id: NodeId,
+    pub(super) length_note_len: usize,
+    pub(super) id: NodeId,
 }
 
 /// The text of a row. Each cell is paired with the width to pad it to; 0 omits the column.
-pub(crate) struct Cells<'r> {
-    pub(crate) branch: Cow<'r, str>,
-    pub(crate) name: (Cow<'r, str>, usize),
-    pub(crate) ty: (&'r str, usize),
-    pub(crate) value: (String, usize),
-    pub(crate) range: (&'r str, usize),
-    pub(crate) meaning: Cow<'r, str>,
+pub(super) struct Cells<'r> {
+    pub(super) branch: Cow<'r, str>,
+    pub(super) name: (Cow<'r, str>, usize),
+    pub(super) ty: (&'r str, usize),
+    pub(super) value: (String, usize),
+    pub(super) range: (&'r str, usize),
+    pub(super) meaning: Cow<'r, str>,
 }
 
 /// The widths of the columns.
 #[derive(Clone, Copy)]
-pub(crate) struct Widths {
+pub(super) struct Widths {
     name: usize,
     /// `None` if the column is dropped.
     ty: Option<usize>,
@@ -81,24 +68,8 @@ pub(crate) struct Widths {
 }
 
 impl Widths {
-    /// The roomiest layout of `rows` that fits.
-    pub(crate) fn measure(rows: &[TreeRow], fit: Option<Fit>) -> Widths {
-        let widths = Widths::within(rows, fit);
-        match fit {
-            Some(fit) if fit.keeps_meaning && !widths.has_meaning() => {
-                let reserved = (fit.width / 4).max(MIN_MEANING_WIDTH).min(fit.width / 2);
-                let width = fit.width.saturating_sub(reserved + GAP);
-                let others = Widths::within(rows, Some(Fit { width, ..fit }));
-                Widths {
-                    meaning: reserved + width.saturating_sub(others.total()),
-                    ..others
-                }
-            }
-            _ => widths,
-        }
-    }
-
-    fn within(rows: &[TreeRow], fit: Option<Fit>) -> Widths {
+    /// The roomiest layout of `rows` that fits in `limit` columns.
+    pub(super) fn measure(rows: &[TreeRow], limit: Option<usize>) -> Widths {
         let widest = |width: &dyn Fn(&TreeRow) -> usize| rows.iter().map(width).max().unwrap_or(0);
         let value = |has_type| {
             widest(&|row| value_text(row, has_type).width()).min(MAX_ALIGNED_VALUE_WIDTH)
@@ -110,38 +81,24 @@ impl Widths {
             range: widest(&|row| row.columns.range.len()),
             is_compact: false,
             meaning: usize::MAX,
-            limit: fit.map(|fit| fit.width),
+            limit,
         };
-        let Some(fit) = fit else {
+        let Some(limit) = limit else {
             return widths;
         };
-        widths.value = widths.value.min(fit.value_width);
         if widths.overflows() {
-            (widths.ty, widths.value) = (None, value(false).min(fit.value_width));
+            (widths.ty, widths.value) = (None, value(false));
         }
         if widths.overflows() {
             widths.is_compact = true;
             widths.name = widest(&|row| compact(&row.branch).len() + row.columns.name.width());
         }
-        let spare = fit.width.saturating_sub(widths.total());
+        let spare = limit.saturating_sub(widths.total());
         let has_meaning = widths.ty.is_some()
             && spare >= GAP + MIN_MEANING_WIDTH
             && rows.iter().any(|row| !row.columns.meaning.is_empty());
-        let reserved = usize::from(has_meaning) * (GAP + COMFORTABLE_MEANING_WIDTH);
-        widths.value =
-            value(widths.ty.is_some()).min(widths.value + spare.saturating_sub(reserved));
-        widths.meaning = usize::from(has_meaning) * fit.width.saturating_sub(widths.total() + GAP);
+        widths.meaning = usize::from(has_meaning) * spare.saturating_sub(GAP);
         widths
-    }
-
-    pub(crate) fn has_meaning(self) -> bool {
-        self.meaning > 0
-    }
-
-    /// The width of the meanings of `rows`.
-    pub(crate) fn meaning(self, rows: &[TreeRow]) -> usize {
-        let widths = rows.iter().map(|row| row.columns.meaning.width());
-        widths.max().unwrap_or(0).min(self.meaning)
     }
 
     fn overflows(self) -> bool {
@@ -155,7 +112,7 @@ impl Widths {
         self.name + GAP + optional.sum::<usize>() + self.range
     }
 
-    pub(crate) fn cells(self, row: &TreeRow) -> Cells<'_> {
+    pub(super) fn cells(self, row: &TreeRow) -> Cells<'_> {
         let branch = match self.is_compact {
             true => Cow::Owned(compact(&row.branch)),
             false => Cow::Borrowed(row.branch.as_str()),

@@ -1,0 +1,58 @@
+//! Names the nodes that enclose a row in one line: `orders-0 › batch 3-4, zstd › record 1`.
+
+use super::{open_message::OpenMessage, summary::Summariser};
+use crate::message::tree::NodeId;
+use crate::protocol::event::Role;
+
+const SEPARATOR: &str = " › ";
+
+/// The path down to and including node `id`, without the steps that the next one implies.
+pub(super) fn ancestors_line(message: &OpenMessage, id: NodeId) -> String {
+    let tree = message.tree.as_ref();
+    let summariser = Summariser {
+        tree,
+        leaves: &message.leaves,
+    };
+    let mut labels = Vec::new();
+    let mut is_list = false;
+    let path = std::iter::once(id).chain(tree.ancestors(id));
+    for step in path.take_while(|&step| !message.is_whole(step)) {
+        let Some(node) = tree.node(step) else {
+            continue;
+        };
+        // An element stands for its list, and a batch names its codec.
+        let is_implied = is_list || node.role == Role::Compressed && step != id;
+        is_list = node.index.is_some();
+        let subject = node.index.and_then(|_| summariser.subject(step));
+        labels.push(match (node.role, node.index, subject) {
+            (_, None, _) if is_implied => continue,
+            (_, None, _) => tree.name(step).to_owned(),
+            (Role::Batch, ..) => batch_label(summariser, step),
+            (Role::Record, Some(index), _) => format!("record {index}"),
+            (.., Some(subject)) => {
+                // A partition is named with its topic.
+                let has_topic = |inner: &String| inner.starts_with(&format!("{subject}-"));
+                if labels.iter().any(has_topic) {
+                    continue;
+                }
+                subject
+            }
+            (_, Some(index), None) => format!("{}[{index}]", tree.name(step)),
+        });
+    }
+    labels.reverse();
+    labels.join(SEPARATOR)
+}
+
+fn batch_label(summariser: Summariser<'_>, id: NodeId) -> String {
+    let batch = summariser.batch_facts(id);
+    let name = match batch.offsets {
+        Some((first, last)) if first == last => format!("batch {first}"),
+        Some((first, last)) => format!("batch {first}-{last}"),
+        None => "batch".to_owned(),
+    };
+    match batch.attributes {
+        Some(attributes) => format!("{name}, {attributes}"),
+        None => name,
+    }
+}
