@@ -9,7 +9,7 @@
 //! |---|---|
 //! | `runtime` | The event loop and worker threads; the only code that touches the terminal |
 //! | `app` | Composes the components, dispatches input and coordinates between them |
-//! | `header`, `list`, `message`, `pastes`, `records`, `reference`, `comparison`, `tcp_segments`, `tables`, `pager`, `overlay`, `prompt`, `search`, `export`, `layout` | Components, each with its own state |
+//! | `header`, `list`, `message`, `pastes`, `records`, `reference`, `comparison`, `evidence`, `tcp_segments`, `tables`, `pager`, `overlay`, `prompt`, `search`, `export`, `layout` | Components, each with its own state |
 //! | `source` | The capture or reference data that the components show |
 //! | `effect`, `task` | The messages, effects and tasks exchanged with the runtime |
 //! | `keys`, `tab`, `theme`, `config`, `history`, `widgets` | Settings and drawing primitives |
@@ -19,6 +19,7 @@ mod comparison;
 mod compat;
 mod config;
 mod effect;
+mod evidence;
 mod export;
 mod header;
 mod history;

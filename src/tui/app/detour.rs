@@ -1,10 +1,12 @@
 //! The screens that borrow the tree and the grid: a layout of the reference, the TCP segments of a
-//! message or connection, and the comparison of two messages. Leaving one restores what it covered.
+//! message or connection, the evidence of a finding, and the comparison of two messages. Leaving one
+//! restores what it covered.
 
 use super::{App, Notice, Screen};
 use crate::tui::{
     Effect, Pane, Side, Step, View,
     comparison::{Comparison, Operand},
+    evidence::EvidenceLink,
     keys::Action,
     message::{MessageId, MessagePanes},
     pager::PagerStack,
@@ -17,6 +19,8 @@ use crate::tui::{
 #[derive(Debug)]
 pub(super) struct Detour {
     pub subject: Subject,
+    /// The evidence from which it was entered, and to which going back returns.
+    origin: Option<EvidenceLink>,
     panes: MessagePanes,
     pagers: PagerStack,
     tables: TableStack,
@@ -29,6 +33,7 @@ pub(super) enum Subject {
     /// A layout, and its text page if that is open.
     Layout(LayoutId, Option<Page>),
     Segments(SegmentLink),
+    Evidence(EvidenceLink),
     Comparison(Box<Comparison>),
 }
 
@@ -49,11 +54,25 @@ impl App {
         Some(&mut self.detour.as_mut()?.subject)
     }
 
-    fn start_detour(&mut self, subject: Subject, focus: Pane) {
+    /// The evidence that is listed, or from which the detour was entered.
+    pub(super) fn evidence(&self) -> Option<&EvidenceLink> {
+        match self.subject()? {
+            Subject::Evidence(link) => Some(link),
+            _ => self.origin(),
+        }
+    }
+
+    pub(super) fn origin(&self) -> Option<&EvidenceLink> {
+        self.detour.as_ref()?.origin.as_ref()
+    }
+
+    pub(super) fn start_detour(&mut self, subject: Subject, focus: Pane) {
+        let origin = self.evidence().cloned();
         self.end_detour();
         let panes = self.panes.empty_copy();
         self.detour = Some(Detour {
             subject,
+            origin,
             panes: std::mem::replace(&mut self.panes, panes),
             pagers: std::mem::take(&mut self.pagers),
             tables: self.tables.set_aside(),
@@ -73,6 +92,15 @@ impl App {
         self.tables.restore(detour.tables);
         self.pagers = detour.pagers;
         (self.layout.focus, self.layout.zoomed) = (detour.focus, detour.is_zoomed);
+    }
+
+    /// Goes back to the screen from which the detour was entered.
+    fn leave_detour(&mut self) {
+        let origin = self.detour.as_mut().and_then(|it| it.origin.take());
+        self.end_detour();
+        if let Some(link) = origin {
+            self.open_evidence(link.list, link.row);
+        }
     }
 
     /// Shows a message of the reference, and over it `page`.
@@ -100,7 +128,7 @@ impl App {
         let message = match scope {
             SegmentScope::Message(idx, side) => Some((idx, side)),
             SegmentScope::Connection { selected, .. } => selected,
-            SegmentScope::Packet(_) => None,
+            SegmentScope::Packet(_) | SegmentScope::Evidence(_) => None,
         };
         let link = SegmentLink::new(message);
         self.start_detour(Subject::Segments(link), Pane::Exchanges);
@@ -152,11 +180,12 @@ impl App {
         {
             let reason = Notice::Text(reason.to_owned());
             self.notice.get_or_insert(reason);
-            return self.end_detour();
+            return self.leave_detour();
         }
         let subject = self.detour.as_mut().map(|it| &mut it.subject);
         match (subject, self.tables.top_mut()) {
             (Some(Subject::Segments(link)), Some(table)) => link.link(table, &mut self.panes),
+            (Some(Subject::Evidence(link)), Some(table)) => link.link(table, &mut self.panes),
             (Some(Subject::Comparison(it)), Some(table)) => it.link(table, &mut self.panes),
             _ => {}
         }
@@ -269,6 +298,9 @@ impl App {
             (Screen::Linked, Some(TableId::Segments(SegmentScope::Message(..)))) => {
                 connection(message)
             }
+            (Screen::Linked, Some(TableId::Evidence)) => {
+                (self.cited_segment()).or(message.map(of_message))
+            }
             (Screen::Linked | Screen::Exchanges, _) => message.map(of_message),
             (Screen::Table, _) => connection(None),
             (Screen::Records, _) => (self.records.selected())
@@ -328,7 +360,7 @@ impl App {
             Action::Back if self.layout.back() => {}
             Action::Back if is_linked && !is_in_table => self.layout.focus = Pane::Exchanges,
             Action::Back | Action::Quit | Action::Earlier => {
-                self.end_detour();
+                self.leave_detour();
                 return Some(self.redecode_if_pending());
             }
             Action::NextHit => self.find_in_detour(Step::Forward),
@@ -388,11 +420,16 @@ impl App {
         self.notify(notice);
     }
 
-    /// Goes from a segment to its message in the exchange list, or from a difference to the tree.
+    /// Goes from a difference or a piece of evidence to its field or segment, and from a segment or
+    /// a field of evidence to its message in the exchange list.
     pub(super) fn open_linked_row(&mut self) {
-        if !matches!(self.subject(), Some(Subject::Segments(_))) {
-            self.layout.focus = Pane::Tree;
-            return;
+        match self.subject() {
+            Some(Subject::Segments(_)) => {}
+            Some(Subject::Evidence(_)) => return self.open_piece(),
+            _ => {
+                self.layout.focus = Pane::Tree;
+                return;
+            }
         }
         let has_bytes = self
             .selected_table_row()
@@ -400,11 +437,19 @@ impl App {
         let Some(id) = self.wanted_message().filter(|_| has_bytes) else {
             return self.notify("this segment carries no part of a message");
         };
+        self.list_message(id);
+    }
+
+    /// Ends the detour and shows message `id` in the exchange list, with the same bytes selected.
+    pub(super) fn list_message(&mut self, id: MessageId) {
         let span = self.panes.message().map(|it| it.span());
         self.close_views();
         self.records.close();
         self.jump_to_side(id);
         self.panes.jump_on_open(span);
+        if self.panes.loaded() == Some(id) {
+            self.panes.apply_pending_jump();
+        }
         self.layout.focus = Pane::Tree;
     }
 
@@ -414,6 +459,7 @@ impl App {
                 Some(other) if !self.list.has_batches() => self.open_comparison(other),
                 _ => self.switch_side(),
             },
+            (Some(Subject::Evidence(_)), _) => self.switch_evidence_side(),
             (_, Some((idx, side))) => self.open_segments(SegmentScope::Message(idx, side.other())),
             _ => {}
         }

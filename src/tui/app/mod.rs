@@ -7,6 +7,7 @@
 mod batches;
 mod detour;
 mod draw;
+mod evidence;
 mod header;
 mod hints;
 mod keyboard;
@@ -278,7 +279,7 @@ impl App {
     /// Whether the panes show the message that [`Self::wanted_message`] names.
     fn shows_capture(&self) -> bool {
         match self.subject() {
-            Some(subject) => matches!(subject, Subject::Segments(_)),
+            Some(subject) => matches!(subject, Subject::Segments(_) | Subject::Evidence(_)),
             None => !self.pastes.is_shown(),
         }
     }
@@ -289,7 +290,9 @@ impl App {
         match self.subject() {
             None => self.panes.choice.side_for(idx, row),
             Some(Subject::Layout(id, _)) => id.side,
-            Some(Subject::Segments(link)) => link.message.unwrap_or_default().1,
+            Some(Subject::Segments(_) | Subject::Evidence(_)) => {
+                self.wanted_message().unwrap_or_default().1
+            }
             Some(Subject::Comparison(_)) => self.panes.choice.side,
         }
     }
@@ -298,6 +301,7 @@ impl App {
         match self.subject() {
             None => Some((self.list.selected_exchange()?, self.wanted_side())),
             Some(Subject::Segments(link)) => link.message,
+            Some(Subject::Evidence(link)) => link.message(),
             Some(_) => None,
         }
     }
@@ -317,7 +321,11 @@ impl App {
             },
             list_share: match self.subject() {
                 Some(Subject::Layout(..)) => ListShare::Heading,
-                Some(Subject::Segments(link)) if link.message.is_none() => ListShare::All,
+                Some(Subject::Segments(_) | Subject::Evidence(_))
+                    if self.wanted_message().is_none() =>
+                {
+                    ListShare::All
+                }
                 Some(Subject::Segments(_)) => ListShare::Large,
                 _ => ListShare::Normal,
             },

@@ -198,7 +198,7 @@ impl App {
     /// Cycles the focus through list, tree and grid; in a pair, through those of each side in turn.
     pub(super) fn cycle_focus(&mut self, step: Step) {
         let is_in_segments = matches!(self.subject(), Some(Subject::Segments(_)));
-        if is_in_segments && self.wanted_message().is_none() {
+        if (is_in_segments || self.evidence().is_some()) && self.wanted_message().is_none() {
             return;
         }
         let (first_pane, last_pane, first_side) = match step {

@@ -11,7 +11,7 @@ pub(super) enum Screen {
     Records,
     /// A message of the reference in the tree and the grid.
     Layout,
-    /// A table of TCP segments or of differences, above the tree and the grid that follow it.
+    /// A table of TCP segments, evidence or differences, above the tree and the grid that follow it.
     Linked,
     /// The pasted messages, above the tree and the grid.
     Pastes,
@@ -45,7 +45,9 @@ impl App {
         if let Some(subject) = self.subject() {
             match subject {
                 Subject::Layout(..) => Screen::Layout,
-                Subject::Segments(_) | Subject::Comparison(_) => Screen::Linked,
+                Subject::Segments(_) | Subject::Evidence(_) | Subject::Comparison(_) => {
+                    Screen::Linked
+                }
             }
         } else if self.tables.is_shown() {
             Screen::Table

@@ -6,7 +6,7 @@ use unicode_width::UnicodeWidthStr;
 use super::{App, Screen, hints};
 use crate::analysis::model::{Truncation, escape_str, escape_user_input, node_text};
 use crate::message::tree::{NodeId, NodeProblem};
-use crate::output::render::{latency_text, provenance};
+use crate::output::render::{cut_to_width, latency_text, provenance};
 use crate::protocol::event::{Code, Problem, Role, Severity, Value, counted};
 use crate::protocol::explain::ErrorCode;
 use crate::tui::{
@@ -119,6 +119,10 @@ fn messages(app: &App) -> Vec<(String, Style)> {
             latency_text(nanos)
         );
         parts.push((text, app.theme.warning()));
+    }
+    if let Some(link) = app.origin() {
+        let headline = cut_to_width(&link.list.headline, usize::from(app.layout.size.0));
+        parts.push((headline, app.theme.mark()));
     }
     parts
 }

@@ -197,6 +197,11 @@ impl App {
                 self.tables.push(id);
                 return Effect::None;
             }
+            Some(RowTarget::Evidence(list)) => {
+                let row = list.most_telling;
+                self.open_evidence(list, row);
+                return Effect::None;
+            }
             Some(RowTarget::View(view)) => return self.open_view(view),
             Some(RowTarget::Filter(filter)) => {
                 let filter = conjunction(&previous.filter, &filter);
@@ -230,6 +235,7 @@ impl App {
             Some(RowTarget::Table(TableId::Group(_))) => {
                 hints.push((&[Action::Open], "rebalances"))
             }
+            Some(RowTarget::Evidence(_)) => hints.push((&[Action::Open], "evidence")),
             Some(_) => hints.push((&[Action::Open], "open")),
             None => {}
         }

@@ -15,6 +15,7 @@ impl App {
             Some(view) if view.is_reference() => Tab::Reference,
             _ => match self.screen_under_pager() {
                 Screen::Table => self.table_tab().unwrap_or(Tab::Exchanges),
+                Screen::Linked if self.evidence().is_some() => Tab::Findings,
                 Screen::Records => Tab::Records,
                 Screen::Layout => Tab::Reference,
                 _ => Tab::Exchanges,

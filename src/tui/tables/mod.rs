@@ -315,7 +315,7 @@ impl Tables {
         let wanted = [self.top_idx(), findings.filter(|_| wants_findings)];
         let now = Instant::now();
         let (idx, version) = wanted.into_iter().flatten().find_map(|idx| {
-            let table = (self.kept.get(idx)).filter(|it| it.id != TableId::Differences)?;
+            let table = (self.kept.get(idx)).filter(|it| !it.id.is_supplied())?;
             let version = match is_fixed(table) {
                 true => InputVersion::default(),
                 false => input,

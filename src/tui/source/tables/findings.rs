@@ -1,18 +1,22 @@
-//! The findings table: one row for each incident or finding of `check`, worst first.
+//! The findings table: one row for each incident or finding of `check`, worst first, and one for the
+//! routine notes.
 
-use std::{cell::OnceCell, collections::HashMap};
+use std::sync::Arc;
 
-use super::model::{
-    Detail, ExchangeSet, RowTarget, Sizing, TableCell, TableColumn, TableData, TableId, TableRow,
-    Tone,
+use super::{
+    evidence::EvidenceList,
+    model::{Detail, RowTarget, Sizing, TableCell, TableColumn, TableData, TableRow, Tone},
 };
-use crate::analysis::check::{Entry, Kind, Root, Severity};
+use crate::analysis::check::{Entry, Root, Severity, routine_summary};
 use crate::analysis::model::{DetailLabel, escape_str, escape_unquoted};
 use crate::output::render::{entries_summary, entry_details, time_of_day};
+use crate::protocol::event::counted;
 use crate::protocol::explain::ErrorCode;
-use crate::protocol::schema::Direction;
 use crate::source::session::Index;
-use crate::tui::source::{exchanges::Side, view::View};
+use crate::tui::source::view::View;
+
+/// The id and the kind of the row that stands for all routine notes.
+const ROUTINE: &str = "routine";
 
 /// Maximum number of occurrences whose own description is shown.
 const MAX_DESCRIBED: usize = 5;
@@ -76,23 +80,21 @@ pub(super) fn summary(entries: &[Entry]) -> FindingsSummary {
 
 /// The table of `entries`, which must have all their occurrences. Log segments have no `index`.
 pub(super) fn table(entries: &[Entry], index: Option<&Index>) -> TableData {
-    let evidence = Evidence {
-        index,
-        by_connection: OnceCell::new(),
-    };
+    let notable = entries.iter().filter(|entry| !entry.is_routine());
+    let rows = notable.map(|entry| row(entry, index));
     TableData {
         title: match entries.is_empty() {
             true => "findings".to_owned(),
             false => format!("findings: {}", entries_summary(entries)),
         },
         columns: COLUMNS.into(),
-        rows: entries.iter().map(|entry| row(entry, &evidence)).collect(),
+        rows: rows.chain(routine_row(entries, index)).collect(),
         placeholder: "nothing found".to_owned(),
         ..TableData::default()
     }
 }
 
-fn row(entry: &Entry, evidence: &Evidence<'_>) -> TableRow {
+fn row(entry: &Entry, index: Option<&Index>) -> TableRow {
     let severity = entry.severity();
     let tone = match severity {
         Severity::Error => Tone::Error,
@@ -100,35 +102,72 @@ fn row(entry: &Entry, evidence: &Evidence<'_>) -> TableRow {
         Severity::Note => Tone::Dim,
     };
     let first = period(entry).map(|(start, _)| TableCell::number(time_of_day(start), start));
+    // The summary of an incident changes as its evidence grows.
+    let id = match &entry.root {
+        Root::Incident(_) => format!("{} {}", entry.kind(), entry.subject()),
+        Root::Finding(it) => format!("{} {} {}", entry.kind(), it.subject, it.detail),
+    };
+    let headline = escape_unquoted(&entry.headline());
     TableRow {
-        // The summary of an incident changes as its evidence grows.
-        id: match &entry.root {
-            Root::Incident(_) => format!("{} {}", entry.kind(), entry.subject()),
-            Root::Finding(it) => format!("{} {} {}", entry.kind(), it.subject, it.detail),
-        },
         cells: vec![
             TableCell::number(severity.name(), severity as i64).toned(tone),
             TableCell::number(entry.count().to_string(), entry.count()),
-            TableCell::text(entry.kind()),
+            TableCell::text(entry.kind()).toned(tone),
             TableCell::text(escape_str(entry.subject())),
             first.unwrap_or_else(TableCell::missing).toned(Tone::Dim),
             TableCell::text(escape_unquoted(entry.summary())),
         ],
-        details: details(entry),
-        target: Some(evidence.target(entry)),
+        target: Some(target(EvidenceList::of(&id, &headline, [entry], index))),
+        details: details(entry, Detail::new("", headline).toned(tone)),
+        id,
         ..TableRow::default()
     }
 }
 
+/// One row for the notes that healthy traffic has too.
+fn routine_row(entries: &[Entry], index: Option<&Index>) -> Option<TableRow> {
+    let summary = routine_summary(entries)?;
+    let notes = || entries.iter().filter(|entry| entry.is_routine());
+    let count: u64 = notes().map(Entry::count).sum();
+    let cells = [
+        TableCell::number(Severity::Note.name(), Severity::Note as i64),
+        TableCell::number(count.to_string(), count),
+        TableCell::text(ROUTINE),
+        TableCell::text(counted(notes().count(), "note")),
+        TableCell::missing(),
+        TableCell::text(&summary),
+    ];
+    let details = notes().map(|entry| {
+        let text = format!("[{}] {}", entry.kind(), escape_unquoted(&entry.headline()));
+        Detail::new("", text).toned(Tone::Dim)
+    });
+    Some(TableRow {
+        id: ROUTINE.to_owned(),
+        cells: cells.map(|cell| cell.toned(Tone::Dim)).into(),
+        target: Some(target(EvidenceList::of(ROUTINE, &summary, notes(), index))),
+        details: [Detail::new("", summary)]
+            .into_iter()
+            .chain(details)
+            .collect(),
+        ..TableRow::default()
+    })
+}
+
+/// A finding without evidence is about a file as a whole.
+fn target(evidence: Option<EvidenceList>) -> RowTarget {
+    evidence.map_or(RowTarget::View(View::Notes), |list| {
+        RowTarget::Evidence(Arc::new(list))
+    })
+}
+
 fn period(entry: &Entry) -> Option<(i64, i64)> {
-    let times = || entry.occurrences().iter().filter_map(|seen| seen.time);
-    times().min().zip(times().max())
+    let periods = entry.periods();
+    Some((periods.first()?.0, periods.last()?.1))
 }
 
 /// What happened and how to fix it, followed by the supporting facts.
-fn details(entry: &Entry) -> Vec<Detail> {
-    let (subject, summary) = (entry.subject(), entry.summary());
-    let headline = format!("{}: {}", escape_str(subject), escape_unquoted(summary));
+fn details(entry: &Entry, headline: Detail) -> Vec<Detail> {
+    let summary = entry.summary();
     let mut lines = entry_details(entry);
     if let Root::Finding(finding) = &entry.root {
         let code = entry.about.error_code;
@@ -163,73 +202,5 @@ fn details(entry: &Entry) -> Vec<Detail> {
     lines.sort_by_key(|&(label, _)| label);
     let lines = lines.into_iter();
     let lines = lines.map(|(label, text)| Detail::new(label.name(), text));
-    [Detail::new("", headline)]
-        .into_iter()
-        .chain(lines)
-        .collect()
-}
-
-/// Finds the exchanges that an entry refers to.
-struct Evidence<'a> {
-    index: Option<&'a Index>,
-    /// Exchange numbers by connection number, collected on first use.
-    by_connection: OnceCell<HashMap<u32, Vec<u32>>>,
-}
-
-impl Evidence<'_> {
-    /// The exchanges or batches of an entry, or else those of its connections, or else the view
-    /// that says most about it.
-    fn target(&self, entry: &Entry) -> RowTarget {
-        let label = format!("{} {}", entry.kind(), escape_str(entry.subject()));
-        let occurrences = entry.occurrences().iter();
-        let numbers = occurrences.clone().filter_map(|seen| {
-            let batch = seen.batch.and_then(|n| u32::try_from(n).ok());
-            seen.n.or(batch)
-        });
-        let set = ExchangeSet::of_numbers(label.clone(), numbers);
-        if let Some(&first) = set.members.first() {
-            let problem_side = self.problem_side(entry, first as usize + 1);
-            return RowTarget::Exchanges(ExchangeSet {
-                problem_side,
-                ..set
-            });
-        }
-        let mut connections: Vec<u32> = occurrences.filter_map(|seen| seen.connection).collect();
-        connections.sort_unstable();
-        connections.dedup();
-        let numbers = connections.iter().flat_map(|&n| self.exchanges_on(n));
-        let set = ExchangeSet::of_numbers(format!("connections with {label}"), numbers.copied());
-        match (set.members.is_empty(), connections.is_empty()) {
-            (false, _) => RowTarget::Exchanges(set),
-            (true, false) => RowTarget::Table(TableId::Connections),
-            (true, true) => RowTarget::View(View::Notes),
-        }
-    }
-
-    fn exchanges_on(&self, connection: u32) -> &[u32] {
-        let all = self.by_connection.get_or_init(|| {
-            let mut all: HashMap<u32, Vec<u32>> = HashMap::new();
-            for exchange in self.index.iter().flat_map(|index| index.exchanges()) {
-                all.entry(exchange.connection).or_default().push(exchange.n);
-            }
-            all
-        });
-        all.get(&connection).map_or(&[], Vec::as_slice)
-    }
-
-    /// The side of exchange `n` that shows the entry.
-    fn problem_side(&self, entry: &Entry, n: usize) -> Option<Side> {
-        let Root::Finding(finding) = &entry.root else {
-            let index = self.index?;
-            let has_error = !index.errors(&index.exchange(n)?).is_empty();
-            return has_error.then_some(Side::Response);
-        };
-        let is_response = self.index.is_some()
-            && (matches!(finding.kind, Kind::UnexpectedResponse | Kind::Slow)
-                || entry.about.direction == Some(Direction::Response));
-        Some(match is_response {
-            true => Side::Response,
-            false => Side::Request,
-        })
-    }
+    [headline].into_iter().chain(lines).collect()
 }

@@ -8,6 +8,7 @@ pub(crate) mod build;
 mod cells;
 mod connections;
 pub(crate) mod differences;
+pub(crate) mod evidence;
 pub(crate) mod findings;
 mod groups;
 pub(crate) mod model;
@@ -44,7 +45,9 @@ pub(crate) fn reference_table(id: &TableId) -> Option<TableData> {
 /// Builds a table of a capture.
 pub(crate) fn capture_table(input: TableInput<'_>, id: &TableId) -> TableData {
     match id {
-        TableId::Findings | TableId::Differences | TableId::Segments(_) => TableData::default(),
+        TableId::Findings | TableId::Differences | TableId::Evidence | TableId::Segments(_) => {
+            TableData::default()
+        }
         TableId::Stats(by) => statistics::by_dimension(input, *by),
         TableId::EntityStats(entity) => statistics::by_entity(input, *entity),
         TableId::Waits => accounts::account(input, waits_table),

@@ -4,7 +4,8 @@
 
 use std::{ops::Range, sync::Arc};
 
-use crate::analysis::stats::By;
+use super::evidence::EvidenceList;
+use crate::analysis::{check::SegmentRef, stats::By};
 use crate::source::session::Entity;
 use crate::tui::source::{exchanges::Side, view::View};
 
@@ -37,6 +38,8 @@ pub(crate) enum TableId {
     Segments(SegmentScope),
     /// The fields in which two messages differ. The comparison supplies the rows.
     Differences,
+    /// The evidence of a finding, whose row supplies the rows.
+    Evidence,
     Apis,
     Errors,
 }
@@ -54,6 +57,8 @@ pub(crate) enum SegmentScope {
     },
     /// Those of the connection of the packet with this number, which is selected.
     Packet(u64),
+    /// Likewise, for the packet that a piece of evidence points at.
+    Evidence(SegmentRef),
 }
 
 impl TableId {
@@ -72,7 +77,12 @@ impl TableId {
 
     /// Whether the table is shown above the tree and the grid, which follow its selection.
     pub(crate) fn is_linked(&self) -> bool {
-        matches!(self, TableId::Segments(_) | TableId::Differences)
+        matches!(self, TableId::Segments(_)) || self.is_supplied()
+    }
+
+    /// Whether whoever opens the table supplies its rows, so that no task builds them.
+    pub(crate) fn is_supplied(&self) -> bool {
+        matches!(self, TableId::Differences | TableId::Evidence)
     }
 
     /// The alternatives that Tab cycles through, including this table, each with a short label.
@@ -188,6 +198,7 @@ pub(crate) enum RowTarget {
     /// The list with this filter, combined with the one that the table was built with.
     Filter(String),
     Table(TableId),
+    Evidence(Arc<EvidenceList>),
     View(View),
 }
 

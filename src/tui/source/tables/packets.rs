@@ -32,6 +32,17 @@ pub(super) fn segments(
     let around = |n, is_wanted: &dyn Fn(&TcpSegment) -> bool| {
         of_connection(session, index, n, is_wanted, stop)
     };
+    let around_packet = |packet| {
+        let connection = session.connection_of_packet(index, packet, stop);
+        connection
+            .and_then(|n| around(n, &|it| it.packet.is_some_and(|it| it.number == packet)))
+            .ok_or_else(|| match index.n_packets() {
+                total if packet > total => format!("there is no packet {packet} ({total} total)"),
+                _ => {
+                    format!("packet {packet} belongs to no TCP connection with a handshake or data")
+                }
+            })
+    };
     let listing = match scope {
         SegmentScope::Message(idx, side) => of_message(session, index, idx, side, stop)
             .ok_or_else(|| format!("exchange {} has no {}", idx + 1, side.name())),
@@ -40,15 +51,10 @@ pub(super) fn segments(
             None => !it.analysis.flags.is_empty(),
         })
         .ok_or_else(|| format!("there is no connection {number}")),
-        SegmentScope::Packet(packet) => session
-            .connection_of_packet(index, packet, stop)
-            .and_then(|n| around(n, &|it| it.packet.is_some_and(|it| it.number == packet)))
-            .ok_or_else(|| match index.n_packets() {
-                total if packet > total => format!("there is no packet {packet} ({total} total)"),
-                _ => {
-                    format!("packet {packet} belongs to no TCP connection with a handshake or data")
-                }
-            }),
+        SegmentScope::Packet(packet) => around_packet(packet),
+        SegmentScope::Evidence(segment) => (segment.packet(session, index))
+            .ok_or_else(|| "the capture no longer has this segment".to_owned())
+            .and_then(around_packet),
     };
     match listing {
         Ok(listing) => table(session, &listing),

@@ -70,6 +70,10 @@ fn link(target: &RowTarget) -> Option<Link> {
             let side = set.problem_side;
             side.map_or(Link::Exchange(idx), |side| Link::Trouble(idx, side))
         }
+        RowTarget::Evidence(list) => match list.pieces.get(list.most_telling)?.message() {
+            Some((idx, side)) => Link::Trouble(idx, side),
+            None => Link::View(View::Connections),
+        },
         RowTarget::Filter(filter) => Link::Narrow(filter.clone()),
         RowTarget::Table(id) => Link::View(view_of(id)?),
         RowTarget::View(view) => Link::View(view.clone()),
