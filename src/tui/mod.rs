@@ -9,7 +9,7 @@
 //! |---|---|
 //! | `runtime` | The event loop and worker threads; the only code that touches the terminal |
 //! | `app` | Composes the components, dispatches input and coordinates between them |
-//! | `header`, `list`, `message`, `pastes`, `records`, `reference`, `comparison`, `evidence`, `tcp_segments`, `tables`, `pager`, `overlay`, `prompt`, `search`, `export`, `layout` | Components, each with its own state |
+//! | `header`, `list`, `message`, `pastes`, `records`, `reference`, `comparison`, `evidence`, `tcp_segments`, `tables`, `timeline`, `pager`, `overlay`, `prompt`, `search`, `export`, `layout` | Components, each with its own state |
 //! | `source` | The capture or reference data that the components show |
 //! | `effect`, `task` | The messages, effects and tasks exchanged with the runtime |
 //! | `keys`, `tab`, `theme`, `config`, `history`, `widgets` | Settings and drawing primitives |
@@ -43,6 +43,7 @@ mod tables;
 mod task;
 mod tcp_segments;
 mod theme;
+mod timeline;
 mod widgets;
 
 pub use app::{App, draw};

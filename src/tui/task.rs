@@ -6,6 +6,7 @@ use std::{
     time::{Duration, Instant},
 };
 
+use crate::analysis::stats::timeline::Selection;
 use crate::message::tree::Secrecy;
 
 use super::{
@@ -15,7 +16,7 @@ use super::{
         ScanState, SharedHistory, scan,
     },
     source::tables::{
-        build::{BuiltTable, build},
+        build::{BuiltTable, build, selected_exchanges},
         model::TableId,
     },
     source::traffic::TrafficScan,
@@ -53,11 +54,12 @@ pub(super) enum TaskLane {
     Search,
     Table,
     Findings,
+    Timeline,
     Traffic,
 }
 
 impl TaskLane {
-    pub(super) const ALL: [TaskLane; 8] = [
+    pub(super) const ALL: [TaskLane; 9] = [
         TaskLane::Scan,
         TaskLane::Trace,
         TaskLane::Rows,
@@ -65,6 +67,7 @@ impl TaskLane {
         TaskLane::Search,
         TaskLane::Table,
         TaskLane::Findings,
+        TaskLane::Timeline,
         TaskLane::Traffic,
     ];
 }
@@ -81,6 +84,8 @@ pub(super) enum TaskRequest {
     Search(Arc<RecordIndex>, Pattern),
     /// Build a table of the exchanges that match a filter.
     Table(TableId, String),
+    /// Find the exchanges that match a filter in some cells of the timeline.
+    Timeline(Box<Selection>, String),
     /// Count the exchanges that the scan has not seen.
     Traffic(Box<TrafficScan>),
 }
@@ -102,27 +107,24 @@ pub(super) enum TableReply {
     /// The exchange number that the build has reached.
     Progress(usize),
     Built(Box<BuiltTable>),
+    /// The numbers of the exchanges in some cells of the timeline.
+    Selected(Vec<u32>),
 }
 
 impl Task {
-    pub(super) fn table(lane: TaskLane, ticket: u64, id: TableId, filter: String) -> Task {
+    /// A task that reads no records.
+    pub(super) fn new(lane: TaskLane, ticket: u64, request: TaskRequest) -> Task {
         Task {
             lane,
             ticket,
-            request: TaskRequest::Table(id, filter),
+            request,
             history: SharedHistory::default(),
             secrecy: Secrecy::default(),
         }
     }
 
     pub(super) fn traffic(scan: Box<TrafficScan>) -> Task {
-        Task {
-            lane: TaskLane::Traffic,
-            ticket: 0,
-            request: TaskRequest::Traffic(scan),
-            history: SharedHistory::default(),
-            secrecy: Secrecy::default(),
-        }
+        Task::new(TaskLane::Traffic, 0, TaskRequest::Traffic(scan))
     }
 
     /// Performs the task and passes its output to `send`. It ends early once `stop` returns true.
@@ -163,6 +165,10 @@ impl Task {
                     scan.advance(session, stop);
                 }
                 send(TaskReply::Traffic(scan));
+            }
+            TaskRequest::Timeline(selection, filter) => {
+                let numbers = selected_exchanges(exchanges, &selection, &filter, stop);
+                send(TaskReply::Table(TableReply::Selected(numbers)));
             }
             TaskRequest::Table(id, filter) => {
                 let mut last_report = Instant::now();

@@ -28,13 +28,14 @@ mod stalls;
 mod table;
 mod tally;
 mod time_buckets;
+pub(crate) mod timeline;
 mod topic_clients;
 pub(crate) mod topology;
 mod transactions;
 mod usable;
 mod waits;
 
-pub(crate) use activity::{Activity, Interval, Measure, activity};
+pub(crate) use activity::{Count, Interval, activity};
 pub(crate) use attribution::Attribution;
 pub use compat::*;
 pub use dimension::{By, Sort};

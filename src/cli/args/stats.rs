@@ -37,24 +37,20 @@ pub(in crate::cli) struct StatsArgs {
     #[arg(long, conflicts_with_all = ["groups", "by", "sort", "buckets"])]
     pub transactions: bool,
 
-    /// Print where the time went instead: network, queueing, broker time and intended waits
-    #[arg(long, group = "account", conflicts_with_all = NOT_WITH_ACCOUNTS)]
+    #[arg(long, hide = true, group = "account", conflicts_with_all = NOT_WITH_ACCOUNTS)]
     pub waits: bool,
 
-    /// Print the produced, fetched and committed offsets of each partition and group instead
-    #[arg(long, group = "account", conflicts_with_all = NOT_WITH_ACCOUNTS)]
+    #[arg(long, alias = "lag", hide = true, group = "account", conflicts_with_all = NOT_WITH_ACCOUNTS)]
     pub offsets: bool,
 
-    /// Print who writes to and reads each topic instead
-    #[arg(long, group = "account", conflicts_with_all = NOT_WITH_ACCOUNTS)]
+    #[arg(long, hide = true, group = "account", conflicts_with_all = NOT_WITH_ACCOUNTS)]
     pub topic_clients: bool,
 
-    /// Print why each connection ended instead
-    #[arg(long, group = "account", conflicts_with_all = NOT_WITH_ACCOUNTS)]
+    #[arg(long, hide = true, group = "account", conflicts_with_all = NOT_WITH_ACCOUNTS)]
     pub endings: bool,
 
-    /// Print what changed instead: brokers, leaders, topics and group members, in time order
-    #[arg(long, group = "account", conflicts_with_all = NOT_WITH_ACCOUNTS)]
+    /// Print brokers and groups over time instead, then what changed
+    #[arg(long, group = "account", conflicts_with_all = ["groups", "transactions", "by", "sort"])]
     pub timeline: bool,
 
     /// Sort the rows, largest first; -WHAT and WHAT:desc mean the same [default: exchanges]
@@ -73,13 +69,27 @@ pub(in crate::cli) struct StatsArgs {
     #[arg(long)]
     pub wide: bool,
 
-    /// Maximum number of bars in the time chart [default: 20]
+    /// Maximum number of time buckets [default: 20; with --timeline, as many as fit, or 100 in JSON]
     #[arg(long, value_name = "N")]
     pub buckets: Option<usize>,
 
     /// Print one JSON object per row; includes all rows
     #[arg(long)]
     pub json: bool,
+}
+
+impl StatsArgs {
+    /// The tables that `--by` names, or the hidden flag that stands for one of them.
+    pub(in crate::cli) fn tables(&self) -> Option<Vec<StatsBy>> {
+        let flags = [
+            (self.waits, StatsBy::Waits),
+            (self.offsets, StatsBy::Offsets),
+            (self.topic_clients, StatsBy::TopicClients),
+            (self.endings, StatsBy::Endings),
+        ];
+        let flagged = flags.into_iter().find(|&(is_set, _)| is_set);
+        flagged.map(|(_, by)| vec![by]).or_else(|| self.by.clone())
+    }
 }
 
 const NOT_WITH_ACCOUNTS: [&str; 5] = ["groups", "transactions", "by", "sort", "buckets"];
@@ -97,7 +107,8 @@ pub(in crate::cli) enum StatsBy {
     Partition,
     #[value(alias = "conn")]
     Connection,
-    /// Server address and the broker listening on it
+    /// Broker and the address on which it listens
+    #[value(name = "broker", alias = "server")]
     Server,
     /// Error code and API
     #[value(alias = "errors")]
@@ -109,6 +120,16 @@ pub(in crate::cli) enum StatsBy {
     TransactionalId,
     /// Time buckets, as a bar chart
     Time,
+    /// Where the time went: network, queueing, broker time and intended waits
+    Waits,
+    /// Produced, fetched and committed offsets, and the lag of each group
+    #[value(alias = "lag")]
+    Offsets,
+    /// Who writes to and reads each topic
+    #[value(alias = "topic_clients")]
+    TopicClients,
+    /// Why each connection ended
+    Endings,
     /// Compression codec of batches; the only table for a log segment
     Codec,
 }

@@ -4,10 +4,11 @@ use anyhow::anyhow;
 use clap::ValueEnum;
 
 use super::segment;
+use crate::analysis::check::{Extent, Options, check_with_history, timeline::spans};
 use crate::analysis::query::{Filter, Matches};
 use crate::analysis::stats::{
-    By, Encrypted, ExchangeFilter, Group, Sort, Transactions, encrypted, entity_table, groups,
-    report, timeline_caveat, transactions,
+    By, Encrypted, ExchangeFilter, Group, Sort, Transactions, encrypted, endings::Endings,
+    entity_table, groups, report, timeline::Timeline, timeline_caveat, transactions,
 };
 use crate::cli::{
     Outcome,
@@ -23,10 +24,11 @@ use crate::cli::{
     },
 };
 use crate::output::render::{
-    AccountBuilder, LineWidth, RowLimit, TimelineStyle, account_text, changes_table,
+    AccountBuilder, AccountTable, LineWidth, RowLimit, TimelineStyle, account_text, changes_table,
     encrypted_json, encrypted_text, endings_table, entity_table_json, entity_table_text,
-    group_json, groups_text, offsets_table, table_json, table_text, topic_clients_table,
-    total_json, total_text, transactions_json, transactions_text, waits_table,
+    group_json, groups_text, offsets_table, table_json, table_text,
+    timeline::{timeline_json, timeline_text},
+    topic_clients_table, total_json, total_text, transactions_json, transactions_text, waits_table,
 };
 use crate::protocol::schema::ApiKey;
 use crate::source::session::{Entity, Exchange, Index, Session};
@@ -43,6 +45,7 @@ const DEFAULT_TABLES: [StatsBy; 5] = [
 ];
 
 const DEFAULT_BUCKETS: usize = 20;
+const DEFAULT_JSON_TIMELINE_BUCKETS: usize = 100;
 
 /// A table that `--by` selects.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -89,14 +92,20 @@ fn run_on_capture(
     input: &mut LiveInput<'_>,
     output: &mut Output,
 ) -> anyhow::Result<Outcome> {
-    let by = sections(args.by.as_deref().unwrap_or(&DEFAULT_TABLES))?;
+    let tables = args.tables().unwrap_or(DEFAULT_TABLES.into());
+    let (by, accounts) = sections(&tables)?;
+    if by.is_empty() && (args.sort.is_some() || args.buckets.is_some()) {
+        return Err(anyhow!(
+            "--sort and --buckets do not apply to waits, offsets, topic-clients or endings"
+        ));
+    }
     let filter = parse_filter(&args.filter, output)?;
     let session = input.index(&args.inputs, &args.input, output)?;
     capture_notes::print(&session, output);
     warn_unresolved(filter.as_ref(), &session, output);
     let index = session.index();
-    // Connections end even if they have no exchanges.
-    if index.is_empty() && !args.endings {
+    // Connections end, and fail, even if they have no exchanges.
+    if index.is_empty() && !tables.contains(&StatsBy::Endings) && !args.timeline {
         output.note(&session.explain_no_exchanges());
         if !args.groups && !args.transactions {
             print_encrypted(args, &encrypted(&index), output)?;
@@ -114,36 +123,15 @@ fn run_on_capture(
     {
         output.note(&caveat);
     }
-    let accounts: [(bool, AccountBuilder); 5] = [
-        (args.waits, waits_table),
-        (args.offsets, offsets_table),
-        (args.topic_clients, topic_clients_table),
-        (args.endings, endings_table),
-        (args.timeline, changes_table),
-    ];
-    if let Some((_, build)) = accounts.into_iter().find(|&(is_wanted, _)| is_wanted) {
-        let table = build(&session, &index, &keep);
-        if table.rows.is_empty() {
-            output.note(&format!("the capture shows no {}", table.noun));
-            return Ok(Outcome::Failure);
-        }
-        if args.json {
-            table
-                .rows
-                .iter()
-                .try_for_each(|row| output.json(&row.json))?;
-        } else {
-            let style = (output.palette(), screen::marks());
-            output.stream(|out| account_text(out, &table, style, extent(args), width(args)))?;
-        }
-        return Ok(Outcome::Success);
-    }
     let scope = Scope {
         session: &session,
         index: &index,
         filter: filter.as_ref(),
         keep: &keep,
     };
+    if args.timeline {
+        return print_timeline(args, scope, output);
+    }
     if args.groups {
         let selected = scope.selected(Entity::Group);
         let mut groups = groups(&session, &index, &keep);
@@ -153,8 +141,80 @@ fn run_on_capture(
     if args.transactions {
         return print_transactions(args, &selected_transactions(scope), output);
     }
-    print_tables(args, &by, scope, output)?;
-    Ok(Outcome::Success)
+    let mut has_output = !by.is_empty() && !index.is_empty();
+    if has_output {
+        print_tables(args, &by, scope, output)?;
+    }
+    for build in accounts {
+        has_output |= print_account(args, &build(&session, &index, &keep), has_output, output)?;
+    }
+    Ok(outcome(has_output))
+}
+
+fn outcome(has_output: bool) -> Outcome {
+    match has_output {
+        true => Outcome::Success,
+        false => Outcome::Failure,
+    }
+}
+
+/// Prints the lanes, then the changes.
+fn print_timeline(
+    args: &StatsArgs,
+    scope: Scope<'_>,
+    output: &mut Output,
+) -> anyhow::Result<Outcome> {
+    let (session, index, keep) = (scope.session, scope.index, scope.keep);
+    let options = Options {
+        extent: Extent::All,
+        slow: None,
+    };
+    let endings = Endings::of(session, index);
+    let (entries, history) = check_with_history(session, index, &endings, keep, options);
+    let timeline = Timeline::of(&history, keep, spans(&entries));
+    match &timeline {
+        None if index.is_empty() => output.note(&session.explain_no_exchanges()),
+        None => output.note("all exchanges have the same timestamp, so there are no lanes"),
+        Some(timeline) if args.json => {
+            let n_buckets = args.buckets.unwrap_or(DEFAULT_JSON_TIMELINE_BUCKETS);
+            timeline_json(timeline, n_buckets).try_for_each(|line| output.json(&line))?;
+        }
+        Some(timeline) => {
+            let style = (output.palette(), screen::marks());
+            let size = (width(args), args.buckets);
+            output.stream(|out| timeline_text(out, timeline, style, extent(args), size))?;
+        }
+    }
+    let has_lanes = timeline.is_some();
+    let has_changes = print_account(args, &changes_table(&history, keep), has_lanes, output)?;
+    Ok(outcome(has_lanes || has_changes))
+}
+
+/// Returns whether the table has rows.
+fn print_account(
+    args: &StatsArgs,
+    table: &AccountTable,
+    follows_output: bool,
+    output: &mut Output,
+) -> anyhow::Result<bool> {
+    if table.rows.is_empty() {
+        output.note(&format!("the capture shows no {}", table.noun));
+        return Ok(false);
+    }
+    if args.json {
+        (table.rows.iter()).try_for_each(|row| output.json(&row.json))?;
+        return Ok(true);
+    }
+    if follows_output {
+        output.line("")?;
+    }
+    let style = (output.palette(), screen::marks());
+    let rows = match args.timeline && args.top.is_none() {
+        true => RowLimit::All,
+        false => extent(args),
+    };
+    output.stream(|out| account_text(out, table, style, rows, width(args)))?;
+    Ok(true)
 }
 
 /// The timelines of the transactional ids that the filter selects. Markers name only a producer id,
@@ -327,30 +387,37 @@ fn width(args: &StatsArgs) -> LineWidth {
 
 /// The number of rows to print per table.
 fn extent(args: &StatsArgs) -> RowLimit {
-    match args.all || args.timeline && args.top.is_none() {
+    match args.all {
         true => RowLimit::All,
         false => RowLimit::Top(args.top.unwrap_or(DEFAULT_ROWS)),
     }
 }
 
-/// The requested tables in order, without duplicates.
+/// The requested tables and accounts in order, without duplicates.
 ///
 /// # Errors
 /// Fails on `codec`, which only log segments have.
-fn sections(by: &[StatsBy]) -> anyhow::Result<Vec<Section>> {
-    let mut sections = Vec::new();
-    for by in by {
-        let by = match by {
-            StatsBy::Api => Section::By(By::Api),
-            StatsBy::Client => Section::By(By::Client),
-            StatsBy::Topic => Section::By(By::Topic),
-            StatsBy::Partition => Section::By(By::Partition),
-            StatsBy::Connection => Section::By(By::Connection),
-            StatsBy::Server => Section::By(By::Server),
-            StatsBy::Error => Section::By(By::Error),
-            StatsBy::Time => Section::By(By::Time),
-            StatsBy::Group => Section::Entity(Entity::Group),
-            StatsBy::TransactionalId => Section::Entity(Entity::TransactionalId),
+fn sections(tables: &[StatsBy]) -> anyhow::Result<(Vec<Section>, Vec<AccountBuilder>)> {
+    let (mut sections, mut accounts) = (Vec::new(), Vec::<AccountBuilder>::new());
+    for (nth, by) in tables.iter().enumerate() {
+        if tables.iter().take(nth).any(|earlier| earlier == by) {
+            continue;
+        }
+        match by {
+            StatsBy::Api => sections.push(Section::By(By::Api)),
+            StatsBy::Client => sections.push(Section::By(By::Client)),
+            StatsBy::Topic => sections.push(Section::By(By::Topic)),
+            StatsBy::Partition => sections.push(Section::By(By::Partition)),
+            StatsBy::Connection => sections.push(Section::By(By::Connection)),
+            StatsBy::Server => sections.push(Section::By(By::Server)),
+            StatsBy::Error => sections.push(Section::By(By::Error)),
+            StatsBy::Time => sections.push(Section::By(By::Time)),
+            StatsBy::Group => sections.push(Section::Entity(Entity::Group)),
+            StatsBy::TransactionalId => sections.push(Section::Entity(Entity::TransactionalId)),
+            StatsBy::Waits => accounts.push(waits_table),
+            StatsBy::Offsets => accounts.push(offsets_table),
+            StatsBy::TopicClients => accounts.push(topic_clients_table),
+            StatsBy::Endings => accounts.push(endings_table),
             StatsBy::Codec => {
                 let names = StatsBy::value_variants().iter();
                 let names = names.filter(|by| **by != StatsBy::Codec);
@@ -361,12 +428,9 @@ fn sections(by: &[StatsBy]) -> anyhow::Result<Vec<Section>> {
                     names.join(", ")
                 ));
             }
-        };
-        if !sections.contains(&by) {
-            sections.push(by);
         }
     }
-    Ok(sections)
+    Ok((sections, accounts))
 }
 
 fn sort(sort: StatsSort) -> Sort {

@@ -131,6 +131,7 @@ impl App {
             },
             has_findings_tab: description.is_none() && self.has_tab(Tab::Findings),
             findings: self.findings_summary(),
+            timeline: self.tables.timeline(),
             hides_routine: self.list.hides_routine(),
             description,
         }

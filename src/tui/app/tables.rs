@@ -25,6 +25,17 @@ const CAUGHT_UP: f64 = 0.999;
 /// From this screen width there is room for the less important hints.
 const WIDE_HINTS_FROM: u16 = 120;
 
+const TIMELINE_HINTS: [(&[Action], &str); 8] = [
+    (&[Action::Help], "help"),
+    (&[Action::Open], "exchanges"),
+    (&[Action::Taller, Action::Lower], "zoom"),
+    (&[Action::NextPane], "findings"),
+    (&[Action::NextExchange, Action::PreviousExchange], "event"),
+    (&[Action::MarkTime], "range"),
+    (&[Action::Zoom], "maximise"),
+    (&[Action::Quit], "back"),
+];
+
 impl App {
     /// The findings of the whole input, which are computed in the background; `None` until then.
     pub(super) fn findings_summary(&self) -> Option<&FindingsSummary> {
@@ -99,8 +110,11 @@ impl App {
     }
 
     pub(super) fn perform_in_table(&mut self, action: Action) -> Option<Effect> {
+        if self.tables.perform_on_timeline(action, self.pager_area()) {
+            return Some(Effect::None);
+        }
         match action {
-            Action::Open => return Some(self.open_row()),
+            Action::Open => return Some(self.open_selection()),
             Action::Quit if !self.has_content_under_table() => return Some(self.quit()),
             Action::Back | Action::Quit | Action::Earlier => self.tables.back(),
             Action::NextHit => self.find_in_view(1),
@@ -150,8 +164,15 @@ impl App {
         let area = self.pager_area();
         let ui = DrawContext::new(self.theme, &self.keymap, &self.layout);
         match self.tables.click(ui, at, area) {
-            true => self.open_row(),
+            true => self.open_selection(),
             false => Effect::None,
+        }
+    }
+
+    /// The wheel acts on the timeline or on the rows, whichever is under the pointer.
+    pub(super) fn wheel_table(&mut self, at: Position, rows: isize) {
+        if !(self.tables).wheel_on_timeline(at, rows < 0, self.pager_area()) {
+            self.scroll_table(rows);
         }
     }
 
@@ -177,14 +198,38 @@ impl App {
         }
     }
 
-    /// Opens the target of the selected row, once there is one.
+    /// Opens the selected row, or the exchanges under the cursor of the timeline.
+    fn open_selection(&mut self) -> Effect {
+        if self.tables.is_timeline_focused() == Some(true) {
+            self.tables.request_listing(self.pager_area().width);
+        }
+        self.open_row()
+    }
+
+    /// Opens the target of the selected row or of the timeline, once there is one.
     pub(super) fn open_row(&mut self) -> Effect {
+        if self.tables.is_timeline_focused() == Some(true) {
+            let found = self.tables.take_listing();
+            self.tables.is_open_deferred = found.is_none();
+            return match found {
+                None => Effect::None,
+                Some(set) if set.members.is_empty() => {
+                    self.notify(format!("no exchanges: {}", set.label));
+                    Effect::None
+                }
+                Some(set) => self.open_target(Some(RowTarget::Exchanges(set))),
+            };
+        }
         self.tables.is_open_deferred = self.tables.is_loading();
-        let Some(row) = self.tables.top().and_then(|table| table.selected()) else {
-            return Effect::None;
-        };
+        match self.tables.top().and_then(|table| table.selected()) {
+            Some(row) => self.open_target(row.target.clone()),
+            None => Effect::None,
+        }
+    }
+
+    fn open_target(&mut self, target: Option<RowTarget>) -> Effect {
         let previous = self.list.query().clone();
-        let (effect, filter) = match row.target.clone() {
+        let (effect, filter) = match target {
             None => {
                 self.notify("this row has no exchanges");
                 return Effect::None;
@@ -226,6 +271,9 @@ impl App {
 
     /// The key hints for the table on the screen, most important first, with the exit key last.
     pub(super) fn table_hints(&self) -> Vec<(&'static [Action], &'static str)> {
+        if self.tables.is_timeline_focused() == Some(true) {
+            return TIMELINE_HINTS.into();
+        }
         let mut hints: Vec<(&'static [Action], &'static str)> = vec![(&[Action::Help], "help")];
         let table = self.tables.top();
         match table.and_then(|table| table.selected()?.target.as_ref()) {
@@ -238,6 +286,9 @@ impl App {
             Some(RowTarget::Evidence(_)) => hints.push((&[Action::Open], "evidence")),
             Some(_) => hints.push((&[Action::Open], "open")),
             None => {}
+        }
+        if self.tables.is_timeline_focused().is_some() {
+            hints.push((&[Action::NextPane], "timeline"));
         }
         let is_filtered = match table.filter(|_| self.filters_rows_by_text()) {
             Some(table) => !table.wanted().is_empty(),

@@ -7,12 +7,15 @@ use ratatui::{
 };
 
 use super::Summary;
+use crate::analysis::stats::timeline::Timeline;
+use crate::protocol::event::Severity;
 use crate::tui::{Theme, source::traffic::Traffic, widgets::text_at};
 
 const BARS: [&str; 8] = ["▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"];
 
 /// Draws one bar per cell of `area`. A period with errors is underlined and, unless they are
-/// harmless, red or `!`. `◆` marks the selection, and reverse video the time range.
+/// harmless, red or `!`. An incident has the colour of its severity, and `!` where it begins and
+/// where traffic stops. `◆` marks the selection, and reverse video the time range.
 pub(super) fn draw(
     theme: Theme,
     traffic: &Traffic,
@@ -28,7 +31,8 @@ pub(super) fn draw(
     let range = range.and_then(|times| Some(period_of(*times.start())?..=period_of(*times.end())?));
     let (is_alarming, error) = (summary.is_alarming(), summary.error_style(theme));
     let peak = periods.iter().map(|it| it.n_exchanges).max().unwrap_or(0);
-    for (x, period) in (0..area.width).zip(&periods) {
+    let incidents = incidents(summary, traffic, width);
+    for ((x, period), incident) in (0..area.width).zip(&periods).zip(incidents) {
         let (is_selected, has_errors) = (selected == Some(x.into()), period.first_error.is_some());
         let (symbol, style) = match (is_selected, has_errors) {
             (true, true) => ("◆", error),
@@ -42,6 +46,13 @@ pub(super) fn draw(
             (false, false) if period.n_exchanges == 0 => ("·", theme.faint()),
             (false, false) => (bar(period.n_exchanges, peak), theme.ansi(Color::Blue)),
         };
+        let (symbol, style) = match incident.filter(|_| !is_selected) {
+            Some((severity, is_start)) if is_start || period.n_exchanges == 0 => {
+                ("!", theme.severity(severity))
+            }
+            Some((severity, _)) if !has_errors => (symbol, theme.severity(severity)),
+            _ => (symbol, style),
+        };
         let style = match range
             .as_ref()
             .is_some_and(|it| it.contains(&usize::from(x)))
@@ -51,6 +62,27 @@ pub(super) fn draw(
         };
         text_at(buffer, area, x, 0, symbol, style);
     }
+}
+
+/// For each cell, the severity of the worst finding in it and whether any begins there.
+fn incidents(
+    summary: &Summary<'_>,
+    traffic: &Traffic,
+    width: usize,
+) -> Vec<Option<(Severity, bool)>> {
+    let mut cells = vec![None; width];
+    let spans = summary.timeline.into_iter().flat_map(Timeline::alarms);
+    for (_, span) in spans {
+        for period in &span.periods {
+            let [first, last] =
+                [period.start(), period.end()].map(|&time| traffic.period_of(time, width));
+            let covered = first.and_then(|first| cells.get_mut(first..=last?));
+            for (nth, cell) in covered.unwrap_or_default().iter_mut().enumerate() {
+                cell.get_or_insert((span.severity, false)).1 |= nth == 0;
+            }
+        }
+    }
+    cells
 }
 
 /// The bar for `count`, on a square-root scale so that one burst does not flatten the rest.

@@ -10,6 +10,7 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::sparkline;
+use crate::analysis::stats::timeline::Timeline;
 use crate::output::render::{cut_to_width, latency_text};
 use crate::protocol::event::{Severity, counted};
 use crate::tui::{
@@ -46,6 +47,8 @@ pub(crate) struct Summary<'a> {
     pub has_findings_tab: bool,
     /// `None` while the findings are being computed.
     pub findings: Option<&'a FindingsSummary>,
+    /// Says when the findings occurred.
+    pub timeline: Option<&'a Timeline>,
     pub hides_routine: bool,
 }
 

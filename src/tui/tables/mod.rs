@@ -4,6 +4,7 @@
 //! Closed tables are kept for a while, so that switching tabs is instant and keeps the selection.
 
 mod details;
+mod listing;
 mod open_table;
 mod order;
 mod refresh;
@@ -20,11 +21,17 @@ use super::{
     Query, Task,
     keys::Action,
     list::Unit,
-    source::tables::{findings::FindingsSummary, model::TableId},
-    task::{TableReply, TaskLane},
+    source::tables::{
+        findings::FindingsSummary,
+        model::{ExchangeSet, TableId},
+    },
+    task::{TableReply, TaskLane, TaskRequest},
+    timeline::TimelineView,
     widgets::{DrawContext, table::Table},
 };
 use crate::analysis::query::conjunction;
+use crate::analysis::stats::timeline::Timeline;
+use listing::Listing;
 use screen::Screen;
 
 pub(super) use open_table::OpenTable;
@@ -52,6 +59,8 @@ pub(super) struct Tables {
     /// The first visible line of details, while they fill the screen.
     zoom: Option<usize>,
     findings: Option<FindingsSummary>,
+    /// The exchanges that Enter on the timeline has asked for.
+    listing: Option<Listing>,
     last_ticket: u64,
 }
 
@@ -107,6 +116,11 @@ impl Tables {
     }
 
     pub(super) fn close(&mut self) {
+        let views = self
+            .kept
+            .iter_mut()
+            .filter_map(|table| table.timeline.as_mut());
+        views.for_each(TimelineView::blur);
         self.stack.clear();
         self.excursion = None;
     }
@@ -229,19 +243,22 @@ impl Tables {
     }
 
     /// Switches to a sibling, sorts by a column or selects a row. Returns whether the click was on
-    /// the selected row.
+    /// the selected row, or on the cursor of the timeline.
     pub(super) fn click(&mut self, ui: DrawContext<'_>, at: Position, area: Rect) -> bool {
         let Some(screen) = self.screen() else {
             return false;
         };
         let areas = screen.areas(area);
-        if areas.siblings.contains(at) {
+        if areas.timeline.contains(at) {
+            return (self.view_mut()).is_some_and(|view| view.click(at, areas.timeline));
+        } else if areas.siblings.contains(at) {
             let mut spans = screen.sibling_spans(ui).into_iter();
             if let Some((.., id)) = spans.find(|(span, ..)| span.contains(&(at.x - area.x))) {
                 self.stack.pop();
                 self.push(id);
             }
         } else if let Some(table) = self.top_mut().filter(|_| areas.grid.contains(at)) {
+            table.timeline.iter_mut().for_each(TimelineView::blur);
             match table.grid.header_at(at, areas.grid) {
                 Some(column) => table.sort_by(column),
                 None => return table.grid.click(at.y, areas.grid),
@@ -303,6 +320,9 @@ impl Tables {
     /// The next build that is due: of the table on the screen or, if `wants_findings`, of the
     /// findings.
     pub(super) fn next_task(&mut self, input: InputVersion, wants_findings: bool) -> Option<Task> {
+        if let Some(task) = self.listing.as_mut().and_then(Listing::task) {
+            return Some(task);
+        }
         if wants_findings && !self.kept.iter().any(is_summarised) {
             let findings = OpenTable::new(TableId::Findings, String::new());
             self.kept.push(findings);
@@ -333,19 +353,29 @@ impl Tables {
         let table = self.kept.get_mut(idx)?;
         table.refresh.start(self.last_ticket, version, now);
         let (id, filter) = (table.id.clone(), table.filter.clone());
-        Some(Task::table(lane, self.last_ticket, id, filter))
+        Some(Task::new(
+            lane,
+            self.last_ticket,
+            TaskRequest::Table(id, filter),
+        ))
     }
 
     /// Applies the output of a build, unless it has been superseded.
     pub(super) fn apply(&mut self, ticket: u64, reply: TableReply) {
+        if let (Some(listing), TableReply::Selected(numbers)) = (&mut self.listing, &reply) {
+            return listing.apply(ticket, numbers);
+        }
         let mut kept = self.kept.iter_mut();
         let Some(table) = kept.find(|table| table.refresh.is_running(ticket)) else {
             return;
         };
         match reply {
             TableReply::Progress(n) => table.progress = n,
+            TableReply::Selected(_) => {}
             TableReply::Built(built) => {
                 table.set_data(built.data);
+                let previous = table.timeline.take();
+                table.timeline = (built.timeline).map(|new| TimelineView::new(new, previous));
                 table.refresh.finish(Instant::now());
                 if is_summarised(table) {
                     self.findings = built.findings;
@@ -356,6 +386,64 @@ impl Tables {
 
     pub(super) fn is_loading(&self) -> bool {
         self.top().is_some_and(|table| table.data.is_none())
+    }
+}
+
+// The timeline of the findings.
+impl Tables {
+    /// That of the whole input; `None` until it has been computed.
+    pub(super) fn timeline(&self) -> Option<&Timeline> {
+        let table = self.kept.iter().find(|table| is_summarised(table))?;
+        table.timeline.as_ref().map(TimelineView::timeline)
+    }
+
+    /// Whether the timeline has the focus; `None` if the table on the screen has no timeline.
+    pub(super) fn is_timeline_focused(&self) -> Option<bool> {
+        Some(self.top()?.timeline.as_ref()?.has_focus)
+    }
+
+    /// Gives the timeline the focus, or performs an action there. Returns `false` for any other.
+    pub(super) fn perform_on_timeline(&mut self, action: Action, area: Rect) -> bool {
+        let is_tab = matches!(action, Action::NextPane | Action::PreviousPane);
+        if is_tab && self.is_timeline_focused().is_some() {
+            self.zoom = None;
+        }
+        let finding = self.top().and_then(OpenTable::selected_index);
+        let area = self.screen().map(|screen| screen.areas(area).timeline);
+        match (self.view_mut(), area) {
+            (Some(view), Some(area)) if view.has_focus => view.perform(action, area),
+            (Some(view), Some(area)) if is_tab => {
+                view.focus(finding, area);
+                true
+            }
+            _ => false,
+        }
+    }
+
+    /// Turns the wheel over the timeline. Returns `false` if the pointer is elsewhere.
+    pub(super) fn wheel_on_timeline(&mut self, at: Position, is_up: bool, area: Rect) -> bool {
+        let area = self.screen().map(|screen| screen.areas(area).timeline);
+        let under = self.view_mut().zip(area.filter(|area| area.contains(at)));
+        under
+            .map(|(view, area)| view.wheel(at, is_up, area))
+            .is_some()
+    }
+
+    /// Starts to find the exchanges under the cursor, which [`Self::take_listing`] then returns.
+    pub(super) fn request_listing(&mut self, width: u16) {
+        self.last_ticket += 1;
+        self.listing = self.top().and_then(|table| {
+            let cursor = table.timeline.as_ref()?.selection(width);
+            Some(Listing::new(self.last_ticket, cursor, table.filter.clone()))
+        });
+    }
+
+    pub(super) fn take_listing(&mut self) -> Option<ExchangeSet> {
+        self.listing.as_mut()?.found.take()
+    }
+
+    fn view_mut(&mut self) -> Option<&mut TimelineView> {
+        self.top_mut()?.timeline.as_mut()
     }
 }
 
@@ -372,8 +460,12 @@ impl Tables {
     }
 
     pub(super) fn scroll_to_cursor(&mut self, area: Rect) {
-        let grid = self.screen().map(|screen| screen.areas(area).grid);
-        if let (Some(area), Some(table)) = (grid, self.top_mut()) {
+        let areas = self.screen().map(|screen| screen.areas(area));
+        if let (Some(areas), Some(table)) = (areas, self.top_mut()) {
+            if let Some(view) = &mut table.timeline {
+                view.scroll_to_cursor(areas.timeline);
+            }
+            let area = areas.grid;
             if std::mem::take(&mut table.is_centring) {
                 centre_cursor(&mut table.grid, area);
             }

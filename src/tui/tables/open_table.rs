@@ -5,6 +5,7 @@ use crate::tui::{
     source::records::RowFields,
     source::tables::model::{SortKey, SortOrder, TableData, TableId, TableRow},
     suggest::unknown_name,
+    timeline::TimelineView,
     widgets::table::Table,
 };
 
@@ -23,6 +24,8 @@ pub(crate) struct OpenTable {
     /// `None` until the first build has finished.
     pub(super) data: Option<TableData>,
     pub(super) grid: Table,
+    /// Shown above the findings.
+    pub(super) timeline: Option<TimelineView>,
     /// The user's sort order, which replaces that of `data`.
     chosen_sort: Option<SortOrder>,
     /// Indexes into the rows of `data`, in display order.
@@ -40,6 +43,7 @@ impl OpenTable {
             progress: 0,
             data: None,
             grid: Table::new(&[]),
+            timeline: None,
             chosen_sort: None,
             order: Vec::new(),
         }

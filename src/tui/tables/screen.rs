@@ -1,4 +1,4 @@
-//! Lays out and draws a table: the bar of its siblings, its rows and the selected row's details.
+//! Lays out and draws a table: the bar of its siblings or its timeline, its rows and the selected row's details.
 
 use std::ops::Range;
 
@@ -17,7 +17,7 @@ use crate::tui::{
     list::Unit,
     source::tables::model::{TableId, TableRow},
     widgets::{
-        DrawContext,
+        DrawContext, draw_title,
         table::{Cell, HEADER_ROWS},
         text_at,
     },
@@ -32,6 +32,7 @@ const MIN_HEIGHT_FOR_DETAILS: u16 = 9;
 /// The parts of the screen.
 pub(super) struct Areas {
     pub siblings: Rect,
+    pub timeline: Rect,
     pub grid: Rect,
     pub details: Rect,
 }
@@ -56,10 +57,13 @@ impl<'a> Screen<'a> {
     /// The details get up to two fifths of `area`, and whatever the rows do not need.
     pub(super) fn areas(self, area: Rect) -> Areas {
         let (siblings, body) = split(area, u16::from(!self.siblings().is_empty()));
+        let view = self.table.timeline.as_ref().filter(|_| self.zoom.is_none());
+        let (timeline, body) = split(body, view.map_or(0, |view| view.height(body.height)));
         if self.table.id.is_linked() {
             // The status line has the details.
             return Areas {
                 siblings,
+                timeline,
                 grid: body,
                 details: Rect::default(),
             };
@@ -80,6 +84,7 @@ impl<'a> Screen<'a> {
         let (grid, details) = split(body, height);
         Areas {
             siblings,
+            timeline,
             grid,
             details,
         }
@@ -153,6 +158,14 @@ impl<'a> Screen<'a> {
         };
         let texts = (&*self.title(total), placeholder);
         table.grid.draw(ui, texts, cells, areas.grid, buffer);
+        if let Some(view) = &table.timeline {
+            view.draw(ui.theme, table.selected_index(), areas.timeline, buffer);
+            if view.has_focus {
+                let (title_bar, _) = split(areas.grid.intersection(buffer.area), 1);
+                Clear.render(title_bar, buffer);
+                draw_title(ui.theme, false, texts.0, title_bar, buffer);
+            }
+        }
         let lines = self.lines(table.selected(), area.width);
         let lines = lines.skip(self.zoom.unwrap_or(0));
         details::draw(ui, lines, self.zoom.is_some(), areas.details, buffer);

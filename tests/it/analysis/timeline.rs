@@ -1,1 +1,116 @@
-//! The lanes of `stats --timeline`.
+//! The lanes of `stats --timeline`, and the tables that `--by` selects.
+
+use serde_json::{Value as Json, json};
+
+use crate::support::{
+    capture_builder::lines,
+    network_scene::{CLIENT, N_SECONDS, Network, SERVER, cluster, stall},
+    program::kafscope,
+    random::Random,
+};
+
+const LAG: &str = "tests/data/incidents/librdkafka-3.9.2-consumer-lag.pcap.zst";
+
+/// The lines of one type, with a bucket for each second.
+fn timeline(net: &Network, wanted: &str) -> Vec<Json> {
+    let args = ["stats", "--timeline", "--json", "--buckets", "30", "-"];
+    let mut all = lines(&kafscope(&args, &net.file));
+    all.retain(|line| line["type"] == wanted);
+    all
+}
+
+fn raised(lane: &Json) -> Vec<usize> {
+    let values = lane["values"].as_array().unwrap().iter().enumerate();
+    let raised = values.filter(|(_, value)| value.as_f64() > Some(100.0));
+    raised.map(|(bucket, _)| bucket).collect()
+}
+
+#[test]
+fn a_stall_raises_only_its_broker_for_as_long_as_it_lasts_and_puts_it_first() {
+    let mut random = Random(48);
+    for _ in 0..12 {
+        let n_brokers = 2 + random.below(60);
+        let stalled = 1 + random.below(n_brokers);
+        let (start, length) = (2 + random.below(20), 4 + random.below(20));
+        let lanes = timeline(&stall(n_brokers, stalled, start, length), "lane");
+        assert_eq!(lanes.len(), n_brokers);
+        assert_eq!(lanes[0]["id"], stalled);
+        // Buckets are a nanosecond longer than a second.
+        let expected = Vec::from_iter(start - 1..(start + length).min(N_SECONDS));
+        assert_eq!(raised(&lanes[0]), expected, "{start} {length}");
+        assert!(lanes[1..].iter().all(|lane| raised(lane).is_empty()));
+    }
+}
+
+#[test]
+fn a_join_and_the_requests_queued_behind_it_raise_nothing() {
+    let (mut net, mut sockets) = cluster(1);
+    let socket = &mut sockets[0];
+    let apis = [("JoinGroup", 5), ("ApiVersions", 0), ("ApiVersions", 0)];
+    let responses = apis.map(|api| net.ask(socket, api, &json!({})));
+    net.wait(20_000);
+    net.packet(socket, SERVER, ".", &responses.concat());
+    let lanes = timeline(&net, "lane");
+    let broker = lanes.iter().find(|lane| lane["kind"] == "broker").unwrap();
+    assert_eq!(broker["values"], json!(vec![0.0; 30]));
+}
+
+#[test]
+fn lost_packets_are_a_blind_period_that_shows_without_colour() {
+    let (mut net, mut sockets) = cluster(1);
+    for second in 0..=N_SECONDS {
+        let captured = net.file.len();
+        net.exchange(&mut sockets[0], ("ApiVersions", 0), &json!({}));
+        net.packet(&mut sockets[0], CLIENT, ".", &[]);
+        if (10..15).contains(&second) {
+            net.file.truncate(captured);
+        }
+        net.wait(1_000);
+    }
+    let lanes = timeline(&net, "lane");
+    assert_eq!(lanes[0]["blind"].as_array().unwrap().len(), 1, "{lanes:?}");
+    let text = kafscope(&["stats", "--timeline", "--buckets", "30", "-"], &net.file).stdout;
+    let lane = text.lines().find(|line| line.contains("broker 1")).unwrap();
+    assert!(
+        (5..=8).contains(&lane.matches(['?', '░']).count()),
+        "{text}"
+    );
+    assert!(text.contains("capture incomplete"), "{text}");
+}
+
+#[test]
+fn a_group_lane_peaks_at_the_lag_that_the_offsets_give() {
+    let all = lines(&kafscope(&["stats", "--timeline", "--json", LAG], ""));
+    let first = all.iter().find(|line| line["type"] == "lane").unwrap();
+    assert_eq!(
+        (&first["kind"], &first["findings"]),
+        (&json!("group"), &json!([1]))
+    );
+    let values = first["values"].as_array().unwrap().iter();
+    let peak = values.filter_map(Json::as_i64).max().unwrap();
+    let offsets = lines(&kafscope(&["stats", "--lag", "--json", LAG], ""));
+    let last: i64 = offsets.iter().filter_map(|line| line["lag"].as_i64()).sum();
+    assert!((last..2 * last).contains(&peak), "{peak} {last}");
+}
+
+#[test]
+fn a_capture_in_which_no_time_passes_has_no_lanes() {
+    let (net, _) = cluster(2);
+    let run = kafscope(&["stats", "--timeline", "-"], &net.file);
+    assert_eq!((run.status, run.stdout.as_str()), (1, ""));
+    assert!(run.stderr.contains("same timestamp"), "{}", run.stderr);
+}
+
+#[test]
+fn by_selects_what_the_released_flags_do() {
+    let output = |args: &[&str]| kafscope(&[&["stats", LAG], args].concat(), "").stdout;
+    let mut all = Vec::new();
+    for table in ["waits", "offsets", "topic-clients", "endings"] {
+        let printed = output(&["--by", table]);
+        assert!(!printed.is_empty() && printed == output(&[&format!("--{table}")]));
+        all.push(printed);
+    }
+    all.insert(0, output(&["--by", "server"]));
+    let by = "broker,waits,offsets,topic-clients,endings";
+    assert_eq!(output(&["--by", by]), all.join("\n"));
+}

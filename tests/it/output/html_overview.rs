@@ -75,7 +75,8 @@ fn the_page_opens_with_findings_that_link_to_their_messages() {
 #[test]
 fn every_bar_links_to_an_exchange_even_without_messages() {
     let (_, all) = page(&["--messages", "0"]);
-    let bars: Vec<usize> = (0..all.len())
+    let rate = all.iter().position(|it| has_class(it, "rate")).unwrap();
+    let bars: Vec<usize> = (rate..all.len())
         .filter(|&at| all[at].name == "rect")
         .collect();
     assert!(
@@ -90,4 +91,15 @@ fn every_bar_links_to_an_exchange_even_without_messages() {
 fn findings_follow_the_filter() {
     let (text, _) = page(&["--filter", "api == \"Heartbeat\"", "--messages", "0"]);
     assert!(text.contains("<h2>Findings: none</h2>"));
+}
+
+#[test]
+fn the_charts_have_a_time_axis_the_findings_and_a_lane_for_each_broker_and_group() {
+    let (_, all) = page(&["--messages", "0"]);
+    let captions = all.iter().filter(|element| element.name == "figcaption");
+    let captions = Vec::from_iter(captions.map(|element| element.text.as_str()));
+    assert_eq!(captions[..2], ["Time (UTC)", "produce-failures"]);
+    assert!(captions[2].ends_with(":9092"), "{captions:?}");
+    let ticks = all.iter().filter(|element| element.name == "text");
+    assert!(ticks.filter(|tick| tick.text.ends_with('0')).count() >= 3);
 }

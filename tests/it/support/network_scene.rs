@@ -174,3 +174,37 @@ pub(crate) fn metadata(brokers: &[i32], leader: i32) -> Json {
     json!({"Brokers": brokers, "Topics": [
         {"Name": "orders", "Partitions": [{"PartitionIndex": 0, "LeaderId": leader}]}]})
 }
+
+/// The length of a [`stall`] capture.
+pub(crate) const N_SECONDS: usize = 30;
+
+/// A connection to each of `n_brokers` brokers, whose ids begin at 1.
+pub(crate) fn cluster(n_brokers: usize) -> (Network, Vec<Socket>) {
+    let mut net = Network::new();
+    let brokers = (1..=n_brokers).map(|id| net.connect(id as u8, 9092));
+    let mut sockets = Vec::from_iter(brokers);
+    let ids = Vec::from_iter(1..=n_brokers as i32);
+    net.exchange(&mut sockets[0], METADATA, &metadata(&ids, 1));
+    (net, sockets)
+}
+
+/// Each broker gets a request every second. That to `stalled` at second `start` is answered after
+/// `length` seconds, or never if the capture ends first.
+pub(crate) fn stall(n_brokers: usize, stalled: usize, start: usize, length: usize) -> Network {
+    let (mut net, mut sockets) = cluster(n_brokers);
+    let mut held = Vec::new();
+    for second in 0..=N_SECONDS {
+        for (id, socket) in (1..).zip(&mut sockets) {
+            if id == stalled && second == start {
+                held = net.ask(socket, ("ApiVersions", 0), &json!({}));
+                net.packet(socket, SERVER, ".", &[]);
+            } else if id == stalled && second == start + length {
+                net.packet(socket, SERVER, ".", &held);
+            } else if id != stalled || !(start..start + length).contains(&second) {
+                net.exchange(socket, ("ApiVersions", 0), &json!({}));
+            }
+        }
+        net.wait(1_000);
+    }
+    net
+}

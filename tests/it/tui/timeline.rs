@@ -1,1 +1,127 @@
 //! The timeline above the findings.
+
+use kafscope::{
+    schema::Catalogue,
+    session::{Input, Options, SchemaSummariser, Session as Capture},
+    tui::{Msg, SessionSource},
+};
+use ratatui::crossterm::event::MouseEventKind;
+
+use crate::support::{
+    network_scene::{Network, stall},
+    random::Random,
+    tui_session::Session,
+};
+
+fn open(net: &Network) -> Capture {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(file.path(), &net.file).unwrap();
+    let input = Input::named(file.path().to_str().unwrap());
+    let capture = Capture::open(&[input], Options::default()).unwrap();
+    capture.run(&mut SchemaSummariser::new(Catalogue::current()));
+    capture
+}
+
+fn findings_tab(capture: &Capture) -> Session<SessionSource<'_>> {
+    let mut tui = Session::on(SessionSource::new(capture, Catalogue::current()), 80, 24);
+    tui.press("3");
+    tui
+}
+
+/// The rows of the screen, without the marks of reverse video.
+fn rows(tui: &Session<SessionSource<'_>>) -> Vec<String> {
+    let screen = tui.screen(80, 24).replace(['⟦', '⟧'], "");
+    screen.lines().map(str::to_owned).collect()
+}
+
+/// The title that has the focus.
+fn focused(tui: &Session<SessionSource<'_>>) -> String {
+    let mut titles = rows(tui).into_iter().filter(|row| row.starts_with('▌'));
+    let title = titles.next().unwrap();
+    assert_eq!(titles.next(), None);
+    title
+}
+
+#[test]
+fn the_troubled_broker_of_many_is_first_and_the_findings_keep_the_focus() {
+    let capture = open(&stall(200, 137, 10, 8));
+    let mut tui = findings_tab(&capture);
+    let shown = rows(&tui);
+    assert!(shown[1].contains('!'), "the sparkline marks it: {shown:#?}");
+    assert!(shown[2].contains("of 200 lanes"), "{shown:#?}");
+    assert!(shown[4].contains("long-wait"), "{shown:#?}");
+    assert!(shown[5].starts_with("! broker 137") && shown[5].contains("████"));
+    assert!(shown[6].starts_with("  broker 1 ") && !shown[6].contains('█'));
+    assert!(focused(&tui).starts_with("▌findings"));
+    tui.press("<tab>");
+    assert!(focused(&tui).contains("broker 137: ApiVersions waited 8.00 s"));
+    tui.press("1 3");
+    assert!(focused(&tui).starts_with("▌findings"));
+}
+
+#[test]
+fn enter_lists_the_exchanges_of_the_lane_that_overlap_the_cell() {
+    let capture = open(&stall(3, 2, 10, 8));
+    let index = capture.index();
+    let stalled = (index.exchanges()).find(|exchange| exchange.latency() > Some(1_000_000_000));
+    let stalled = stalled.unwrap().n;
+    let mut tui = findings_tab(&capture);
+    let lane: Vec<char> = rows(&tui)[5].chars().collect();
+    for x in (0..lane.len())
+        .filter(|&x| lane[x] == '█')
+        .skip(1)
+        .step_by(3)
+    {
+        tui.click(x as u16, 5);
+        assert!(focused(&tui).contains(&format!("(exchange {stalled})")));
+        tui.click(x as u16, 5);
+        let title = focused(&tui);
+        assert!(
+            title.contains("broker 2, ") && title.contains("1 of 1"),
+            "{title}"
+        );
+        tui.press("<esc>");
+    }
+    // A range of another lane has a request for each second.
+    tui.press("<down> g M G <enter>");
+    assert!(focused(&tui).contains("of 32"), "{}", focused(&tui));
+}
+
+#[test]
+fn zooming_in_and_out_again_restores_the_picture() {
+    let capture = open(&stall(3, 2, 10, 8));
+    let mut tui = findings_tab(&capture);
+    let n_raised = |tui: &Session<SessionSource<'_>>| rows(tui)[5].matches('█').count();
+    tui.press("<tab>");
+    let (whole, n_whole) = (rows(&tui), n_raised(&tui));
+    tui.press("+");
+    assert!(n_raised(&tui).abs_diff(2 * n_whole) <= 2);
+    tui.press("+ + - - -");
+    assert_eq!(rows(&tui), whole);
+    tui.mouse(MouseEventKind::ScrollUp, 40, 5);
+    assert!(n_raised(&tui) > n_whole);
+}
+
+#[test]
+fn any_keys_at_any_size_leave_it_usable() {
+    let capture = open(&stall(12, 5, 20, 30));
+    let mut tui = findings_tab(&capture);
+    let keys = "<tab> <left> <right> <up> <down> + + - z M n p g G <enter> <esc> 3";
+    let keys = Vec::from_iter(keys.split(' '));
+    let (mut random, mut size) = (Random(3), (80, 24));
+    for _ in 0..600 {
+        match random.below(12) {
+            0 => {
+                let side = |random: &mut Random| [1, 2, 7, 12, 30, 90][random.below(6)];
+                size = (side(&mut random), side(&mut random));
+                tui.send(Msg::Resize(size.0, size.1));
+            }
+            1 => tui.click(random.below(90) as u16, 2 + random.below(12) as u16),
+            _ => drop(tui.press(keys[random.below(keys.len())])),
+        }
+        tui.buffer(size.0, size.1);
+    }
+    tui.send(Msg::Resize(80, 24));
+    tui.press("1 3");
+    assert!(rows(&tui)[5].starts_with("! broker 5"), "{:#?}", rows(&tui));
+}

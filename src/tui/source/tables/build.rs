@@ -10,7 +10,10 @@ use super::{
     segment_statistics::segment_statistics,
     text,
 };
-use crate::analysis::check::{Coverage, Entry, Extent, Options, check_logs, check_with_incidents};
+use crate::analysis::check::{
+    Coverage, Entry, Extent, Options, check_logs, timeline::check_with_timeline,
+};
+use crate::analysis::stats::timeline::{Selection, Timeline};
 use crate::output::render::coverage_lines;
 use crate::source::log_segment::BatchIndex;
 use crate::source::session::{Exchange, Index, Session};
@@ -22,18 +25,19 @@ use crate::tui::source::{
 /// The width at which a source of another crate renders its views.
 const TEXT_WIDTH: usize = 80;
 
-/// A table and, for the findings, their summary.
+/// A table and, for the findings, their summary and timeline.
 #[derive(Debug, Default)]
 pub(crate) struct BuiltTable {
     pub data: TableData,
     pub findings: Option<FindingsSummary>,
+    pub timeline: Option<Timeline>,
 }
 
 impl From<TableData> for BuiltTable {
     fn from(data: TableData) -> BuiltTable {
         BuiltTable {
             data,
-            findings: None,
+            ..BuiltTable::default()
         }
     }
 }
@@ -50,18 +54,12 @@ pub(crate) fn build(
     if let Some(data) = reference_table(id) {
         return data.into();
     }
-    let mut members = None;
     // A filter on exchanges does not apply to segments.
-    if !filter.is_empty() && !matches!(id, TableId::Segments(_)) {
-        let query = Query {
-            filter: filter.to_owned(),
-            ..Query::default()
-        };
-        let mut found = |result: QueryResult| members = Some(result.members);
-        if let Err(error) = exchanges.choose(&query, QueryResult::default(), stop, &mut found) {
-            return placeholder(&error.to_string());
-        }
-    }
+    let is_segments = matches!(id, TableId::Segments(_));
+    let members = match matching(exchanges, if is_segments { "" } else { filter }, stop) {
+        Ok(members) => members,
+        Err(error) => return placeholder(&error),
+    };
     let members = members.as_ref().map(Arc::as_ref);
     if let Some(session) = exchanges.session() {
         return of_capture(session, id, members, stop, progress);
@@ -74,6 +72,41 @@ pub(crate) fn build(
         }
         None => placeholder("no capture is open"),
     })
+}
+
+/// The numbers of the exchanges that match a valid `filter` in some cells of the timeline.
+pub(crate) fn selected_exchanges(
+    exchanges: &dyn Exchanges,
+    selection: &Selection,
+    filter: &str,
+    stop: &dyn Fn() -> bool,
+) -> Vec<u32> {
+    let (Some(session), Ok(members)) = (exchanges.session(), matching(exchanges, filter, stop))
+    else {
+        return Vec::new();
+    };
+    with_input(session, members.as_deref(), stop, &mut |_| {}, |input| {
+        selection.exchanges(session, input.index, input.keep)
+    })
+}
+
+/// The zero-based indexes of the exchanges that match `filter`; `None` for all.
+fn matching(
+    exchanges: &dyn Exchanges,
+    filter: &str,
+    stop: &dyn Fn() -> bool,
+) -> Result<Option<Arc<Vec<u32>>>, String> {
+    let mut members = None;
+    if !filter.is_empty() {
+        let query = Query {
+            filter: filter.to_owned(),
+            ..Query::default()
+        };
+        let mut found = |result: QueryResult| members = Some(result.members);
+        let chosen = exchanges.choose(&query, QueryResult::default(), stop, &mut found);
+        chosen.map_err(|error| error.to_string())?;
+    }
+    Ok(members)
 }
 
 /// Builds a table of the exchanges with the zero-based indexes in `members`, or of all.
@@ -95,8 +128,14 @@ pub(crate) fn of_capture(
             extent: Extent::All,
             slow: None,
         };
-        let entries = check_with_incidents(session, input.index, input.keep, options);
+        let (entries, timeline) = check_with_timeline(session, input.index, input.keep, options);
         let mut built = of_entries(&entries, Some(input.index));
+        built.timeline = timeline.map(|mut timeline| {
+            // Each span must have the index of its row, and routine notes share the last row.
+            let mut entries = entries.iter();
+            (timeline.spans).retain(|_| entries.next().is_some_and(|entry| !entry.is_routine()));
+            timeline
+        });
         let coverage = coverage_lines(&Coverage::of(session, input.index)).join("; ");
         built.data.placeholder += &format!("; {coverage}");
         for row in &mut built.data.rows {
@@ -176,6 +215,7 @@ fn of_entries(entries: &[Entry], index: Option<&Index>) -> BuiltTable {
     BuiltTable {
         data: findings::table(entries, index),
         findings: Some(findings::summary(entries)),
+        timeline: None,
     }
 }
 

@@ -1,49 +1,75 @@
-//! The top of an exported capture: its findings, and a chart of rate, latency and errors.
+//! The top of an exported capture: its findings, its timeline, and charts of rate and errors.
 
 use std::fmt::{self, Write};
 
-use super::severity_class;
-use crate::analysis::check::{Entry, Options, Root, Severity, check_with_incidents};
+use super::{
+    severity_class,
+    timeline::{Anchor, Figures, linked},
+};
+use crate::analysis::check::{
+    Entry, Options, Root, Severity,
+    timeline::{check_with_timeline, spans},
+};
 use crate::analysis::model::{DetailLabel, escape_str, escape_unquoted};
-use crate::analysis::stats::{Activity, ExchangeFilter, Interval, Measure, activity};
+use crate::analysis::stats::{
+    Count, ExchangeFilter, Interval, activity,
+    endings::Endings,
+    history::History,
+    timeline::{Axis, Timeline},
+};
 use crate::output::render::{
     report::{entries_summary, entry_details},
-    text::{Markup, latency_text, time_of_day},
+    text::{Markup, latency_text},
 };
 use crate::source::session::{Exchange, Index, Session};
 
-/// The size of one chart in SVG units, which are stretched to the page's width.
-const CHART_HEIGHT: f64 = 60.0;
-const BAR_PITCH: usize = 10;
+/// The number of cells of the time axis.
+const N_CELLS: usize = 100;
 
 /// What an exported capture opens with.
 pub(crate) struct Overview {
     pub(crate) entries: Vec<Entry>,
-    pub(crate) activity: Option<Activity>,
+    /// `None` if no time passes in the capture.
+    charts: Option<Charts>,
 }
 
-/// Returns the fragment that shows an exchange, if the page has one.
-type Anchor<'a> = &'a dyn Fn(u32) -> Option<String>;
+struct Charts {
+    timeline: Timeline,
+    axis: Axis,
+    intervals: Vec<Interval>,
+}
 
 impl Overview {
     /// The exchanges of a finding that are linked.
     pub(crate) const LINKED_EVIDENCE: usize = 5;
-    /// The most intervals that a chart can show.
-    pub(crate) const MAX_INTERVALS: usize = 100;
 
     /// The overview of `exchanges`, which `keep` selects. They are checked unless `entries` are given.
     pub(crate) fn of(
         session: &Session,
         index: &Index,
-        exchanges: impl Iterator<Item = Exchange> + Clone,
+        exchanges: impl Iterator<Item = Exchange>,
         keep: ExchangeFilter<'_>,
         entries: Option<Vec<Entry>>,
         options: Options,
     ) -> Overview {
-        Overview {
-            entries: entries.unwrap_or_else(|| check_with_incidents(session, index, keep, options)),
-            activity: activity(session, index, exchanges, Overview::MAX_INTERVALS),
-        }
+        let (entries, timeline) = match entries {
+            None => check_with_timeline(session, index, keep, options),
+            Some(entries) => {
+                let endings = Endings::of(session, index);
+                let history = History::new(session, index, &endings);
+                let timeline = Timeline::of(&history, keep, spans(&entries));
+                (entries, timeline)
+            }
+        };
+        let charts = timeline.map(|timeline| {
+            let axis = Axis::covering(&timeline.period, N_CELLS);
+            Charts {
+                timeline,
+                axis,
+                intervals: activity(index, exchanges, &axis),
+            }
+        });
+        Overview { entries, charts }
     }
 
     /// The exchanges that the findings link to, most important first.
@@ -53,18 +79,18 @@ impl Overview {
 
     /// The exchanges that the charts link to.
     pub(crate) fn charted(&self) -> impl Iterator<Item = u32> {
-        let intervals = self.activity.iter().flat_map(|all| &all.intervals);
-        intervals
-            .flat_map(|it| [it.exchanges.n, it.latency.n, it.errors.n])
-            .flatten()
+        self.charts.iter().flat_map(|charts| {
+            let intervals = charts.intervals.iter();
+            let counted = intervals.flat_map(|interval| [interval.exchanges.n, interval.errors.n]);
+            counted
+                .flatten()
+                .chain(linked(&charts.timeline, &charts.axis))
+        })
     }
 
     pub(crate) fn write(&self, out: &mut dyn Write, anchor: Anchor<'_>) -> fmt::Result {
         findings(out, &self.entries, anchor)?;
-        match &self.activity {
-            Some(activity) if activity.intervals.len() > 1 => charts(out, activity, anchor),
-            _ => Ok(()),
-        }
+        (self.charts.iter()).try_for_each(|charts| charts.write(out, anchor))
     }
 }
 
@@ -142,99 +168,63 @@ fn finding_list(out: &mut dyn Write, entries: &[&Entry], anchor: Anchor<'_>) -> 
     writeln!(out, "</ul>")
 }
 
-/// One of the charts.
+/// One of the charts of all exchanges.
 struct Series {
     class: &'static str,
     title: &'static str,
-    measure: fn(&Interval) -> Measure,
-    /// Formats a value, given the length of an interval.
-    text: fn(i64, i64) -> String,
+    count: fn(&Interval) -> Count,
+    /// Formats a count, given the length of an interval.
+    text: fn(u64, i64) -> String,
 }
 
-const SERIES: [Series; 3] = [
+const SERIES: [Series; 2] = [
     Series {
         class: "rate",
-        title: "Exchanges per second",
-        measure: |interval| interval.exchanges,
-        text: |count, width| {
-            let rate = count as f64 * 1e9 / width as f64;
+        title: "exchanges per second",
+        count: |interval| interval.exchanges,
+        text: |count, step| {
+            let rate = count as f64 * 1e9 / step as f64;
             format!("{rate:.*}/s", if rate < 10.0 { 2 } else { 0 })
         },
     },
     Series {
-        class: "latency",
-        title: "Slowest response, without long polls and joins",
-        measure: |interval| interval.latency,
-        text: |nanos, _| latency_text(nanos),
-    },
-    Series {
         class: "errors",
-        title: "Responses with an error",
-        measure: |interval| interval.errors,
+        title: "responses with an error",
+        count: |interval| interval.errors,
         text: |count, _| count.to_string(),
     },
 ];
 
-fn charts(out: &mut dyn Write, activity: &Activity, anchor: Anchor<'_>) -> fmt::Result {
-    writeln!(
-        out,
-        "<section class=\"charts\" aria-label=\"Traffic over time\">"
-    )?;
-    for series in &SERIES {
-        chart(out, activity, series, anchor)?;
-    }
-    writeln!(
-        out,
-        "<p class=\"axis\"><span>{}</span><span>each bar is {} and links to an exchange</span>\
-         <span>{}</span></p></section>",
-        time_of_day(activity.start),
-        latency_text(activity.width),
-        time_of_day(start_of(activity, activity.intervals.len())),
-    )
-}
-
-fn start_of(activity: &Activity, interval: usize) -> i64 {
-    let offset = activity.width.saturating_mul(interval as i64);
-    activity.start.saturating_add(offset)
-}
-
-fn chart(
-    out: &mut dyn Write,
-    activity: &Activity,
-    series: &Series,
-    anchor: Anchor<'_>,
-) -> fmt::Result {
-    let measures = activity.intervals.iter().map(series.measure);
-    let max = measures.clone().map(|it| it.value).max().unwrap_or(0);
-    write!(
-        out,
-        "<figure class=\"{}\"><figcaption>{title} <span>maximum {}</span></figcaption>\
-         <svg viewBox=\"0 0 {} {CHART_HEIGHT}\" preserveAspectRatio=\"none\" role=\"group\" \
-         aria-label=\"{title}\">",
-        series.class,
-        (series.text)(max, activity.width),
-        activity.intervals.len() * BAR_PITCH,
-        title = series.title,
-    )?;
-    for (at, Measure { value, n }) in measures.enumerate() {
-        let Some(n) = n else {
-            continue;
-        };
-        // The smallest bar stays visible and can be clicked.
-        let height = (CHART_HEIGHT * value as f64 / max.max(1) as f64).max(3.0);
-        let bar = format!(
-            "<rect x=\"{}\" y=\"{:.1}\" width=\"{}\" height=\"{height:.1}\">\
-             <title>{}: {}, exchange {n}</title></rect>",
-            at * BAR_PITCH,
-            CHART_HEIGHT - height,
-            BAR_PITCH - 1,
-            time_of_day(start_of(activity, at)),
-            (series.text)(value, activity.width),
-        );
-        match anchor(n) {
-            Some(id) => write!(out, "<a href=\"#{id}\">{bar}</a>")?,
-            None => out.write_str(&bar)?,
+impl Charts {
+    fn write(&self, out: &mut dyn Write, anchor: Anchor<'_>) -> fmt::Result {
+        writeln!(out, "<section class=\"charts\" aria-label=\"Timeline\">")?;
+        let axis = self.axis;
+        let mut figures = Figures { out, axis, anchor };
+        figures.time_axis()?;
+        figures.timeline(&self.timeline)?;
+        for series in &SERIES {
+            self.write_series(&mut figures, series)?;
         }
+        writeln!(
+            figures.out,
+            "<p>Brokers show the longest wait, without long polls and joins; groups show lag. \
+             A bar is {} wide and links to an exchange, and the peak is on the right. The capture \
+             is incomplete where a lane is shaded.</p></section>",
+            latency_text(axis.step),
+        )
     }
-    writeln!(out, "</svg></figure>")
+
+    fn write_series(&self, figures: &mut Figures<'_>, series: &Series) -> fmt::Result {
+        let counts = self.intervals.iter().map(series.count);
+        let peak = counts.clone().map(|count| count.value).max().unwrap_or(0);
+        figures.open(series.class, series.title)?;
+        for (cell, Count { value, n }) in counts.enumerate().filter(|(_, count)| count.value > 0) {
+            let (share, title) = (
+                value as f64 / peak as f64,
+                (series.text)(value, self.axis.step),
+            );
+            figures.bar(cell..cell + 1, share, "value", &title, n)?;
+        }
+        figures.close(&(series.text)(peak, self.axis.step))
+    }
 }

@@ -1,1 +1,182 @@
 //! Draws the lanes of the timeline, and the time axis of all charts.
+
+use std::{
+    fmt::{self, Write},
+    ops::Range,
+};
+
+use crate::analysis::stats::timeline::{Axis, Lane, Reading, Timeline};
+use crate::output::render::{
+    report::stats::timeline::{level, wording},
+    text::Markup,
+};
+
+/// More lanes or findings than this would push the exchanges too far down.
+const MAX_LANES: usize = 24;
+const MAX_FINDINGS: usize = 8;
+const MAX_TICKS: usize = 7;
+
+/// The height of the lowest bar in percent, at which it can still be seen and clicked.
+const MIN_HEIGHT: f64 = 6.0;
+
+/// Returns the fragment that shows an exchange, if the page has one.
+pub(super) type Anchor<'a> = &'a dyn Fn(u32) -> Option<String>;
+
+/// Writes figures that share one time axis.
+pub(super) struct Figures<'a> {
+    pub(super) out: &'a mut dyn Write,
+    pub(super) axis: Axis,
+    pub(super) anchor: Anchor<'a>,
+}
+
+/// The exchanges that the lanes link to: those of raised bars and of marks.
+pub(super) fn linked(timeline: &Timeline, axis: &Axis) -> Vec<u32> {
+    let mut numbers = Vec::new();
+    for lane in timeline.lanes.iter().take(MAX_LANES) {
+        let scale = timeline.scale(lane);
+        for reading in lane.readings(axis) {
+            let raised = (reading.sample).filter(|sample| level(sample.height, scale) > 0);
+            numbers.extend(raised.map(|sample| sample.n));
+            numbers.extend(reading.mark.and_then(|mark| mark.n));
+        }
+    }
+    numbers
+}
+
+impl Figures<'_> {
+    pub(super) fn time_axis(&mut self) -> fmt::Result {
+        self.open("axis", "Time (UTC)")?;
+        let (ticks, interval) = self.axis.ticks(MAX_TICKS);
+        for time in ticks {
+            let cells = (time - self.axis.start) as f64 / self.axis.step as f64;
+            let x = 100.0 * cells / self.axis.n_cells as f64;
+            write!(
+                self.out,
+                "<text x=\"{x:.2}%\" y=\"75%\" dx=\"-0.15em\">|{}</text>",
+                wording::clock(time, interval)
+            )?;
+        }
+        self.close("")
+    }
+
+    /// A figure for each of the worst findings, and one for each of the first lanes.
+    pub(super) fn timeline(&mut self, timeline: &Timeline) -> fmt::Result {
+        let alarms = timeline.alarms().map(|(_, span)| span);
+        let alarms = alarms.filter(|span| !span.periods.is_empty());
+        for span in alarms.take(MAX_FINDINGS) {
+            self.open("span", span.kind)?;
+            for period in &span.periods {
+                let (cells, title) = (self.axis.cells_of(period), wording::span_text(span, period));
+                self.bar(cells, 0.4, span.severity.name(), &title, None)?;
+            }
+            self.close("")?;
+        }
+        for lane in timeline.lanes.iter().take(MAX_LANES) {
+            self.lane(timeline, lane)?;
+        }
+        match timeline.lanes.len().saturating_sub(MAX_LANES) {
+            0 => Ok(()),
+            n_more => writeln!(self.out, "<p>{n_more} more brokers and groups</p>"),
+        }
+    }
+
+    fn lane(&mut self, timeline: &Timeline, lane: &Lane) -> fmt::Result {
+        self.open("lane", &wording::lane_name(lane))?;
+        let (readings, scale) = (lane.readings(&self.axis), timeline.scale(lane));
+        let worst = (lane.spans.first()).and_then(|&span_idx| timeline.spans.get(span_idx));
+        let class = worst.map_or("value", |span| span.severity.name());
+        for (cells, reading) in runs(&readings, |reading| reading.is_blind) {
+            if reading.is_blind {
+                self.bar(cells, 1.0, "blind", wording::BLIND, None)?;
+            }
+        }
+        // All that stay at the baseline make one bar.
+        let raised = |reading: &Reading<'_>| {
+            let sample = reading.sample?;
+            Some((level(sample.height, scale) > 0).then_some((sample.n, sample.height)))
+        };
+        for (cells, reading) in runs(&readings, raised) {
+            match (raised(reading), reading.sample) {
+                (Some(Some((n, height))), Some(sample)) => {
+                    let (share, title) =
+                        (height as f64 / scale as f64, wording::sample_text(sample));
+                    self.bar(cells, share, class, &title, Some(n))?;
+                }
+                (Some(_), _) => self.bar(cells, 0.0, "value", "quiet", None)?,
+                (None, _) => {}
+            }
+        }
+        for (cell, reading) in readings.iter().enumerate() {
+            if let Some(mark) = reading.mark {
+                let element = format!(
+                    "<text class=\"mark\" x=\"{:.2}%\" y=\"45%\"><title>{}</title>{}</text>",
+                    self.percent(cell),
+                    Markup(&wording::mark_text(mark)),
+                    wording::mark_names(mark.kind).0,
+                );
+                self.link(&element, mark.n)?;
+            }
+        }
+        self.close(&lane.peak.as_ref().map(wording::figure).unwrap_or_default())
+    }
+
+    pub(super) fn open(&mut self, class: &str, caption: &str) -> fmt::Result {
+        write!(
+            self.out,
+            "<figure class=\"{class}\"><figcaption>{0}</figcaption>\
+             <svg role=\"group\" aria-label=\"{0}\">",
+            Markup(caption)
+        )
+    }
+
+    pub(super) fn close(&mut self, peak: &str) -> fmt::Result {
+        writeln!(self.out, "</svg><span>{}</span></figure>", Markup(peak))
+    }
+
+    /// A bar that fills `share` of the height, and links to exchange `n`.
+    pub(super) fn bar(
+        &mut self,
+        cells: Range<usize>,
+        share: f64,
+        class: &str,
+        title: &str,
+        n: Option<u32>,
+    ) -> fmt::Result {
+        let height = (100.0 * share).max(MIN_HEIGHT);
+        let element = format!(
+            "<rect class=\"{class}\" x=\"{:.2}%\" y=\"{:.1}%\" width=\"{:.2}%\" \
+             height=\"{height:.1}%\"><title>{}: {}</title></rect>",
+            self.percent(cells.start),
+            100.0 - height,
+            self.percent(cells.len()),
+            wording::clock(self.axis.start_of(cells.start), self.axis.step),
+            Markup(title),
+        );
+        self.link(&element, n)
+    }
+
+    fn link(&mut self, element: &str, n: Option<u32>) -> fmt::Result {
+        match n.and_then(self.anchor) {
+            Some(id) => write!(self.out, "<a href=\"#{id}\">{element}</a>"),
+            None => self.out.write_str(element),
+        }
+    }
+
+    fn percent(&self, n_cells: usize) -> f64 {
+        100.0 * n_cells as f64 / self.axis.n_cells as f64
+    }
+}
+
+/// The cells of each run of readings with the same `key`, and its first reading.
+fn runs<'r, 'l, K: PartialEq>(
+    readings: &'r [Reading<'l>],
+    key: impl Fn(&Reading<'l>) -> K,
+) -> Vec<(Range<usize>, &'r Reading<'l>)> {
+    let mut end = 0;
+    let runs = readings.chunk_by(|left, right| key(left) == key(right));
+    let runs = runs.filter_map(|run| {
+        end += run.len();
+        Some((end - run.len()..end, run.first()?))
+    });
+    runs.collect()
+}

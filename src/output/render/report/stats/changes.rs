@@ -10,20 +10,13 @@ use super::{
 use crate::analysis::model::escape_unquoted;
 use crate::analysis::stats::{
     ExchangeFilter,
-    endings::Endings,
     history::{Change, History},
 };
 use crate::output::render::text::time_of_day;
-use crate::source::session::{Index, Session};
 
 /// The filter selects changes by the exchange that shows them; it hides no earlier state.
-pub(crate) fn changes_table(
-    session: &Session,
-    index: &Index,
-    keep: ExchangeFilter<'_>,
-) -> AccountTable {
-    let endings = Endings::of(session, index);
-    let history = History::new(session, index, &endings);
+pub(crate) fn changes_table(history: &History<'_>, keep: ExchangeFilter<'_>) -> AccountTable {
+    let index = history.index;
     let is_kept = |change: &&Change| {
         index
             .exchange(change.n as usize)

@@ -19,13 +19,14 @@ mod offsets;
 mod segment;
 mod tables;
 mod text_table;
+pub(crate) mod timeline;
 mod topic_clients;
 mod transactions;
 mod transactions_json;
 mod waits;
 pub(crate) mod wording;
 
-pub(crate) use account::{AccountBuilder, account_text};
+pub(crate) use account::{AccountBuilder, AccountTable, account_text};
 pub(crate) use changes::changes_table;
 pub use chart::Glyphs;
 pub use compat::*;

@@ -1,0 +1,300 @@
+//! Builds the timeline from the history of a capture.
+
+use std::{
+    cmp::Reverse,
+    collections::{BTreeMap, BTreeSet},
+};
+
+use foldhash::HashSet;
+
+use super::{
+    Span, Timeline,
+    axis::Axis,
+    lag::Lags,
+    lane::{Lane, LaneId, Mark, MarkKind, Sample},
+    least_scale, waits,
+};
+use crate::analysis::stats::{
+    ExchangeFilter, Group,
+    endings::{Link, Outcome},
+    history::{Absence, Change, ChangeKind, History, Subject},
+    periods::{Period, Periods},
+};
+use crate::source::session::Endpoint;
+
+/// The number of slots in all lanes together, which bounds the memory.
+const TOTAL_SLOTS: usize = 1 << 19;
+/// A lane has more slots than a terminal has columns, and few enough to read them for each frame.
+const MIN_SLOTS: usize = 256;
+const MAX_SLOTS: usize = 8_192;
+
+impl Timeline {
+    /// The timeline of the exchanges that `keep` selects; `None` if no time passes in them.
+    pub(crate) fn of(
+        history: &History<'_>,
+        keep: ExchangeFilter<'_>,
+        mut spans: Vec<Span>,
+    ) -> Option<Timeline> {
+        let links = broker_links(history);
+        let period = period(history, &links, keep)?;
+        let n_brokers = BTreeSet::from_iter(links.iter().map(|(id, _)| id)).len();
+        let n_lanes = 1 + n_brokers + history.groups().len();
+        let n_slots = (TOTAL_SLOTS / n_lanes).clamp(MIN_SLOTS, MAX_SLOTS);
+        let slots = Axis::covering(&period, n_slots);
+        for span in &mut spans {
+            (span.periods).dedup_by(|later, earlier| {
+                let is_adjacent = later.start().saturating_sub(*earlier.end()) < slots.step;
+                if is_adjacent {
+                    *earlier = *earlier.start()..=*later.end();
+                }
+                is_adjacent
+            });
+        }
+        let mut builder = Builder {
+            history,
+            keep,
+            period,
+            slots,
+            spans,
+            drafts: BTreeMap::new(),
+        };
+        for (id, link) in links {
+            builder.add_link(id, link);
+        }
+        builder.add_groups();
+        for change in &history.changes().all {
+            builder.add_change(change);
+        }
+        Some(builder.finish())
+    }
+}
+
+/// The connections to brokers, each with its lane.
+fn broker_links<'a>(history: &History<'a>) -> Vec<(LaneId, &'a Link<'a>)> {
+    let mut nodes = BTreeMap::new();
+    let links = history.endings.links.iter().filter_map(|link| {
+        let server = link.connection.server;
+        let node = nodes.entry(server);
+        let id = match *node.or_insert_with(|| history.topology.broker_at(server, i64::MIN)) {
+            Some(node) => LaneId::Broker(node),
+            None if link.is_kafka || history.session.ports().contains(&server.port) => {
+                LaneId::Server(server)
+            }
+            None => return None,
+        };
+        Some((id, link))
+    });
+    links.collect()
+}
+
+/// From the start of the first selected exchange to the end of the last. Without a filter, it
+/// includes the connections that have no exchanges.
+fn period(
+    history: &History<'_>,
+    links: &[(LaneId, &Link<'_>)],
+    keep: ExchangeFilter<'_>,
+) -> Option<Period> {
+    let (mut first, mut last, mut is_filtered) = (i64::MAX, i64::MIN, false);
+    for (_, link) in links {
+        let given_up = waits::given_up(history, link);
+        for exchange in link.exchanges() {
+            if keep(&exchange) {
+                first = first.min(exchange.time());
+                last = last.max(waits::end_of(&exchange, given_up));
+            } else {
+                is_filtered = true;
+            }
+        }
+    }
+    for (_, link) in links {
+        if link.is_finished() && !is_filtered {
+            (first, last) = (first.min(link.tcp.start), last.max(link.tcp.end));
+        }
+    }
+    // A corrupt timestamp can make the length overflow.
+    (last.checked_sub(first)? > 0).then_some(first..=last)
+}
+
+struct Builder<'h, 'a> {
+    history: &'h History<'a>,
+    keep: ExchangeFilter<'h>,
+    period: Period,
+    slots: Axis,
+    spans: Vec<Span>,
+    drafts: BTreeMap<LaneId, Draft>,
+}
+
+/// A lane under construction. Samples and marks are keyed by the slot in which they start.
+#[derive(Default)]
+struct Draft {
+    /// A slot keeps its longest wait apart from its longest intended one, which has no height.
+    samples: BTreeMap<(usize, bool), Sample>,
+    marks: BTreeMap<(usize, MarkKind), Mark>,
+    /// Those of a broker, or those that a group uses.
+    servers: BTreeSet<Endpoint>,
+    connections: BTreeMap<u32, i64>,
+}
+
+impl Builder<'_, '_> {
+    fn add_link(&mut self, id: LaneId, link: &Link<'_>) {
+        let (history, keep, slots) = (self.history, self.keep, self.slots);
+        let draft = self.drafts.entry(id.clone()).or_default();
+        draft.servers.insert(link.connection.server);
+        (draft.connections).insert(link.n, waits::given_up(history, link));
+        waits::measure(history, link, |exchange, sample| {
+            if keep(exchange) {
+                let key = (slots.cell_at(sample.start), sample.height > 0);
+                let highest = draft.samples.entry(key).or_insert(sample);
+                if (highest.height, highest.end) < (sample.height, sample.end) {
+                    *highest = sample;
+                }
+            }
+        });
+        let text = match link.ending.outcome {
+            Outcome::Refused => "refused a connection",
+            Outcome::TimedOut => "did not answer a connection attempt",
+            _ => return,
+        };
+        let period = link.tcp.start..=link.tcp.end.max(link.tcp.start);
+        self.mark(id, (period, None), MarkKind::Unreachable, || {
+            text.to_owned()
+        });
+    }
+
+    fn add_groups(&mut self) {
+        let history = self.history;
+        let mut lags = Lags::new(history, self.slots);
+        let troubled = self.spans.iter().filter(|span| span.is_alarm());
+        let troubled = HashSet::from_iter(troubled.flat_map(|span| span.groups.iter().cloned()));
+        let mut ids = BTreeSet::from_iter(history.groups().iter().map(|group| &*group.id));
+        ids.extend(history.offsets().committed.keys().map(String::as_str));
+        for id in ids {
+            let mut draft = Draft::default();
+            let until = troubled.contains(id).then_some(*self.period.end());
+            for sample in lags.of(id, until) {
+                if sample.end >= *self.period.start() && self.is_kept(sample.n) {
+                    let slot = self.slots.cell_at(sample.start);
+                    draft.samples.insert((slot, true), sample);
+                }
+            }
+            let fetches = history.ownership().fetches.get(id).into_iter();
+            let starts = fetches.flat_map(BTreeMap::values).flatten();
+            for link in starts.filter_map(|&(_, n)| history.endings.link(n)) {
+                draft.servers.insert(link.connection.server);
+                (draft.connections).insert(link.n, waits::given_up(history, link));
+            }
+            self.drafts.insert(LaneId::Group(id.to_owned()), draft);
+        }
+        for group in history.groups() {
+            self.add_rebalances(group);
+        }
+    }
+
+    fn add_rebalances(&mut self, group: &Group) {
+        for epoch in &group.epochs {
+            let start = epoch.asked.unwrap_or(epoch.start).min(epoch.start);
+            let at = (start..=epoch.start, Some(epoch.n));
+            let text = || ChangeKind::Rebalanced(epoch.number).to_string();
+            let id = LaneId::Group(group.id.to_string());
+            self.mark(id, at, MarkKind::Rebalance, text);
+        }
+    }
+
+    fn add_change(&mut self, change: &Change) {
+        let kind = match change.kind {
+            ChangeKind::NameInferred(_) | ChangeKind::Rebalanced(_) => return,
+            ChangeKind::BrokerJoined | ChangeKind::MemberJoined(_) => MarkKind::Joined,
+            ChangeKind::BrokerLeft | ChangeKind::MemberLeft(_) | ChangeKind::MemberVanished(_) => {
+                MarkKind::Left
+            }
+            ChangeKind::LeaderMoved { .. } => MarkKind::Leader,
+            _ => MarkKind::Other,
+        };
+        let id = match &change.subject {
+            Subject::Broker(node) => LaneId::Broker(*node),
+            Subject::Group(id) => LaneId::Group(id.to_string()),
+            Subject::Topic(_) | Subject::Partition(_) => LaneId::Topics,
+        };
+        let is_named_by_lane = id != LaneId::Topics;
+        let text = || match is_named_by_lane {
+            true => change.kind.to_string(),
+            false => change.to_string(),
+        };
+        self.mark(id, (change.time..=change.time, Some(change.n)), kind, text);
+    }
+
+    fn mark(
+        &mut self,
+        id: LaneId,
+        (period, n): (Period, Option<u32>),
+        kind: MarkKind,
+        text: impl FnOnce() -> String,
+    ) {
+        let is_within = !self.slots.cells_of(&period).is_empty();
+        if is_within && n.is_none_or(|n| self.is_kept(n)) {
+            let marks = &mut self.drafts.entry(id).or_default().marks;
+            let slot = marks.entry((self.slots.cell_at(*period.start()), kind));
+            slot.or_insert_with(|| Mark {
+                period,
+                kind,
+                text: text(),
+                n,
+            });
+        }
+    }
+
+    fn is_kept(&self, n: u32) -> bool {
+        let exchange = self.history.index.exchange(n as usize);
+        exchange.is_some_and(|exchange| (self.keep)(&exchange))
+    }
+
+    fn finish(mut self) -> Timeline {
+        let drafts = std::mem::take(&mut self.drafts).into_iter();
+        let mut lanes = Vec::from_iter(drafts.filter_map(|(id, draft)| self.lane(id, draft)));
+        // Among the lanes that no finding names, only a peak beyond the least scale gives priority.
+        lanes.sort_by_key(|lane| {
+            let peak = lane.peak.map_or(0, |peak| peak.height);
+            let worst = lane.spans.first().copied().unwrap_or(usize::MAX);
+            (worst, Reverse(peak / least_scale(&lane.id)))
+        });
+        Timeline {
+            period: self.period,
+            resolution: self.slots.step,
+            spans: self.spans,
+            lanes,
+        }
+    }
+
+    /// `None` if the lane has nothing to show.
+    fn lane(&self, id: LaneId, draft: Draft) -> Option<Lane> {
+        let hidden = draft.servers.iter().flat_map(|&server| {
+            let absence = Absence {
+                period: *self.period.start()..*self.period.end(),
+                client: None,
+                server: Some(server),
+            };
+            Vec::from_iter(self.history.blind().hidden(&absence))
+        });
+        let blind = Periods::from_iter(hidden);
+        let addresses = Vec::from_iter(draft.servers.iter().map(Endpoint::to_string));
+        let is_named = |span: &Span| match &id {
+            LaneId::Group(id) => span.groups.contains(id),
+            // A finding about a group names its coordinator too.
+            _ => span.groups.is_empty() && addresses.iter().any(|at| span.brokers.contains(at)),
+        };
+        let spans = self.spans.iter().enumerate();
+        let spans = spans.filter(|(_, span)| span.is_alarm() && is_named(span));
+        let lane = Lane {
+            spans: spans.map(|(span_idx, _)| span_idx).collect(),
+            id,
+            peak: draft.samples.values().copied().max_by_key(Sample::rank),
+            samples: draft.samples.into_values().collect(),
+            marks: draft.marks.into_values().collect(),
+            blind,
+            connections: draft.connections,
+        };
+        let is_blind = lane.blind.within(self.period.clone()).next().is_some();
+        let has_content = lane.peak.is_some() || !lane.marks.is_empty() || !lane.spans.is_empty();
+        (has_content || is_blind).then_some(lane)
+    }
+}

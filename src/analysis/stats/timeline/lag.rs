@@ -1,0 +1,146 @@
+//! Measures the total lag of each group over time.
+//!
+//! A partition's lag is the end of its log less the committed offset, as in
+//! `kafka-consumer-groups.sh`. Without commits, it counts from the fetch offset.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use foldhash::HashMap;
+
+use super::{axis::Axis, lane::Sample};
+use crate::analysis::stats::{
+    history::History,
+    offsets::{COMMIT_INTERVAL, Log, Position, Timeline as LogEnds, latest},
+};
+use crate::protocol::event::SECOND;
+use crate::source::session::Partition;
+
+/// A healthy consumer commits a record within this time.
+const OVERDUE: i64 = COMMIT_INTERVAL + SECOND;
+
+/// The change of the total in one slot.
+#[derive(Default)]
+struct Step {
+    lag: i64,
+    overdue: i64,
+    /// The time and number of the last exchange that stated a position.
+    stated: (i64, u32),
+}
+
+pub(super) struct Lags<'h, 'a> {
+    history: &'h History<'a>,
+    slots: Axis,
+    logs: HashMap<Partition, Vec<&'h Log>>,
+    /// By partition and `read_committed`.
+    ends: HashMap<(Partition, bool), LogEnds>,
+}
+
+impl<'h, 'a> Lags<'h, 'a> {
+    pub(super) fn new(history: &'h History<'a>, slots: Axis) -> Self {
+        let mut logs: HashMap<_, Vec<_>> = HashMap::default();
+        for (&(_, partition), log) in &history.offsets().logs {
+            logs.entry(partition).or_default().push(log);
+        }
+        Lags {
+            history,
+            slots,
+            logs,
+            ends: HashMap::default(),
+        }
+    }
+
+    /// The lag of a group, in time order. A partition may pass to a member that is not captured, so
+    /// its lag stops growing at its last position, unless the group is known to be `troubled_until`
+    /// later.
+    pub(super) fn of(&mut self, group: &str, troubled_until: Option<i64>) -> Vec<Sample> {
+        let (offsets, ownership) = (self.history.offsets(), self.history.ownership());
+        let mut partitions = BTreeSet::new();
+        if let Some(committed) = offsets.committed.get(group) {
+            partitions.extend(committed.keys().copied());
+        }
+        if let Some(fetched) = ownership.fetches.get(group) {
+            partitions.extend(fetched.keys().copied());
+        }
+        let (mut steps, mut last) = (BTreeMap::new(), i64::MIN);
+        for partition in partitions {
+            let (positions, watched) = self.positions(group, partition);
+            let until = troubled_until.unwrap_or(i64::MIN).max(watched);
+            let fetcher = ownership.fetcher(offsets, (group, partition), until);
+            let is_read_committed = fetcher.is_some_and(|fetcher| fetcher.is_read_committed);
+            let logs = self.logs.get(&partition).map_or(&[][..], Vec::as_slice);
+            let ends = self.ends.entry((partition, is_read_committed));
+            let ends = ends.or_insert_with(|| LogEnds::of(logs, is_read_committed));
+            add_steps(&mut steps, self.slots, (&positions, ends), until);
+            last = last.max(until);
+        }
+        let mut total = Step::default();
+        let next_starts = steps.keys().skip(1).map(|&slot| self.slots.start_of(slot));
+        let ends = next_starts.map(|start| start - 1).chain([last]);
+        let samples = steps.iter().zip(ends).map(|((&slot, step), end)| {
+            total.lag = total.lag.saturating_add(step.lag);
+            total.overdue = total.overdue.saturating_add(step.overdue);
+            total.stated = total.stated.max(step.stated);
+            Sample {
+                start: self.slots.start_of(slot),
+                end,
+                value: total.lag,
+                height: total.overdue,
+                n: total.stated.1,
+                request: None,
+            }
+        });
+        samples.collect()
+    }
+
+    /// The positions of a group in a partition in time order, and when it last showed interest in it.
+    fn positions(&self, group: &str, partition: Partition) -> (Vec<Position>, i64) {
+        let (offsets, ownership) = (self.history.offsets(), self.history.ownership());
+        let connections = ownership.fetches_of(group, partition).iter();
+        let fetched = connections.filter_map(|&(_, n)| offsets.fetched.get(&(n, partition)));
+        let mut positions = Vec::from_iter(fetched.flatten().copied());
+        positions.sort_by_key(|position| position.time);
+        let commits = offsets.commits(group, partition);
+        let latest = positions.last().into_iter().chain(commits.last());
+        let watched = latest.map(|position| position.time).max();
+        if let Some(first) = commits.first() {
+            positions.retain(|fetch| fetch.time < first.time && fetch.offset <= first.offset);
+            positions.extend(commits);
+        }
+        (positions, watched.unwrap_or(i64::MIN))
+    }
+}
+
+/// Adds the changes in the lag of one partition, measuring it once in each slot that has any.
+fn add_steps(
+    steps: &mut BTreeMap<usize, Step>,
+    slots: Axis,
+    (positions, ends): (&[Position], &LogEnds),
+    until: i64,
+) {
+    let first_after = |positions: &[Position], time: i64| {
+        let later = positions.get(positions.partition_point(|at| at.time <= time));
+        later.map(|at| at.time)
+    };
+    let (mut lag, mut overdue) = (0, 0);
+    let mut next = positions.first().map(|first| first.time);
+    while let Some(change) = next.filter(|&change| change <= until) {
+        let slot = slots.cell_at(change);
+        let time = (slots.start_of(slot + 1) - 1).min(until).max(change);
+        if let Some(stated) = latest(positions, time)
+            && let Some(sample) = ends.sample(Position { time, ..stated })
+        {
+            let now_overdue = if sample.delay > OVERDUE {
+                sample.lag
+            } else {
+                0
+            };
+            let step = steps.entry(slot).or_default();
+            step.lag = step.lag.saturating_add(sample.lag - lag);
+            step.overdue = step.overdue.saturating_add(now_overdue - overdue);
+            step.stated = step.stated.max((stated.time, stated.n));
+            (lag, overdue) = (sample.lag, now_overdue);
+        }
+        let changes = [first_after(positions, time), first_after(&ends.0, time)];
+        next = changes.into_iter().flatten().min();
+    }
+}

@@ -1,0 +1,147 @@
+//! One row of the timeline, and what it shows in each cell of an axis.
+
+use std::{collections::BTreeMap, fmt};
+
+use super::axis::Axis;
+use crate::analysis::stats::{
+    periods::{Period, Periods},
+    topology::Node,
+};
+use crate::protocol::schema::ApiKey;
+use crate::source::session::Endpoint;
+
+/// Whom a lane describes.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum LaneId {
+    Broker(Node),
+    /// A broker whose id the capture does not show.
+    Server(Endpoint),
+    Group(String),
+    /// All topics and partitions. It has only marks.
+    Topics,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Lane {
+    pub(crate) id: LaneId,
+    /// By their start.
+    pub(crate) samples: Vec<Sample>,
+    /// The highest of `samples`.
+    pub(crate) peak: Option<Sample>,
+    /// By their start.
+    pub(crate) marks: Vec<Mark>,
+    /// When the capture may have missed its traffic.
+    pub(crate) blind: Periods,
+    /// The ascending indexes of the spans that name it, apart from notes.
+    pub(crate) spans: Vec<usize>,
+    /// The connections to a broker, or those on which a group fetches. Each has the time until
+    /// which its unanswered requests waited.
+    pub(super) connections: BTreeMap<u32, i64>,
+}
+
+/// A value that held for some time: the wait for a broker, or the lag of a group.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Sample {
+    pub(crate) start: i64,
+    pub(crate) end: i64,
+    /// Nanoseconds or records.
+    pub(crate) value: i64,
+    /// The part of `value` that is drawn. It omits lag that the next commit is due to clear.
+    pub(crate) height: i64,
+    /// The exchange that shows it.
+    pub(crate) n: u32,
+    /// For a wait, the request and whether it was answered.
+    pub(crate) request: Option<(ApiKey, bool)>,
+}
+
+/// Changes of one kind at about one time.
+#[derive(Clone, Debug)]
+pub(crate) struct Mark {
+    pub(crate) period: Period,
+    pub(crate) kind: MarkKind,
+    /// Describes the first.
+    pub(crate) text: String,
+    /// The exchange that shows the first.
+    pub(crate) n: Option<u32>,
+}
+
+/// In ascending order of importance.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum MarkKind {
+    Other,
+    Leader,
+    /// A connection was refused or timed out.
+    Unreachable,
+    Joined,
+    Left,
+    Rebalance,
+}
+
+/// What a lane shows in one cell.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Reading<'l> {
+    /// The highest.
+    pub(crate) sample: Option<&'l Sample>,
+    /// The most important of the marks that begin in the cell.
+    pub(crate) mark: Option<&'l Mark>,
+    /// A mark that began in an earlier cell.
+    pub(crate) ongoing: Option<&'l Mark>,
+    pub(crate) is_blind: bool,
+}
+
+impl Lane {
+    /// One reading for each cell of `axis`.
+    pub(crate) fn readings(&self, axis: &Axis) -> Vec<Reading<'_>> {
+        let mut readings = vec![Reading::default(); axis.n_cells];
+        for sample in &self.samples {
+            let cells = axis.cells_of(&(sample.start..=sample.end));
+            for reading in readings.get_mut(cells).unwrap_or_default() {
+                if (reading.sample).is_none_or(|other| other.rank() < sample.rank()) {
+                    reading.sample = Some(sample);
+                }
+            }
+        }
+        for mark in &self.marks {
+            let covered = readings.get_mut(axis.cells_of(&mark.period));
+            for (nth, reading) in covered.unwrap_or_default().iter_mut().enumerate() {
+                if nth > 0 || *mark.period.start() < axis.start {
+                    reading.ongoing = Some(mark);
+                } else if reading.mark.is_none_or(|other| other.kind < mark.kind) {
+                    reading.mark = Some(mark);
+                }
+            }
+        }
+        for period in self.blind.within(axis.period_of(0..axis.n_cells)) {
+            for reading in (readings.get_mut(axis.cells_of(&period))).unwrap_or_default() {
+                reading.is_blind = true;
+            }
+        }
+        readings
+    }
+}
+
+impl Sample {
+    pub(crate) fn rank(&self) -> (i64, i64) {
+        (self.height, self.value)
+    }
+}
+
+impl LaneId {
+    pub(crate) fn is_group(&self) -> bool {
+        matches!(self, LaneId::Group(_))
+    }
+}
+
+impl fmt::Display for LaneId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            LaneId::Broker(Node { cluster: 0, id }) => write!(f, "broker {id}"),
+            LaneId::Broker(Node { cluster, id }) => {
+                write!(f, "broker {id} of cluster {}", cluster + 1)
+            }
+            LaneId::Server(address) => address.fmt(f),
+            LaneId::Group(id) => write!(f, "group {id}"),
+            LaneId::Topics => f.write_str("topics"),
+        }
+    }
+}

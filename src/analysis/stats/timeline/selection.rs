@@ -1,0 +1,49 @@
+//! Finds the exchanges behind some cells of the timeline.
+
+use super::{
+    lane::{Lane, LaneId},
+    waits::end_of,
+};
+use crate::analysis::stats::{ExchangeFilter, periods::Period};
+use crate::protocol::schema::ApiKey;
+use crate::source::session::{Entity, Exchange, Index, Session};
+
+/// A period of one lane, or of the whole capture.
+#[derive(Clone, Debug)]
+pub(crate) struct Selection {
+    pub(crate) lane: Option<Lane>,
+    pub(crate) period: Period,
+}
+
+impl Selection {
+    /// The ascending numbers of the lane's exchanges that were under way in the period. Those of a
+    /// group name it or fetch for it. Those that show its marks count too.
+    pub(crate) fn exchanges(
+        &self,
+        session: &Session,
+        index: &Index,
+        keep: ExchangeFilter<'_>,
+    ) -> Vec<u32> {
+        let (start, end) = (*self.period.start(), *self.period.end());
+        let marks = self.lane.iter().flat_map(|lane| &lane.marks);
+        let marks = marks.filter(|mark| *mark.period.start() <= end && start <= *mark.period.end());
+        let mut marked = Vec::from_iter(marks.filter_map(|mark| mark.n));
+        marked.sort_unstable();
+        let is_selected = |exchange: &Exchange| {
+            let lane = self.lane.as_ref();
+            let given_up = lane.and_then(|lane| lane.connections.get(&exchange.connection));
+            let is_in_lane = || match lane.map(|lane| &lane.id) {
+                None => true,
+                Some(LaneId::Group(_)) if exchange.api_key() == ApiKey::FETCH => given_up.is_some(),
+                Some(LaneId::Group(id)) => session.entity_ids(exchange, Entity::Group).contains(id),
+                Some(_) => given_up.is_some(),
+            };
+            exchange.time() <= end
+                && start <= end_of(exchange, given_up.copied().unwrap_or(i64::MIN))
+                && (marked.binary_search(&exchange.n).is_ok() || is_in_lane())
+        };
+        let exchanges = index.exchanges().filter(is_selected);
+        let exchanges = exchanges.filter(|exchange| keep(exchange));
+        exchanges.map(|exchange| exchange.n).collect()
+    }
+}

@@ -1,0 +1,263 @@
+//! Draws the timeline as rows of character cells.
+//!
+//! Invariant: colour only repeats what the symbols show.
+
+use std::collections::BTreeSet;
+
+use unicode_width::UnicodeWidthStr;
+
+use super::wording::{BLIND, clock, figure, lane_name, mark_names};
+use crate::analysis::stats::timeline::{Axis, Lane, Reading, Span, Timeline};
+use crate::output::render::{
+    report::stats::{cells::Tone, chart::Glyphs},
+    text::cut_to_width,
+};
+use crate::protocol::event::{SECOND, Severity};
+
+const N_LEVELS: usize = 8;
+const FIGURE_WIDTH: usize = 9;
+const FINDINGS: &str = "findings";
+
+/// Narrower rows have no figure.
+const MIN_WIDTH_FOR_FIGURE: usize = 40;
+
+/// The widths of the parts of a row, each with the space that sets it apart from the cells.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Columns {
+    pub(crate) label: usize,
+    pub(crate) cells: usize,
+    pub(crate) figure: usize,
+}
+
+impl Columns {
+    /// The width that shows every label in full.
+    pub(crate) fn full_label(timeline: &Timeline) -> usize {
+        let widths = timeline.lanes.iter().map(|lane| lane_name(lane).width());
+        widths.fold(FINDINGS.len(), usize::max) + "!  ".len()
+    }
+
+    /// Divides `width`, of which the labels get up to three tenths.
+    pub(crate) fn fitting(width: usize, full_label: usize) -> Columns {
+        let label = full_label.min(width * 3 / 10);
+        let figure = usize::from(width >= MIN_WIDTH_FOR_FIGURE) * (FIGURE_WIDTH + 1);
+        Columns {
+            label,
+            cells: (width - label - figure).max(1),
+            figure,
+        }
+    }
+}
+
+/// The text is escaped, and padded to its column.
+pub(crate) struct ChartRow {
+    pub(crate) label: String,
+    pub(crate) label_tone: Tone,
+    pub(crate) cells: Vec<(char, Tone)>,
+    /// The peak of a lane, or when a finding began.
+    pub(crate) figure: String,
+}
+
+/// A period of a timeline, laid out for one width.
+#[derive(Clone, Copy)]
+pub(crate) struct Chart<'t> {
+    pub(crate) timeline: &'t Timeline,
+    pub(crate) axis: Axis,
+    pub(crate) columns: Columns,
+    pub(crate) glyphs: Glyphs,
+}
+
+/// The height of a bar, from 0 to 7.
+pub(crate) fn level(height: i64, scale: i64) -> usize {
+    let level = i128::from(height.max(0)) * N_LEVELS as i128 / i128::from(scale.max(1));
+    usize::try_from(level).map_or(0, |level| level.min(N_LEVELS - 1))
+}
+
+impl Chart<'_> {
+    /// Round times, each of which begins in its cell.
+    pub(crate) fn axis_row(&self) -> ChartRow {
+        let mut cells = vec![(' ', Tone::Dim); self.axis.n_cells];
+        let label_width = |interval| clock(0, interval).len() + 2;
+        let (_, interval) = self.axis.ticks(cells.len() / label_width(SECOND));
+        let (ticks, interval) = self.axis.ticks(cells.len() / label_width(interval));
+        for time in ticks {
+            let label = format!("{}{} ", self.symbol('╷', '|'), clock(time, interval));
+            write_if_blank(&mut cells, self.axis.cell_at(time), &label, Tone::Dim);
+        }
+        self.row(("", Tone::Dim), cells, "")
+    }
+
+    /// The spans of the findings, the worst on top. Only the `selected` one may be a note.
+    pub(crate) fn findings_row(&self, selected: Option<usize>) -> ChartRow {
+        let selected = selected.and_then(|span_idx| self.timeline.spans.get(span_idx));
+        let alarms = self.timeline.alarms().map(|(_, span)| span);
+        let spans = Vec::from_iter(selected.into_iter().chain(alarms));
+        let mut cells = vec![(' ', Tone::Normal); self.axis.n_cells];
+        let mut is_named = vec![false; spans.len()];
+        for (span, is_named) in spans.iter().zip(&mut is_named).rev() {
+            *is_named = self.draw_span(span, &mut cells);
+        }
+        let mut kinds = BTreeSet::new();
+        for (span, is_named) in spans.iter().zip(is_named) {
+            if kinds.insert(span.kind) && !is_named {
+                self.name_beside(span, &mut cells);
+            }
+        }
+        let first = spans.first().and_then(|span| span.periods.first());
+        let start = first.map(|period| clock(*period.start(), SECOND));
+        self.row((FINDINGS, Tone::Normal), cells, &start.unwrap_or_default())
+    }
+
+    /// Returns whether one of its periods has room for its name.
+    fn draw_span(&self, span: &Span, cells: &mut [(char, Tone)]) -> bool {
+        let mut is_named = false;
+        for period in &span.periods {
+            let covered = cells.get_mut(self.axis.cells_of(period));
+            let covered = covered.unwrap_or_default();
+            covered.fill((self.symbol('─', '-'), tone(span.severity)));
+            match covered {
+                [] => {}
+                [only] => only.0 = self.symbol('┃', '|'),
+                [first, inner @ .., last] => {
+                    if *period.start() >= self.axis.start {
+                        first.0 = self.symbol('├', '|');
+                    }
+                    if *period.end() < self.axis.start_of(self.axis.n_cells) {
+                        last.0 = self.symbol('┤', '|');
+                    }
+                    if let Some(spare) = inner.len().checked_sub(span.kind.len()) {
+                        let named = inner.iter_mut().skip(spare.min(1));
+                        (named.zip(span.kind.chars())).for_each(|(cell, letter)| cell.0 = letter);
+                        is_named = true;
+                    }
+                }
+            }
+        }
+        is_named
+    }
+
+    fn name_beside(&self, span: &Span, cells: &mut [(char, Tone)]) {
+        let (name, tone) = (format!(" {} ", span.kind), tone(span.severity));
+        let covered = span.periods.iter().map(|period| self.axis.cells_of(period));
+        for covered in covered.filter(|covered| !covered.is_empty()) {
+            let places = [Some(covered.end), covered.start.checked_sub(name.len())];
+            let mut places = places.into_iter().flatten();
+            if places.any(|at| write_if_blank(cells, at, &name, tone)) {
+                return;
+            }
+        }
+    }
+
+    /// A lane that a finding names begins with `!`, and has the finding's colour during it.
+    pub(crate) fn lane_row(&self, lane: &Lane) -> ChartRow {
+        let (readings, scale) = (lane.readings(&self.axis), self.timeline.scale(lane));
+        let mut cells = Vec::from_iter(readings.iter().map(|reading| self.cell(reading, scale)));
+        let spans = lane.spans.iter();
+        let mut spans = spans.filter_map(|&span_idx| self.timeline.spans.get(span_idx));
+        for span in spans.clone().rev() {
+            for period in &span.periods {
+                for cell in (cells.get_mut(self.axis.cells_of(period))).unwrap_or_default() {
+                    cell.1 = tone(span.severity);
+                }
+            }
+        }
+        let samples = readings.iter().filter_map(|reading| reading.sample);
+        let peak = samples.max_by_key(|sample| sample.rank());
+        let label_tone = spans
+            .next()
+            .map_or(Tone::Normal, |span| tone(span.severity));
+        let figure = peak.map(figure).unwrap_or_default();
+        self.row((&lane_name(lane), label_tone), cells, &figure)
+    }
+
+    fn cell(&self, reading: &Reading<'_>, scale: i64) -> (char, Tone) {
+        let level = reading.sample.map(|sample| level(sample.height, scale));
+        let bar = |level| {
+            let bars = match self.glyphs {
+                Glyphs::Unicode => "▁▂▃▄▅▆▇█",
+                Glyphs::Ascii => "_2345678",
+            };
+            bars.chars().nth(level).unwrap_or(' ')
+        };
+        match (reading.mark, level, reading.ongoing) {
+            (None, Some(level @ 1..), _) => (bar(level), Tone::Normal),
+            (Some(mark), ..) | (.., Some(mark)) => (mark_names(mark.kind).0, Tone::Normal),
+            _ if reading.is_blind => (self.blind(), Tone::Dim),
+            (_, Some(_), _) => (bar(0), Tone::Dim),
+            _ => (' ', Tone::Dim),
+        }
+    }
+
+    /// Explains the symbols in `lanes`.
+    pub(crate) fn legend(&self, lanes: &[Lane]) -> String {
+        let marks = lanes.iter().flat_map(|lane| &lane.marks);
+        let marks = marks.filter(|mark| !self.axis.cells_of(&mark.period).is_empty());
+        let kinds = BTreeSet::from_iter(marks.map(|mark| mark.kind));
+        let mut parts = vec!["bars: longest wait, or lag".to_owned()];
+        if lanes.iter().any(|lane| !lane.spans.is_empty()) {
+            parts.push("! in a finding".to_owned());
+        }
+        let period = self.axis.period_of(0..self.axis.n_cells);
+        if (lanes.iter()).any(|lane| lane.blind.within(period.clone()).next().is_some()) {
+            parts.push(format!("{} {BLIND}", self.blind()));
+        }
+        let names = kinds.into_iter().rev().map(mark_names);
+        parts.extend(names.map(|(symbol, _, meaning)| format!("{symbol} {meaning}")));
+        parts.join("   ")
+    }
+
+    fn row(&self, (name, tone): (&str, Tone), cells: Vec<(char, Tone)>, figure: &str) -> ChartRow {
+        let flag = match tone {
+            Tone::Warning | Tone::Error => '!',
+            _ => ' ',
+        };
+        let Columns { label: width, .. } = self.columns;
+        let mut label = match width {
+            ..2 => String::new(),
+            _ => cut_to_width(&format!("{flag} {name}"), width - 1),
+        };
+        if self.glyphs == Glyphs::Ascii {
+            label = label.replace('…', "~");
+        }
+        label += &" ".repeat(width.saturating_sub(label.width()));
+        ChartRow {
+            label,
+            label_tone: tone,
+            cells,
+            figure: match self.columns.figure {
+                0 => String::new(),
+                width => format!("{figure:>width$}"),
+            },
+        }
+    }
+
+    fn blind(&self) -> char {
+        self.symbol('░', '?')
+    }
+
+    fn symbol(&self, unicode: char, ascii: char) -> char {
+        match self.glyphs {
+            Glyphs::Unicode => unicode,
+            Glyphs::Ascii => ascii,
+        }
+    }
+}
+
+/// Writes `text` from cell `at` if it fits and covers nothing. Returns whether it did.
+fn write_if_blank(cells: &mut [(char, Tone)], at: usize, text: &str, tone: Tone) -> bool {
+    let place = cells.get_mut(at..at + text.chars().count());
+    let Some(place) = place.filter(|place| place.iter().all(|&(symbol, _)| symbol == ' ')) else {
+        return false;
+    };
+    for (cell, symbol) in place.iter_mut().zip(text.chars()) {
+        *cell = (symbol, tone);
+    }
+    true
+}
+
+fn tone(severity: Severity) -> Tone {
+    match severity {
+        Severity::Error => Tone::Error,
+        Severity::Warning => Tone::Warning,
+        Severity::Note => Tone::Normal,
+    }
+}

@@ -1,0 +1,78 @@
+//! The timeline as JSON lines.
+
+use serde_json::{Value as Json, json};
+
+use super::wording::mark_names;
+use crate::analysis::stats::{
+    periods::Period,
+    timeline::{Axis, Lane, LaneId, Timeline},
+};
+use crate::output::render::report::stats::{ms, rfc3339};
+
+/// A `timeline`, a `span` for each period of each finding, and each `lane` with `n_cells` values.
+pub(crate) fn timeline_json(timeline: &Timeline, n_cells: usize) -> impl Iterator<Item = Json> {
+    let length = timeline.period.end() - timeline.period.start();
+    let n_distinct = usize::try_from(length / timeline.resolution + 1).unwrap_or(usize::MAX);
+    let axis = Axis::covering(&timeline.period, n_cells.min(n_distinct));
+    let head = json!({
+        "type": "timeline",
+        "start": rfc3339(*timeline.period.start()),
+        "end": rfc3339(*timeline.period.end()),
+        "bucket_ms": ms(axis.step),
+        "buckets": axis.n_cells,
+    });
+    let spans = timeline.spans.iter().zip(1..).flat_map(|(span, finding)| {
+        span.periods.iter().map(move |period| {
+            json!({
+                "type": "span",
+                "finding": finding,
+                "severity": span.severity.name(),
+                "kind": span.kind,
+                "subject": span.subject,
+                "start": rfc3339(*period.start()),
+                "end": rfc3339(*period.end()),
+            })
+        })
+    });
+    let lanes = timeline.lanes.iter();
+    let lanes = lanes.map(move |lane| lane_json(lane, &axis, &timeline.period));
+    [head].into_iter().chain(spans).chain(lanes)
+}
+
+fn lane_json(lane: &Lane, axis: &Axis, period: &Period) -> Json {
+    let (kind, id, measure) = match &lane.id {
+        LaneId::Broker(node) => ("broker", json!(node.id), Some("wait_ms")),
+        LaneId::Server(address) => ("server", json!(address.to_string()), Some("wait_ms")),
+        LaneId::Group(id) => ("group", json!(id), Some("lag")),
+        LaneId::Topics => ("topics", Json::Null, None),
+    };
+    let values = lane.readings(axis).into_iter().map(|reading| {
+        reading.sample.map(|sample| match lane.id.is_group() {
+            true => json!(sample.value),
+            false => json!(ms(sample.value)),
+        })
+    });
+    let marks = lane.marks.iter().map(|mark| {
+        json!({
+            "kind": mark_names(mark.kind).1,
+            "start": rfc3339(*mark.period.start()),
+            "end": rfc3339(*mark.period.end()),
+            "exchange": mark.n,
+            "message": mark.text,
+        })
+    });
+    let blind = lane.blind.within(period.clone());
+    let blind =
+        blind.map(|blind| json!({"start": rfc3339(*blind.start()), "end": rfc3339(*blind.end())}));
+    json!({
+        "type": "lane",
+        "kind": kind,
+        "id": id,
+        "subject": lane.id.to_string(),
+        "findings": Vec::from_iter(lane.spans.iter().map(|span_idx| span_idx + 1)),
+        "measure": measure,
+        "values": Vec::from_iter(values),
+        "marks": Vec::from_iter(marks),
+        "blind": Vec::from_iter(blind),
+    })
+}

@@ -1,0 +1,99 @@
+//! The names and descriptions of what the timeline shows. All text is escaped.
+
+use crate::analysis::model::escape_unquoted;
+use crate::analysis::stats::{
+    periods::Period,
+    timeline::{Lane, Mark, MarkKind, Reading, Sample, Span},
+};
+use crate::output::render::{
+    report::stats::duration,
+    text::{latency_text, time_of_day},
+};
+use crate::protocol::event::{MILLISECOND, SECOND};
+
+pub(crate) const BLIND: &str = "capture incomplete";
+
+pub(crate) fn lane_name(lane: &Lane) -> String {
+    escape_unquoted(&lane.id.to_string())
+}
+
+/// The symbol of a mark, its name in JSON, and its meaning.
+pub(crate) fn mark_names(kind: MarkKind) -> (char, &'static str, &'static str) {
+    match kind {
+        MarkKind::Rebalance => ('R', "rebalance", "rebalance"),
+        MarkKind::Left => ('-', "left", "left"),
+        MarkKind::Joined => ('+', "joined", "joined"),
+        MarkKind::Unreachable => ('x', "unreachable", "unreachable"),
+        MarkKind::Leader => ('L', "leader", "leader moved"),
+        MarkKind::Other => ('*', "other", "changed"),
+    }
+}
+
+/// The time of day, with the digits that tell apart times `step` nanoseconds from each other.
+pub(crate) fn clock(time: i64, step: i64) -> String {
+    let mut text = time_of_day(time);
+    text.truncate(match step {
+        SECOND.. => "00:00:00".len(),
+        MILLISECOND.. => "00:00:00.000".len(),
+        _ => text.len(),
+    });
+    text
+}
+
+/// The value of a sample in at most nine columns, such as `5.58 s` or `lag 410`.
+pub(crate) fn figure(sample: &Sample) -> String {
+    match (sample.request, sample.value) {
+        (Some(_), nanos @ ..1_000_000_000_000) => latency_text(nanos),
+        (Some(_), nanos) => format!("{} min", nanos / SECOND / 60),
+        (None, records @ ..100_000) => format!("lag {records}"),
+        (None, records @ ..10_000_000) => format!("lag {}k", records / 1_000),
+        (None, records @ ..10_000_000_000) => format!("lag {}M", records / 1_000_000),
+        (None, records) => format!("lag {}G", records / 1_000_000_000),
+    }
+}
+
+/// Everything in one cell of a lane, most telling first.
+pub(crate) fn reading_text(reading: &Reading<'_>) -> String {
+    let parts = [
+        reading.sample.map(sample_text),
+        reading.mark.or(reading.ongoing).map(mark_text),
+        reading.is_blind.then(|| BLIND.to_owned()),
+    ];
+    let parts = Vec::from_iter(parts.into_iter().flatten());
+    match parts.is_empty() {
+        true => "nothing measured".to_owned(),
+        false => parts.join("; "),
+    }
+}
+
+pub(crate) fn sample_text(sample: &Sample) -> String {
+    let (time, n) = (duration(sample.value), sample.n);
+    match sample.request {
+        None => format!("lag {}", sample.value),
+        Some(_) if sample.value == 0 => "no unintended wait".to_owned(),
+        Some((api, true)) => format!("{api} waited {time} (exchange {n})"),
+        Some((api, false)) => format!("{api} was unanswered for {time} (exchange {n})"),
+    }
+}
+
+pub(crate) fn mark_text(mark: &Mark) -> String {
+    let text = escape_unquoted(&mark.text);
+    match length(&mark.period) {
+        nanos @ SECOND.. => format!("{text} in {}", duration(nanos)),
+        _ => text,
+    }
+}
+
+/// A finding in one of its periods.
+pub(crate) fn span_text(span: &Span, period: &Period) -> String {
+    let start = clock(*period.start(), MILLISECOND);
+    let when = match length(period) {
+        0 => format!("at {start}"),
+        nanos => format!("from {start} for {}", duration(nanos)),
+    };
+    format!("{} {when}: {}", span.kind, escape_unquoted(&span.subject))
+}
+
+fn length(period: &Period) -> i64 {
+    period.end().saturating_sub(*period.start())
+}
