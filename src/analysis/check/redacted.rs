@@ -6,7 +6,7 @@ use std::{
     fmt, io,
 };
 
-use super::{Entry, Extent, Incident, Occurrence, Options, Root, Severity, check_with_incidents};
+use super::{Entry, Evidence, Extent, Incident, Options, Root, Severity, check_with_incidents};
 use crate::source::session::{Exchange, Index, RedactedCopy, Selection, Session, WriteOptions};
 
 /// Identifies a finding in both captures. The subject is from the wire and not escaped.
@@ -74,6 +74,12 @@ pub(crate) fn check_redacted(
     Ok((entries, differences))
 }
 
+impl Headline {
+    pub(crate) fn of(entry: &Entry) -> Headline {
+        headline(entry.kind(), entry.subject())
+    }
+}
+
 impl fmt::Display for Headline {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "[{}] {}", self.kind, self.subject)
@@ -96,23 +102,16 @@ struct Original {
 
 impl Original {
     fn check(session: &Session, numbers: Option<&[usize]>) -> Original {
-        let (guard, snapshot);
-        // A reader would block the indexing of live input.
-        let index: &Index = if session.progress().finished {
-            guard = session.index();
-            &guard
-        } else {
-            snapshot = session.index().clone();
-            &snapshot
-        };
-        let selected = numbers.filter(|it| it.len() < index.len()).map(|numbers| {
-            let exchanges = numbers.iter().filter_map(|&n| index.exchange(n));
-            exchanges.map(|it| (it.n, it.connection)).unzip()
-        });
-        Original {
-            entries: check_all(session, index),
-            selected,
-        }
+        with_index(session, |index| {
+            let selected = numbers.filter(|it| it.len() < index.len()).map(|numbers| {
+                let exchanges = numbers.iter().filter_map(|&n| index.exchange(n));
+                exchanges.map(|it| (it.n, it.connection)).unzip()
+            });
+            Original {
+                entries: check_all(session, index),
+                selected,
+            }
+        })
     }
 
     /// The entries that have evidence in the selection.
@@ -121,7 +120,7 @@ impl Original {
             self.selected
                 .as_ref()
                 .is_none_or(|(exchanges, connections)| {
-                    entry.occurrences().iter().any(|seen| match seen.n {
+                    entry.evidence().iter().any(|seen| match seen.n {
                         Some(n) => exchanges.contains(&n),
                         None => seen.connection.is_some_and(|n| connections.contains(&n)),
                     })
@@ -137,7 +136,16 @@ impl Original {
     }
 }
 
-fn check_all(session: &Session, index: &Index) -> Vec<Entry> {
+/// Calls `read` with the index, or with a copy if a reader would block the indexing of live input.
+pub(super) fn with_index<T>(session: &Session, read: impl FnOnce(&Index) -> T) -> T {
+    if session.progress().finished {
+        return read(&session.index());
+    }
+    let snapshot = session.index().clone();
+    read(&snapshot)
+}
+
+pub(super) fn check_all(session: &Session, index: &Index) -> Vec<Entry> {
     let options = Options {
         extent: Extent::All,
         slow: None,
@@ -158,24 +166,26 @@ fn cited_connections<'e>(entries: impl Iterator<Item = &'e Entry>) -> HashSet<u3
 }
 
 /// Those of `entries` that `others` have neither as a cause nor as a symptom.
-fn absent_from<'e>(others: &[Entry], entries: impl Iterator<Item = &'e Entry>) -> Vec<Headline> {
+pub(super) fn absent_from<'e>(
+    others: &[Entry],
+    entries: impl Iterator<Item = &'e Entry>,
+) -> Vec<Headline> {
     let mut known: BTreeSet<Headline> = others.iter().flat_map(parts).map(|it| it.0).collect();
-    let roots = entries.filter(is_notable);
-    let roots = roots.map(|entry| headline(entry.kind(), entry.subject()));
+    let roots = entries.filter(is_notable).map(Headline::of);
     roots.filter(|it| known.insert(it.clone())).collect()
 }
 
 /// The cause and the symptoms of an entry, each with its occurrences.
-fn parts(entry: &Entry) -> Vec<(Headline, &[Occurrence])> {
-    let mut parts = vec![(headline(entry.kind(), entry.subject()), entry.occurrences())];
+pub(super) fn parts(entry: &Entry) -> Vec<(Headline, &[Evidence])> {
+    let mut parts = vec![(Headline::of(entry), entry.evidence())];
     let findings = entry.findings.iter();
-    parts.extend(findings.map(|it| (headline(it.kind.name(), &it.subject), &*it.occurrences)));
+    parts.extend(findings.map(|it| (headline(it.kind.name(), &it.subject), &*it.evidence)));
     let mut symptoms: Vec<&Incident> = match &entry.root {
         Root::Incident(incident) => incident.symptoms.iter().collect(),
         Root::Finding(_) => Vec::new(),
     };
     while let Some(it) = symptoms.pop() {
-        parts.push((headline(it.kind.name(), &it.subject), &it.evidence));
+        parts.push((headline(it.kind.name(), &it.subject), it.evidence()));
         symptoms.extend(&it.symptoms);
     }
     parts
@@ -212,27 +222,9 @@ impl Numbering {
     }
 
     fn apply(&self, entry: &mut Entry) {
-        for finding in entry.findings.iter_mut().chain(&mut entry.parts) {
-            self.renumber(&mut finding.occurrences);
-        }
-        match &mut entry.root {
-            Root::Incident(incident) => self.apply_to_incident(incident),
-            Root::Finding(finding) => self.renumber(&mut finding.occurrences),
-        }
-    }
-
-    fn apply_to_incident(&self, incident: &mut Incident) {
-        self.renumber(&mut incident.evidence);
-        for symptom in &mut incident.symptoms {
-            self.apply_to_incident(symptom);
-        }
-    }
-
-    fn renumber(&self, occurrences: &mut [Occurrence]) {
-        for seen in occurrences {
-            seen.n = seen.n.and_then(|n| self.exchanges.get(&n).copied());
-            seen.connection = (seen.connection).and_then(|n| self.connections.get(&n).copied());
-        }
+        entry.renumber(&|n| self.exchanges.get(&n).copied(), &|n| {
+            self.connections.get(&n).copied()
+        });
     }
 }
 

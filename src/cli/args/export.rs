@@ -31,6 +31,19 @@ pub(in crate::cli) struct ExportArgs {
     #[arg(long, requires = "output")]
     pub force: bool,
 
+    /// Export the Nth finding of check, from 1
+    ///
+    /// A capture keeps as much traffic as check needs to report the finding again. The other
+    /// formats have the exchanges that it cites.
+    #[arg(
+        long,
+        value_name = "N",
+        value_parser = parse_finding,
+        allow_negative_numbers = true,
+        conflicts_with_all = ["filter", "since", "until", "limit"]
+    )]
+    pub finding: Option<usize>,
+
     #[command(flatten)]
     pub filter: FilterArg,
 
@@ -87,6 +100,11 @@ pub(in crate::cli) struct ExportArgs {
     /// decoded. Names, addresses, timing, offsets and errors remain
     #[arg(long, conflicts_with = "show_secrets")]
     pub redact: bool,
+}
+
+fn parse_finding(text: &str) -> Result<usize, &'static str> {
+    let number = text.parse().ok().filter(|&n| n > 0);
+    number.ok_or("expected the position of a finding in the output of check, from 1")
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]

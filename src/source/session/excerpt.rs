@@ -7,13 +7,16 @@
 //! - a SYN, FIN or RST that is adjacent to the selected bytes (any other would imply a gap);
 //! - all NAT copies of a packet, which are the evidence for the translation.
 //!
-//! Other packets without payload are omitted.
+//! Other packets without payload are omitted, unless their connection is asked for.
 
 use std::{
     collections::{BTreeMap, HashMap, HashSet, VecDeque},
-    io,
+    io::{self, BufWriter, Write},
+    iter,
+    ops::RangeInclusive,
 };
 
+use crate::files;
 use crate::traffic::capture::{Capture, CaptureWriter, Packet, WriterProfile};
 use crate::traffic::flow::{EndpointPairs, Nat};
 use crate::traffic::net::{Endpoint, Ends, Flags, Hop, Segment, SegmentParser};
@@ -45,11 +48,13 @@ pub struct Excerpt<'s> {
 }
 
 /// The packets and connections to select.
-#[derive(Default)]
 struct Selection {
     packets: HashSet<u64>,
     /// Connections that are selected in full.
     full_connections: HashSet<(Endpoint, Endpoint)>,
+    /// Connections that are selected during `period`.
+    connections: HashSet<Ends>,
+    period: RangeInclusive<i64>,
 }
 
 impl<'s> Excerpt<'s> {
@@ -64,7 +69,24 @@ impl<'s> Excerpt<'s> {
         exchanges: impl Iterator<Item = Exchange>,
         options: WriteOptions<'_>,
     ) -> Excerpt<'s> {
-        let mut selection = Selection::default();
+        Excerpt::with_connections(session, exchanges, iter::empty(), 0..=0, options)
+    }
+
+    /// Like [`Excerpt::with_options`], and every packet of these connections during `period`.
+    pub(crate) fn with_connections(
+        session: &'s Session,
+        exchanges: impl Iterator<Item = Exchange>,
+        connections: impl Iterator<Item = u32>,
+        period: RangeInclusive<i64>,
+        options: WriteOptions<'_>,
+    ) -> Excerpt<'s> {
+        let connections = connections.filter_map(|n| session.index().connection(n).copied());
+        let mut selection = Selection {
+            packets: HashSet::new(),
+            full_connections: HashSet::new(),
+            connections: connections.map(|it| (it.client, it.server)).collect(),
+            period,
+        };
         let mut is_decrypted = false;
         let mut key_log_ids = HashSet::new();
         for exchange in exchanges.take_while(|_| !(options.stop)()) {
@@ -125,7 +147,7 @@ impl<'s> Excerpt<'s> {
     ///
     /// # Errors
     /// Any error from writing to `out`.
-    pub fn write(&self, out: impl io::Write, secrets: CarriedSecrets) -> io::Result<()> {
+    pub fn write(&self, out: impl Write, secrets: CarriedSecrets) -> io::Result<()> {
         let secrets = match secrets {
             CarriedSecrets::Keep => self.secrets(),
             CarriedSecrets::LeaveOut => Vec::new(),
@@ -137,6 +159,19 @@ impl<'s> Excerpt<'s> {
             }
         }
         writer.finish()
+    }
+
+    /// The excerpt as a capture of its own, read with the options and TLS secrets of `original`.
+    pub(crate) fn indexed(&self, original: &Session) -> io::Result<Session> {
+        let file = files::temporary_file()?;
+        let mut out = BufWriter::new(&file);
+        (self.write(&mut out, CarriedSecrets::Keep))
+            .and_then(|()| out.flush())
+            .map_err(files::in_temporary_directory)?;
+        let capture = Capture::from_file("excerpt", &file).map_err(io::Error::other)?;
+        let session = Session::new(capture, original.options.clone());
+        session.run(&mut session.summariser());
+        Ok(session)
     }
 
     /// The exchanges other than `selected` that have bytes in the chosen packets.
@@ -312,10 +347,11 @@ pub enum CarriedSecrets {
 
 impl Selection {
     fn includes(&self, segment: &Segment) -> bool {
-        let (one, other) = (segment.source, segment.destination);
+        let both = [segment.ends(), (segment.destination, segment.source)];
+        let is_among = |all: &HashSet<Ends>| both.iter().any(|ends| all.contains(ends));
         self.packets.contains(&segment.payload.packet)
-            || self.full_connections.contains(&(one, other))
-            || self.full_connections.contains(&(other, one))
+            || is_among(&self.full_connections)
+            || self.period.contains(&segment.payload.time) && is_among(&self.connections)
     }
 }
 

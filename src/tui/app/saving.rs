@@ -11,6 +11,7 @@ use crate::tui::{
     },
     overlay::Overlay,
     prompt::PromptKind,
+    tab::Tab,
 };
 
 /// The key, format name and file extension of each way of saving rows.
@@ -18,19 +19,32 @@ const ROW_CHOICES: [(char, &str, &str); 2] = [('c', "CSV", "csv"), ('n', "JSON l
 const TEXT_CHOICE: (char, &str, &str) = ('t', "text", "txt");
 
 impl App {
-    /// Asks for the message's file name in the tree and the grid, and opens the menu elsewhere.
+    /// Asks for the message's file name in the tree and the grid, and opens the menu elsewhere
+    /// and for a finding.
     pub(super) fn on_save_key(&mut self) {
-        match self.row_noun() {
-            Some(_) => self.open_save_menu(),
-            None => self.prompt_for_message(),
+        match self.row_noun().is_some() || self.shown_finding().is_some() {
+            true => self.open_save_menu(),
+            false => self.prompt_for_message(),
         }
+    }
+
+    /// The row id of the finding that is selected, or whose evidence is listed.
+    fn shown_finding(&self) -> Option<String> {
+        let is_listed = self.screen() == Screen::Table && self.table_tab() == Some(Tab::Findings);
+        let id = match self.evidence() {
+            Some(link) => &link.list.finding,
+            None if is_listed => &self.tables.top()?.selected()?.id,
+            None => return None,
+        };
+        self.can_save_capture().then(|| id.clone())
     }
 
     pub(super) fn can_save_capture(&self) -> bool {
         self.has_capture() && !self.list.has_batches()
     }
 
-    /// Offers first what the screen shows: packets in the exchange list, and rows elsewhere.
+    /// Offers first what the screen shows: a finding, packets in the exchange list, and rows
+    /// elsewhere.
     pub(super) fn open_save_menu(&mut self) {
         let screen = self.screen();
         let choices: &[_] = match screen {
@@ -44,8 +58,9 @@ impl App {
                 .iter()
                 .map(move |&(key, format, _)| (key, label(format)))
         });
+        let listed = self.listed_exchanges();
         let mut menu = match self.can_save_capture() {
-            true => save_menu(&self.listed_exchanges()),
+            true => save_menu(&listed),
             false => Vec::new(),
         };
         // In the pager, a name that ends in .txt stands for its text.
@@ -55,7 +70,7 @@ impl App {
                 "the open message, as bytes, text or HTML".to_owned(),
             ));
         }
-        let at = if screen == Screen::Exchanges {
+        let at = if screen == Screen::Exchanges || listed.finding.is_some() {
             menu.len()
         } else {
             0
@@ -120,6 +135,7 @@ impl App {
             total: self.status.len.saturating_sub(self.list.n_discarded()),
             selected: self.list.selected_exchange(),
             is_complete: self.list.query_progress().is_none(),
+            finding: self.shown_finding(),
         }
     }
 

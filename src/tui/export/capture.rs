@@ -6,14 +6,20 @@ use std::{
     sync::{Arc, OnceLock},
 };
 
-use crate::analysis::check::{Differences, kinds, redact_capture};
+use crate::analysis::check::{
+    Differences,
+    excerpt::{Packets, Payloads, excerpt_of, findings, identity},
+    kinds, redact_capture,
+};
 use crate::source::session::{CarriedSecrets, Excerpt, Session, WriteOptions, write_all_packets};
 use crate::traffic::capture::Format;
 
 /// The menu's key for saving the open message instead.
 pub(crate) const MESSAGE_KEY: char = 'm';
 
-const MENU: [(char, CaptureScope, bool); 5] = [
+const MENU: [(char, CaptureScope, bool); 7] = [
+    ('f', CaptureScope::Finding, true),
+    ('o', CaptureScope::Finding, false),
     ('r', CaptureScope::Listed, true),
     ('s', CaptureScope::Selected, true),
     ('R', CaptureScope::All, true),
@@ -28,6 +34,8 @@ pub(crate) enum CaptureScope {
     All,
     Listed,
     Selected,
+    /// As much as `check` needs to report a finding.
+    Finding,
 }
 
 /// A way of saving packets. The default loses nothing.
@@ -45,6 +53,8 @@ pub(crate) struct ListedExchanges {
     pub(crate) selected: Option<usize>,
     /// Whether the filter has finished.
     pub(crate) is_complete: bool,
+    /// The row id of the finding that is selected, or whose evidence is listed.
+    pub(crate) finding: Option<String>,
 }
 
 /// The packets of a save in progress.
@@ -54,8 +64,10 @@ pub(super) struct CaptureContent {
     format: Format,
     /// The indexes of the exchanges; `None` for all.
     members: Option<Arc<Vec<u32>>>,
-    /// Set by the worker thread once it has written a redacted capture.
-    differences: Arc<OnceLock<Differences>>,
+    /// The row id of the finding to save.
+    finding: Option<String>,
+    /// Set by the worker thread if the findings of the file differ from the original's.
+    caveat: Arc<OnceLock<String>>,
 }
 
 /// The keys and labels of the menu.
@@ -64,7 +76,8 @@ pub(crate) fn save_menu(listed: &ListedExchanges) -> Vec<(char, String)> {
     let rows = MENU.into_iter().filter_map(|(key, scope, is_redacted)| {
         let is_repeated = scope == CaptureScope::All && is_redacted && !is_filtered;
         let label = CaptureChoice { scope, is_redacted }.describe(listed);
-        (!is_repeated).then_some((key, label))
+        let is_possible = scope != CaptureScope::Finding || listed.finding.is_some();
+        (is_possible && !is_repeated).then_some((key, label))
     });
     rows.collect()
 }
@@ -78,8 +91,13 @@ pub(crate) fn parse_flags(mut rest: &str) -> Result<(Option<CaptureChoice>, &str
         match flag {
             "--listed" => choice.scope = CaptureScope::Listed,
             "--selected" => choice.scope = CaptureScope::Selected,
+            "--finding" => choice.scope = CaptureScope::Finding,
             "--redact" => choice.is_redacted = true,
-            _ => return Err(format!("{flag} is not --listed, --selected or --redact")),
+            _ => {
+                return Err(format!(
+                    "{flag} is not --listed, --selected, --finding or --redact"
+                ));
+            }
         }
         rest = after.trim_start();
     }
@@ -121,6 +139,7 @@ impl CaptureChoice {
             (CaptureScope::All, _) if !self.is_redacted => return "all packets".to_owned(),
             (CaptureScope::All, _) => "all exchanges".to_owned(),
             (CaptureScope::Selected, _) => "the selected exchange".to_owned(),
+            (CaptureScope::Finding, _) => "this finding".to_owned(),
             (CaptureScope::Listed, 1) => "the listed exchange".to_owned(),
             (CaptureScope::Listed, n) => format!("the {n} listed exchanges"),
         };
@@ -166,7 +185,10 @@ impl CaptureContent {
     ) -> Result<CaptureContent, &'static str> {
         let format = format_of(name).ok_or("the file name must end in .pcap or .pcapng")?;
         let members = match choice.scope {
-            CaptureScope::All => None,
+            CaptureScope::Finding if listed.finding.is_none() => {
+                return Err("no finding is selected");
+            }
+            CaptureScope::All | CaptureScope::Finding => None,
             CaptureScope::Listed if !listed.is_complete => {
                 return Err("the filter is still running; try again when it has finished");
             }
@@ -181,21 +203,14 @@ impl CaptureContent {
             choice,
             format,
             members,
-            differences: Arc::default(),
+            finding: (listed.finding.clone()).filter(|_| choice.scope == CaptureScope::Finding),
+            caveat: Arc::default(),
         })
     }
 
     /// What to know before sharing the file, once it has been written.
-    pub(super) fn caveat(&self) -> String {
-        match self.differences.get() {
-            Some(Differences { lost, .. }) if !lost.is_empty() => {
-                format!("but it does not show {}", kinds(lost))
-            }
-            Some(Differences { added, .. }) if !added.is_empty() => {
-                format!("but unlike the original it shows {}", kinds(added))
-            }
-            _ => self.choice.caveat().to_owned(),
-        }
+    pub(super) fn caveat(&self) -> &str {
+        (self.caveat.get()).map_or(self.choice.caveat(), String::as_str)
     }
 
     /// Writes the packets as `export` does. The output is incomplete once `stop` returns true.
@@ -223,6 +238,9 @@ impl CaptureContent {
         if !session.is_numbering_final() {
             return Err(io::Error::other("the capture is still being indexed"));
         }
+        if let Some(id) = &self.finding {
+            return self.write_finding(session, id, out, options);
+        }
         let numbers: Vec<usize> = match &self.members {
             Some(members) => members.iter().map(|&idx| idx as usize + 1).collect(),
             None => session.index().numbers().collect(),
@@ -230,10 +248,54 @@ impl CaptureContent {
         if self.choice.is_redacted {
             let numbers = self.members.is_some().then_some(numbers.as_slice());
             let (copy, differences) = redact_capture(session, numbers, options)?;
-            self.differences.get_or_init(|| differences);
+            self.note(&differences);
             return copy.write_to(out);
         }
         let exchanges = numbers.iter().filter_map(|&n| session.index().exchange(n));
         Excerpt::with_options(session, exchanges, options).write(out, CarriedSecrets::LeaveOut)
+    }
+
+    /// Fails, with the reason, if the file would not show the finding.
+    fn write_finding(
+        &self,
+        session: &Session,
+        id: &str,
+        out: impl io::Write,
+        options: WriteOptions<'_>,
+    ) -> io::Result<()> {
+        let all = findings(session);
+        let entry = all.iter().find(|entry| identity(entry) == id);
+        let entry = entry.ok_or_else(|| {
+            io::Error::other("the whole capture, as it is now, does not have this finding")
+        })?;
+        let payloads = match self.choice.is_redacted {
+            true => Payloads::Redacted,
+            false => Payloads::Original,
+        };
+        let excerpt = excerpt_of(session, &all, entry, payloads, options)?;
+        let kind = entry.kind();
+        if let Some(loss) = excerpt.loss {
+            return Err(io::Error::other(format!("{kind} would be lost: {loss}")));
+        }
+        if excerpt.changes_conclusion() {
+            (self.caveat).get_or_init(|| format!("but check explains its {kind} differently"));
+        }
+        self.note(&Differences {
+            lost: Vec::new(),
+            added: excerpt.added,
+        });
+        match excerpt.packets {
+            Packets::Redacted(copy) => copy.write_to(out),
+            Packets::Original(packets) => packets.write(out, CarriedSecrets::LeaveOut),
+        }
+    }
+
+    fn note(&self, Differences { lost, added }: &Differences) {
+        let caveat = match (lost.is_empty(), added.is_empty()) {
+            (false, _) => format!("but it does not show {}", kinds(lost)),
+            (_, false) => format!("but unlike the original it shows {}", kinds(added)),
+            _ => return,
+        };
+        self.caveat.get_or_init(|| caveat);
     }
 }

@@ -9,6 +9,7 @@ use std::env;
 use crate::support::{
     chromium::{document, observations, selected_tags},
     export::{HOSTILE, export, request},
+    html_checker::{elements, ids},
 };
 
 const TOPICS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/samples/topics.pcap");
@@ -107,5 +108,41 @@ document.body.dataset.seen = seen.join(" | ");
             "status=RequestHeader",
             "escape=:",
         ]
+    );
+}
+
+#[test]
+fn the_messages_of_a_long_page_are_built_when_they_are_opened() {
+    let page = export(&[TOPICS, "--format", "html"], "");
+    let harness = r##"
+<script>
+const seen = [];
+const note = () => seen.push([...document.querySelectorAll(".message")].map((it) => it.id).join());
+const after = (target, event, action) => new Promise((resolve) => {
+  target.addEventListener(event, resolve, { once: true });
+  action();
+});
+(async () => {
+  note();
+  const details = document.querySelector("#x3 details");
+  await after(details, "toggle", () => details.querySelector("summary").click());
+  note();
+  await after(window, "hashchange", () => { location.hash = "#x7r-n11"; });
+  note();
+  seen.push(document.querySelector("tr.chosen").id);
+  const grid = document.querySelector("#x7r .bytes").getBoundingClientRect();
+  seen.push(grid.bottom > 0 && grid.top < innerHeight);
+  document.body.dataset.seen = seen.join(" | ");
+})();
+</script>
+"##;
+    // Without scripts, they are part of the page.
+    assert!(ids(&elements(&page)).any(|id| id == "x7r-n11"));
+    let Some(observations) = observations(&page, harness) else {
+        return;
+    };
+    assert_eq!(
+        observations,
+        ["", "x3q,x3r", "x3q,x3r,x7q,x7r", "x7r-n11", "true"]
     );
 }

@@ -66,12 +66,12 @@ fn a_redacted_excerpt_takes_three_keys_that_the_screen_offers() {
 #[test]
 fn an_excerpt_that_loses_its_finding_says_so() {
     let recording = "tests/data/incidents/librdkafka-3.9.2-consumer-lag.pcap.zst";
-    let mut terminal = in_home(&format!("kafscope $SAMPLES/../{recording}"));
+    let filter = "api == \"OffsetCommit\"";
+    let mut terminal = in_home(&format!(
+        "kafscope $SAMPLES/../{recording} --filter '{filter}'"
+    ));
     terminal.wait_for("consumer-lag");
-    terminal.send("3");
-    terminal.wait_for("findings: ");
-    terminal.send("\r");
-    terminal.wait_for("Esc findings");
+    terminal.wait_for("request: OffsetCommitRequest");
     terminal.send("wr\r");
     terminal.wait_for("but it does not show consumer-lag");
     terminal.send("wRall\r");
@@ -81,6 +81,56 @@ fn an_excerpt_that_loses_its_finding_says_so() {
     assert!(findings.contains("[consumer-lag]"), "{findings}");
     terminal.send("q");
     assert!(terminal.end().success());
+}
+
+/// Starts the TUI on a recording and confirms the first choice of `w` on its first finding.
+fn save_first_finding(recording: &str, kind: &str) -> Terminal {
+    let mut terminal = in_home(&format!("kafscope $SAMPLES/../{recording}"));
+    terminal.wait_for(kind);
+    terminal.send("3");
+    for (offer, key) in [
+        ("findings: ", "w"),
+        ("redacted: this finding", "\r"),
+        ("Enter saves", "\r"),
+    ] {
+        terminal.wait_for(offer);
+        terminal.send(key);
+    }
+    terminal
+}
+
+#[test]
+fn a_finding_is_saved_as_export_writes_it() {
+    let recording = "tests/data/incidents/librdkafka-3.9.2-consumer-lag.pcap.zst";
+    let mut terminal = save_first_finding(recording, "consumer-lag");
+    terminal.wait_for("without record data");
+    let exported = terminal.home().join("exported.pcap");
+    let path = exported.to_str().unwrap();
+    let args = [
+        "export",
+        recording,
+        "--finding",
+        "1",
+        "--redact",
+        "-o",
+        path,
+    ];
+    assert_eq!(kafscope(&args, "").status, 0);
+    let saved = fs::read(terminal.home().join("redacted.pcap")).unwrap();
+    assert!(saved == fs::read(exported).unwrap());
+
+    terminal.send("\r");
+    terminal.send("w\ragain\r");
+    terminal.wait_for("bytes to again.pcap");
+    assert!(saved == fs::read(terminal.home().join("again.pcap")).unwrap());
+}
+
+#[test]
+fn a_finding_that_redaction_loses_is_not_saved() {
+    let recording = "tests/data/incidents/java-4.4.0-partitioner-mismatch.pcap.zst";
+    let terminal = save_first_finding(recording, "partitioner-mismatch");
+    terminal.wait_for("would be lost: it compares");
+    assert!(!terminal.home().join("redacted.pcap").exists());
 }
 
 #[test]

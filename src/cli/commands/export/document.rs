@@ -5,7 +5,7 @@ use std::fmt::{self, Write};
 use crate::cli::args::ExportFormat;
 use crate::output::render::{
     Fact, MessageSection,
-    html::{self, ListRow, page},
+    html::{self, Fold, ListRow, page},
     markdown,
     svg::SvgImage,
 };
@@ -69,9 +69,10 @@ impl Document {
         n: usize,
         title: &str,
         facts: &[Fact],
+        fold: Fold,
     ) -> fmt::Result {
         match self {
-            Document::Html => html::exchange_open(out, n, title, facts),
+            Document::Html => fold.open(out, n, title, facts),
             Document::Markdown => markdown::heading(out, 2, &format!("{n}: {title}"), facts),
             Document::Svg(svg) => {
                 svg.heading(&format!("{n}: {title}"), facts);
@@ -81,9 +82,9 @@ impl Document {
     }
 
     /// Ends the section of an exchange.
-    pub(super) fn exchange_end(&mut self, out: &mut dyn Write) -> fmt::Result {
+    pub(super) fn exchange_end(&mut self, out: &mut dyn Write, fold: Fold) -> fmt::Result {
         match self {
-            Document::Html => writeln!(out, "</section>"),
+            Document::Html => fold.close(out),
             Document::Markdown | Document::Svg(_) => Ok(()),
         }
     }

@@ -8,6 +8,7 @@ use super::{
     char_count::CharCount,
     contents::{self, Contents},
     document::Document,
+    finding::SelectedFinding,
     omitted_note, parquet, pcap, print_redaction, source_name,
     target::Target,
 };
@@ -28,7 +29,9 @@ use crate::message::redact::RedactionReport;
 use crate::message::tree::Secrecy;
 use crate::output::render::{
     ColumnCells, ColumnCsv, ColumnLine, ExchangeJson, Fact, MessageSection, ParquetColumns,
-    exchange_facts, exchange_title, html::ListRow, message_facts, provenance, write_json,
+    exchange_facts, exchange_title,
+    html::{Fold, ListRow},
+    message_facts, provenance, write_json,
 };
 use crate::parallel::write_in_order;
 use crate::protocol::event::counted;
@@ -60,6 +63,16 @@ pub(super) fn run(
     // excerpt searches the entire capture.
     let mut session = indexing::index(inputs, &args.input, output)?;
     warn_unresolved(selection.filter.as_ref(), &session, output);
+    let finding = args.finding.map(|n| SelectedFinding::new(&session, n));
+    let finding = finding.transpose()?;
+    let ranges = &match &finding {
+        Some(finding) if format == ExportFormat::Pcap => {
+            finding.write_capture(args, &session, output)?;
+            return Ok(Outcome::Success);
+        }
+        Some(finding) => finding.ranges(&session)?,
+        None => ranges.to_vec(),
+    };
     let len = session.index().len();
     let write_empty = |output: &mut Output| {
         // Write the columns without rows, as tools that read many files expect.
@@ -125,6 +138,7 @@ pub(super) fn run(
         session: &session,
         numbers,
         columns,
+        finding: finding.map(|finding| finding.fact(args)),
         redacted_findings: args.redact.then_some((redacted_entries, &differences)),
     };
     match (format, Document::for_format(format)) {
@@ -147,7 +161,7 @@ pub(super) fn run(
 
 /// Whether a document shows just one exchange, without a list or findings.
 fn is_single_page(args: &ExportArgs, format: ExportFormat, numbers: &[usize]) -> bool {
-    numbers.len() == 1 && args.message_limit(format) > 0
+    numbers.len() == 1 && args.finding.is_none() && args.message_limit(format) > 0
 }
 
 /// Counts the data that redaction removes from the exchanges with these numbers.
@@ -175,6 +189,8 @@ struct SelectedExchanges<'a> {
     /// Exchange numbers in output order.
     numbers: Vec<usize>,
     columns: Option<Vec<Column>>,
+    /// The finding that selected the exchanges.
+    finding: Option<Fact>,
     /// Under `--redact`, these replace the findings of `session`.
     redacted_findings: Option<(Vec<Entry>, &'a Differences)>,
 }
@@ -292,12 +308,13 @@ impl SelectedExchanges<'_> {
                         document.paragraph(out, &note)?;
                     }
                     self.list(&mut document, out, &index, &contents)?;
+                    let fold = Fold::for_exchanges(contents.included.len());
                     for exchange in contents.included.iter().filter_map(|&n| index.exchange(n)) {
                         let title = exchange_title(&index, &exchange);
                         let facts = exchange_facts(&index, &exchange);
-                        document.exchange_start(out, exchange.n as usize, &title, &facts)?;
+                        document.exchange_start(out, exchange.n as usize, &title, &facts, fold)?;
                         self.messages(&mut document, out, &exchange, 3)?;
-                        document.exchange_end(out)?;
+                        document.exchange_end(out, fold)?;
                     }
                     let n_omitted = numbers.len() - n_written;
                     if n_omitted > 0 {
@@ -329,6 +346,7 @@ impl SelectedExchanges<'_> {
         let exchanges = self.numbers.iter().filter_map(|&n| index.exchange(n));
         let n_failed = exchanges.filter(|it| !index.errors(it).is_empty()).count();
         facts.extend((n_failed > 0).then(|| Fact::new("With errors", n_failed)));
+        facts.extend(self.finding.clone());
         // A filter may quote a record key or value.
         let filter = self
             .args

@@ -6,6 +6,7 @@ mod char_count;
 mod contents;
 mod document;
 mod exchanges;
+mod finding;
 mod parquet;
 mod paste;
 mod pcap;
@@ -43,6 +44,9 @@ pub(super) fn run(
     signals::keep_sigterm_fatal()?;
     let (inputs, ranges) =
         exchange_numbers::split(&args.inputs_and_numbers, NumberPolicy::Optional)?;
+    if args.finding.is_some() && !ranges.is_empty() {
+        return Err(anyhow!("--finding cannot be used with exchange numbers"));
+    }
     let logs = segment_input::open_logs(&inputs, &args.input.topic, output)?;
     let mut input_files = args.input.auxiliary.input_files(&inputs, schemas);
     input_files

@@ -7,7 +7,7 @@ use crate::cli::{args::ExportArgs, support::output::Output};
 use crate::protocol::event::counted;
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, secrets::carries_secrets};
 use crate::source::session::{
-    CarriedSecrets, Excerpt, Exchange, Index, Kind, Session, WriteOptions,
+    CarriedSecrets, Excerpt, Exchange, Index, Kind, RedactedCopy, Session, WriteOptions,
 };
 
 /// Findings beyond this number are only counted.
@@ -20,6 +20,15 @@ pub(super) fn write(
     numbers: &[usize],
     output: &mut Output,
 ) -> anyhow::Result<()> {
+    warn_of_unused_flags(args, output);
+    if args.redact {
+        return write_redacted(args, session, numbers, output).map(drop);
+    }
+    let excerpt = Excerpt::new(session, exchanges(session, numbers).into_iter());
+    write_excerpt(args, session, &excerpt, numbers, output)
+}
+
+pub(super) fn warn_of_unused_flags(args: &ExportArgs, output: &mut Output) {
     let flags = [
         ("--messages", args.messages.is_some()),
         ("--request", args.request),
@@ -29,10 +38,6 @@ pub(super) fn write(
         output.report(&format!(
             "warning: {flag} has no effect on pcap output; only --redact removes payloads"
         ));
-    }
-    match args.redact {
-        true => write_redacted(args, session, numbers, output).map(drop),
-        false => write_original(args, session, numbers, output),
     }
 }
 
@@ -45,10 +50,22 @@ pub(super) fn write_redacted(
     output: &mut Output,
 ) -> anyhow::Result<bool> {
     let (copy, differences) = redact_capture(session, Some(numbers), WriteOptions::default())?;
-    let written = &copy.written;
-    if written.n_packets == 0 && numbers.is_empty() {
+    if copy.written.n_packets == 0 && numbers.is_empty() {
         return Ok(false);
     }
+    write_copy(args, session, &copy, output)?;
+    report_differences(&differences, output);
+    Ok(true)
+}
+
+/// Writes a redacted capture, and reports what it lacks.
+pub(super) fn write_copy(
+    args: &ExportArgs,
+    session: &Session,
+    copy: &RedactedCopy,
+    output: &mut Output,
+) -> anyhow::Result<()> {
+    let written = &copy.written;
     let mut target = args.target(output)?;
     copy.write_to(&mut target)?;
     target.finish()?;
@@ -68,8 +85,7 @@ pub(super) fn write_redacted(
         output.report("decrypted TLS traffic was written as redacted plaintext, without TLS keys");
     }
     print_redaction(&written.report, output);
-    report_differences(&differences, output);
-    Ok(true)
+    Ok(())
 }
 
 /// Reports the exchanges that redaction omits because they may be record data.
@@ -99,16 +115,15 @@ pub(super) fn report_differences(differences: &Differences, output: &mut Output)
     }
 }
 
-fn write_original(
+/// Writes the original packets of the exchanges with these numbers, and warns of what they expose.
+pub(super) fn write_excerpt(
     args: &ExportArgs,
     session: &Session,
+    excerpt: &Excerpt<'_>,
     numbers: &[usize],
     output: &mut Output,
 ) -> anyhow::Result<()> {
-    let index = session.index();
-    let selected: Vec<_> = numbers.iter().filter_map(|&n| index.exchange(n)).collect();
-    drop(index);
-    let excerpt = Excerpt::new(session, selected.iter().copied());
+    let selected = exchanges(session, numbers);
     let secrets = match args.show_secrets {
         true => CarriedSecrets::Keep,
         false => CarriedSecrets::LeaveOut,
@@ -147,6 +162,11 @@ fn write_original(
         output.note("TLS secrets were omitted; use --show-secrets to embed them in the capture");
     }
     Ok(())
+}
+
+fn exchanges(session: &Session, numbers: &[usize]) -> Vec<Exchange> {
+    let index = session.index();
+    numbers.iter().filter_map(|&n| index.exchange(n)).collect()
 }
 
 /// Whether the packets of an exchange contain an unencrypted secret.

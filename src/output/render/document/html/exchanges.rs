@@ -8,6 +8,9 @@ use crate::output::render::{document::section::Fact, text::Markup};
 /// A longer cell may wrap, so that it does not push the last columns out of view.
 const MAX_UNWRAPPED_LEN: usize = 18;
 
+/// With more exchanges than this, their messages are folded.
+const MAX_UNFOLDED_EXCHANGES: usize = 10;
+
 /// Writes a table of exchanges. Each row holds the exchange number, whether the page includes its
 /// messages (making the row a link), and the cells.
 pub fn exchange_list(
@@ -77,6 +80,46 @@ pub(crate) fn exchange_table(
         writeln!(out, "</tr>")?;
     }
     writeln!(out, "</tbody></table></div></section>")
+}
+
+/// Whether the messages of an exchange are shown at once, or when the reader opens them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Fold {
+    Unfolded,
+    /// In `noscript`, which is markup to a browser without scripts. Any other keeps it as text
+    /// and builds no elements until the page's script asks for them.
+    Folded,
+}
+
+impl Fold {
+    pub(crate) fn for_exchanges(n_exchanges: usize) -> Fold {
+        match n_exchanges > MAX_UNFOLDED_EXCHANGES {
+            true => Fold::Folded,
+            false => Fold::Unfolded,
+        }
+    }
+
+    /// Opens the section of exchange `n`, up to its messages.
+    pub(crate) fn open(
+        self,
+        out: &mut dyn fmt::Write,
+        n: usize,
+        title: &str,
+        about: &[Fact],
+    ) -> fmt::Result {
+        exchange_open(out, n, title, about)?;
+        match self {
+            Fold::Unfolded => Ok(()),
+            Fold::Folded => writeln!(out, "<details><summary>Messages</summary><noscript>"),
+        }
+    }
+
+    pub(crate) fn close(self, out: &mut dyn fmt::Write) -> fmt::Result {
+        match self {
+            Fold::Unfolded => writeln!(out, "</section>"),
+            Fold::Folded => writeln!(out, "</noscript></details></section>"),
+        }
+    }
 }
 
 /// Opens the section of exchange `n`. The caller closes it with `</section>`.

@@ -22,7 +22,7 @@ mod wire;
 
 pub use code::code;
 pub use compat::*;
-pub(crate) use exchanges::{ListRow, exchange_table, row_anchor};
+pub(crate) use exchanges::{Fold, ListRow, exchange_table, row_anchor};
 pub use exchanges::{exchange_list, exchange_open};
 pub use facts::{facts, note};
 pub use message::message;

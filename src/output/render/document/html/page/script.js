@@ -114,13 +114,9 @@
       if (isOwn) event.preventDefault();
       const from = link && link.matches(".b") ? "grid" : "tree";
       this.choose(n, from);
-      if (isOwn && from === "tree") this.showBytes("center");
     }
 
-    /**
-     * Selects a node and scrolls the other pane to it. When the grid is stacked above the tree,
-     * a click does not scroll, so that the user does not lose their position.
-     */
+    /** Selects a node and scrolls the other pane to it. */
     choose(n, from) {
       if (chosen && chosen !== this) chosen.clear();
       this.clear();
@@ -137,26 +133,17 @@
         row.tabIndex = 0;
         row.setAttribute("aria-selected", "true");
         if (from === "address") row.scrollIntoView({ block: "center" });
-        else if (from === "keys" || this.isBeside()) row.scrollIntoView({ block: "nearest" });
+        else row.scrollIntoView({ block: "nearest" });
         setUrl("#" + row.id);
       }
-      if (from !== "grid" && this.isBeside()) this.showBytes("nearest");
+      if (from !== "grid") this.showBytes();
       status.show(this, n);
     }
 
-    /** Whether the grid is in a sticky pane beside the tree. */
-    isBeside() {
-      return this.bytes !== null && getComputedStyle(this.bytes).position === "sticky";
-    }
-
-    /** Scrolls the selected bytes into view, within their pane or with the page. */
-    showBytes(block) {
+    /** Scrolls the selected bytes into view within their pane. */
+    showBytes() {
       const run = this.highlighted.find((part) => part.matches(".b"));
       if (!run) return;
-      if (!this.isBeside()) {
-        run.scrollIntoView({ block });
-        return;
-      }
       const pane = this.bytes.getBoundingClientRect();
       const rect = run.getBoundingClientRect();
       if (rect.top < pane.top || rect.bottom > pane.bottom) {
@@ -333,10 +320,30 @@
 
   let chosen = null;
   const status = new Status();
-  const messages = [...document.querySelectorAll(".message")].map((article) => new Message(article));
+  const messages = [];
 
-  /** Selects the node named in the URL fragment. */
+  function adopt(parent) {
+    for (const article of parent.querySelectorAll(".message")) messages.push(new Message(article));
+  }
+
+  /** Opens the folded messages of an exchange, which are text until then. */
+  function unfold(details) {
+    const source = details.querySelector("noscript");
+    if (source) {
+      source.outerHTML = source.textContent;
+      adopt(details);
+    }
+    details.open = true;
+  }
+
+  /** Opens the exchange and selects the node named in the URL fragment. */
   function follow() {
+    const exchange = /^#x\d+/.exec(location.hash);
+    const details = exchange && document.querySelector(exchange[0] + " > details");
+    if (details) {
+      unfold(details);
+      document.getElementById(location.hash.slice(1))?.scrollIntoView();
+    }
     const match = /^#(.*?)([nb])(\d+)$/.exec(location.hash);
     if (!match) return;
     const message = messages.find((message) => message.prefix === match[1]);
@@ -352,6 +359,12 @@
     status.hide();
     setUrl(location.pathname + location.search);
   });
+  const folds = document.querySelectorAll(".exchange > details");
+  for (const details of folds) {
+    details.addEventListener("toggle", () => details.open && unfold(details));
+  }
+  addEventListener("beforeprint", () => folds.forEach(unfold));
   addEventListener("hashchange", follow);
+  adopt(document);
   follow();
 })();

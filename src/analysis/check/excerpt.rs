@@ -1,1 +1,0 @@
-//! Selects the part of a capture that shows one finding.

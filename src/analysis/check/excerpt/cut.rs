@@ -1,0 +1,238 @@
+//! The candidates for the excerpt of a finding: some connections during some period.
+
+use std::{
+    cmp::Reverse,
+    collections::{BTreeMap, BTreeSet, HashSet},
+    ops::RangeInclusive,
+};
+
+use crate::analysis::check::{Entry, Root};
+use crate::protocol::schema::ApiKey;
+use crate::source::session::{Exchange, Index};
+
+const ALWAYS: RangeInclusive<i64> = i64::MIN..=i64::MAX;
+const NANOS_PER_SECOND: i64 = 1_000_000_000;
+
+/// The APIs that name a connection's client library and SASL mechanism.
+const INTRODUCTIONS: [ApiKey; 2] = [ApiKey::API_VERSIONS, ApiKey::SASL_HANDSHAKE];
+
+/// About the bytes of the packets around an exchange, or of a connection without any.
+const OVERHEAD_BYTES: u64 = 200;
+
+/// A saving of less than one part in this many is not worth another pass over the capture.
+const MIN_SAVING: u64 = 20;
+
+/// A part of a capture.
+pub(super) struct Cut {
+    /// Exchange numbers, ascending.
+    pub(super) exchanges: Vec<usize>,
+    /// The connections whose TCP events during `period` are kept too.
+    pub(super) connections: BTreeSet<u32>,
+    pub(super) period: RangeInclusive<i64>,
+    /// An estimate of the size.
+    n_bytes: u64,
+}
+
+#[derive(Clone, Copy)]
+pub(super) enum Edge {
+    Start,
+    End,
+}
+
+/// Makes cuts that contain the evidence of a finding.
+pub(super) struct Cutter<'a> {
+    index: &'a Index,
+    entry: &'a Entry,
+    /// The exchanges that are cited.
+    exchanges: Vec<Exchange>,
+    /// Their connections, and those that are cited themselves.
+    connections: BTreeSet<u32>,
+}
+
+/// The numbers of the exchanges that a finding cites, or else of those on its connections.
+pub(crate) fn cited_exchanges(index: &Index, entry: &Entry) -> Vec<usize> {
+    let cutter = Cutter::new(index, entry);
+    match cutter.exchanges.is_empty() {
+        true => cutter.cut(&cutter.connections, ALWAYS).exchanges,
+        false => cutter.exchanges.iter().map(|it| it.n as usize).collect(),
+    }
+}
+
+impl Cut {
+    pub(super) fn is_clearly_smaller_than(&self, other: &Cut) -> bool {
+        self.n_bytes < other.n_bytes - other.n_bytes / MIN_SAVING
+    }
+}
+
+impl<'a> Cutter<'a> {
+    pub(super) fn new(index: &'a Index, entry: &'a Entry) -> Cutter<'a> {
+        let pieces = entry.evidence().iter();
+        let numbers: BTreeSet<u32> = pieces.clone().filter_map(|piece| piece.n).collect();
+        let exchanges = numbers.iter().filter_map(|&n| index.exchange(n as usize));
+        let exchanges: Vec<Exchange> = exchanges.collect();
+        let connections = (pieces.filter_map(|piece| piece.connection))
+            .chain(exchanges.iter().map(|exchange| exchange.connection))
+            .collect();
+        Cutter {
+            index,
+            entry,
+            exchanges,
+            connections,
+        }
+    }
+
+    /// The cited exchanges and connections, and the [`INTRODUCTIONS`] on them.
+    pub(super) fn evidence(&self) -> Cut {
+        let pieces = self.entry.evidence().iter();
+        let connections: BTreeSet<u32> = (pieces.filter(|piece| piece.n.is_none()))
+            .filter_map(|piece| piece.connection)
+            .collect();
+        let cited: HashSet<u32> = self.exchanges.iter().map(|exchange| exchange.n).collect();
+        let exchanges = self.index.exchanges().filter(|exchange| {
+            cited.contains(&exchange.n)
+                || INTRODUCTIONS.contains(&exchange.api_key())
+                    && self.connections.contains(&exchange.connection)
+        });
+        assemble(exchanges, connections, ALWAYS)
+    }
+
+    /// Ever more connections, for the whole time: the cited ones, those of the same clients, those
+    /// that use the same topics, and all that lead to a broker's port.
+    pub(super) fn widenings(&self) -> Vec<Cut> {
+        let index = self.index;
+        let client_id = |exchange: &Exchange| Some(index.name(exchange.client_id?));
+        let mut client_ids: HashSet<&str> = self.exchanges.iter().filter_map(client_id).collect();
+        let topics = (self.exchanges.iter()).flat_map(|exchange| index.topics(exchange));
+        let mut topics: HashSet<&str> = topics.collect();
+        if let Root::Incident(incident) = &self.entry.root {
+            client_ids.extend(incident.scope.client_ids.iter().map(String::as_str));
+            topics.extend(incident.scope.topics.iter().map(String::as_str));
+        }
+        let (mut of_clients, mut of_topics) = (BTreeSet::new(), BTreeSet::new());
+        for exchange in index.exchanges() {
+            if client_id(&exchange).is_some_and(|id| client_ids.contains(id)) {
+                of_clients.insert(exchange.connection);
+            } else if index.topics(&exchange).any(|topic| topics.contains(topic)) {
+                of_topics.insert(exchange.connection);
+            }
+        }
+        let steps = [
+            self.connections.clone(),
+            of_clients,
+            of_topics,
+            self.to_brokers(),
+        ];
+        let mut connections = BTreeSet::new();
+        let mut cuts = Vec::new();
+        for step in steps {
+            if !step.is_subset(&connections) {
+                connections.extend(step);
+                cuts.push(self.cut(&connections, ALWAYS));
+            }
+        }
+        cuts
+    }
+
+    /// `cut` with only so many seconds before or after the evidence.
+    pub(super) fn trimmed(&self, cut: &Cut, edge: Edge, seconds: i64) -> Cut {
+        let margin = seconds * NANOS_PER_SECOND;
+        let (start, end) = self.evidence_period().into_inner();
+        let period = match edge {
+            Edge::Start => start.saturating_sub(margin)..=*cut.period.end(),
+            Edge::End => *cut.period.start()..=end.saturating_add(margin),
+        };
+        self.cut(&cut.connections, period)
+    }
+
+    /// The connections of `cut` that are not cited, by client id, largest client first.
+    pub(super) fn uncited_clients(&self, cut: &Cut) -> Vec<BTreeSet<u32>> {
+        let mut clients: BTreeMap<Option<&str>, (u64, BTreeSet<u32>)> = BTreeMap::new();
+        let exchanges = cut.exchanges.iter().filter_map(|&n| self.index.exchange(n));
+        for exchange in exchanges.filter(|it| !self.connections.contains(&it.connection)) {
+            let client_id = exchange.client_id.map(|id| self.index.name(id));
+            let (n_bytes, connections) = clients.entry(client_id).or_default();
+            *n_bytes += size(&exchange);
+            connections.insert(exchange.connection);
+        }
+        let mut clients = Vec::from_iter(clients.into_values());
+        clients.sort_by_key(|&(n_bytes, _)| Reverse(n_bytes));
+        let clients = clients.into_iter();
+        clients.map(|(_, connections)| connections).collect()
+    }
+
+    pub(super) fn without(&self, cut: &Cut, connections: &BTreeSet<u32>) -> Cut {
+        self.cut(&(&cut.connections - connections), cut.period.clone())
+    }
+
+    /// What happened on these connections during `period`.
+    fn cut(&self, connections: &BTreeSet<u32>, period: RangeInclusive<i64>) -> Cut {
+        let overlaps = |(start, end)| start <= *period.end() && end >= *period.start();
+        let exchanges: Vec<Exchange> = (self.index.exchanges())
+            .filter(|it| connections.contains(&it.connection) && overlaps(duration(it)))
+            .collect();
+        // Without its exchanges, a connection would pass for one on which nothing was sent.
+        let is_attempt = |n: u32| {
+            (self.index.connection(n)).is_some_and(|connection| connection.n_exchanges == 0)
+                && (self.index.timeline(n)).is_none_or(|it| overlaps((it.start, it.end)))
+        };
+        let kept = (connections.iter().copied())
+            .filter(|&n| self.connections.contains(&n) || is_attempt(n))
+            .chain(exchanges.iter().map(|exchange| exchange.connection))
+            .collect();
+        assemble(exchanges.into_iter(), kept, period)
+    }
+
+    /// The connections to the port of a broker or of a cited connection.
+    fn to_brokers(&self) -> BTreeSet<u32> {
+        let numbered = || self.index.numbered_connections();
+        let ports: HashSet<u16> = numbered()
+            .filter(|(connection, n)| connection.n_exchanges > 0 || self.connections.contains(n))
+            .map(|(connection, _)| connection.server.port)
+            .collect();
+        let kept = numbered().filter(|(connection, _)| ports.contains(&connection.server.port));
+        kept.map(|(_, n)| n).collect()
+    }
+
+    fn evidence_period(&self) -> RangeInclusive<i64> {
+        let own = match &self.entry.root {
+            Root::Incident(incident) => incident.period(),
+            Root::Finding(_) => None,
+        };
+        let periods = self.exchanges.iter().map(duration).chain(own);
+        let times = (self.entry.evidence().iter())
+            .filter_map(|piece| piece.time)
+            .chain(periods.flat_map(<[i64; 2]>::from));
+        let period = times.clone().min().zip(times.max());
+        period.map_or(ALWAYS, |(start, end)| start..=end)
+    }
+}
+
+fn assemble(
+    exchanges: impl Iterator<Item = Exchange>,
+    connections: BTreeSet<u32>,
+    period: RangeInclusive<i64>,
+) -> Cut {
+    let mut cut = Cut {
+        exchanges: Vec::new(),
+        n_bytes: OVERHEAD_BYTES * connections.len() as u64,
+        connections,
+        period,
+    };
+    for exchange in exchanges {
+        cut.exchanges.push(exchange.n as usize);
+        cut.n_bytes += size(&exchange);
+    }
+    cut
+}
+
+/// The times of the first and the last byte.
+fn duration(exchange: &Exchange) -> (i64, i64) {
+    let last = exchange.response.or(exchange.request);
+    let start = exchange.time();
+    (start, last.map_or(start, |message| message.last_time))
+}
+
+fn size(exchange: &Exchange) -> u64 {
+    let messages = exchange.request.iter().chain(&exchange.response);
+    OVERHEAD_BYTES + messages.map(|it| u64::from(it.captured)).sum::<u64>()
+}

@@ -1,0 +1,295 @@
+//! Finds a small part of a capture that shows one finding.
+//!
+//! Each candidate is written and checked like any capture, so the search knows nothing about what a
+//! detector needs. It widens from the evidence to all connections until the finding is intact, then
+//! trims the period and drops clients for as long as it stays so.
+
+mod cut;
+
+use std::{collections::BTreeSet, fmt, io};
+
+use super::{
+    Entry, Kind, Root,
+    redacted::{Headline, absent_from, check_all, parts, with_index},
+};
+use crate::source::session::{Excerpt, Index, RedactedCopy, Selection, Session, WriteOptions};
+pub(crate) use cut::cited_exchanges;
+use cut::{Cut, Cutter, Edge};
+
+/// The seconds to keep before and after the evidence, in the order in which they are tried.
+const MARGINS: [i64; 4] = [0, 2, 15, 120];
+
+/// Each attempt to do without a client reads the capture once.
+const MAX_DROPPED_CLIENTS: usize = 6;
+
+/// The kinds of incidents that redaction can hide by masking keys.
+const COMPARING_KEYS: [&str; 2] = ["partitioner-mismatch", "hot-partition"];
+
+/// Whether an excerpt has the original packets or redacted ones.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Payloads {
+    Original,
+    Redacted,
+}
+
+/// The part of a capture that shows a finding best.
+pub(crate) struct FindingExcerpt<'s> {
+    pub(crate) packets: Packets<'s>,
+    /// The numbers of its exchanges in the original.
+    pub(crate) exchanges: Vec<usize>,
+    /// Why `check` does not report the finding for it.
+    pub(crate) loss: Option<Loss>,
+    /// Its findings that the original lacks.
+    pub(crate) added: Vec<Headline>,
+    fidelity: Fidelity,
+}
+
+pub(crate) enum Packets<'s> {
+    Original(Box<Excerpt<'s>>),
+    Redacted(Box<RedactedCopy>),
+}
+
+/// Why no excerpt shows a finding.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Loss {
+    Keys,
+    RedactedBytes,
+    NotInPackets,
+}
+
+/// How well an excerpt shows a finding, most important first.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+struct Fidelity {
+    is_reported: bool,
+    invents_nothing: bool,
+    /// It is a cause rather than a symptom, and has the same advice.
+    has_same_conclusion: bool,
+    /// How many of its [`figures`] are the same.
+    n_same_figures: usize,
+    /// Its summary differs at most in numbers, such as those of exchanges.
+    has_same_words: bool,
+}
+
+/// All findings of a capture, in the order of `check`, which sums up the routine ones at the end.
+pub(crate) fn findings(session: &Session) -> Vec<Entry> {
+    let mut entries = with_index(session, |index| check_all(session, index));
+    entries.sort_by_key(Entry::is_routine);
+    entries
+}
+
+/// Tells a finding from the others, and stays the same while the capture grows.
+pub(crate) fn identity(entry: &Entry) -> String {
+    match &entry.root {
+        // The summary of an incident changes with its evidence.
+        Root::Incident(_) => format!("{} {}", entry.kind(), entry.subject()),
+        Root::Finding(it) => format!("{} {} {}", entry.kind(), it.subject, it.detail),
+    }
+}
+
+/// The excerpt for `wanted`, which is one of the capture's [`findings`].
+pub(crate) fn excerpt_of<'s>(
+    session: &'s Session,
+    findings: &[Entry],
+    wanted: &Entry,
+    payloads: Payloads,
+    options: WriteOptions<'_>,
+) -> io::Result<FindingExcerpt<'s>> {
+    with_index(session, |index| {
+        let search = Search {
+            session,
+            index,
+            findings,
+            wanted,
+            payloads,
+            options,
+        };
+        search.run()
+    })
+}
+
+impl FindingExcerpt<'_> {
+    /// Whether the finding is reported, but with another diagnosis or as a symptom.
+    pub(crate) fn changes_conclusion(&self) -> bool {
+        self.fidelity.is_reported && !self.fidelity.has_same_conclusion
+    }
+}
+
+impl fmt::Display for Loss {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Loss::Keys => "it compares record keys, which redaction masks",
+            Loss::RedactedBytes => "it depends on bytes that redaction removes",
+            Loss::NotInPackets => "it concerns the capture file rather than its Kafka traffic",
+        })
+    }
+}
+
+struct Search<'s, 'a> {
+    session: &'s Session,
+    index: &'a Index,
+    findings: &'a [Entry],
+    wanted: &'a Entry,
+    payloads: Payloads,
+    options: WriteOptions<'a>,
+}
+
+/// The best cut so far.
+struct Best<'s> {
+    cut: Cut,
+    excerpt: FindingExcerpt<'s>,
+}
+
+impl<'s> Search<'s, '_> {
+    fn run(&self) -> io::Result<FindingExcerpt<'s>> {
+        let cutter = Cutter::new(self.index, self.wanted);
+        let full = Fidelity {
+            is_reported: true,
+            invents_nothing: true,
+            has_same_conclusion: true,
+            n_same_figures: figures(self.wanted).len(),
+            has_same_words: true,
+        };
+        let mut best = self.attempt(cutter.evidence())?;
+        if best.excerpt.fidelity == full {
+            return Ok(best.excerpt);
+        }
+        let mut is_widened = false;
+        for cut in cutter.widenings() {
+            let wider = self.attempt(cut)?;
+            if wider.excerpt.loss.is_none() && wider.excerpt.fidelity > best.excerpt.fidelity {
+                (best, is_widened) = (wider, true);
+            }
+            if best.excerpt.fidelity == full {
+                break;
+            }
+        }
+        if is_widened {
+            self.narrow(&cutter, &mut best)?;
+        }
+        Ok(best.excerpt)
+    }
+
+    fn narrow(&self, cutter: &Cutter<'_>, best: &mut Best<'s>) -> io::Result<()> {
+        for edge in [Edge::End, Edge::Start] {
+            for seconds in MARGINS {
+                if self.accept(cutter.trimmed(&best.cut, edge, seconds), best)? {
+                    break;
+                }
+            }
+        }
+        let clients = cutter.uncited_clients(&best.cut);
+        for connections in clients.iter().take(MAX_DROPPED_CLIENTS) {
+            self.accept(cutter.without(&best.cut, connections), best)?;
+        }
+        Ok(())
+    }
+
+    /// Replaces `best` if `cut` is clearly smaller and shows the finding as well.
+    fn accept(&self, cut: Cut, best: &mut Best<'s>) -> io::Result<bool> {
+        if !cut.is_clearly_smaller_than(&best.cut) {
+            return Ok(false);
+        }
+        let smaller = self.attempt(cut)?;
+        let is_as_good = smaller.excerpt.fidelity >= best.excerpt.fidelity;
+        if is_as_good {
+            *best = smaller;
+        }
+        Ok(is_as_good)
+    }
+
+    /// Writes a cut and checks the result.
+    fn attempt(&self, cut: Cut) -> io::Result<Best<'s>> {
+        let (packets, entries) = match self.payloads {
+            Payloads::Redacted => self.redacted(&cut)?,
+            Payloads::Original => self.original(&cut)?,
+        };
+        if (self.options.stop)() {
+            return Err(io::ErrorKind::Interrupted.into());
+        }
+        let added = absent_from(self.findings, entries.iter());
+        let fidelity = Fidelity {
+            invents_nothing: added.is_empty(),
+            ..fidelity(self.wanted, &entries)
+        };
+        let excerpt = FindingExcerpt {
+            packets,
+            exchanges: cut.exchanges.clone(),
+            loss: (!fidelity.is_reported).then(|| self.loss()),
+            added,
+            fidelity,
+        };
+        Ok(Best { cut, excerpt })
+    }
+
+    fn redacted(&self, cut: &Cut) -> io::Result<(Packets<'s>, Vec<Entry>)> {
+        let selection = Selection {
+            exchanges: cut.exchanges.iter().copied().collect(),
+            connections: cut.connections.iter().copied().collect(),
+            is_whole_capture: false,
+        };
+        let copy = RedactedCopy::new(self.session, &selection, self.options)?;
+        let entries = findings(&copy.session);
+        Ok((Packets::Redacted(Box::new(copy)), entries))
+    }
+
+    fn original(&self, cut: &Cut) -> io::Result<(Packets<'s>, Vec<Entry>)> {
+        let exchanges = cut.exchanges.iter().filter_map(|&n| self.index.exchange(n));
+        let connections = cut.connections.iter().copied();
+        let excerpt = Excerpt::with_connections(
+            self.session,
+            exchanges,
+            connections,
+            cut.period.clone(),
+            self.options,
+        );
+        let entries = findings(&excerpt.indexed(self.session)?);
+        Ok((Packets::Original(Box::new(excerpt)), entries))
+    }
+
+    fn loss(&self) -> Loss {
+        let is_of_file = matches!(&self.wanted.root, Root::Finding(it) if it.kind == Kind::Capture);
+        match self.payloads {
+            Payloads::Redacted if COMPARING_KEYS.contains(&self.wanted.kind()) => Loss::Keys,
+            Payloads::Redacted if !is_of_file => Loss::RedactedBytes,
+            _ => Loss::NotInPackets,
+        }
+    }
+}
+
+/// How well `entries` report `wanted`, regardless of what else they report.
+fn fidelity(wanted: &Entry, entries: &[Entry]) -> Fidelity {
+    let headline = Headline::of(wanted);
+    let of_entry = |entry: &Entry| {
+        if Headline::of(entry) != headline {
+            return Fidelity {
+                is_reported: parts(entry).iter().any(|(part, _)| *part == headline),
+                ..Fidelity::default()
+            };
+        }
+        let has_same_conclusion = match (&wanted.root, &entry.root) {
+            (Root::Incident(wanted), Root::Incident(found)) => wanted.advice == found.advice,
+            _ => wanted.severity() == entry.severity() && wanted.summary() == entry.summary(),
+        };
+        Fidelity {
+            is_reported: wanted.about.error_code == entry.about.error_code,
+            invents_nothing: false,
+            has_same_conclusion,
+            n_same_figures: figures(wanted).intersection(&figures(entry)).count(),
+            has_same_words: words(wanted) == words(entry),
+        }
+    };
+    entries.iter().map(of_entry).max().unwrap_or_default()
+}
+
+/// The numbers that a finding states, by name. Cutting too much would make them untrue.
+fn figures(entry: &Entry) -> BTreeSet<(&'static str, i64)> {
+    let mut figures = BTreeSet::from([("count", entry.count() as i64)]);
+    if let Root::Incident(incident) = &entry.root {
+        figures.extend(incident.figures.iter().copied());
+    }
+    figures
+}
+
+fn words(entry: &Entry) -> String {
+    entry.summary().replace(char::is_numeric, "")
+}

@@ -1,0 +1,107 @@
+//! `export --finding`: selects a finding of `check`, and writes it as a capture.
+
+use std::ops::RangeInclusive;
+
+use anyhow::anyhow;
+
+use super::pcap;
+use crate::analysis::check::{
+    Differences, Entry,
+    excerpt::{Packets, Payloads, cited_exchanges, excerpt_of, findings},
+    redacted::Headline,
+};
+use crate::analysis::model::escape_unquoted;
+use crate::cli::{args::ExportArgs, support::output::Output};
+use crate::output::render::Fact;
+use crate::protocol::event::counted;
+use crate::source::session::{Session, WriteOptions};
+
+/// A finding, and the others of its capture.
+pub(super) struct SelectedFinding {
+    entry: Entry,
+    all: Vec<Entry>,
+}
+
+impl SelectedFinding {
+    /// Selects finding `n`, from 1.
+    pub(super) fn new(session: &Session, n: usize) -> anyhow::Result<SelectedFinding> {
+        let all = findings(session);
+        let entry = n.checked_sub(1).and_then(|idx| all.get(idx)).cloned();
+        let entry = entry.ok_or_else(|| match all.len() {
+            0 => anyhow!("there is no finding {n}; check reports none for this capture"),
+            len => anyhow!(
+                "there is no finding {n}; check reports {} for this capture",
+                counted(len, "finding")
+            ),
+        })?;
+        Ok(SelectedFinding { entry, all })
+    }
+
+    /// The exchanges for a document or a table.
+    pub(super) fn ranges(&self, session: &Session) -> anyhow::Result<Vec<RangeInclusive<usize>>> {
+        let numbers = cited_exchanges(&session.index(), &self.entry);
+        if numbers.is_empty() {
+            return Err(anyhow!(
+                "{} cites no exchanges; export it as pcap",
+                self.headline()
+            ));
+        }
+        Ok(numbers.into_iter().map(|n| n..=n).collect())
+    }
+
+    /// Describes the finding at the top of a document. Its text may quote what redaction removes.
+    pub(super) fn fact(&self, args: &ExportArgs) -> Fact {
+        let (headline, summary) = (Headline::of(&self.entry), self.entry.summary());
+        match args.redact {
+            true => Fact::new("Finding", headline.kind),
+            false => Fact::new("Finding", format!("{headline}: {summary}")),
+        }
+    }
+
+    /// Writes as much traffic as the finding needs.
+    pub(super) fn write_capture(
+        &self,
+        args: &ExportArgs,
+        session: &Session,
+        output: &mut Output,
+    ) -> anyhow::Result<()> {
+        pcap::warn_of_unused_flags(args, output);
+        let payloads = match args.redact {
+            true => Payloads::Redacted,
+            false => Payloads::Original,
+        };
+        let options = WriteOptions::default();
+        let excerpt = excerpt_of(session, &self.all, &self.entry, payloads, options)?;
+        let headline = self.headline();
+        output.report(&match excerpt.loss {
+            Some(loss) => format!(
+                "warning: the export does not show this finding: {headline}; {loss}, so only its \
+                 evidence is written"
+            ),
+            None if excerpt.changes_conclusion() => {
+                format!("warning: the export shows {headline}, but check explains it differently")
+            }
+            None => format!(
+                "{headline} is shown by {} of {}",
+                excerpt.exchanges.len(),
+                counted(session.index().len(), "exchange")
+            ),
+        });
+        match &excerpt.packets {
+            Packets::Redacted(copy) => pcap::write_copy(args, session, copy, output)?,
+            Packets::Original(packets) => {
+                pcap::write_excerpt(args, session, packets, &excerpt.exchanges, output)?;
+            }
+        }
+        let differences = Differences {
+            lost: Vec::new(),
+            added: excerpt.added,
+        };
+        pcap::report_differences(&differences, output);
+        Ok(())
+    }
+
+    fn headline(&self) -> String {
+        escape_unquoted(&Headline::of(&self.entry).to_string())
+    }
+}
