@@ -154,7 +154,7 @@ impl App {
 
     fn on_table_mouse(&mut self, event: MouseEvent) -> Effect {
         if let Some(rows) = vertical_scroll(event) {
-            self.scroll_table(rows);
+            self.wheel_table(Position::new(event.column, event.row), rows);
         } else if event.kind == MouseEventKind::Down(MouseButton::Left) {
             return self.click_table(Position::new(event.column, event.row));
         }

@@ -15,6 +15,12 @@ fn json_of(net: &Network, command: &[&str]) -> Vec<Json> {
     lines(&kafscope(&[command, &["--json", "-"]].concat(), &net.file))
 }
 
+fn changes_of(net: &Network) -> Vec<Json> {
+    let mut lines = json_of(net, &["stats", "--timeline"]);
+    lines.retain(|line| line["type"] == "change");
+    lines
+}
+
 /// Metadata in which the first of `replicas` leads each of `n` partitions, if it is listed.
 fn layout(brokers: &[i32], replicas: &[i32], n: i32) -> Json {
     let isr = Vec::from_iter(replicas.iter().filter(|id| brokers.contains(id)));
@@ -39,7 +45,7 @@ fn the_timeline_lists_each_change_once_with_the_field_that_shows_it() {
             net.wait(1_500);
         }
     }
-    let changes = json_of(&net, &["stats", "--timeline"]).into_iter();
+    let changes = changes_of(&net).into_iter();
     let brief =
         |change: Json| json!(["exchange", "kind", "subject", "field"].map(|name| &change[name]));
     assert_eq!(
@@ -75,7 +81,7 @@ fn two_clusters_with_the_same_names_change_nothing_in_each_other() {
         net.exchange(socket, ("Heartbeat", 1), &json!({}));
         net.wait(2_000);
     }
-    assert_eq!(json_of(&net, &["stats", "--timeline"]), [] as [Json; 0]);
+    assert_eq!(changes_of(&net), [] as [Json; 0]);
     let groups = json_of(&net, &["stats", "--groups"]).into_iter();
     assert_eq!(groups.filter(|line| line["type"] == "group").count(), 2);
     let coverage = json_of(&net, &["check", "--coverage"]).remove(0);
