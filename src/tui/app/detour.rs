@@ -420,8 +420,8 @@ impl App {
         self.notify(notice);
     }
 
-    /// Goes from a difference or a piece of evidence to its field or segment, and from a segment or
-    /// a field of evidence to its message in the exchange list.
+    /// Goes from a difference or a piece of evidence to its field or segment, and from a segment to
+    /// its message in the exchange list.
     pub(super) fn open_linked_row(&mut self) {
         match self.subject() {
             Some(Subject::Segments(_)) => {}

@@ -1,4 +1,4 @@
-//! Goes from a finding to its evidence, and from there to a field, a TCP segment or an exchange.
+//! Goes from a finding to its evidence, and from there to a field or a TCP segment.
 
 use std::sync::Arc;
 
@@ -28,17 +28,11 @@ impl App {
         }
     }
 
-    /// Moves to the segment or the field of the selected piece, and from the field to its exchange.
+    /// Moves to the segment or the field of the selected piece.
     pub(super) fn open_piece(&mut self) {
-        match (
-            self.layout.focus,
-            self.cited_segment(),
-            self.wanted_message(),
-        ) {
-            (Pane::Exchanges, Some(scope), _) => self.open_segments(scope),
-            (Pane::Exchanges, None, _) => self.layout.focus = Pane::Tree,
-            (.., Some(id)) => self.list_message(id),
-            _ => {}
+        match self.cited_segment() {
+            Some(scope) => self.open_segments(scope),
+            None => self.layout.focus = Pane::Tree,
         }
     }
 

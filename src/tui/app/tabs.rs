@@ -35,7 +35,7 @@ impl App {
         }
     }
 
-    /// Shows `tab` in place of whatever is on the screen.
+    /// Shows `tab` in place of whatever is on the screen. Evidence stays selected in the exchanges.
     pub(super) fn show_tab(&mut self, tab: Tab) -> Effect {
         if !self.has_tab(tab) {
             self.notify(match tab {
@@ -44,6 +44,10 @@ impl App {
                 }
                 _ => format!("the {} tab needs a capture", tab.labels().0),
             });
+            return Effect::None;
+        }
+        if let (Tab::Exchanges, Some(_), Some(id)) = (tab, self.evidence(), self.wanted_message()) {
+            self.list_message(id);
             return Effect::None;
         }
         let was_covered = self.screen().covers_panes() || self.detour.is_some();
