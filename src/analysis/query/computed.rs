@@ -46,6 +46,7 @@ macro_rules! computed_fields {
 
 // Name, short name; type, stability; accessor.
 computed_fields! {
+    "broker" "broker" Int, Provisional: broker;
     "group" "group" Texts, Final: |row| ids(row, Entity::Group);
     "transactional_id" "transactional_id" Texts, Final: |row| ids(row, Entity::TransactionalId);
     "wait_ms" "wait" Span, Provisional: |row| span(wait(row).map(|wait| wait.total()));
@@ -57,6 +58,7 @@ computed_fields! {
     "wait_broker_ms" "wait_broker" Span, Provisional: |row| part(row, WaitPart::Broker);
     "wait_unknown_ms" "wait_unknown" Span, Provisional: |row| part(row, WaitPart::Unknown);
     "wait_receiving_ms" "wait_receiving" Span, Provisional: |row| part(row, WaitPart::Receiving);
+    "tcp_analysis" "tcp_analysis" Texts, Provisional: tcp_analysis;
 }
 
 impl ComputedField {
@@ -75,6 +77,16 @@ impl ComputedField {
     pub(super) fn is_provisional(&self) -> bool {
         self.stability == Stability::Provisional
     }
+}
+
+fn broker(row: ExchangeFields<'_>) -> FieldValue<'_> {
+    let node = row.session.broker_of(row.index, row.exchange.connection);
+    node.map_or(FieldValue::Null, |node| FieldValue::Int(node.into()))
+}
+
+fn tcp_analysis(row: ExchangeFields<'_>) -> FieldValue<'_> {
+    let troubles = row.index.tcp_troubles(row.exchange).into_iter();
+    FieldValue::Texts(Box::new(troubles.map(|trouble| trouble.name().into())))
 }
 
 fn ids(row: ExchangeFields<'_>, entity: Entity) -> FieldValue<'_> {

@@ -348,7 +348,6 @@ impl TableBuilder<'_> {
     }
 
     fn server(&self) -> Vec<Row> {
-        let cluster = self.session.cluster();
         let mut by_key: HashMap<Endpoint, Tally> = HashMap::new();
         for exchange in self.exchanges() {
             if let Some(connection) = self.index.connection(exchange.connection) {
@@ -357,7 +356,7 @@ impl TableBuilder<'_> {
             }
         }
         let rows = by_key.into_iter().map(|(server, tally)| Row {
-            node: cluster.node(server.addr, server.port),
+            node: self.session.broker_at(self.index, server, None),
             ..row(Key::Server(server), tally)
         });
         rows.collect()

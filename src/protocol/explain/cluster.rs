@@ -84,6 +84,19 @@ impl Cluster {
         self.nodes.get(&node).map(Vec::as_slice).unwrap_or_default()
     }
 
+    /// The addresses with this port and their nodes, in no order.
+    pub(crate) fn listeners_on(&self, port: u16) -> impl Iterator<Item = (i32, &Address)> {
+        self.nodes.iter().flat_map(move |(&node, addresses)| {
+            let on_port = addresses.iter().filter(move |address| address.port == port);
+            on_port.map(move |address| (node, address))
+        })
+    }
+
+    /// The number of addresses of all nodes.
+    pub(crate) fn n_addresses(&self) -> usize {
+        self.nodes.values().map(Vec::len).sum()
+    }
+
     /// The id of the node that listens on this address. Host names are not resolved.
     pub fn node(&self, addr: IpAddr, port: u16) -> Option<i32> {
         let listens = |address: &Address| address.port == port && address.host.parse() == Ok(addr);

@@ -11,6 +11,7 @@
 //! Invariant: the index holds no payload. A message is a reference of a few dozen bytes into the
 //! capture, and is reassembled when it is needed. The [`Summariser`] sees each message once.
 
+mod brokers;
 mod compat;
 mod connection;
 mod empty_capture;
@@ -32,8 +33,10 @@ mod window;
 #[cfg(test)]
 mod tests;
 
+pub(crate) use brokers::{canonical, host_address};
 pub use compat::*;
 pub use excerpt::{CarriedSecrets, Excerpt};
+pub(crate) use index::TcpTrouble;
 pub use index::{
     Connection, Disorder, Exchange, FirstBytes, Index, Kind, ListId, Message, NameId, Note,
     ProxyHeader, Status, Subject, Termination, TlsFacts,

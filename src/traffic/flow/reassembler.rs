@@ -248,6 +248,9 @@ impl Reassembler {
         let n_retransmits = flow.halves.of(from).counts.retransmits;
         let pending_delta = flow.push(segment, from, &mut outlet);
         let is_duplicate = flow.halves.of(from).counts.retransmits != n_retransmits;
+        if is_duplicate {
+            flow.recorder.record_retransmission(segment, from);
+        }
         outlet.receiver.assigned(id, from, segment, is_duplicate);
         self.is_two_way = self.is_two_way || flow.is_two_way();
         self.n_pending = self.n_pending.saturating_add_signed(pending_delta);

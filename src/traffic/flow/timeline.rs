@@ -28,6 +28,9 @@ const FULL_SEGMENT: u32 = 1448;
 /// Stalls recorded per connection, which is minutes of continuous stalling.
 pub(crate) const MAX_STALLS: usize = 4096;
 
+/// Retransmitted segments recorded per sender, in 1 MiB.
+const MAX_RETRANSMISSIONS: usize = 65_536;
+
 /// The TCP events of one connection. Times are nanoseconds since 1970.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Timeline {
@@ -48,6 +51,8 @@ pub(crate) struct Timeline {
     pub(crate) acks: Both<Acks>,
     /// In order of their end.
     pub(crate) stalls: Vec<Stall>,
+    /// The segments of each end that repeat captured data, in capture order.
+    pub(crate) retransmissions: Both<Vec<Retransmission>>,
     pub(crate) sizes: Both<Sizes>,
     /// The periods between two captured packets in which the sequence or acknowledgment numbers
     /// jumped, in time order. Empty if every hole was filled later.
@@ -79,6 +84,14 @@ pub(crate) struct Stall {
     pub(crate) end: i64,
     /// The first unacknowledged sequence number.
     seq: u32,
+}
+
+/// A segment that was captured before.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Retransmission {
+    pub(crate) time: i64,
+    pub(crate) seq: u32,
+    pub(crate) len: u32,
 }
 
 /// Why a sender could not make progress.
@@ -157,6 +170,19 @@ impl TimelineRecorder {
         let joined = jumps.pop_if(|last| is_full || last.end() >= end);
         let start = joined.map_or(*end, |last| *last.start());
         jumps.push(start.min(time)..=time.max(*end));
+    }
+
+    /// Records that all data of a segment was captured before.
+    #[cold]
+    pub(super) fn record_retransmission(&mut self, segment: &Segment, from: End) {
+        let known = self.timeline.retransmissions.of_mut(from);
+        if known.len() < MAX_RETRANSMISSIONS {
+            known.push(Retransmission {
+                time: segment.payload.time,
+                seq: segment.seq,
+                len: segment.payload.len.saturating_add(segment.missing),
+            });
+        }
     }
 
     /// Records any segment.

@@ -17,6 +17,7 @@ use crate::tui::{
     widgets::{
         DrawContext, draw_title, draw_wrapped,
         scrollbar::{self, Mark},
+        table::Tone,
         text_at, title_text, truncate_start,
     },
 };
@@ -109,11 +110,13 @@ impl ListWidget<'_> {
             let style = match (column.name.as_str(), text) {
                 (_, None) => ui.theme.dim(),
                 (_, Some("")) => Style::new(),
+                ("error", _) if row.text(ExchangeField::Errors).is_empty() => ui.theme.warning(),
                 // The capture began after the request was sent.
                 ("error", _) if row.lacks_message && !row.has_request => ui.theme.dim(),
                 ("error", _) if row.lacks_message => ui.theme.warning(),
                 ("error", _) => ui.theme.error(),
                 ("n", _) if is_bookmarked => ui.theme.mark(),
+                ("latency", _) => Tone::of_latency(row.slow_latency.unwrap_or(0)).style(ui.theme),
                 _ => Style::new(),
             };
             let text = aligned(

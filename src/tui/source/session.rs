@@ -12,18 +12,20 @@ use super::{
     paste::{decode_paste, flags_of, redecode_paste},
     pattern::{Hit, Pattern},
     query::{Query, QueryResult},
+    tables::model::Tone,
     view::{View, ViewText},
 };
 use crate::analysis::model::escape_user_input;
 use crate::analysis::query::{
     Column, Filter, ObservedValues, QueryError, Selection, Sort, SortKeys, ValueCounter,
 };
+use crate::analysis::stats::is_intended_wait;
 use crate::message::annotate::Interpretation;
 use crate::output::render::{ColumnCells, ExchangeRow, cut_to_width};
 use crate::protocol::event::DAY;
 use crate::protocol::schema::{Catalogue, Direction};
-use crate::protocol::wire::Span;
-use crate::source::session::{Exchange, Index, Session};
+use crate::protocol::wire::{BufferId, Span};
+use crate::source::session::{Exchange, Index, Session, TcpTrouble};
 
 /// A capture session and the schemas used to decode its messages.
 #[derive(Debug)]
@@ -76,6 +78,19 @@ impl<'s> SessionSource<'s> {
     /// Records that the indexing thread panicked.
     pub fn fail(&self) {
         self.failed.store(true, Ordering::Relaxed);
+    }
+
+    /// The default cells, and what the list shows beside them.
+    fn list_row(&self, index: &Index, exchange: &Exchange) -> Row {
+        let mut row = ExchangeRow::new(index, exchange);
+        let broker = self.session.broker_of(index, exchange.connection);
+        row.broker.extend(broker.map(|node| node.to_string()));
+        let troubles = index.tcp_troubles(exchange).into_iter();
+        row.tcp_analysis = Vec::from_iter(troubles.map(TcpTrouble::name)).join(",");
+        row.slow_latency = exchange.latency().filter(|&nanos| {
+            Tone::of_latency(nanos) != Tone::Normal && !is_intended_wait(self.session, exchange)
+        });
+        row
     }
 
     /// If `exchange` matches `target`, returns the side to show.
@@ -176,7 +191,8 @@ impl Exchanges for SessionSource<'_> {
     }
 
     fn topics_revision(&self) -> usize {
-        self.session.index().topics_revision()
+        // The address of a broker is a name too, which a filter may be waiting for.
+        self.session.index().topics_revision() + self.session.cluster().n_addresses()
     }
 
     fn row(&self, idx: usize) -> Option<Row> {
@@ -187,7 +203,7 @@ impl Exchanges for SessionSource<'_> {
     fn rows(&self, indices: &[usize]) -> Vec<Row> {
         let index = self.session.index();
         let exchanges = indices.iter().filter_map(|idx| index.exchange(idx + 1));
-        let rows = exchanges.map(|exchange| ExchangeRow::new(&index, &exchange));
+        let rows = exchanges.map(|exchange| self.list_row(&index, &exchange));
         rows.collect()
     }
 
@@ -300,7 +316,19 @@ impl Exchanges for SessionSource<'_> {
             self.session
                 .decode_message(self.catalogue, &exchange, direction(side))
         });
-        opened.map_or_else(Vec::new, |opened| pattern.find_in(opened.tree))
+        let places = opened.map_or_else(Vec::new, |opened| pattern.find_in(opened.tree));
+        // The list shows the names of TCP trouble, so a search finds them, at the size prefix.
+        let trouble = match pattern {
+            Pattern::Text(text) if places.is_empty() => TcpTrouble::abbreviated(text),
+            _ => None,
+        };
+        let is_affected = trouble.zip(exchange).is_some_and(|(trouble, exchange)| {
+            (self.session.index()).has_tcp_trouble(&exchange, direction(side), trouble)
+        });
+        match is_affected {
+            true => vec![Span::new(BufferId(0), 0, size_of::<i32>())],
+            false => places,
+        }
     }
 
     fn choose(

@@ -8,12 +8,15 @@ use kafscope::{
     schema::Catalogue,
     tui::SessionSource,
 };
-use serde_json::{Map, Value as Json};
+use serde_json::{Map, Value as Json, json};
 
 use crate::support::{
+    capture_builder,
     filter::{CAPTURES, lines, matching_numbers, path},
+    network_scene::{CLIENT, METADATA, Network, SERVER},
     parquet::table,
     program::kafscope,
+    random::Random,
     timed_capture::session,
     tui_session::Session,
 };
@@ -282,5 +285,109 @@ fn impossible_error_values_are_explained() {
         let run = kafscope(&["list", capture, "--filter", filter], "");
         assert!(run.stderr.contains(expected), "{filter}: {}", run.stderr);
         assert!(!run.stderr.contains("did you mean NONE"), "{}", run.stderr);
+    }
+}
+
+/// One member of every exchange.
+fn column(net: &Network, name: &str) -> Vec<Json> {
+    let args = ["list", "-", "--json", "--sort", "n", "--columns", name];
+    let rows = capture_builder::lines(&kafscope(&args, &net.file));
+    Vec::from_iter(rows.iter().map(|row| row[name].clone()))
+}
+
+/// Requests Metadata from 10.0.1.`host`, which lists `brokers` by node id, host and port.
+fn list_brokers(net: &mut Network, (host, port): (u8, u16), brokers: &[(usize, &str, u16)]) {
+    let broker = |(id, host, port): &(_, _, _)| json!({"NodeId": id, "Host": host, "Port": port});
+    let brokers = Vec::from_iter(brokers.iter().map(broker));
+    let mut socket = net.connect(host, port);
+    net.exchange(&mut socket, METADATA, &json!({"Brokers": brokers}));
+}
+
+#[test]
+fn broker_is_the_only_node_that_any_cluster_lists_at_the_address() {
+    for seed in 0..12 {
+        let (mut random, mut net) = (Random(seed), Network::new());
+        // The servers are used before they are named, and 100 is only a bootstrap address.
+        (1..=6).for_each(|host| list_brokers(&mut net, (host, 9092), &[]));
+        let mut listed = vec![Vec::new(); 6];
+        for _cluster in 0..3 {
+            let hosts = [random.below(6), random.below(6)];
+            let names = hosts.map(|host| format!("10.0.1.{}", host + 1));
+            let brokers = [(0, names[0].as_str(), 9092), (1, names[1].as_str(), 9092)];
+            list_brokers(&mut net, (100, 9092), &brokers);
+            (0..2).for_each(|id| listed[hosts[id]].push(id));
+        }
+        let only = |ids: &Vec<usize>| {
+            ids.first()
+                .copied()
+                .filter(|id| ids.iter().all(|it| it == id))
+        };
+        let expected = listed.iter().map(only).chain([None; 3]);
+        let expected = Vec::from_iter(expected.map(|id| json!(id)));
+        assert_eq!(column(&net, "broker"), expected, "{seed}");
+    }
+}
+
+#[test]
+fn host_name_identifies_a_broker_only_by_a_port_that_nothing_shares() {
+    let mut net = Network::new();
+    let brokers = [
+        (1, "a", 9091),
+        (2, "b", 9092),
+        (3, "c", 9093),
+        (4, "d", 9093),
+    ];
+    for server in [(1, 9091), (2, 9092), (100, 9092), (3, 9093)] {
+        list_brokers(&mut net, server, &brokers);
+    }
+    assert_eq!(json!(column(&net, "broker")), json!([1, null, null, null]));
+}
+
+#[test]
+fn retransmission_marks_the_exchange_whose_bytes_it_repeats() {
+    for seed in 0..12 {
+        let (mut random, mut net) = (Random(seed), Network::new());
+        let mut socket = net.connect(1, 9092);
+        let mut sent = Vec::new();
+        for _ in 0..8 {
+            let frames = net.frames(METADATA, &json!({}));
+            for (from, frame) in [CLIENT, SERVER].into_iter().zip(frames) {
+                sent.push((socket, from, frame.clone()));
+                net.packet(&mut socket, from, ".", &frame);
+                net.wait(1);
+            }
+        }
+        let mut expected = vec![json!([]); 8];
+        for _ in 0..3 {
+            let idx = random.below(sent.len());
+            let (mut then, from, frame) = sent[idx].clone();
+            net.packet(
+                &mut then,
+                from,
+                ".",
+                &frame[..2 + random.below(frame.len() - 1)],
+            );
+            expected[idx / 2] = json!(["retransmission"]);
+        }
+        assert_eq!(column(&net, "tcp_analysis"), expected, "{seed}");
+    }
+}
+
+#[test]
+fn zero_window_marks_only_some_exchanges_of_its_connection() {
+    let capture = "tests/data/incidents/librdkafka-3.9.2-network-stall-zero-window.pcap.zst";
+    let session = session(&path(capture));
+    let marked = matching_numbers(&session, "'zero-window' in tcp_analysis");
+    assert!((1..session.index().len()).contains(&marked.len()));
+}
+
+#[test]
+fn abbreviated_tcp_trouble_gets_a_filter() {
+    for word in ["retrans", "retransmits", "Retransmissions"] {
+        let error = kafscope(&["list", CLUSTER, "--filter", word], "").stderr;
+        assert!(
+            error.contains("\"retransmission\" in tcp_analysis"),
+            "{error}"
+        );
     }
 }

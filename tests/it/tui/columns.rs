@@ -189,7 +189,7 @@ fn hidden_columns_can_be_scrolled_to() {
         !first.contains("client id") && first.ends_with('▸'),
         "{first}"
     );
-    session.press("l l l l l l l");
+    session.press("l l l l l l l l");
     let scrolled = header(&session);
     insta::assert_snapshot!("columns_scrolled_60x24", session.screen(60, 24));
     assert!(
@@ -199,7 +199,7 @@ fn hidden_columns_can_be_scrolled_to() {
     assert!(scrolled.trim_start().starts_with('n'), "{scrolled}");
     session.mouse(MouseEventKind::ScrollRight, 5, 6);
     assert!(header(&session).contains("topics"));
-    session.press("<shift-left> h h h h h h h");
+    session.press("<shift-left> h h h h h h h h");
     assert_eq!(header(&session), first);
 }
 

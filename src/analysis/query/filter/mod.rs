@@ -130,10 +130,10 @@ impl Filter {
         self.dependencies.provisional
     }
 
-    /// Whether resolving a topic id can change its result. The name also decides whether records
-    /// are decoded as those of an internal topic.
+    /// Whether resolving a topic id or a broker's address can change its result. A topic's name also
+    /// decides whether records are decoded as those of an internal topic.
     pub(crate) fn depends_on_names(&self) -> bool {
-        self.dependencies.topics || self.dependencies.decoded
+        self.dependencies.topics || self.dependencies.provisional || self.dependencies.decoded
     }
 
     /// Whether `exchange` matches. A missing value makes the expression false.

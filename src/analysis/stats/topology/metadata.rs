@@ -1,12 +1,7 @@
 //! Reads the Metadata responses, and finds the cluster of each server. Responses with the same body
 //! are decoded once, which bounds the cost of a metadata storm.
 
-use std::{
-    fmt,
-    hash::BuildHasher,
-    net::{IpAddr, Ipv4Addr},
-    sync::Arc,
-};
+use std::{fmt, hash::BuildHasher, net::IpAddr, sync::Arc};
 
 use foldhash::{HashMap, HashSet, fast::FixedState};
 use uuid::Uuid;
@@ -17,7 +12,9 @@ use crate::analysis::stats::{
 };
 use crate::protocol::event::SECOND;
 use crate::protocol::schema::{ApiKey, Direction};
-use crate::source::session::{Endpoint, Exchange, Index, Session, TopicInstances};
+use crate::source::session::{
+    Endpoint, Exchange, Index, Session, TopicInstances, canonical, host_address,
+};
 
 /// A connection's repeats of one response update the partitions only this often.
 const REPEAT_INTERVAL: i64 = SECOND;
@@ -250,16 +247,11 @@ impl View {
 impl Listener {
     fn of(cluster: usize, row: &Fields) -> Option<Listener> {
         let (id, host) = (row.int("NodeId")?, row.text("Host")?);
-        let address = match host {
-            // Connecting to the wildcard address reaches the local host.
-            "localhost" | "0.0.0.0" => Some(Ipv4Addr::LOCALHOST.into()),
-            _ => host.trim_matches(['[', ']']).parse().ok().map(canonical),
-        };
         Some(Listener {
             node: Node { cluster, id },
             host: host.to_owned(),
             port: row.int("Port")?.try_into().ok()?,
-            address,
+            address: host_address(host),
         })
     }
 }
@@ -267,13 +259,5 @@ impl Listener {
 impl fmt::Display for Listener {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}:{}", self.host, self.port)
-    }
-}
-
-/// The same address for both loopback addresses, and for an IPv4 address and its IPv6 mapping.
-pub(crate) fn canonical(address: IpAddr) -> IpAddr {
-    match address {
-        IpAddr::V6(address) if address.is_loopback() => Ipv4Addr::LOCALHOST.into(),
-        _ => address.to_canonical(),
     }
 }

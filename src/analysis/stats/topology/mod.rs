@@ -13,9 +13,10 @@ use std::sync::Arc;
 
 use foldhash::HashMap;
 
+pub(crate) use crate::source::session::canonical;
 pub(crate) use admin::{AdminAction, AdminOperation};
 pub(crate) use brokers::Brokers;
-pub(crate) use metadata::{Listener, Node, View, canonical};
+pub(crate) use metadata::{Listener, Node, View};
 pub(crate) use topics::{LeaderMove, PartitionState, Topic, TopicPartition};
 
 use crate::source::session::{Endpoint, Exchange, Index, Session, TopicInstances};

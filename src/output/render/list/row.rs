@@ -29,6 +29,12 @@ pub struct ExchangeRow {
     /// Whether its only fault is that one of its messages is missing.
     pub(crate) lacks_message: bool,
     has_error_code: bool,
+    /// The node id of the server. Only the TUI's list sets this and the next two.
+    pub(crate) broker: String,
+    /// The names of what TCP did to the messages.
+    pub(crate) tcp_analysis: String,
+    /// The latency, if it is long and not an intended wait.
+    pub(crate) slow_latency: Option<i64>,
 }
 
 impl ExchangeRow {

@@ -13,6 +13,7 @@ mod packed;
 mod row;
 mod summaries;
 mod table;
+mod tcp_analysis;
 mod throttle;
 mod topic_sets;
 
@@ -25,9 +26,14 @@ pub use names::{ListId, NameId};
 pub use note::{Disorder, Note, Subject};
 pub(super) use row::{IndexRow, RowFlags};
 pub(super) use summaries::{MessageSummary, Summaries};
+pub(crate) use tcp_analysis::TcpTrouble;
 
 use std::collections::{BTreeMap, HashMap};
-use std::{net::SocketAddr, ops::RangeInclusive, sync::Arc};
+use std::{
+    net::{IpAddr, SocketAddr},
+    ops::RangeInclusive,
+    sync::Arc,
+};
 
 use crate::protocol::schema::Direction;
 use crate::traffic::flow::{Endpoint, FlowId, SparseVec, Timeline};
@@ -55,6 +61,8 @@ pub struct Index {
     connections: SparseVec<Connection>,
     /// Indexed like `connections`; empty until the connection has finished.
     timelines: SparseVec<Timeline>,
+    /// For each port with exchanges, the address of its server; `None` if there are several.
+    servers: HashMap<u16, Option<IpAddr>>,
     /// TLS server names (SNI), by connection number.
     server_names: HashMap<u32, Box<str>>,
     /// PROXY protocol headers, by connection number.
@@ -189,6 +197,11 @@ impl Index {
     /// The TCP events of connection `n`; empty until it has finished.
     pub(crate) fn timeline(&self, n: u32) -> Option<&Timeline> {
         self.timelines.get(n.checked_sub(1)? as usize)
+    }
+
+    /// Whether no other server with exchanges has the port of `server`.
+    pub(super) fn is_sole_server_on_port(&self, server: Endpoint) -> bool {
+        self.servers.get(&server.port) == Some(&Some(server.addr))
     }
 
     /// The server name (SNI) in the ClientHello of connection `n`.
@@ -331,6 +344,11 @@ impl Index {
     pub(super) fn push(&mut self, row: IndexRow) -> u32 {
         if let Some(connection) = self.connections.get_mut(row.connection as usize) {
             connection.n_exchanges += 1;
+            if connection.n_exchanges == 1 {
+                let Endpoint { addr, port } = connection.server;
+                let sole = self.servers.entry(port).or_insert(Some(addr));
+                *sole = sole.filter(|&known| known == addr);
+            }
         }
         let time = row.time();
         let (first, last) = self.times.get_or_insert((time, time));

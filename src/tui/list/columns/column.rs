@@ -23,7 +23,7 @@ pub(crate) struct DefaultColumn {
 macro_rules! default_columns {
     ($($field:ident $min_width:literal $preferred_width:literal $max_auto_width:literal $hide_priority:literal;)*) => {
         /// The default columns in their default order.
-        pub(crate) const DEFAULT_COLUMNS: &[DefaultColumn] = &[$(DefaultColumn {
+        const DEFAULT_COLUMNS: &[DefaultColumn] = &[$(DefaultColumn {
             field: ExchangeField::$field,
             min_width: $min_width,
             preferred_width: $preferred_width,
@@ -52,6 +52,10 @@ default_columns! {
 /// The least priority of a default column that is empty: it is hidden before the time and client id.
 const EMPTY_PRIORITY: u8 = 5;
 
+/// The name and hide priority of the column of node ids, which follows the server's address.
+const BROKER: &str = "broker";
+const BROKER_PRIORITY: u8 = 6;
+
 /// Minimum width and maximum automatic width of a computed column.
 const COMPUTED_MIN_WIDTH: usize = 8;
 const COMPUTED_MAX_AUTO_WIDTH: usize = 32;
@@ -67,6 +71,8 @@ pub(crate) const MAX_WIDTH: usize = 500;
 pub(crate) enum CellSource {
     /// Taken from the row. Holds an index into `DEFAULT_COLUMNS`.
     DefaultColumn(usize),
+    /// The node id in the row.
+    Broker,
     /// Taken from the row of a batch. Holds the index of the cell.
     Batch(usize, &'static BatchColumn),
     /// Computed by a worker thread, which may have to decode the messages.
@@ -90,10 +96,10 @@ pub(crate) struct ListColumn {
 }
 
 impl ListColumn {
-    pub(crate) fn from_default(idx: usize, default: &DefaultColumn) -> ListColumn {
+    fn new(name: &str, source: CellSource) -> ListColumn {
         ListColumn {
-            name: default.field.short().to_owned(),
-            source: CellSource::DefaultColumn(idx),
+            name: name.to_owned(),
+            source,
             width: None,
             widest_cell: 0,
             is_empty: false,
@@ -101,15 +107,21 @@ impl ListColumn {
         }
     }
 
-    pub(crate) fn of_batches(idx: usize, column: &'static BatchColumn) -> ListColumn {
-        ListColumn {
-            name: column.name.to_owned(),
-            source: CellSource::Batch(idx, column),
-            width: None,
-            widest_cell: 0,
-            is_empty: false,
-            width_floor: 0,
+    /// The columns of exchanges when none are chosen.
+    pub(crate) fn defaults() -> Vec<ListColumn> {
+        let mut all = Vec::new();
+        for (idx, default) in DEFAULT_COLUMNS.iter().enumerate() {
+            let source = CellSource::DefaultColumn(idx);
+            all.push(ListColumn::new(default.field.short(), source));
+            if default.field == ExchangeField::Server {
+                all.push(ListColumn::new(BROKER, CellSource::Broker));
+            }
         }
+        all
+    }
+
+    pub(crate) fn of_batches(idx: usize, column: &'static BatchColumn) -> ListColumn {
+        ListColumn::new(column.name, CellSource::Batch(idx, column))
     }
 
     /// Parses `NAME` or `NAME:WIDTH`.
@@ -133,31 +145,20 @@ impl ListColumn {
             Err(error) if name.contains('.') => return Err(error.to_string()),
             Err(_) => return Err(unknown_name("column", name, column_names())),
         };
-        let is_same_field = |default: &DefaultColumn| column.field() == Some(default.field);
-        let position = DEFAULT_COLUMNS.iter().position(is_same_field);
-        let found = position.and_then(|idx| Some((idx, DEFAULT_COLUMNS.get(idx)?)));
-        Ok(match found {
-            Some((idx, default)) => ListColumn {
-                width,
-                ..ListColumn::from_default(idx, default)
-            },
-            None => ListColumn {
-                name: name.to_owned(),
-                source: CellSource::Computed {
-                    is_number: column.is_number(),
-                },
-                width,
-                widest_cell: 0,
-                is_empty: false,
-                width_floor: 0,
-            },
+        let short = column.field().map_or(name, |field| field.short());
+        let mut defaults = ListColumn::defaults().into_iter();
+        let is_number = column.is_number();
+        let found = defaults.find(|default| default.name == short);
+        Ok(ListColumn {
+            width,
+            ..found.unwrap_or_else(|| ListColumn::new(name, CellSource::Computed { is_number }))
         })
     }
 
     pub(crate) fn as_default(&self) -> Option<&'static DefaultColumn> {
         match self.source {
             CellSource::DefaultColumn(idx) => DEFAULT_COLUMNS.get(idx),
-            CellSource::Batch(..) | CellSource::Computed { .. } => None,
+            CellSource::Broker | CellSource::Batch(..) | CellSource::Computed { .. } => None,
         }
     }
 
@@ -169,7 +170,13 @@ impl ListColumn {
     pub(crate) fn text<'r>(&self, row: &'r Row) -> Option<&'r str> {
         match self.source {
             CellSource::Batch(idx, _) => Some(row.batch_cell(idx)),
-            _ => Some(row.text(self.as_default()?.field)),
+            CellSource::Broker => Some(&row.broker),
+            _ => Some(match self.as_default()?.field {
+                ExchangeField::Errors if row.text(ExchangeField::Errors).is_empty() => {
+                    &row.tcp_analysis
+                }
+                field => row.text(field),
+            }),
         }
     }
 
@@ -189,6 +196,7 @@ impl ListColumn {
             CellSource::DefaultColumn(_) => self
                 .as_default()
                 .is_some_and(|default| default.field.is_number()),
+            CellSource::Broker => true,
             CellSource::Batch(_, column) => column.is_number,
             CellSource::Computed { is_number } => is_number,
         }
@@ -212,6 +220,8 @@ impl ListColumn {
         let (min, preferred, hide_rank) = match (self.source, self.as_default()) {
             // Most cells of a batch are numbers, which mislead if they are truncated.
             (CellSource::Batch(_, it), _) => (usize::MAX, usize::MAX, it.hide_priority),
+            (CellSource::Broker, _) if self.widest_cell == 0 => (usize::MAX, usize::MAX, u8::MAX),
+            (CellSource::Broker, _) => (usize::MAX, usize::MAX, BROKER_PRIORITY),
             (_, Some(it)) if self.is_empty => (
                 it.min_width,
                 it.preferred_width,

@@ -11,7 +11,7 @@ use unicode_width::UnicodeWidthStr;
 use crate::analysis::model::ExchangeField as F;
 use crate::tui::{Row, source::BATCH_COLUMNS};
 
-use column::{DEFAULT_COLUMNS, ListColumn, MAX_WIDTH, MIN_WIDTH};
+use column::{ListColumn, MAX_WIDTH, MIN_WIDTH};
 pub(crate) use layout::ColumnLayout;
 
 /// Maximum number of cached rows. At 1 kB per row this is a few tens of megabytes.
@@ -41,12 +41,7 @@ pub(crate) struct Columns {
 
 impl Default for Columns {
     fn default() -> Columns {
-        let default = DEFAULT_COLUMNS.iter().enumerate();
-        Columns::new(
-            default
-                .map(|(idx, default)| ListColumn::from_default(idx, default))
-                .collect(),
-        )
+        Columns::new(ListColumn::defaults())
     }
 }
 
@@ -323,9 +318,9 @@ mod tests {
             let error = parse(list, &default).unwrap_err();
             assert!(error.contains(expected), "{list}: {error}");
         }
-        let all: Vec<String> = DEFAULT_COLUMNS
+        let all: Vec<String> = names(&default)
             .iter()
-            .map(|default| format!("-{}", default.field.short()))
+            .map(|name| format!("-{name}"))
             .collect();
         assert!(
             Columns::parse(&all, &default)

@@ -14,6 +14,7 @@ use crate::analysis::query::{
     types::Ty,
 };
 use crate::protocol::schema::{ApiKey, nearest};
+use crate::source::session::TcpTrouble;
 
 /// An operator precedes those that it contains.
 const COMPARISONS: [&str; 6] = ["==", "!=", "<=", ">=", "<", ">"];
@@ -148,6 +149,9 @@ fn phrase(text: &str, names: &Names) -> Vec<String> {
     }
     if let Some(subject) = names.resolve(text) {
         return vec![presence(&subject, names)];
+    }
+    if let Some(trouble) = TcpTrouble::abbreviated(word).filter(|_| names.has("tcp_analysis")) {
+        return vec![format!("\"{}\" in tcp_analysis", trouble.name())];
     }
     if word.parse::<u64>().is_ok() && !is_quoted {
         return vec![format!("n == {word}"), format!("offset == {word}")];

@@ -7,7 +7,7 @@ use crate::analysis::query::{
 use crate::protocol::schema::nearest;
 
 /// Other names for variables, in lower case without separators.
-const SYNONYMS: [(&str, &str); 9] = [
+const SYNONYMS: [(&str, &str); 11] = [
     ("topic", "topics"),
     ("topicname", "topics"),
     ("groupid", "group"),
@@ -15,7 +15,9 @@ const SYNONYMS: [(&str, &str); 9] = [
     ("apiversion", "version"),
     ("errorcode", "errors"),
     ("size", "bytes"),
-    ("broker", "server"),
+    ("node", "broker"),
+    ("nodeid", "broker"),
+    ("brokerid", "broker"),
     ("duration", "latency_ms"),
 ];
 

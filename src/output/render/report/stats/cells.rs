@@ -1,5 +1,7 @@
 //! The columns and cells of a table, which the CLI prints and the TUI draws and sorts.
 
+use crate::protocol::event::{MILLISECOND, SECOND};
+
 /// The CLI, which cannot scroll, hides only columns of at least this rank.
 pub(super) const FIRST_OPTIONAL_RANK: u8 = 9;
 
@@ -39,6 +41,18 @@ pub(crate) enum Tone {
     Dim,
     Warning,
     Error,
+}
+
+impl Tone {
+    /// The emphasis of a latency in nanoseconds that is not an intended wait. The limits are those
+    /// from which `check` considers a slowdown and a delay.
+    pub(crate) fn of_latency(nanos: impl TryInto<i64>) -> Tone {
+        match nanos.try_into().unwrap_or(0) {
+            SECOND.. => Tone::Error,
+            nanos if nanos >= 250 * MILLISECOND => Tone::Warning,
+            _ => Tone::Normal,
+        }
+    }
 }
 
 /// How a cell sorts.

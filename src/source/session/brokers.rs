@@ -1,0 +1,65 @@
+//! Finds the node id of the broker at a server address.
+//!
+//! Invariant: an address that several nodes may have belongs to none. Ids are unique only within a
+//! cluster.
+
+use std::net::{IpAddr, Ipv4Addr};
+
+use super::{Endpoint, Index, Session};
+use crate::protocol::explain::Address;
+
+impl Session {
+    /// The node id of the broker that serves a connection. A later message may still name it.
+    pub(crate) fn broker_of(&self, index: &Index, connection: u32) -> Option<i32> {
+        let server = index.connection(connection)?.server;
+        self.broker_at(index, server, index.server_name(connection))
+    }
+
+    /// The node id of the broker at `server`, which a client may have called `server_name` in TLS.
+    pub(crate) fn broker_at(
+        &self,
+        index: &Index,
+        server: Endpoint,
+        server_name: Option<&str>,
+    ) -> Option<i32> {
+        let cluster = self.cluster();
+        let listeners = Vec::from_iter(cluster.listeners_on(server.port));
+        let nodes = |is_match: &dyn Fn(&Address) -> bool| {
+            let matching = listeners.iter().filter(|(_, address)| is_match(address));
+            let mut nodes = matching.map(|&(node, _)| node);
+            let first = nodes.next()?;
+            Some(nodes.all(|node| node == first).then_some(first))
+        };
+        let named = |name: &str| nodes(&|address| address.host.eq_ignore_ascii_case(name));
+        // A host name cannot be resolved, but its port identifies it unless another server, such as
+        // a bootstrap address, has that port too.
+        let by_port = || {
+            let is_sole = index.is_sole_server_on_port(server);
+            nodes(&|address| is_sole && host_address(&address.host).is_none())
+        };
+        // A proxy can serve all brokers at one address, and route by the server name.
+        (server_name.and_then(named))
+            .or_else(|| {
+                nodes(&|address| host_address(&address.host) == Some(canonical(server.addr)))
+            })
+            .or_else(|| named(&self.capture().host(server.addr)?))
+            .or_else(by_port)?
+    }
+}
+
+/// The [`canonical`] address of an advertised host; `None` for a host name.
+pub(crate) fn host_address(host: &str) -> Option<IpAddr> {
+    match host {
+        // Connecting to the wildcard address reaches the local host.
+        "localhost" | "0.0.0.0" => Some(Ipv4Addr::LOCALHOST.into()),
+        _ => host.trim_matches(['[', ']']).parse().ok().map(canonical),
+    }
+}
+
+/// The same address for both loopback addresses, and for an IPv4 address and its IPv6 mapping.
+pub(crate) fn canonical(address: IpAddr) -> IpAddr {
+    match address {
+        IpAddr::V6(address) if address.is_loopback() => Ipv4Addr::LOCALHOST.into(),
+        _ => address.to_canonical(),
+    }
+}
