@@ -16,6 +16,7 @@ pub(crate) mod endings;
 mod entity_table;
 mod failure;
 mod fields;
+mod group_offsets;
 mod groups;
 pub(crate) mod history;
 mod latency;
@@ -43,6 +44,7 @@ pub use encrypted::{Encrypted, encrypted};
 pub(crate) use entity_table::{EntityTable, entity_table};
 pub use failure::Failure;
 pub(crate) use fields::{Fields, fields};
+pub(crate) use group_offsets::{GroupOffsets, Owner, PartitionOffsets, group_offsets};
 pub use groups::{
     Assigned, AssignmentTarget, Coordinator, Epoch, Event, Group, GroupEventKind, GroupKind,
     Member, Task, groups,

@@ -2,11 +2,12 @@
 
 use super::{
     reference_views::reference_view,
-    tables::{build, text},
+    tables::{build, model::TableId, text},
     view::{Link, TextLine, View, ViewText},
 };
 use crate::analysis::check::{Extent, Options, check};
 use crate::analysis::model::escape_user_input;
+use crate::analysis::stats::By;
 use crate::output::render::{Palette, findings_text};
 use crate::source::session::{Error, Session, unresolved_note};
 
@@ -29,8 +30,11 @@ pub(crate) fn capture_view(
     if let Some(id) = text::table_of(view) {
         let mut table =
             |id| text::to_text(&build::of_capture(session, id, members, stop, progress).data);
-        let (mut text, siblings) = (table(&id), id.siblings());
-        for (_, sibling) in siblings.iter().filter(|(_, sibling)| *sibling != id) {
+        let mut parts = Vec::from_iter(id.siblings().into_iter().map(|(_, sibling)| sibling));
+        // Text has no tables below a topic.
+        parts.extend((*view == View::Stats).then_some(TableId::Stats(By::Partition)));
+        let mut text = table(&id);
+        for sibling in parts.iter().filter(|sibling| **sibling != id) {
             text.lines.push(TextLine::default());
             text.lines.extend(table(sibling).lines);
         }

@@ -7,10 +7,7 @@ use kafscope::{
     tui::{EmptySource, Exchanges, SessionSource},
 };
 
-use crate::support::{
-    timed_capture::{self},
-    tui_session::Session,
-};
+use crate::support::{filter, timed_capture, tui_session::Session};
 
 type Tui = Session<SessionSource<'static>>;
 
@@ -114,22 +111,116 @@ fn statistics_fit_errors_and_latencies_and_every_dimension_leads_to_exchanges() 
         ("API", 108),
         ("client id", 118),
         ("topic", 217),
-        ("partition", 112),
-        ("group", 17),
-        ("transactional id", 23),
-        ("server", 135),
+        ("server", 118),
         ("error", 5),
         ("time", 31),
     ] {
         assert_line(&tui, &[heading, "p99", "max"]);
         assert_line(&tui, &[&format!(" {n_exchanges} "), " ms"]);
-        tui.press("<enter>");
+        let depth = if heading == "topic" { 2 } else { 1 };
+        tui.press(&vec!["<enter>"; depth].join(" "));
         assert_line(&tui, &["Esc stats"]);
         assert_line(&tui, &["exchange ", &format!(" of {n_exchanges} ")]);
-        tui.press("<esc> <tab>");
+        tui.press(&format!("{}<tab>", "<esc> ".repeat(depth)));
     }
-    tui.press("<tab> <tab> <tab>");
+    assert_line(&tui, &["Tab API client topic broker error time"]);
     assert_line(&tui, &["API", "p50", "p99", "max", "errors"]);
+}
+
+#[test]
+fn a_topic_names_its_clients_and_opens_its_partitions_offsets_and_clients() {
+    let mut tui = open("samples/cluster.pcap.zst");
+    tui.press("4 <tab> <tab>");
+    assert_line(&tui, &["topic producers consumers"]);
+    assert_line(&tui, &["orders", "checkout", "billing"]);
+    tui.enter("/", "orders");
+    tui.press("<enter>");
+    assert_line(&tui, &["Tab partitions offsets clients"]);
+    tui.enter("/", "orders-0");
+    tui.press("<enter>");
+    assert_line(&tui, &["partition orders-0"]);
+    tui.press("<esc> <tab>");
+    assert_line(&tui, &["orders-0", "group"]);
+    tui.press("<tab>");
+    assert_line(&tui, &["orders producer", "checkout"]);
+}
+
+#[test]
+fn only_unintended_waits_are_coloured() {
+    let is_coloured = |tui: &Tui, row: &str| {
+        let buffer = tui.buffer(80, 24);
+        let lines = buffer.content.chunks(80).filter(|cells| {
+            String::from_iter(cells.iter().map(|cell| cell.symbol())).starts_with(row)
+        });
+        let digits = lines.flatten().filter(|cell| cell.symbol() == ".");
+        let colours = Vec::from_iter(digits.map(|cell| cell.fg));
+        assert!(!colours.is_empty(), "{}", tui.screen(80, 24));
+        colours
+            .iter()
+            .any(|colour| *colour != ratatui::style::Color::Reset)
+    };
+    let mut tui = incident("healthy-long-polls");
+    tui.press("4 G");
+    assert!(!is_coloured(&tui, "Fetch"));
+    let mut tui = open("tests/data/incidents/java-4.4.0-slow-broker.pcap.zst");
+    tui.press("4 G");
+    assert!(is_coloured(&tui, "Produce"));
+    tui.press("<tab> <tab> <tab>");
+    assert_line(&tui, &["server own max↓"]);
+    assert_line(&tui, &["127.0.0.1:29096 4.55 s"]);
+    assert_line(&tui, &["127.0.0.1:19096 8.311 ms"]);
+    assert_line(&tui, &["replicated", "exchanges waited", "% broker"]);
+}
+
+#[test]
+fn a_group_shows_the_lag_and_commits_of_stats_offsets() {
+    for name in [
+        "consumer-lag",
+        "healthy-catch-up",
+        "healthy-scale-out",
+        "poll-timeout",
+    ] {
+        let path = format!("tests/data/incidents/librdkafka-3.9.2-{name}.pcap.zst");
+        let mut rows = filter::lines(&["stats", &path, "--offsets", "--json", "--all"]);
+        rows.retain(|row| row["group"].is_string());
+        assert!(!rows.is_empty(), "{name}");
+        let mut tui = open(&path);
+        tui.press("5");
+        for row in rows {
+            tui.enter("/", row["group"].as_str().unwrap());
+            let figures = [
+                &row["committed"]["last"]["offset"],
+                &row["log_end"],
+                &row["lag"],
+            ];
+            let figures = figures.map(|it| it.as_i64().map_or("?".to_owned(), |n| n.to_string()));
+            let partition = format!("{}-{} ", row["topic"].as_str().unwrap(), row["partition"]);
+            assert_line(&tui, &[&partition, &figures.join(" ")]);
+        }
+    }
+    let mut tui = incident("consumer-lag");
+    tui.press("5");
+    assert_line(&tui, &["group lag finding topics"]);
+    assert_line(&tui, &[" consumer-lag "]);
+    assert_line(&tui, &["↑", " to "]);
+    assert_line(&tui, &["traffic", "exchanges", "p50"]);
+}
+
+#[test]
+fn a_retransmission_is_marked_found_and_counted() {
+    let mut tui = open("samples/cluster.pcap.zst");
+    tui.enter("/", "retrans");
+    assert_line(&tui, &["exchange 45 of 74"]);
+    assert_line(&tui, &["45", "Fetch", "retransmiss"]);
+    tui.press("7");
+    assert_line(&tui, &["TCP 1 retransmission"]);
+}
+
+#[test]
+fn the_reason_of_a_failed_connection_is_whole() {
+    let mut tui = open("tests/data/incidents/python-4.4.0-tls-unknown-ca.pcap.zst");
+    tui.press("7");
+    assert_line(&tui, &["(TLS)", "fatal alert unknown_ca from the client"]);
 }
 
 #[test]

@@ -14,7 +14,7 @@ use crate::analysis::stats::{
 };
 use crate::output::render::{ending_cells, ending_text, wording};
 use crate::protocol::event::counted;
-use crate::source::session::{Connection, NameId};
+use crate::source::session::{Connection, NameId, StallCause};
 
 /// What the selected exchanges of a connection add up to.
 #[derive(Clone, Default)]
@@ -64,8 +64,8 @@ pub(super) fn connections(input: TableInput<'_>) -> TableData {
             number_column("errors", "errors", 3),
             number_column("unanswered", "unans.", 9),
             text_column("ended", 13, 4),
-            text_column("reason", 19, 4),
-            number_column("retransmits", "retx", 6),
+            text_column("reason", 56, 1),
+            number_column("retransmits", "retx", 3),
             number_column("lost B", "lost B", 10),
             number_column("duration", "duration", 11),
             number_column("sent B", "sent B", 12),
@@ -94,6 +94,16 @@ fn row(link: &Link<'_>, traffic: &Traffic) -> TableRow {
         (None, Some(_)) => text("(TLS)").toned(Tone::Dim),
         (None, None) => TableCell::missing(),
     };
+    let n_retransmits = u64::from(sent.retransmits) + u64::from(received.retransmits);
+    let stalls = link.tcp.stalls.iter();
+    let zero_windows = stalls.filter(|it| it.cause == StallCause::ZeroWindow);
+    let tcp = [
+        (n_retransmits, "retransmission"),
+        (zero_windows.count() as u64, "zero window"),
+        (sent.lost + received.lost, "uncaptured byte"),
+    ];
+    let tcp = tcp.into_iter().filter(|&(n, _)| n > 0);
+    let tcp = list(tcp.map(|(n, noun)| counted(n, noun)), ", ");
     let [ending, reason] = ending_cells(link);
     let mut ends = format!("{} to {}", connection.client, connection.server);
     if let Some(client) = index.proxied_client(n) {
@@ -123,18 +133,19 @@ fn row(link: &Link<'_>, traffic: &Traffic) -> TableRow {
             count(traffic.n_unanswered),
             ending,
             reason,
-            count(u64::from(sent.retransmits) + u64::from(received.retransmits)),
+            count(n_retransmits).toned(Tone::Warning),
             count(sent.lost + received.lost),
             cells::duration(timeline.map(|it| it.end.saturating_sub(it.start))),
             size(sent.bytes),
             size(received.bytes),
         ],
         details: details([
+            ("ended", ending_text(link)),
+            ("TCP", tcp),
             ("from", ends),
             ("client id", client_ids),
             ("protocol", protocol(connection)),
             ("traffic", lifetime.unwrap_or_default()),
-            ("ended", ending_text(link)),
         ]),
         target: Some(match traffic.n_exchanges {
             0 => RowTarget::Table(TableId::Segments(SegmentScope::Connection {

@@ -3,65 +3,135 @@
 use super::{
     TableInput,
     cells::{self, count, details, error_details, list, number, number_column, text, text_column},
-    model::{Detail, ExchangeSet, RowTarget, TableCell, TableData, TableId, TableRow, Tone},
+    group_offsets::{lag_cell, partition_lines},
+    model::{
+        Detail, ExchangeSet, RowTarget, TableCell, TableColumn, TableData, TableId, TableRow, Tone,
+    },
+    statistics::{by_entity, mentioned_row},
 };
-use crate::analysis::model::escape_str;
+use crate::analysis::check::{Extent, Incident, Options, Root, Severity, check_with_history};
+use crate::analysis::model::{escape_str, escape_unquoted};
 use crate::analysis::query::text_literal;
 use crate::analysis::stats::{
-    self, Epoch, Event, GroupAnalysis, GroupEventKind, GroupKind, Rebalance, Trigger,
-    timeline_caveat,
+    self, Epoch, Event, GroupAnalysis, GroupEventKind, GroupKind, GroupOffsets, Rebalance, Trigger,
+    endings::Endings, timeline_caveat,
 };
-use crate::output::render::wording;
+use crate::output::render::wording::{self, Trouble};
 use crate::protocol::event::counted;
 use crate::protocol::schema::error_codes::REBALANCE_IN_PROGRESS;
 use crate::source::session::Entity;
 
-/// All groups, the most troubled first.
+/// The columns that follow the group's id.
+const STATE_COLUMNS: [TableColumn; 3] = [
+    number_column("lag", "lag", 1),
+    text_column("finding", 24, 1),
+    text_column("topics", 12, 2),
+];
+
+/// All groups: those with findings in the order of `check`, then the most troubled.
 pub(super) fn groups(input: TableInput<'_>) -> TableData {
-    let groups = stats::groups(input.session, input.index, input.keep);
-    let rows = wording::by_trouble(&groups).into_iter();
-    let rows = rows.map(|(trouble, analysis)| {
-        let group = analysis.group;
-        let id = group.id.to_string();
-        let n_start_ups = analysis.rebalances.len() - trouble.n_rebalances;
-        let rebalances = analysis.rebalances.get(n_start_ups..).unwrap_or_default();
-        let causes = analysis.count_causes(rebalances);
-        let main_cause = causes.first().map(|(cause, _)| escape_str(cause));
-        let causes = causes.iter();
-        let causes = causes.map(|(cause, n)| format!("{n}× {}", escape_str(cause)));
-        let about = format!("{}: {}", escape_str(&id), wording::group_summary(group));
-        let target = if !group.epochs.is_empty() {
-            RowTarget::Table(TableId::Group(id.clone()))
-        } else if !group.events.is_empty() {
-            RowTarget::Table(TableId::GroupEvents(id.clone()))
-        } else {
-            RowTarget::Filter(format!("group == {}", text_literal(&id)))
+    let (session, index) = (input.session, input.index);
+    let groups = stats::groups(session, index, input.keep);
+    let (mut offsets, mut entries) = (Vec::new(), Vec::new());
+    if !groups.is_empty() {
+        let options = Options {
+            extent: Extent::First(1),
+            slow: None,
         };
-        let mut cells = trouble.cells(group);
-        cells.push(text(main_cause.unwrap_or_default()));
-        TableRow {
-            cells,
-            details: details([
-                ("causes", list(causes, "; ")),
-                ("problems", trouble.problems()),
-                ("group", about),
-            ]),
-            target: Some(target),
-            id,
-            ..TableRow::default()
-        }
-    });
+        let endings = Endings::of(session, index);
+        let (found, history) = check_with_history(session, index, &endings, input.keep, options);
+        (offsets, entries) = (stats::group_offsets(&history), found);
+    }
+    let mut traffic = by_entity(input, Entity::Group);
+    let rows = wording::by_trouble(&groups).into_iter();
+    let mut rows = Vec::from_iter(rows.map(|(trouble, analysis)| {
+        let group = analysis.group;
+        let offsets = offsets.iter().find(|offsets| offsets.is_of(group));
+        let worst = entries
+            .iter()
+            .enumerate()
+            .find_map(|(rank, entry)| match &entry.root {
+                Root::Incident(incident) => Some((rank, about_group(incident, &group.id)?)),
+                Root::Finding(_) => None,
+            });
+        let mut row = group_row((trouble, &analysis), offsets, worst.map(|(_, it)| it));
+        row.details.extend(traffic.get(&*group.id).cloned());
+        (worst.map_or(usize::MAX, |(rank, _)| rank), row)
+    }));
+    rows.sort_by_key(|&(rank, _)| rank);
+    let mut rows = Vec::from_iter(rows.into_iter().map(|(_, row)| row));
+    let mut columns = wording::GROUP_COLUMNS.to_vec();
+    columns.splice(1..1, STATE_COLUMNS);
+    columns.push(text_column("main cause", 30, 11));
+    for group in &groups {
+        traffic.remove(&*group.id);
+    }
+    let mentioned = traffic.into_iter();
+    rows.extend(mentioned.map(|(id, it)| mentioned_row(Entity::Group, id, it, columns.len())));
     TableData {
-        title: counted(groups.len(), "group"),
-        columns: [
-            &wording::GROUP_COLUMNS[..],
-            &[text_column("main cause", 30, 11)],
-        ]
-        .concat(),
-        rows: rows.collect(),
-        note: timeline_caveat(input.index, input.keep),
+        title: counted(rows.len(), "group"),
+        columns,
+        rows,
+        note: timeline_caveat(index, input.keep),
         placeholder: "no group membership or offset requests in these exchanges".to_owned(),
         ..TableData::default()
+    }
+}
+
+/// The incident, or else the first of its symptoms, that affects a group.
+fn about_group<'a>(incident: &'a Incident, id: &str) -> Option<&'a Incident> {
+    match incident.scope.groups.contains(id) {
+        true => Some(incident),
+        false => (incident.symptoms.iter()).find_map(|symptom| about_group(symptom, id)),
+    }
+}
+
+fn group_row(
+    (trouble, analysis): (Trouble, &GroupAnalysis<'_>),
+    offsets: Option<&GroupOffsets>,
+    worst: Option<&Incident>,
+) -> TableRow {
+    let group = analysis.group;
+    let id = group.id.to_string();
+    let n_start_ups = analysis.rebalances.len() - trouble.n_rebalances;
+    let rebalances = analysis.rebalances.get(n_start_ups..).unwrap_or_default();
+    let causes = analysis.count_causes(rebalances);
+    let main_cause = causes.first().map(|(cause, _)| escape_str(cause));
+    let causes = causes.iter();
+    let causes = causes.map(|(cause, n)| format!("{n}× {}", escape_str(cause)));
+    let target = if !group.epochs.is_empty() {
+        RowTarget::Table(TableId::Group(id.clone()))
+    } else if !group.events.is_empty() {
+        RowTarget::Table(TableId::GroupEvents(id.clone()))
+    } else {
+        RowTarget::Filter(format!("group == {}", text_literal(&id)))
+    };
+    let finding = worst.map_or_else(TableCell::missing, |incident| {
+        text(incident.kind.name()).toned(match incident.kind.severity() {
+            Severity::Note => Tone::Dim,
+            _ => Tone::Warning,
+        })
+    });
+    let topics = offsets.into_iter().flat_map(|offsets| &offsets.topics);
+    let topics = list(topics.map(|topic| escape_unquoted(topic)), ", ");
+    let mut cells = trouble.cells(group);
+    cells.splice(1..1, [lag_cell(offsets), finding, text(topics)]);
+    cells.push(text(main_cause.unwrap_or_default()));
+    let summary = worst.map(|incident| escape_unquoted(&incident.summary));
+    let about = format!("{}: {}", escape_str(&id), wording::group_summary(group));
+    let mut lines = offsets.map(partition_lines).unwrap_or_default();
+    lines.extend(details([
+        ("finding", summary.unwrap_or_default()),
+        ("causes", list(causes, "; ")),
+        ("problems", trouble.problems()),
+        ("group", about),
+    ]));
+    TableRow {
+        id,
+        cells,
+        details: lines,
+        target: Some(target),
+        ..TableRow::default()
     }
 }
 

@@ -3,13 +3,14 @@
 //! While the index grows, builders work on a copy of it, because a reader blocks the indexer and
 //! the indexer blocks the screen.
 
-mod accounts;
+mod brokers;
 pub(crate) mod build;
 mod cells;
 mod connections;
 pub(crate) mod differences;
 pub(crate) mod evidence;
 pub(crate) mod findings;
+mod group_offsets;
 mod groups;
 pub(crate) mod model;
 mod packets;
@@ -17,10 +18,10 @@ mod reference;
 mod segment_statistics;
 mod statistics;
 pub(crate) mod text;
+mod topics;
 mod transactions;
 
-use crate::analysis::stats::ExchangeFilter;
-use crate::output::render::{offsets_table, topic_clients_table, waits_table};
+use crate::analysis::stats::{By, ExchangeFilter};
 use crate::source::session::{Index, Session};
 use model::{TableData, TableId};
 
@@ -48,11 +49,10 @@ pub(crate) fn capture_table(input: TableInput<'_>, id: &TableId) -> TableData {
         TableId::Findings | TableId::Differences | TableId::Evidence | TableId::Segments(_) => {
             TableData::default()
         }
+        TableId::Stats(By::Topic) => topics::topics(input),
+        TableId::Stats(By::Server) => brokers::brokers(input),
         TableId::Stats(by) => statistics::by_dimension(input, *by),
-        TableId::EntityStats(entity) => statistics::by_entity(input, *entity),
-        TableId::Waits => accounts::account(input, waits_table),
-        TableId::Offsets => accounts::account(input, offsets_table),
-        TableId::TopicClients => accounts::account(input, topic_clients_table),
+        TableId::Topic(name, table) => topics::of_topic(input, name, *table),
         TableId::Groups => groups::groups(input),
         TableId::Group(id) => groups::rebalances(input, id),
         TableId::GroupEvents(id) => groups::events(input, id),

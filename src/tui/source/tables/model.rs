@@ -6,7 +6,6 @@ use std::{ops::Range, sync::Arc};
 
 use super::evidence::EvidenceList;
 use crate::analysis::{check::SegmentRef, stats::By};
-use crate::source::session::Entity;
 use crate::tui::source::{exchanges::Side, view::View};
 
 pub(crate) use crate::output::render::wording::cells::{
@@ -18,11 +17,8 @@ pub(crate) use crate::output::render::wording::cells::{
 pub(crate) enum TableId {
     Findings,
     Stats(By),
-    /// Statistics by group or transactional id.
-    EntityStats(Entity),
-    Waits,
-    Offsets,
-    TopicClients,
+    /// A table about the topic with this name.
+    Topic(String, TopicTable),
     Groups,
     /// The rebalances of the group with this id.
     Group(String),
@@ -42,6 +38,14 @@ pub(crate) enum TableId {
     Evidence,
     Apis,
     Errors,
+}
+
+/// What a table says about a topic.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum TopicTable {
+    Partitions,
+    Offsets,
+    Clients,
 }
 
 /// Which TCP segments a table lists. Exchange indexes are zero-based.
@@ -68,11 +72,7 @@ impl TableId {
     }
 
     pub(crate) fn is_statistics(&self) -> bool {
-        use TableId::{EntityStats, Offsets, Stats, TopicClients, Waits};
-        matches!(
-            self,
-            Stats(_) | EntityStats(_) | Waits | Offsets | TopicClients
-        )
+        matches!(self, TableId::Stats(_))
     }
 
     /// Whether the table is shown above the tree and the grid, which follow its selection.
@@ -93,16 +93,18 @@ impl TableId {
                 ("API", TableId::Stats(By::Api)),
                 ("client", TableId::Stats(By::Client)),
                 ("topic", TableId::Stats(By::Topic)),
-                ("partition", TableId::Stats(By::Partition)),
-                ("group", TableId::EntityStats(Entity::Group)),
-                ("txn id", TableId::EntityStats(Entity::TransactionalId)),
                 ("broker", TableId::Stats(By::Server)),
                 ("error", TableId::Stats(By::Error)),
                 ("time", TableId::Stats(By::Time)),
-                ("waits", TableId::Waits),
-                ("offsets", TableId::Offsets),
-                ("topic clients", TableId::TopicClients),
             ],
+            TableId::Topic(name, _) => {
+                let table = |table| TableId::Topic(name.clone(), table);
+                vec![
+                    ("partitions", table(TopicTable::Partitions)),
+                    ("offsets", table(TopicTable::Offsets)),
+                    ("clients", table(TopicTable::Clients)),
+                ]
+            }
             TableId::Group(id) | TableId::GroupEvents(id) => vec![
                 ("rebalances", TableId::Group(id.clone())),
                 ("events", TableId::GroupEvents(id.clone())),

@@ -1,19 +1,15 @@
-//! The statistics tables of a capture: one for each dimension of `stats --by`.
+//! The statistics tables of a capture, with the figures of `stats --by`.
 
-use std::collections::HashMap;
+use std::collections::BTreeMap;
 
 use super::{
     TableInput,
     cells::{self, error_details, text, text_column},
-    model::{
-        Detail, ExchangeSet, RowTarget, SortOrder, TableCell, TableColumn, TableData, TableRow,
-    },
+    model::{Detail, RowTarget, SortOrder, TableCell, TableColumn, TableData, TableRow, Tone},
 };
 use crate::analysis::model::escape_str;
 use crate::analysis::query::text_literal;
-use crate::analysis::stats::{
-    By, Key, Row, Sort, Stats, encrypted, entity_table, partition_exchanges, report,
-};
+use crate::analysis::stats::{By, Key, Row, Sort, Stats, encrypted, entity_table, report};
 use crate::output::render::wording::{self, Figures};
 use crate::protocol::event::counted;
 use crate::source::session::Entity;
@@ -25,83 +21,81 @@ const TIME_BUCKETS: usize = 40;
 /// Width of the longest bar in the table by time.
 const BAR_WIDTH: u64 = 16;
 
-/// Exchange numbers that the partition rows hold in total, at four bytes each. One Fetch can count
-/// towards thousands of partitions.
-const MAX_PARTITION_EXCHANGES: u64 = 4_000_000;
-
 /// The table for one dimension.
 pub(super) fn by_dimension(input: TableInput<'_>, by: By) -> TableData {
-    let report = report(
-        input.session,
-        input.index,
-        input.keep,
-        &[by],
-        Sort::Exchanges,
-        TIME_BUCKETS,
-    );
-    let Some(table) = report.stats.tables.first() else {
-        return TableData::default();
-    };
-    let n_counted: u64 = table.rows.iter().map(|row| row.tally.exchanges).sum();
-    let lists_topics = by == By::Partition && n_counted > MAX_PARTITION_EXCHANGES;
-    let mut by_partition = match by == By::Partition && !lists_topics {
-        true => partition_exchanges(input.session, input.index, input.keep),
-        false => HashMap::new(),
-    };
-    let busiest = table.rows.iter().map(|row| row.tally.exchanges).max();
-    let rows = table.rows.iter().map(|row| {
-        let figures = Figures::of_row(by, row, report.attributions.get(&row.key));
-        let subject = subject_cells(row, busiest.unwrap_or(0));
-        let mut shown = table_row(figures, format!("{:?}", row.key), subject);
-        let names = wording::key_cells(row).into_iter();
-        let name = Vec::from_iter(names.filter(|name| !name.is_empty())).join(", ");
-        match row.key {
-            Key::Error { code, .. } => drop(shown.details.splice(0..0, error_details(code))),
-            // These may be truncated or hidden in the row.
-            Key::Client { .. } => shown.details.insert(0, Detail::new("client", &name)),
-            _ => {}
-        }
-        shown.target = match &row.key {
-            Key::Partition(topic, _) if lists_topics => Some(RowTarget::Filter(format!(
-                "{} in topics",
-                text_literal(topic)
-            ))),
-            Key::Partition(topic, partition) => by_partition
-                .remove(&(topic.clone(), *partition))
-                .map(|numbers| ExchangeSet::of_numbers(format!("partition {name}"), numbers))
-                .map(RowTarget::Exchanges),
-            _ => row_filter(table, row).map(RowTarget::Filter),
-        };
-        shown
-    });
     let mut columns = wording::key_columns(by);
     columns.extend((by == By::Time).then_some(text_column("traffic", 16, 6)));
-    let mut data = finish(input, &report.stats, by.name(), columns, rows.collect());
+    let mut data = extended(input, &[by], columns, |_, _| true);
     if by == By::Time {
         data.sort = None;
-    }
-    if lists_topics {
-        let note = "too many exchanges to list by partition: a row opens those of its topic";
-        data.note = Some(note.to_owned());
     }
     data
 }
 
-/// The table by group or transactional id.
-pub(super) fn by_entity(input: TableInput<'_>, entity: Entity) -> TableData {
+/// The rows of the dimensions `by`, with `columns` before their figures. `extend` completes a row
+/// whose cells are so far those of its key, and returns whether to keep it.
+pub(super) fn extended(
+    input: TableInput<'_>,
+    by: &[By],
+    columns: Vec<TableColumn>,
+    mut extend: impl FnMut(&Row, &mut TableRow) -> bool,
+) -> TableData {
     let (session, index, keep) = (input.session, input.index, input.keep);
-    let totals = report(session, index, keep, &[], Sort::Exchanges, TIME_BUCKETS).stats;
-    let table = entity_table(session, index, keep, entity, Sort::Exchanges);
-    let rows = table.rows.iter().map(|row| {
-        let figures = Figures::of_entity(&row.tally, row.shared_exchanges);
-        let filter = format!("{} == {}", entity.name(), text_literal(&row.id));
-        TableRow {
-            target: Some(RowTarget::Filter(filter)),
-            ..table_row(figures, row.id.clone(), vec![text(escape_str(&row.id))])
+    let report = report(session, index, keep, by, Sort::Exchanges, TIME_BUCKETS);
+    let mut rows = Vec::new();
+    for table in &report.stats.tables {
+        let busiest = table.rows.iter().map(|row| row.tally.exchanges).max();
+        for row in &table.rows {
+            let mut shown = TableRow {
+                id: format!("{:?}", row.key),
+                cells: subject_cells(row, busiest.unwrap_or(0)),
+                details: subject_details(row),
+                target: row_filter(table, row).map(RowTarget::Filter),
+                ..TableRow::default()
+            };
+            if extend(row, &mut shown) {
+                let figures = Figures::of_row(table.by, row, report.attributions.get(&row.key));
+                shown.cells = figures.cells_after(shown.cells);
+                shown.details.push(Detail::new("traffic", traffic(figures)));
+                rows.push(shown);
+            }
         }
+    }
+    let noun = by.last().map_or("row", |by| by.name());
+    finish(input, &report.stats, noun, columns, rows)
+}
+
+/// For each group or transactional id, the figures of the exchanges that name it.
+pub(super) fn by_entity(input: TableInput<'_>, entity: Entity) -> BTreeMap<String, Detail> {
+    let (session, index, keep) = (input.session, input.index, input.keep);
+    let table = entity_table(session, index, keep, entity, Sort::Exchanges);
+    let rows = table.rows.into_iter().map(|row| {
+        let mut text = counted(row.tally.exchanges, "exchange");
+        if row.tally.errors > 0 {
+            text += &format!(", {} with errors", row.tally.errors);
+        }
+        if let Some(of) = row.tally.latency.without_waits() {
+            let [p50, p90, p99, max] = [of.p50, of.p90, of.p99, of.max].map(wording::latency);
+            text += &format!("; p50 {p50}, p90 {p90}, p99 {p99}, max {max}");
+        }
+        let traffic = traffic(Figures::of_entity(&row.tally, row.shared_exchanges));
+        (row.id, Detail::new("traffic", format!("{text}; {traffic}")))
     });
-    let column = wording::entity_column(entity);
-    finish(input, &totals, column.title, vec![column], rows.collect())
+    rows.collect()
+}
+
+/// The row of an id that requests only mention, such as those of a monitoring tool.
+pub(super) fn mentioned_row(entity: Entity, id: String, traffic: Detail, len: usize) -> TableRow {
+    let mut cells = vec![text(escape_str(&id)).toned(Tone::Dim)];
+    cells.resize(len, TableCell::missing());
+    let filter = format!("{} == {}", entity.name(), text_literal(&id));
+    TableRow {
+        id,
+        cells,
+        details: vec![traffic],
+        target: Some(RowTarget::Filter(filter)),
+        ..TableRow::default()
+    }
 }
 
 /// Adds the columns of figures and the totals of the capture.
@@ -201,12 +195,16 @@ fn subject_cells(row: &Row, busiest: u64) -> Vec<TableCell> {
     wording::key_cells(row).into_iter().map(text).collect()
 }
 
-fn table_row(figures: Figures<'_>, id: String, subject: Vec<TableCell>) -> TableRow {
-    TableRow {
-        id,
-        cells: figures.cells_after(subject),
-        details: vec![Detail::new("traffic", traffic(figures))],
-        ..TableRow::default()
+fn subject_details(row: &Row) -> Vec<Detail> {
+    match row.key {
+        Key::Error { code, .. } => error_details(code),
+        // These may be truncated or hidden in the row.
+        Key::Client { .. } => {
+            let names = wording::key_cells(row).into_iter();
+            let names = Vec::from_iter(names.filter(|name| !name.is_empty()));
+            vec![Detail::new("client", names.join(", "))]
+        }
+        _ => Vec::new(),
     }
 }
 

@@ -6,6 +6,7 @@ use unicode_width::UnicodeWidthStr;
 use super::model::{
     Detail, ExchangeSet, RowTarget, Sizing, TableCell, TableColumn, TableData, TableId, TableRow,
 };
+use super::topics::topic_filter;
 use crate::analysis::stats::By;
 use crate::tui::source::view::{Link, TextLine, View, ViewText};
 
@@ -75,6 +76,7 @@ fn link(target: &RowTarget) -> Option<Link> {
             None => Link::View(View::Connections),
         },
         RowTarget::Filter(filter) => Link::Narrow(filter.clone()),
+        RowTarget::Table(TableId::Topic(name, _)) => Link::Narrow(topic_filter(name)),
         RowTarget::Table(id) => Link::View(view_of(id)?),
         RowTarget::View(view) => Link::View(view.clone()),
     })

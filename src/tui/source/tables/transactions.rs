@@ -5,7 +5,10 @@ use std::collections::HashMap;
 use super::{
     TableInput,
     cells::{self, count, details, error_details, list, number, number_column, text, text_column},
-    model::{Detail, ExchangeSet, RowTarget, TableCell, TableData, TableId, TableRow, Tone},
+    model::{
+        Detail, ExchangeSet, RowTarget, TableCell, TableColumn, TableData, TableId, TableRow, Tone,
+    },
+    statistics::{by_entity, mentioned_row},
 };
 use crate::analysis::model::escape_str;
 use crate::analysis::stats::{
@@ -17,12 +20,27 @@ use crate::protocol::event::counted;
 use crate::protocol::schema::error_codes::CONCURRENT_TRANSACTIONS;
 use crate::source::session::Entity;
 
+const COLUMNS: [TableColumn; 10] = [
+    text_column("transactional id", 16, 0),
+    number_column("txn", "txn", 6),
+    number_column("producer", "producer", 4),
+    number_column("epoch", "epoch", 9),
+    text_column("outcome", 10, 1),
+    text_column("begun", 12, 8),
+    number_column("duration", "duration", 3),
+    number_column("records", "records", 7),
+    number_column("faults", "faults", 2),
+    text_column("partitions", 12, 5),
+];
+
 /// All transactions and idempotent producers, those with faults first.
 pub(super) fn transactions(input: TableInput<'_>) -> TableData {
     let found = stats::transactions(input.session, input.index, input.keep);
     let timelines = timelines(&found);
+    let mut traffic = by_entity(input, Entity::TransactionalId);
     let mut rows = Vec::new();
     for (id, timelines) in found.ids.iter().zip(&timelines) {
+        let n_earlier = rows.len();
         for (nth, transaction) in id.transactions.iter().enumerate() {
             let own = timelines.get(&Some(nth)).map_or(&[][..], Vec::as_slice);
             rows.push(transaction_row(id, Some((nth, transaction)), own));
@@ -31,6 +49,10 @@ pub(super) fn transactions(input: TableInput<'_>) -> TableData {
         if id.transactions.is_empty() || outside.iter().any(|entry| entry.n_faults() > 0) {
             rows.push(transaction_row(id, None, outside));
         }
+        let of_id = traffic.remove(&*id.id);
+        for (_, row) in rows.iter_mut().skip(n_earlier) {
+            row.details.extend(of_id.clone());
+        }
     }
     let idempotent = found.producers.iter().filter(|producer| {
         let has_batches = !producer.sequences.is_empty() || !producer.faults.is_empty();
@@ -38,6 +60,10 @@ pub(super) fn transactions(input: TableInput<'_>) -> TableData {
     });
     let n_idempotent = idempotent.clone().count() as u64;
     rows.extend(idempotent.map(producer_row));
+    rows.extend(traffic.into_iter().map(|(id, traffic)| {
+        let row = mentioned_row(Entity::TransactionalId, id, traffic, COLUMNS.len());
+        (false, row)
+    }));
     rows.sort_by_key(|&(is_troubled, _)| !is_troubled);
     let n_transactions = found.ids.iter().map(|id| id.transactions.len() as u64);
     TableData {
@@ -46,18 +72,7 @@ pub(super) fn transactions(input: TableInput<'_>) -> TableData {
             counted(n_transactions.sum::<u64>(), "transaction"),
             counted(n_idempotent, "idempotent producer")
         ),
-        columns: vec![
-            text_column("transactional id", 16, 0),
-            number_column("txn", "txn", 6),
-            number_column("producer", "producer", 4),
-            number_column("epoch", "epoch", 9),
-            text_column("outcome", 10, 1),
-            text_column("begun", 12, 8),
-            number_column("duration", "duration", 3),
-            number_column("records", "records", 7),
-            number_column("faults", "faults", 2),
-            text_column("partitions", 12, 5),
-        ],
+        columns: COLUMNS.to_vec(),
         rows: rows.into_iter().map(|(_, row)| row).collect(),
         note: timeline_caveat(input.index, input.keep),
         placeholder: "no transactions or idempotent producers in these exchanges".to_owned(),

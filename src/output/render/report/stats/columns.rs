@@ -1,7 +1,9 @@
 //! The columns and cells of the statistics tables, for both the CLI and the TUI.
 
 use super::{
-    cells::{TableCell, TableColumn, bytes, count, errors, number, number_column, text_column},
+    cells::{
+        TableCell, TableColumn, Tone, bytes, count, errors, number, number_column, text_column,
+    },
     date_time, latency,
 };
 use crate::analysis::model::escape_str;
@@ -103,6 +105,7 @@ pub(crate) struct Figures<'a> {
     pub attribution: Option<&'a Attribution>,
     pub n_shared: u64,
     latency: Option<Quantiles>,
+    latency_without_waits: Option<Quantiles>,
     record_bytes: u64,
     is_of_error: bool,
 }
@@ -127,10 +130,10 @@ const FIGURES: [(TableColumn, Figure); 16] = [
         0 => count(0),
         n => bytes(n),
     }),
-    (number_column("p50", "p50", 9), |it| quantile(it.latency, |of| (of.p50, of.exact))),
-    (number_column("p90", "p90", 16), |it| quantile(it.latency, |of| (of.p90, of.exact))),
-    (number_column("p99", "p99", 3), |it| quantile(it.latency, |of| (of.p99, of.exact))),
-    (number_column("max", "max", 4), |it| quantile(it.latency, |of| (of.max, true))),
+    (number_column("p50", "p50", 9), |it| it.quantile(|of| (of.p50, of.exact))),
+    (number_column("p90", "p90", 16), |it| it.quantile(|of| (of.p90, of.exact))),
+    (number_column("p99", "p99", 3), |it| it.quantile(|of| (of.p99, of.exact))),
+    (number_column("max", "max", 4), |it| it.quantile(|of| (of.max, true))),
     (number_column("unanswered", "unans.", 5), |it| count(it.tally.unanswered)),
     // In the table of errors, this would repeat the number of exchanges.
     (number_column("errors", "errors", 2), |it| errors(if it.is_of_error { 0 } else { it.tally.errors })),
@@ -148,17 +151,20 @@ impl<'a> Figures<'a> {
             attribution,
             n_shared: attribution.map_or(0, |of| of.shared_exchanges),
             latency: by.latency(&row.tally),
+            latency_without_waits: row.tally.latency.without_waits(),
             record_bytes: row.record_bytes,
             is_of_error: by == By::Error,
         }
     }
 
     pub(crate) fn of_entity(tally: &'a Tally, n_shared: u64) -> Self {
+        let latency = tally.latency.without_waits();
         Figures {
             tally,
             attribution: None,
             n_shared,
-            latency: tally.latency.without_waits(),
+            latency,
+            latency_without_waits: latency,
             record_bytes: 0,
             is_of_error: false,
         }
@@ -174,6 +180,13 @@ impl<'a> Figures<'a> {
     pub(crate) fn cells_after(&self, mut key: Vec<TableCell>) -> Vec<TableCell> {
         key.extend(FIGURES.map(|(_, cell)| cell(self)));
         key
+    }
+
+    /// A latency, which is emphasised if it is also slow without the intended waits.
+    fn quantile(&self, pick: fn(Quantiles) -> (u64, bool)) -> TableCell {
+        let nanos = |of: Option<Quantiles>| of.map_or(0, |of| pick(of).0);
+        let unintended = nanos(self.latency).min(nanos(self.latency_without_waits));
+        quantile(self.latency, pick).toned(Tone::of_latency(unintended))
     }
 }
 

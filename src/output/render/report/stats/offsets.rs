@@ -13,7 +13,7 @@ use crate::analysis::model::escape_unquoted;
 use crate::analysis::stats::{
     ExchangeFilter,
     history::Ownership,
-    offsets::{Consumer, Detail, Duplicate, Flow, Jump, Offsets, Position},
+    offsets::{Consumer, Detail, Duplicate, Flow, Jump, Offsets, Position, Progress},
     topology::Topology,
 };
 use crate::output::render::text::time_of_day;
@@ -40,6 +40,16 @@ pub(crate) fn offsets_table(
     index: &Index,
     keep: ExchangeFilter<'_>,
 ) -> AccountTable {
+    topic_offsets_table(session, index, keep, None)
+}
+
+/// The rows of the topics with this name, or of all.
+pub(crate) fn topic_offsets_table(
+    session: &Session,
+    index: &Index,
+    keep: ExchangeFilter<'_>,
+    topic: Option<&str>,
+) -> AccountTable {
     let topology = Topology::of(session, index);
     let offsets = Offsets::collect(session, index, &topology, keep, Detail::Writes);
     let flows = Ownership::new(&topology, &offsets).flows;
@@ -53,6 +63,7 @@ pub(crate) fn offsets_table(
     let nothing = Flow::default();
     let flows = flows.iter().map(|((by, at), flow)| (*at, Some(by), flow));
     let mut entries = Vec::from_iter(flows.chain(unread.map(|&at| (at, None, &nothing))));
+    entries.retain(|&(at, ..)| topic.is_none_or(|name| offsets.reader.topic(at) == name));
     entries.sort_by_key(|&(at, consumer, flow)| {
         let is_sound =
             flow.skipped() == 0 && flow.stall().is_empty() && !duplicates.contains_key(&at);
@@ -88,17 +99,9 @@ fn row(
     let acks = writes.map_or(&[][..], |writes| &writes.acknowledged);
     let produced = writes.map_or(0, |writes| writes.produced);
     let acked: i64 = acks.iter().map(|(_, count)| count).sum();
-    let after = |at: &Position, offset| Position { offset, ..*at };
-    let appended = acks.first().zip(acks.last());
-    let appended =
-        appended.map(|(first, (at, n))| (first.0, after(at, at.offset.saturating_add(*n))));
-    let accepted = || flow.passes.iter().filter(|pass| pass.bounds.is_some());
-    let fetched = accepted().next().zip(accepted().next_back());
-    let fetched = fetched.map(|(first, last)| (first.start, after(&last.position, last.end)));
-    let committed = commits.first().copied().zip(commits.last().copied());
-    let end = end.max(appended.map(|(_, last)| last.offset));
-    let lag = end.zip(committed.or(fetched));
-    let lag = lag.map(|(end, (_, last))| end.saturating_sub(last.offset).max(0));
+    let progress = Progress::of(offsets, (partition, end), group, flow);
+    let (appended, fetched, committed) = (progress.appended, progress.fetched, progress.committed);
+    let (end, lag) = (progress.log_end, progress.lag());
     let duplicated: i64 = duplicates.iter().map(|it| it.repeated).sum();
     let stuck = flow.stall().first().map(|pass| pass.start.offset);
 

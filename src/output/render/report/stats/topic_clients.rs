@@ -30,6 +30,16 @@ pub(crate) fn topic_clients_table(
     index: &Index,
     keep: ExchangeFilter<'_>,
 ) -> AccountTable {
+    clients_table(session, index, keep, None)
+}
+
+/// The rows of the topics with this name, or of all.
+pub(crate) fn clients_table(
+    session: &Session,
+    index: &Index,
+    keep: ExchangeFilter<'_>,
+    wanted: Option<&str>,
+) -> AccountTable {
     let kept = index.exchanges().filter(|exchange| keep(exchange));
     let (start, end) = kept.fold((i64::MAX, i64::MIN), |(start, end), it| {
         (
@@ -39,6 +49,7 @@ pub(crate) fn topic_clients_table(
     });
     let seconds = Some(end.saturating_sub(start) as f64 / SECOND as f64).filter(|it| *it > 0.0);
     let mut clients = Vec::from_iter(topic_clients(session, index, keep));
+    clients.retain(|((topic, ..), _)| wanted.is_none_or(|name| topic == name));
     // Applications come before replication and Kafka's internal topics.
     clients.sort_by_key(|((topic, role, ..), _)| {
         (topic.starts_with("__"), *role == ClientRole::Follower)

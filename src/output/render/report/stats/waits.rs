@@ -8,31 +8,36 @@ use super::account::{AccountRow, AccountTable};
 use super::cells::{TableCell, number, number_column, text, text_column};
 use super::{duration, json::latency_json, latency};
 use crate::analysis::stats::{ExchangeFilter, Latencies, RequestClass, Wait, WaitPart};
+use crate::protocol::event::counted;
 use crate::source::session::{Endpoint, Index, Session};
 
 const NOTE: &str = "Answered exchanges only. The parts are shares of the wait; p50, p99 and max \
     are broker time. Replicated: Produce with acks=all, offset commits and transaction requests.";
 
-/// Exchange numbers, the totals of their parts, and their broker times.
-type Totals = (Vec<u32>, [i64; WaitPart::ALL.len()], Latencies);
+/// The waits of one server's replicated requests, or of its others.
+#[derive(Default)]
+struct Totals {
+    exchanges: Vec<u32>,
+    parts: [i64; WaitPart::ALL.len()],
+    broker: Latencies,
+    /// The longest broker time of a request that depends on no other node.
+    max_local: Option<i64>,
+}
+
+/// The waits of one server in brief.
+#[derive(Default)]
+pub(crate) struct ServerWaits {
+    /// The longest broker time of a request that depends on no other node.
+    pub(crate) max_local: Option<i64>,
+    /// The figures of its rows in [`waits_table`], each with its class of requests.
+    pub(crate) details: Vec<(&'static str, String)>,
+}
 
 pub(crate) fn waits_table(
     session: &Session,
     index: &Index,
     keep: ExchangeFilter<'_>,
 ) -> AccountTable {
-    let mut rows: BTreeMap<(Endpoint, bool), Totals> = BTreeMap::new();
-    let kept = index.exchanges().filter(|exchange| keep(exchange));
-    let waits = kept.filter_map(|it| Some((it, it.request?, Wait::of(session, index, &it)?)));
-    for (exchange, request, wait) in waits {
-        let is_write = RequestClass::of(session, &exchange) == RequestClass::Replicated;
-        let (numbers, parts, broker) = rows.entry((request.destination, is_write)).or_default();
-        numbers.push(exchange.n);
-        for (total, (part, ..)) in parts.iter_mut().zip(WaitPart::ALL) {
-            *total = total.saturating_add(wait.part(part).unwrap_or(0));
-        }
-        (wait.part(WaitPart::Broker).into_iter()).for_each(|nanos| broker.add(nanos));
-    }
     let figure = |(title, hide_rank)| number_column(title, title, hide_rank);
     let mut columns = vec![text_column("server", 15, 0), text_column("requests", 10, 0)];
     columns.extend([("exchanges", 10), ("wait", 1)].map(figure));
@@ -41,31 +46,91 @@ pub(crate) fn waits_table(
     AccountTable {
         noun: "row",
         columns,
-        rows: rows.into_iter().map(row).collect(),
+        rows: totals(session, index, keep).into_iter().map(row).collect(),
         note: Some(NOTE.to_owned()),
     }
 }
 
-fn row(((server, is_write), (exchanges, parts, broker)): ((Endpoint, bool), Totals)) -> AccountRow {
-    let (n, requests) = (
-        exchanges.len(),
-        if is_write { "replicated" } else { "other" },
-    );
+pub(crate) fn waits_by_server(
+    session: &Session,
+    index: &Index,
+    keep: ExchangeFilter<'_>,
+) -> BTreeMap<Endpoint, ServerWaits> {
+    let mut servers: BTreeMap<Endpoint, ServerWaits> = BTreeMap::new();
+    for ((server, is_write), totals) in totals(session, index, keep) {
+        let waits = servers.entry(server).or_default();
+        waits.max_local = waits.max_local.max(totals.max_local);
+        waits.details.push((class_name(is_write), summary(&totals)));
+    }
+    servers
+}
+
+/// By server, and whether the requests are replicated.
+fn totals(
+    session: &Session,
+    index: &Index,
+    keep: ExchangeFilter<'_>,
+) -> BTreeMap<(Endpoint, bool), Totals> {
+    let mut rows: BTreeMap<(Endpoint, bool), Totals> = BTreeMap::new();
+    let kept = index.exchanges().filter(|exchange| keep(exchange));
+    let waits = kept.filter_map(|it| Some((it, it.request?, Wait::of(session, index, &it)?)));
+    for (exchange, request, wait) in waits {
+        let class = RequestClass::of(session, &exchange);
+        let key = (request.destination, class == RequestClass::Replicated);
+        let totals = rows.entry(key).or_default();
+        totals.exchanges.push(exchange.n);
+        for (total, (part, ..)) in totals.parts.iter_mut().zip(WaitPart::ALL) {
+            *total = total.saturating_add(wait.part(part).unwrap_or(0));
+        }
+        if let Some(nanos) = wait.part(WaitPart::Broker) {
+            totals.broker.add(nanos);
+            let local = (class == RequestClass::Local).then_some(nanos);
+            totals.max_local = totals.max_local.max(local);
+        }
+    }
+    rows
+}
+
+fn class_name(is_write: bool) -> &'static str {
+    if is_write { "replicated" } else { "other" }
+}
+
+/// The share of `total` in percent, and its text unless it is negligible.
+fn share(nanos: i64, total: i64) -> (f64, Option<String>) {
+    let share = 100.0 * nanos as f64 / total.max(1) as f64;
+    (share, (share >= 0.05).then(|| format!("{share:.1}%")))
+}
+
+fn summary(totals: &Totals) -> String {
+    let total = totals.parts.into_iter().fold(0, i64::saturating_add);
+    let parts = totals.parts.into_iter().zip(WaitPart::ALL);
+    let shares = parts
+        .filter_map(|(nanos, (_, name, _))| Some(format!(", {} {name}", share(nanos, total).1?)));
+    let exchanges = counted(totals.exchanges.len(), "exchange");
+    let mut text = format!("{exchanges} waited {}", duration(total));
+    text.extend(shares);
+    if let Some(broker) = totals.broker.quantiles() {
+        let [p50, p99, max] = [broker.p50, broker.p99, broker.max].map(latency);
+        text += &format!("; broker time p50 {p50}, p99 {p99}, max {max}");
+    }
+    text
+}
+
+fn row(((server, is_write), totals): ((Endpoint, bool), Totals)) -> AccountRow {
+    let (exchanges, parts, broker) = (totals.exchanges, totals.parts, totals.broker);
+    let (n, requests) = (exchanges.len(), class_name(is_write));
     let total = parts.into_iter().fold(0, i64::saturating_add);
     let mut cells = vec![text(server.to_string()), text(requests), number(n)];
     cells.push(TableCell::number(duration(total), total));
     let mut json = json!({"type": "waits", "server": server.to_string(), "requests": requests,
         "exchanges": n, "broker_ms": latency_json(broker.quantiles()), "wait_ms": total as f64 / 1e6});
-    let mut details = Vec::new();
-    for (nanos, (_, name, member)) in parts.into_iter().zip(WaitPart::ALL) {
-        let share = 100.0 * nanos as f64 / total.max(1) as f64;
+    for (nanos, (.., member)) in parts.into_iter().zip(WaitPart::ALL) {
         // A column that has only negligible shares stays empty, and so is omitted.
-        let shown = (share >= 0.05).then(|| format!("{share:.1}%"));
+        let (share, shown) = share(nanos, total);
         cells.push(TableCell::number(
             shown.unwrap_or_default(),
             (share * 1e6) as i64,
         ));
-        details.extend((nanos > 0).then(|| (name, duration(nanos))));
         if let Json::Object(members) = &mut json {
             members.insert(member.to_owned(), (nanos as f64 / 1e6).into());
         }
@@ -76,7 +141,7 @@ fn row(((server, is_write), (exchanges, parts, broker)): ((Endpoint, bool), Tota
     AccountRow {
         id: format!("{server} {requests}"),
         cells,
-        details,
+        details: Vec::new(),
         exchanges,
         json,
     }

@@ -1,18 +1,22 @@
 //! The columns, cells and phrases of the text reports, for the TUI's tables. All are escaped.
 
 pub(crate) use super::{
+    account::AccountTable,
     cells,
-    columns::{Figures, entity_column, key_cells, key_columns, quantile},
+    columns::{Figures, key_cells, key_columns, quantile},
     duration,
-    group_table::{GROUP_COLUMNS, by_trouble},
+    group_table::{GROUP_COLUMNS, Trouble, by_trouble},
     groups::{
         assigned, epoch_start_text, epoch_term, event_text as group_event, summary as group_summary,
     },
     headline::{excluded_waits, with_unit},
     latency,
+    offsets::topic_offsets_table,
     segment::{PARTITION_COLUMNS, codecs, partition_cells, segment_lines},
+    topic_clients::clients_table,
     transactions::{
         clients, event_text as transaction_event, fault_text, heading as producer_summary,
         partitions, transaction_details,
     },
+    waits::waits_by_server,
 };

@@ -1,0 +1,146 @@
+//! The statistics table of topics, and the tables of one topic's partitions, offsets and clients.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::{
+    TableInput,
+    cells::{details, list, text, text_column},
+    model::{ExchangeSet, RowTarget, TableData, TableId, TableRow, TopicTable},
+    statistics::extended,
+};
+use crate::analysis::model::{escape_str, escape_unquoted};
+use crate::analysis::query::text_literal;
+use crate::analysis::stats::{By, ClientRole, Key, partition_exchanges, topic_clients};
+use crate::output::render::wording::{self, AccountTable};
+use crate::protocol::event::counted;
+use crate::source::session::Exchange;
+
+/// Exchange numbers that the partition rows hold in total, at four bytes each. One Fetch can count
+/// towards thousands of partitions.
+const MAX_PARTITION_EXCHANGES: u64 = 4_000_000;
+
+/// All topics, with who writes and reads them.
+pub(super) fn topics(input: TableInput<'_>) -> TableData {
+    let mut names: BTreeMap<(String, ClientRole), BTreeSet<String>> = BTreeMap::new();
+    let clients = topic_clients(input.session, input.index, input.keep);
+    for (topic, role, client, group) in clients.into_keys() {
+        let host = || client.address.map(|host| host.to_string());
+        let id = (!client.id.is_empty()).then(|| client.id.to_owned());
+        let name = group.or(id).or_else(host).unwrap_or_default();
+        (names.entry((topic, role)).or_default()).insert(escape_unquoted(&name));
+    }
+    let columns = vec![
+        text_column("topic", 20, 0),
+        text_column("producers", 14, 1),
+        text_column("consumers", 14, 1),
+    ];
+    extended(input, &[By::Topic], columns, |row, shown| {
+        let Key::Topic(topic) = &row.key else {
+            return false;
+        };
+        let mut of = |role| {
+            list(
+                names.remove(&(topic.to_string(), role)).unwrap_or_default(),
+                ", ",
+            )
+        };
+        let (producers, consumers) = (of(ClientRole::Producer), of(ClientRole::Consumer));
+        shown.cells.extend([text(&producers), text(&consumers)]);
+        shown.details = details([
+            ("producers", producers),
+            ("consumers", consumers),
+            ("followers", of(ClientRole::Follower)),
+        ]);
+        let table = TableId::Topic(topic.to_string(), TopicTable::Partitions);
+        shown.target = Some(RowTarget::Table(table));
+        true
+    })
+}
+
+pub(super) fn of_topic(input: TableInput<'_>, name: &str, table: TopicTable) -> TableData {
+    let (session, index, keep) = (input.session, input.index, input.keep);
+    let data = match table {
+        TopicTable::Partitions => partitions(input, name),
+        TopicTable::Offsets => account(wording::topic_offsets_table(
+            session,
+            index,
+            keep,
+            Some(name),
+        )),
+        TopicTable::Clients => account(wording::clients_table(session, index, keep, Some(name))),
+    };
+    TableData {
+        title: format!("topic {}: {}", escape_str(name), data.title),
+        ..data
+    }
+}
+
+/// The filter for the exchanges that name a topic.
+pub(super) fn topic_filter(name: &str) -> String {
+    format!("{} in topics", text_literal(name))
+}
+
+/// A row for the whole topic, and one for each partition.
+fn partitions(input: TableInput<'_>, name: &str) -> TableData {
+    let names_topic = |exchange: &Exchange| input.index.topics(exchange).any(|topic| topic == name);
+    let keep = |exchange: &Exchange| (input.keep)(exchange) && names_topic(exchange);
+    let input = TableInput {
+        keep: &keep,
+        ..input
+    };
+    let (mut indexes, mut n_counted) = (Vec::new(), 0);
+    let columns = wording::key_columns(By::Partition);
+    let mut data = extended(input, &[By::Topic, By::Partition], columns, |row, shown| {
+        shown.target = Some(RowTarget::Filter(topic_filter(name)));
+        match &row.key {
+            Key::Topic(topic) if **topic == *name => {
+                shown.cells = vec![text("all")];
+                indexes.push(None);
+                true
+            }
+            Key::Partition(topic, index) => {
+                n_counted += row.tally.exchanges;
+                indexes.extend((**topic == *name).then_some(Some(*index)));
+                **topic == *name
+            }
+            _ => false,
+        }
+    });
+    if n_counted > MAX_PARTITION_EXCHANGES {
+        let note = "too many exchanges to list by partition: a row opens those of the topic";
+        data.note = Some(note.to_owned());
+        return data;
+    }
+    let mut numbers = partition_exchanges(input.session, input.index, input.keep);
+    for (row, index) in data.rows.iter_mut().zip(indexes) {
+        if let Some(index) = index {
+            let label = format!("partition {}-{index}", escape_str(name));
+            let own = numbers.remove(&(name.into(), index)).unwrap_or_default();
+            row.target = Some(RowTarget::Exchanges(ExchangeSet::of_numbers(label, own)));
+        }
+    }
+    data
+}
+
+fn account(table: AccountTable) -> TableData {
+    let title = counted(table.rows.len(), table.noun);
+    let rows = table.rows.into_iter().map(|row| {
+        let first = row.cells.first().map_or("", |cell| &cell.text);
+        let exchanges = ExchangeSet::of_numbers(first, row.exchanges);
+        TableRow {
+            id: row.id,
+            cells: row.cells,
+            details: details(row.details),
+            target: (!exchanges.members.is_empty()).then_some(RowTarget::Exchanges(exchanges)),
+            ..TableRow::default()
+        }
+    });
+    TableData {
+        title,
+        columns: table.columns,
+        rows: rows.collect(),
+        note: table.note,
+        placeholder: format!("the capture shows no {}", table.noun),
+        ..TableData::default()
+    }
+}
