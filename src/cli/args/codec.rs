@@ -17,8 +17,9 @@ pub(in crate::cli) struct DecodeArgs {
     #[arg(value_name = "HEX", hide = true)]
     pub more_hex: Vec<PathBuf>,
 
-    /// Decode the bytes as requests; with --api and --version, as that request whatever its header
-    /// says, or as its body
+    /// Decode the bytes as requests
+    ///
+    /// With --api and --version, as that request whatever its header says, or as its body.
     #[arg(long, conflicts_with_all = ["response", "structure"])]
     pub request: bool,
 
@@ -34,16 +35,24 @@ pub(in crate::cli) struct DecodeArgs {
     #[arg(long, value_name = "N", value_parser = parse_version, allow_negative_numbers = true)]
     pub version: Option<i16>,
 
-    /// Decode a body or data structure without a header, e.g. DeleteTopicsRequest:6. If the version
-    /// is omitted, it is read from the prefix of stored structures. Also accepts RecordBatch,
-    /// MessageSet, SaslToken, MetadataRecord, RemoteLogMetadataRecord, ControlRecordKey,
-    /// MetricsData, CompressedBlock, SchemaRegistryValue, RecordValue, OffsetIndex, TimeIndex,
-    /// TransactionIndex and ProducerSnapshot
+    /// Decode a body or data structure without a header, e.g. DeleteTopicsRequest:6
+    ///
+    /// If the version is omitted, it is read from the prefix of stored structures. Also accepts
+    /// RecordBatch, MessageSet, SaslToken, MetadataRecord, RemoteLogMetadataRecord,
+    /// ControlRecordKey, MetricsData, CompressedBlock, SchemaRegistryValue, RecordValue,
+    /// OffsetIndex, TimeIndex, TransactionIndex and ProducerSnapshot
     #[arg(long = "as", value_name = "NAME[:VERSION]")]
     pub structure: Option<String>,
 
     #[command(flatten)]
     pub topic: TopicArg,
+
+    /// Print the repaired bytes as hex, and what changed to standard error
+    ///
+    /// Each message is one line. A valid message is printed as it is. One with no known repair, or
+    /// with several equally likely ones, is left out, and the exit status is 1.
+    #[arg(long, conflicts_with_all = ["json", "only", "fail_on"])]
+    pub repair: bool,
 
     /// Print one JSON object per message
     #[arg(long)]
@@ -65,8 +74,9 @@ pub(in crate::cli) struct DecodeArgs {
     #[arg(long)]
     pub show_secrets: bool,
 
-    /// Exit with status 1 on a problem of at least this severity, or if bytes could not be decoded
-    /// at all [default: never]
+    /// Exit with status 1 on a problem of at least this severity [default: never]
+    ///
+    /// Bytes that could not be decoded at all also count.
     #[arg(long, value_name = "SEVERITY")]
     pub fail_on: Option<FailOn>,
 }
@@ -126,9 +136,10 @@ pub(in crate::cli) struct EncodeArgs {
     #[arg(long, conflicts_with = "structure")]
     pub response: bool,
 
-    /// Encode a body or data structure without a header, e.g. DeleteTopicsRequest:6. If the version
-    /// is omitted, stored structures such as OffsetCommitKey get their int16 prefix. Also accepts
-    /// RecordBatch
+    /// Encode a body or data structure without a header, e.g. DeleteTopicsRequest:6
+    ///
+    /// If the version is omitted, stored structures such as OffsetCommitKey get their int16 prefix.
+    /// Also accepts RecordBatch
     #[arg(long = "as", value_name = "NAME[:VERSION]", conflicts_with = "version")]
     pub structure: Option<String>,
 

@@ -2,6 +2,7 @@
 
 use std::fmt::Write;
 
+use anyhow::Context;
 use serde_json::{Value as Json, json};
 
 use crate::analysis::model::{ItemLine, hex, problem_position};
@@ -15,13 +16,18 @@ use crate::cli::{
         screen, segment_input,
     },
 };
+use crate::message::tree::NoRepair;
 use crate::output::render::message;
 use crate::protocol::event::Severity;
-use crate::text::paste::{PasteItem, RankedInterpretation};
+use crate::protocol::schema::Catalogue;
+use crate::text::paste::{Paste, PasteItem, PasteOptions, RankedInterpretation};
 
 pub(super) fn run(args: &DecodeArgs, output: &mut Output) -> anyhow::Result<Outcome> {
     let options = paste_options(args)?;
     segment_input::reject_redpanda(&args.input)?;
+    if args.repair {
+        return repair(args, options, output);
+    }
     let mut totals = ItemTotals::default();
     if let Some(item) = index_input::item(args)? {
         print_item(args, &item, true, output)?;
@@ -37,6 +43,78 @@ pub(super) fn run(args: &DecodeArgs, output: &mut Output) -> anyhow::Result<Outc
         print_alternatives(args, &input, output)?;
     }
     Ok(totals.outcome(args, output))
+}
+
+/// Prints each item after its repair. Fails if any is left out, or if there is none.
+fn repair(
+    args: &DecodeArgs,
+    options: PasteOptions,
+    output: &mut Output,
+) -> anyhow::Result<Outcome> {
+    let name = paste_input::name(&args.input);
+    let (mut n_items, mut n_printed) = (0, 0);
+    let mut print = |item: PasteItem, output: &mut Output| {
+        n_items += 1;
+        let label = format!("{name}: message {n_items}");
+        match repaired_bytes(&item, args.show_secrets) {
+            Ok((bytes, report)) => {
+                for line in report {
+                    output.report(&format!("{label}: {line}"));
+                }
+                output.line(hex(bytes))?;
+                n_printed += 1;
+            }
+            Err(reason) => output.report(&format!("{label} is not printed: {reason}")),
+        }
+        anyhow::Ok(())
+    };
+    if let Some(item) = index_input::item(args)? {
+        print(item, output)?;
+    } else {
+        let paste = Paste::parse(
+            Catalogue::current(),
+            &paste_input::content(&args.input)?,
+            options,
+        );
+        let input = PasteInput {
+            name: name.clone(),
+            paste: paste.with_context(|| name.clone())?,
+            topic: segment_input::paste_topic(args),
+        };
+        input.visit_best(output, &mut print)?;
+    }
+    if n_items == 0 {
+        output.report(&format!("{name}: no Kafka message or structure found"));
+    }
+    Ok(match n_printed == n_items && n_items > 0 {
+        true => Outcome::Success,
+        false => Outcome::Failure,
+    })
+}
+
+/// The bytes to print and the lines that say what changed, or why there are none.
+fn repaired_bytes(item: &PasteItem, shows_secrets: bool) -> Result<(&[u8], Vec<String>), String> {
+    let tree = &item.tree;
+    if !item.is_decoded || tree.has_gaps() {
+        return Err("no repair is known: the bytes are incomplete or not recognised".to_owned());
+    }
+    let (bytes, report, has_secrets) = match (tree.repaired(), tree.buffers().first()) {
+        (Ok(repaired), _) => (
+            repaired.bytes.as_slice(),
+            repaired.report(!shows_secrets),
+            repaired.has_secrets,
+        ),
+        (Err(valid @ NoRepair::Valid), Some(frame)) => (
+            frame.bytes.as_slice(),
+            vec![valid.to_string()],
+            tree.has_secrets(),
+        ),
+        (Err(reason), _) => return Err(reason.to_string()),
+    };
+    match has_secrets && !shows_secrets {
+        true => Err("it contains a secret; --show-secrets prints it".to_owned()),
+        false => Ok((bytes, report)),
+    }
 }
 
 /// Reports the other interpretations and prints those that decode exactly. They do not affect the

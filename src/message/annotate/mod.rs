@@ -2,11 +2,13 @@
 //!
 //! Shared by captures, pastes and messages edited in the TUI.
 
+mod repair;
+
 use crate::message::tree::{Builder, Tree};
 use crate::protocol::decode::{
     DecodeAs, Decoded, Framing, Premises, Repair, StructurePrefix, Subject, diagnose_fully,
-    diagnose_records, repair_notes, request, request_as, response, structure, structure_from,
-    topic_log,
+    diagnose_records, repair_notes, request, request_as, response, split_messages, structure,
+    structure_from, topic_log,
 };
 use crate::protocol::schema::{ApiKey, Catalogue, Direction, Plan};
 
@@ -137,14 +139,26 @@ pub(crate) fn decode_plan(plan: &'static Plan, lead: StructurePrefix, bytes: &[u
 
 /// Decodes and diagnoses standalone records, with the key and value formats of `topic`.
 pub(crate) fn records_tree(topic: Option<&str>, bytes: Vec<u8>) -> Tree {
+    let (mut tree, repairs) = examine_records(topic, bytes);
+    if !tree.problems().is_empty() {
+        tree.set_repair(repair::repair(&tree, &repairs, &|_, bytes| {
+            let (tree, repairs) = examine_records(topic, bytes.to_vec());
+            (vec![tree], repairs)
+        }));
+    }
+    tree
+}
+
+fn examine_records(topic: Option<&str>, bytes: Vec<u8>) -> (Tree, Vec<Repair>) {
     let (mut tree, ()) = Builder::build(bytes, |bytes, sink| topic_log(topic, bytes, sink));
     // A corrupt size can look like mere truncation, which is not an error.
     let frame = tree.buffers().first();
     let suspect = frame.filter(|_| !tree.problems().is_empty());
-    if let Some(repair) = suspect.and_then(|frame| diagnose_records(&frame.bytes)) {
+    let repair = suspect.and_then(|frame| diagnose_records(&frame.bytes));
+    if let Some(repair) = &repair {
         tree.add_problem(repair.problem());
     }
-    tree
+    (tree, Vec::from_iter(repair))
 }
 
 /// Whether `tree` looks malformed and no bytes are missing from the capture.
@@ -190,5 +204,49 @@ pub(crate) fn add_diagnosis_given(
             tree.add_problem(problem);
         }
     }
+    tree.set_repair(repair::repair(tree, &found.repairs, &|fix, bytes| {
+        examine(catalogue, subject, premises, fix.is_several, bytes)
+    }));
     found.repairs.first().is_some_and(Repair::is_confident)
+}
+
+/// Decodes and diagnoses the bytes of `subject` after a repair, which may have added a size prefix.
+fn examine(
+    catalogue: &'static Catalogue,
+    mut subject: Subject,
+    premises: Premises,
+    is_several: bool,
+    bytes: &[u8],
+) -> (Vec<Tree>, Vec<Repair>) {
+    let tree = match subject {
+        Subject::Structure(plan) => {
+            let at = premises.prefix_len;
+            Builder::build(bytes.to_vec(), |bytes, sink| {
+                structure_from(plan, at, bytes, sink)
+            })
+            .0
+        }
+        Subject::Message(claim, framing) => {
+            let decode = |framing, bytes| decode_message(catalogue, claim, framing, bytes).0;
+            if is_several {
+                let frames = split_messages(catalogue, claim, bytes).into_iter();
+                let frames = frames.filter_map(|frame| bytes.get(frame.range));
+                let trees = frames.map(|frame| decode(Framing::Sized, frame));
+                return (trees.collect(), Vec::new());
+            }
+            let tree = decode(framing, bytes);
+            let sized = (framing == Framing::Bare && tree.has_errors())
+                .then(|| decode(Framing::Sized, bytes))
+                .filter(|sized| !sized.has_errors());
+            if sized.is_some() {
+                subject = Subject::Message(claim, Framing::Sized);
+            }
+            sized.unwrap_or(tree)
+        }
+    };
+    let repairs = match tree.needs_diagnosis() {
+        true => diagnose_fully(catalogue, subject, premises, bytes).repairs,
+        false => Vec::new(),
+    };
+    (vec![tree], repairs)
 }

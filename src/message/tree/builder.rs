@@ -40,6 +40,7 @@ impl Builder {
                 own_cluster: Cluster::default(),
                 capture_cluster: None,
                 payloads: Default::default(),
+                repair: None,
             },
             open: Vec::new(),
             body: ("", 0),

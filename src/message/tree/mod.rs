@@ -7,10 +7,12 @@ mod builder;
 mod compat;
 mod path;
 mod payloads;
+mod repair;
 mod secrets;
 
 pub use builder::Builder;
 pub use compat::*;
+pub(crate) use repair::{NoRepair, RepairStep, Repaired};
 
 use std::{borrow::Cow, ops::Range, sync::Arc};
 
@@ -78,6 +80,8 @@ pub struct Tree {
     /// Cluster metadata learned from the whole capture.
     capture_cluster: Option<Arc<Cluster>>,
     payloads: payloads::Payloads,
+    /// The result of applying the diagnosis, if there was one.
+    repair: Option<Arc<Result<Repaired, NoRepair>>>,
 }
 
 /// Whether outputs show or mask credentials.

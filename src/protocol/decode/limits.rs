@@ -11,6 +11,9 @@ pub(super) const MAX_PARTIAL_ARRAY_COUNT: u32 = 100_000;
 /// Repairs that a diagnosis returns. Further ones mostly fit by chance.
 pub(super) const MAX_REPAIRS: usize = 6;
 
+/// Equally likely attempts whose edits are worked out, to see whether they differ.
+pub(super) const MAX_COMPARED_ATTEMPTS: usize = 32;
+
 /// Repairs listed in addition to the most likely one.
 pub(super) const MAX_ALTERNATIVES: usize = 3;
 

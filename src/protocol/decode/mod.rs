@@ -17,7 +17,9 @@ pub use crate::protocol::payload::StructurePrefix;
 pub(crate) use candidates::{COMMON_APIS, Coverage, LayoutMatch, structure_plans, version_list};
 pub use candidates::{CONTROL_KEY, Candidate, VERSIONED, only_response, response_candidates};
 pub use compat::*;
-pub(crate) use diagnosis::{Premises, diagnose_fully, diagnose_records};
+pub(crate) use diagnosis::{
+    Choice, Fix, Premises, choose_repair, diagnose_fully, diagnose_records,
+};
 pub use diagnosis::{Repair, Subject, diagnose, repair_notes};
 pub use framing::{DecodeAs, Framing};
 pub use identify::{

@@ -19,4 +19,5 @@ use record_set::batches;
 pub use record_set::records;
 pub use smallest::smallest;
 pub use values::body;
+pub(crate) use values::default_bytes;
 pub use writer::Writer;

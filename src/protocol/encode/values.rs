@@ -27,6 +27,17 @@ pub fn body(plan: &'static Plan, json: &Json) -> Result<Vec<u8>, EncodeError> {
     Ok(encoder.writer.into_bytes())
 }
 
+/// Encodes the default value of `field`, which belongs to the message of `plan`.
+pub(crate) fn default_bytes(plan: &'static Plan, field: &'static FieldPlan) -> Option<Vec<u8>> {
+    let mut encoder = Encoder {
+        plan,
+        writer: Writer::default(),
+        path: JsonPath::new(plan.name),
+    };
+    encoder.field(field, &default(field)).ok()?;
+    Some(encoder.writer.into_bytes())
+}
+
 /// `json` with each renamed field under the definition's name only.
 ///
 /// Decoded JSON has both names. The former one takes precedence, so that a script that knows only

@@ -6,6 +6,7 @@
 
 mod compat;
 mod cursor;
+mod edit;
 mod name;
 mod pieces;
 mod prefetch;
@@ -13,6 +14,7 @@ mod span;
 
 pub use compat::*;
 pub use cursor::{Cursor, Fault};
+pub(crate) use edit::Edit;
 pub use name::{all_bytes, is_same_name};
 pub use pieces::Pieces;
 pub use prefetch::{prefetch, prefetch_front};

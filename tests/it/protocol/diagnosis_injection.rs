@@ -1,5 +1,5 @@
 //! Injects known encoding mistakes at every possible position in messages of every API. The first
-//! repair must identify the mistake and its offset.
+//! repair must identify the mistake and its offset, and applying it must give a valid message.
 
 use std::collections::BTreeMap;
 
@@ -7,11 +7,15 @@ use kafscope::{
     decode::{DecodeAs, Framing, Subject, diagnose, request, response},
     encode::{request_frame, response_frame},
     event::{Descend, Node, Prefix, Problem, Role, Severity, Shape, Sink, Value},
-    schema::{ApiKey, Catalogue, Direction, Kind},
+    schema::{ApiKey, Catalogue, Kind},
     wire::{BufferId, Span},
 };
 
-use crate::support::vectors::vectors;
+use crate::support::{
+    program::kafscope,
+    random::Random,
+    vectors::{Vector, unhex, vectors},
+};
 
 /// Collects the fields of a message at which a mistake can be injected.
 #[derive(Default)]
@@ -238,6 +242,35 @@ fn inject_mistakes(frame: &[u8], leaves: &[Leaf]) -> Vec<Mutant> {
     mutants
 }
 
+/// The vector as a message, unless it is a data structure or large.
+fn small_frame(vector: &Vector) -> Option<(Vec<u8>, DecodeAs)> {
+    let (catalogue, plan, body) = (Catalogue::current(), vector.plan(), &vector.body);
+    let (api, version) = (ApiKey(plan.api_key?), plan.version);
+    let (frame, claim) = match plan.kind {
+        Kind::Request => (
+            request_frame(catalogue, api, version, 7, Some("client-1"), body),
+            DecodeAs::Requests,
+        ),
+        Kind::Response => (
+            response_frame(catalogue, api, version, 7, body),
+            DecodeAs::Responses { api, version },
+        ),
+        _ => return None,
+    };
+    (frame.len() <= 1_000).then_some((frame, claim))
+}
+
+fn leaves(claim: DecodeAs, bytes: &[u8]) -> Leaves {
+    let (catalogue, mut leaves) = (Catalogue::current(), Leaves::default());
+    match claim {
+        DecodeAs::Requests => request(catalogue, Framing::Sized, bytes, &mut leaves),
+        DecodeAs::Responses { api, version } => {
+            response(catalogue, Framing::Sized, bytes, api, version, &mut leaves)
+        }
+    };
+    leaves
+}
+
 #[derive(Default)]
 struct Score {
     injected: usize,
@@ -252,46 +285,10 @@ fn every_known_mistake_is_diagnosed_at_its_offset() {
     let catalogue = Catalogue::current();
     let mut scores: BTreeMap<&str, Score> = BTreeMap::new();
     for vector in vectors().iter().step_by(5) {
-        let plan = vector.plan();
-        let direction = match plan.kind {
-            Kind::Request => Direction::Request,
-            Kind::Response => Direction::Response,
-            _ => continue,
-        };
-        let api = ApiKey(plan.api_key.unwrap());
-        let (frame, claim) = match direction {
-            Direction::Request => (
-                request_frame(
-                    catalogue,
-                    api,
-                    plan.version,
-                    7,
-                    Some("client-1"),
-                    &vector.body,
-                ),
-                DecodeAs::Requests,
-            ),
-            Direction::Response => (
-                response_frame(catalogue, api, plan.version, 7, &vector.body),
-                DecodeAs::Responses {
-                    api,
-                    version: plan.version,
-                },
-            ),
-        };
-        if frame.len() > 1_000 {
+        let Some((frame, claim)) = small_frame(vector) else {
             continue;
-        }
-        let leaves = |bytes: &[u8]| {
-            let mut leaves = Leaves::default();
-            match claim {
-                DecodeAs::Requests => request(catalogue, Framing::Sized, bytes, &mut leaves),
-                DecodeAs::Responses { api, version } => {
-                    response(catalogue, Framing::Sized, bytes, api, version, &mut leaves)
-                }
-            };
-            leaves
         };
+        let leaves = |bytes: &[u8]| leaves(claim, bytes);
         let valid = leaves(&frame);
         assert_eq!(valid.errors, 0);
         for mutant in inject_mistakes(&frame, &valid.found) {
@@ -347,4 +344,59 @@ fn every_known_mistake_is_diagnosed_at_its_offset() {
             score.misses.join("\n")
         );
     }
+}
+
+#[test]
+fn a_repair_is_valid_and_a_unique_one_restores_the_original() {
+    let mut random = Random(48);
+    let (mut n_planted, mut n_repaired, mut n_restored) = (0, 0, 0);
+    while n_planted < 120 {
+        let vector = &vectors()[random.below(vectors().len())];
+        let Some((frame, claim)) = small_frame(vector) else {
+            continue;
+        };
+        let mutants = inject_mistakes(&frame, &leaves(claim, &frame).found);
+        let Mutant {
+            mistake,
+            phrases,
+            bytes,
+            ..
+        } = &mutants[random.below(mutants.len())];
+        // `decode` accepts these as they are.
+        let is_accepted = ["size missing", "concatenated"].contains(mistake);
+        if is_accepted || leaves(claim, bytes).errors == 0 {
+            continue;
+        }
+        n_planted += 1;
+        let flags = match claim {
+            DecodeAs::Requests => "--request".to_owned(),
+            DecodeAs::Responses { api, version } => {
+                format!("--response --api {} --version {version}", api.0)
+            }
+        };
+        let command = format!("decode --repair --show-secrets {flags}");
+        let text = String::from_iter(bytes.iter().map(|byte| format!("{byte:02x}")));
+        let run = kafscope(&Vec::from_iter(command.split(' ')), &text);
+        let context = format!("{mistake}: {command} {text}\n{}", run.stderr);
+        if run.status != 0 {
+            assert!(run.stderr.contains("is not printed: "), "{context}");
+            continue;
+        }
+        let repaired = unhex(run.stdout.trim());
+        assert_eq!(leaves(claim, &repaired).errors, 0, "{context}");
+        // Two mistakes in different messages can give the same bytes; then one of them is named.
+        let is_named = phrases.split('|').any(|phrase| run.stderr.contains(phrase));
+        let is_unique = is_named && !run.stderr.contains("less likely");
+        // The value of a missing field is lost.
+        assert!(
+            repaired == frame || !is_unique || run.stderr.contains("intended value is unknown"),
+            "{context}"
+        );
+        n_repaired += 1;
+        n_restored += usize::from(repaired == frame);
+    }
+    assert!(
+        n_repaired > 85 && n_restored > 70,
+        "{n_repaired} {n_restored}"
+    );
 }

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{Case, Repair, Subject};
+use super::{Case, Fix, Repair, Subject, fix::size_edit};
 use crate::protocol::decode::{
     DecodeAs, FrameRange, Framing,
     candidates::version_list,
@@ -11,9 +11,10 @@ use crate::protocol::decode::{
     limits, split_messages,
     trial::{Ending, Fitness, Interpretation, Outcome},
 };
+use crate::protocol::encode::smallest;
 use crate::protocol::event::{counted, n_bytes};
 use crate::protocol::schema::{ApiKey, Definition, Direction, Kind, Plan};
-use crate::protocol::wire::{BufferId, Span};
+use crate::protocol::wire::{BufferId, Edit, Span};
 
 // Base costs, to which the penalty for implausible values is added.
 const START_COST: u32 = 6;
@@ -47,6 +48,7 @@ impl Case<'_> {
                         span: Span::new(BufferId::FRAME, span.0, span.1),
                         message: text,
                         cost: cost + outcome.penalty(),
+                        fixes: vec![Fix::size_prefix(span.1, len)],
                     });
                 }
             };
@@ -105,6 +107,7 @@ impl Case<'_> {
                  size, {inner} (0x{inner:x})"
             ),
             cost: FRAMED_TWICE_COST + outcome.penalty(),
+            fixes: vec![Fix::of([Edit::new(0..4, [])])],
         })
     }
 
@@ -153,7 +156,9 @@ impl Case<'_> {
                     format!("a valid body of version {}", version_list(&versions))
                 }
             };
+            let fix = (version_mismatch(version) == 0).then(|| self.header_fix(expected, start));
             Some(Repair {
+                fixes: Vec::from_iter(fix),
                 span: Span::new(BufferId::FRAME, start, start),
                 message: format!("{what} missing: the bytes are {body}"),
                 cost: match start {
@@ -164,6 +169,13 @@ impl Case<'_> {
                     + implausibility,
             })
         })
+    }
+
+    /// Inserts a response header, with correlation id 0, before the body at `start`.
+    fn header_fix(&self, expected: Interpretation, start: usize) -> Fix {
+        let header = expected.header.map(smallest).unwrap_or_default();
+        let size = header.len() + self.bytes.len().saturating_sub(start);
+        Fix::of([size_edit(0..start, size), Edit::placeholder(start, header)])
     }
 
     /// The versions whose body exactly matches the bytes from `start`, each with its penalty.
@@ -223,11 +235,19 @@ impl Case<'_> {
             .map(|&(_, version, _)| version)
             .collect();
         versions.sort_unstable();
-        let span = match (self.direction, self.subject) {
-            (Direction::Request, Subject::Message(..)) => (self.start + 2, self.start + 4),
-            _ => (outcome.body.unwrap_or(self.start), self.bytes.len()),
+        // Only a request states its version.
+        let (span, fixes) = match (self.direction, self.subject) {
+            (Direction::Request, Subject::Message(..)) => (
+                (self.start + 2, self.start + 4),
+                self.int16_fixes(self.start + 2, &versions),
+            ),
+            _ => (
+                (outcome.body.unwrap_or(self.start), self.bytes.len()),
+                Vec::new(),
+            ),
         };
         vec![Repair {
+            fixes,
             span: Span::new(BufferId::FRAME, span.0, span.1),
             message: format!(
                 "the bytes are a valid {name} version {}, not version {}",
@@ -299,6 +319,7 @@ impl Case<'_> {
             .into_iter()
             .take(limits::MAX_REPAIRS)
             .map(|((cost, _, name), versions)| Repair {
+                fixes: self.api_key_fixes(&name),
                 span: Span::new(BufferId::FRAME, span.0, span.1),
                 message: format!(
                     "the bytes are a valid {name} version {}{why}",
@@ -307,6 +328,15 @@ impl Case<'_> {
                 cost,
             })
             .collect()
+    }
+
+    /// Writes the API key of the message `name` into the header, if this is a request.
+    fn api_key_fixes(&self, name: &str) -> Vec<Fix> {
+        let plan = match self.subject {
+            Subject::Message(DecodeAs::Requests, _) => self.catalogue.plan(name, self.version),
+            _ => None,
+        };
+        self.int16_fixes(self.start, plan.and_then(|plan| plan.api_key).as_slice())
     }
 
     /// Calls `consider` with the interpretation for every other API.
@@ -353,16 +383,21 @@ impl Case<'_> {
             _ => return None,
         };
         let tail = self.bytes.get(end..).filter(|tail| !tail.is_empty())?;
-        let repair = |message| Repair {
+        let removal = || self.fix([Edit::new(end..self.bytes.len(), [])]);
+        let repair = |fix, message| Repair {
+            fixes: vec![fix],
             span: Span::new(BufferId::FRAME, end, self.bytes.len()),
             message,
             cost: TRAILING_DATA_COST + baseline.penalty(),
         };
         if let b"\n" | b"\r\n" = tail {
-            return Some(repair(format!(
-                "the message ends at 0x{end:04x} and is followed by a newline, as added by \
+            return Some(repair(
+                removal(),
+                format!(
+                    "the message ends at 0x{end:04x} and is followed by a newline, as added by \
                  `echo` or println"
-            )));
+                ),
+            ));
         }
         let tail_len = n_bytes(tail.len() as u64);
         let size = tail.first_chunk().copied().map(i32::from_be_bytes);
@@ -375,30 +410,40 @@ impl Case<'_> {
                 .all(|FrameRange { range, framing }| *framing == Framing::Sized && range.len() > 8);
             if is_message {
                 let more = counted(frames.len(), "more message");
-                return Some(repair(format!(
-                    "the message ends at 0x{end:04x} and is followed by {more} ({tail_len})"
-                )));
+                return Some(repair(
+                    self.separation(end, None),
+                    format!(
+                        "the message ends at 0x{end:04x} and is followed by {more} ({tail_len})"
+                    ),
+                ));
             }
         }
         if let Some(name) = self.bare_request(end) {
-            return Some(repair(format!(
-                "the message ends at 0x{end:04x} and is followed by a valid {name} without a \
+            let fix = self.separation(end, Some(size_edit(end..end, tail.len())));
+            return Some(repair(
+                fix,
+                format!(
+                    "the message ends at 0x{end:04x} and is followed by a valid {name} without a \
                  size prefix ({tail_len})"
-            )));
+                ),
+            ));
         }
         // The size prefix agrees with the end of the last field.
         let is_sized = framing == Framing::Sized && self.size() == Some(end as i64 - 4);
         is_sized.then(|| {
-            repair(match size {
-                Some(size) => format!(
-                    "the message matches its size prefix and is followed by {tail_len} that \
+            repair(
+                removal(),
+                match size {
+                    Some(size) => format!(
+                        "the message matches its size prefix and is followed by {tail_len} that \
                      cannot be another message (its size would be {size})"
-                ),
-                None => format!(
-                    "the message matches its size prefix and is followed by {tail_len} of \
+                    ),
+                    None => format!(
+                        "the message matches its size prefix and is followed by {tail_len} of \
                      unrelated data"
-                ),
-            })
+                    ),
+                },
+            )
         })
     }
 

@@ -1,10 +1,11 @@
 //! Diagnoses common mistakes in hand-written encoders of record batches (magic 2, KIP-98).
 
-use super::Repair;
+use super::{Fix, Repair, fix::size_edit};
+use crate::protocol::encode::Writer;
 use crate::protocol::records::{
     BATCH_HEADER_LEN, BatchHeader, LENGTH_AT, LOG_OVERHEAD, MAGIC_AT, declared_len,
 };
-use crate::protocol::wire::{BufferId, Cursor, Span};
+use crate::protocol::wire::{BufferId, Cursor, Edit, Span};
 
 /// Cost of a batch repair. It is low because the CRC or all of the records confirm it.
 const COST: u32 = 8;
@@ -20,12 +21,8 @@ pub(super) fn diagnose(bytes: &[u8]) -> Option<Repair> {
     while let Some(batch) = bytes.get(at..).and_then(Batch::of) {
         // Checking the whole remainder for every batch would take quadratic time.
         n_batches += 1;
-        if let Some((from, len, message)) = batch.mistake(n_batches <= MAX_BATCHES_TRIED_AS_LAST) {
-            return Some(Repair {
-                span: Span::new(BufferId::FRAME, at + from, at + from + len),
-                message,
-                cost: COST,
-            });
+        if let Some(repair) = batch.mistake(n_batches <= MAX_BATCHES_TRIED_AS_LAST) {
+            return Some(repair.shifted(at));
         }
         at += declared_len(batch.bytes)?;
     }
@@ -38,8 +35,14 @@ struct Batch<'a> {
     header: BatchHeader<'a>,
 }
 
-/// The offset, length and description of a mistake.
-type Mistake = (usize, usize, String);
+fn repair(at: usize, len: usize, message: String, fix: Option<Fix>) -> Repair {
+    Repair {
+        span: Span::new(BufferId::FRAME, at, at + len),
+        message,
+        cost: COST,
+        fixes: Vec::from_iter(fix),
+    }
+}
 
 impl<'a> Batch<'a> {
     fn of(bytes: &'a [u8]) -> Option<Batch<'a>> {
@@ -53,7 +56,7 @@ impl<'a> Batch<'a> {
 
     /// Finds this batch's mistake. With `may_be_last`, the batch may extend to the end of the
     /// input.
-    fn mistake(&self, may_be_last: bool) -> Option<Mistake> {
+    fn mistake(&self, may_be_last: bool) -> Option<Repair> {
         let crc_matches = |end: usize| {
             let batch = self.bytes.get(..end);
             batch.is_some_and(|batch| self.header.crc_matches(batch))
@@ -67,7 +70,8 @@ impl<'a> Batch<'a> {
                     "magic is {}, expected 2: the layout and CRC are those of a record batch",
                     self.header.magic()
                 );
-                (MAGIC_AT, 1, message)
+                let fix = Fix::of([Edit::new(MAGIC_AT..MAGIC_AT + 1, [2])]);
+                repair(MAGIC_AT, 1, message, Some(fix))
             });
         }
         // The CRC or the records confirm either the declared end or the end of the input.
@@ -76,18 +80,35 @@ impl<'a> Batch<'a> {
         let is_correct = end.is_some_and(|end| crc_matches(end) || has_records(end));
         let fills_input = || crc_matches(self.bytes.len()) || has_records(self.bytes.len());
         if !is_correct && end != Some(self.bytes.len()) && may_be_last && fills_input() {
-            return Some((LENGTH_AT, 4, self.wrong_length(actual)));
+            let fix = Fix::of([size_edit(LENGTH_AT..LOG_OVERHEAD, actual)]);
+            return Some(repair(LENGTH_AT, 4, self.wrong_length(actual), Some(fix)));
         }
         let end = end.filter(|&end| !self.has_consecutive_offsets(end, CORRECT))?;
         // Some encoders write every offset delta as 0, so fall back to any layout that parses.
         let numbered = |layout| self.has_consecutive_offsets(end, layout);
         let any = |layout| !has_records(end) && self.offset_deltas(end, layout).is_some();
         let mut layouts = WRONG_LAYOUTS.iter();
-        let (_, text) = layouts
+        let &(layout, text) = layouts
             .clone()
             .find(|(layout, _)| numbered(*layout))
             .or_else(|| layouts.find(|(layout, _)| any(*layout)))?;
-        Some((BATCH_HEADER_LEN, end - BATCH_HEADER_LEN, (*text).to_owned()))
+        let (len, fix) = (end - BATCH_HEADER_LEN, self.rewrite(end, layout));
+        Some(repair(BATCH_HEADER_LEN, len, text.to_owned(), fix))
+    }
+
+    /// Encodes the records, which have this layout, correctly. The CRC is left as it is.
+    fn rewrite(&self, end: usize, layout: RecordLayout) -> Option<Fix> {
+        let mut cursor = Cursor::new(self.bytes.get(BATCH_HEADER_LEN..end)?, BufferId::FRAME);
+        let mut records = Writer::default();
+        for _ in 0..self.header.records_count() {
+            records.varint_bytes(Some(&layout.record(&mut cursor)?.encode()));
+        }
+        let records = records.into_bytes();
+        let length = BATCH_HEADER_LEN - LOG_OVERHEAD + records.len();
+        Some(Fix::of([
+            size_edit(LENGTH_AT..LOG_OVERHEAD, length),
+            Edit::new(BATCH_HEADER_LEN..end, records),
+        ]))
     }
 
     fn wrong_length(&self, actual: usize) -> String {
@@ -131,8 +152,9 @@ impl<'a> Batch<'a> {
             return None;
         }
         let mut cursor = Cursor::new(records, BufferId::FRAME);
-        let offset_deltas: Option<Vec<i64>> =
-            (0..count).map(|_| layout.record(&mut cursor)).collect();
+        let offset_deltas: Option<Vec<i64>> = (0..count)
+            .map(|_| Some(layout.record(&mut cursor)?.offset_delta))
+            .collect();
         offset_deltas.filter(|_| cursor.left() == 0)
     }
 }
@@ -268,9 +290,35 @@ const WRONG_LAYOUTS: [(RecordLayout, &str); 11] = [
     ),
 ];
 
+/// The fields of a record. `None` is null.
+struct Record<'a> {
+    attributes: i8,
+    timestamp_delta: i64,
+    offset_delta: i64,
+    key_and_value: [Option<&'a [u8]>; 2],
+    headers: Vec<[Option<&'a [u8]>; 2]>,
+}
+
+impl Record<'_> {
+    /// The correct encoding, without the length.
+    fn encode(&self) -> Vec<u8> {
+        let mut writer = Writer::default();
+        writer.i8(self.attributes);
+        writer.varint(self.timestamp_delta);
+        writer.varint(self.offset_delta);
+        for part in self.key_and_value {
+            writer.varint_bytes(part);
+        }
+        writer.varint(self.headers.len() as i64);
+        for &part in self.headers.iter().flatten() {
+            writer.varint_bytes(part);
+        }
+        writer.into_bytes()
+    }
+}
+
 impl RecordLayout {
-    /// Reads one record and returns its offset delta.
-    fn record(self, cursor: &mut Cursor<'_>) -> Option<i64> {
+    fn record<'a>(self, cursor: &mut Cursor<'a>) -> Option<Record<'a>> {
         let from = cursor.at();
         let length = usize::try_from(self.length.read(cursor)?).ok()?;
         let length = match self.length_covers {
@@ -278,20 +326,23 @@ impl RecordLayout {
             LengthCovers::Itself => length.checked_sub(cursor.at() - from)?,
         };
         let mut record = cursor.window(length).ok()?;
-        if self.attributes {
-            record.i8().ok()?;
-        }
-        self.deltas.read(&mut record)?;
+        let attributes = match self.attributes {
+            true => record.i8().ok()?,
+            false => 0,
+        };
+        let timestamp_delta = self.deltas.read(&mut record)?;
         let offset_delta = self.deltas.read(&mut record)?;
-        self.parts.skip_bytes(&mut record)?;
-        self.parts.skip_bytes(&mut record)?;
-        if let Some(headers) = self.headers {
-            for _ in 0..headers.read(&mut record)? {
-                self.parts.skip_bytes(&mut record)?;
-                self.parts.skip_bytes(&mut record)?;
-            }
-        }
-        (record.left() == 0).then_some(offset_delta)
+        let key_and_value = self.parts.key_and_value(&mut record)?;
+        let n_headers = (self.headers).map_or(Some(0), |count| count.read(&mut record))?;
+        let headers = (0..n_headers).map(|_| self.parts.key_and_value(&mut record));
+        let headers = headers.collect::<Option<_>>()?;
+        (record.left() == 0).then_some(Record {
+            attributes,
+            timestamp_delta,
+            offset_delta,
+            key_and_value,
+            headers,
+        })
     }
 }
 
@@ -308,14 +359,12 @@ impl IntEncoding {
         }
     }
 
-    /// Skips a length-prefixed key, value or header part. A length of -1 means null.
-    fn skip_bytes(self, cursor: &mut Cursor<'_>) -> Option<()> {
-        match self.read(cursor)? {
-            -1 => Some(()),
-            length => {
-                cursor.take(usize::try_from(length).ok()?).ok()?;
-                Some(())
-            }
-        }
+    /// Reads the length-prefixed key and value of a record or header. A length of -1 means null.
+    fn key_and_value<'a>(self, cursor: &mut Cursor<'a>) -> Option<[Option<&'a [u8]>; 2]> {
+        let mut part = || match self.read(cursor)? {
+            -1 => Some(None),
+            length => cursor.take(usize::try_from(length).ok()?).ok().map(Some),
+        };
+        Some([part()?, part()?])
     }
 }

@@ -54,6 +54,7 @@ impl Case<'_> {
                     expected.body.name
                 ),
                 cost: 0,
+                fixes: Vec::new(),
             });
         }
         // Truncation is the only problem, and the decoder has already reported it.
@@ -104,6 +105,7 @@ impl Case<'_> {
                 message: "the response header is missing: the bytes are the start of the body"
                     .to_owned(),
                 cost: 0,
+                fixes: Vec::new(),
             })
     }
 
@@ -129,6 +131,7 @@ impl Case<'_> {
                     attempt.text()
                 ),
                 cost: attempt.cost(),
+                fixes: Vec::new(),
             })
     }
 
@@ -169,6 +172,7 @@ impl Case<'_> {
                         attempt.text()
                     ),
                     cost: attempt.cost(),
+                    fixes: Vec::new(),
                 };
                 (at, repair)
             })
@@ -215,6 +219,7 @@ impl Case<'_> {
                 ),
             },
             cost: 0,
+            fixes: Vec::new(),
         };
         (left > 0 && left <= len / 2).then(|| (end, repair()))
     }

@@ -1,14 +1,14 @@
 //! Diagnoses the content of bytes and records fields.
 
-use super::{Budget, Case, Repair, Subject, diagnose_records, diagnose_within};
+use super::{Budget, Case, Fix, Repair, Subject, diagnose_records, diagnose_within};
 use crate::protocol::decode::{
     DecodeAs, Framing, request, response, structure_from,
-    trial::{trace::EmbeddedContent, wording},
+    trial::{correction, trace::EmbeddedContent, wording},
 };
 use crate::protocol::event::{Code, DynSink, Problem, ProblemSink, Scope, Severity};
 use crate::protocol::records::{looks_like_records, why_not_records};
 use crate::protocol::schema::{ApiKey, FieldContent, TypePlan};
-use crate::protocol::wire::Span;
+use crate::protocol::wire::{Edit, Span};
 
 /// Maximum cost of a repair in group metadata, which may use an unknown protocol.
 const MAX_GROUP_REPAIR_COST: u32 = 32;
@@ -54,6 +54,7 @@ impl Case<'_> {
             span: content.span,
             message: format!("in {name}: {}", why_not_records(bytes)),
             cost: 0,
+            fixes: Vec::new(),
         })
     }
 
@@ -84,7 +85,7 @@ impl Case<'_> {
         budget.spend(bytes.len());
         if matches!(content.plan.ty, TypePlan::Records) {
             let found = diagnose_records(bytes);
-            return found.into_iter().map(|repair| repair.shifted(at)).collect();
+            return Vec::from_iter(found.map(|repair| self.lift(content, repair)));
         }
         let Some(inside) = content.plan.inside else {
             return Vec::new();
@@ -103,9 +104,23 @@ impl Case<'_> {
         let name = wording::name(content.plan);
         let in_message = |repair: Repair| Repair {
             message: format!("in {name}: {}", repair.message),
-            ..repair.shifted(at)
+            ..self.lift(content, repair)
         };
         repairs.into_iter().map(in_message).collect()
+    }
+
+    /// Turns a repair of `content` into one of the message, whose lengths change with it.
+    fn lift(&self, content: EmbeddedContent, repair: Repair) -> Repair {
+        let Span { at, len, .. } = content.span;
+        let with_lengths = |fix: Fix| {
+            let old = correction::length(content.plan, len as i64)?;
+            let new = correction::length(content.plan, Edit::len_after(&fix.edits, len) as i64)?;
+            let length = Edit::new(at.checked_sub(old.len())?..at, new);
+            Some(self.fix([vec![length], fix.edits].concat()))
+        };
+        let mut repair = repair.shifted(at);
+        repair.fixes = repair.fixes.into_iter().filter_map(with_lengths).collect();
+        repair
     }
 
     /// Diagnoses group metadata as consumer and as Connect protocol and keeps the cheaper result.
@@ -147,19 +162,6 @@ fn overlap(one: Span, other: Span) -> bool {
 
 fn int16(bytes: &[u8]) -> Option<i16> {
     bytes.first_chunk().copied().map(i16::from_be_bytes)
-}
-
-impl Repair {
-    /// Shifts the span by `by` bytes.
-    fn shifted(self, by: usize) -> Repair {
-        Repair {
-            span: Span {
-                at: self.span.at + by,
-                ..self.span
-            },
-            ..self
-        }
-    }
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@
 use super::{Case, Repair};
 use crate::protocol::decode::trial::Ending;
 use crate::protocol::schema::{Plan, TypePlan};
-use crate::protocol::wire::{BufferId, Cursor, Span};
+use crate::protocol::wire::{BufferId, Cursor, Edit, Span};
 
 /// Base cost, lower than that of a different version or API.
 const COST: u32 = 9;
@@ -29,13 +29,11 @@ impl Case<'_> {
         let n_tags = usize::from(interpretation.body.body.flexible);
         let end = self.bytes.len().checked_sub(n_tags)?;
         let at = end.checked_sub(width).filter(|&at| at > body)?;
-        let bytes = [
-            self.bytes.get(..body)?,
-            self.bytes.get(at..end)?,
-            self.bytes.get(body..at)?,
-            self.bytes.get(end..)?,
-        ]
-        .concat();
+        let edits = [
+            Edit::new(body..body, self.bytes.get(at..end)?),
+            Edit::new(at..end, []),
+        ];
+        let bytes = Edit::apply(&edits, self.bytes)?;
         let outcome = interpretation.walk(&bytes, &[]);
         (outcome.ending == Ending::Exact).then(|| Repair {
             span: Span::new(BufferId::FRAME, at, end),
@@ -44,6 +42,7 @@ impl Case<'_> {
                 first.node.name, second.node.name
             ),
             cost: COST + outcome.penalty(),
+            fixes: vec![self.fix(edits)],
         })
     }
 }

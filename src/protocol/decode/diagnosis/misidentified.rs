@@ -1,7 +1,7 @@
 //! Diagnoses valid messages that were misidentified: API key and version swapped, little-endian
 //! integers, or a request decoded as a response and vice versa.
 
-use super::{Case, Repair, Subject};
+use super::{Case, Fix, Repair, Subject, fix::size_edit};
 use crate::protocol::decode::{
     DecodeAs, Framing,
     framing::{has_client_id, request_body},
@@ -12,7 +12,7 @@ use crate::protocol::decode::{
     },
 };
 use crate::protocol::schema::{ApiKey, Direction};
-use crate::protocol::wire::{BufferId, Span};
+use crate::protocol::wire::{BufferId, Edit, Span};
 
 // Base costs, to which the penalty for implausible values is added.
 const SWAPPED_COST: u32 = 5;
@@ -41,9 +41,9 @@ impl Case<'_> {
     fn swapped(&self) -> Option<Repair> {
         let (version, key) = (self.int16(self.start)?, self.int16(self.start + 2)?);
         let interpretation = self.interpretation(ApiKey(key), version, self.start)?;
-        let mut bytes = self.bytes.to_vec();
-        let header = bytes.get_mut(self.start..self.start + 4)?;
-        header.rotate_left(2);
+        let header = [key, version].map(i16::to_be_bytes).concat();
+        let edits = [Edit::new(self.start..self.start + 4, header)];
+        let bytes = Edit::apply(&edits, self.bytes)?;
         let outcome = interpretation.walk(&bytes, &[]);
         (outcome.ending == Ending::Exact).then(|| Repair {
             span: Span::new(BufferId::FRAME, self.start, self.start + 4),
@@ -53,6 +53,7 @@ impl Case<'_> {
                 interpretation.body.name
             ),
             cost: SWAPPED_COST + outcome.penalty(),
+            fixes: vec![self.fix(edits)],
         })
     }
 
@@ -75,6 +76,11 @@ impl Case<'_> {
             true => start,
             false => 0,
         };
+        let fix = || {
+            let size = is_sized.then(|| size_edit(0..4, actual));
+            let edits = interpretation.corrections(self.bytes, &[everywhere])?;
+            Some(Fix::of(Vec::from_iter(size.into_iter().chain(edits))))
+        };
         outcome.explains().then(|| Repair {
             span: Span::new(BufferId::FRAME, from, start + 4),
             message: format!(
@@ -83,6 +89,7 @@ impl Case<'_> {
                 interpretation.body.name
             ),
             cost: LITTLE_ENDIAN_COST + outcome.penalty(),
+            fixes: Vec::from_iter(fix()),
         })
     }
 
@@ -105,6 +112,7 @@ impl Case<'_> {
                     interpretation.body.name
                 ),
                 cost: REQUEST_COST + implausibility,
+                fixes: Vec::new(),
             })
         })
     }
@@ -146,6 +154,7 @@ impl Case<'_> {
                 true => RESPONSE_COST,
                 false => RESPONSE_COST + NO_TEXT_COST,
             },
+            fixes: Vec::new(),
         })
     }
 }

@@ -13,11 +13,13 @@ mod batch;
 mod closest;
 mod embedded;
 mod field_order;
+mod fix;
 mod misidentified;
 mod search;
 mod surplus;
 mod text_mode;
 
+pub(crate) use fix::{Choice, Fix, choose_repair};
 use search::{Attempt, Budget, SearchResult, search};
 
 use super::{
@@ -37,6 +39,8 @@ pub struct Repair {
     pub message: String,
     /// A lower cost means a more likely explanation.
     cost: u32,
+    /// The equally likely ways to make the repair; empty if no edit of the bytes is known.
+    fixes: Vec<Fix>,
 }
 
 impl Repair {
@@ -220,7 +224,13 @@ fn find_repairs(case: &Case<'_>, budget: &mut Budget) -> Vec<Repair> {
         }));
     }
     repairs.sort_by_key(|repair| repair.cost);
-    repairs.dedup_by(|a, b| a.message == b.message);
+    repairs.dedup_by(|later, kept| {
+        let is_same = later.message == kept.message;
+        if is_same && later.cost == kept.cost {
+            kept.fixes.append(&mut later.fixes);
+        }
+        is_same
+    });
     // Repairs that are much more expensive than the best one probably fit by chance.
     let likeliest = repairs.first().map_or(0, |repair| repair.cost);
     repairs.retain(|repair| repair.cost <= likeliest + limits::MAX_COST_SPREAD);
@@ -237,20 +247,29 @@ fn explanations(case: &Case<'_>, exact: &[Attempt]) -> Vec<Repair> {
         (repair.cost, text_rank(attempt), repair.span.at)
     });
     let mut kinds: Vec<Vec<_>> = Vec::new();
-    let mut repairs = Vec::new();
-    for attempt in sorted {
+    let mut repairs: Vec<Repair> = Vec::new();
+    for (rank, attempt) in sorted.into_iter().enumerate() {
         let kind = attempt.kind();
-        // Skip an arbitrary adjustment where a more likely mistake is already reported.
-        let at = attempt.span().at;
-        let is_reported = attempt.is_forced_fit()
-            && repairs
-                .iter()
-                .any(|reported: &Repair| reported.span.at == at);
-        if is_reported || kinds.contains(&kind) {
-            continue;
+        let mut repair = case.explanation(attempt);
+        // Only the most likely attempts can be applied.
+        if rank < limits::MAX_COMPARED_ATTEMPTS
+            && repairs.first().is_none_or(|best| best.cost == repair.cost)
+        {
+            let edits = (case.expected).and_then(|expected| attempt.edits(expected, case.bytes));
+            repair.fixes.extend(edits.map(|edits| case.fix(edits)));
         }
-        kinds.push(kind);
-        repairs.push(case.explanation(attempt));
+        // Skip an arbitrary adjustment where a more likely mistake is already reported.
+        let mut reported = repairs.iter_mut().zip(&kinds);
+        let merged = reported.find(|(reported, known)| {
+            **known == kind || attempt.is_forced_fit() && reported.span.at == repair.span.at
+        });
+        match merged {
+            Some((reported, _)) => reported.fixes.append(&mut repair.fixes),
+            None => {
+                kinds.push(kind);
+                repairs.push(repair);
+            }
+        }
     }
     repairs
 }
@@ -389,6 +408,7 @@ impl<'a> Case<'a> {
                     "no size prefix and correlation id {size}, in which case: {}",
                     repair.message
                 ),
+                fixes: Vec::new(),
                 ..repair
             })
             .collect()
@@ -420,6 +440,7 @@ impl<'a> Case<'a> {
             span: Span::new(BufferId::FRAME, 0, 4),
             message,
             cost: 0,
+            fixes: vec![Fix::size_prefix(4, self.bytes.len())],
         })
     }
 }

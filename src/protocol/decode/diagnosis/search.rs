@@ -19,7 +19,7 @@ use crate::protocol::decode::{
 };
 use crate::protocol::event::{Section, counted};
 use crate::protocol::schema::{FieldPlan, TypePlan};
-use crate::protocol::wire::{BufferId, Span};
+use crate::protocol::wire::{BufferId, Edit, Span};
 
 /// A trial decode with a set of tolerated mistakes, and its outcome.
 #[derive(Clone, Debug)]
@@ -365,6 +365,11 @@ impl Attempt {
             &[(Mistake::Extra(len), Some(Site::Field(field)))] => Some((field, len)),
             _ => None,
         }
+    }
+
+    /// The edits that undo the mistakes.
+    pub(super) fn edits(&self, interpretation: Interpretation, bytes: &[u8]) -> Option<Vec<Edit>> {
+        interpretation.corrections(bytes, &self.tolerances)
     }
 
     /// The span of the first mistake.

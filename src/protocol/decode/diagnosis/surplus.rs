@@ -5,7 +5,7 @@ use super::{Case, Repair, Subject, search::Attempt};
 use crate::protocol::decode::{limits, trial::Ending};
 use crate::protocol::event::n_bytes;
 use crate::protocol::schema::{Field, FieldPlan, Type};
-use crate::protocol::wire::{BufferId, Span};
+use crate::protocol::wire::{BufferId, Edit, Span};
 
 /// Base cost of zeros after the last field, as left by a buffer that was sized too generously.
 const ZEROS_COST: u32 = 25;
@@ -42,6 +42,7 @@ impl Case<'_> {
                 self.expected?.body.name, self.version
             ),
             cost: cost + baseline.penalty(),
+            fixes: vec![self.fix([Edit::new(baseline.at..self.bytes.len(), [])])],
         })
     }
 
@@ -66,6 +67,7 @@ impl Case<'_> {
             span: attempt.span(),
             message,
             cost,
+            fixes: Vec::new(),
         }
     }
 

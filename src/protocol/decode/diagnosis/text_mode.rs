@@ -1,11 +1,11 @@
 //! Diagnoses binary data that was corrupted by being handled as text: newline conversion, or
 //! decoding as Latin-1, UTF-8 or ASCII. Each conversion is undone and the result is checked.
 
-use super::{Case, Repair, Subject};
+use super::{Case, Fix, Repair, Subject};
 use crate::protocol::decode::Framing;
 use crate::protocol::event::counted;
 use crate::protocol::records::{Extent, has_valid_checksum};
-use crate::protocol::wire::{BufferId, Span};
+use crate::protocol::wire::{BufferId, Edit, Span};
 
 /// Base cost when the restored bytes are a valid message or batch.
 const COST: u32 = 4;
@@ -46,7 +46,17 @@ impl Damage {
             span: Span::new(BufferId::FRAME, first, first + self.len),
             message: format!("{} (in {n_occurrences})", self.text),
             cost,
+            fixes: Vec::from_iter(self.fix()),
         })
+    }
+
+    fn fix(&self) -> Option<Fix> {
+        let edits = self.offsets.iter().enumerate().map(|(n_earlier, &at)| {
+            let byte = self.restored.get(at - n_earlier * (self.len - 1))?;
+            Some(Edit::new(at..at + self.len, [*byte]))
+        });
+        let edits = self.is_reversible.then_some(edits)?;
+        edits.collect::<Option<Vec<Edit>>>().map(Fix::of)
     }
 }
 

@@ -5,6 +5,7 @@
 //! A mistake can be tolerated at one position, in every element of an array, or throughout the
 //! body.
 
+pub(super) mod correction;
 mod implausibility;
 pub(super) mod mistake;
 pub(super) mod trace;

@@ -3,7 +3,7 @@
 use super::{Stop, TrialWalker, value::reversed};
 use crate::protocol::decode::{
     limits,
-    trial::{implausibility, mistake::Mistake, trace::SuspectLength, wording},
+    trial::{correction, implausibility, mistake::Mistake, trace::SuspectLength, wording},
 };
 use crate::protocol::schema::{FieldPlan, TypePlan};
 
@@ -52,6 +52,11 @@ impl TrialWalker<'_> {
             }
             _ => declared,
         };
+        if let Some(mistake) = mistake {
+            let is_null_refused = mistake == Mistake::Null && length == -1;
+            let correct = if is_null_refused { 0 } else { length };
+            self.correct(span, || correction::length(plan, correct));
+        }
         let length = match usize::try_from(length) {
             Ok(length) if length <= self.cursor.left() => length,
             // The message may be truncated inside the array.
@@ -137,6 +142,7 @@ impl TrialWalker<'_> {
         self.record_use(idx, span, || {
             wording::length_byte(plan, n_bytes, declared, correct)
         });
+        self.correct(span, || Some(vec![correct]));
         Ok(length)
     }
 }

@@ -2,123 +2,21 @@
 //! exactly.
 
 mod length;
+mod outcome;
 mod tagged;
 mod value;
 
 use super::{
     Interpretation,
     mistake::{Mistake, Scope, Site, Tolerance},
-    trace::{Checkpoint, Decision, EmbeddedContent, SuspectLength, Trace, TraceSummary},
+    trace::{Checkpoint, Decision, Trace, TraceSummary},
     wording,
 };
-use crate::protocol::schema::{FieldPlan, StructPlan, TypePlan};
-use crate::protocol::wire::{BufferId, Cursor, Span};
+use crate::protocol::encode::default_bytes;
+use crate::protocol::schema::{FieldPlan, Plan, StructPlan, TypePlan};
+use crate::protocol::wire::{BufferId, Cursor, Edit, Span};
 
-/// How a trial decode ended.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::protocol::decode) enum Ending {
-    /// The last field ended at the last byte.
-    Exact,
-    /// Bytes remain after the last field.
-    Trailing,
-    /// A field needs more bytes than remain.
-    Truncated,
-    /// A value is impossible.
-    Invalid,
-}
-
-/// A tolerated mistake that occurred.
-#[derive(Clone, Debug)]
-pub(in crate::protocol::decode) struct AppliedMistake {
-    /// The first occurrence.
-    pub span: Span,
-    pub text: String,
-    pub n_occurrences: usize,
-    pub site: Site,
-}
-
-/// The result of a trial decode.
-#[derive(Clone, Debug)]
-pub(in crate::protocol::decode) struct Outcome {
-    pub ending: Ending,
-    /// Offset at which decoding ended.
-    pub at: usize,
-    /// Offset of the body, if it was reached.
-    pub body: Option<usize>,
-    /// Total score of values that do not occur in real messages.
-    pub implausibility: u32,
-    /// Total score of values that are possible but unusual.
-    pub unusual: u32,
-    /// Bytes of readable text, which is evidence for the interpretation.
-    pub text: usize,
-    /// The part of `text` that is in the header.
-    pub header_text: usize,
-    /// For each tolerance, where it applied, if at all.
-    pub applied: Vec<Option<AppliedMistake>>,
-    /// The first decision at each site and the last ones before the end. Empty unless traced.
-    pub decisions: Vec<Decision>,
-    /// States from which other trials can resume. Empty unless traced.
-    pub checkpoints: Vec<Checkpoint>,
-    /// Bytes fields with a known inner format. Empty unless traced.
-    pub contents: Vec<EmbeddedContent>,
-    /// Lengths that may be wrong. Empty unless traced.
-    pub suspect_lengths: Vec<SuspectLength>,
-    /// Bytes read, excluding those skipped by resuming from a checkpoint.
-    pub n_read: usize,
-    /// The length that ended the decode, if one did.
-    pub declared: Option<i64>,
-    /// Offset of the first array count that exceeds the remaining bytes.
-    excess_count_at: Option<usize>,
-}
-
-impl Outcome {
-    /// The offset up to which the bytes are valid, ending at any impossible count.
-    pub(in crate::protocol::decode) fn valid_end(&self) -> usize {
-        self.excess_count_at.unwrap_or(self.at)
-    }
-
-    /// The cost that implausible and unusual values add to an explanation.
-    pub(in crate::protocol::decode) fn penalty(&self) -> u32 {
-        self.implausibility + self.unusual
-    }
-
-    /// Whether the bytes are a valid prefix of a longer message.
-    pub(in crate::protocol::decode) fn is_truncated(&self, len: usize) -> bool {
-        self.ending == Ending::Truncated && self.declared.is_none() && len - self.at < 16
-    }
-
-    /// Whether `padded` has a variable-length field after the point at which this decode ended.
-    pub(in crate::protocol::decode) fn may_be_longer(&self, padded: &Outcome) -> bool {
-        let last = self
-            .decisions
-            .iter()
-            .map(|decision| decision.step)
-            .max()
-            .unwrap_or(0);
-        let is_variable_length = |site: Site| match site {
-            Site::Field(field) => field.fixed_length().is_some(),
-            Site::End(plan) => plan.flexible,
-        };
-        // Include the last decision if its length has not been read.
-        let from = match self.declared {
-            Some(_) => last + 1,
-            None => last,
-        };
-        padded
-            .decisions
-            .iter()
-            .any(|decision| decision.step >= from && is_variable_length(decision.site))
-    }
-
-    /// Whether every byte was consumed and every tolerance applied.
-    pub(in crate::protocol::decode) fn explains(&self) -> bool {
-        self.ending == Ending::Exact && self.all_applied()
-    }
-
-    pub(in crate::protocol::decode) fn all_applied(&self) -> bool {
-        self.applied.iter().all(Option::is_some)
-    }
-}
+pub(in crate::protocol::decode) use outcome::{AppliedMistake, Ending, Outcome};
 
 enum Stop {
     Truncated,
@@ -143,6 +41,10 @@ struct TrialWalker<'a> {
     text: usize,
     declared: Option<i64>,
     excess_count_at: Option<usize>,
+    /// The body that is being decoded.
+    message: &'static Plan,
+    /// The edits that undo the mistakes so far, if they are wanted and all are known.
+    edits: Option<Vec<Edit>>,
 }
 
 impl Interpretation {
@@ -154,26 +56,8 @@ impl Interpretation {
         checkpoints: &[Checkpoint],
         trace: Option<Trace>,
     ) -> Outcome {
-        let mut cursor = Cursor::new(bytes, BufferId::FRAME);
-        // If `start` is out of range, the cursor stays at offset 0.
-        let _ = cursor.take(self.start);
-        let mut walk = TrialWalker {
-            cursor,
-            tolerances,
-            in_body: false,
-            n_decisions: 0,
-            site: None,
-            trace,
-            checkpoints,
-            unchanged: unchanged(tolerances),
-            n_skipped: 0,
-            applied: vec![None; tolerances.len()],
-            implausibility: 0,
-            unusual: 0,
-            text: 0,
-            declared: None,
-            excess_count_at: None,
-        };
+        let mut walk = TrialWalker::new(self, bytes, tolerances);
+        (walk.checkpoints, walk.trace) = (checkpoints, trace);
         let mut body = None;
         let header = match self.header {
             Some(header) => walk.structure(&header.body),
@@ -214,6 +98,24 @@ impl Interpretation {
             excess_count_at: walk.excess_count_at,
         }
     }
+
+    /// The edits, in order, after which `bytes` need none of `tolerances`.
+    pub(in crate::protocol::decode) fn corrections(
+        self,
+        bytes: &[u8],
+        tolerances: &[Tolerance],
+    ) -> Option<Vec<Edit>> {
+        let mut walk = TrialWalker::new(self, bytes, tolerances);
+        walk.edits = Some(Vec::new());
+        if let Some(header) = self.header {
+            walk.structure(&header.body).ok()?;
+        }
+        walk.in_body = true;
+        walk.structure(&self.body.body).ok()?;
+        let mut edits = walk.edits?;
+        edits.sort_by_key(|edit| edit.range.start);
+        Some(edits)
+    }
 }
 
 /// The number of leading decisions that `tolerances` cannot affect.
@@ -225,7 +127,32 @@ fn unchanged(tolerances: &[Tolerance]) -> usize {
     steps.min().unwrap_or(0)
 }
 
-impl TrialWalker<'_> {
+impl<'a> TrialWalker<'a> {
+    fn new(interpretation: Interpretation, bytes: &'a [u8], tolerances: &'a [Tolerance]) -> Self {
+        let mut cursor = Cursor::new(bytes, BufferId::FRAME);
+        // If `start` is out of range, the cursor stays at offset 0.
+        let _ = cursor.take(interpretation.start);
+        TrialWalker {
+            cursor,
+            tolerances,
+            in_body: false,
+            n_decisions: 0,
+            site: None,
+            trace: None,
+            checkpoints: &[],
+            unchanged: unchanged(tolerances),
+            n_skipped: 0,
+            applied: vec![None; tolerances.len()],
+            implausibility: 0,
+            unusual: 0,
+            text: 0,
+            declared: None,
+            excess_count_at: None,
+            message: interpretation.body,
+            edits: None,
+        }
+    }
+
     /// Records a decision and returns the mistake to apply there, with the index of its tolerance.
     fn decide(&mut self, site: Site) -> Option<(usize, Mistake)> {
         let step = self.n_decisions;
@@ -273,6 +200,20 @@ impl TrialWalker<'_> {
         }
     }
 
+    /// Records what `span` should have been, if edits are wanted.
+    fn correct(&mut self, span: Span, bytes: impl FnOnce() -> Option<Vec<u8>>) {
+        self.add_edit(|| Some(Edit::new(span.at..span.end(), bytes()?)));
+    }
+
+    fn add_edit(&mut self, edit: impl FnOnce() -> Option<Edit>) {
+        if let Some(edits) = &mut self.edits {
+            match edit() {
+                Some(edit) => edits.push(edit),
+                None => self.edits = None,
+            }
+        }
+    }
+
     fn here(&self, len: usize) -> Span {
         Span {
             buffer: BufferId::FRAME,
@@ -311,11 +252,15 @@ impl TrialWalker<'_> {
             match self.decide(Site::Field(field)) {
                 Some((idx, Mistake::Swapped)) => {
                     let next = fields.next().ok_or(Stop::Invalid)?;
-                    let from = self.cursor.at();
+                    let (from, rest) = (self.cursor.at(), self.cursor.rest());
                     self.content(next, plan.name, None)?;
                     let span = self.cursor.since(from);
                     self.content(field, plan.name, None)?;
                     self.record_use(idx, span, || wording::swapped(field, next));
+                    let both = self.cursor.since(from);
+                    self.correct(both, || {
+                        Some([rest.get(span.len..both.len)?, rest.get(..span.len)?].concat())
+                    });
                 }
                 wrong => self.content(field, plan.name, wrong)?,
             }
@@ -338,12 +283,15 @@ impl TrialWalker<'_> {
             Some((idx, Mistake::FieldMissing)) => {
                 let span = self.here(0);
                 self.record_use(idx, span, || wording::field_missing(plan, owner));
+                let message = self.message;
+                self.add_edit(|| Some(Edit::placeholder(span.at, default_bytes(message, plan)?)));
                 return Ok(());
             }
             Some((idx, Mistake::Extra(len))) => {
                 let span = self.here(len);
                 self.take(len)?;
                 self.record_use(idx, span, || wording::extra(plan, len));
+                self.correct(span, || Some(Vec::new()));
                 wrong = None;
             }
             _ => {}
@@ -362,6 +310,7 @@ impl TrialWalker<'_> {
                         Some((idx, Mistake::PresenceMissing)) => {
                             let span = self.here(0);
                             self.record_use(idx, span, || wording::presence_missing(plan));
+                            self.correct(span, || Some(vec![1]));
                         }
                         _ => match self.int(1)? {
                             marker if marker == i64::from(plan.null_marker()) => return Ok(()),

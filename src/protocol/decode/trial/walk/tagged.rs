@@ -2,12 +2,12 @@
 
 use super::{Stop, TrialWalker};
 use crate::protocol::decode::trial::{
-    implausibility,
+    correction, implausibility,
     mistake::{Mistake, Site},
     wording,
 };
 use crate::protocol::schema::{FieldPlan, StructPlan};
-use crate::protocol::wire::Span;
+use crate::protocol::wire::{Edit, Span};
 
 impl TrialWalker<'_> {
     /// Reads the end of a struct, applying any tolerated mistake.
@@ -16,6 +16,7 @@ impl TrialWalker<'_> {
             Some((idx, Mistake::TagsMissing)) => {
                 let span = self.here(0);
                 self.record_use(idx, span, || wording::tags_missing(plan));
+                self.correct(span, || Some(vec![0]));
                 return Ok(());
             }
             Some((idx, Mistake::TagCount)) => {
@@ -23,12 +24,14 @@ impl TrialWalker<'_> {
                 let count = self.cursor.u8().map_err(|_| Stop::Truncated)?;
                 if count != 0 {
                     self.record_use(idx, span, || wording::tag_count(plan, count));
+                    self.correct(span, || Some(vec![0]));
                 }
                 return Ok(());
             }
             Some((idx, _)) if self.cursor.rest().first() == Some(&0) => {
                 let span = self.here(1);
                 self.record_use(idx, span, || wording::tags_extra(plan));
+                self.correct(span, || Some(Vec::new()));
                 self.take(1)?;
             }
             Some(_) => return Err(Stop::Invalid),
@@ -68,8 +71,15 @@ impl TrialWalker<'_> {
     ) -> Result<(), Stop> {
         let wrong = self.decide(Site::Field(field));
         let from = self.cursor.at();
+        let n_edits = self.edits.as_ref().map_or(0, Vec::len);
         self.content(field, owner, None)?;
         let taken = self.cursor.at() - from;
+        // Corrections inside the field change its size too.
+        let inside = self.edits.as_ref().and_then(|edits| edits.get(n_edits..));
+        let correct = Edit::len_after(inside.unwrap_or_default(), taken);
+        if correct != size {
+            self.correct(span, || Some(correction::uvarint(correct as u64)));
+        }
         match wrong {
             Some((idx, Mistake::TagSize)) if taken != size => {
                 self.record_use(idx, span, || wording::tag_size(field, size, taken));

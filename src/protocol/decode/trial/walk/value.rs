@@ -4,7 +4,7 @@ use uuid::Uuid;
 
 use super::{Stop, TrialWalker};
 use crate::protocol::decode::trial::{
-    implausibility, mistake::Mistake, trace::EmbeddedContent, wording,
+    correction, implausibility, mistake::Mistake, trace::EmbeddedContent, wording,
 };
 use crate::protocol::records::{Extent, MAGIC_AT, looks_like_records};
 use crate::protocol::schema::{FieldPlan, TypePlan};
@@ -19,7 +19,7 @@ impl TrialWalker<'_> {
         let from = self.cursor.at();
         let value = match wrong {
             Some((idx, Mistake::Width(width))) => {
-                self.of_width(idx, width, || wording::width(plan, width, size))?
+                self.of_width(idx, width, size, || wording::width(plan, width, size))?
             }
             Some((idx, Mistake::Reversed)) => {
                 let value = self.int(size)?;
@@ -27,6 +27,7 @@ impl TrialWalker<'_> {
                 let span = self.cursor.since(from);
                 if reversed != value {
                     self.record_use(idx, span, || wording::reversed(plan, reversed));
+                    self.correct(span, || correction::integer(reversed, size));
                 }
                 reversed
             }
@@ -48,7 +49,9 @@ impl TrialWalker<'_> {
                 let len = memchr::memchr(0, self.cursor.rest()).filter(|&len| len > 0);
                 let len = len.ok_or(Stop::Invalid)?;
                 let span = self.here(len + 1);
+                self.correct(self.here(0), || correction::length(plan, len as i64));
                 self.string(plan, len)?;
+                self.correct(self.here(1), || Some(Vec::new()));
                 self.take(1)?;
                 self.record_use(idx, span, || wording::nul_terminated(plan, len));
             }
@@ -58,6 +61,7 @@ impl TrialWalker<'_> {
                 // Only non-empty strings are assumed to have a terminator.
                 if length > 0 {
                     let span = self.here(1);
+                    self.correct(span, || Some(Vec::new()));
                     match self.take(1)? {
                         [0] => self.record_use(idx, span, || wording::extra_nul(plan)),
                         _ => return Err(Stop::Invalid),
@@ -93,17 +97,19 @@ impl TrialWalker<'_> {
         Ok(())
     }
 
-    /// Reads an integer that was written with the wrong width.
+    /// Reads an integer of `size` bytes that was written with the wrong width.
     fn of_width(
         &mut self,
         idx: usize,
         width: usize,
+        size: usize,
         text: impl FnOnce() -> String,
     ) -> Result<i64, Stop> {
         let from = self.cursor.at();
         let value = self.int(width)?;
         let span = self.cursor.since(from);
         self.record_use(idx, span, text);
+        self.correct(span, || correction::integer(value, size));
         Ok(value)
     }
 
@@ -114,7 +120,7 @@ impl TrialWalker<'_> {
     ) -> Result<(), Stop> {
         let value = match wrong {
             Some((idx, Mistake::Width(width))) => {
-                self.of_width(idx, width, || wording::wide_bool(plan, width))?
+                self.of_width(idx, width, 1, || wording::wide_bool(plan, width))?
             }
             _ => self.int(1)?,
         };
@@ -131,10 +137,11 @@ impl TrialWalker<'_> {
         wrong: Option<(usize, Mistake)>,
     ) -> Result<(), Stop> {
         if let Some((idx, Mistake::UuidAsText)) = wrong {
-            let len = uuid_as_text(self.cursor.rest()).ok_or(Stop::Invalid)?;
+            let (id, len) = uuid_as_text(self.cursor.rest()).ok_or(Stop::Invalid)?;
             let span = self.here(len);
             self.take(len)?;
             self.record_use(idx, span, || wording::uuid_as_text(plan));
+            self.correct(span, || Some(id.as_bytes().to_vec()));
             return Ok(());
         }
         let id = self.cursor.array().map_err(|_| Stop::Truncated)?;
@@ -147,6 +154,7 @@ impl TrialWalker<'_> {
         let len = batch(self.cursor.rest()).ok_or(Stop::Invalid)?;
         let span = self.here(0);
         self.record_use(idx, span, || wording::length_missing(plan, len));
+        self.correct(span, || correction::length(plan, len as i64));
         Ok(len)
     }
 
@@ -174,16 +182,13 @@ pub(super) fn reversed(value: i64, size: usize) -> i64 {
     value.swap_bytes() >> (64 - 8 * size as u32)
 }
 
-/// The length of a textual UUID at the start of `bytes`, including a length prefix of zero, one or
-/// two bytes.
-fn uuid_as_text(bytes: &[u8]) -> Option<usize> {
+/// The textual UUID at the start of `bytes`, and its length with a prefix of zero, one or two bytes.
+fn uuid_as_text(bytes: &[u8]) -> Option<(Uuid, usize)> {
     const LEN: usize = 36;
     let lengths: [&[u8]; 4] = [&[LEN as u8 + 1], &[LEN as u8], &[0, LEN as u8], &[]];
     lengths.into_iter().find_map(|length| {
         let text = bytes.strip_prefix(length)?.get(..LEN)?;
-        Uuid::try_parse_ascii(text)
-            .is_ok()
-            .then_some(length.len() + LEN)
+        Some((Uuid::try_parse_ascii(text).ok()?, length.len() + LEN))
     })
 }
 

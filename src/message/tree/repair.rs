@@ -1,0 +1,125 @@
+//! The repaired bytes of a malformed message and what changed in them, or why there are none.
+
+use std::fmt;
+
+use super::Tree;
+use crate::protocol::event::{Code, Severity, n_bytes};
+use crate::protocol::wire::Edit;
+
+/// Bytes shown of each side of a change.
+const MAX_SHOWN_BYTES: usize = 16;
+
+/// A message after its repair, which decodes without errors.
+#[derive(Debug, Default)]
+pub(crate) struct Repaired {
+    pub bytes: Vec<u8>,
+    /// In the order in which they were made. Offsets are those before each step.
+    pub steps: Vec<RepairStep>,
+    /// Whether the bytes contain a secret before or after any step.
+    pub has_secrets: bool,
+}
+
+/// The repair of one mistake.
+#[derive(Debug)]
+pub(crate) struct RepairStep {
+    pub reason: String,
+    /// Each edit, with the bytes that it replaced.
+    pub changes: Vec<(Edit, Vec<u8>)>,
+    /// The explanations that the diagnosis found less likely.
+    pub alternatives: Vec<String>,
+}
+
+/// Why a message is not repaired.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum NoRepair {
+    Valid,
+    /// These explanations are equally likely, or the only one allows different results.
+    Ambiguous(Vec<String>),
+    /// With the diagnosis or else the error that remains.
+    Unknown(String),
+}
+
+impl Tree {
+    /// The repair that the diagnosis found.
+    pub(crate) fn repaired(&self) -> Result<&Repaired, NoRepair> {
+        match self.repair.as_deref() {
+            Some(repair) => repair.as_ref().map_err(NoRepair::clone),
+            None => Err(self.unrepaired()),
+        }
+    }
+
+    pub(crate) fn has_repair(&self) -> bool {
+        self.repair.as_deref().is_some_and(Result::is_ok)
+    }
+
+    /// Whether the message contains a secret, shown or not.
+    pub(crate) fn has_secrets(&self) -> bool {
+        !self.secrets.is_empty()
+    }
+
+    pub(crate) fn set_repair(&mut self, repair: Result<Repaired, NoRepair>) {
+        self.repair = Some(repair.into());
+    }
+
+    /// The state of a message to which no repair applies.
+    pub(crate) fn unrepaired(&self) -> NoRepair {
+        let mut problems = self.problems.iter().map(|found| &found.problem);
+        let diagnosis = (problems.clone()).find(|problem| problem.code == Code::Diagnosis);
+        match diagnosis.or_else(|| problems.find(|problem| problem.severity == Severity::Error)) {
+            Some(problem) => NoRepair::Unknown(problem.message.clone()),
+            None => NoRepair::Valid,
+        }
+    }
+}
+
+impl Repaired {
+    /// One line for each mistake, change and rejected explanation. With `hides_secrets`, the
+    /// changes of a message that has secrets give only their lengths.
+    pub(crate) fn report(&self, hides_secrets: bool) -> Vec<String> {
+        let text = |bytes: &[u8]| match hides_secrets && self.has_secrets {
+            true => n_bytes(bytes.len() as u64).to_string(),
+            false => leading_hex(bytes),
+        };
+        let mut lines = Vec::new();
+        for step in &self.steps {
+            lines.push(format!("repaired: {}", step.reason));
+            for (edit, old) in &step.changes {
+                let change = match (old.as_slice(), edit.replacement.as_slice()) {
+                    ([], new) => format!("inserted {}", text(new)),
+                    (old, []) => format!("removed {}", text(old)),
+                    (old, new) => format!("replaced {} with {}", text(old), text(new)),
+                };
+                let remark = match edit.is_placeholder {
+                    true => " (a default; the intended value is unknown)",
+                    false => "",
+                };
+                lines.push(format!("at 0x{:04x}: {change}{remark}", edit.range.start));
+            }
+            let others = step.alternatives.iter();
+            lines.extend(others.map(|other| format!("less likely, not applied: {other}")));
+        }
+        lines
+    }
+}
+
+fn leading_hex(bytes: &[u8]) -> String {
+    let shown = bytes.iter().take(MAX_SHOWN_BYTES);
+    let text = Vec::from_iter(shown.map(|byte| format!("{byte:02x}"))).join(" ");
+    match bytes.len() > MAX_SHOWN_BYTES {
+        true => format!("{text} ... ({})", n_bytes(bytes.len() as u64)),
+        false => text,
+    }
+}
+
+impl fmt::Display for NoRepair {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            NoRepair::Valid => f.write_str("no repair is needed"),
+            NoRepair::Ambiguous(reasons) => {
+                let reasons = reasons.join("; or ");
+                write!(f, "several repairs are equally likely: {reasons}")
+            }
+            NoRepair::Unknown(reason) => write!(f, "no repair is known: {reason}"),
+        }
+    }
+}
