@@ -114,7 +114,8 @@ impl App {
             Action::Search => self.open_prompt(PromptKind::RecordSearch, ""),
             Action::NextHit => self.find_record(Step::Forward),
             Action::PreviousHit => self.find_record(Step::Back),
-            Action::Secrets | Action::HideRoutine => return self.perform_in_panes(action),
+            Action::HideRoutine => self.records.choose_routine(!self.records.hides_routine()),
+            Action::Secrets => return self.perform_in_panes(action),
             _ => {
                 let is_handled = self.records.perform(action, self.pager_area());
                 return is_handled.then_some(Effect::None);

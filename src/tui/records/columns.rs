@@ -1,8 +1,10 @@
 //! The columns of the records view.
 
+use crate::analysis::model::timestamp;
+use crate::output::render::latency_text;
 use crate::tui::{
     list::Unit,
-    source::records::{RecordId, RecordRow},
+    source::records::{RecordColumn, RecordId, RecordRow},
     widgets::table::{
         Cell,
         Sizing::{self, Number, Text},
@@ -42,7 +44,63 @@ fn column(
     }
 }
 
-pub(super) fn cells(id: RecordId, row: &RecordRow) -> Vec<Cell> {
+/// How the rows of a list are presented.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Presentation {
+    /// The columns with one value, which the title has instead.
+    pub constant: Vec<RecordColumn>,
+    pub hides_microseconds: bool,
+    /// In a trace, the time of the first occurrence.
+    pub origin: Option<i64>,
+}
+
+impl Presentation {
+    pub(super) fn columns(&self, unit: Unit) -> [TableColumn; 11] {
+        let mut columns = columns(unit);
+        if let Some(direction) = columns.get_mut(RecordColumn::Direction as usize)
+            && self.origin.is_some()
+        {
+            // The delay is what a trace is for, so it is never cut.
+            direction.sizing = Text { min: usize::MAX };
+        }
+        columns
+    }
+
+    /// The cells of a row. Those of constant columns are empty, which hides the columns.
+    pub(super) fn cells(&self, id: RecordId, row: &RecordRow) -> Vec<Cell> {
+        let mut cells = cells(id, row, self);
+        for &column in &self.constant {
+            if let Some(cell) = cells.get_mut(column as usize) {
+                cell.text.clear();
+            }
+        }
+        cells
+    }
+
+    /// The values of the constant columns in any `row`, such as `topic orders`.
+    pub(super) fn constants(&self, row: &RecordRow) -> impl Iterator<Item = String> {
+        self.constant.iter().filter_map(|column| match column {
+            RecordColumn::Direction => Some(row.direction.to_owned()),
+            RecordColumn::Client => Some(format!("client {}", row.client_id.as_ref()?)),
+            RecordColumn::Topic => Some(format!("topic {}", row.topic.as_ref()?)),
+            _ => Some(format!("partition {}", row.partition?)),
+        })
+    }
+}
+
+fn cells(id: RecordId, row: &RecordRow, presentation: &Presentation) -> Vec<Cell> {
+    let format = match presentation.hides_microseconds {
+        true => "%T%.3f",
+        false => "%T%.6f",
+    };
+    let time = (row.time).map(|nanos| timestamp(nanos).strftime(format).to_string());
+    let direction = match row.time.zip(presentation.origin) {
+        Some((time, origin)) if time > origin => {
+            let delay = latency_text(time.saturating_sub(origin));
+            format!("{} {delay} later", row.direction)
+        }
+        _ => row.direction.to_owned(),
+    };
     let plain = |text: &str| Cell::new(text, Tone::Normal);
     let or_dim = |text: Option<String>, absent: &str| match text {
         Some(text) => Cell::new(text, Tone::Normal),
@@ -54,8 +112,8 @@ pub(super) fn cells(id: RecordId, row: &RecordRow) -> Vec<Cell> {
     };
     vec![
         plain(&(id.idx + 1).to_string()),
-        Cell::new(&row.time, Tone::Dim),
-        plain(row.direction),
+        Cell::new(time.unwrap_or_default(), Tone::Dim),
+        plain(&direction),
         or_dim(row.client_id.clone(), ""),
         or_dim(row.topic.clone(), ""),
         or_dim(row.partition.map(|index| index.to_string()), ""),

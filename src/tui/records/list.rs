@@ -3,12 +3,14 @@
 use std::{collections::HashMap, sync::Arc};
 
 use ratatui::{buffer::Buffer, layout::Rect};
+use unicode_width::UnicodeWidthStr;
 
-use super::columns::{cells, columns};
+use super::columns::{Presentation, columns};
 use crate::tui::{
     list::Unit,
     source::records::{
-        RecordId, RecordIndex, RecordRow, RecordSelection, RecordSort, ScanPart, ScanState,
+        Overview, RecordColumn, RecordId, RecordIndex, RecordRow, RecordSelection, RecordSort,
+        ScanPart, ScanState,
     },
     tables::centre_cursor,
     task::TaskRequest,
@@ -18,6 +20,9 @@ use crate::tui::{
     },
 };
 
+/// Cells between two columns, at most.
+const GAP: usize = 2;
+
 /// The records of one selection.
 #[derive(Debug)]
 pub(super) struct RecordList {
@@ -25,6 +30,7 @@ pub(super) struct RecordList {
     /// `None` for capture order.
     pub sort: Option<RecordSort>,
     pub hides_routine: bool,
+    pub overview: Overview,
     pub index: Arc<RecordIndex>,
     pub table: Table,
     /// Where the cursor goes as the scan delivers rows, until the user moves it.
@@ -33,6 +39,12 @@ pub(super) struct RecordList {
     pub n_damaged: usize,
     /// Whether to scroll the selected row to the middle.
     is_centring: bool,
+    unit: Unit,
+    presentation: Presentation,
+    /// The width of the screen.
+    available: usize,
+    /// The width of the widest row so far, with microseconds and without its constant cells.
+    widest_row: usize,
     scan: Scan,
     /// Number of exchanges scanned.
     examined: usize,
@@ -81,6 +93,11 @@ impl RecordList {
             selection,
             sort,
             hides_routine: false,
+            overview: Overview::default(),
+            unit,
+            presentation: Presentation::default(),
+            available: 0,
+            widest_row: 0,
             is_centring: false,
             index: Arc::default(),
             table,
@@ -125,6 +142,10 @@ impl RecordList {
     }
 
     pub(super) fn scroll_to_cursor(&mut self, area: Rect) {
+        let width = usize::from(area.width);
+        if std::mem::replace(&mut self.available, width) != width {
+            self.format_rows();
+        }
         if std::mem::take(&mut self.is_centring) {
             centre_cursor(&mut self.table, area);
         }
@@ -138,6 +159,21 @@ impl RecordList {
     /// The selected record, once it has been loaded.
     pub(super) fn selected_row(&self) -> Option<&RecordRow> {
         Some(&self.rows.get(&self.selected_id()?)?.0)
+    }
+
+    /// Whether the scan is complete and has found only routine records.
+    pub(super) fn is_all_hidden(&self) -> bool {
+        self.has_caught_up && self.index.len() == 0 && self.overview.has_hidden_routine
+    }
+
+    /// The values that all records share, for the title.
+    pub(super) fn constants(&self) -> Vec<String> {
+        let mut rows = self.rows.values().map(|(row, _)| row);
+        let row = rows.find(|row| row.location.is_some());
+        Vec::from_iter(
+            row.into_iter()
+                .flat_map(|row| self.presentation.constants(row)),
+        )
     }
 
     /// Number of exchanges scanned, until the scan has reached the last one.
@@ -178,6 +214,8 @@ impl RecordList {
         (self.examined, self.n_damaged) = (part.examined, part.n_damaged);
         let len = self.index.len();
         self.table.set_len(len);
+        self.overview = part.overview;
+        self.format_rows();
         let row = match self.anchor {
             Anchor::Cursor => selected.map(|id| self.index.row_of(id)),
             Anchor::Record(id) => Some(self.index.row_of(id)),
@@ -197,7 +235,7 @@ impl RecordList {
         if let Some(state) = part.state {
             self.scan = Scan::Idle(state);
             (self.has_caught_up, self.are_rows_outdated) = (true, true);
-            if self.anchor != Anchor::Newest {
+            if self.anchor != Anchor::Newest && !self.is_all_hidden() {
                 self.anchor = Anchor::Cursor;
             }
         }
@@ -233,11 +271,39 @@ impl RecordList {
         if self.loading.take_if(|(it, _)| *it == ticket).is_none() {
             return;
         }
-        self.rows.clear();
-        for (id, row) in rows {
-            let cells = cells(id, &row);
-            self.table.measure(&cells);
-            self.rows.insert(id, (row, cells));
+        let rows = rows.into_iter().map(|(id, row)| (id, (row, Vec::new())));
+        self.rows = rows.collect();
+        self.format_rows();
+    }
+
+    /// Makes the cells of the loaded rows. Microseconds go before any cell is cut.
+    fn format_rows(&mut self) {
+        let is_trace = matches!(self.selection, RecordSelection::SameAs(_));
+        let mut wanted = Presentation {
+            constant: self.overview.constant.clone(),
+            hides_microseconds: false,
+            origin: self.overview.earliest.filter(|_| is_trace),
+        };
+        // A single record has only constants, and in a trace the direction carries the delay.
+        wanted.constant.retain(|&column| {
+            self.index.len() > 1 && !(is_trace && column == RecordColumn::Direction)
+        });
+        for (&id, (row, _)) in &self.rows {
+            let cells = wanted
+                .cells(id, row)
+                .into_iter()
+                .map(|cell| cell.text.width());
+            let width = cells.filter(|&width| width > 0).map(|width| width + GAP);
+            self.widest_row = self.widest_row.max(width.sum());
+        }
+        wanted.hides_microseconds = self.widest_row > self.available;
+        if wanted != self.presentation {
+            self.table.set_columns(&wanted.columns(self.unit));
+            self.presentation = wanted;
+        }
+        for (&id, (row, cells)) in &mut self.rows {
+            *cells = self.presentation.cells(id, row);
+            self.table.measure(cells);
         }
     }
 

@@ -5,6 +5,7 @@ mod columns;
 mod list;
 mod search;
 mod sort;
+mod title;
 
 use std::sync::Arc;
 
@@ -18,16 +19,16 @@ use super::{
     keys::Action,
     list::Unit,
     source::records::{
-        RecordId, RecordIndex, RecordRow, RecordSelection, RecordSort, RowFields, SharedHistory,
+        RecordColumn, RecordId, RecordIndex, RecordRow, RecordSelection, RecordSort, RowFields,
+        SharedHistory,
     },
     task::{TaskLane, TaskReply, TaskRequest},
     widgets::DrawContext,
 };
-use crate::analysis::model::escape_user_input;
 use crate::message::tree::Secrecy;
-use crate::protocol::event::counted;
 use list::{Anchor, RecordList};
 use search::RecordSearch;
+use title::title;
 
 /// The state of the records view, which is kept while it is closed.
 #[derive(Debug, Default)]
@@ -46,6 +47,10 @@ pub(super) struct RecordsView {
     fields: FieldsLoad,
     history: SharedHistory,
     last_ticket: u64,
+    /// Whether the user wants routine records hidden. Until then they are, unless nothing is left.
+    routine_choice: Option<bool>,
+    /// Whether the exchange list hides routine traffic.
+    is_routine_traffic_hidden: bool,
 }
 
 /// The selected record in full, which is loaded only for the deferred action.
@@ -83,13 +88,14 @@ impl RecordsView {
                 true => Anchor::Newest,
                 false => Anchor::Record(RecordId { idx, nth: 0 }),
             };
-            self.list = Some(RecordList::new(
-                RecordSelection::All,
-                None,
-                anchor,
-                self.unit,
-            ));
+            self.start_list(RecordSelection::All, None, anchor);
         }
+    }
+
+    fn start_list(&mut self, selection: RecordSelection, sort: Option<RecordSort>, anchor: Anchor) {
+        let mut list = RecordList::new(selection, sort, anchor, self.unit);
+        list.set_hides_routine(self.routine_choice.unwrap_or(true));
+        self.list = Some(list);
     }
 
     pub(super) fn close(&mut self) {
@@ -147,11 +153,11 @@ impl RecordsView {
         };
         self.end_trace();
         let sort = self.list.as_ref().and_then(|list| list.sort);
-        self.list = Some(RecordList::new(selection, sort, anchor, self.unit));
+        self.start_list(selection, sort, anchor);
         self.visibility = Visibility::Shown;
     }
 
-    /// Lists every occurrence of a record, and selects the one after it.
+    /// Lists every occurrence of a record in time order, and selects the one after it.
     pub(super) fn trace(&mut self, id: RecordId) {
         if self.trace.is_none() || self.visibility == Visibility::Closed {
             self.is_trace_over_list = self.visibility != Visibility::Closed;
@@ -160,7 +166,10 @@ impl RecordsView {
         let selection = RecordSelection::SameAs(id);
         self.trace = Some(RecordList::new(
             selection,
-            None,
+            Some(RecordSort {
+                column: RecordColumn::Time,
+                is_descending: false,
+            }),
             Anchor::AfterOrigin,
             self.unit,
         ));
@@ -175,7 +184,23 @@ impl RecordsView {
         self.top().is_some_and(|list| list.anchor == Anchor::Newest)
     }
 
+    pub(super) fn hides_routine(&self) -> bool {
+        self.list.as_ref().is_some_and(|list| list.hides_routine)
+    }
+
+    pub(super) fn has_hidden_routine(&self) -> bool {
+        (self.top()).is_some_and(|list| list.overview.has_hidden_routine)
+    }
+
+    /// Follows each change of the exchange list's setting.
     pub(super) fn set_hides_routine(&mut self, hides_routine: bool) {
+        if std::mem::replace(&mut self.is_routine_traffic_hidden, hides_routine) != hides_routine {
+            self.choose_routine(hides_routine);
+        }
+    }
+
+    pub(super) fn choose_routine(&mut self, hides_routine: bool) {
+        self.routine_choice = Some(hides_routine);
         if let Some(list) = &mut self.list {
             list.set_hides_routine(hides_routine);
         }
@@ -370,7 +395,13 @@ impl RecordsView {
     pub(super) fn apply(&mut self, TaskOutput { ticket, reply }: TaskOutput) -> Option<String> {
         let mut lists = self.trace.iter_mut().chain(&mut self.list);
         match reply {
-            TaskReply::Scanned(part) => lists.find(|list| list.is_scanned_by(ticket))?.add(part),
+            TaskReply::Scanned(part) => {
+                let list = lists.find(|list| list.is_scanned_by(ticket))?;
+                list.add(part);
+                if self.routine_choice.is_none() && list.is_all_hidden() {
+                    list.set_hides_routine(false);
+                }
+            }
             TaskReply::Rows(rows) => lists.next()?.set_rows(ticket, rows),
             TaskReply::Searching(n_searched) => self.search.set_progress(ticket, n_searched),
             TaskReply::Searched(found) => return self.search.finish(ticket, found, lists.next()?),
@@ -411,7 +442,7 @@ impl RecordsView {
         };
         let placeholder = match (&list.selection, list.progress()) {
             (_, Some(_)) => String::new(),
-            (_, None) if list.hides_routine => format!(
+            (_, None) if list.is_all_hidden() => format!(
                 "no records to list with routine traffic hidden: {} shows it",
                 ui.keymap.name_of(Action::HideRoutine)
             ),
@@ -425,40 +456,4 @@ impl RecordsView {
         };
         list.draw(ui, (&title(list, n_exchanges), &placeholder), area, buffer);
     }
-}
-
-fn title(list: &RecordList, n_exchanges: usize) -> String {
-    let (name, noun) = match list.selection {
-        RecordSelection::SameAs(_) => ("record trace", "occurrence"),
-        _ => ("records", "record"),
-    };
-    let mut title = name.to_owned();
-    if let Some(row) = list.table.selected() {
-        title.push_str(&format!(": {noun} {} of {}", row + 1, list.index.len()));
-    }
-    let n_records = list.index.n_records();
-    if n_records > list.index.len() {
-        title.push_str(&format!(" (sort limit; {n_records} in all)"));
-    }
-    if let Some(examined) = list.progress() {
-        let percent = 100 * examined / n_exchanges.max(examined).max(1);
-        title.push_str(&format!(", scanning {percent}%"));
-    }
-    match list.n_damaged {
-        0 => {}
-        n => title.push_str(&format!(
-            ", {} with unreadable records",
-            counted(n, "message")
-        )),
-    }
-    if list.hides_routine {
-        title.push_str(", routine hidden");
-    }
-    if list.anchor == Anchor::Newest {
-        title.push_str(", following");
-    }
-    if let RecordSelection::Filter(filter) = &list.selection {
-        title.push_str(&format!(", filter {}", escape_user_input(filter)));
-    }
-    title
 }

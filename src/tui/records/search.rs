@@ -123,6 +123,7 @@ impl RecordSearch {
         if len == 0 {
             let scope = match index.n_records() > index.len() {
                 true => " within the sort limit",
+                false if list.overview.has_hidden_routine => "; routine records are hidden",
                 false => "",
             };
             return Some(format!("no key or value matches{scope}"));

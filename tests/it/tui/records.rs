@@ -1,19 +1,22 @@
 //! The records view of the TUI, and filters derived from a record.
 
-use std::io::Write;
+use std::{io::Write, path::Path};
 
 use kafscope::{
     records::Codec,
+    schema::Catalogue,
     tui::{App, Config, Effect, Exchanges, Msg, SessionSource, Theme},
 };
 use ratatui::crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
+use serde_json::json;
 
 use crate::support::{
     batch_builder::{Batch, compress, message},
     capture_builder::Traffic,
     pty::Terminal,
+    timed_capture,
     tui_session::Session,
-    tui_shop::{TIMESTAMP, fetch_request, fetch_response, orders, produce, shop, source},
+    tui_shop::{TIMESTAMP, fetch_request, fetch_response, hex, orders, produce, shop, source},
 };
 
 type Tui = Session<SessionSource<'static>>;
@@ -33,6 +36,11 @@ fn selected(tui: &Tui) -> String {
     let row = rows.next().unwrap_or_else(|| panic!("{screen}"));
     let row = row.replace(['⟦', '⟧'], "");
     row.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+/// The title without the values that all records share.
+fn position(tui: &Tui) -> String {
+    tui.heading().split(';').next().unwrap().to_owned()
 }
 
 #[track_caller]
@@ -73,8 +81,8 @@ fn key_and_command_open_the_view_at_the_selected_exchange() {
     assert!(tui.screen(140, 40).contains("2 records"));
     tui.press("j j");
     tui.enter(":", "records");
-    assert_eq!(tui.heading(), "▌records: record 6 of 15");
-    assert_selected(&tui, "fetched billing orders 2 100 order-15");
+    assert_eq!(position(&tui), "▌records: record 6 of 15");
+    assert_selected(&tui, "fetched billing 100 order-15");
     tui.press("j q");
     assert!(tui.heading().ends_with("exchange 3 of 5"));
     tui.press("R");
@@ -135,16 +143,16 @@ fn enter_opens_the_other_side_of_a_pair() {
 fn trace_visits_the_produce_and_each_fetch() {
     let mut tui = open(&shop());
     tui.press("R j j j J");
-    assert_eq!(tui.heading(), "▌record trace: occurrence 2 of 3");
-    for client in ["fetched billing", "fetched audit", "produced shop"] {
-        assert_selected(&tui, &format!("{client} orders 2 103 order-18"));
+    assert_eq!(position(&tui), "▌record trace: occurrence 2 of 3");
+    for client in ["later billing", "later audit", "produced shop"] {
+        assert_selected(&tui, &format!("{client} 103 order-18"));
         tui.press("J");
     }
     // From the record in the tree, the trace continues with the next occurrence.
     tui.press("<enter> j j J");
-    assert_selected(&tui, "fetched audit orders 2 103 order-18");
+    assert_selected(&tui, "later audit 103 order-18");
     tui.press("<esc>");
-    assert_eq!(tui.heading(), "▌records: record 4 of 15");
+    assert_eq!(position(&tui), "▌records: record 4 of 15");
 }
 
 #[test]
@@ -155,8 +163,8 @@ fn trace_starts_from_a_record_in_the_tree() {
     tui.press("G k r");
     tui.enter(":", "path records[2].value");
     tui.press("J");
-    assert_eq!(tui.heading(), "▌record trace: occurrence 1 of 3");
-    assert_selected(&tui, "produced shop orders 2 104 order-19");
+    assert_eq!(position(&tui), "▌record trace: occurrence 1 of 3");
+    assert_selected(&tui, "produced shop 104 order-19");
     tui.press("<esc>");
     assert_shows(&tui, "records[2].value  [1:0x");
 }
@@ -165,7 +173,7 @@ fn trace_starts_from_a_record_in_the_tree() {
 fn rejected_record_is_traced_only_to_itself() {
     let mut tui = open(&shop());
     tui.press("R G J");
-    assert_eq!(tui.heading(), "▌record trace: occurrence 1 of 1");
+    assert_eq!(position(&tui), "▌record trace: occurrence 1 of 1");
     assert_selected(&tui, "NOT_LEADER");
 }
 
@@ -176,16 +184,16 @@ fn search_finds_keys_and_values_and_wraps() {
     tui.enter("/", "WIDGET");
     assert_shows(&tui, "no key or value matches");
     tui.enter("/", "widget 16");
-    assert_selected(&tui, "produced shop orders 2 101");
+    assert_selected(&tui, "produced shop 101");
     tui.press(".");
-    assert_selected(&tui, "fetched billing orders 2 101");
+    assert_selected(&tui, "fetched billing 101");
     tui.press(".");
     assert_shows(&tui, "search wrapped to the start");
     tui.enter("/", "order-19");
     tui.press(",");
-    assert_selected(&tui, "fetched audit orders 2 104");
+    assert_selected(&tui, "fetched audit 104");
     tui.enter("/", "0xff00");
-    assert_eq!(tui.heading(), "▌records: record 14 of 15");
+    assert_eq!(position(&tui), "▌records: record 14 of 15");
 }
 
 #[test]
@@ -194,11 +202,11 @@ fn filter_selects_records() {
     let heading = r#"▌records: record 1 of 3, filter key == "order-17""#;
     // The prompt of the exchange list passes a record filter on.
     tui.enter("f", r#"key == "order-17""#);
-    assert_eq!(tui.heading(), heading);
+    assert_eq!(position(&tui), heading);
     tui.press("j F");
-    assert_eq!(tui.heading(), "▌records: record 8 of 15");
+    assert_eq!(position(&tui), "▌records: record 8 of 15");
     tui.press("= <enter>");
-    assert_eq!(tui.heading(), heading);
+    assert_eq!(position(&tui), heading);
     tui.press("f <ctrl-u> t o p <tab> = = <tab>");
     assert_shows(&tui, r#"record filter: topic=="orders""#);
     tui.press("<esc>");
@@ -279,7 +287,7 @@ fn keys_do_not_wait_for_the_scan() {
     let mut tui = open(&shop());
     let key = |code| Msg::Key(KeyEvent::new(code, KeyModifiers::NONE));
     assert_eq!(tui.app.update(key(KeyCode::Char('R'))), Effect::None);
-    assert_eq!(tui.heading(), "▌records, scanning 0%");
+    assert_eq!(position(&tui), "▌records, scanning 0%");
     let scan = tui.app.next_task().unwrap();
     assert!(tui.app.next_task().is_none());
     // The output of a superseded scan is ignored.
@@ -306,7 +314,7 @@ fn rows_far_apart_load_on_demand() {
     tui.press("R G");
     assert_selected(&tui, "4999 order-4999");
     tui.enter("/", "order-2750");
-    assert_eq!(tui.heading(), "▌records: record 2751 of 5000");
+    assert_eq!(position(&tui), "▌records: record 2751 of 5000");
     tui.press("k");
     assert_selected(&tui, "2749 order-2749");
 }
@@ -433,4 +441,47 @@ fn three_visible_keys_find_a_record_by_key_at_80x24() {
     assert!(tui.screen(80, 24).contains("/ search"));
     tui.enter("/", "order-19");
     assert_selected(&tui, "order-19");
+}
+
+#[test]
+fn shared_values_are_in_the_title_and_microseconds_go_first() {
+    for (width, time) in [(140, "12:00:00.002000 "), (70, "12:00:00.002 ")] {
+        let mut tui = Session::on(source(&shop()), width, 24);
+        tui.press("2");
+        let screen = tui.screen(width, 24);
+        assert!(screen.contains("; topic orders, partition 2"), "{screen}");
+        assert_eq!(screen.matches("orders").count(), 2, "{screen}");
+        assert!(screen.contains(time), "{screen}");
+    }
+}
+
+#[test]
+fn a_trace_is_in_time_order_and_shows_the_delay() {
+    let capture = timed_capture::session(Path::new("samples/cluster.pcap.zst"));
+    let mut tui = Session::on(SessionSource::new(&capture, Catalogue::current()), 140, 40);
+    tui.press("2");
+    tui.enter("/", "order-1007");
+    tui.press("J");
+    let screen = tui.screen(140, 40);
+    let fetch = screen.find("fetched 85.2 ms later").expect(&screen);
+    assert!(screen.find("produced").unwrap() < fetch, "{screen}");
+}
+
+#[test]
+fn routine_records_start_hidden_unless_there_are_no_others() {
+    let with_metadata_log = |mut traffic: Traffic| {
+        let partition = json!({"Records": hex(&orders(0, 0..2).bytes())});
+        let topic = json!({"Topic": "__cluster_metadata", "Partitions": [partition]});
+        let response = json!({"Responses": [topic]});
+        traffic.exchange(9, "raft", ("Fetch", 12), &fetch_request(), &response);
+        let mut tui = open(&traffic);
+        tui.press("2");
+        tui
+    };
+    let mut tui = with_metadata_log(shop());
+    assert_eq!(position(&tui), "▌records: record 1 of 15, routine hidden");
+    tui.press("H");
+    assert_eq!(position(&tui), "▌records: record 1 of 17");
+    let tui = with_metadata_log(Traffic::default());
+    assert_eq!(position(&tui), "▌records: record 1 of 2");
 }

@@ -2,6 +2,7 @@
 
 mod content;
 mod index;
+mod overview;
 mod reader;
 mod row;
 mod row_fields;
@@ -10,6 +11,7 @@ mod sort;
 
 pub(crate) use content::record_format;
 pub(crate) use index::{RecordId, RecordIndex};
+pub(crate) use overview::Overview;
 pub(crate) use reader::{Hits, RecordReader, SharedHistory};
 pub(crate) use row::{MAX_COMPARED_BYTES, RecordLocation, RecordRow};
 pub(crate) use row_fields::{RowFields, cell_json};

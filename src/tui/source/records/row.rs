@@ -31,8 +31,8 @@ pub(crate) struct RecordLocation {
 pub(crate) struct RecordRow {
     /// `None` if the record no longer exists.
     pub location: Option<RecordLocation>,
-    /// The time of day at which it was captured or, for a stored record, its timestamp.
-    pub time: String,
+    /// When it was captured or, for a stored record, its timestamp; in nanoseconds.
+    pub time: Option<i64>,
     pub direction: &'static str,
     pub client_id: Option<String>,
     pub topic: Option<String>,
@@ -56,10 +56,9 @@ impl RecordRow {
             Flow::Fetched => Side::Response,
             Flow::Produced | Flow::Stored => Side::Request,
         };
-        let time = shown_time(record).map(timestamp);
         RecordRow {
             location: Some(RecordLocation { id, side }),
-            time: time.map_or_else(String::new, |time| time.strftime("%T%.6f").to_string()),
+            time: shown_time(record),
             direction: provenance.direction.name(),
             client_id: provenance.client_id.as_deref().map(escape_unquoted),
             topic: provenance.topic.as_deref().map(escape_unquoted),

@@ -5,6 +5,7 @@ use std::{collections::BTreeSet, mem, time::Instant};
 
 use super::{
     index::{RecordId, Run},
+    overview::Overview,
     reader::{PROGRESS_INTERVAL, RecordReader},
     sort::{Ranking, RecordColumn, RecordSort},
 };
@@ -39,6 +40,7 @@ pub(crate) struct ScanState {
     sort: Option<RecordSort>,
     ranking: Ranking,
     hides_routine: bool,
+    overview: Overview,
 }
 
 impl ScanState {
@@ -77,6 +79,7 @@ pub(crate) struct ScanPart {
     pub examined: usize,
     /// Number of exchanges with records that cannot be read.
     pub n_damaged: usize,
+    pub overview: Overview,
     /// Present in the last part.
     pub state: Option<Box<ScanState>>,
 }
@@ -97,23 +100,19 @@ pub(crate) fn scan(
     let len = status.len;
     if let Some(sort) = state.sort {
         basis.shows_secrets = reader.secrecy == Secrecy::Show;
-        match sort.column {
-            RecordColumn::Topic => basis.topics_revision = reader.exchanges.topics_revision(),
-            // A later exchange can abort a record. Sort again only once, at the end of the input.
-            RecordColumn::Outcome if status.progress >= 1.0 => {
-                basis.history_len = reader.extend_history(len);
-            }
-            _ => {}
+        // A later exchange can abort a record. Sort again only once, at the end of the input.
+        if sort.column == RecordColumn::Outcome && status.progress >= 1.0 {
+            basis.history_len = reader.extend_history(len);
         }
     }
-    if state.hides_routine {
-        basis.topics_revision = reader.exchanges.topics_revision();
-    }
+    // Topic names decide which records are routine, and whether all have the same topic.
+    basis.topics_revision = reader.exchanges.topics_revision();
     let is_selected = predicate(reader, selection, len, &mut basis);
     let n_seen = state.examined;
     if state.basis != basis {
         (state.pending, state.examined, state.basis) = (Vec::new(), 0, basis);
         state.ranking.clear();
+        state.overview = Overview::default();
     }
     let is_pending = |idx| reader.input().is_some_and(|input| input.is_pending(idx));
     let mut again: Vec<usize>;
@@ -139,8 +138,12 @@ pub(crate) fn scan(
         }
         reader.extend_history(idx + 1);
         let has_loss = reader.visit(idx, &mut |id, record| {
-            if !(state.hides_routine && is_routine(record)) && is_selected(record) {
+            if state.hides_routine && is_routine(record) {
+                let has_hidden = &mut state.overview.has_hidden_routine;
+                *has_hidden = *has_hidden || is_selected(record);
+            } else if is_selected(record) {
                 Run::push(&mut part.runs, id);
+                state.overview.add(record);
                 if let Some(sort) = state.sort {
                     state.ranking.add(sort, id, record);
                 }
@@ -155,6 +158,7 @@ pub(crate) fn scan(
         if last_report.elapsed() > PROGRESS_INTERVAL {
             (part.examined, part.n_damaged) = (idx + 1, state.damaged.len());
             part.sorted = state.ranking.take_order();
+            part.overview = state.overview.clone();
             send(mem::take(&mut part));
             last_report = Instant::now();
         }
@@ -163,6 +167,7 @@ pub(crate) fn scan(
     state.examined = len;
     (part.examined, part.n_damaged) = (len, state.damaged.len());
     part.sorted = state.ranking.take_order();
+    part.overview = state.overview.clone();
     part.state = Some(state);
     send(part);
 }
@@ -181,7 +186,6 @@ fn predicate(
     basis: &mut Basis,
 ) -> Box<dyn Fn(&Record<'_>) -> bool> {
     if *selection != RecordSelection::All {
-        basis.topics_revision = reader.exchanges.topics_revision();
         basis.shows_secrets = reader.secrecy == Secrecy::Show;
     }
     match selection {

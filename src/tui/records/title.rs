@@ -1,0 +1,46 @@
+//! The title of a list of records.
+
+use super::list::{Anchor, RecordList};
+use crate::analysis::model::escape_user_input;
+use crate::protocol::event::counted;
+use crate::tui::source::records::RecordSelection;
+
+/// The position, state and filter of `list`, then the values that all its records share.
+pub(super) fn title(list: &RecordList, n_exchanges: usize) -> String {
+    let (name, noun) = match list.selection {
+        RecordSelection::SameAs(_) => ("record trace", "occurrence"),
+        _ => ("records", "record"),
+    };
+    let mut title = name.to_owned();
+    if let Some(row) = list.table.selected() {
+        title.push_str(&format!(": {noun} {} of {}", row + 1, list.index.len()));
+    }
+    let n_records = list.index.n_records();
+    if n_records > list.index.len() {
+        title.push_str(&format!(" (sort limit; {n_records} in all)"));
+    }
+    if let Some(examined) = list.progress() {
+        let percent = 100 * examined / n_exchanges.max(examined).max(1);
+        title.push_str(&format!(", scanning {percent}%"));
+    }
+    match list.n_damaged {
+        0 => {}
+        n => title.push_str(&format!(
+            ", {} with unreadable records",
+            counted(n, "message")
+        )),
+    }
+    if list.overview.has_hidden_routine {
+        title.push_str(", routine hidden");
+    }
+    if list.anchor == Anchor::Newest {
+        title.push_str(", following");
+    }
+    if let RecordSelection::Filter(filter) = &list.selection {
+        title.push_str(&format!(", filter {}", escape_user_input(filter)));
+    }
+    match list.constants().as_slice() {
+        [] => title,
+        constants => format!("{title}; {}", constants.join(", ")),
+    }
+}
