@@ -1,16 +1,16 @@
-//! The line of key hints, which shows the most useful keys for the current screen.
+//! The keys of each screen, most useful first. The footer shows those that fit, and the help opens
+//! with all of them.
 
 use unicode_width::UnicodeWidthStr;
 
 use super::{App, Screen, Subject};
 use crate::tui::{
     Link, Pane, Side,
-    keys::{Action, Key, ViewShortcut},
+    keys::{Action, Hint, Key},
+    overlay::{Help, Overlay},
     source::tables::model::{SegmentScope, TableId},
+    tab::Tab,
 };
-
-/// Actions and their shared label.
-type Hint = (&'static [Action], &'static str);
 
 /// Separator between hints.
 pub(super) const GAP: &str = "  ";
@@ -20,14 +20,12 @@ const NEXT_PREVIOUS: &[Action] = &[Action::NextExchange, Action::PreviousExchang
 const HELP: Hint = (&[Action::Help], "help");
 const SEARCH: Hint = (&[Action::Search], "search");
 const COMMAND: Hint = (&[Action::Command], "command");
+const COPY: Hint = (&[Action::Copy], "copy");
+const SAVE: Hint = (&[Action::Save], "save");
 const QUIT: Hint = (&[Action::Quit], "quit");
 
 /// The keys that act on the rows of every screen.
-pub(super) const ROW_KEYS: [Hint; 3] = [
-    (&[Action::Whole], "view"),
-    (&[Action::Copy], "copy"),
-    (&[Action::Save], "save"),
-];
+pub(super) const ROW_KEYS: [Hint; 3] = [(&[Action::Whole], "view"), COPY, SAVE];
 
 /// Hints for edit mode.
 const EDIT_MODE: [Hint; 6] = [
@@ -40,6 +38,29 @@ const EDIT_MODE: [Hint; 6] = [
 ];
 
 const OVERLAY: [Hint; 2] = [(&[Action::Quit], "back"), (&[Action::Exit], "quit")];
+
+impl App {
+    /// The help, opened on the keys of the focused pane or screen.
+    pub(super) fn help(&self) -> Overlay {
+        let place = match (self.screen(), self.layout.focus) {
+            (Screen::Pager, _) => "text view".to_owned(),
+            (Screen::Start, _) => "start screen".to_owned(),
+            (Screen::Table | Screen::Records, _) => {
+                format!("{} tab", self.current_tab().labels().0)
+            }
+            (_, Pane::Tree) => "object tree".to_owned(),
+            (_, Pane::Grid) => "hex grid".to_owned(),
+            (Screen::Linked | Screen::Layout, _) => "table".to_owned(),
+            (Screen::Pastes, _) => "pasted messages".to_owned(),
+            (Screen::Batches | Screen::Exchanges, _) => {
+                format!("{} list", self.list.unit.singular())
+            }
+        };
+        let mut hints = current_hints(self);
+        hints.retain(|&hint| hint != HELP);
+        Overlay::help(Help::new(&place, self.bound_pane(), hints))
+    }
+}
 
 /// The keys and labels of as many hints as fit in `available` cells. The last one, which exits, is
 /// included first.
@@ -89,6 +110,7 @@ fn with_way_back(app: &App, hints: Vec<Hint>) -> Vec<Hint> {
 
 fn in_detour(app: &App) -> Vec<Hint> {
     let mut hints = vec![HELP];
+    hints.extend(repair_hint(app));
     let other_side = |side: Side| -> Hint { (&[Action::OtherSide], side.other().name()) };
     match app.subject() {
         Some(Subject::Layout(id, _)) => hints.extend::<[Hint; 8]>([
@@ -102,7 +124,7 @@ fn in_detour(app: &App) -> Vec<Hint> {
             ),
             (&[Action::Notes], "about"),
             (&[Action::Edit], "edit"),
-            (&[Action::Copy], "copy"),
+            COPY,
         ]),
         Some(Subject::Comparison(comparison)) => hints.extend::<[Hint; 4]>([
             (&[Action::Compare], "other message"),
@@ -111,20 +133,26 @@ fn in_detour(app: &App) -> Vec<Hint> {
             (NEXT_PREVIOUS, "difference"),
         ]),
         _ => {
-            let wider = match app.tables.root() {
+            let segments = match app.tables.root() {
                 Some(TableId::Segments(SegmentScope::Message(..))) => "connection",
+                Some(TableId::Evidence) => "segments",
                 _ => "message",
             };
-            hints.extend::<[Hint; 5]>([
+            if app.layout.focus == Pane::Exchanges {
+                hints.push((&[Action::Open], "open"));
+            }
+            hints.extend::<[Hint; 4]>([
                 (&[Action::NextProblem], "problem"),
-                (&[Action::Segments], wider),
+                (&[Action::Segments], segments),
                 (&[Action::NextPane], "pane"),
-                (&[Action::Open], "open"),
                 other_side(app.wanted_side()),
             ]);
+            hints.extend(ROW_KEYS.into_iter().rev());
         }
     }
-    hints.extend([SEARCH, (&[Action::Quit], "back")]);
+    hints.push(SEARCH);
+    hints.extend(within_message(app));
+    hints.push((&[Action::Quit], "back"));
     hints
 }
 
@@ -136,22 +164,17 @@ fn in_batches(app: &App) -> Vec<Hint> {
         records_hint(app),
         SEARCH,
     ];
+    hints.extend(repair_hint(app));
     hints.push((&[Action::NextProblem], "problem"));
-    if app.layout.focus != Pane::Exchanges {
-        hints.push((&[Action::Whole], "full value"));
-    } else {
-        hints.extend(ROW_KEYS);
-    }
+    hints.extend(ROW_KEYS);
+    hints.extend(within_message(app));
     hints.extend([COMMAND, QUIT]);
     hints
 }
 
 /// Hints when there is neither a capture nor a message.
 fn when_empty(app: &App) -> Vec<Hint> {
-    let mut hints = vec![
-        HELP,
-        (&[Action::Show(ViewShortcut::Apis)] as &[Action], "APIs"),
-    ];
+    let mut hints = vec![HELP, (&[Action::Tab(Tab::Reference)] as &[Action], "APIs")];
     if app.pastes.has_messages() {
         hints.push((&[Action::Pasted], "pasted"));
     }
@@ -192,7 +215,7 @@ fn link_hint(link: &Link) -> Hint {
 fn records_hint(app: &App) -> Hint {
     match app.can_resume_records() {
         true => (&[Action::Back], "records"),
-        false => (&[Action::Records], "records"),
+        false => (&[Action::Tab(Tab::Records)], "records"),
     }
 }
 
@@ -212,8 +235,8 @@ fn in_records(app: &App) -> Vec<Hint> {
     ]);
     hints.extend(ROW_KEYS);
     hints.push((&[Action::TraceRecord], trace));
-    if !app.list.has_batches() {
-        hints.push(routine_hint(app));
+    if !app.list.has_batches() || app.records.has_hidden_routine() {
+        hints.push(routine_label(app.records.hides_routine()));
     }
     hints.push((&[Action::Sort, Action::OrderByColumn], "sort"));
     hints.push((&[Action::FilterLikeThis], "same key"));
@@ -229,7 +252,11 @@ fn follow_hint(follows: bool) -> Hint {
 }
 
 pub(super) fn routine_hint(app: &App) -> Hint {
-    match app.list.hides_routine() {
+    routine_label(app.list.hides_routine())
+}
+
+fn routine_label(is_hidden: bool) -> Hint {
+    match is_hidden {
         true => (&[Action::HideRoutine], "show routine"),
         false => (&[Action::HideRoutine], "hide routine"),
     }
@@ -244,6 +271,7 @@ fn in_panes(app: &App) -> Vec<Hint> {
     if app.is_indexing() {
         hints.push(follow_hint(app.list.follows));
     }
+    hints.extend(repair_hint(app));
     match app.layout.focus {
         Pane::Exchanges => hints.extend(in_list(app)),
         Pane::Tree | Pane::Grid => hints.extend(in_message(app)),
@@ -259,30 +287,28 @@ fn in_list(app: &App) -> Vec<Hint> {
     } else {
         "sort"
     };
-    let mut hints: Vec<Hint> = vec![
-        (&[Action::Open], "open"),
-        (&[Action::Filter], "filter"),
-        (&[Action::Sort], sort),
-        (&[Action::Save], "save"),
-    ];
+    let mut hints: Vec<Hint> = vec![(&[Action::Open], "open"), (&[Action::Filter], "filter")];
     if !query.is_all() {
         hints.push((&[Action::ClearFilter], "clear"));
     }
-    hints.extend::<[Hint; 7]>([
+    hints.extend::<[Hint; 9]>([
+        (&[Action::Segments], "segments"),
+        (&[Action::Compare], "compare"),
+        SAVE,
+        (&[Action::Sort], sort),
         routine_hint(app),
         (&[Action::Search], "find"),
         (&[Action::NextProblem], "next error"),
         (&[Action::OtherSide], app.wanted_side().other().name()),
         (&[Action::NextPane], "pane"),
-        (&[Action::Segments], "segments"),
-        (&[Action::Compare], "compare"),
     ]);
     hints.extend(ROW_KEYS.into_iter().take(2));
+    hints.push((&[Action::OnlyConnection], "this connection"));
     hints
 }
 
 fn in_message(app: &App) -> Vec<Hint> {
-    let mut hints: Vec<Hint> = vec![(&[Action::NextPane], "pane")];
+    let mut hints: Vec<Hint> = vec![(&[Action::NextPane], "pane"), COPY, SAVE];
     let message = app.panes.message();
     if message.is_some_and(|it| it.record_around(it.selected()).is_some()) {
         hints.push((&[Action::TraceRecord], "trace record"));
@@ -290,28 +316,58 @@ fn in_message(app: &App) -> Vec<Hint> {
     hints.extend::<[Hint; 7]>([
         (&[Action::OtherSide], app.wanted_side().other().name()),
         (NEXT_PREVIOUS, "exchange"),
-        (&[Action::Save], "save"),
         (&[Action::Whole], "full value"),
         SEARCH,
-        (&[Action::Copy], "copy"),
         (&[Action::Filter], "filter"),
+        (&[Action::NextProblem], "problem"),
+        (&[Action::Edit], "edit"),
     ]);
+    hints.extend(within_message(app));
     hints
 }
 
+/// The keys of the tree or the grid, whatever message they show.
+fn within_message(app: &App) -> Vec<Hint> {
+    let zoom: Hint = (&[Action::Zoom], "maximise");
+    match app.layout.focus {
+        Pane::Exchanges => Vec::new(),
+        Pane::Tree => vec![
+            (&[Action::Toggle], "fold"),
+            (&[Action::ToggleAll], "fold all"),
+            (&[Action::Meanings], "descriptions"),
+            zoom,
+        ],
+        Pane::Grid => vec![
+            (&[Action::Inspect], "inspector"),
+            (&[Action::ThroughCodec], "decompressed"),
+            zoom,
+        ],
+    }
+}
+
+/// The key that repairs the open message, if it can be repaired here.
+pub(super) fn repair_hint(app: &App) -> Option<Hint> {
+    let can_change = app.screen() != Screen::Linked && !app.panes.is_editing();
+    (can_change && app.panes.message()?.tree.has_repair()).then_some((&[Action::Repair], "repair"))
+}
+
 fn in_pasted(app: &App) -> Vec<Hint> {
-    let mut hints = vec![HELP, (&[Action::NextPane], "pane")];
+    let mut hints = vec![HELP];
+    hints.extend(repair_hint(app));
+    hints.extend([COPY, SAVE, (&[Action::NextPane], "pane")]);
     if app.pastes.listed().len() > 1 {
         hints.push((NEXT_PREVIOUS, "message"));
     }
     hints.push((&[Action::NextProblem], "problem"));
     if app.layout.focus != Pane::Exchanges {
         hints.extend::<[Hint; 3]>([
-            (&[Action::DecodeAs], "decode as"),
             (&[Action::Edit], "edit"),
+            (&[Action::DecodeAs], "decode as"),
             (&[Action::Whole], "full value"),
         ]);
     }
-    hints.extend([SEARCH, COMMAND, QUIT]);
+    hints.push(SEARCH);
+    hints.extend(within_message(app));
+    hints.extend([COMMAND, QUIT]);
     hints
 }

@@ -34,10 +34,11 @@ impl App {
         if action == Some(Action::Exit) {
             return self.quit();
         }
+        let ui = DrawContext::new(self.theme, &self.keymap, &self.layout);
         if let Some(result) = self
             .overlay
             .as_mut()
-            .and_then(|it| it.menu_key(event, action))
+            .and_then(|it| it.menu_key(ui, event, action))
         {
             return self.on_overlay_event(result);
         }
@@ -91,13 +92,7 @@ impl App {
             self.pending_key = Some(first);
             return Effect::None;
         }
-        // Tables use the list's bindings, and other views the tree's.
-        let pane = match self.screen() {
-            Screen::Table => Pane::Exchanges,
-            Screen::Pager | Screen::Records => Pane::Tree,
-            _ => self.layout.focus,
-        };
-        if let Some(action) = self.keymap.action(first, event, pane) {
+        if let Some(action) = self.keymap.action(first, event, self.bound_pane()) {
             return self.perform(action);
         }
         if self.screen() == Screen::Records
@@ -120,6 +115,15 @@ impl App {
         Effect::None
     }
 
+    /// The pane whose bindings apply. Tables use the list's, and other views the tree's.
+    pub(super) fn bound_pane(&self) -> Pane {
+        match self.screen() {
+            Screen::Table => Pane::Exchanges,
+            Screen::Pager | Screen::Records => Pane::Tree,
+            _ => self.layout.focus,
+        }
+    }
+
     /// Offers `action` to the overlay, then to the screen, and then gives it its general meaning.
     pub(super) fn perform(&mut self, action: Action) -> Effect {
         if let Some(overlay) = self.overlay.as_mut().filter(|_| action != Action::Suspend) {
@@ -137,7 +141,7 @@ impl App {
     fn perform_anywhere(&mut self, action: Action) -> Effect {
         match action {
             Action::Suspend => return Effect::Suspend,
-            Action::Help => self.overlay = Some(Overlay::help()),
+            Action::Help => self.overlay = Some(self.help()),
             Action::NextTheme => {
                 self.theme = self.theme.next();
                 self.notify(format!("theme: {}", self.theme.name()));
@@ -328,6 +332,7 @@ impl App {
             (Action::Redo, _) => {
                 return Some(self.step_edits(OpenMessage::redo, "nothing to redo"));
             }
+            (Action::Repair, _) => return Some(self.repair()),
             (Action::Meanings, _) => {
                 let areas = self.areas();
                 self.panes.toggle_descriptions(&areas);
@@ -364,6 +369,34 @@ impl App {
             _ => return None,
         }
         Some(Effect::None)
+    }
+
+    /// Applies the diagnosis, and shows what changed.
+    fn repair(&mut self) -> Effect {
+        let result = match (self.screen(), self.panes.message_mut()) {
+            (Screen::Linked, _) => Err("the message cannot be changed here".to_owned()),
+            (_, None) => Err("no message is open".to_owned()),
+            (_, Some(message)) => message.repair(),
+        };
+        let is_repaired = result.is_ok();
+        let mut lines = result.unwrap_or_else(|reason| vec![reason]);
+        if is_repaired {
+            lines.push(format!("{} undoes", self.keymap.name_of(Action::Undo)));
+            // Undo works only in the message.
+            if self.layout.focus == Pane::Exchanges {
+                self.enter_message();
+            }
+        }
+        // The status has two lines, and wraps between words.
+        match lines.join("; ") {
+            text if text.len() < usize::from(self.layout.size.0) * 19 / 10 => self.notify(text),
+            _ => self.overlay = Some(Overlay::text("repair: Esc closes".to_owned(), &lines)),
+        }
+        if is_repaired {
+            self.redecode()
+        } else {
+            Effect::None
+        }
     }
 
     /// Goes to the next exchange with a problem from the list, or else to the next problem in the

@@ -51,6 +51,7 @@ impl App {
                 self.on_save_menu(key);
                 return Effect::None;
             }
+            (OverlayEvent::Perform(action), _) => return self.perform(action),
             _ => return Effect::None,
         };
         let (effect, notice) = match copied {

@@ -9,7 +9,6 @@ use crate::tui::{
     export::RowFormat,
     keys::Action,
     message::field_column,
-    overlay::Overlay,
     prompt::{Command, Prompt, PromptEvent, PromptKind, parse_command},
 };
 
@@ -260,7 +259,7 @@ impl App {
                 Effect::None
             }
             Command::Help => {
-                self.overlay = Some(Overlay::help());
+                self.overlay = Some(self.help());
                 Effect::None
             }
         })

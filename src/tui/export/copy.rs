@@ -14,6 +14,8 @@ use crate::tui::message::OpenMessage;
 pub(crate) enum CopyFormat {
     Value,
     Path,
+    /// The selected field as hex. The other notations of bytes are of the whole message.
+    FieldHex,
     Hex,
     C,
     Go,
@@ -25,15 +27,16 @@ pub(crate) enum CopyFormat {
 }
 
 /// The copy menu: shortcut, format and label.
-pub(crate) const COPY_MENU: [(char, CopyFormat, &str); 10] = [
+pub(crate) const COPY_MENU: [(char, CopyFormat, &str); 11] = [
+    ('m', CopyFormat::Hex, "message as hex"),
     ('v', CopyFormat::Value, "field value"),
     ('p', CopyFormat::Path, "field path"),
-    ('h', CopyFormat::Hex, "field bytes as hex"),
-    ('c', CopyFormat::C, "bytes as a C array"),
-    ('g', CopyFormat::Go, "bytes as a Go literal"),
-    ('r', CopyFormat::Rust, "bytes as a Rust literal"),
-    ('a', CopyFormat::Java, "bytes as a Java literal"),
-    ('y', CopyFormat::Python, "bytes as a Python literal"),
+    ('h', CopyFormat::FieldHex, "field bytes as hex"),
+    ('c', CopyFormat::C, "message as a C array"),
+    ('g', CopyFormat::Go, "message as a Go literal"),
+    ('r', CopyFormat::Rust, "message as a Rust literal"),
+    ('a', CopyFormat::Java, "message as a Java literal"),
+    ('y', CopyFormat::Python, "message as a Python literal"),
     ('n', CopyFormat::Json, "message as JSON"),
     ('t', CopyFormat::Annotated, "message as annotated text"),
 ];
@@ -76,6 +79,7 @@ fn text(message: &OpenMessage, format: CopyFormat) -> Result<String, &'static st
             let _ = write_annotated(&mut text, &message.tree);
             Ok(text)
         }
+        CopyFormat::FieldHex => field_hex(message),
         format => literal(message, format),
     }
 }
@@ -104,6 +108,20 @@ fn value(open: &OpenMessage) -> Result<String, &'static str> {
 }
 
 fn literal(open: &OpenMessage, format: CopyFormat) -> Result<String, &'static str> {
+    if !open.tree.hidden().is_empty() {
+        return Err(SECRET_ERROR);
+    }
+    if open.has_holes() {
+        return Err(GAP_ERROR);
+    }
+    // Only a tree that is up to date says which bytes are secret.
+    if !open.is_decoded() {
+        return Err("the edited message is still being decoded");
+    }
+    Ok(format_bytes(open.frame(), format))
+}
+
+fn field_hex(open: &OpenMessage) -> Result<String, &'static str> {
     let span = open.span();
     let is_secret = |hidden: &crate::protocol::wire::Span| {
         hidden.buffer == span.buffer && hidden.at < span.end() && span.at < hidden.end()
@@ -112,10 +130,12 @@ fn literal(open: &OpenMessage, format: CopyFormat) -> Result<String, &'static st
         return Err(SECRET_ERROR);
     }
     if open.tree.overlaps_gap(span) {
-        return Err("some of these bytes were not captured; only captured fields can be copied");
+        return Err(GAP_ERROR);
     }
-    Ok(format_bytes(open.tree.bytes(span), format))
+    Ok(format_bytes(open.tree.bytes(span), CopyFormat::Hex))
 }
+
+const GAP_ERROR: &str = "some of these bytes were not captured; only captured fields can be copied";
 
 /// The error for copying or saving a hidden secret.
 pub(crate) const SECRET_ERROR: &str =
@@ -203,7 +223,7 @@ mod tests {
         assert_eq!(text(&message, CopyFormat::Value).unwrap(), "topic-1");
         assert_eq!(text(&message, CopyFormat::Path).unwrap(), "Topics[1].Name");
         assert_eq!(
-            text(&message, CopyFormat::Hex).unwrap(),
+            text(&message, CopyFormat::FieldHex).unwrap(),
             "0007746f7069632d31"
         );
         assert!(

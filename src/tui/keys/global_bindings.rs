@@ -4,6 +4,7 @@ use ratatui::crossterm::event::KeyCode;
 
 use super::{
     Action::*,
+    DUPLICATES,
     Key::{Alt, Char, Code, Ctrl, Pair},
     Scope::Everywhere,
     Section, Target, ViewShortcut, bind, section,
@@ -88,13 +89,13 @@ pub(super) const GLOBAL: &[Section] = &[
                 &[Char('n')],
                 Everywhere,
                 NextExchange,
-                "next exchange or pasted message",
+                "next exchange, message, version or difference",
             ),
             bind(
                 &[Char('p')],
                 Everywhere,
                 PreviousExchange,
-                "previous exchange or pasted message",
+                "previous exchange, message, version or difference",
             ),
             bind(
                 &[Ctrl('o'), Alt(KeyCode::Left)],
@@ -215,7 +216,7 @@ pub(super) const GLOBAL: &[Section] = &[
     section(
         "filter, sort and search",
         &[
-            bind(&[Char('f')], Everywhere, Filter, "filter the exchanges"),
+            bind(&[Char('f')], Everywhere, Filter, "filter the list"),
             bind(
                 &[Char('F')],
                 Everywhere,
@@ -226,13 +227,13 @@ pub(super) const GLOBAL: &[Section] = &[
                 &[Char('=')],
                 Everywhere,
                 FilterLikeThis,
-                "filter by the selected field or the exchange's API",
+                "filter by the same field value, API or key",
             ),
             bind(
                 &[Char('H')],
                 Everywhere,
                 HideRoutine,
-                "hide or show heartbeats, empty fetches and replication",
+                "hide or show routine heartbeats, empty fetches and replication",
             ),
             bind(
                 &[Char('I')],
@@ -250,7 +251,7 @@ pub(super) const GLOBAL: &[Section] = &[
                 &[Char('o')],
                 Everywhere,
                 Sort,
-                "sort: slowest first, then by size, API and others",
+                "sort by the next column; exchanges slowest first",
             ),
             bind(
                 &[Char('/')],
@@ -272,52 +273,10 @@ pub(super) const GLOBAL: &[Section] = &[
         "views",
         &[
             bind(
-                &[Char('R')],
-                Everywhere,
-                Records,
-                "records: Enter opens one in its message",
-            ),
-            bind(
                 &[Char('J')],
                 Everywhere,
                 TraceRecord,
                 "trace the record from its Produce to each Fetch",
-            ),
-            bind(
-                &[Char('S')],
-                Everywhere,
-                Show(ViewShortcut::Stats),
-                "statistics",
-            ),
-            bind(
-                &[Char('C')],
-                Everywhere,
-                Show(ViewShortcut::Connections),
-                "connections",
-            ),
-            bind(
-                &[Char('U')],
-                Everywhere,
-                Show(ViewShortcut::Groups),
-                "groups table",
-            ),
-            bind(
-                &[Char('T')],
-                Everywhere,
-                Show(ViewShortcut::Transactions),
-                "transactions table",
-            ),
-            bind(
-                &[Char('P')],
-                Everywhere,
-                Show(ViewShortcut::Problems),
-                "findings table",
-            ),
-            bind(
-                &[Char('A')],
-                Everywhere,
-                Show(ViewShortcut::Apis),
-                "reference: APIs, layouts and error codes",
             ),
             bind(
                 &[Char('K')],
@@ -410,6 +369,43 @@ pub(super) const GLOBAL: &[Section] = &[
                 Everywhere,
                 BorderRight,
                 "move the vertical divider right",
+            ),
+        ],
+    ),
+    section(
+        DUPLICATES,
+        &[
+            bind(&[Char('R')], Everywhere, Records, "records"),
+            bind(&[Char('S')], Everywhere, Show(ViewShortcut::Stats), "stats"),
+            bind(
+                &[Char('C')],
+                Everywhere,
+                Show(ViewShortcut::Connections),
+                "connections",
+            ),
+            bind(
+                &[Char('U')],
+                Everywhere,
+                Show(ViewShortcut::Groups),
+                "groups",
+            ),
+            bind(
+                &[Char('T')],
+                Everywhere,
+                Show(ViewShortcut::Transactions),
+                "transactions",
+            ),
+            bind(
+                &[Char('P')],
+                Everywhere,
+                Show(ViewShortcut::Problems),
+                "findings",
+            ),
+            bind(
+                &[Char('A')],
+                Everywhere,
+                Show(ViewShortcut::Apis),
+                "reference",
             ),
         ],
     ),

@@ -125,6 +125,8 @@ pub(crate) enum Action {
     OnlyConnection,
     /// Marks one end of a time range.
     MarkTime,
+    /// Applies the diagnosis to the open message.
+    Repair,
 }
 
 impl Action {
@@ -176,6 +178,10 @@ impl Action {
         )
     }
 }
+
+/// Actions and their shared label. The hints of a screen make up its footer and the start of its
+/// help.
+pub(crate) type Hint = (&'static [Action], &'static str);
 
 /// The views that have their own key. Variant names are part of the action names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -240,6 +246,9 @@ pub(crate) struct Section {
 const fn section(name: &'static str, bindings: &'static [Binding]) -> Section {
     Section { name, bindings }
 }
+
+/// The section of released keys that repeat others. They work, but nothing advertises them.
+pub(crate) const DUPLICATES: &str = "duplicates";
 
 /// The default key table, in the order of the help.
 pub(crate) fn sections() -> impl Iterator<Item = &'static Section> {

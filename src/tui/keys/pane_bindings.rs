@@ -6,7 +6,7 @@ use super::{
     Action::*,
     Key::{Char, Code, Ctrl, Shift},
     Pane,
-    Scope::{Editing, Message, Only},
+    Scope::{Editing, Everywhere, Message, Only},
     Section, bind, section,
 };
 
@@ -67,7 +67,7 @@ pub(super) const PANE_SPECIFIC: &[Section] = &[
                 &[Code(KeyCode::Enter)],
                 Only(Pane::Exchanges),
                 Open,
-                "open the message",
+                "open the selection",
             ),
         ],
     ),
@@ -110,7 +110,12 @@ pub(super) const PANE_SPECIFIC: &[Section] = &[
                 Whole,
                 "show the field or row in full",
             ),
-            bind(&[Char('y')], Message, Copy, "copy the field or row"),
+            bind(
+                &[Char('y')],
+                Message,
+                Copy,
+                "copy the message, field or row",
+            ),
             bind(
                 &[Char('w')],
                 Message,
@@ -124,6 +129,12 @@ pub(super) const PANE_SPECIFIC: &[Section] = &[
                 "decode as another API, version or direction",
             ),
             bind(&[Char('c')], Message, Edit, "edit bytes"),
+            bind(
+                &[Char('!')],
+                Everywhere,
+                Repair,
+                "repair the message as diagnosed",
+            ),
             bind(&[Char('u')], Message, Undo, "undo"),
             bind(&[Ctrl('r')], Message, Redo, "redo"),
             bind(

@@ -81,6 +81,20 @@ impl OpenMessage {
         self.change(self.byte, 1, &[]);
     }
 
+    /// Makes the diagnosed repair as one change, and returns the lines that describe it.
+    pub(crate) fn repair(&mut self) -> Result<Vec<String>, String> {
+        if !self.is_decoded() {
+            return Err("the edited message is still being decoded".to_owned());
+        }
+        let tree = Arc::clone(&self.tree);
+        let repaired = tree.repaired().map_err(|reason| reason.to_string())?;
+        let pairs = self.frame().iter().zip(&repaired.bytes);
+        let at = pairs.take_while(|(old, new)| old == new).count();
+        self.change(at, usize::MAX, repaired.bytes.get(at..).unwrap_or_default());
+        self.move_to_change(at);
+        Ok(repaired.report(tree.secrecy() == Secrecy::Hide))
+    }
+
     fn change(&mut self, at: usize, len: usize, bytes: &[u8]) {
         let Some(frame) = self.tree.buffers().first() else {
             return;
@@ -106,11 +120,15 @@ impl OpenMessage {
         let Some(at) = self.edit.as_mut().and_then(step) else {
             return false;
         };
+        self.move_to_change(at);
+        true
+    }
+
+    fn move_to_change(&mut self, at: usize) {
         if self.buffer() != BufferId::FRAME {
             self.select(self.tree.at(BufferId::FRAME, at).unwrap_or_default());
         }
         self.byte = at.min(self.frame().len().saturating_sub(1));
-        true
     }
 
     /// Moves the grid cursor forward without changing the selected node.

@@ -1,16 +1,24 @@
-//! Builds the help screen from the key table and the command table.
+//! The help: the keys of the focused pane, which are its hints, then the key table and the commands.
 
-use ratatui::style::{Modifier, Style};
+use ratatui::{
+    crossterm::event::{KeyCode, KeyEvent, KeyModifiers},
+    style::{Modifier, Style},
+};
 use unicode_width::UnicodeWidthStr;
 
+use crate::analysis::model::escape_unquoted;
 use crate::output::render::wrap;
 use crate::platform::CONFIG_LOCATION;
 use crate::tui::{
-    keys::{Action, ActiveBinding, Key},
-    prompt::COMMANDS,
+    Pane,
+    keys::{Action, ActiveBinding, DUPLICATES, Hint, Key},
+    prompt::listed_commands,
     tab::Tab,
     widgets::DrawContext,
 };
+
+/// Width of the key column for the focused pane, which names one key of each action.
+const HINT_KEY_WIDTH: usize = 9;
 
 /// Width of the key column.
 const KEY_WIDTH: usize = 20;
@@ -24,14 +32,10 @@ const MIN_DESCRIPTION_WIDTH: usize = 24;
 /// Indent of a description below its key.
 const DESCRIPTION_INDENT: usize = 6;
 
-/// Maximum width of the list of action names.
-const MAX_NAMES_WIDTH: usize = 96;
-
 /// Help that comes from neither table.
-const TIPS: [&str; 7] = [
+const TIPS: [&str; 6] = [
     "sparkline: requests over time; red or ! marks errors, ◆ the selection; a click goes there",
     "+ after a latency: the response stalled after its first byte",
-    "the tree keys, including ← and →, also scroll views and this help",
     "side-by-side request and response needs at least 160 columns",
     "{config} sets keys, columns and theme: docs/TUI.md",
     "paste hex in any notation to decode it",
@@ -42,7 +46,7 @@ const TIPS: [&str; 7] = [
 const TASKS: [(&[Action], &str); 7] = [
     (
         &[Action::Tab(Tab::Findings), Action::Open],
-        "find the main problem and see its exchanges",
+        "find the main problem and see its evidence",
     ),
     (
         &[Action::Tab(Tab::Groups), Action::Open],
@@ -64,85 +68,219 @@ const TASKS: [(&[Action], &str); 7] = [
     (&[Action::HideRoutine], "hide routine traffic"),
 ];
 
-/// A heading, and the lines of each entry below it.
-struct Topic {
-    heading: &'static str,
-    entries: Vec<Vec<String>>,
-    style: Style,
+/// The state of the open help.
+#[derive(Clone, Debug)]
+pub(crate) struct Help {
+    /// Names the focused pane or screen.
+    heading: String,
+    /// The pane whose bindings apply there.
+    pane: Pane,
+    hints: Vec<Hint>,
+    /// The words that narrow the help.
+    search: String,
+    is_typing: bool,
+    /// The index of the selected entry among those that match.
+    selected: usize,
 }
 
-/// The lines of the help. A non-empty `search` keeps only the entries that contain all its words,
-/// in their text or their heading.
-pub(super) fn help(ui: DrawContext<'_>, search: &str) -> Vec<(String, Style)> {
-    let bold = Style::new().add_modifier(Modifier::BOLD);
-    let search = search.to_lowercase();
-    let mut lines = Vec::new();
-    for mut topic in topics(ui) {
-        topic.entries.retain(|entry| {
-            let text = format!("{} {}", topic.heading, entry.join(" ")).to_lowercase();
-            search.split_whitespace().all(|word| text.contains(word))
-        });
-        if !topic.entries.is_empty() {
-            lines.push((topic.heading.to_owned(), bold));
-            let entries = topic.entries.into_iter().flatten();
-            lines.extend(entries.map(|line| (line, topic.style)));
+/// A key, command or tip.
+struct Entry {
+    lines: Vec<String>,
+    /// What Enter performs.
+    action: Option<Action>,
+}
+
+/// A line of the help.
+struct Line {
+    text: String,
+    /// The index and action of its entry; `None` for a heading.
+    entry: Option<(usize, Option<Action>)>,
+}
+
+impl Help {
+    pub(crate) fn new(place: &str, pane: Pane, hints: Vec<Hint>) -> Help {
+        Help {
+            heading: format!("keys of the {place}"),
+            pane,
+            hints,
+            search: String::new(),
+            is_typing: false,
+            selected: 0,
         }
     }
-    if lines.is_empty() {
-        lines.push(("nothing in the help matches".to_owned(), ui.theme.dim()));
+
+    /// Handles a key. Returns false if it is not for the search.
+    pub(super) fn search_key(&mut self, event: KeyEvent, action: Option<Action>) -> bool {
+        let is_ctrl = event.modifiers.contains(KeyModifiers::CONTROL);
+        match (self.is_typing, event.code) {
+            (_, KeyCode::Esc) if self.is_typing || !self.search.is_empty() => {
+                (self.search, self.is_typing) = (String::new(), false);
+            }
+            (true, KeyCode::Enter) => self.is_typing = false,
+            (true, KeyCode::Backspace) => self.is_typing = self.search.pop().is_some(),
+            (true, KeyCode::Char('u')) if is_ctrl => self.search.clear(),
+            (true, KeyCode::Char(c)) if !is_ctrl => self.search.push(c),
+            (false, _) if action == Some(Action::Search) => {
+                (self.search, self.is_typing) = (String::new(), true);
+            }
+            _ => return false,
+        }
+        self.selected = 0;
+        true
     }
-    lines
+
+    pub(super) fn title(&self) -> String {
+        let text = escape_unquoted(&self.search);
+        match (self.is_typing, text.is_empty()) {
+            (true, _) => format!("help: /{text}▏ Enter keeps, Esc clears"),
+            (false, false) => format!("help: /{text}  Enter runs, Esc clears, q closes"),
+            (false, true) => "help: ↑ ↓ select, Enter runs, / searches, q closes".to_owned(),
+        }
+    }
+
+    /// The action of the selected entry.
+    pub(super) fn action(&self, ui: DrawContext<'_>) -> Option<Action> {
+        let mut entries = self.lines(ui).into_iter().filter_map(|line| line.entry);
+        entries.find(|&(idx, _)| idx == self.selected)?.1
+    }
+
+    /// Moves the selection for `action`, after which `height` lines from `scroll` were to be shown.
+    /// Returns the first line to show so that the selection is among them.
+    pub(super) fn follow(
+        &mut self,
+        ui: DrawContext<'_>,
+        action: Action,
+        (scroll, height): (usize, usize),
+    ) -> usize {
+        let lines = self.lines(ui);
+        let entry_of = |line: &Line| line.entry.map(|(idx, _)| idx);
+        let last = lines.iter().rev().find_map(entry_of).unwrap_or(0);
+        self.selected = match action {
+            Action::Up => self.selected.saturating_sub(1),
+            Action::Down => last.min(self.selected + 1),
+            Action::Bottom => last,
+            Action::Top | Action::PageUp | Action::PageDown | Action::OtherSide => {
+                lines.iter().skip(scroll).find_map(entry_of).unwrap_or(last)
+            }
+            _ => self.selected,
+        };
+        let is_selected = |line: &Line| entry_of(line) == Some(self.selected);
+        // The line above may be the entry's heading.
+        let start = lines.iter().position(is_selected).unwrap_or(0);
+        let end = lines.iter().rposition(is_selected).unwrap_or(0) + 1;
+        (scroll.min(start.saturating_sub(1))).max(end.saturating_sub(height.max(1)))
+    }
+
+    pub(super) fn styled_lines(&self, ui: DrawContext<'_>) -> Vec<(String, Style)> {
+        let lines = self.lines(ui).into_iter().map(|line| {
+            let style = match line.entry {
+                None => Style::new().add_modifier(Modifier::BOLD),
+                Some((idx, _)) if idx == self.selected => ui.theme.selection(true),
+                Some(_) => Style::new(),
+            };
+            (line.text, style)
+        });
+        match Vec::from_iter(lines) {
+            none if none.is_empty() => {
+                vec![("nothing in the help matches".to_owned(), ui.theme.dim())]
+            }
+            lines => lines,
+        }
+    }
+
+    /// The entries that contain all words of the search, in their text or their heading.
+    fn lines(&self, ui: DrawContext<'_>) -> Vec<Line> {
+        let search = self.search.to_lowercase();
+        let available = usize::from(ui.screen.width).saturating_sub(2);
+        let here = (self.hints.iter()).filter_map(|&hint| self.hint_entry(ui, hint, available));
+        let here = (self.heading.as_str(), here.collect());
+        let (mut lines, mut n_entries) = (Vec::new(), 0);
+        for (heading, mut entries) in [here].into_iter().chain(topics(ui, available)) {
+            entries.retain(|entry| {
+                let text = format!("{heading} {}", entry.lines.join(" ")).to_lowercase();
+                search.split_whitespace().all(|word| text.contains(word))
+            });
+            if !entries.is_empty() {
+                let text = heading.to_owned();
+                lines.push(Line { text, entry: None });
+            }
+            for Entry {
+                lines: texts,
+                action,
+            } in entries
+            {
+                let entry = Some((n_entries, action));
+                lines.extend(texts.into_iter().map(|text| Line { text, entry }));
+                n_entries += 1;
+            }
+        }
+        lines
+    }
+
+    /// The entry for a hint: its keys, its label, and what the key table says about them.
+    fn hint_entry(&self, ui: DrawContext<'_>, hint: Hint, available: usize) -> Option<Entry> {
+        let (actions, label) = hint;
+        let rows = actions.iter().filter_map(|&action| {
+            let mut rows = (ui.keymap.rows().iter())
+                .filter(|row| row.binding.action == action && !row.keys.is_empty());
+            let local = (rows.clone()).find(|row| row.binding.scope.applies_in(self.pane));
+            local.or_else(|| rows.next())
+        });
+        let rows = Vec::from_iter(rows);
+        let (first, last) = (rows.first()?.binding, rows.last()?.binding);
+        let help = merge_opposites(first.help, last.help).unwrap_or(first.help.to_owned());
+        let is_implied = label.split(' ').all(|word| help.contains(word));
+        let description = match is_implied {
+            true => help,
+            false => format!("{label}: {help}"),
+        };
+        let keys = Vec::from_iter(rows.iter().map(|row| row.name())).join("/");
+        Some(Entry {
+            lines: format_entry(&keys, HINT_KEY_WIDTH, &description, available),
+            action: Some(first.action),
+        })
+    }
 }
 
 /// The tabs, common tasks and other views, then the remaining keys, commands and tips.
-fn topics(ui: DrawContext<'_>) -> Vec<Topic> {
-    let rows = ui.keymap.rows();
-    let available = usize::from(ui.screen.width).saturating_sub(2);
-    let topic = |heading, entries| Topic {
-        heading,
-        entries,
-        style: Style::new(),
-    };
-    let key_entry = |(keys, description): (String, String)| {
-        format_entry(&keys, KEY_WIDTH + 1, &description, available)
+fn topics(ui: DrawContext<'_>, available: usize) -> Vec<(&'static str, Vec<Entry>)> {
+    let passive = |lines| Entry {
+        lines,
+        action: None,
     };
     let tasks = TASKS.iter().filter_map(|(actions, description)| {
         let keys = actions
             .iter()
             .map(|&action| Some(ui.keymap.key_of(action)?.name()));
-        let keys: Vec<String> = keys.collect::<Option<_>>()?;
-        Some(key_entry((keys.join(", then "), (*description).to_owned())))
+        let keys = keys.collect::<Option<Vec<String>>>()?.join(", then ");
+        Some(Entry {
+            lines: format_entry(&keys, KEY_WIDTH + 1, description, available),
+            action: actions.first().copied(),
+        })
     });
-    let mut topics = vec![topic("common tasks", tasks.collect())];
-    for rows in rows.chunk_by(|one, other| one.section == other.section) {
+    let mut topics = vec![("common tasks", tasks.collect())];
+    for rows in (ui.keymap.rows()).chunk_by(|one, other| one.section == other.section) {
         let heading = rows.first().map_or("", |row| row.section);
-        topics.push(topic(
-            heading,
-            keys(rows).into_iter().map(key_entry).collect(),
-        ));
+        if heading != DUPLICATES {
+            topics.push((heading, key_entries(rows, available)));
+        }
     }
-    topics.sort_by_key(|topic| match topic.heading {
+    topics.sort_by_key(|(heading, _)| match *heading {
         "tabs" => 0,
         "common tasks" => 1,
         "views" => 2,
         _ => 3,
     });
-    let commands = COMMANDS.iter().map(|entry| {
+    let commands = listed_commands().map(|entry| {
         let command = format!("{} {}", entry.name, entry.arguments);
-        format_entry(&command, COMMAND_WIDTH, entry.help, available)
+        passive(format_entry(&command, COMMAND_WIDTH, entry.help, available))
     });
     let tips = TIPS.map(|line| line.replace("{config}", CONFIG_LOCATION));
-    let tips = tips.iter().map(|line| wrap(line, available.max(1)));
-    let names = names(rows, available.min(MAX_NAMES_WIDTH)).into_iter();
-    topics.extend([
-        topic("commands (after :)", commands.collect()),
-        topic("tips", tips.collect()),
-        Topic {
-            heading: "action names for config.toml",
-            entries: names.map(|line| vec![line]).collect(),
-            style: ui.theme.dim(),
-        },
-    ]);
+    let tips = tips
+        .iter()
+        .map(|line| passive(wrap(line, available.max(1))));
+    topics.push(("commands (after :)", commands.collect()));
+    topics.push(("tips", tips.collect()));
     topics
 }
 
@@ -169,9 +307,9 @@ fn format_entry(key: &str, column: usize, description: &str, available: usize) -
     first.clone().into_iter().chain(lines).collect()
 }
 
-/// The keys and descriptions of one section. Two opposite actions share a line.
-fn keys(rows: &[ActiveBinding]) -> Vec<(String, String)> {
-    let mut lines = Vec::new();
+/// The keys of one section. Two opposite actions share an entry.
+fn key_entries(rows: &[ActiveBinding], available: usize) -> Vec<Entry> {
+    let mut entries = Vec::new();
     let mut rest = rows.iter().peekable();
     while let Some(row) = rest.next() {
         let other = rest.peek().and_then(|other| {
@@ -184,9 +322,12 @@ fn keys(rows: &[ActiveBinding]) -> Vec<(String, String)> {
         }
         let alone = || (key_names(row), row.binding.help.to_owned());
         let (keys, description) = other.unwrap_or_else(alone);
-        lines.push((keys, description));
+        entries.push(Entry {
+            lines: format_entry(&keys, KEY_WIDTH + 1, &description, available),
+            action: Some(row.binding.action).filter(|action| !action.is_edit()),
+        });
     }
-    lines
+    entries
 }
 
 fn key_names(row: &ActiveBinding) -> String {
@@ -209,31 +350,12 @@ fn merge_opposites(one: &str, other: &str) -> Option<String> {
     Some(words.collect::<Vec<String>>().join(" "))
 }
 
-/// Each action name with its first key, in lines of at most `available` cells.
-fn names(rows: &[ActiveBinding], available: usize) -> Vec<String> {
-    let mut known: Vec<String> = Vec::new();
-    let mut lines: Vec<String> = Vec::new();
-    for row in rows {
-        let name = row.binding.action.name();
-        if known.contains(&name) {
-            continue;
-        }
-        let item = format!("  {name} {}", row.name());
-        known.push(name);
-        match lines.last_mut() {
-            Some(line) if line.width() + item.width() <= available => line.push_str(&item),
-            _ => lines.push(item),
-        }
-    }
-    lines
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::tui::{
-        Pane, Theme,
-        keys::{Keymap, bindings},
+        Theme,
+        keys::{Keymap, sections},
     };
 
     fn lines(columns: u16) -> Vec<String> {
@@ -243,7 +365,8 @@ mod tests {
             focus: Pane::Exchanges,
             screen: ratatui::layout::Rect::new(0, 0, columns, 24),
         };
-        help(ui, "").into_iter().map(|(line, _)| line).collect()
+        let lines = Help::new("list", Pane::Exchanges, Vec::new()).lines(ui);
+        lines.into_iter().map(|line| line.text).collect()
     }
 
     #[test]
@@ -274,9 +397,8 @@ mod tests {
         let at = narrow.iter().position(|line| line == "  Ctrl-z").unwrap();
         assert_eq!(narrow[at + 1], "      suspend to the shell");
         let lines = lines(80);
-        for binding in bindings() {
-            let name = format!("  {} ", binding.action.name());
-            assert!(lines.iter().any(|line| line.contains(&name)), "{name}");
+        let listed = sections().filter(|section| section.name != DUPLICATES);
+        for binding in listed.flat_map(|section| section.bindings) {
             for key in binding.keys {
                 let key = key.name();
                 assert!(lines.iter().any(|line| line.contains(&key)), "{key}");

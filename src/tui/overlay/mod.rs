@@ -21,6 +21,7 @@ use super::{
 };
 use crate::analysis::model::escape_unquoted;
 use crate::output::render::cut_to_width;
+pub(crate) use help::Help;
 
 /// Minimum width of the help and of field details, if the screen allows.
 const MIN_WIDTH: u16 = 100;
@@ -41,7 +42,7 @@ pub(crate) struct Overlay {
 
 #[derive(Clone, Debug)]
 enum Content {
-    Help(HelpSearch),
+    Help(Help),
     Menu(Menu),
     /// Each line has a label, which is not wrapped, and a text.
     Field {
@@ -58,43 +59,6 @@ struct Menu {
     selected: usize,
 }
 
-/// The words that narrow the help.
-#[derive(Clone, Debug, Default)]
-struct HelpSearch {
-    text: String,
-    is_typing: bool,
-}
-
-impl HelpSearch {
-    /// Handles a key. Returns false if it is not for the search.
-    fn key(&mut self, event: KeyEvent, action: Option<Action>) -> bool {
-        let is_ctrl = event.modifiers.contains(KeyModifiers::CONTROL);
-        match (self.is_typing, event.code) {
-            (_, KeyCode::Esc) if self.is_typing || !self.text.is_empty() => {
-                *self = HelpSearch::default();
-            }
-            (true, KeyCode::Enter) => self.is_typing = false,
-            (true, KeyCode::Backspace) => self.is_typing = self.text.pop().is_some(),
-            (true, KeyCode::Char('u')) if is_ctrl => self.text.clear(),
-            (true, KeyCode::Char(c)) if !is_ctrl => self.text.push(c),
-            (false, _) if action == Some(Action::Search) => {
-                (self.text, self.is_typing) = (String::new(), true);
-            }
-            _ => return false,
-        }
-        true
-    }
-
-    fn title(&self) -> String {
-        let text = escape_unquoted(&self.text);
-        match (self.is_typing, text.is_empty()) {
-            (true, _) => format!("help: /{text}▏ Enter keeps, Esc clears"),
-            (false, false) => format!("help: /{text}  Esc clears, q closes"),
-            (false, true) => "help: / searches, ↑ ↓ scroll, q or Esc closes".to_owned(),
-        }
-    }
-}
-
 /// The result of input to an overlay.
 #[derive(Clone, Debug)]
 pub(crate) enum OverlayEvent {
@@ -109,6 +73,8 @@ pub(crate) enum OverlayEvent {
     },
     /// Close, and act on this key of the save menu.
     Save(char),
+    /// Close, and perform an action that was chosen in the help.
+    Perform(Action),
 }
 
 impl Overlay {
@@ -116,8 +82,17 @@ impl Overlay {
         Overlay { content, scroll: 0 }
     }
 
-    pub(crate) fn help() -> Overlay {
-        Overlay::new(Content::Help(HelpSearch::default()))
+    pub(crate) fn help(help: Help) -> Overlay {
+        Overlay::new(Content::Help(help))
+    }
+
+    /// Shows lines of unescaped text.
+    pub(crate) fn text(title: String, lines: &[String]) -> Overlay {
+        let lines = lines
+            .iter()
+            .map(|line| (String::new(), escape_unquoted(line)));
+        let lines = lines.collect();
+        Overlay::new(Content::Field { title, lines })
     }
 
     pub(crate) fn copy_menu() -> Overlay {
@@ -184,18 +159,24 @@ impl Overlay {
         Overlay::new(Content::Field { title, lines })
     }
 
-    /// Handles a key in a menu or the help's search, which take precedence over the
+    /// Handles a key in a menu or the help, which take precedence over the
     /// keymap's `action`. Returns `None` for other keys.
     pub(crate) fn menu_key(
         &mut self,
+        ui: DrawContext<'_>,
         event: KeyEvent,
         action: Option<Action>,
     ) -> Option<OverlayEvent> {
-        if let Content::Help(search) = &mut self.content
-            && search.key(event, action)
-        {
-            self.scroll = 0;
-            return Some(OverlayEvent::StayOpen);
+        if let Content::Help(help) = &mut self.content {
+            if help.search_key(event, action) {
+                self.scroll = 0;
+                return Some(OverlayEvent::StayOpen);
+            }
+            let chosen = || {
+                help.action(ui)
+                    .map_or(OverlayEvent::StayOpen, OverlayEvent::Perform)
+            };
+            return (event.code == KeyCode::Enter).then(chosen);
         }
         let Content::Menu(Menu {
             rows,
@@ -229,6 +210,7 @@ impl Overlay {
         let page = height.saturating_sub(1).max(1);
         let scroll = match action {
             Action::Quit | Action::Help | Action::Back => return OverlayEvent::Close,
+            Action::Up | Action::Down if matches!(self.content, Content::Help(_)) => self.scroll,
             Action::Up => self.scroll.saturating_sub(1),
             Action::Down => self.scroll + 1,
             Action::PageUp => self.scroll.saturating_sub(page),
@@ -239,6 +221,9 @@ impl Overlay {
             _ => self.scroll,
         };
         self.scroll = scroll.min(max_scroll);
+        if let Content::Help(help) = &mut self.content {
+            self.scroll = help.follow(ui, action, (self.scroll, height));
+        }
         OverlayEvent::StayOpen
     }
 
@@ -263,7 +248,7 @@ impl Overlay {
         };
         buffer.set_style(title, ui.theme.title(true));
         let text = match &self.content {
-            Content::Help(search) => &search.title(),
+            Content::Help(help) => &help.title(),
             Content::Menu(menu) => menu.title,
             Content::Field { title, .. } => title,
         };
@@ -340,7 +325,7 @@ impl Overlay {
 
     fn lines(&self, ui: DrawContext<'_>) -> Vec<(String, Style)> {
         match &self.content {
-            Content::Help(search) => help::help(ui, &search.text),
+            Content::Help(help) => help.styled_lines(ui),
             Content::Menu(menu) => menu_lines(ui, menu),
             Content::Field { lines, .. } => {
                 let width = usize::from(ui.screen.width).saturating_sub(4);

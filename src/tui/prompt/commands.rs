@@ -98,7 +98,7 @@ const fn entry(
 }
 
 /// All commands, sorted by name.
-pub(crate) const COMMANDS: &[CommandSpec] = &[
+const COMMANDS: &[CommandSpec] = &[
     entry("apis", "", "list all APIs and their versions", |_| {
         Ok(Command::Show(View::Apis))
     }),
@@ -266,6 +266,22 @@ pub(crate) const COMMANDS: &[CommandSpec] = &[
     ),
 ];
 
+/// Released commands that repeat the key of a tab. They work, but nothing advertises them.
+const DUPLICATES: [&str; 7] = [
+    "apis",
+    "connections",
+    "groups",
+    "problems",
+    "records",
+    "stats",
+    "transactions",
+];
+
+/// The commands that the help, completion and suggestions offer.
+pub(crate) fn listed_commands() -> impl Iterator<Item = &'static CommandSpec> + Clone {
+    (COMMANDS.iter()).filter(|entry| !DUPLICATES.contains(&entry.name))
+}
+
 /// Finds a command by its name or by an unambiguous prefix.
 pub(crate) fn find_command(name: &str) -> Option<&'static CommandSpec> {
     let exact = COMMANDS.iter().find(|entry| entry.name == name);
@@ -296,7 +312,7 @@ pub(crate) fn parse_command(line: &str) -> Result<Command, String> {
     match find_command(name) {
         Some(entry) => (entry.parse)(rest.trim()),
         None => Err(
-            match nearest(name, COMMANDS.iter().map(|entry| entry.name)) {
+            match nearest(name, listed_commands().map(|entry| entry.name)) {
                 Some(suggestion) => format!("{name}: no such command; did you mean {suggestion}?"),
                 None => format!("{name}: no such command; :help lists them"),
             },
@@ -309,7 +325,7 @@ fn api(name: &str) -> Result<ApiKey, String> {
         let suggestion = nearest(name, ApiKey::all().filter_map(ApiKey::name));
         match suggestion {
             Some(suggestion) => format!("{name}: no such API; did you mean {suggestion}?"),
-            None => format!("{name}: no such API; :apis lists them"),
+            None => format!("{name}: no such API; the reference tab lists them"),
         }
     })
 }

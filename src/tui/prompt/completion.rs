@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 
 use super::{
-    commands::{COMMANDS, find_command},
+    commands::{find_command, listed_commands},
     editor::{Prompt, PromptKind},
 };
 use crate::analysis::model::RecordField;
@@ -288,7 +288,7 @@ fn command(before: &str, completer: &Completer, tree: Option<&Tree>) -> (usize, 
     let mut words = before.splitn(2, ' ');
     let (name, rest) = (words.next().unwrap_or_default(), words.next());
     let Some(rest) = rest else {
-        return with_prefix(name, COMMANDS.iter().map(|entry| entry.name), " ");
+        return with_prefix(name, listed_commands().map(|entry| entry.name), " ");
     };
     match find_command(name).map_or("", |entry| entry.name) {
         "filter" => filter(rest, &completer.occurring),

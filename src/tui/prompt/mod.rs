@@ -6,7 +6,7 @@ mod draw;
 mod editor;
 mod shorthand;
 
-pub(super) use commands::{COMMANDS, Command, parse_command};
+pub(super) use commands::{Command, listed_commands, parse_command};
 pub(super) use completion::Completer;
 pub(super) use draw::draw_prompt;
 pub(super) use editor::{Prompt, PromptEvent, PromptKind};

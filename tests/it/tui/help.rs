@@ -1,1 +1,103 @@
 //! The help and the key hints.
+
+use kafscope::tui::SessionSource;
+
+use crate::support::{
+    tui_session::Session,
+    tui_shop::{shop, source},
+};
+
+fn after(keys: &str, width: u16) -> Session<SessionSource<'static>> {
+    let mut session = Session::on(source(&shop()), width, 24);
+    session.press(keys);
+    session
+}
+
+fn plain(session: &Session<SessionSource<'static>>, width: u16) -> String {
+    session.screen(width, 24).replace(['⟦', '⟧', '│'], "")
+}
+
+#[test]
+fn the_help_opens_with_every_key_of_the_footer_on_one_screen() {
+    let places = [
+        "1",
+        "<enter>",
+        "<enter> <tab>",
+        "2",
+        "3",
+        "3 <tab>",
+        "3 <enter>",
+        "4",
+        "5",
+        "6",
+        "7",
+        "8",
+        "K",
+        "K <tab>",
+        "8 <enter>",
+        "8 <enter> <enter>",
+        "N",
+    ];
+    for keys in places {
+        let wide = plain(&after(keys, 400), 400);
+        let footer = wide.lines().last().unwrap().split("   ").next().unwrap();
+        let help = plain(&after(&format!("{keys} ?"), 80), 80);
+        let (here, _) = help
+            .split_once("\ntabs")
+            .unwrap_or_else(|| panic!("{keys}\n{help}"));
+        assert!(here.contains("\nkeys of the "), "{help}");
+        let hinted = footer.split("  ").filter_map(|hint| hint.split(' ').next());
+        for key in hinted.filter(|key| !["?", "Ctrl-c"].contains(key)) {
+            assert!(
+                here.contains(&format!("\n  {key} ")),
+                "{keys}: {key}\n{help}"
+            );
+        }
+    }
+}
+
+#[test]
+fn enter_runs_the_selected_key() {
+    for (through_help, direct) in [
+        ("? <enter>", "<enter>"),
+        ("? j <enter>", "f"),
+        ("? / m a x i m i s e <enter> <enter>", "z"),
+    ] {
+        // The title names a temporary file.
+        let screen = |keys| {
+            let screen = plain(&after(keys, 80), 80);
+            Vec::from_iter(screen.lines().skip(3).map(str::to_owned))
+        };
+        assert_eq!(screen(through_help), screen(direct));
+    }
+}
+
+#[test]
+fn duplicates_work_but_are_not_advertised() {
+    for (duplicate, tab) in ["R", "S", "C", "U", "T", "P", "A"]
+        .into_iter()
+        .zip("2475638".chars())
+    {
+        let tab_bar = |keys: &str| {
+            after(keys, 120)
+                .screen(120, 24)
+                .lines()
+                .next()
+                .map(str::to_owned)
+        };
+        assert_eq!(tab_bar(duplicate), tab_bar(&tab.to_string()));
+    }
+    let mut session = Session::on(source(&shop()), 100, 250);
+    session.press("?");
+    let help = session.screen(100, 250).replace('│', "");
+    assert!(help.contains("\ntips"), "{help}");
+    for start in ["R ", "S ", "A ", "records ", "apis ", "next-pane "] {
+        assert!(!help.contains(&format!("\n  {start}")), "{start}");
+    }
+}
+
+#[test]
+fn the_footer_of_the_list_has_segments_and_compare() {
+    let screen = plain(&after("1", 80), 80);
+    assert!(screen.contains("K segments  X compare"), "{screen}");
+}
