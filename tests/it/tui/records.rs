@@ -482,6 +482,6 @@ fn routine_records_start_hidden_unless_there_are_no_others() {
     assert_eq!(position(&tui), "▌records: record 1 of 15, routine hidden");
     tui.press("H");
     assert_eq!(position(&tui), "▌records: record 1 of 17");
-    let tui = with_metadata_log(Traffic::default());
+    let tui = with_metadata_log(Traffic::new());
     assert_eq!(position(&tui), "▌records: record 1 of 2");
 }
