@@ -114,7 +114,14 @@ impl App {
             Action::Search => self.open_prompt(PromptKind::RecordSearch, ""),
             Action::NextHit => self.find_record(Step::Forward),
             Action::PreviousHit => self.find_record(Step::Back),
-            Action::HideRoutine => self.records.choose_routine(!self.records.hides_routine()),
+            Action::HideRoutine => {
+                let hides_routine = !self.records.hides_routine();
+                self.records.choose_routine(hides_routine);
+                // The other tabs follow.
+                if self.list.hides_routine() != hides_routine && !self.list.has_batches() {
+                    return Some(self.toggle_routine());
+                }
+            }
             Action::Secrets => return self.perform_in_panes(action),
             _ => {
                 let is_handled = self.records.perform(action, self.pager_area());

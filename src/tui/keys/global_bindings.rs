@@ -89,13 +89,13 @@ pub(super) const GLOBAL: &[Section] = &[
                 &[Char('n')],
                 Everywhere,
                 NextExchange,
-                "next exchange, message, version or difference",
+                "next exchange, message, version, difference or event",
             ),
             bind(
                 &[Char('p')],
                 Everywhere,
                 PreviousExchange,
-                "previous exchange, message, version or difference",
+                "previous exchange, message, version, difference or event",
             ),
             bind(
                 &[Ctrl('o'), Alt(KeyCode::Left)],
@@ -356,8 +356,18 @@ pub(super) const GLOBAL: &[Section] = &[
                 Zoom,
                 "maximise or restore the pane",
             ),
-            bind(&[Char('+')], Everywhere, Taller, "make the pane taller"),
-            bind(&[Char('-')], Everywhere, Lower, "make the pane shorter"),
+            bind(
+                &[Char('+')],
+                Everywhere,
+                Taller,
+                "increase the pane's height, or the timeline's zoom",
+            ),
+            bind(
+                &[Char('-')],
+                Everywhere,
+                Lower,
+                "decrease the pane's height, or the timeline's zoom",
+            ),
             bind(
                 &[Char('<')],
                 Everywhere,

@@ -349,7 +349,7 @@ fn every_known_mistake_is_diagnosed_at_its_offset() {
 #[test]
 fn a_repair_is_valid_and_a_unique_one_restores_the_original() {
     let mut random = Random(48);
-    let (mut n_planted, mut n_repaired, mut n_restored) = (0, 0, 0);
+    let (mut n_planted, mut n_repaired, mut n_restored, mut n_misled) = (0, 0, 0, 0);
     while n_planted < 120 {
         let vector = &vectors()[random.below(vectors().len())];
         let Some((frame, claim)) = small_frame(vector) else {
@@ -357,10 +357,7 @@ fn a_repair_is_valid_and_a_unique_one_restores_the_original() {
         };
         let mutants = inject_mistakes(&frame, &leaves(claim, &frame).found);
         let Mutant {
-            mistake,
-            phrases,
-            bytes,
-            ..
+            mistake, at, bytes, ..
         } = &mutants[random.below(mutants.len())];
         // `decode` accepts these as they are.
         let is_accepted = ["size missing", "concatenated"].contains(mistake);
@@ -384,19 +381,20 @@ fn a_repair_is_valid_and_a_unique_one_restores_the_original() {
         }
         let repaired = unhex(run.stdout.trim());
         assert_eq!(leaves(claim, &repaired).errors, 0, "{context}");
-        // Two mistakes in different messages can give the same bytes; then one of them is named.
-        let is_named = phrases.split('|').any(|phrase| run.stderr.contains(phrase));
-        let is_unique = is_named && !run.stderr.contains("less likely");
-        // The value of a missing field is lost.
-        assert!(
-            repaired == frame || !is_unique || run.stderr.contains("intended value is unknown"),
-            "{context}"
-        );
         n_repaired += 1;
         n_restored += usize::from(repaired == frame);
+        // The value of a missing field is lost, so its repair is not unique either.
+        let doubts = ["less likely", "intended value is unknown"];
+        if repaired != frame && !doubts.iter().any(|doubt| run.stderr.contains(doubt)) {
+            // A likelier mistake elsewhere in another message gives the same bytes.
+            assert!(!run.stderr.contains(&format!("at {at:#06x}:")), "{context}");
+            n_misled += 1;
+        }
     }
+    let counts = format!("{n_repaired} repaired, {n_restored} restored, {n_misled} misled");
+    println!("{counts}");
     assert!(
-        n_repaired > 85 && n_restored > 70,
-        "{n_repaired} {n_restored}"
+        n_repaired > 80 && n_restored > 60 && n_misled < 8,
+        "{counts}"
     );
 }

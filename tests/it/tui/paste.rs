@@ -107,7 +107,8 @@ fn search_covers_all_pasted_messages() {
     assert!(screen.contains("1 of 1 in message 2"), "{screen}");
     session.enter("/", "orders");
     assert_eq!(heading(&session), "pasted message 1 of 2");
-    assert!(session.screen(80, 24).contains("Topics[0].Name"));
+    let path = Effect::Copy("Topics[0].Name".to_owned());
+    assert_eq!(session.press("y p"), path);
     // The search wraps around to the only match.
     session.press(".");
     assert_eq!(heading(&session), "pasted message 1 of 2");

@@ -194,6 +194,8 @@ fn routine_traffic_is_hidden_in_records_and_tables() {
     }
     let mut tui = Session::on(source(&traffic), 80, 24);
     tui.press("2 j");
+    assert_shows(&tui, "record 2 of 15, routine hidden");
+    tui.press("H");
     assert_shows(&tui, "record 2 of 17");
     tui.press("H");
     assert_shows(&tui, "record 2 of 15, routine hidden");
