@@ -37,7 +37,7 @@ impl TimelineView {
         };
         let title = match self.has_focus {
             true => self.describe_cursor(&chart.axis, finding),
-            false => format!("timeline{position}   {}", chart.legend(visible)),
+            false => format!("timeline{position}; {}", chart.legend(visible)),
         };
         let area = area.intersection(buffer.area);
         let body = draw_title(theme, self.has_focus, &title, area, buffer);

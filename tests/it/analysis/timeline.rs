@@ -114,3 +114,22 @@ fn by_selects_what_the_released_flags_do() {
     let by = "broker,waits,offsets,topic-clients,endings";
     assert_eq!(output(&["--by", by]), all.join("\n"));
 }
+
+#[test]
+fn a_wait_that_another_broker_may_have_caused_is_drawn_lower() {
+    let (mut net, mut sockets) = cluster(2);
+    let apis = [("OffsetCommit", 7), ("ApiVersions", 0)];
+    let held = [0, 1].map(|nth| net.ask(&mut sockets[nth], apis[nth], &json!({})));
+    net.wait(8_000);
+    for (socket, response) in sockets.iter_mut().zip(held) {
+        net.packet(socket, SERVER, ".", &response);
+    }
+    let text = kafscope(&["stats", "--timeline", "-"], &net.file).stdout;
+    for (label, bars) in [("broker 1", ['▅', '5']), ("broker 2", ['█', '8'])] {
+        let lane = text.lines().find(|line| line.contains(label)).unwrap();
+        assert!(
+            lane.matches(bars).count() > 20 && lane.ends_with("8.00 s"),
+            "{text}"
+        );
+    }
+}

@@ -46,7 +46,8 @@ pub(crate) struct Sample {
     pub(crate) end: i64,
     /// Nanoseconds or records.
     pub(crate) value: i64,
-    /// The part of `value` that is drawn. It omits lag that the next commit is due to clear.
+    /// The part of `value` that is drawn. It omits lag that the next commit is due to clear, and
+    /// half of a wait that another broker may have caused.
     pub(crate) height: i64,
     /// The exchange that shows it.
     pub(crate) n: u32,
@@ -82,6 +83,8 @@ pub(crate) enum MarkKind {
 pub(crate) struct Reading<'l> {
     /// The highest.
     pub(crate) sample: Option<&'l Sample>,
+    /// The one with the largest value.
+    pub(crate) largest: Option<&'l Sample>,
     /// The most important of the marks that begin in the cell.
     pub(crate) mark: Option<&'l Mark>,
     /// A mark that began in an earlier cell.
@@ -98,6 +101,9 @@ impl Lane {
             for reading in readings.get_mut(cells).unwrap_or_default() {
                 if (reading.sample).is_none_or(|other| other.rank() < sample.rank()) {
                     reading.sample = Some(sample);
+                }
+                if (reading.largest).is_none_or(|other| other.value < sample.value) {
+                    reading.largest = Some(sample);
                 }
             }
         }
@@ -121,7 +127,7 @@ impl Lane {
 }
 
 impl Sample {
-    pub(crate) fn rank(&self) -> (i64, i64) {
+    pub(super) fn rank(&self) -> (i64, i64) {
         (self.height, self.value)
     }
 }

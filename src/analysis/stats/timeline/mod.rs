@@ -20,11 +20,14 @@ use std::collections::BTreeSet;
 use super::periods::Period;
 use crate::protocol::event::{SECOND, Severity};
 
-/// The least wait that fills a cell. Clients absorb shorter ones, so a healthy capture stays low.
-const MIN_WAIT_SCALE: i64 = SECOND;
+/// The least wait that fills a cell: `offsets.commit.timeout.ms`, the shortest timeout of a request.
+const MIN_WAIT_SCALE: i64 = 5 * SECOND;
 
-/// The least lag that fills a cell. A few offsets can be transaction markers, which nobody reads.
-const MIN_LAG_SCALE: i64 = 100;
+/// The least lag that fills a cell: two polls of the default `max.poll.records`.
+const MIN_LAG_SCALE: i64 = 1_000;
+
+/// Those keep a healthy capture low. Once a finding names a lane, this much less is worth seeing.
+const TROUBLED_SCALE_DIVISOR: i64 = 10;
 
 /// Strings from the wire are not escaped.
 #[derive(Clone, Debug)]
@@ -56,8 +59,12 @@ impl Timeline {
     /// The height that fills a cell of `lane`. All lanes of a kind share it.
     pub(crate) fn scale(&self, lane: &Lane) -> i64 {
         let alike = (self.lanes.iter()).filter(|other| other.id.is_group() == lane.id.is_group());
+        let least = match alike.clone().any(|other| !other.spans.is_empty()) {
+            true => least_scale(&lane.id) / TROUBLED_SCALE_DIVISOR,
+            false => least_scale(&lane.id),
+        };
         let heights = alike.filter_map(|other| Some(other.peak?.height));
-        heights.fold(least_scale(&lane.id), i64::max)
+        heights.fold(least, i64::max)
     }
 
     /// The findings that are more than notes, each with its index.

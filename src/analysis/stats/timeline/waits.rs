@@ -1,8 +1,12 @@
 //! Measures how long each exchange of a connection waited for no intended reason.
 
 use super::lane::Sample;
-use crate::analysis::stats::{allowed_wait, endings::Link, history::History};
+use crate::analysis::stats::{RequestClass, allowed_wait, endings::Link, history::History};
+use crate::protocol::event::MILLISECOND;
 use crate::source::session::{Exchange, Status};
+
+/// A shorter wait hardly shows, so its request is not decoded to find what it depends on.
+const MIN_CLASSIFIED_WAIT: i64 = 50 * MILLISECOND;
 
 /// The time until which the unanswered requests of a connection are known to have waited.
 pub(super) fn given_up(history: &History<'_>, link: &Link<'_>) -> i64 {
@@ -58,11 +62,13 @@ pub(super) fn measure(
             true => 0,
             false => end.saturating_sub(sent.max(held_until)).max(0),
         };
-        let sample = |start, end, wait| Sample {
+        let is_own_fault = wait >= MIN_CLASSIFIED_WAIT
+            && RequestClass::of(history.session, &exchange) == RequestClass::Local;
+        let sample = |start, end, wait: i64| Sample {
             start,
             end,
             value: wait,
-            height: wait,
+            height: if is_own_fault { wait } else { wait / 2 },
             n: exchange.n,
             request: Some((exchange.api_key(), is_answered)),
         };

@@ -117,7 +117,7 @@ impl Figures<'_> {
                 self.link(&element, mark.n)?;
             }
         }
-        self.close(&lane.peak.as_ref().map(wording::figure).unwrap_or_default())
+        self.close(&wording::peak_text(&readings))
     }
 
     pub(super) fn open(&mut self, class: &str, caption: &str) -> fmt::Result {

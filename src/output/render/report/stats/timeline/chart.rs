@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 use unicode_width::UnicodeWidthStr;
 
-use super::wording::{BLIND, clock, figure, lane_name, mark_names};
+use super::wording::{BLIND, clock, lane_name, mark_names, peak_text};
 use crate::analysis::stats::timeline::{Axis, Lane, Reading, Span, Timeline};
 use crate::output::render::{
     report::stats::{cells::Tone, chart::Glyphs},
@@ -76,7 +76,7 @@ impl Chart<'_> {
     /// Round times, each of which begins in its cell.
     pub(crate) fn axis_row(&self) -> ChartRow {
         let mut cells = vec![(' ', Tone::Dim); self.axis.n_cells];
-        let label_width = |interval| clock(0, interval).len() + 2;
+        let label_width = |interval| clock(0, interval).len() + 3;
         let (_, interval) = self.axis.ticks(cells.len() / label_width(SECOND));
         let (ticks, interval) = self.axis.ticks(cells.len() / label_width(interval));
         for time in ticks {
@@ -160,13 +160,10 @@ impl Chart<'_> {
                 }
             }
         }
-        let samples = readings.iter().filter_map(|reading| reading.sample);
-        let peak = samples.max_by_key(|sample| sample.rank());
         let label_tone = spans
             .next()
             .map_or(Tone::Normal, |span| tone(span.severity));
-        let figure = peak.map(figure).unwrap_or_default();
-        self.row((&lane_name(lane), label_tone), cells, &figure)
+        self.row((&lane_name(lane), label_tone), cells, &peak_text(&readings))
     }
 
     fn cell(&self, reading: &Reading<'_>, scale: i64) -> (char, Tone) {
@@ -192,17 +189,17 @@ impl Chart<'_> {
         let marks = lanes.iter().flat_map(|lane| &lane.marks);
         let marks = marks.filter(|mark| !self.axis.cells_of(&mark.period).is_empty());
         let kinds = BTreeSet::from_iter(marks.map(|mark| mark.kind));
-        let mut parts = vec!["bars: longest wait, or lag".to_owned()];
-        if lanes.iter().any(|lane| !lane.spans.is_empty()) {
-            parts.push("! in a finding".to_owned());
-        }
+        let mut parts = vec!["bars: wait or lag".to_owned()];
         let period = self.axis.period_of(0..self.axis.n_cells);
         if (lanes.iter()).any(|lane| lane.blind.within(period.clone()).next().is_some()) {
             parts.push(format!("{} {BLIND}", self.blind()));
         }
         let names = kinds.into_iter().rev().map(mark_names);
         parts.extend(names.map(|(symbol, _, meaning)| format!("{symbol} {meaning}")));
-        parts.join("   ")
+        if lanes.iter().any(|lane| !lane.spans.is_empty()) {
+            parts.push("! in a finding".to_owned());
+        }
+        parts.join("; ")
     }
 
     fn row(&self, (name, tone): (&str, Tone), cells: Vec<(char, Tone)>, figure: &str) -> ChartRow {
@@ -213,7 +210,7 @@ impl Chart<'_> {
         let Columns { label: width, .. } = self.columns;
         let mut label = match width {
             ..2 => String::new(),
-            _ => cut_to_width(&format!("{flag} {name}"), width - 1),
+            _ => shortened(&format!("{flag} {name}"), width - 1),
         };
         if self.glyphs == Glyphs::Ascii {
             label = label.replace('…', "~");
@@ -240,6 +237,17 @@ impl Chart<'_> {
             Glyphs::Ascii => ascii,
         }
     }
+}
+
+/// Cuts the middle out of a long label, because names tend to share their start.
+fn shortened(label: &str, width: usize) -> String {
+    if label.width() <= width {
+        return label.to_owned();
+    }
+    let tails = label.char_indices().filter_map(|(at, _)| label.get(at..));
+    let tail = tails.rev().take_while(|tail| tail.width() <= width / 4);
+    let tail = tail.last().unwrap_or_default();
+    cut_to_width(label, width - tail.width()) + tail
 }
 
 /// Writes `text` from cell `at` if it fits and covers nothing. Returns whether it did.

@@ -47,7 +47,7 @@ fn lane_json(lane: &Lane, axis: &Axis, period: &Period) -> Json {
         LaneId::Topics => ("topics", Json::Null, None),
     };
     let values = lane.readings(axis).into_iter().map(|reading| {
-        reading.sample.map(|sample| match lane.id.is_group() {
+        reading.largest.map(|sample| match lane.id.is_group() {
             true => json!(sample.value),
             false => json!(ms(sample.value)),
         })

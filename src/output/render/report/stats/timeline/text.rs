@@ -44,7 +44,7 @@ pub(crate) fn timeline_text(
         writeln!(out, "  {}", glyphs.and_more(n_lanes - lanes.len()))?;
     }
     let (dim, step) = (palette.dim(), duration(chart.axis.step));
-    let legend = format!("{step} per column; {}", chart.legend(lanes)).replace("   ", "; ");
+    let legend = format!("{step} per column; {}", chart.legend(lanes));
     for line in wrap(&legend, width.saturating_sub(2)) {
         writeln!(out, "  {dim}{line}{dim:#}")?;
     }

@@ -40,8 +40,12 @@ pub(crate) fn clock(time: i64, step: i64) -> String {
     text
 }
 
-/// The value of a sample in at most nine columns, such as `5.58 s` or `lag 410`.
-pub(crate) fn figure(sample: &Sample) -> String {
+/// The largest value in `readings` in at most nine columns, such as `5.58 s` or `lag 410`.
+pub(crate) fn peak_text(readings: &[Reading<'_>]) -> String {
+    let samples = readings.iter().filter_map(|reading| reading.largest);
+    let Some(sample) = samples.max_by_key(|sample| sample.value) else {
+        return String::new();
+    };
     match (sample.request, sample.value) {
         (Some(_), nanos @ ..1_000_000_000_000) => latency_text(nanos),
         (Some(_), nanos) => format!("{} min", nanos / SECOND / 60),
