@@ -21,10 +21,10 @@ use crate::tui::{
 const MAX_RAW_BYTES: usize = 8;
 
 /// A path is not shortened to fewer cells than this.
-const MIN_PATH_WIDTH: usize = 24;
+const MIN_PATH_WIDTH: usize = 12;
 
-/// The gaps after a path and its range, and the mark of a line that is cut.
-const AROUND_PATH_WIDTH: usize = 13;
+/// The width of the mark at the end of a line that is cut: `… v more`.
+const MORE_WIDTH: usize = 9;
 
 /// From this width, the hint line also has the number of exchanges of a fully indexed input.
 const MIN_COUNT_WIDTH: u16 = 100;
@@ -49,14 +49,15 @@ pub(super) fn draw(app: &App, area: Rect, buffer: &mut Buffer) {
     draw_parts(buffer, rest, &details(app, rest), &more.unwrap_or_default());
 }
 
-/// Whether there is more to show than the selected field and a notice, which the next key removes.
+/// Whether there is more to show than the selected field.
 pub(super) fn is_long(app: &App) -> bool {
     let (screen, pane) = (app.screen(), app.layout.enlarged());
+    let has_origin = |message: &OpenMessage| message.origin().is_some();
     screen.covers_panes()
         || (screen, pane) == (Screen::Linked, Pane::Exchanges)
-        || pane == Pane::Grid
+        || pane == Pane::Grid && app.panes.message().is_some_and(has_origin)
         || app.panes.message().is_some_and(OpenMessage::has_trouble)
-        || messages(app).len() > usize::from(app.notice.is_some())
+        || !messages(app).is_empty()
 }
 
 /// Notices, progress and warnings.
@@ -196,7 +197,9 @@ fn field(app: &App, message: &OpenMessage, area: Rect, parts: &mut Vec<(String, 
     let path = message.tree.path(id);
     let path = if path.is_empty() { columns.name } else { path };
     // A long path must not push the type off a single line.
-    let reserved = columns.range.len() + columns.ty.width() + AROUND_PATH_WIDTH;
+    let goes_on = message.tree.value(id).is_some() || !columns.meaning.is_empty();
+    let reserved = format!("  {}  {}", columns.range, columns.ty).width();
+    let reserved = reserved + if goes_on { MORE_WIDTH } else { 0 };
     let room = (area.area() as usize).saturating_sub(reserved);
     let path = truncate_start(&path, room.max(MIN_PATH_WIDTH));
     parts.push((path.into_owned(), Style::new()));

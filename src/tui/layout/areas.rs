@@ -181,7 +181,7 @@ fn shares(layout: &ScreenLayout, list_share: ListShare) -> (u16, u16) {
         (Pane::Exchanges, ListShare::Large) => (52, 20),
         (Pane::Exchanges, _) => (41, 20),
         (Pane::Tree, _) => (14, 20),
-        (Pane::Grid, _) => (14, 46),
+        (Pane::Grid, _) => (14, 41),
     };
     let rows = |percent: u32| {
         let rows = u32::from(layout.screen().height) * percent / 100;

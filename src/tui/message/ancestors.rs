@@ -2,7 +2,7 @@
 
 use super::{open_message::OpenMessage, summary::Summariser};
 use crate::message::tree::NodeId;
-use crate::protocol::event::Role;
+use crate::protocol::event::{Role, Shape};
 
 const SEPARATOR: &str = " › ";
 
@@ -20,8 +20,13 @@ pub(super) fn ancestors_line(message: &OpenMessage, id: NodeId) -> String {
         let Some(node) = tree.node(step) else {
             continue;
         };
-        // An element stands for its list, and a batch names its codec.
-        let is_implied = is_list || node.role == Role::Compressed && step != id;
+        // An element stands for its list, and a field for what only wraps it.
+        let is_wrapper = node.role == Role::Compressed
+            || matches!(
+                node.shape,
+                Shape::TaggedFields { .. } | Shape::TaggedField { .. }
+            );
+        let is_implied = is_list || is_wrapper && step != id;
         is_list = node.index.is_some();
         let subject = node.index.and_then(|_| summariser.subject(step));
         labels.push(match (node.role, node.index, subject) {

@@ -5,7 +5,6 @@ use ratatui::{
     layout::Rect,
     style::{Modifier, Style},
 };
-use unicode_width::UnicodeWidthChar;
 
 use super::{
     open_message::OpenMessage,
@@ -13,12 +12,12 @@ use super::{
 };
 use crate::analysis::model::{Truncation, escape, full_meaning, hex, is_quoted, node_text};
 use crate::message::tree::NodeId;
-use crate::output::render::{cut_to_width, wrap};
+use crate::output::render::cut_to_width;
 use crate::protocol::event::{Prefix, Role, Value};
 use crate::protocol::wire::Span;
 use crate::tui::{
     keys::Action,
-    widgets::{DrawContext, text_at},
+    widgets::{DrawContext, text_at, wrap_anywhere},
 };
 
 pub(super) fn draw(ui: DrawContext<'_>, message: &OpenMessage, area: Rect, buffer: &mut Buffer) {
@@ -36,19 +35,19 @@ pub(super) fn draw(ui: DrawContext<'_>, message: &OpenMessage, area: Rect, buffe
     let ty = cut_to_width(&text.ty, width.saturating_sub(x.into()));
     text_at(buffer, area, x, 0, &ty, ui.theme.dim());
 
-    let cell = ValueCell::new(message, id, text.value.as_deref());
-    let value = content(message, id, width * height).unwrap_or_else(|| cell.text(usize::MAX));
-    let mut value = break_anywhere(&value, width);
-    let mut meaning = wrap(
-        &full_meaning(tree, id, message.wording()).unwrap_or_default(),
-        width,
-    );
+    let value = content(message, id, width * height)
+        .unwrap_or_else(|| ValueCell::new(message, id, text.value.as_deref()).text(usize::MAX));
+    let meaning = full_meaning(tree, id, message.wording()).unwrap_or_default();
+    let [mut value, mut meaning] = [value, meaning].map(|text| match text.is_empty() {
+        true => Vec::new(),
+        false => wrap_anywhere(&text, width),
+    });
     // If both are long, they share the lines.
     let more = format!("… {} more", ui.keymap.name_of(Action::Whole));
     let n_lines = height.saturating_sub(meaning.len()).max(height.div_ceil(2));
     shorten(&mut value, n_lines, width, &more);
     shorten(&mut meaning, height - value.len(), width, &more);
-    let style = match cell.has_error {
+    let style = match message.leaves.is_error(id) {
         true => ui.theme.error(),
         false => Style::new(),
     };
@@ -74,36 +73,17 @@ fn content(message: &OpenMessage, id: NodeId, n_cells: usize) -> Option<String> 
         true => whole_characters(&masked),
         false => &masked,
     };
+    let is_text = is_quoted(Value::Bytes(text, Prefix::Varint));
     match tree.value(id) {
         // The text of a JSON string or a number is not its bytes.
         Some(Value::String(text, _)) => {
             let start = text.get(..4 * (n_cells + 1)).map_or(text, whole_characters);
             Some(format!("\"{}\"", escape(start)))
         }
-        None if is_quoted(Value::Bytes(text, Prefix::Varint)) => {
-            Some(escape(text).replace("\\\"", "\""))
-        }
-        None => None,
-        Some(value) if is_quoted(value) => Some(format!("\"{}\"", escape(text))),
+        None => is_text.then(|| escape(text).replace("\\\"", "\"")),
+        Some(_) if is_text => Some(format!("\"{}\"", escape(text))),
         Some(_) => Some(format!("0x{}", hex(&masked))),
     }
-}
-
-fn break_anywhere(text: &str, width: usize) -> Vec<String> {
-    let mut lines: Vec<String> = Vec::new();
-    let mut used = 0;
-    for c in text.chars() {
-        let cells = c.width().unwrap_or(0);
-        match lines.last_mut() {
-            Some(line) if used + cells <= width => line.push(c),
-            _ => {
-                lines.push(c.into());
-                used = 0;
-            }
-        }
-        used += cells;
-    }
-    lines
 }
 
 /// Keeps `n_lines` lines, and ends the last with `more` if there were others.

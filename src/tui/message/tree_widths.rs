@@ -61,19 +61,19 @@ impl Widths {
         room.grow(&mut widths.name, needs.narrow_name.min(COMFORTABLE_NAME));
         room.grow(&mut widths.value, needs.essential_value);
         room.grow(&mut widths.name, needs.narrow_name);
-        if has_place
+        let has_all = has_place
             && room.grant(&mut widths.ty, needs.ty)
-            && room.grant(&mut widths.meaning, needs.meaning.min(MIN_MEANING))
-        {
+            && room.grant(&mut widths.meaning, needs.meaning.min(MIN_MEANING));
+        if has_all {
             room.grow(&mut widths.meaning, needs.meaning.min(COMFORTABLE_MEANING));
         }
         room.grow(&mut widths.value, needs.value.min(COMFORTABLE_VALUE));
-        widths.level = match room.grant(&mut widths.name, needs.full_name) {
+        widths.level = match has_all && room.grant(&mut widths.name, needs.full_name) {
             true => FULL_LEVEL,
             false => NARROW_LEVEL,
         };
         room.grow(&mut widths.value, needs.value);
-        if widths.meaning > 0 {
+        if has_all {
             room.grow(&mut widths.meaning, needs.meaning);
         }
         widths

@@ -64,8 +64,14 @@ impl<'m> TreeWindow<'m> {
     /// The node on each line of [`Self::rows_area`].
     pub(super) fn lines(self) -> impl Iterator<Item = NodeId> {
         let rows = self.message.rows().iter().skip(self.message.scroll);
-        rows.flat_map(move |&id| std::iter::repeat_n(id, self.height_of(id)))
-            .take(self.rows_area().height.into())
+        let mut room = usize::from(self.rows_area().height);
+        // A row without its description would scroll away from the click that selects it.
+        rows.map_while(move |&id| {
+            let height = self.height_of(id);
+            room = room.checked_sub(height)?;
+            Some(std::iter::repeat_n(id, height))
+        })
+        .flatten()
     }
 
     /// The node in row `y` of the screen.

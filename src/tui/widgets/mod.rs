@@ -131,6 +131,32 @@ pub(crate) fn draw_wrapped(
     area.height.min(y + u16::from(x > 0))
 }
 
+/// Wraps `text` at `width` cells, between words where possible and otherwise anywhere.
+pub(crate) fn wrap_anywhere(text: &str, width: usize) -> Vec<String> {
+    let mut lines = vec![String::new()];
+    let mut used = 0;
+    for c in text.chars() {
+        let columns = c.width().unwrap_or(0);
+        if used + columns > width {
+            let line = lines.last_mut();
+            let word = line.and_then(|line| {
+                let (before, word) = line.rsplit_once(' ')?;
+                let is_word = !before.trim().is_empty() && 2 * word.width() <= width;
+                let at = before.len() + 1;
+                is_word.then(|| line.split_off(at))
+            });
+            let word = word.unwrap_or_default();
+            used = word.width();
+            lines.push(word);
+        }
+        used += columns;
+        if let Some(line) = lines.last_mut() {
+            line.push(c);
+        }
+    }
+    lines
+}
+
 /// Truncates the start of `text` to fit `width` cells, which suits paths.
 pub(crate) fn truncate_start(text: &str, width: usize) -> Cow<'_, str> {
     if text.width() <= width {

@@ -1,6 +1,6 @@
 //! Drives the TUI and reads the rows of its object tree.
 
-use kafscope::tui::SessionSource;
+use kafscope::tui::{Msg, SessionSource};
 use ratatui::{
     buffer::{Buffer, Cell},
     style::Modifier,
@@ -28,6 +28,12 @@ impl Tui {
 
     pub(crate) fn press(&mut self, keys: &str) -> &mut Tui {
         self.session.press(keys);
+        self
+    }
+
+    pub(crate) fn resize(&mut self, width: u16, height: u16) -> &mut Tui {
+        self.size = (width, height);
+        self.session.send(Msg::Resize(width, height));
         self
     }
 

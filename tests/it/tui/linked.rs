@@ -139,9 +139,9 @@ fn three_keys_compare_two_exchanges() {
     tui.press("X j j").find("compares it with exchange 1");
     tui.press("X")
         .find("exchange 1 -> exchange 3: 1 difference");
-    assert!(tui.line("≠-- correlation_id").contains("= 0"));
+    assert!(tui.line("≠-correlation_id").contains("= 0"));
     assert_eq!(marked_bytes(&tui), [11]);
-    assert!(tui.press("X").line("≠-- correlation_id").contains("= 2"));
+    assert!(tui.press("X").line("≠-correlation_id").contains("= 2"));
     tui.press("r").find("exchange 1: ApiVersionsResponse");
     tui.press("q").find("exchange 3 of 74");
 }
@@ -152,7 +152,7 @@ fn a_wide_comparison_moves_both_trees_and_follows_the_cursor() {
     tui.run("diff 18 20").find("12 differences");
     assert!(tui.line("exchange 18: ").contains("exchange 20: "));
     tui.session.enter("/", "value.item");
-    assert!(tui.line("≠-item").contains("\"webcam\""));
+    assert!(tui.line("= \"webcam\"").contains("≠-item"));
     tui.press("<tab>")
         .run("path records_count")
         .find("row 7 of 12");

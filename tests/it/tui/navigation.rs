@@ -516,8 +516,8 @@ fn search_matches_are_counted_and_marked_across_the_capture() {
         number(" here, ", " in the capture"),
     );
     assert!(here >= 1 && all > here, "{status}");
-    // Marked in the list and the grid. The tree's only match is in view.
-    assert_eq!(screen.matches('╪').count(), 2, "{screen}");
+    // Marked in the list. The only match of the tree and the grid is in view.
+    assert_eq!(screen.matches('╪').count(), 1, "{screen}");
     insta::assert_snapshot!("hits_140x40", tui.screen(140, 40));
     // A new pattern resets the marks.
     tui.enter("/", "nowhere to be found");

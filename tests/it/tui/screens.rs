@@ -232,9 +232,9 @@ fn panes_resize_by_keys_and_mouse() {
         })
     };
     session.send(mouse(MouseEventKind::Down(MouseButton::Left), grid - 2));
-    session.send(mouse(MouseEventKind::Drag(MouseButton::Left), grid + 5));
-    session.send(mouse(MouseEventKind::Up(MouseButton::Left), grid + 5));
-    assert_eq!(row_of(&session, "bytes ("), grid + 5);
+    session.send(mouse(MouseEventKind::Drag(MouseButton::Left), grid + 1));
+    session.send(mouse(MouseEventKind::Up(MouseButton::Left), grid + 1));
+    assert_eq!(row_of(&session, "bytes ("), grid + 1);
     let tree = row_of(&session, "request: ");
     session.send(mouse(MouseEventKind::Down(MouseButton::Left), tree));
     session.send(mouse(MouseEventKind::Drag(MouseButton::Left), tree + 3));

@@ -1,13 +1,18 @@
 //! The object tree and hex grid: column widths, summaries, errors, pairs and shading.
 
-use kafscope::tui::{App, Config, Exchanges, Msg, Theme};
-use ratatui::style::Color;
+use kafscope::{
+    schema::Catalogue,
+    tui::{App, Config, Exchanges, Msg, SessionSource, Theme},
+};
+use ratatui::style::{Color, Modifier};
 use serde_json::json;
 
 use crate::support::{
     capture_builder::Traffic,
+    random::Random,
     tui_shop::{shop, source},
     tui_tree::{Tui, tree_rows},
+    tui_workload::capture,
 };
 
 const ERROR: &str = "6 (NOT_LEADER_OR_FOLLOWER)";
@@ -70,7 +75,7 @@ fn a_wider_terminal_never_shows_fewer_columns() {
 fn the_description_key_has_an_effect_at_every_width() {
     for width in [60, 80, 120, 200] {
         let mut tui = Tui::open(&shop(), width, 40);
-        let is_described = |tui: &Tui| tui.line("Frame  ").contains("length-delimited");
+        let is_described = |tui: &Tui| tui.text().contains("length-delimited");
         let at_first = is_described(tui.press("<enter> g"));
         assert_eq!(at_first, width == 200);
         assert_eq!(is_described(tui.press("m")), !at_first, "{}", tui.text());
@@ -107,7 +112,7 @@ fn records_and_batches_are_summarised() {
     tui.find(r#"key="order-15" value={"item":"widget 15"}"#);
     assert!(tui.line("PartitionData[0]").contains(" orders-2"));
     tui.run("path Partitions[0].Records[1]").press("h");
-    let line = tui.line("▸ RecordBatch[1]");
+    let line = tui.line("▸RecordBatch[1]");
     assert!(line.contains("offsets 102-104, 3 records, gzip"), "{line}");
     // Bytes that are not text never reach the terminal.
     tui.run("5").press("r");
@@ -234,4 +239,286 @@ fn neighbouring_fields_differ_in_every_theme() {
         );
         assert!(style(5) != style(6) && style(7) != style(8), "{theme}");
     }
+}
+
+/// The focused tree without its title and scrollbar.
+fn tree_pane(tui: &Tui) -> Vec<String> {
+    let (text, top) = (tui.text(), tui.find("▌").1 + 1);
+    let is_grid = |line: &str| line.starts_with(" bytes (") || line.starts_with(" decompressed ");
+    let lines = text.lines().skip(top.into());
+    let lines = lines.take_while(|line| !is_grid(line));
+    let trimmed = |line: &str| line.trim_end_matches(['│', '┃', '!', '╬', ' ']).to_owned();
+    lines.map(trimmed).collect()
+}
+
+/// The indentation of a row; `None` for a line that is not a row.
+fn indentation(line: &str) -> Option<usize> {
+    let rest = line.trim_start_matches(['|', ' ']);
+    (rest.starts_with("+-") || rest.starts_with("+▸")).then(|| line.len() - rest.len())
+}
+
+/// The location that ends a row or follows a path: `[0x0004, 2B]`.
+fn place(line: &str) -> Option<&str> {
+    let end = line.find("B]")? + 2;
+    Some(&line[line[..end].rfind('[')?..end])
+}
+
+/// The text below the grid, on one line.
+fn status(tui: &Tui) -> String {
+    let text = tui.text();
+    let lines = Vec::from_iter(text.lines());
+    let last = &lines[lines.len() - 3..lines.len() - 1];
+    last.join(" ")
+}
+
+/// Calls `check` with the focus in the tree, for seeded sizes, messages, folds and selections.
+fn for_any_selection(seed: u64, mut check: impl FnMut(&mut Tui, &mut Random)) {
+    let mut random = Random(seed);
+    let workload = SessionSource::new(capture(), Catalogue::current());
+    for source in [source(&shop()), workload] {
+        let n_exchanges = source.status().len;
+        let mut tui = Tui::on(source, 80, 24);
+        for _ in 0..50 {
+            tui.resize(60 + random.below(180) as u16, 20 + random.below(40) as u16);
+            tui.run(&(1 + random.below(n_exchanges)).to_string());
+            for _ in 0..2 {
+                if !tui.line("▌").starts_with("▌re") {
+                    tui.press("<tab>");
+                }
+            }
+            for _ in 0..random.below(8) {
+                let keys = [
+                    "r",
+                    "G",
+                    "g",
+                    "j j j j j",
+                    "G k k k k k k k k k",
+                    "h",
+                    "l",
+                    "m",
+                    "* *",
+                ];
+                tui.press(keys[random.below(keys.len())]);
+            }
+            if !tui.press("j").text().contains(" in the capture;") {
+                check(&mut tui, &mut random);
+            }
+        }
+    }
+}
+
+#[test]
+fn values_are_in_one_column_and_no_indentation_is_shared() {
+    for_any_selection(1, |tui, _| {
+        let lines = tree_pane(tui);
+        let rows = Vec::from_iter(lines.iter().filter(|line| indentation(line).is_some()));
+        let column = |row: &&String, at: usize| row[..at].chars().count();
+        let mut values = Vec::from_iter(
+            rows.iter()
+                .filter_map(|row| Some(column(row, row.find("  = ")?))),
+        );
+        values.dedup();
+        assert!(values.len() <= 1, "{}", tui.text());
+        assert!(
+            rows.iter().all(|row| place(row).is_some()),
+            "{}",
+            tui.text()
+        );
+        let least = rows.iter().filter_map(|row| indentation(row)).min();
+        assert_eq!(least.unwrap_or(0), 0, "{}", tui.text());
+    });
+}
+
+#[test]
+fn indentation_narrows_before_a_column_is_dropped() {
+    let mut n_wide = 0;
+    for_any_selection(2, |tui, _| {
+        let lines = tree_pane(tui);
+        let is_wide = lines.iter().any(|line| line.contains("+-- "));
+        let numbers = ["+-- correlation_id ", "+-- length ", "+-- size "];
+        let number = (lines.iter()).find(|line| numbers.iter().any(|name| line.contains(name)));
+        if let Some(row) = number.filter(|_| is_wide) {
+            n_wide += 1;
+            let before_value = row.split("  = ").next().unwrap();
+            assert!(before_value.contains("int"), "{}", tui.text());
+        }
+    });
+    assert!(n_wide > 3, "{n_wide}");
+}
+
+#[test]
+fn the_ancestors_and_the_rows_account_for_the_whole_path() {
+    let mut random = Random(3);
+    let mut tui = Tui::open(&shop(), 80, 24);
+    tui.run("3").press("r <enter>");
+    for _ in 0..80 {
+        tui.resize(70 + random.below(170) as u16, 20 + random.below(30) as u16);
+        let (batch, offsets, n_records) =
+            [(0, "100-101", 2), (1, "102-104, gzip", 3)][random.below(2)];
+        let record = random.below(n_records);
+        let field = ["key", "value.item", "headers[0].value"][random.below(3)];
+        tui.run(&format!("path Records[{batch}].records[{record}].{field}"));
+        let lines = tree_pane(&tui);
+        let steps = [
+            ("orders-2".to_owned(), "[0]  ".to_owned()),
+            (format!("batch {offsets}"), format!("[{batch}]  ")),
+            (format!("record {record}"), format!("[{record}]  ")),
+        ];
+        let pinned = Some(&lines[0]).filter(|line| place(line).is_none());
+        for ((label, index), name) in steps.iter().zip(["Partiti", "RecordB", "Record["]) {
+            let is_row = |line: &String| line.contains(name) && line.contains(index);
+            let is_named = pinned.is_some_and(|line| line.contains(label));
+            assert!(
+                is_named || lines.iter().any(is_row),
+                "{label}\n{}",
+                tui.text()
+            );
+        }
+    }
+}
+
+#[test]
+fn a_click_selects_the_row_under_the_pointer_and_moves_nothing() {
+    for_any_selection(4, |tui, random| {
+        // Any pane may have the focus, and with it the room.
+        let title = tui.line("▌").replace('▌', "");
+        for _ in 0..random.below(3) {
+            tui.press("<tab>");
+        }
+        let text = tui.text();
+        let Some(top) = text.lines().position(|line| line.contains(title.trim())) else {
+            return;
+        };
+        let rows = text.lines().enumerate().skip(top + 1);
+        let rows = Vec::from_iter(rows.filter(|(_, line)| indentation(line).is_some()));
+        let Some(&(y, row)) = rows.get(random.below(rows.len().max(1))) else {
+            return;
+        };
+        tui.session.click(random.below(50) as u16, y as u16);
+        let is_selected = tui.buffer()[(0, y as u16)]
+            .modifier
+            .contains(Modifier::REVERSED);
+        let clicked = tui.text().lines().nth(y).unwrap().to_owned();
+        assert!(
+            is_selected && place(&clicked) == place(row),
+            "{y}\n{text}{}",
+            tui.text()
+        );
+    });
+}
+
+#[test]
+fn the_smallest_screens_can_be_drawn_and_clicked() {
+    for_any_selection(5, |tui, random| {
+        let (width, height) = (1 + random.below(45) as u16, 1 + random.below(14) as u16);
+        tui.resize(width, height).press("m j <tab>");
+        tui.session.click(
+            random.below(width.into()) as u16,
+            random.below(height.into()) as u16,
+        );
+        assert_eq!(tui.text().lines().count(), usize::from(height));
+        assert_eq!(tui.resize(1, 1).press("m k").text().lines().count(), 1);
+    });
+}
+
+#[test]
+fn the_focused_pane_grows_unless_the_user_has_sized_it() {
+    for (width, height) in [(80, 24), (120, 40), (200, 50)] {
+        let workload = SessionSource::new(capture(), Catalogue::current());
+        let mut tui = Tui::on(workload, width, height);
+        let heights = |tui: &Tui| {
+            let (tree, grid) = (tui.find("request: ").1, tui.find("bytes (").1);
+            [tree - 2, grid - tree, height - grid]
+        };
+        tui.run("23").press("<esc> <esc>");
+        let by_focus = [(); 3].map(|()| (heights(&tui), tui.press("<tab>")).0);
+        for (pane, other) in [(0, 1), (0, 2), (1, 0), (1, 2), (2, 0), (2, 1)] {
+            assert!(by_focus[pane][pane] > by_focus[other][pane], "{by_focus:?}");
+        }
+        // The list keeps its title, its header and three rows.
+        assert!(by_focus[1][0] >= 5, "{by_focus:?}");
+        let chosen = heights(tui.press("-"))[0];
+        assert_eq!(heights(tui.press("<tab>"))[0], chosen);
+    }
+}
+
+#[test]
+fn the_documented_messages_keep_types_and_descriptions_at_120_columns() {
+    for layout in ["DeleteGroups:2", "DeleteTopics:6"] {
+        let mut tui = Tui::open(&shop(), 120, 40);
+        tui.run(&format!("layout {layout}"));
+        for _ in ["request", "response"] {
+            // Together, the first and the last page have every row.
+            let first = tree_pane(tui.press("g"));
+            let lines = [first, tree_pane(tui.press("G"))].concat();
+            let shown = lines.join("\n");
+            let rows = lines.iter().filter(|line| indentation(line).is_some());
+            assert!(
+                rows.clone()
+                    .all(|row| row.contains("+-- ") && !row.contains('…')),
+                "{shown}"
+            );
+            for text in [
+                "  int32  ",
+                "  uvarint  ",
+                "  []",
+                "patched after encoding",
+                "one sample element follows",
+                "number of tagged fields in this struct",
+            ] {
+                assert!(shown.contains(text), "{text}\n{shown}");
+            }
+            tui.press("r");
+        }
+    }
+}
+
+#[test]
+fn the_punctuation_of_json_has_no_rows_and_selects_its_object() {
+    let mut tui = Tui::open(&shop(), 120, 40);
+    tui.run("path value.item").lacks("syntax");
+    tui.press("<tab> h").find("[7b]");
+    assert!(
+        status(&tui).contains("records[0].value  ["),
+        "{}",
+        tui.text()
+    );
+    tui.lacks("syntax");
+    // Unfolding everything and folding it again is not put off by the rows that are left out.
+    tui.press("<esc> *").lacks("Record[0]");
+}
+
+#[test]
+fn the_selected_field_is_shown_whole_beside_the_grid_and_has_its_type_in_the_status_line() {
+    let name = "0123456789".repeat(15);
+    let mut traffic = Traffic::new();
+    let request = json!({"Topics": [{"Name": name}]});
+    traffic.exchange(1, "c", ("DeleteTopics", 6), &request, &json!({}));
+    let mut tui = Tui::open(&traffic, 200, 50);
+    let (x, y) = tui.run("path Topics[0].Name").find("Name  string");
+    let text = tui.text();
+    let lines = text.lines().skip(usize::from(y) + 1).take(3);
+    let beside = String::from_iter(lines.flat_map(|line| line.chars().skip(x.into())));
+    assert!(
+        beside.starts_with(&format!("\"{name}\"")) && beside.contains("topic"),
+        "{text}"
+    );
+    assert!(
+        tui.resize(80, 24)
+            .line("Topics[0].Name")
+            .contains("B]  string")
+    );
+}
+
+#[test]
+fn bytes_are_highlighted_once_a_field_or_the_message_is_chosen() {
+    let mut tui = Tui::open(&shop(), 80, 24);
+    let is_highlighted = |tui: &Tui| {
+        let (buffer, top) = (tui.buffer(), tui.find("bytes (").1 + 2);
+        let mut cells = (top..top + 3).flat_map(|y| (6..53).map(move |x| (x, y)));
+        cells.any(|at| buffer[at].modifier.contains(Modifier::REVERSED))
+    };
+    assert!(!is_highlighted(&tui));
+    assert!(is_highlighted(tui.press("<enter>")));
+    assert!(is_highlighted(tui.press("j <esc>")));
 }
