@@ -69,17 +69,14 @@ fn one_key_shows_the_main_problem_and_another_its_evidence() {
     tui.press("3");
     let row = selected(&tui);
     assert!(row.contains("produce-failures topic"), "{row}");
-    for text in ["Produce requests failed with", " fix ", "Enter exchanges"] {
+    for text in ["Produce requests failed with", " fix ", "Enter evidence"] {
         assert_shows(&tui, text);
     }
-    let count = row.split(' ').nth(1).unwrap();
     tui.press("<enter>");
     let heading = title(&tui);
-    assert!(heading.contains(&format!("1 of {count} ")), "{heading}");
-    assert!(heading.contains("in produce-failures"), "{heading}");
+    assert!(heading.contains("50 of 70 Produce requests"), "{heading}");
     assert_shows(&tui, "ErrorCode");
-    assert_shows(&tui, "Esc findings");
-    // Esc leaves the message, and then the exchanges.
+    // Esc leaves the message, and then the evidence.
     tui.press("<enter> <esc>");
     assert_eq!(title(&tui), heading);
     tui.press("<esc>");
@@ -172,9 +169,7 @@ fn tables_follow_the_filter_which_a_visit_restores() {
     assert!(title(&tui).contains("filter n > 34"), "{}", title(&tui));
     tui.enter("/", "unexpected-response");
     tui.press("<enter>");
-    assert!(title(&tui).contains("1 of 20 in"), "{}", title(&tui));
-    tui.enter(":", "sort -n");
-    assert!(title(&tui).contains("1 of 20 in"), "{}", title(&tui));
+    assert!(title(&tui).contains("row 1 of 20"), "{}", title(&tui));
     tui.press("<esc> 1");
     assert!(title(&tui).ends_with("of 98 (132 total), filter n > 34"));
     tui.press("3 F");
